@@ -10,9 +10,11 @@ tls: {enabled: true}
 # A process that waits for a processor for seconds is not dead here.
 settings:
   agent_state: {heartbeat_ms: 400, election_ms: 2000}
-  media: {lease_ttl_ms: 60000}
+  media: {lease_ttl_ms: 60000, trunk_password_dir: /files/carriers}
 media:
   drainSeconds: 300
+  tlsSecret: sip-tls
+  files: [carriers]
   resources: {requests: {cpu: 10m, memory: 64Mi}, limits: {memory: 1Gi}}
 agentState: {resources: {requests: {cpu: 10m, memory: 64Mi}, limits: {memory: 1Gi}}}
 routing: {resources: {requests: {cpu: 10m, memory: 64Mi}, limits: {memory: 1Gi}}}

@@ -50,7 +50,9 @@ secrets() {
     local service tls=$kafka_dir/services
     inside kubectl create namespace "$namespace" &&
         kube create secret generic kafka --from-literal=sasl.username=admin --from-literal=sasl.password=admin &&
-        kube create secret generic kafka-files --from-file="$kafka_dir/tls/ca.crt" || return
+        kube create secret generic kafka-files --from-file="$kafka_dir/tls/ca.crt" &&
+        kube create secret generic carriers --from-literal=trk_carrier=hush &&
+        deploy/certificates "$tls" sip-tls sip.example.com && kube create secret generic sip-tls --from-file="$tls/sip-tls" || return
     for service in agent-state billing directory gateway media reporting routing; do
         deploy/certificates "$tls" "$service" "$service.trunkline.$namespace" &&
             kube create secret generic "trunkline-$service-tls" --from-file="$tls/$service" || return
@@ -77,6 +79,14 @@ stranger() {
     kube run stranger "${ask[@]}"
     kube wait pod known --for 'jsonpath={.status.phase}=Succeeded' --timeout 300s && kube wait pod stranger --for 'jsonpath={.status.phase}=Failed' --timeout 300s &&
         kube delete pod known stranger
+}
+
+# A carrier that calls over TLS finds the certificate that it knows.
+sip_tls() {
+    local machine
+    machine=$(kube get pod trunkline-media-0 -o 'jsonpath={.status.hostIP}') &&
+        inside openssl s_client -brief -CAfile "$kafka_dir/services/ca.crt" -verify_return_error -verify_hostname sip.example.com \
+            -connect "$machine:5061" </dev/null
 }
 
 define() { kube exec -i deploy/trunkline-directory -- trunkline apply -f /dev/stdin --author check <deploy/demo/operator.yaml; }
@@ -150,15 +160,23 @@ voters_agree() { [[ $(raft '[.voters[] | select(.voting)] | length') == 3 && $(r
 
 # What is in the logs is what the callers saw, and keeps every promise.
 check_logs() {
-    local answered completed
+    local answered completed lost ends
     step "every promise holds over the logs" kube exec deploy/trunkline-gateway -- trunkline verify || true
     answered=$(jq -s 'map(select(.over)) | length' "$calls/calls")
-    completed=$(kube exec deploy/trunkline-gateway -- trunkline tail contacts --name ContactEnded --json | jq -s 'map(select(tostring | contains("completed"))) | length')
-    if ((answered == completed)); then ok "$answered calls talked to an agent"; else bad "callers saw $answered calls end well, the log has $completed"; fi
+    ends=$(kube exec deploy/trunkline-gateway -- trunkline tail contacts --name ContactEnded --json)
+    completed=$(jq -s 'map(select(tostring | contains("completed"))) | length' <<<"$ends")
+    # A machine that is lost may take the last word of a call with it, which another node then ends.
+    lost=$(jq -s 'map(select(tostring | contains("media lost"))) | length' <<<"$ends")
+    if ((completed <= answered && answered <= completed + lost)); then ok "$answered calls talked to an agent"; else
+        bad "callers saw $answered calls end well, the log has $completed, and: $(jq -c 'select(tostring | contains("completed") | not)' <<<"$ends" | head -n 5)"
+    fi
 }
 
-# What people wrote stays: volumes, and what is in Kafka.
-uninstall() { inside helm uninstall trunkline --namespace "$namespace" --wait --timeout 10m && within 600 nothing_left; }
+# What people wrote stays: volumes, and what is in Kafka. So does the pod of a test that failed, for its log.
+uninstall() {
+    kube delete pod trunkline-test --ignore-not-found &&
+        inside helm uninstall trunkline --namespace "$namespace" --wait --timeout 10m && within 600 nothing_left
+}
 nothing_left() { [[ -z $(kube get all,configmaps,poddisruptionbudgets,networkpolicies --selector app.kubernetes.io/instance=trunkline -o name) ]]; }
 
 # A step without which the rest makes no sense.
@@ -170,6 +188,8 @@ finish() {
 
 prepare() {
     must "a cluster of $1 machines" cluster_up "$1"
+    # A cluster for people has more than one server of names. With one, no pod finds another while its machine is down.
+    ! cluster_is_ours || inside kubectl --namespace kube-system scale deployment coredns --replicas "$1" >/dev/null
     must "the image on every machine" load_images "$2"
     kafka_beside >/dev/null || stop "Kafka does not come up beside the cluster"
     ok "Kafka at $host"
@@ -179,6 +199,7 @@ prepare() {
 short() {
     prepare 1 "$1"
     must "install" chart install --set image.tag=check-1 --set "$one_of_each"
+    step "SIP over TLS" sip_tls
     must "a document" define
     must "phones and agents" begin_calls
     under_calls "calls" true
@@ -216,6 +237,7 @@ long() {
     must "install" chart install --set image.tag=check-1
     step "pods are restricted, but for media on the host network" restricted true 1
     step "and all of them when it is not" restricted false 0
+    step "SIP over TLS" sip_tls
     must "a document" define
     step "helm test" inside helm test trunkline --namespace "$namespace"
     ! cluster_is_ours || step "a stranger's pod does not reach routing" stranger

@@ -110,6 +110,17 @@ def mounted(folder):
     for kind in ("crt", "key"):
         Path(folder, f"kafka/tls.{kind}").rename(Path(folder, f"kafka/user.{kind}"))
     Path(folder, "kafka/password").write_text("secret", encoding="utf-8")
+    subprocess.run([ROOT / "deploy/certificates", folder, "sip-tls", "sip.example.com"], check=True)
+
+
+def give_files(folder, spec):
+    """What the Secrets of one pod put into its folder /files. Each file could be the key of recordings."""
+    for mount in spec["containers"][0]["volumeMounts"]:
+        if mount["mountPath"].startswith("/files/"):
+            place = Path(folder, mount["mountPath"][1:])
+            place.mkdir(parents=True)
+            for name in ("key", "secret", "password"):
+                Path(place, name).write_text("0" * 64, encoding="utf-8")
 
 
 def check_settings(where, things, program, folder):
@@ -126,12 +137,15 @@ def check_settings(where, things, program, folder):
         variables["POD_NAME"] = f"{name}-0"
         arguments = [re.sub(r"\$\((\w+)\)", lambda found: variables[found[1]], it) for it in arguments]
         # Port 0 and a broker that is none: settings are read before any socket opens, and then it waits.
-        arguments = [re.sub(r"(ops_listen|listen\.\w+|sip_listen)=(.*):\d+$", r"\1=127.0.0.1:0", it) for it in arguments]
+        ports = r"(ops_listen|listen\.\w+|sip_listen|sip_tls\.listen)=(.*):\d+$"
+        arguments = [re.sub(ports, r"\1=127.0.0.1:0", it).replace("=/sip-tls/", f"={folder}/sip-tls/") for it in arguments]
         for file, text in files.items():
             if file != "trunkline.toml" and not name.endswith("-media"):
                 continue
             text = text.replace('"/kafka/', f'"{folder}/kafka/').replace('"/tls"', f'"{folder}/tls"')
             with tempfile.TemporaryDirectory() as data:
+                give_files(data, spec)
+                text = text.replace('"/files/', f'"{data}/files/')
                 Path(data, "trunkline.toml").write_text(text, encoding="utf-8")
                 command = [program, *arguments, "--data", data, "--set=log.brokers=127.0.0.1:1"]
                 command += ["--set=gateway.http_listen=127.0.0.1:0", "--set=log.answer_ms_max=100"]
@@ -179,6 +193,46 @@ def check_wrong(chart):
             check(code != 0 and case["says"] in said, f"{case['values']} should be refused with `{case['says']}`; helm said: {said.strip()}")
 
 
+# Settings that the chart makes itself, of its other values or of where a pod runs.
+OWN = """
+log: kind cells segment_bytes archive s3_endpoint s3_region s3_access_key_id s3_secret_access_key brokers cluster topic_prefix client
+process: ops_listen grpc_ip drain_ms_max
+agent_state: cluster advertise peers site
+gateway: http_listen
+media: site sip_listen advertised_ip rtp_ip trunks drain_ms
+media.plane: port_min port_max prompt_dir music_dir
+media.sip_tls: listen certificate key
+"""
+# Settings that no cluster on Kubernetes has, and why.
+WITHOUT = {
+    "process.clock_offset_ms": "it is for rehearsals",
+    "media.ipv6": "the chart's addresses are IPv4",
+    "reporting.cells": "one pod reports all cells",
+}
+
+
+def check_reference(chart):
+    """Every setting of the program can be set through the chart, or is made by it."""
+    schema = json.loads(Path(chart, "values.schema.json").read_text(encoding="utf-8"))
+    own = {f"{line.split(':')[0]}.{key}" for line in OWN.split("\n") if line for key in line.split(":")[1].split()}
+    reference = (ROOT / "docs/reference.md").read_text(encoding="utf-8").split("## Settings")[1]
+    count = 0
+    for section, text in re.findall(r"^### `([a-z_.]+)`\n(.*?)(?=^### |\Z)", reference, re.MULTILINE | re.DOTALL):
+        if section in ("listen", "endpoints", "tls"):
+            continue  # Whole sections that the chart makes.
+        known = schema["properties"]["settings"]
+        for name in section.split("."):
+            known = known.get("properties", known.get("items", {}).get("properties", {})).get(name, {})
+            if "$ref" in known:
+                known = schema["definitions"][known["$ref"].split("/")[-1]]
+        known = known.get("items", known).get("properties", {})
+        for key in re.findall(r"^\| `([a-z0-9_]+)` \|", text, re.MULTILINE):
+            count += 1
+            ways = [key in known, f"{section}.{key}" in own, f"{section}.{key}" in WITHOUT]
+            check(ways.count(True) == 1, f"{section}.{key} can be set in {ways.count(True)} ways: in `settings`, by the chart, or never")
+    check(count > 100, f"the reference has only {count} settings")
+
+
 def check_metrics(chart):
     """Alerts and boards ask for metrics that exist."""
     source = (ROOT / "crates/runtime/src/telemetry/names.rs").read_text(encoding="utf-8")
@@ -196,6 +250,7 @@ def main(chart, program):
         check(code == 0, f"lint with {values.name}: {said}")
         check_topology(chart, values, program)
     check_wrong(chart)
+    check_reference(chart)
     check_metrics(chart)
     print(f"{passed} passed, {failed} failed")
     return failed > 0

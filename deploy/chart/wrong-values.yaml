@@ -36,7 +36,12 @@
 - {values: {media: {ports: {sip: 25000}}}, says: "media.ports.sip: 25000 is among the ports for audio, 20000 to 29999"}
 - {values: {media: {ports: {sip: 80}}}, says: "at '/media/ports/sip': minimum: got 80, want 1,024"}
 - {values: {media: {ports: {rtpMin: 20001}}}, says: "media.ports.rtpMin: must be even, and below media.ports.rtpMax, which is 29999"}
-- {values: {media: {ports: {grpc: 5060}}}, says: "media.ports: sip, grpc and ops must differ"}
+- {values: {media: {ports: {grpc: 5060}}}, says: "media.ports: sip, grpc, ops must differ"}
+- {values: {media: {tlsSecret: sip, ports: {grpc: 5061}}}, says: "media.ports: sip, grpc, ops, sipTls must differ"}
+- {values: {media: {files: [Trunk_passwords]}}, says: "at '/media/files/0'"}
+- {values: {settings: {gateway: {providers: [{id: corp}]}}}, says: "at '/settings/gateway/providers/0': missing properties"}
+- {values: {settings: {media: {recordings: {s3_secret_access_key: hush}}}}, says: "at '/settings/media/recordings/s3_secret_access_key': got string, want object"}
+- {values: {settings: {media: {recordings: {place: /srv}}}}, says: "at '/settings/media/recordings/place'"}
 - {values: {media: {advertised: {node1: 203.0.113.1}, replicas: 2}}, says: "media.replicas: media.advertised names only 1 machines"}
 - {values: {media: {advertised: {node1: sip.example.com}}}, says: "media.advertised.node1: `sip.example.com` is no address of the form 203.0.113.1"}
 - {values: {media: {autoscaling: {enabled: true}}}, says: "media.autoscaling.prometheus: name the Prometheus"}

@@ -73,7 +73,9 @@ media:
   advertised: {}           # node name: the address that peers are told, where it is not the node's own
   trunks: [10.0.0.0/8, 172.16.0.0/12, 192.168.0.0/16]   # where callers may come from; others hear 403
   drainSeconds: 1800       # how long calls may go on when the pod is to end
-  ports: {sip: 5060, grpc: 7510, ops: 7590, rtpMin: 20000, rtpMax: 29999}
+  ports: {sip: 5060, sipTls: 5061, grpc: 7510, ops: 7590, rtpMin: 20000, rtpMax: 29999}
+  tlsSecret: ""            # a Secret with tls.crt and tls.key, for carriers and phones that call over TLS; no TLS when empty
+  files: []                # Secrets whose files are in /files/NAME of these pods alone, as carriers' passwords and the key of recordings
   soundsClaim: ""          # a PersistentVolumeClaim with the directories prompts and music; the image's sounds when empty
   storage: 20Gi            # callers' messages, and facts while Kafka is away
   storageClass: ""
@@ -107,6 +109,7 @@ billing:
 reporting:
   storage: 20Gi
   storageClass: ""
+  files: []                # Secrets whose files are in /files/NAME of this pod alone, as the password of the mail server
   resources: {requests: {cpu: 100m, memory: 256Mi}, limits: {memory: 2Gi}}
   nodeSelector: {}
   tolerations: []
@@ -124,6 +127,7 @@ gateway:
     host: ""
     tlsSecret: ""
     annotations: {}
+  files: []                # Secrets whose files are in /files/NAME of these pods alone, as the secret that an identity provider gave
   resources: {requests: {cpu: 100m, memory: 128Mi}, limits: {memory: 512Mi}}
   nodeSelector: {}
   tolerations: []

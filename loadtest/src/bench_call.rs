@@ -9,7 +9,7 @@
 
 mod cast;
 mod hops;
-mod message;
+pub mod message;
 mod phones;
 mod records;
 mod report;

@@ -145,11 +145,15 @@ struct StartArgs {
     /// The facts of the history.
     #[arg(long, default_value_t = 5_000_000, value_parser = clap::value_parser!(u64).range(1_000..=1_000_000_000))]
     facts: u64,
+    /// Starts the old cluster of the last run once more, instead of making another one.
+    #[arg(long)]
+    again: bool,
 }
 
 async fn bench_start(args: StartArgs) -> Result<bool, Failure> {
     let program = args.program.map_or_else(beside_us, Ok)?;
-    let options = bench_start::Options { program, dir: args.dir, fact_count: args.facts };
+    let (fact_count, again) = (args.facts, args.again);
+    let options = bench_start::Options { program, dir: args.dir, fact_count, again };
     bench_start::run(options, &mut std::io::stdout()).await
 }
 

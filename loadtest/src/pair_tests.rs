@@ -35,13 +35,8 @@ async fn a_phone_and_its_callers_end_as_planned_and_are_recounted_from_their_log
         let code = sipp.ended(PATIENCE).await;
         logs.push(CallerLog { code, messages: sipp.timeline() });
     }
-    let (code, _) = phone.finish().await.unwrap();
-    let phone = AgentLog {
-        code,
-        messages: phone.timeline(),
-        callers: sipp::callers(&phone.messages()),
-        echo_count: 0,
-    };
+    let code = phone.finish().await.unwrap();
+    let phone = AgentLog { code, messages: phone.timeline(), callers: sipp::callers(&phone.messages()) };
     assert_eq!((logs.iter().map(|log| log.code).collect::<Vec<_>>(), code), (vec![0, 0, 0], 0));
     let recount = Recount::of(&plan, &logs, &[phone], |_| 0);
     let told: Vec<String> = recount

@@ -28,8 +28,6 @@ pub struct AgentLog {
     pub messages: Vec<Message>,
     /// The callers, by Call-ID.
     pub callers: BTreeMap<String, String>,
-    /// Packets its echo sent back.
-    pub echo_count: u64,
 }
 
 /// One call to an agent's phone.

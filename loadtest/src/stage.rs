@@ -208,9 +208,9 @@ impl Stage {
     /// When a phone cannot be ended.
     pub async fn collect(&mut self, evidence: &mut Evidence) -> Result<(), Failure> {
         let logs = self.phones.iter_mut().map(async |phone| {
-            let (code, echo_count) = phone.finish().await?;
+            let code = phone.finish().await?;
             let (callers, messages) = (sipp::callers(&phone.messages()), phone.timeline());
-            Ok::<_, Failure>(AgentLog { code, messages, callers, echo_count })
+            Ok::<_, Failure>(AgentLog { code, messages, callers })
         });
         evidence.agents = try_join_all(logs).await?;
         evidence.shifts.clone_from(&self.shifts);

@@ -103,7 +103,7 @@ faults!(
     "kill-routing-standby", "kill -9 the standby", false, Whom::RoutingStandby, Deed::Kill;
     "kill-agent-state-leader", "kill -9 the voter that leads", true, Whom::Leader, Deed::Kill;
     "kill-agent-state-follower", "kill -9 a voter that follows", false, Whom::Follower, Deed::Kill;
-    "kill-media", "kill -9 a media node; its calls end as lost, the other node's go on", true, Whom::Media, Deed::Kill;
+    "kill-media", "kill -9 a media node; sipp takes no re-INVITE, so its calls end; the other node's go on", true, Whom::Media, Deed::Kill;
     "kill-directory", "kill -9 directory", false, Whom::Only("directory"), Deed::Kill;
     "kill-billing", "kill -9 billing", false, Whom::Only("billing"), Deed::Kill;
     "kill-reporting", "kill -9 reporting", false, Whom::Only("reporting"), Deed::Kill;
@@ -126,7 +126,7 @@ faults!(
     "clock-media", "a media node begins again with a clock an hour ahead: it takes no calls and says why", false, Whom::Media, Deed::WrongClock;
     "clock-agent-state-leader", "the voter that leads begins again with a clock an hour ahead: it does not lead", false, Whom::Leader, Deed::WrongClock;
     "forget-reporting", "reporting loses its databases", false, Whom::Only("reporting"), Deed::Forget;
-    "forget-everything", "the log has lost its beginning, and every process ends and loses its databases", false, Whom::Everybody, Deed::Forget;
+    "forget-everything", "the log has lost its beginning, and every process ends and loses its databases", true, Whom::Everybody, Deed::Forget;
     "forget-agent-state-follower", "a voter loses its databases and snapshots", false, Whom::Follower, Deed::Forget;
 );
 

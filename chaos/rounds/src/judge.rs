@@ -157,6 +157,9 @@ pub async fn judge(scene: &Scene, before: &Before, told: Told, began: Instant) -
             && call.placed_at <= told.healed_at + 5_000
             && call.over_at >= told.hit_at - unwritten_ms
     };
+    // Whether the log may know nothing of this call: its node died before it had written what it began.
+    let unwritten =
+        |call: &Call| hit(call.node) && (told.hit_at - unwritten_ms..told.hit_at).contains(&call.placed_at);
     let silence_ms_max = if told.fault.needs_sites() { SILENCE_OF_SITES_MS_MAX } else { SILENCE_MS_MAX };
     let (mut doubled, mut open, mut wrong, mut left, mut silent) = (vec![], vec![], vec![], vec![], vec![]);
     let (mut gap_ms_max, mut refused_count, mut talk_count, mut served_after) = (0, 0, 0, 0);
@@ -169,6 +172,7 @@ pub async fn judge(scene: &Scene, before: &Before, told: Told, began: Instant) -
         let Some(contact) = of_call.first() else {
             // What was refused at the door is no contact; what was answered is one.
             match call.final_status() {
+                Some(200) if unwritten(call) => {}
                 Some(200) => left.push(format!("{name} was answered and is no contact")),
                 Some(503) => refused_count += 1,
                 status if !harmed(call) => {

@@ -10,6 +10,7 @@ mod faults;
 mod judge;
 mod raft;
 mod scene;
+mod taking_over;
 mod wave;
 
 use std::path::{Path, PathBuf};
@@ -81,6 +82,7 @@ impl RunArgs {
                 "all" => chosen.extend(FAULTS.iter().filter(|fault| !fault.needs_namespaces())),
                 "short" => chosen.extend(FAULTS.iter().filter(|fault| fault.short)),
                 name if raft::ROUNDS.iter().any(|round| round.name == name) => {}
+                taking_over::NAME => {}
                 name => {
                     let fault = FAULTS.iter().find(|fault| fault.name == name);
                     chosen.push(fault.ok_or_else(|| {
@@ -125,6 +127,7 @@ async fn main() -> ExitCode {
             for fault in FAULTS {
                 println!("{:<28} {}{}", fault.name, fault.what, if fault.short { " (short)" } else { "" });
             }
+            println!("{:<28} {}; a cluster of its own", taking_over::NAME, taking_over::WHAT);
             for round in raft::ROUNDS {
                 println!(
                     "{:<28} {}; voters alone{}",
@@ -164,6 +167,16 @@ async fn run(args: RunArgs) -> Result<bool, Failure> {
             outcome.failed.iter().map(|(promise, found)| format!("{promise}: {found}")).collect();
         rows.push(Row::of_voters(options.round.name, outcome.seconds, outcome.asked_count, &failed));
     }
+    if args.names.iter().any(|name| ["all", taking_over::NAME].contains(&name.as_str())) {
+        let _alone = Alone::in_dir(&args.dir)?;
+        let outcome = tokio::select! {
+            biased;
+            () = interrupted() => return Err(Failure::new("interrupted")),
+            outcome = Box::pin(taking_over::play(&args.dir, &program)) => outcome?,
+        };
+        println!("{}", outcome.json());
+        rows.push(Row::of_kept_calls(&outcome));
+    }
     if !faults.is_empty() {
         calls(&args, &faults, &program, &mut rows).await?;
     }
@@ -186,6 +199,20 @@ struct Row {
 }
 
 impl Row {
+    /// Of the round in which calls change their media node.
+    fn of_kept_calls(outcome: &taking_over::Outcome) -> Self {
+        let taking_over::Outcome { seconds, call_count, silence_ms_max, failed, .. } = outcome;
+        let verdict = if failed.is_empty() { "ok" } else { "FAILED" };
+        let failed: Vec<String> =
+            failed.iter().map(|(promise, found)| format!("{promise}: {found}")).collect();
+        let text = format!(
+            "{:<28} {seconds:>7} {call_count:>6} {call_count:>6} {silence_ms_max:>11} {verdict:>8}  {}",
+            taking_over::NAME,
+            failed.join("; ")
+        );
+        Self { passed: failed.is_empty(), text: text.trim_end().to_owned() }
+    }
+
     /// Of a round without calls: of what was asked instead.
     fn of_voters(name: &str, seconds: u64, asked_count: usize, failed: &[String]) -> Self {
         let verdict = if failed.is_empty() { "ok" } else { "FAILED" };

@@ -1,11 +1,10 @@
 //! The HTTP client for buckets, on hyper like the rest of the process. Answers to uploads are small, so they are read whole.
 
-use std::sync::Arc;
 use std::time::Duration;
 
 use async_trait::async_trait;
 use http_body_util::BodyExt;
-use hyper_rustls::{HttpsConnector, HttpsConnectorBuilder};
+use hyper_rustls::HttpsConnector;
 use hyper_util::client::legacy::Client;
 use hyper_util::client::legacy::connect::HttpConnector as Tcp;
 use hyper_util::rt::TokioExecutor;
@@ -14,7 +13,7 @@ use object_store::client::{
     HttpClient, HttpConnector, HttpError, HttpErrorKind, HttpRequest, HttpRequestBody, HttpResponse,
     HttpService,
 };
-use rustls::{ClientConfig, RootCertStore};
+use trunkline_https::over_tls;
 
 /// For one request with its part of a file.
 const REQUEST_TIME_MAX: Duration = Duration::from_secs(120);
@@ -25,18 +24,8 @@ pub(super) struct Connector;
 
 impl HttpConnector for Connector {
     fn connect(&self, _: &ClientOptions) -> object_store::Result<HttpClient> {
-        // Without certificates, a service without TLS can be used all the same.
-        let mut roots = RootCertStore::empty();
-        roots.add_parsable_certificates(rustls_native_certs::load_native_certs().certs);
-        #[expect(deprecated, reason = "the provider with newer algorithms needs a C++ build of minutes")]
-        let provider = rustls::crypto::ring::default_provider();
-        let config = ClientConfig::builder_with_provider(Arc::new(provider))
-            .with_safe_default_protocol_versions()
-            .map_err(|error| object_store::Error::Generic { store: "S3", source: Box::new(error) })?
-            .with_root_certificates(roots)
-            .with_no_client_auth();
-        let https =
-            HttpsConnectorBuilder::new().with_tls_config(config).https_or_http().enable_http1().build();
+        let https = over_tls(Tcp::new())
+            .map_err(|error| object_store::Error::Generic { store: "S3", source: Box::new(error) })?;
         Ok(HttpClient::new(Https(Client::builder(TokioExecutor::new()).build(https))))
     }
 }

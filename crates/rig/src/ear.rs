@@ -22,10 +22,11 @@ pub struct Heard {
     pub said_count: u64,
 }
 
-/// A caller's audio; speaks from the first packet heard on, to where that came from.
+/// A caller's audio; speaks from the first packet heard on, to where that came from, or to where it is told.
 pub struct Ear {
     /// Where it listens.
     pub port: u16,
+    told: Arc<Mutex<Option<SocketAddr>>>,
     heard: Arc<Mutex<Heard>>,
     task: JoinHandle<()>,
 }
@@ -39,8 +40,19 @@ impl Ear {
         let socket = UdpSocket::bind(("127.0.0.1", 0)).await?;
         let port = socket.local_addr()?.port();
         let heard = Arc::new(Mutex::new(Heard::default()));
-        let task = tokio::spawn(converse(socket, tone_hz, heard.clone()));
-        Ok(Self { port, heard, task })
+        let told = Arc::default();
+        let task = tokio::spawn(converse(socket, tone_hz, heard.clone(), Arc::clone(&told)));
+        Ok(Self { port, told, heard, task })
+    }
+
+    /// Speaks to this address from now on.
+    pub fn speak_to(&self, address: SocketAddr) {
+        *self.told.lock().unwrap_or_else(PoisonError::into_inner) = Some(address);
+    }
+
+    /// What was heard so far.
+    pub fn heard(&self) -> Heard {
+        self.heard.lock().unwrap_or_else(PoisonError::into_inner).clone()
     }
 
     /// How many packets were heard so far.
@@ -51,15 +63,20 @@ impl Ear {
     /// Ends it and gives what was heard.
     pub fn close(self) -> Heard {
         self.task.abort();
-        self.heard.lock().unwrap_or_else(PoisonError::into_inner).clone()
+        self.heard()
     }
 }
 
-async fn converse(socket: UdpSocket, tone_hz: u32, heard: Arc<Mutex<Heard>>) {
+async fn converse(
+    socket: UdpSocket,
+    tone_hz: u32,
+    heard: Arc<Mutex<Heard>>,
+    told: Arc<Mutex<Option<SocketAddr>>>,
+) {
     let mut buffer = [0; 2_048];
     let mut peer: Option<SocketAddr> = None;
     let mut ticks = tokio::time::interval(Duration::from_millis(20));
-    let mut count = 0_u32;
+    let (audio, mut count) = (tone(tone_hz), 0_u32);
     loop {
         tokio::select! {
             received = socket.recv_from(&mut buffer) => {
@@ -75,8 +92,9 @@ async fn converse(socket: UdpSocket, tone_hz: u32, heard: Arc<Mutex<Heard>>) {
                 heard.lock().unwrap_or_else(PoisonError::into_inner).packets.push(entry);
             }
             _ = ticks.tick() => {
-                let Some(peer) = peer else { continue };
-                let packet = tone_packet(tone_hz, count);
+                let told = *told.lock().unwrap_or_else(PoisonError::into_inner);
+                let Some(peer) = told.or(peer) else { continue };
+                let packet = tone_packet(&audio, tone_hz, count);
                 count += 1;
                 if socket.send_to(&packet, peer).await.is_ok() {
                     heard.lock().unwrap_or_else(PoisonError::into_inner).said_count += 1;
@@ -86,19 +104,23 @@ async fn converse(socket: UdpSocket, tone_hz: u32, heard: Arc<Mutex<Heard>>) {
     }
 }
 
-/// One µ-law packet of a continuous tone.
-fn tone_packet(tone_hz: u32, count: u32) -> Vec<u8> {
+/// One µ-law packet of a continuous tone. `audio` is what [`tone`] gives for it.
+fn tone_packet(audio: &[u8; FRAME_LEN], tone_hz: u32, count: u32) -> Vec<u8> {
     let mut packet = Vec::with_capacity(HEADER_LEN + FRAME_LEN);
     packet.extend_from_slice(&[0x80, if count == 0 { 0x80 } else { 0 }]);
     packet.extend_from_slice(&(count as u16).to_be_bytes());
     packet.extend_from_slice(&count.wrapping_mul(FRAME_LEN as u32).to_be_bytes());
     packet.extend_from_slice(&tone_hz.wrapping_mul(2_654_435_761).to_be_bytes());
-    for index in 0..FRAME_LEN as u32 {
-        // A whole number of periods in each packet, for tones that are multiples of 50 Hz.
-        let phase = f64::from(tone_hz) * f64::from(index) / 8_000.0 * std::f64::consts::TAU;
-        packet.push(ulaw((phase.sin() * 8_000.0) as i16));
-    }
+    packet.extend_from_slice(audio);
     packet
+}
+
+/// The audio of every packet of a tone: a whole number of periods, for tones that are multiples of 50 Hz.
+fn tone(tone_hz: u32) -> [u8; FRAME_LEN] {
+    std::array::from_fn(|index| {
+        let phase = f64::from(tone_hz) * index as f64 / 8_000.0 * std::f64::consts::TAU;
+        ulaw((phase.sin() * 8_000.0) as i16)
+    })
 }
 
 fn ulaw(sample: i16) -> u8 {
@@ -138,7 +160,7 @@ mod tests {
     #[test]
     fn a_tone_is_recognised_and_told_from_all_others() {
         for tone_hz in (400..2_400).step_by(50) {
-            let packet = tone_packet(tone_hz, 3);
+            let packet = tone_packet(&tone(tone_hz), tone_hz, 3);
             for other_hz in (400..2_400).step_by(50) {
                 let share = tone_share(&packet[HEADER_LEN..], other_hz);
                 assert_eq!(share > 0.9, other_hz == tone_hz, "{tone_hz} as {other_hz}: {share}");
@@ -153,7 +175,7 @@ mod tests {
         let ear = Ear::open(400).await.unwrap();
         let peer = UdpSocket::bind(("127.0.0.1", 0)).await.unwrap();
         peer.send_to(b"no audio", ("127.0.0.1", ear.port)).await.unwrap();
-        peer.send_to(&tone_packet(650, 0), ("127.0.0.1", ear.port)).await.unwrap();
+        peer.send_to(&tone_packet(&tone(650), 650, 0), ("127.0.0.1", ear.port)).await.unwrap();
         let mut buffer = [0; 2_048];
         let (length, _) = tokio::time::timeout(Duration::from_secs(10), peer.recv_from(&mut buffer))
             .await

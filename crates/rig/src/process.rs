@@ -160,6 +160,8 @@ impl Process {
             service => command.args(["serve", service]),
         };
         command.arg("--data").arg(&self.data);
+        // As the chart and the systemd units have it.
+        command.env("MIMALLOC_PURGE_DELAY", "0");
         if let Some(config) = &self.config {
             command.arg("--config").arg(config);
         }

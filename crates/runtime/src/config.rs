@@ -166,11 +166,9 @@ impl Settings {
         name: &'static str,
         check: impl FnOnce(&T) -> Result<(), String>,
     ) -> Result<T, ConfigError> {
-        self.known.push(name);
+        let section = self.read(name, true)?;
         let empty = Node::empty_table();
         let node = self.sections.get(name).unwrap_or(&empty);
-        let section =
-            T::deserialize(Reader::new(node, name)).map_err(|error| error.into_config_error(name))?;
         check(&section).map_err(|message| {
             let (key, reason) = message.split_once(": ").unwrap_or(("", &message));
             match node.find(key) {
@@ -182,6 +180,22 @@ impl Settings {
             }
         })?;
         Ok(section)
+    }
+
+    /// Reads the section of a service that runs in another process, so that one file can serve all machines. Names and types must be
+    /// right, but the files with its secrets need not be on this machine, and its values are checked there.
+    ///
+    /// # Errors
+    /// The first value that is unknown or of the wrong type.
+    pub fn section_of_others<T: DeserializeOwned>(&mut self, name: &'static str) -> Result<T, ConfigError> {
+        self.read(name, false)
+    }
+
+    fn read<T: DeserializeOwned>(&mut self, name: &'static str, files: bool) -> Result<T, ConfigError> {
+        self.known.push(name);
+        let empty = Node::empty_table();
+        let node = self.sections.get(name).unwrap_or(&empty);
+        T::deserialize(Reader::new(node, name, files)).map_err(|error| error.into_config_error(name))
     }
 
     /// To be called when every section has been read.

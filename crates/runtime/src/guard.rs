@@ -472,7 +472,7 @@ mod tests {
             (RESERVE, &[Media, Routing], true, "", "goes on"),
             (RESERVE, &[], true, "ours", "CERTIFICATE_NEEDED"),
             (LIST_AGENTS, &[Gateway], true, "", "goes on"),
-            (LIST_AGENTS, &[Media], true, "ours", "NOT_A_CALLER"),
+            (LIST_AGENTS, &[Identity::Billing], true, "ours", "NOT_A_CALLER"),
             (LIST_AGENTS, &[], true, "", "OPERATOR_KEY_NEEDED"),
             (LIST_AGENTS, &[], true, "theirs", "OPERATOR_KEY_NEEDED"),
             (LIST_AGENTS, &[], true, "ours", "goes on"),

@@ -24,6 +24,7 @@ pub mod platform;
 pub mod shutdown;
 pub mod snapshots;
 pub mod spool;
+pub mod stores;
 pub mod telemetry;
 pub mod tls;
 pub mod trail;

@@ -43,9 +43,64 @@ impl Network {
     }
 }
 
+/// Whether an address can be reached from everywhere. The others lead into this machine or the networks around it.
+pub fn is_public(ip: IpAddr) -> bool {
+    match ip.to_canonical() {
+        IpAddr::V4(ip) => {
+            let [a, b, c, _] = ip.octets();
+            let shared = a == 100 && (64..128).contains(&b);
+            let reserved = a == 0 || a >= 240 || (a, b, c) == (192, 0, 0) || (a, b & 0xfe) == (198, 18);
+            !(ip.is_private()
+                || ip.is_loopback()
+                || ip.is_link_local()
+                || ip.is_multicast()
+                || ip.is_documentation()
+                || shared
+                || reserved)
+        }
+        // Of the rest, only this range is given out (IANA, IPv6 global unicast).
+        IpAddr::V6(ip) => {
+            let [first, second, ..] = ip.segments();
+            (first & 0xe000) == 0x2000 && (first, second) != (0x2001, 0x0db8) && first != 0x2002
+        }
+    }
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn addresses_of_the_neighbourhood_are_not_public() {
+        let public = |text: &str| is_public(text.parse().unwrap());
+        for text in ["8.8.8.8", "100.128.0.1", "198.20.0.1", "2a00:1450::1", "::ffff:8.8.8.8"] {
+            assert!(public(text), "{text}");
+        }
+        for text in [
+            "127.0.0.1",
+            "0.0.0.0",
+            "10.1.2.3",
+            "172.16.0.1",
+            "192.168.1.1",
+            "169.254.169.254",
+            "100.64.0.1",
+            "192.0.0.1",
+            "198.18.0.1",
+            "224.0.0.1",
+            "255.255.255.255",
+            "::1",
+            "::",
+            "fe80::1",
+            "fd00::1",
+            "ff02::1",
+            "2001:db8::1",
+            "::ffff:10.0.0.1",
+            "2002:7f00:1::",
+            "64:ff9b::a00:1",
+        ] {
+            assert!(!public(text), "{text}");
+        }
+    }
 
     #[test]
     fn a_network_holds_its_addresses_and_no_others() {

@@ -9,13 +9,38 @@ archive: {bucket: "s3://trunkline/logs", endpoint: "https://minio.storage:9000",
 tls: {enabled: true, issuer: trunkline}
 env: {OTEL_EXPORTER_OTLP_ENDPOINT: "https://collector.monitoring:4317"}
 settings:
-  media: {ring_ms: 500, contact_count_max: 1000}
+  media:
+    ring_ms: 500
+    contact_count_max: 1000
+    trunk_password_dir: /files/trunk-passwords
+    recordings:
+      place: s3://trunkline/recordings
+      key_file: /files/trunkline-recordings/key
+      s3_endpoint: https://minio.storage:9000
+      s3_access_key_id: recordings
+      s3_secret_access_key: {file: /files/trunkline-recordings/secret}
+  gateway:
+    public_address: https://portal.example.com
+    proxies: [10.0.0.0/16]
+    providers:
+    - id: corp
+      name: Example
+      issuer: https://login.example.com
+      client_id: trunkline
+      client_secret: {file: /files/trunkline-login/secret}
+      roles: {supervisors: supervisor}
+  reporting:
+    exports: {mail_host: mail.example.com, mail_from: Reports <reports@example.com>, mail_password: {file: /files/trunkline-mail/password}, mail_user: reports}
   routing: {lease_ttl_ms: 2000}
 media:
   advertised: {node1: 203.0.113.11, node2: 203.0.113.12, node3: 203.0.113.13}
   trunks: [198.51.100.0/24]
   soundsClaim: sounds
+  tlsSecret: trunkline-sip-tls
+  files: [trunk-passwords, trunkline-recordings]
+reporting: {files: [trunkline-mail]}
 gateway:
+  files: [trunkline-login]
   autoscaling: {enabled: true}
   ingress: {enabled: true, className: nginx, host: portal.example.com, tlsSecret: portal-tls}
 networkPolicy: {enabled: true, nodeNetworks: [10.0.0.0/16]}

@@ -51,14 +51,18 @@
 {{- if or (mod (int $ports.rtpMin) 2) (le (int $ports.rtpMax) (int $ports.rtpMin)) }}
 {{- fail (printf "media.ports.rtpMin: must be even, and below media.ports.rtpMax, which is %v" $ports.rtpMax) }}
 {{- end }}
-{{- range $port := list "sip" "grpc" "ops" }}
+{{- $used := list "sip" "grpc" "ops" }}
+{{- if $media.tlsSecret }}{{ $used = append $used "sipTls" }}{{ end }}
+{{- $numbers := list }}
+{{- range $port := $used }}
 {{- $number := int (index $ports $port) }}
+{{- $numbers = append $numbers $number }}
 {{- if and (ge $number (int $ports.rtpMin)) (le $number (int $ports.rtpMax)) }}
 {{- fail (printf "media.ports.%s: %d is among the ports for audio, %v to %v" $port $number $ports.rtpMin $ports.rtpMax) }}
 {{- end }}
 {{- end }}
-{{- if ne 3 (len (uniq (list (int $ports.sip) (int $ports.grpc) (int $ports.ops)))) }}
-{{- fail "media.ports: sip, grpc and ops must differ" }}
+{{- if ne (len $used) (len (uniq $numbers)) }}
+{{- fail (printf "media.ports: %s must differ" (join ", " $used)) }}
 {{- end }}
 {{- range $of := list "media" "gateway" }}
 {{- with index $.Values $of "autoscaling" }}

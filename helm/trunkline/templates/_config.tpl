@@ -4,7 +4,7 @@
 {{- range $key, $value := .keys }}
 {{- $file := and (kindIs "map" $value) (hasKey (default dict (ternary $value dict (kindIs "map" $value))) "file") }}
 {{- if or $file (not (kindIs "map" $value)) }}
-{{ ternary $key (quote $key) (regexMatch "^[a-z_]+$" $key) }} = {{ if $file }}{file = {{ toJson $value.file }}}{{ else }}{{ toJson $value }}{{ end }}
+{{ ternary $key (quote $key) (regexMatch "^[a-z0-9_]+$" $key) }} = {{ include "trunkline.value" $value }}
 {{- end }}
 {{- end }}
 {{- $name := .name }}
@@ -14,6 +14,17 @@
 {{ include "trunkline.section" (dict "name" (printf "%s.%s" $name $key) "keys" $value) }}
 {{- end }}
 {{- end }}
+{{- end }}
+
+{{/* A value on one line of TOML, whatever is in it. */}}
+{{- define "trunkline.value" -}}
+{{- if kindIs "map" . -}}
+{ {{- range $nth, $key := keys . | sortAlpha }}{{ if $nth }}, {{ end }}{{ quote $key }} = {{ include "trunkline.value" (index $ $key) }}{{ end -}} }
+{{- else if kindIs "slice" . -}}
+[{{- range $nth, $item := . }}{{ if $nth }}, {{ end }}{{ include "trunkline.value" $item }}{{ end -}}]
+{{- else -}}
+{{ toJson . }}
+{{- end -}}
 {{- end }}
 
 {{/* How the brokers are reached: as the values say, and with the certificate that Strimzi issues. */}}

@@ -64,9 +64,11 @@ spec:
     whenUnsatisfiable: {{ ternary "DoNotSchedule" "ScheduleAnyway" (default false .zones) }}
     labelSelector: {matchLabels: {{ include "trunkline.selector" (list $root .service) }}}
   {{- if not .apart }}
+  # Two of a kind on one machine would be lost together. Machines that take no pods do not count.
   - topologyKey: kubernetes.io/hostname
     maxSkew: 1
-    whenUnsatisfiable: ScheduleAnyway
+    whenUnsatisfiable: DoNotSchedule
+    nodeTaintsPolicy: Honor
     labelSelector: {matchLabels: {{ include "trunkline.selector" (list $root .service) }}}
   {{- end }}
   {{- end }}
@@ -82,6 +84,8 @@ spec:
     {{- end }}
     env:
     - {name: TRUNKLINE_DATA_DIR, value: /data}
+    # Memory that is free is given back at once. By default a process that rests keeps what it needed at its start.
+    - {name: MIMALLOC_PURGE_DELAY, value: "0"}
     - {name: POD_NAME, valueFrom: {fieldRef: {fieldPath: metadata.name}}}
     - {name: POD_IP, valueFrom: {fieldRef: {fieldPath: status.podIP}}}
     - {name: NODE_NAME, valueFrom: {fieldRef: {fieldPath: spec.nodeName}}}
@@ -113,6 +117,9 @@ spec:
     {{- with .mounts }}
     {{- . | nindent 4 }}
     {{- end }}
+    {{- range $nth, $secret := .of.files }}
+    - {name: files-{{ $nth }}, mountPath: /files/{{ $secret }}, readOnly: true}
+    {{- end }}
     {{- with include "trunkline.mounts" (list $root .service) }}
     {{- trim . | nindent 4 }}
     {{- end }}
@@ -123,6 +130,9 @@ spec:
   {{- end }}
   {{- with .volumes }}
   {{- . | nindent 2 }}
+  {{- end }}
+  {{- range $nth, $secret := .of.files }}
+  - {name: files-{{ $nth }}, secret: {secretName: {{ $secret }}, defaultMode: 0440}}
   {{- end }}
   {{- with include "trunkline.volumes" (list $root .service) }}
   {{- trim . | nindent 2 }}

@@ -1,6 +1,7 @@
 {{- $of := .Values.media }}
 {{- $name := printf "%s-media" (include "trunkline.name" .) }}
 {{- $ports := dict "sip-udp" $of.ports.sip "sip-tcp" $of.ports.sip "grpc" $of.ports.grpc "ops" $of.ports.ops }}
+{{- if $of.tlsSecret }}{{ $_ := set $ports "sip-tls" $of.ports.sipTls }}{{ end }}
 apiVersion: v1
 kind: Service
 metadata: {{- include "trunkline.metadata" (list . "media" "-media") | nindent 2 }}
@@ -10,6 +11,9 @@ spec:
   ports:
   - {name: sip-udp, port: {{ $of.ports.sip }}, protocol: UDP}
   - {name: sip-tcp, port: {{ $of.ports.sip }}}
+  {{- if $of.tlsSecret }}
+  - {name: sip-tls, port: {{ $of.ports.sipTls }}}
+  {{- end }}
   - {name: ops, port: {{ $of.ports.ops }}}
 ---
 # A node keeps its name, its callers' messages and the facts that Kafka has not taken yet: hence a StatefulSet with volumes.
@@ -37,10 +41,20 @@ spec:
   {{- $_ := set $pod "file" "$(NODE_NAME).toml" }}
   {{- $_ := set $pod "nodes" $of.advertised }}
   {{- end }}
+  {{- $mounts := list }}
+  {{- $volumes := list }}
   {{- with $of.soundsClaim }}
-  {{- $_ := set $pod "mounts" "- {name: sounds, mountPath: /sounds, readOnly: true}" }}
-  {{- $_ := set $pod "volumes" (printf "- {name: sounds, persistentVolumeClaim: {claimName: %s, readOnly: true}}" .) }}
+  {{- $mounts = append $mounts "- {name: sounds, mountPath: /sounds, readOnly: true}" }}
+  {{- $volumes = append $volumes (printf "- {name: sounds, persistentVolumeClaim: {claimName: %s, readOnly: true}}" .) }}
   {{- end }}
+  {{- with $of.tlsSecret }}
+  {{- $mounts = append $mounts "- {name: sip-tls, mountPath: /sip-tls, readOnly: true}" }}
+  {{- $volumes = append $volumes (printf "- {name: sip-tls, secret: {secretName: %s, defaultMode: 0440}}" .) }}
+  {{- $listen := printf "media.sip_tls.listen=$(POD_IP):%v" $of.ports.sipTls }}
+  {{- $_ := set $pod "args" (concat $pod.args (list $listen "media.sip_tls.certificate=/sip-tls/tls.crt" "media.sip_tls.key=/sip-tls/tls.key")) }}
+  {{- end }}
+  {{- $_ := set $pod "mounts" (join "\n" $mounts) }}
+  {{- $_ := set $pod "volumes" (join "\n" $volumes) }}
   template: {{- include "trunkline.pod" $pod | nindent 4 }}
 ---
 apiVersion: policy/v1

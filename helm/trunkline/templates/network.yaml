@@ -28,6 +28,9 @@ spec:
   - ports:
     - {port: sip-udp, protocol: UDP}
     - {port: sip-tcp}
+    {{- if $.Values.media.tlsSecret }}
+    - {port: sip-tls}
+    {{- end }}
     - {port: {{ $.Values.media.ports.rtpMin }}, endPort: {{ $.Values.media.ports.rtpMax }}, protocol: UDP}
   {{- end }}
   {{- with index $grpc $service }}

@@ -204,6 +204,7 @@ mod tests {
             leg_id: id("leg_one"),
             party: Party::Agent,
             agent_id: None,
+            dialog: None,
         };
         records.contacts.extend([taken(40, 41, answered), taken(42, 43, call.connected())]);
     }

@@ -4,7 +4,7 @@ use std::fmt::Write as _;
 
 /// A message as it came, in the parts that an answer needs.
 #[derive(Debug)]
-pub(super) struct Message<'a> {
+pub struct Message<'a> {
     start: &'a str,
     headers: Vec<(&'a str, &'a str)>,
 }

@@ -20,8 +20,10 @@ pub const FACTS: u64 = 14;
 const BATCH: u64 = 1_000;
 /// Records on their way to the brokers, in each log.
 const UNDER_WAY_MAX: usize = 2_000;
-/// Former agents.
-const AGENTS: u64 = 100;
+/// Former agents. Each works one of three shifts a day.
+const AGENTS: u64 = 99;
+const SHIFTS: u64 = 3;
+const SHIFT_MS: i64 = 8 * 3_600_000;
 /// 2 January 2026 in UTC, and the time between two calls.
 const BEGIN: i64 = 1_767_312_000_000;
 const SPAN_MS: i64 = 330 * 86_400_000;
@@ -69,6 +71,39 @@ impl<F: WireFact + LogFact> Scribe<F> {
     }
 }
 
+/// The agents who are signed in, day and night.
+struct Shifts<'a> {
+    team: &'a [AgentId],
+    /// The number of the next shift, from the begin of the history.
+    next: i64,
+}
+
+impl Shifts<'_> {
+    /// The agents of a shift.
+    fn members(&self, shift: i64) -> impl Iterator<Item = &AgentId> {
+        let offset = usize::try_from(shift.rem_euclid(SHIFTS as i64)).unwrap_or_default();
+        self.team.iter().skip(offset).step_by(SHIFTS as usize)
+    }
+
+    /// Writes each change of shift up to `at`. Calls that are still talked about end a little later.
+    async fn reach(&mut self, at: i64, agents: &mut Scribe<AgentFact>) -> Result<(), Failure> {
+        while BEGIN + self.next * SHIFT_MS <= at {
+            let change_at = BEGIN + self.next * SHIFT_MS;
+            let gone = self.members(self.next - 1).filter(|_| self.next > 0).map(signed_out);
+            let come = self.members(self.next).map(signed_in);
+            agents.say(change_at, gone.chain(come).collect::<Vec<_>>()).await?;
+            self.next += 1;
+        }
+        Ok(())
+    }
+
+    /// The agent of the present shift that takes a call.
+    fn agent(&self, nth: u64) -> &AgentId {
+        let turn = nth as usize % (self.team.len() / SHIFTS as usize);
+        self.members(self.next - 1).nth(turn).unwrap_or(&self.team[0])
+    }
+}
+
 /// Writes `count` calls.
 ///
 /// # Errors
@@ -78,17 +113,18 @@ pub async fn write(log: &SharedLog, count: u64) -> Result<(), Failure> {
     let mut routing = Scribe::<RoutingFact>::open(log, "routing/0", 1).await?;
     let mut agents = Scribe::<AgentFact>::open(log, "agents", 1).await?;
     let team: Vec<AgentId> = (0..AGENTS).map(|nth| id(&format!("agt_former-{nth:03}"))).collect();
-    agents.say(BEGIN, team.iter().map(signed_in)).await?;
+    let mut shifts = Shifts { team: &team, next: 0 };
     let apart = SPAN_MS / i64::try_from(count.max(1)).map_err(Failure::new)?;
     let mut at = BEGIN;
     for nth in 0..count {
         at = BEGIN + i64::try_from(nth).map_err(Failure::new)? * apart;
+        shifts.reach(at, &mut agents).await?;
         let (company, queue) = QUEUES[(nth % 3) as usize];
         let call = Call {
             company_id: id(company),
             queue_id: id(queue),
             node_id: id("nod_history"),
-            agent_id: team[(nth % AGENTS) as usize].clone(),
+            agent_id: shifts.agent(nth).clone(),
             token: nth + 1,
             enqueued_at: Timestamp(at),
             ..samples::call(&format!("h{nth:012}"))
@@ -117,12 +153,13 @@ pub async fn write(log: &SharedLog, count: u64) -> Result<(), Failure> {
             (contacts.pen, routing.pen) = (Pen::default(), Pen::default());
         }
     }
-    agents.say(at + 200_000, team.iter().map(signed_out)).await?;
+    shifts.reach(at + SHIFT_MS, &mut agents).await?;
+    agents.say(at + SHIFT_MS, team.iter().map(signed_out)).await?;
     agents.settle(0).await?;
     routing.settle(0).await?;
     // Agent-state looks for its last record at its start, behind the last fence. The record names the Raft index that it published.
     let mut last = Scribe::<AgentFact>::open(log, "agents", 2).await?;
-    let mut fact = last.pen.write(at + 200_000, signed_out(&team[0]));
+    let mut fact = last.pen.write(at + SHIFT_MS, signed_out(&team[0]));
     fact.meta.event_id = EventId::from_name("a0-1-1").map_err(Failure::new)?;
     last.write(vec![fact], Vec::new()).await?;
     last.settle(0).await

@@ -12,7 +12,7 @@ use rdkafka::ClientConfig;
 use rdkafka::consumer::{BaseConsumer, Consumer};
 use serde_json::{Value, json};
 use trunkline_rig::http::text;
-use trunkline_rig::{Cluster, Failure, Process, Shape, State, clear, machine, within};
+use trunkline_rig::{Cluster, Failure, Held, Process, Shape, State, clear, machine, within};
 use trunkline_runtime::event_log::settings::{LogSettings, log_settings};
 use trunkline_runtime::event_log::{KafkaLog, SharedLog};
 
@@ -27,7 +27,13 @@ const KEPT_MAX: u64 = 2;
 /// How long the first fold of everything may take.
 const FOLDED_WITHIN: Duration = Duration::from_secs(3_600);
 /// After this time a process that has started needs the memory that it needs.
-const SETTLED: Duration = Duration::from_secs(5);
+const SETTLED: Duration = Duration::from_secs(30);
+/// Shorter histories have no snapshots, and need none.
+const SNAPSHOTS_FROM: u64 = 1_000_000;
+/// What snapshots are taken of.
+const SNAPSHOTS: [&str; 5] = ["media-agents", "media-contacts", "routing", "billing", "reporting"];
+/// The file with the number of facts of the old cluster.
+const FACTS: &str = "facts";
 const LOGS: [&str; 4] = ["contacts", "routing", "agents", "billing"];
 
 /// What to measure.
@@ -39,6 +45,8 @@ pub struct Options {
     pub dir: PathBuf,
     /// Facts in the history, at least.
     pub fact_count: u64,
+    /// Whether the old cluster of the last run is started once more, instead of a new one.
+    pub again: bool,
 }
 
 /// Prints one line of JSON a service, and one for the whole cluster. Gives whether everything is within its bar.
@@ -46,22 +54,15 @@ pub struct Options {
 /// # Errors
 /// When the cluster does not come up.
 pub async fn run(options: Options, out: &mut impl Write) -> Result<bool, Failure> {
-    clear(&options.dir)?;
+    if !options.again {
+        clear(&options.dir)?;
+    }
     let young = young(&options).await?;
-    clear(&options.dir)?;
-
-    let cluster = made(&options).await?;
-    cluster.archive(0, None)?;
-    let call_count = options.fact_count.div_ceil(history::FACTS);
-    let began = Instant::now();
-    let settings = log_settings(&cluster.dir, None, &[]).map_err(Failure::new)?;
-    history::write(&open(&settings).await?, call_count).await?;
-    eprintln!("wrote {call_count} calls in {:.0} s", began.elapsed().as_secs_f64());
-    let began = Instant::now();
-    begin(&cluster).await?;
-    eprintln!("the first start took {:.0} s", began.elapsed().as_secs_f64());
+    let (cluster, fact_count) = if options.again { old(&options).await? } else { aged(&options).await? };
     let (record_count, kept) = cut(&cluster).await?;
-    copied(&cluster).await?;
+    if record_count >= SNAPSHOTS_FROM {
+        copied(&cluster).await?;
+    }
     let before = figures(&cluster).await?;
 
     for process in &cluster.processes {
@@ -70,7 +71,9 @@ pub async fn run(options: Options, out: &mut impl Write) -> Result<bool, Failure
     }
     let ready = start(&cluster, FOLDED_WITHIN).await?;
     tokio::time::sleep(SETTLED).await;
-    let (after, memory) = (figures(&cluster).await?, memory(&cluster));
+    // Before anything is asked: the caches of the young cluster are as empty.
+    let memory = memory(&cluster);
+    let after = figures(&cluster).await?;
     let mut pass = true;
     let mut tell = |case: &str, figures: Value, within: bool| {
         let build = if cfg!(debug_assertions) { "debug" } else { "release" };
@@ -89,7 +92,7 @@ pub async fn run(options: Options, out: &mut impl Write) -> Result<bool, Failure
         tell(name, figures, within)?;
     }
     let figures = json!({
-        "facts": call_count * history::FACTS, "records": record_count, "records_kept": kept, "same_figures": after == before,
+        "facts": fact_count, "records": record_count, "records_kept": kept, "same_figures": after == before,
     });
     tell("history", figures, after == before && kept * 100 <= record_count * KEPT_MAX)?;
     if after != before {
@@ -99,9 +102,37 @@ pub async fn run(options: Options, out: &mut impl Write) -> Result<bool, Failure
     Ok(pass)
 }
 
-async fn made(options: &Options) -> Result<trunkline_rig::Held, Failure> {
+/// A cluster that has folded a long history, with the number of its facts.
+async fn aged(options: &Options) -> Result<(Held, u64), Failure> {
+    let cluster = made(&options.dir, options).await?;
+    cluster.archive(0, None)?;
+    let call_count = options.fact_count.div_ceil(history::FACTS);
+    let began = Instant::now();
+    let settings = log_settings(&cluster.dir, None, &[]).map_err(Failure::new)?;
+    history::write(&open(&settings).await?, call_count).await?;
+    eprintln!("wrote {call_count} calls in {:.0} s", began.elapsed().as_secs_f64());
+    let began = Instant::now();
+    begin(&cluster).await?;
+    eprintln!("the first start took {:.0} s", began.elapsed().as_secs_f64());
+    let fact_count = call_count * history::FACTS;
+    std::fs::write(options.dir.join(FACTS), fact_count.to_string())?;
+    Ok((cluster, fact_count))
+}
+
+/// The cluster of the last run.
+async fn old(options: &Options) -> Result<(Held, u64), Failure> {
+    let fact_count =
+        std::fs::read_to_string(options.dir.join(FACTS))?.trim().parse().map_err(Failure::new)?;
+    let mut cluster = Cluster::open(&options.dir.join("data"))?;
+    cluster.program = options.program.canonicalize()?;
+    let cluster = cluster.hold();
+    cluster.up().await?;
+    Ok((cluster, fact_count))
+}
+
+async fn made(dir: &Path, options: &Options) -> Result<Held, Failure> {
     let shape = Shape { voters: 1, brokers: 1, media: 1, routing: 1, ..Shape::default() };
-    Ok(Cluster::make(&options.dir.join("data"), &options.program, shape).await?.hold())
+    Ok(Cluster::make(&dir.join("data"), &options.program, shape).await?.hold())
 }
 
 async fn open(settings: &LogSettings) -> Result<SharedLog, Failure> {
@@ -110,7 +141,9 @@ async fn open(settings: &LogSettings) -> Result<SharedLog, Failure> {
 
 /// The memory that each process of a young cluster needs after a start.
 async fn young(options: &Options) -> Result<BTreeMap<String, u64>, Failure> {
-    let cluster = made(options).await?;
+    let dir = options.dir.join("young");
+    clear(&dir)?;
+    let cluster = made(&dir, options).await?;
     begin(&cluster).await?;
     for process in &cluster.processes {
         process.kill().await?;
@@ -119,6 +152,7 @@ async fn young(options: &Options) -> Result<BTreeMap<String, u64>, Failure> {
     tokio::time::sleep(SETTLED).await;
     let memory = memory(&cluster);
     cluster.down().await?;
+    clear(&dir)?;
     Ok(memory)
 }
 
@@ -198,16 +232,22 @@ async fn copied(cluster: &Cluster) -> Result<(), Failure> {
     let mut last = (Instant::now(), Vec::new());
     within(FOLDED_WITHIN, "snapshots that stay as they are", async || {
         let mut files = Vec::new();
-        list(&cluster.dir.join("archive"), &mut files)?;
+        list(&cluster.dir.join("archive"), &mut files).map_err(|error| error.to_string())?;
         if files != last.1 {
             last = (Instant::now(), files);
         }
-        match last.0.elapsed() > Duration::from_secs(30) {
-            true => Ok(()),
-            false => Err(Failure::new("they change")),
+        let taken = |name: &&str| files_have(&last.1, name);
+        match SNAPSHOTS.iter().find(|name| !taken(name)) {
+            Some(name) => Err(format!("{name} has none")),
+            None if last.0.elapsed() <= Duration::from_secs(30) => Err("they change".to_owned()),
+            None => Ok(()),
         }
     })
     .await
+}
+
+fn files_have(files: &[(PathBuf, std::time::SystemTime)], name: &str) -> bool {
+    files.iter().any(|(path, _)| path.to_string_lossy().contains(&format!("/snapshots/{name}")))
 }
 
 /// Every file of snapshots, with the time of its last change.

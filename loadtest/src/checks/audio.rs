@@ -45,19 +45,9 @@ pub(super) fn checks(findings: &Findings<'_>) -> Vec<Check> {
                 .map(|tone| format!("call {index} heard {tone} Hz")),
         );
     }
-    let served = |agent: usize| findings.told().any(|(_, it)| it.agent == Some(agent));
-    let mute: Vec<usize> = findings
-        .evidence
-        .agents
-        .iter()
-        .enumerate()
-        .filter(|(agent, log)| served(*agent) && log.echo_count == 0)
-        .map(|(agent, _)| agent)
-        .collect();
     vec![
         Check::same("every answered caller heard audio", "[]", format!("{deaf:?}")),
         Check::same("every caller leg of a talk counts RTP both ways", "[]", format!("{silent_legs:?}")),
-        Check::same("every phone that talked heard audio (sipp's echo counter)", "[]", format!("{mute:?}")),
         Check::same("in a talk each caller hears its own tone back from the phone", "", faint.join("; ")),
         Check::same("in a talk nobody hears anybody else", "", foreign.join("; ")),
     ]

@@ -52,7 +52,6 @@ fn plan_and_evidence() -> (Plan, Evidence) {
             message("BYE", Some(200), false, 5_001),
         ],
         callers: [("x".to_owned(), caller)].into(),
-        echo_count: 150,
     };
     (plan, evidence)
 }
@@ -229,7 +228,6 @@ fn a_wrong_invoice_is_found() {
 fn broken_calls_and_audio_are_found() {
     planted(|it| it.callers[0].code = 1, |_| {}, &["every sipp caller"]);
     planted(|it| it.agents[0].code = 1, |_| {}, &["every sipp phone"]);
-    planted(|it| it.agents[0].echo_count = 0, |_| {}, &["every phone that talked"]);
     planted(|it| it.heard[0].packets.truncate(120), |_| {}, &["in a talk each caller hears its own tone"]);
     planted(
         |it| it.heard[0].packets.clear(),

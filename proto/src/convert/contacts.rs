@@ -1,6 +1,6 @@
 //! Converts the facts of the contacts log.
 
-use trunkline_domain::facts::{About, CallFailure, ContactFact, FlowOutReason, OfferFailure};
+use trunkline_domain::facts::{About, CallFailure, ContactFact, FlowOutReason, OfferFailure, SipDialog};
 use trunkline_domain::vocabulary::{ContactEndCause, Listening, Owner, Party, RecordingEnd};
 
 use super::plan::plain;
@@ -8,11 +8,11 @@ use super::{DecodeError, Field};
 use crate::contacts::v1 as wire;
 
 facts! {
-    ContactFact as contact_fact, body Contacts, schema version 7 by version_of;
-    ContactArrived { contact_id, company_id, caller, dialled, node_id, sip_call_id, flow_id, directory_revision }
+    ContactFact as contact_fact, body Contacts, schema version 8 by version_of;
+    ContactArrived { contact_id, company_id, caller, dialled, node_id, sip_call_id, flow_id, directory_revision, forwarded_by }
     ContactDescribed { contact_id, about }
     BusinessHoursChecked { contact_id, calendar_id, open }
-    LegAnswered { contact_id, leg_id, party, agent_id }
+    LegAnswered { contact_id, leg_id, party, agent_id, dialog }
     PromptStarted { contact_id, prompt }
     PromptFinished { contact_id, prompt, played_ms }
     ContactQueueRequested {
@@ -31,7 +31,7 @@ facts! {
     ContactAbandoned { contact_id, company_id, queue_id, visit, waited_ms }
     ContactFlowedOut { contact_id, company_id, queue_id, visit, waited_ms, reason }
     ConsultationRequested {
-        contact_id, company_id, queue_id, visit, agent_id, colleague_id, node_id | enqueued_at as enqueued_at_ms
+        contact_id, company_id, queue_id, visit, agent_id, colleague_id, node_id, taken_over | enqueued_at as enqueued_at_ms
     }
     ConsultationBegan { contact_id, company_id, queue_id, visit, offer_id, agent_id, leg_id, rang_ms }
     ConsultationEnded { contact_id, visit, agent_id, talked_ms, by }
@@ -39,8 +39,9 @@ facts! {
     ContactTransferred { contact_id, company_id, queue_id, agent_id, to_queue_id, to_agent_id, to_number }
     KeyPressed { contact_id, queue_id, visit, key }
     FlowEntered { contact_id, company_id, flow_id }
+    FlowStepTaken { contact_id, company_id, flow_id, step, outcome, digits, language }
     OutsideCalled { contact_id, company_id, leg_id, number }
-    OutsideConnected { contact_id, company_id, queue_id, visit, leg_id, rang_ms }
+    OutsideConnected { contact_id, company_id, queue_id, visit, leg_id, rang_ms, dialog }
     OutsideFailed { contact_id, leg_id, reason, rang_ms }
     OutsideDisconnected { contact_id, company_id, queue_id, visit, leg_id, talked_ms, by }
     CallbackPromised {
@@ -49,6 +50,7 @@ facts! {
     }
     CallbackBegun { contact_id, leg_id | attempt as attempt_count }
     CallbackFailed { contact_id, leg_id, reason, rang_ms }
+    VoicemailBegun { contact_id, company_id }
     VoicemailLeft { contact_id, company_id, queue_id, visit, node_id, recorded_ms, byte_count, sha256 }
     RecordingStarted { contact_id, company_id, queue_id, recording, by }
     RecordingPaused { contact_id, recording }
@@ -64,9 +66,10 @@ facts! {
 /// written, or arranged for a time, and have owners; a reader before it would give them to whoever is free. Callers leave messages.
 /// Version 5: callbacks are called off. Version 6: agents consult others and hand callers on. A reader before it would count one agent
 /// where two work. Numbers are as trunks sent them when their country is not known. Version 7: conversations are recorded. A reader before it would let a recording go
-/// on for ever.
+/// on for ever. Version 8: callers take the steps of flows, and it is told when a message begins. A reader before it does not know those facts.
 fn version_of(fact: &ContactFact) -> u32 {
     match fact {
+        ContactFact::FlowStepTaken { .. } | ContactFact::VoicemailBegun { .. } => 8,
         ContactFact::RecordingStarted { .. }
         | ContactFact::RecordingPaused { .. }
         | ContactFact::RecordingResumed { .. }
@@ -130,6 +133,34 @@ impl Field for Option<Owner> {
 
     fn from_wire(wire: Self::Wire, field: &'static str) -> Result<Self, DecodeError> {
         wire.map(|it| Field::from_wire(Some(it), field)).transpose()
+    }
+}
+
+message!(SipDialog {
+    call_id,
+    local,
+    remote,
+    remote_target,
+    route_set,
+    cseq,
+    peer,
+    transport,
+    behind_nat,
+    session_id,
+    payload_type,
+    withheld
+});
+
+/// Written under every version: a reader that does not know it takes no calls over, and misunderstands nothing.
+impl Field for Option<Box<SipDialog>> {
+    type Wire = Option<wire::SipDialog>;
+
+    fn to_wire(&self) -> Self::Wire {
+        self.as_ref().and_then(|it| it.as_ref().to_wire())
+    }
+
+    fn from_wire(wire: Self::Wire, field: &'static str) -> Result<Self, DecodeError> {
+        wire.map(|it| Field::from_wire(Some(it), field).map(Box::new)).transpose()
     }
 }
 

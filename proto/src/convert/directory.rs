@@ -16,7 +16,7 @@ use super::{DecodeError, Field};
 use crate::directory::v1 as wire;
 
 facts! {
-    DirectoryFact as directory_fact, body Directory, schema version 13 by version_of;
+    DirectoryFact as directory_fact, body Directory, schema version 14 by version_of;
     RevisionApplied { revision, author, source_sha256 | effective_at as effective_at_ms }
     DefinitionRetired { kind, key }
     RevisionWithdrawn { | effective_at as effective_at_ms }
@@ -57,11 +57,13 @@ facts! {
 /// Version 12: queues are recorded, and companies say how long recordings are kept. A reader before it would record nothing and delete
 /// what is to be kept.
 /// Version 13: new calls are divided among sites. A reader before it does not know this fact.
+/// Version 14: flows have steps and surveys. A reader before it would send every caller to the queue.
 fn version_of(fact: &DirectoryFact) -> u32 {
     let below = |skill: &SkillLevel| skill.level < LEVEL_MAX;
     let plain_trunk =
         |it: &Trunk| it.number_plan.is_none() && it.user.is_empty() && !it.registers && it.weight == 0;
     match fact {
+        DirectoryFact::FlowDefined(it) if !it.steps.is_empty() || it.survey_flow_id.is_some() => 14,
         DirectoryFact::TrafficMoved { .. } => 13,
         DirectoryFact::QueueDefined(it) if it.recording != RecordingRule::Never => 12,
         DirectoryFact::CompanyDefined(it) if it.recording_day_count != 0 || it.recordings_held => 12,
@@ -223,7 +225,9 @@ message!(Flow {
     closed_to,
     greeting_prompt,
     music,
-    queue_id
+    queue_id,
+    steps,
+    survey_flow_id
 });
 message!(Number { number, company_id, flow_id });
 message!(Agent {

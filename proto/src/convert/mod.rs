@@ -26,6 +26,7 @@ mod directory;
 mod error;
 mod exit;
 mod field;
+mod flow;
 mod meta;
 mod parties;
 mod plan;

@@ -7,14 +7,16 @@ use super::{all_of, clock, seconds, short, words};
 
 pub(super) fn contact(fact: &Fact) -> String {
     match fact {
-        Fact::ContactArrived { company_id, caller, dialled, node_id, flow_id, .. } => {
+        Fact::ContactArrived { company_id, caller, dialled, node_id, flow_id, forwarded_by, .. } => {
             let (caller, dialled) = (number(caller, "unknown caller"), number(dialled, "an unknown number"));
             let whose = match (company_id, flow_id) {
                 (Some(company), Some(flow)) => format!("for {}, flow {}", short(company), short(flow)),
                 (Some(company), None) => format!("for {}", short(company)),
                 (None, _) => "for nobody we know".to_owned(),
             };
-            format!("arrived from {caller} to {dialled} {whose}, on {}", short(node_id))
+            let forwarded =
+                forwarded_by.as_ref().map(|by| format!(", forwarded by {by}")).unwrap_or_default();
+            format!("arrived from {caller} to {dialled} {whose}{forwarded}, on {}", short(node_id))
         }
         Fact::ContactDescribed { about, .. } => format!("is {}", thing(about.channel)),
         Fact::BusinessHoursChecked { calendar_id, open, .. } => {
@@ -78,6 +80,13 @@ pub(super) fn contact(fact: &Fact) -> String {
             format!("pressed {key} in {}, visit {visit}", short(queue_id))
         }
         Fact::FlowEntered { flow_id, .. } => format!("goes through {}", short(flow_id)),
+        Fact::FlowStepTaken { flow_id, step, outcome, digits, language, .. } => {
+            let outcome = if outcome.is_empty() { String::new() } else { format!(": {outcome}") };
+            let typed =
+                if digits.is_empty() { String::new() } else { format!(", typed {} digits", digits.len()) };
+            let heard = if language.is_empty() { String::new() } else { format!(", prompts in {language}") };
+            format!("took step {step} of {}{outcome}{typed}{heard}", short(flow_id))
+        }
         Fact::OutsideCalled { number, .. } => format!("{number} is called"),
         Fact::OutsideConnected { queue_id, rang_ms, .. } => {
             format!("connected with a number outside from {}, rang {}", short(queue_id), seconds(*rang_ms))
@@ -97,6 +106,9 @@ pub(super) fn contact(fact: &Fact) -> String {
             let whose =
                 owner.as_ref().map(|it| format!(", {} first", short(&it.agent_id))).unwrap_or_default();
             format!("is called back at {number} by {}{from}{whose}, {first}", short(queue_id))
+        }
+        Fact::ConsultationRequested { agent_id, colleague_id, taken_over: true, .. } => {
+            format!("{} takes the caller over from {}", short(colleague_id), short(agent_id))
         }
         Fact::ConsultationRequested { agent_id, colleague_id, .. } => {
             format!("{} asks for {}", short(agent_id), short(colleague_id))
@@ -121,6 +133,7 @@ pub(super) fn contact(fact: &Fact) -> String {
         Fact::CallbackFailed { reason, rang_ms, .. } => {
             format!("was not reached after {}: {}", seconds(*rang_ms), words(reason.as_str()))
         }
+        Fact::VoicemailBegun { .. } => "leaves a message".to_owned(),
         Fact::VoicemailLeft { node_id, recorded_ms, byte_count, .. } => {
             format!("left a message of {}, {byte_count} bytes on {}", seconds(*recorded_ms), short(node_id))
         }
@@ -178,10 +191,10 @@ pub(super) fn failure(failure: OfferFailure) -> &'static str {
     }
 }
 
-/// What a contact is that nobody called for.
+/// What a contact is that has been described. A call may have been described by its flow, or by an agent.
 fn thing(channel: Channel) -> &'static str {
     match channel {
-        Channel::Voice => "a call that was arranged",
+        Channel::Voice => "a call",
         Channel::Chat => "a chat",
         Channel::Email => "a letter",
         Channel::Task => "a task",

@@ -7,3 +7,4 @@ mod decode;
 mod golden;
 mod lint;
 mod prose;
+mod standards;

@@ -253,11 +253,12 @@ impl AgentStateService for Service {
         &self,
         request: Request<api::ListAgentsRequest>,
     ) -> Result<Response<api::ListAgentsResponse>, Status> {
-        let stale = request.into_inner().stale_ok;
+        let api::ListAgentsRequest { stale_ok: stale, agent_ids } = request.into_inner();
         let other = self.confirmed(stale).await?;
         let view = self.consensus.machine().view();
         let state = view.machine.state();
-        let agents = all_agents(state);
+        let mut agents = all_agents(state);
+        agents.retain(|it| agent_ids.is_empty() || agent_ids.contains(&it.agent_id));
         let raft_index = view.last_applied.map_or(0, |log_id| log_id.index);
         let answer = api::ListAgentsResponse {
             agents,

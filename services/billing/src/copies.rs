@@ -1,26 +1,29 @@
 //! Copies of the ledger's store, beside the archive of the logs.
 
 use std::path::Path;
+use std::sync::Arc;
 
-use trunkline_domain::vocabulary::{Cell, LogName};
+use trunkline_domain::vocabulary::Cell;
 use trunkline_runtime::error_chain;
 use trunkline_runtime::platform::Platform;
 use trunkline_runtime::shutdown::Shutdown;
 use trunkline_runtime::snapshots::{CopiedStore, fetch_store};
+use trunkline_runtime::stores::Coming;
 
 use crate::store::VERSION;
 use crate::view::SharedView;
 
-/// A copy is made after so many new records of the billing log: there are several times as many in the logs that billing reads.
-const EVERY_COUNT: u64 = 20_000;
+/// A copy is made after so many new records of the logs that billing reads. Its own log says little: one record can price thousands of
+/// calls.
+const EVERY_COUNT: u64 = 100_000;
 
 fn name() -> String {
     format!("billing.v{VERSION}")
 }
 
-/// Puts the newest copy at `path`, when there is no store and one is kept.
-pub(crate) async fn fetch(platform: &Platform, path: &Path) {
-    fetch_store(platform, [name()], path).await;
+/// Lets the newest copy come to `path`, when there is no store and one is kept.
+pub(crate) async fn fetch(platform: &Platform, path: &Path) -> Option<Arc<Coming>> {
+    fetch_store(platform, [name()], path).await
 }
 
 /// Copies the store whenever enough was entered since the last copy, until shutdown begins.
@@ -29,12 +32,13 @@ pub(crate) fn begin(platform: &Platform, shutdown: &Shutdown, view: &SharedView)
     let read = move |cell| {
         let store = counted.lock().store.clone();
         // A store that cannot be read is not copied.
-        let read = store.read_to("ledger", LogName::Billing, cell).ok().flatten();
-        read.map_or(0, |read| read.mark.position.0 + 1)
+        let marks = store.hand(cell).ok().flatten().map(|hand| hand.marks.0).unwrap_or_default();
+        marks.iter().filter(|((_, of), _)| *of == cell).map(|(_, mark)| mark.position.0 + 1).sum::<u64>()
     };
     let behind = view.clone();
     let store = CopiedStore {
         name: name(),
+        path: platform.data_dir.join("billing").join("ledger.redb"),
         aside: platform.data_dir.join("billing").join("ledger.copy"),
         every_count: EVERY_COUNT,
         // A store that is behind is no better than an older copy.

@@ -70,8 +70,17 @@ pub async fn run(
     let address = listener.local_addr().map_err(ServeError::Listen)?.to_string();
     let cell_count = platform.log.cell_count();
     let path = platform.data_dir.join("billing").join("ledger.redb");
-    copies::fetch(&platform, &path).await;
+    let coming = copies::fetch(&platform, &path).await;
     let store = tokio::task::spawn_blocking(move || Store::open_or_quarantine(&path)).await??;
+    if let Some(coming) = coming {
+        let (store, group) = (store.clone(), shutdown.clone());
+        shutdown.spawn("billing/copy", async move {
+            tokio::select! {
+                () = group.begun() => {}
+                () = coming.damaged() => store.flaw_found(),
+            }
+        });
+    }
     let view = SharedView::new(store, platform.health.component("billing"), cell_count);
     copies::begin(&platform, &shutdown, &view);
     let (keeper, component) = ((platform.clone(), view.clone(), shutdown.clone()), "billing/store");

@@ -5,6 +5,7 @@
 
 mod contracts;
 mod draft;
+mod flows;
 mod keys;
 mod lower;
 mod numbers;
@@ -35,7 +36,11 @@ pub const DOCUMENT_BYTES_MAX: usize = 1024 * 1024;
 /// Every part of a document with its keys, for people who write one.
 pub fn reference() -> impl Iterator<Item = &'static Part> {
     let parts = schema::PARTS.iter().chain(schema::QUEUE_PARTS);
-    parts.chain(schema::CONTRACT_PARTS).chain(schema::TERM_PARTS).chain(schema::PARTY_PARTS)
+    parts
+        .chain(schema::CONTRACT_PARTS)
+        .chain(schema::TERM_PARTS)
+        .chain(schema::PARTY_PARTS)
+        .chain(schema::FLOW_PARTS)
 }
 
 /// What a document says, and where it says it.

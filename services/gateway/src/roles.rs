@@ -39,6 +39,7 @@ const TABLE: &[(Method, &str, [Reach; 4])] = &[
     (Method::GET, "/v1/agents/{agent_id}/contacts/", [All, Itself, No, No]),
     (Method::GET, "/v1/agents:watch", [All, Itself, No, No]),
     (Method::GET, "/v1/agents", [All, No, No, No]),
+    (Method::POST, "/v1/contacts/{contact_id}:takeOver", [All, No, No, No]),
     (Method::POST, "/v1/contacts/{contact_id}:take", [All, Itself, No, No]),
     (Method::POST, "/v1/contacts/{contact_id}:decline", [All, Itself, No, No]),
     (Method::POST, "/v1/contacts/{contact_id}:complete", [All, Itself, No, No]),

@@ -5,19 +5,20 @@ use std::sync::PoisonError;
 use tokio::sync::oneshot;
 use trunkline_domain::directory::Directory;
 use trunkline_domain::facts::NumberPlan;
-use trunkline_domain::media::{Input, Invited, Plan, Service};
-use trunkline_domain::vocabulary::{Cell, CompanyId, ContactEndCause, Millis, PhoneNumber, Timestamp};
+use trunkline_domain::media::{Input, Invited, Plan, Service, Ways, shown_as};
+use trunkline_domain::vocabulary::{
+    AgentId, Cell, CompanyId, ContactEndCause, Millis, NodeId, OfferId, PhoneNumber, Timestamp,
+};
 use trunkline_runtime::mint::Mint;
 use trunkline_runtime::telemetry::names::attribute;
 
-use crate::legs::{CODECS, CallerLeg, Incoming, Session};
-use crate::lookup::Lookup;
+use crate::legs::{AgentLeg, CODECS, CallerLeg, Incoming, OutsideLeg, Session, audio_near};
 use crate::node::Node;
 use crate::numbers;
 use crate::sip::dialog::Dialog;
-use crate::sip::fields::{NameAddr, Uri};
+use crate::sip::fields::{NameAddr, Uri, param};
 use crate::sip::message::Message;
-use crate::sip::stack::{ServerTransaction, lock};
+use crate::sip::stack::{Peer, ServerTransaction, lock};
 use crate::stream::FactStream;
 use crate::trace::Trace;
 
@@ -40,6 +41,27 @@ pub(crate) struct Arrival {
     pub shown_as: String,
     /// Told when the contact's first facts are in the log.
     pub begun: Option<oneshot::Sender<()>>,
+    /// The other side of a call that goes on after the loss of its node.
+    pub other: OtherLeg,
+}
+
+/// The leg that the caller of a lost node talks to.
+#[derive(Default)]
+pub(crate) struct OtherLeg {
+    pub agent: Option<(OfferId, AgentLeg)>,
+    pub outside: Option<OutsideLeg>,
+    /// The agent's reservation.
+    pub reserved: Option<Held>,
+}
+
+/// A reservation that the lost node had.
+pub(crate) struct Held {
+    pub offer_id: OfferId,
+    pub agent_id: AgentId,
+    pub token: u64,
+    pub from: NodeId,
+    /// Whether one party holds the other.
+    pub on_hold: bool,
 }
 
 /// What the directory says about a call.
@@ -56,22 +78,23 @@ pub(crate) fn arrive(node: &Node, transaction: ServerTransaction) -> Arrival {
     let contact_id = node.platform.mint.contact();
     let trace = Trace::begin(&node.platform.telemetry, &contact_id, "");
     let withheld = withholds(&invite);
-    let (caller_number, dialled, found, shared, directory_revision) = {
+    let (caller_number, dialled, forwarded_by, found, shared, directory_revision) = {
         let directory = node.directory.read().unwrap_or_else(PoisonError::into_inner);
         let trunk = numbers::trunk_at(&directory, &lock(&node.trunks), source.address.ip(), at);
         let plan = trunk.and_then(|trunk| trunk.number_plan.as_ref());
         let dialled = dialled(&invite, plan, &directory, at);
         let caller_number = calling(&invite, plan, dialled.as_ref());
+        let forwarded_by = forwarded_by(&invite, plan, dialled.as_ref());
         let mint = &node.platform.mint;
         let ring_ms = node.config.ring_ms;
         let caller = Caller { number: caller_number.as_ref(), withheld };
         let found = look_up(&directory, mint, caller, dialled.as_ref(), ring_ms, at);
         let shared = directory.companies(at).nth(1).is_some();
-        (caller_number, dialled, found, shared, directory.revision())
+        (caller_number, dialled, forwarded_by, found, shared, directory.revision())
     };
     let Found { mut plan, cell, shown_as } = found;
     let to_tag = node.stack.unique();
-    let dialog = Dialog::of_caller(&invite, &to_tag, source);
+    let dialog = Dialog::of_caller(&invite, &to_tag, source.clone());
     let sip_call_id: String = invite.call_id().chars().take(200).collect();
     trace.note(attribute::SIP_CALL_ID, invite.call_id());
     let (mut session, mut description) = (None, String::new());
@@ -87,7 +110,7 @@ pub(crate) fn arrive(node: &Node, transaction: ServerTransaction) -> Arrival {
         } else if dialog.is_none() {
             plan = refuse(ContactEndCause::SignallingFailed, Some(400));
         } else {
-            match describe(node, &invite) {
+            match describe(node, &invite, &source) {
                 Ok((ours, text)) => (session, description) = (Some(ours), text),
                 Err(status) => {
                     let overloaded = status == 503;
@@ -109,6 +132,7 @@ pub(crate) fn arrive(node: &Node, transaction: ServerTransaction) -> Arrival {
         settled: false,
         bye_waits: None,
         play_count: 0,
+        ringing: None,
     };
     let company_id = match &plan {
         Plan::Serve(service) => Some(service.company_id.clone()),
@@ -119,8 +143,10 @@ pub(crate) fn arrive(node: &Node, transaction: ServerTransaction) -> Arrival {
         node_id: node.platform.node_id.clone(),
         leg_id: node.platform.mint.leg(),
         sip_call_id,
-        caller: caller_number.clone(),
+        // Clients read it in lists, reports and exports. Where the caller withholds its number, only this node knows it.
+        caller: caller_number.clone().filter(|_| !withheld),
         dialled: dialled.clone(),
+        forwarded_by,
         directory_revision,
         plan,
     };
@@ -136,6 +162,7 @@ pub(crate) fn arrive(node: &Node, transaction: ServerTransaction) -> Arrival {
         at,
         shown_as,
         begun: None,
+        other: OtherLeg::default(),
     }
 }
 
@@ -182,7 +209,8 @@ fn look_up(
     let flow = directory.flow(&flow_id, at);
     let queue = flow.and_then(|flow| directory.queue(&flow.queue_id, at));
     let (Some(flow), Some(queue)) = (flow, queue) else { return unknown() };
-    let (service, shown_as) = Lookup::new(directory, mint, at).service(company, flow, queue);
+    let service = Ways::new(directory, at, &|| mint.leg()).service(company, flow, queue);
+    let shown_as = shown_as(company, queue);
     let service = Service { ring_ms: Millis(ring_ms), ..service };
     Found { plan: Plan::Serve(Box::new(service)), cell: company.cell, shown_as }
 }
@@ -190,15 +218,18 @@ fn look_up(
 /// Opens ports for the caller's audio, and writes the body of our 200.
 ///
 /// # Errors
-/// The status to refuse the call with: 503 without free ports, 488 when we share no codec with the caller.
-fn describe(node: &Node, invite: &Message) -> Result<(Session, String), u16> {
-    let media = node.plane.allocate(node.rtp_ip).map_err(|error| {
+/// The status to refuse the call with: 503 without free ports, 488 when we share no codec or encryption with the caller.
+fn describe(node: &Node, invite: &Message, source: &Peer) -> Result<(Session, String), u16> {
+    let home = audio_near(node, &invite.body, source);
+    let media = node.plane.allocate(home.ip).map_err(|error| {
         tracing::warn!(%error, "could not open audio ports for a caller");
         503u16
     })?;
-    let random = node.platform.mint.random();
-    let mut session = Session::new(media, node.stack.advertised().ip(), random, CODECS.to_vec());
-    let description = if invite.body.is_empty() { Ok(session.offer()) } else { session.answer(&invite.body) };
+    let mut session = Session::new(media, home.advertised, &node.platform.mint, CODECS.to_vec());
+    let description = match invite.body.is_empty() {
+        true => Ok(session.offer_over(source.transport)),
+        false => session.answer(&invite.body),
+    };
     match description {
         Ok(description) => Ok((session, description)),
         Err(()) => {
@@ -221,6 +252,27 @@ fn calling(
         .map(String::as_str)
         .chain(invite.value("from"))
         .find_map(|value| numbers::of_uri(plan, &NameAddr::parse(value)?.uri, dialled))
+}
+
+/// The number that forwarded the call here: the last one in Diversion (RFC 5806) or History-Info (RFC 7044), unless it is withheld.
+fn forwarded_by(
+    invite: &Message,
+    plan: Option<&NumberPlan>,
+    dialled: Option<&PhoneNumber>,
+) -> Option<PhoneNumber> {
+    let number = |value: &String| {
+        let shown = param(value, "privacy").is_none_or(|it| it.eq_ignore_ascii_case("off"));
+        let uri = NameAddr::parse(value).filter(|_| shown)?.uri;
+        let (uri, headers) = uri.split_once('?').unwrap_or((&uri, ""));
+        let private = headers.to_ascii_lowercase().contains("privacy=");
+        numbers::of_uri(plan, uri, dialled).filter(|it| !private && Some(it) != dialled)
+    };
+    // The newest diversion comes first, and the newest entry of the history last.
+    let diversion = invite.list("diversion");
+    match diversion.first() {
+        Some(newest) => number(newest),
+        None => invite.list("history-info").iter().rev().find_map(number),
+    }
 }
 
 /// Whether the caller withholds its number: it asks for privacy (RFC 3323 §4.2, RFC 3325 §9.3), or From is anonymous
@@ -283,6 +335,29 @@ fn ours(uri: &str, plan: Option<&NumberPlan>, directory: &Directory, at: Timesta
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn the_number_that_forwarded_a_call_is_read_unless_it_is_withheld() {
+        use trunkline_domain::samples::phone;
+
+        let dialled = phone("+493023125100");
+        for (name, value, found) in [
+            ("Diversion", "<sip:+49305550@c>;reason=no-answer, <sip:+49307770@c>", Some("+49305550")),
+            ("Diversion", "<sip:+49305550@c>;privacy=off", Some("+49305550")),
+            ("Diversion", "<sip:+49305550@c>;privacy=full", None),
+            (
+                "History-Info",
+                "<sip:+49305550@c?Reason=SIP%3Bcause%3D302>;index=1, <sip:+493023125100@us>;index=1.1",
+                Some("+49305550"),
+            ),
+            ("History-Info", "<sip:+49305550@c?Privacy=history>;index=1", None),
+            ("History-Info", "<sip:+493023125100@us>;index=1", None),
+        ] {
+            let invite = Message::request(crate::sip::message::Method::Invite, "sip:x").with(name, value);
+            let read = forwarded_by(&invite, None, Some(&dialled));
+            assert_eq!(read, found.map(phone), "{name}: {value}");
+        }
+    }
 
     #[test]
     fn a_dialled_number_is_found_in_the_address_or_in_to_also_without_its_country_s_code() {

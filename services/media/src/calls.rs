@@ -6,12 +6,13 @@ use tokio::sync::oneshot;
 use tonic::{Request, Response, Status};
 use trunkline_domain::media::{RecordingWish, Target};
 use trunkline_domain::vocabulary::{AgentId, ContactId, Listening, PhoneNumber};
+use trunkline_proto::agent_state::v1::{AgentActivity, ListAgentsRequest};
 use trunkline_proto::contacts::v1 as wire;
 use trunkline_proto::media::v1 as api;
 use trunkline_proto::media::v1::call_service_server::CallService;
 
 use crate::desk::{not_done, refused, text};
-use crate::letter::{Handling, Letter};
+use crate::letter::{Handling, Letter, NotDone};
 use crate::node::Node;
 use crate::rpc::{gone, id};
 
@@ -24,6 +25,17 @@ impl Calls {
         let contact = self.0.contact(&contact_id).ok_or_else(|| gone(&contact_id))?;
         let done = handling.to(agent_id, &contact).await.ok_or_else(|| gone(&contact_id))?;
         done.map_err(|why| not_done(&contact_id, why))
+    }
+}
+
+impl Calls {
+    /// Whether agent-state can reserve an agent for a call. When it does not answer, it decides later.
+    async fn ready(&self, agent_id: String) -> bool {
+        let request = ListAgentsRequest { stale_ok: true, agent_ids: vec![agent_id] };
+        match self.0.agent_state.list_agents(request).await {
+            Ok(listed) => listed.agents.iter().any(|it| it.activity() == AgentActivity::Ready),
+            Err(_) => true,
+        }
     }
 }
 
@@ -118,6 +130,24 @@ impl CallService for Calls {
         let done = sent.is_ok().then_some(answer).ok_or_else(|| gone(&contact_id))?.await;
         done.map_err(|_| gone(&contact_id))?.map_err(|why| not_done(&contact_id, why))?;
         Ok(Response::new(api::ListenToCallResponse {}))
+    }
+
+    async fn take_over_call(
+        &self,
+        request: Request<api::TakeOverCallRequest>,
+    ) -> Result<Response<api::TakeOverCallResponse>, Status> {
+        let api::TakeOverCallRequest { contact_id, agent_id } = request.into_inner();
+        let (contact_id, supervisor_id): (ContactId, AgentId) = (id(&contact_id)?, id(&agent_id)?);
+        let contact = self.0.contact(&contact_id).ok_or_else(|| gone(&contact_id))?;
+        if !self.ready(agent_id).await {
+            let why = "can be taken over only by a supervisor that is ready for calls";
+            return Err(not_done(&contact_id, NotDone::Refused("NOT_READY", why)));
+        }
+        let (reply, answer) = oneshot::channel();
+        let sent = contact.send(Letter::TakeCaller { supervisor_id, reply }).await;
+        let done = sent.is_ok().then_some(answer).ok_or_else(|| gone(&contact_id))?.await;
+        done.map_err(|_| gone(&contact_id))?.map_err(|why| not_done(&contact_id, why))?;
+        Ok(Response::new(api::TakeOverCallResponse {}))
     }
 
     async fn resume_call(

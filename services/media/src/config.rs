@@ -1,6 +1,6 @@
 //! What an operator can set for a media node.
 
-use std::net::{IpAddr, SocketAddr};
+use std::net::{IpAddr, Ipv6Addr, SocketAddr};
 use std::path::PathBuf;
 
 use serde::Deserialize;
@@ -9,6 +9,7 @@ use trunkline_runtime::network::Network;
 
 use crate::plane::PlaneConfig;
 use crate::recordings::shelf::RecordingsConfig;
+use crate::sip::tls::SipTlsConfig;
 
 /// The settings of a media node.
 #[derive(Debug, Clone, Deserialize)]
@@ -22,14 +23,28 @@ pub struct MediaConfig {
     pub advertised_ip: Option<IpAddr>,
     /// The address on which audio is received. Without it, the one of `sip_listen`.
     pub rtp_ip: Option<IpAddr>,
+    /// The node's IPv6 address, beside the IPv4 address of `sip_listen`. The node listens on it too, for SIP on the same ports and
+    /// for audio, and names it to peers that use IPv6.
+    pub ipv6: Option<Ipv6Addr>,
+    /// SIP over TLS.
+    pub sip_tls: SipTlsConfig,
     /// Ports, prompts and music.
     pub plane: PlaneConfig,
     /// The networks that calls may come from, such as `10.1.0.0/16`. An INVITE from another network is refused with
     /// 403.
     pub trunks: Vec<String>,
+    /// The name servers that are asked for the servers of a trunk's domain (SRV records), such as `10.1.0.53:53`. Empty for those of
+    /// the system.
+    pub name_servers: Vec<SocketAddr>,
     /// The directory with the passwords of the trunks' accounts. The password of a trunk is the text of the file with the
     /// trunk's id, such as `trk_carrier`. Empty when no carrier asks for one.
     pub trunk_password_dir: PathBuf,
+    /// The networks without public addresses in which flows may ask programs about callers, such as `10.1.0.0/16`. Programs with
+    /// public addresses may be asked always.
+    pub lookup_networks: Vec<String>,
+    /// The directory with the tokens for these programs. The token for a host is the text of the file with the host's name. Empty when
+    /// no program asks for one.
+    pub lookup_token_dir: PathBuf,
     /// How long a caller hears ringing before the answer, in ms. 0 to answer at once.
     pub ring_ms: i64,
     /// How long a caller may send no audio before the contact ends, in ms. 0 for no limit.
@@ -39,7 +54,7 @@ pub struct MediaConfig {
     pub contact_count_max: usize,
     /// How many SIP transactions may be open at the same time. Another request is refused with 503.
     pub transaction_count_max: usize,
-    /// How many TCP connections may be open at the same time.
+    /// How many TCP and TLS connections may be open at the same time.
     pub connection_count_max: usize,
     /// The shortest registration of a phone, in s. A shorter one is refused with 423.
     pub register_expires_s_min: u32,
@@ -50,7 +65,8 @@ pub struct MediaConfig {
     /// How long calls may go on after a shutdown has begun, in ms.
     pub drain_ms: u64,
     /// How long the node's lease lasts without renewal, in ms. When it runs out, the node takes no new calls until it has
-    /// another lease. Its calls go on, and agent-state keeps their agents for 10 s more. A restarted node does not wait for it.
+    /// another lease. If the node has died, another one goes on with its calls then: the parties hear nothing for so long.
+    /// Agent-state keeps their agents for 10 s more. A restarted node does not wait for it.
     pub lease_ttl_ms: i64,
     /// How long facts wait for the event log before the node spools them on its disk, in ms.
     pub spool_after_ms: u64,
@@ -69,9 +85,14 @@ impl Default for MediaConfig {
             sip_listen: SocketAddr::from(([127, 0, 0, 1], 5060)),
             advertised_ip: None,
             rtp_ip: None,
+            ipv6: None,
+            sip_tls: SipTlsConfig::default(),
             plane: PlaneConfig::default(),
             trunks: vec!["127.0.0.0/8".to_owned(), "::1/128".to_owned()],
+            name_servers: Vec::new(),
             trunk_password_dir: PathBuf::new(),
+            lookup_networks: Vec::new(),
+            lookup_token_dir: PathBuf::new(),
             ring_ms: 0,
             media_timeout_ms: 0,
             contact_count_max: 2_000,
@@ -81,7 +102,7 @@ impl Default for MediaConfig {
             register_expires_s_max: 3_600,
             register_expires_s_default: 300,
             drain_ms: 3_000,
-            lease_ttl_ms: 10_000,
+            lease_ttl_ms: 3_000,
             spool_after_ms: 500,
             spool_bytes_max: 64 << 20,
             recordings: RecordingsConfig::default(),
@@ -97,6 +118,7 @@ impl MediaConfig {
     pub fn check(&self) -> Result<(), String> {
         self.plane.check().map_err(|reason| format!("plane.{reason}"))?;
         self.networks()?;
+        self.lookup_networks()?;
         self.recordings.check().map_err(|reason| format!("recordings.{reason}"))?;
         let (min, max) = (self.register_expires_s_min, self.register_expires_s_max);
         within("register_expires_s_min", min, 1..=86_400)?;
@@ -122,7 +144,15 @@ impl MediaConfig {
             let reason = "names no address that a peer could use: set media.advertised_ip and media.rtp_ip";
             return Err(format!("sip_listen: {reason}"));
         }
-        Ok(())
+        if let Some(ipv6) = self.ipv6 {
+            if self.sip_listen.is_ipv6() {
+                return Err("ipv6: media.sip_listen is an IPv6 address already".to_owned());
+            }
+            if ipv6.is_unspecified() || ipv6.is_multicast() {
+                return Err(format!("ipv6: {ipv6} names no address that a peer could use"));
+            }
+        }
+        self.sip_tls.check().map_err(|reason| format!("sip_tls.{reason}"))
     }
 
     /// The networks of `trunks`.
@@ -130,9 +160,20 @@ impl MediaConfig {
     /// # Errors
     /// When a network cannot be read.
     pub fn networks(&self) -> Result<Vec<Network>, String> {
-        let network = |text: &String| Network::parse(text).map_err(|error| format!("trunks: {error}"));
-        self.trunks.iter().map(network).collect()
+        networks("trunks", &self.trunks)
     }
+
+    /// The networks of `lookup_networks`.
+    ///
+    /// # Errors
+    /// When a network cannot be read.
+    pub fn lookup_networks(&self) -> Result<Vec<Network>, String> {
+        networks("lookup_networks", &self.lookup_networks)
+    }
+}
+
+fn networks(key: &str, texts: &[String]) -> Result<Vec<Network>, String> {
+    texts.iter().map(|text| Network::parse(text).map_err(|error| format!("{key}: {error}"))).collect()
 }
 
 #[cfg(test)]
@@ -170,6 +211,28 @@ mod tests {
             (
                 MediaConfig { spool_bytes_max: u64::MAX, ..MediaConfig::default() },
                 "spool_bytes_max: expected 0 to 1099511627776",
+            ),
+            (
+                MediaConfig { ipv6: Some(Ipv6Addr::UNSPECIFIED), ..MediaConfig::default() },
+                "ipv6: :: names no",
+            ),
+            (
+                MediaConfig {
+                    ipv6: Some(Ipv6Addr::LOCALHOST),
+                    sip_listen: "[::1]:5060".parse().unwrap(),
+                    ..MediaConfig::default()
+                },
+                "ipv6: media.sip_listen is an IPv6 address already",
+            ),
+            (
+                MediaConfig {
+                    sip_tls: SipTlsConfig {
+                        listen: Some("127.0.0.1:5061".parse().unwrap()),
+                        ..SipTlsConfig::default()
+                    },
+                    ..MediaConfig::default()
+                },
+                "sip_tls.certificate: expected a file",
             ),
         ] {
             let sentence = wrong.check().unwrap_err();

@@ -6,7 +6,8 @@
 //! What the task does to phones and audio is in [`effects`], [`outside`] and [`voicemail`]; what phones and agents'
 //! desks say is read in [`signalling`] and [`desk`]. What agents do with their callers is in [`consulting`], and the
 //! second calls of their phones in [`second`]. [`recording`] says which lines a recording hears, and
-//! [`listening`] lets supervisors listen.
+//! [`listening`] lets supervisors listen. [`regaining`] brings back the parties of a call whose media node was lost.
+//! [`steps`] answers what the steps of a flow ask.
 
 mod consulting;
 mod desk;
@@ -15,8 +16,10 @@ mod listening;
 mod outside;
 mod recording;
 mod refreshing;
+mod regaining;
 mod second;
 mod signalling;
+mod steps;
 mod voicemail;
 
 use std::collections::{BTreeMap, VecDeque};
@@ -26,22 +29,23 @@ use tokio::sync::{mpsc, oneshot, watch};
 use tracing::{debug, error, info, warn};
 use trunkline_domain::facts::{ContactFact, FlowOutReason, Recorded};
 use trunkline_domain::kernel::Engine;
-use trunkline_domain::media::{Contact, Input, Output, with_rtp_counts};
+use trunkline_domain::media::{Contact, Input, Output, with_dialogs, with_rtp_counts};
 use trunkline_domain::vocabulary::{
     AgentId, ContactEndCause, Destination, Key, LegId, Millis, OfferId, PhoneNumber, Timestamp,
 };
 
 use self::listening::Listener;
 use self::recording::Taped;
-use self::refreshing::Refreshing;
+pub(crate) use self::regaining::start_again;
 use self::second::SecondCall;
 use crate::arrival::Arrival;
 use crate::generation::Generation;
-use crate::legs::{ANSWERED_ELSEWHERE, AgentLeg, CallOutside, CallerLeg, OutsideLeg, next_hop};
+use crate::legs::{ANSWERED_ELSEWHERE, AgentLeg, CallOutside, CallerLeg, OutsideLeg};
 use crate::letter::{Called, INBOX_LEN_MAX, Letter, NotDone, OfferReply};
 use crate::node::Node;
 use crate::plane::{LegHandle, SILENCE};
 use crate::reservation::{Reservation, Standing, Word};
+use crate::ringing::next_hop;
 use crate::sip::message::Message;
 use crate::stream::FactStream;
 use crate::trace::Trace;
@@ -107,8 +111,10 @@ struct ContactTask {
     withheld: bool,
     dialled: Option<String>,
     shown_as: String,
-    /// What the last agent noted about the caller, for the next one's phone. Has no control characters.
+    /// What the last agent noted about the caller, or the caller's flow found out, for the next agent's phone. Has no control characters.
     note: String,
+    /// The language in which the caller hears prompts. Empty for the one that has no folder of its own.
+    language: String,
     agents: BTreeMap<OfferId, AgentLeg>,
     /// Calls to numbers outside that are not answered yet.
     calls_outside: BTreeMap<LegId, CallOutside>,
@@ -125,8 +131,6 @@ struct ContactTask {
     /// Supervisors that listen.
     listeners: Vec<Listener>,
     trace: Trace,
-    /// The caller's session timer.
-    refreshing: Option<Refreshing>,
     /// The caller's last key.
     last_key: Option<(Key, KeySource, Timestamp)>,
     /// Inputs that came from the contact's own effects. The engine takes them before the next letter.
@@ -137,6 +141,10 @@ struct ContactTask {
     takes: Takes,
     /// Accepted reservations that agent-state was told about, with the channel for further changes.
     reported: BTreeMap<OfferId, watch::Sender<Word>>,
+    /// How many parties of a lost node have been invited again and have not answered yet.
+    regaining: u32,
+    /// Dropped when they have: the contact's facts are this node's then.
+    claimed: Option<oneshot::Sender<()>>,
 }
 
 /// Agents that took the contact at their desks, and wait for agent-state to grant it.
@@ -164,6 +172,7 @@ async fn run(
         dialled: revealed(arrival.dialled),
         shown_as: arrival.shown_as,
         note: String::new(),
+        language: String::new(),
         agents: BTreeMap::new(),
         calls_outside: BTreeMap::new(),
         outside: None,
@@ -173,7 +182,6 @@ async fn run(
         with_caller: Vec::new(),
         listeners: Vec::new(),
         trace: arrival.trace,
-        refreshing: None,
         last_key: None,
         again: VecDeque::new(),
         last_at: arrival.at,
@@ -181,7 +189,10 @@ async fn run(
         accepts_pending: 0,
         takes: Takes::new(),
         reported: BTreeMap::new(),
+        regaining: 0,
+        claimed: None,
     };
+    task.bring(arrival.other);
     if task.live(arrival.at, arrival.first, arrival.begun).await.is_err() {
         task.abort().await;
     }
@@ -199,13 +210,15 @@ impl ContactTask {
         begun: Option<oneshot::Sender<()>>,
     ) -> Result<(), Fenced> {
         self.turn(at, first).await?;
-        if let Some(begun) = begun {
+        if self.regaining > 0 {
+            self.claimed = begun;
+        } else if let Some(begun) = begun {
             // The client that opened the contact may have hung up.
             let _ = begun.send(());
         }
         let ended = self.generation.ended.clone();
         while !self.finished() {
-            let refresh_at = self.refreshing.filter(|_| !self.closed).map(|it| it.due_at);
+            let refresh_at = self.refresh_at();
             tokio::select! {
                 biased;
                 () = ended.cancelled() => return Err(Fenced),
@@ -250,6 +263,11 @@ impl ContactTask {
                 let _ = reply.send(done);
                 Ok(())
             }
+            Letter::TakeCaller { supervisor_id, reply } => {
+                let done = self.take_caller(now, supervisor_id).await?;
+                let _ = reply.send(done);
+                Ok(())
+            }
             Letter::Played { played_ms } => {
                 self.caller.play_count = self.caller.play_count.saturating_sub(1);
                 // Another prompt has replaced this one, and the contact has gone on from it.
@@ -262,6 +280,7 @@ impl ContactTask {
                 self.turn(now, Input::PromptFinished { played_ms }).await
             }
             Letter::Key(key) => self.pressed(now, key, KeySource::Audio).await,
+            Letter::Answered { number, answer } => self.turn(now, Input::Answered { number, answer }).await,
             Letter::VoicemailOver => self.turn(now, Input::VoicemailOver).await,
             // The next recording may have begun meanwhile.
             Letter::RecordingCut(number) if !self.records(number) => Ok(()),
@@ -276,6 +295,10 @@ impl ContactTask {
                 Ok(())
             }
             Letter::CancelOffer { offer_id, reply } => {
+                // Routing may hear sooner than this node that another agent has the caller. The phone is told why all the same.
+                if self.accepts_pending > 0 {
+                    self.cancel_agent(&offer_id, Some(ANSWERED_ELSEWHERE));
+                }
                 self.turn(now, Input::CancelOffer { offer_id }).await?;
                 let _ = reply.send(());
                 Ok(())
@@ -311,7 +334,13 @@ impl ContactTask {
             // A party on hold may send no audio.
             Letter::MediaTimeout if self.caller_holds() => Ok(()),
             Letter::MediaTimeout => self.turn(now, Input::MediaTimeout).await,
-            Letter::CallerGone => self.turn(now, Input::CallerFailed).await,
+            Letter::Regained { line, answer } => self.regained(line, answer).await,
+            Letter::Refreshed { line, answer } => self.refreshed(line, answer).await,
+            Letter::TakenOver => {
+                self.leave_to_other_node().await;
+                Ok(())
+            }
+            Letter::Gone(line) => self.gone(now, line).await,
             Letter::LateAnswer(ack) => self.late_answer(&ack, now).await,
             Letter::NodeStops if !self.engine.outlives_its_node() => Ok(()),
             Letter::NodeStops | Letter::Drain => self.turn(now, Input::Drain).await,
@@ -371,7 +400,7 @@ impl ContactTask {
     async fn perform(&mut self, output: Output) -> Result<(), Fenced> {
         match output {
             Output::Record { at, facts } => return self.record(at, facts).await,
-            Output::RingCaller => self.caller.respond(&self.node, 180, |ringing| ringing),
+            Output::RingCaller => self.caller.ring(&self.node),
             Output::AnswerCaller => self.answer_caller(),
             Output::RefuseCaller { status, cause } => self.refuse_caller(status, cause),
             Output::ByeCaller { cause } => self.bye_caller(cause).await,
@@ -380,6 +409,9 @@ impl ContactTask {
                 self.with_caller(Vec::new());
                 self.music(&class).await;
             }
+            Output::Ask { number, question } => self.ask(number, question),
+            Output::Language { language } => self.language = language,
+            Output::Note { text } => self.note = text,
             Output::TakeVoicemail { company_id, length_ms_max } => {
                 self.take_voicemail(company_id, length_ms_max).await;
             }
@@ -387,8 +419,11 @@ impl ContactTask {
                 let voicemail = self.keep_voicemail().await;
                 self.again.push_back(Input::VoicemailKept { voicemail });
             }
+            Output::Regain(line) => self.regain(line),
             Output::InviteAgent { offer_id, agent_id, leg_id, device_uri } => {
-                self.invite_agent(offer_id, &agent_id, &leg_id, device_uri);
+                if !self.has_phone_of(&agent_id, &offer_id, &leg_id).await? {
+                    self.invite_agent(offer_id, &agent_id, &leg_id, device_uri);
+                }
             }
             Output::CancelAgent { offer_id } => self.cancel_agent(&offer_id, None),
             Output::SilenceAgent { offer_id } => self.cancel_agent(&offer_id, Some(ANSWERED_ELSEWHERE)),
@@ -401,6 +436,7 @@ impl ContactTask {
                 tokio::spawn(self.node.accept(reservation, &traceparent, self.outbox.clone()));
             }
             Output::Bridge { offer_id } => self.bridge(&offer_id),
+            Output::ChangeLine { offer_id, music } => self.change_line(&offer_id, music.as_deref()).await,
             Output::PartCaller => self.part_caller().await,
             Output::CallBack { leg_id, number, trunk_id, offer_id } => {
                 self.call_back(leg_id, &number, trunk_id.as_ref(), offer_id.as_ref());
@@ -456,7 +492,7 @@ impl ContactTask {
                 words.send_replace(word);
                 words
             }
-            None => self.node.report(reservation, word),
+            None => self.node.report(reservation, word, None),
         };
         if !matches!(standing, Standing::Over(_)) {
             self.reported.insert(offer_id, words);
@@ -482,6 +518,7 @@ impl ContactTask {
     }
 
     fn recorded(&mut self, at: Timestamp, facts: Vec<ContactFact>) -> Vec<Recorded<ContactFact>> {
+        let facts = with_dialogs(facts, |party, leg_id| self.dialog_of(party, leg_id));
         let number = |fact| {
             let traceparent = self.trace.of(&fact);
             self.stream.next(&self.node, at, traceparent, fact)
@@ -492,7 +529,7 @@ impl ContactTask {
     /// Sends the contact where a way out of its queue leads. When the directory no longer has that, the contact is
     /// told so.
     fn lead_out(&mut self, visit: u32, reason: FlowOutReason, to: &Destination) {
-        match self.node.onward(to, self.caller_number.as_deref()) {
+        match self.node.onward(to, self.shown_number()) {
             Ok(to) => self.again.push_back(Input::Leave { visit, reason, to }),
             Err(missing) => {
                 warn!(contact_id = %self.stream.contact_id, missing, "could not find the destination of a way out");

@@ -41,7 +41,7 @@ fn take(node: &Arc<Node>, transaction: ServerTransaction) {
         return;
     }
     match request.method() {
-        Some(Method::Invite) => match phone_calls::caller(node, request, transaction.source, node.now()) {
+        Some(Method::Invite) => match phone_calls::caller(node, request, &transaction.source, node.now()) {
             Some(agent) => phone_calls::take(node, transaction, &agent),
             None => invite(node, transaction),
         },

@@ -3,9 +3,10 @@
 
 use std::sync::{Arc, PoisonError};
 
+use tokio::sync::mpsc;
 use trunkline_domain::facts::{AgentFact, DirectoryFact, Outcome, ReleaseOutcome};
 use trunkline_domain::kernel::Projection;
-use trunkline_domain::vocabulary::Cell;
+use trunkline_domain::vocabulary::{Cell, NodeId};
 use trunkline_runtime::event_log::{LogError, Pace, ReadFrom};
 use trunkline_runtime::facts::FactReader;
 use trunkline_runtime::health::Component;
@@ -18,11 +19,16 @@ use crate::letter::Letter;
 use crate::node::Node;
 use crate::sip::stack::lock;
 
-/// Reads both logs to their ends, and keeps following them.
+/// Reads both logs to their ends, and keeps following them. From then on, `gone` is told of each media node whose lease runs
+/// out.
 ///
 /// # Errors
 /// When a log cannot be read.
-pub(crate) async fn logs(node: &Arc<Node>, followers: &Shutdown) -> Result<(), LogError> {
+pub(crate) async fn logs(
+    node: &Arc<Node>,
+    followers: &Shutdown,
+    gone: &mpsc::UnboundedSender<NodeId>,
+) -> Result<(), LogError> {
     let log = &node.platform.log;
     let mut directory = FactReader::<DirectoryFact>::open(log, Cell(0), ReadFrom::Start).await?;
     directory
@@ -38,11 +44,11 @@ pub(crate) async fn logs(node: &Arc<Node>, followers: &Shutdown) -> Result<(), L
     *lock(&node.routing_owners) = known.owners;
     for cell in (0..log.cell_count()).map(Cell) {
         let mut agents = marks.reader::<AgentFact>(log, cell).await?;
-        agents.fold_to_end(|delivered| know_agents(node, &delivered.outcome)).await?;
+        agents.fold_to_end(|delivered| drop(know_agents(node, &delivered.outcome))).await?;
         // No call waits for this log: an offer says where the agent is called, and a new routing owner's commands
         // carry its epoch.
         agents.pace(Pace::Unhurried);
-        let follower = follow_agents(Arc::clone(node), agents, followers.clone());
+        let follower = follow_agents(Arc::clone(node), agents, followers.clone(), gone.clone());
         followers.spawn("media agents fold", follower);
     }
     Ok(())
@@ -66,11 +72,15 @@ async fn follow_directory(node: Arc<Node>, mut reader: FactReader<DirectoryFact>
     }
 }
 
-/// Folds one record of the agents log: where agents are called, and which routing owner media obeys.
-fn know_agents(node: &Node, outcome: &Outcome<AgentFact>) {
+/// Folds one record of the agents log: where agents are called, which routing owner media obeys, and which media nodes hold
+/// their leases. Returns the nodes whose leases have run out.
+fn know_agents(node: &Node, outcome: &Outcome<AgentFact>) -> Vec<NodeId> {
     let mut phones = node.phones.write().unwrap_or_else(PoisonError::into_inner);
     let mut owners = lock(&node.routing_owners);
+    let mut neighbours = lock(&node.neighbours);
+    let mut gone = Vec::new();
     for fact in &outcome.facts {
+        gone.extend(neighbours.fold(&fact.fact));
         phones.fold(fact);
         owners.fold(&fact.fact);
         if let AgentFact::ReservationReleased {
@@ -87,10 +97,16 @@ fn know_agents(node: &Node, outcome: &Outcome<AgentFact>) {
             tokio::spawn(async move { drop(contact.send(given_back).await) });
         }
     }
+    gone
 }
 
 /// Folds one cell of the agents log into the node as it grows.
-async fn follow_agents(node: Arc<Node>, mut reader: FactReader<AgentFact>, shutdown: Shutdown) {
+async fn follow_agents(
+    node: Arc<Node>,
+    mut reader: FactReader<AgentFact>,
+    shutdown: Shutdown,
+    gone: mpsc::UnboundedSender<NodeId>,
+) {
     loop {
         let delivered = tokio::select! {
             biased;
@@ -98,7 +114,10 @@ async fn follow_agents(node: Arc<Node>, mut reader: FactReader<AgentFact>, shutd
             delivered = reader.next() => delivered,
         };
         match delivered {
-            Ok(delivered) => know_agents(&node, &delivered.outcome),
+            Ok(delivered) => {
+                // The receiver is gone when the node stops.
+                know_agents(&node, &delivered.outcome).into_iter().for_each(|it| drop(gone.send(it)));
+            }
             Err(error) => return stop(&node, "agents", &error, &shutdown),
         }
     }

@@ -6,9 +6,10 @@ use std::sync::Arc;
 use tokio::sync::mpsc;
 use trunkline_domain::vocabulary::Millis;
 
-use crate::legs::{ANSWERED_ELSEWHERE, Cancel, call_phone, hang_up_late};
+use crate::legs::{ANSWERED_ELSEWHERE, Cancel};
 use crate::letter::{Called, Letter, PhoneSignal};
 use crate::node::Node;
+use crate::ringing::{Callee, call_phone, hang_up_late};
 use crate::sip::message::Message;
 
 /// How long after a refusal another phone may begin to ring. One that does not is not waited for.
@@ -26,14 +27,15 @@ pub(crate) async fn call_phones(
     if calls.len() == 1
         && let Some((invite, uri)) = calls.pop()
     {
-        return call_phone(node, invite, uri, called, cancel, contact, None).await;
+        return call_phone(node, invite, Callee::phone(uri), called, cancel, contact).await;
     }
     let (outbox, mut heard) = mpsc::channel(16);
     let mut phones = Vec::with_capacity(calls.len());
     for (nth, (invite, uri)) in calls.into_iter().enumerate() {
         let own = Cancel::default();
         let (theirs, mut signals) = mpsc::channel(16);
-        tokio::spawn(call_phone(Arc::clone(&node), invite, uri, called.clone(), own.clone(), theirs, None));
+        let callee = Callee::phone(uri);
+        tokio::spawn(call_phone(Arc::clone(&node), invite, callee, called.clone(), own.clone(), theirs));
         let outbox = outbox.clone();
         tokio::spawn(async move {
             while let Some(letter) = signals.recv().await {

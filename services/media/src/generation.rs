@@ -1,7 +1,8 @@
 //! The ownership of this node's lane in the contacts log. It begins when a lease is granted, and ends when facts can no
-//! longer be stored. When the lease was lost, it goes on under the next one, with all contacts: other nodes never write
-//! in this lane.
+//! longer be stored. When the lease was lost, it goes on under the next one, with all contacts that no other node has taken
+//! over meanwhile.
 
+use std::collections::BTreeSet;
 use std::sync::{Arc, PoisonError, RwLock};
 use std::time::Duration;
 
@@ -10,7 +11,7 @@ use tokio::time::Instant;
 use tokio_util::sync::CancellationToken;
 use tracing::error;
 use trunkline_domain::facts::{ContactFact, Outcome, Recorded};
-use trunkline_domain::vocabulary::{Cell, Epoch, LogName};
+use trunkline_domain::vocabulary::{Cell, ContactId, Epoch, LogName};
 use trunkline_runtime::error_chain;
 use trunkline_runtime::event_log::LogError;
 use trunkline_runtime::lease::{Lease, Tenure};
@@ -28,6 +29,8 @@ pub(crate) struct Generation {
     pub ended: CancellationToken,
     tenure: RwLock<Tenure>,
     epoch: watch::Sender<Epoch>,
+    /// The streams of contacts that another node has taken over. Their tasks may still want to record something.
+    moved: RwLock<BTreeSet<String>>,
 }
 
 struct Lane {
@@ -47,8 +50,15 @@ pub(crate) struct Stilled {
 
 impl Stilled {
     /// Lets the contacts go on under a new lease.
-    pub fn go_on(self, lease: &Lease, writers: Vec<SpooledWriter<ContactFact>>) -> Arc<Generation> {
+    pub fn go_on(
+        self,
+        lease: &Lease,
+        writers: Vec<SpooledWriter<ContactFact>>,
+        moved: &BTreeSet<ContactId>,
+    ) -> Arc<Generation> {
         let Self { generation, lanes, .. } = self;
+        let moved = moved.iter().map(ToString::to_string);
+        generation.moved.write().unwrap_or_else(PoisonError::into_inner).extend(moved);
         *generation.tenure.write().unwrap_or_else(PoisonError::into_inner) = lease.tenure();
         generation.epoch.send_replace(lease.epoch);
         lanes.into_iter().zip(writers).for_each(|(mut lane, writer)| *lane = writer);
@@ -65,6 +75,7 @@ impl Generation {
             ended: CancellationToken::new(),
             tenure: RwLock::new(lease.tenure()),
             epoch: watch::Sender::new(lease.epoch),
+            moved: RwLock::default(),
         }
     }
 
@@ -97,7 +108,7 @@ impl Generation {
     /// When the facts cannot be made durable. This ownership ends then.
     pub async fn record(&self, cell: Cell, facts: Vec<Recorded<ContactFact>>) -> Result<(), SpoolError> {
         let appended = match self.lanes.get(cell.0 as usize) {
-            Some(lane) => lane.append(facts).await,
+            Some(lane) => lane.append(facts, &self.moved).await,
             None => Err(LogError::UnknownPartition { log: LogName::Contacts, cell }.into()),
         };
         if let Err(error) = &appended {
@@ -142,11 +153,19 @@ impl Generation {
 
 impl Lane {
     /// Appends the waiting facts and these as one record. Does nothing when there are none.
-    async fn append(&self, facts: Vec<Recorded<ContactFact>>) -> Result<(), SpoolError> {
+    async fn append(
+        &self,
+        facts: Vec<Recorded<ContactFact>>,
+        moved: &RwLock<BTreeSet<String>>,
+    ) -> Result<(), SpoolError> {
         let writer = self.writer.read().await;
         let under_way = {
             let mut held = self.held.lock().await;
             held.extend(facts);
+            {
+                let moved = moved.read().unwrap_or_else(PoisonError::into_inner);
+                held.retain(|fact| !moved.contains(&fact.meta.stream));
+            }
             if held.is_empty() {
                 return Ok(());
             }

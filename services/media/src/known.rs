@@ -2,11 +2,11 @@
 
 use std::collections::BTreeMap;
 
-use trunkline_domain::facts::{AgentFact, Outcome};
+use trunkline_domain::facts::{AgentFact, ContactFact, Delivered, Outcome};
 use trunkline_domain::kernel::Projection;
 use trunkline_domain::media::{LiveContacts, Phones, RoutingOwners};
 use trunkline_domain::saved_records;
-use trunkline_domain::vocabulary::{Cell, LogName};
+use trunkline_domain::vocabulary::{Cell, ContactId, LogName, NodeId};
 use trunkline_runtime::event_log::SharedLog;
 use trunkline_runtime::host::sources::{Input, Sources};
 use trunkline_runtime::snapshots::Fold;
@@ -55,14 +55,42 @@ saved_records!(KnownContacts { 0 });
 
 impl KnownContacts {
     /// Those of one lane.
-    pub(crate) fn of(mut self, lane: &str) -> LiveContacts {
-        self.0.remove(lane).unwrap_or_default()
+    pub(crate) fn of(&self, lane: &str) -> LiveContacts {
+        self.0.get(lane).cloned().unwrap_or_default()
+    }
+
+    /// Those of all other lanes.
+    pub(crate) fn elsewhere(&self, lane: &str) -> impl Iterator<Item = &ContactId> {
+        self.0.iter().filter(move |(other, _)| *other != lane).flat_map(|(_, live)| live.ids())
+    }
+
+    /// A contact is in the lane of its last fact: the node that takes it over writes in a lane of its own.
+    pub(crate) fn fold(&mut self, delivered: &Delivered<ContactFact>) {
+        let lane = &delivered.lane;
+        let mut live = self.0.remove(lane).unwrap_or_default();
+        for recorded in &delivered.outcome.facts {
+            let contact_id = recorded.fact.contact_id();
+            if !live.has(contact_id)
+                && let Some((other, before)) = self.0.iter_mut().find(|(_, before)| before.has(contact_id))
+            {
+                let node_id = lane.strip_prefix("media/").and_then(|node| NodeId::parse(node).ok());
+                before.give(contact_id, &mut live, node_id);
+                if before.is_empty() {
+                    let other = other.clone();
+                    self.0.remove(&other);
+                }
+            }
+            live.fold(recorded);
+        }
+        if !live.is_empty() {
+            self.0.insert(lane.clone(), live);
+        }
     }
 }
 
 impl Fold for KnownContacts {
     const NAME: &'static str = "media-contacts";
-    const VERSION: u32 = 2;
+    const VERSION: u32 = 3;
 
     fn new(_: Cell) -> Self {
         Self::default()
@@ -73,21 +101,17 @@ impl Fold for KnownContacts {
     }
 
     fn take(&mut self, input: Input) {
-        let Input::Contacts(_, delivered) = input else { return };
-        let live = self.0.entry(delivered.lane.clone()).or_default();
-        delivered.outcome.facts.iter().for_each(|fact| live.fold(fact));
-        if live.is_empty() {
-            self.0.remove(&delivered.lane);
+        if let Input::Contacts(_, delivered) = input {
+            self.fold(&delivered);
         }
     }
 }
 
 #[cfg(test)]
 mod tests {
-    use trunkline_domain::facts::Delivered;
     use trunkline_domain::kernel::{restored, saved};
     use trunkline_domain::samples::{Pen, call, id, leased, registered};
-    use trunkline_domain::vocabulary::Position;
+    use trunkline_domain::vocabulary::{ContactEndCause, Position};
 
     use super::*;
 
@@ -116,5 +140,20 @@ mod tests {
         let back: KnownContacts = restored(&contacts_bytes).unwrap();
         assert!(saved(&back) == contacts_bytes);
         assert_eq!((back.of("media/nod_one").len(), contacts.of("media/nod_two").len()), (2, 0));
+    }
+
+    #[test]
+    fn a_contact_is_in_the_lane_of_the_node_that_wrote_about_it_last() {
+        let (mut contacts, mut pen) = (KnownContacts::new(Cell(0)), Pen::default());
+        let (one, two) = (call("one"), call("two"));
+        let mut write = |lane: &str, facts: Vec<ContactFact>| {
+            let outcome = pen.outcome(1, facts);
+            contacts.fold(&Delivered { position: Position(0), lane: lane.to_owned(), outcome });
+            ["media/nod_a", "media/nod_b"].map(|lane| contacts.of(lane).len())
+        };
+        assert_eq!(write("media/nod_a", vec![one.arrived(), two.arrived(), one.requested()]), [2, 0]);
+        assert_eq!(write("media/nod_b", vec![one.connected()]), [1, 1]);
+        assert_eq!(write("media/nod_a", vec![two.ended(ContactEndCause::Abandoned)]), [0, 1]);
+        assert_eq!(write("media/nod_b", vec![one.ended(ContactEndCause::Completed)]), [0, 0]);
     }
 }

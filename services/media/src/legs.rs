@@ -3,22 +3,26 @@
 use std::net::{IpAddr, SocketAddr};
 use std::sync::{Arc, OnceLock};
 
-use tokio::sync::mpsc;
 use tokio_util::sync::CancellationToken;
-use trunkline_domain::vocabulary::{LegId, Millis, Timestamp};
+use trunkline_domain::facts::SipDialog;
+use trunkline_domain::vocabulary::LegId;
+use trunkline_runtime::mint::Mint;
 
-use crate::letter::{Called, Letter, PhoneSignal};
-use crate::node::Node;
+use crate::node::{AudioHome, Node};
 use crate::plane::{LegMedia, RemoteMedia};
 use crate::sip::dialog::Dialog;
-use crate::sip::message::{Message, Method};
-use crate::sip::stack::{Peer, RECEIVED, Responder, Transport};
-use crate::trunks::account::Account;
+use crate::sip::message::Message;
+use crate::sip::reliable::{self, Repeated};
+use crate::sip::stack::{Peer, Responder, Transport};
 use crate::wire::Codec;
-use crate::wire::sdp::{self, Agreed, Direction, Local};
+use crate::wire::sdes::{Key, MASTER_LEN, Suite};
+use crate::wire::sdp::{self, Agreed, Direction, Local, Profile, SdpError};
 
 /// The content type of a session description.
 pub(crate) const SDP: &str = "application/sdp";
+
+/// How many servers a call may pass that begins here (RFC 3261 §8.1.1.6).
+pub(crate) const HOPS_MAX: u32 = 70;
 
 /// The codecs that we offer to a caller. When the caller makes the offer, its order decides.
 pub(crate) const CODECS: [Codec; 2] = [Codec::Pcmu, Codec::Pcma];
@@ -32,13 +36,38 @@ pub(crate) struct Session {
     id: u64,
     version: u64,
     codecs: Vec<Codec>,
+    /// Our SRTP key for each suite.
+    keys: [Key; 2],
+    /// What was offered since the last answer.
+    offered: Option<Profile>,
+    mint: Mint,
     pub agreed: Option<Agreed>,
 }
 
 impl Session {
-    pub fn new(media: LegMedia, advertised: IpAddr, id: u64, codecs: Vec<Codec>) -> Self {
+    /// `advertised` is the address in our descriptions.
+    pub fn new(media: LegMedia, advertised: IpAddr, mint: &Mint, codecs: Vec<Codec>) -> Self {
         let address = SocketAddr::new(advertised, media.local.port());
-        Self { media, address, id: id >> 2, version: 1, codecs, agreed: None }
+        let (id, keys) = (mint.random() >> 2, Suite::ALL.map(|suite| new_key(suite, mint)));
+        Self { media, address, id, version: 1, codecs, keys, offered: None, mint: mint.clone(), agreed: None }
+    }
+
+    /// The session of a lost node, on ports of this one. Its next description has a higher version than all before.
+    pub fn again(
+        media: LegMedia,
+        advertised: IpAddr,
+        mint: &Mint,
+        kept: &SipDialog,
+        codecs: Vec<Codec>,
+    ) -> Self {
+        let session = Self::new(media, advertised, mint, codecs);
+        Self { id: kept.session_id, version: u64::from(kept.cseq), ..session }
+    }
+
+    /// The dialog of this session for a fact.
+    pub fn kept(&self, dialog: &Dialog, withheld: bool) -> SipDialog {
+        let codec = self.agreed.map_or(Codec::Pcmu, |agreed| agreed.codec);
+        dialog.kept(self.id, codec.payload_type(), withheld)
     }
 
     fn local(&self) -> Local<'_> {
@@ -48,30 +77,73 @@ impl Session {
             version: self.version,
             direction: Direction::SendRecv,
             codecs: &self.codecs,
+            keys: &self.keys,
+            profile: self.offered.unwrap_or(Profile::Plain),
         }
     }
 
-    /// Our offer.
-    pub fn offer(&self) -> String {
-        sdp::offer(&self.local())
+    /// Our first offer to a peer that is reached in this way. The keys of SRTP stand in it, so only TLS keeps them secret.
+    pub fn offer_over(&mut self, transport: Transport) -> String {
+        self.offer_as(if transport == Transport::Tls { Profile::Secured } else { Profile::Plain })
+    }
+
+    /// Our offer in a session that both sides have agreed on before. The audio stays encrypted, or plain.
+    pub fn offer(&mut self) -> String {
+        self.renew_keys();
+        self.offered = None;
+        if self.agreed.is_some() {
+            self.version += 1;
+        }
+        let secured = self.agreed.is_some_and(|agreed| agreed.keys.is_some());
+        self.offer_as(if secured { Profile::Secured } else { Profile::Plain })
+    }
+
+    fn offer_as(&mut self, profile: Profile) -> String {
+        let text = sdp::offer(&Local { profile, ..self.local() });
+        let other = self.offered.is_some_and(|before| before != profile);
+        self.offered = Some(if other { Profile::Either } else { profile });
+        text
     }
 
     /// Our answer to an offer. `Err` when we can use no stream of the offer (488).
     pub fn answer(&mut self, offer: &[u8]) -> Result<String, ()> {
-        let session = sdp::parse(offer).map_err(|_| ())?;
+        let session = sdp::parse(offer).map_err(refused)?;
         if self.agreed.is_some() {
             self.version += 1;
         }
-        let (text, agreed) = sdp::answer(&session, &self.local()).map_err(|_| ())?;
-        self.agreed = Some(agreed);
+        self.renew_keys();
+        let (text, agreed) = sdp::answer(&session, &self.local()).map_err(refused)?;
+        self.agree(agreed)?;
         Ok(text)
     }
 
     /// Takes the answer to our offer.
     pub fn accept(&mut self, answer: &[u8]) -> Result<(), ()> {
-        let session = sdp::parse(answer).map_err(|_| ())?;
-        self.agreed = Some(sdp::accept(&session, &self.local()).map_err(|_| ())?);
+        let session = sdp::parse(answer).map_err(refused)?;
+        self.agree(sdp::accept(&session, &self.local()).map_err(refused)?)
+    }
+
+    fn agree(&mut self, agreed: Agreed) -> Result<(), ()> {
+        let ip = agreed.remote.ip();
+        if ip.is_ipv4() != self.address.is_ipv4() && !ip.is_unspecified() {
+            let (theirs, ours) = if ip.is_ipv4() { ("IPv4", "IPv6") } else { ("IPv6", "IPv4") };
+            tracing::info!(
+                theirs,
+                ours,
+                "refused a session description: the audio has no common kind of address"
+            );
+            return Err(());
+        }
+        self.agreed = Some(agreed);
         Ok(())
+    }
+
+    /// Replaces the keys that are not in use, so that none ever begins a second stream (RFC 3711 §9.1).
+    fn renew_keys(&mut self) {
+        let used = self.agreed.and_then(|agreed| agreed.keys).map(|keys| keys.ours);
+        for key in self.keys.iter_mut().filter(|key| Some(**key) != used) {
+            *key = new_key(key.suite, &self.mint);
+        }
     }
 
     /// What the media plane has to know about the other side. While that side holds us, media sends it nothing.
@@ -89,8 +161,22 @@ impl Session {
             codec: agreed.codec,
             payload_type: agreed.payload_type,
             telephone_event: agreed.telephone_event,
+            keys: agreed.keys,
         })
     }
+}
+
+fn new_key(suite: Suite, mint: &Mint) -> Key {
+    let mut master = [0; MASTER_LEN];
+    for part in master.chunks_mut(8) {
+        part.copy_from_slice(&mint.random().to_le_bytes()[..part.len()]);
+    }
+    Key { suite, master, number_len: 0 }
+}
+
+/// The description stays out of the log, because it may have keys.
+fn refused(error: SdpError) {
+    tracing::info!(%error, "refused a session description");
 }
 
 /// The caller's leg.
@@ -107,6 +193,8 @@ pub(crate) struct CallerLeg {
     pub bye_waits: Option<Message>,
     /// How many prompts have begun without the media plane having reported their end.
     pub play_count: u32,
+    /// The ringing that the caller's carrier acknowledges.
+    pub ringing: Option<Repeated>,
 }
 
 /// A caller's INVITE, and the means to answer it.
@@ -129,6 +217,7 @@ impl CallerLeg {
             settled: true,
             bye_waits: None,
             play_count: 0,
+            ringing: None,
         }
     }
 
@@ -137,19 +226,48 @@ impl CallerLeg {
         Self { dialog: Some(dialog), session: Some(session), ..Self::away() }
     }
 
-    /// Responds to the INVITE with our tag and Contact. `dress` may add headers and a body.
-    pub fn respond(&self, node: &Node, status: u16, dress: impl FnOnce(Message) -> Message) {
-        let Some(Incoming { invite, responder, to_tag, .. }) = &self.incoming else { return };
-        let transport = self.dialog.as_ref().map_or(Transport::Udp, |d| d.peer.transport);
+    /// Gives the INVITE its final response, with our tag and Contact. `dress` may add headers and a body.
+    pub fn respond(&mut self, node: &Node, status: u16, dress: impl FnOnce(Message) -> Message) {
+        if let Some(ringing) = &mut self.ringing {
+            ringing.end();
+        }
+        if let Some((response, responder)) = self.response(node, status) {
+            responder.respond(dress(response));
+        }
+    }
+
+    /// Tells the caller that it rings. The carrier may want to acknowledge that.
+    pub fn ring(&mut self, node: &Node) {
+        let Some((response, responder)) = self.response(node, 180) else { return };
+        if self.incoming.as_ref().is_some_and(|it| reliable::required(&it.invite)) {
+            let number = node.platform.mint.random() as u32;
+            self.ringing = Some(Repeated::send(responder.clone(), response, number));
+        } else {
+            responder.respond(response);
+        }
+    }
+
+    fn response(&self, node: &Node, status: u16) -> Option<(Message, &Responder)> {
+        let Incoming { invite, responder, to_tag, .. } = self.incoming.as_ref()?;
+        let unknown = Peer::new(node.stack.local(), Transport::Udp);
+        let peer = self.dialog.as_ref().map_or(&unknown, |dialog| &dialog.peer);
         let response = Message::response(invite, status, to_tag)
-            .with("Contact", node.stack.contact("", transport))
+            .with("Contact", node.stack.contact("", peer, invite.uri()))
             .with("Allow", crate::sip::door::ALLOW);
-        responder.respond(dress(response));
+        Some((response, responder))
+    }
+
+    /// How many more servers a call may pass that goes on outside. Each takes one off (RFC 3261 §16.6), so that a call that comes
+    /// back again and again ends.
+    pub fn hops_left(&self) -> u32 {
+        let incoming = self.incoming.as_ref().and_then(|it| it.invite.value("max-forwards"));
+        incoming.and_then(|hops| hops.trim().parse::<u32>().ok()).unwrap_or(HOPS_MAX + 1).saturating_sub(1)
     }
 }
 
 /// An agent's leg.
 pub(crate) struct AgentLeg {
+    pub leg_id: LegId,
     pub session: Option<Session>,
     /// Call-ID and our tag of the call to each of the agent's phones.
     pub calls: Vec<(String, String)>,
@@ -208,6 +326,10 @@ impl Cancel {
         self.token.cancel();
     }
 
+    pub fn is_cancelled(&self) -> bool {
+        self.token.is_cancelled()
+    }
+
     /// Waits until the call is cancelled.
     pub async fn cancelled(&self) {
         self.token.cancelled().await;
@@ -219,173 +341,9 @@ impl Cancel {
     }
 }
 
-/// An INVITE that begins a dialog, with its From tag and its Call-ID. `from` has no tag yet.
-pub(crate) fn invitation(node: &Node, uri: &str, from: &str, session: &Session) -> (Message, String, String) {
-    let (local_tag, call_id) = (node.stack.unique(), node.stack.unique());
-    let tcp = uri.to_ascii_lowercase().contains(";transport=tcp");
-    let transport = if tcp { Transport::Tcp } else { Transport::Udp };
-    let uri = called_as(uri);
-    let invite = Message::request(Method::Invite, uri.to_owned())
-        .with("Max-Forwards", "70")
-        .with("From", format!("{from};tag={local_tag}"))
-        .with("To", format!("<{uri}>"))
-        .with("Call-ID", &call_id)
-        .with("CSeq", "1 INVITE")
-        .with("Contact", node.stack.contact("", transport))
-        .with("Allow", crate::sip::door::ALLOW)
-        .with_body(SDP, session.offer());
-    (invite, local_tag, call_id)
-}
-
-/// The URI that a phone registered. Behind it may stand where the phone was found instead.
-pub(crate) fn called_as(uri: &str) -> &str {
-    uri.split_once(RECEIVED).map_or(uri, |(uri, _)| uri)
-}
-
-/// How long a cancelled INVITE waits for its final response: 64·T1, "the client … SHOULD consider the original
-/// transaction cancelled" (RFC 3261 §9.1).
-const CANCELLED_WAIT_MAX: Millis = Millis(64 * 500);
-
-/// Calls a phone until its final response, and tells the contact. When a 2xx crosses our CANCEL, it is acknowledged
-/// and ended here (RFC 3261 §9.1: "the UAC … SHOULD … send a BYE"). The same happens when the contact has ended.
-pub(crate) async fn call_phone(
-    node: Arc<Node>,
-    invite: Message,
-    uri: String,
-    called: Called,
-    cancel: Cancel,
-    contact: mpsc::Sender<Letter>,
-    account: Option<Account>,
-) {
-    let tell = async |signal: PhoneSignal, at: Timestamp| {
-        contact.send(Letter::Phone { called: called.clone(), signal, at }).await.is_ok()
-    };
-    let target = match node.stack.resolve(&uri).await {
-        Ok(target) => target,
-        Err(reason) => {
-            tracing::info!(%called, reason, "could not find the address of a phone");
-            tell(PhoneSignal::Unreachable, node.now()).await;
-            return;
-        }
-    };
-    if cancel.token.is_cancelled() {
-        tell(PhoneSignal::Gone, node.now()).await;
-        return;
-    }
-    let mut call = node.stack.request(invite.clone(), target).await;
-    let (mut alerted, mut provisional, mut cancelled) = (false, false, false);
-    let (mut early, mut account) = (false, account);
-    let mut silent_at = None;
-    loop {
-        let response = tokio::select! {
-            biased;
-            () = cancel.token.cancelled(), if !cancelled => {
-                cancelled = true;
-                silent_at = Some(node.now() + CANCELLED_WAIT_MAX);
-                if provisional {
-                    node.stack.cancel(&call.request, target, cancel.reason.get().copied()).await;
-                }
-                continue;
-            }
-            response = call.responses.recv() => response,
-            () = node.platform.clock.sleep_until(silent_at) => None,
-        };
-        let now = node.now();
-        let Some(response) = response else {
-            tell(if cancelled { PhoneSignal::Gone } else { PhoneSignal::Unreachable }, now).await;
-            return;
-        };
-        match response.status().unwrap_or(500) {
-            100..200 => {
-                // RFC 3261 §9.1: no CANCEL before a provisional response.
-                if !std::mem::replace(&mut provisional, true) {
-                    if cancelled {
-                        node.stack.cancel(&call.request, target, cancel.reason()).await;
-                    } else if matches!(called, Called::Outside(_)) {
-                        tell(PhoneSignal::Trying, now).await;
-                    }
-                }
-                if !response.body.is_empty() && !cancelled && !std::mem::replace(&mut early, true) {
-                    tell(PhoneSignal::Early(response.body.clone()), now).await;
-                }
-                if response.status() != Some(100) && !cancelled && !std::mem::replace(&mut alerted, true) {
-                    tell(PhoneSignal::Alerting, now).await;
-                }
-            }
-            200..300 => {
-                let dialog = Dialog::of_agent(&call.request, &response, target);
-                let dialog = dialog.map(|it| if uri.contains(RECEIVED) { it.on_its_flow() } else { it });
-                let Some(dialog) = dialog else {
-                    tell(PhoneSignal::Unreachable, now).await;
-                    return;
-                };
-                if cancelled {
-                    hang_up_late(&node, dialog).await;
-                    tell(PhoneSignal::Gone, now).await;
-                    return;
-                }
-                let body = response.body.clone();
-                if !tell(PhoneSignal::Answered { dialog: Box::new(dialog.clone()), body }, now).await {
-                    hang_up_late(&node, dialog).await;
-                }
-                return;
-            }
-            401 | 407 if !cancelled && account.is_some() => {
-                // Once: wrong credentials are not repeated.
-                let answers = account.take().and_then(|account| {
-                    account.answer(
-                        &response,
-                        "INVITE",
-                        invite.uri().unwrap_or_default(),
-                        &node.stack.unique(),
-                    )
-                });
-                let Some((name, value)) = answers else {
-                    tell(PhoneSignal::Refused(403), now).await;
-                    return;
-                };
-                let next = with_credentials(&invite, name, &value);
-                call = node.stack.request(next, target).await;
-                provisional = false;
-            }
-            status => {
-                let local = response.to_tag().is_none() && matches!(status, 408 | 503);
-                let signal = match status {
-                    _ if cancelled => PhoneSignal::Gone,
-                    _ if local => PhoneSignal::Unreachable,
-                    status => PhoneSignal::Refused(status),
-                };
-                tell(signal, now).await;
-                return;
-            }
-        }
-    }
-}
-
-/// The same INVITE with credentials. It is a new request (RFC 3261 §22.2).
-fn with_credentials(invite: &Message, name: &str, value: &str) -> Message {
-    let mut invite = invite.clone().with(name, value);
-    let number = invite.cseq().map_or(1, |cseq| cseq.number);
-    for (name, value) in &mut invite.headers {
-        if name == "CSeq" {
-            *value = format!("{} INVITE", number + 1);
-        }
-    }
-    invite
-}
-
-/// Acknowledges an answer that came too late, and hangs up.
-pub(crate) async fn hang_up_late(node: &Node, mut dialog: Dialog) {
-    let target = next_hop(node, &dialog).await;
-    node.stack.acknowledge(dialog.ack_invite(), target).await;
-    let bye = dialog.request(Method::Bye);
-    node.stack.request(bye, target).await;
-}
-
-/// Where the next request of a dialog goes. A TCP dialog stays on its connection.
-pub(crate) async fn next_hop(node: &Node, dialog: &Dialog) -> Peer {
-    if dialog.peer.transport == Transport::Tcp || dialog.flow {
-        return dialog.peer;
-    }
-    node.stack.resolve(&dialog.next_hop()).await.unwrap_or(dialog.peer)
+/// The node's addresses for the audio of a call that came in: where it is received, and what the caller is told. They are of
+/// the kind that the caller's description has, or else its signalling.
+pub(crate) fn audio_near(node: &Node, offer: &[u8], source: &Peer) -> AudioHome {
+    let described = sdp::parse(offer).and_then(|session| sdp::Audio::of(&session));
+    node.audio_near(described.map_or(source.address.ip(), |audio| audio.address.ip()))
 }

@@ -7,7 +7,7 @@ use std::fmt;
 
 use tokio::sync::{mpsc, oneshot};
 use trunkline_domain::facts::FlowOutReason;
-use trunkline_domain::media::{Offer, Onward, RecordingWish, Target};
+use trunkline_domain::media::{Answer, Line, Offer, Onward, RecordingWish, Target};
 use trunkline_domain::vocabulary::{AgentId, CompanyId, Key, LegId, Listening, Millis, OfferId, Timestamp};
 
 use crate::sip::dialog::Dialog;
@@ -46,6 +46,8 @@ pub(crate) enum Letter {
     Handling { agent_id: AgentId, handling: Handling, reply: oneshot::Sender<Result<(), NotDone>> },
     /// A supervisor listens, or is heard by others than before. Answered once the phone rings, or the change is in the log.
     Listen { agent_id: AgentId, heard_by: Listening, reply: oneshot::Sender<Result<(), NotDone>> },
+    /// A supervisor takes the caller over from its agent. Answered once the facts of that are durable.
+    TakeCaller { supervisor_id: AgentId, reply: oneshot::Sender<Result<(), NotDone>> },
     /// The phone of the agent that has the contact calls another person.
     PhoneCalls { transaction: ServerTransaction, agent_id: AgentId, target: Target },
     /// What became of that call's INVITE.
@@ -54,10 +56,18 @@ pub(crate) enum Letter {
     GivenBack { offer_id: OfferId },
     /// Agent-state granted or refused an agent's answer.
     Accept { offer_id: OfferId, granted: bool },
-    /// The caller's side no longer knows the call.
-    CallerGone,
+    /// The final response to a re-INVITE of a party whose media node was lost. `None` when none came.
+    Regained { line: Line, answer: Option<Box<Message>> },
+    /// The final response of a party to a re-INVITE that refreshes the session. `None` when none came.
+    Refreshed { line: Line, answer: Option<Box<Message>> },
+    /// Another node has taken the contact over.
+    TakenOver,
+    /// A party no longer knows the call.
+    Gone(Line),
     /// The ACK of a party's re-INVITE without an offer: the answer to ours is in it.
     LateAnswer(Box<Message>),
+    /// The answer to the contact's question with this number.
+    Answered { number: u32, answer: Answer },
     /// The caller has sent no audio for longer than `media_timeout_ms`.
     MediaTimeout,
     /// The node begins to stop. A contact whose caller waits for a callback is left to the node's next start.

@@ -13,7 +13,8 @@
 //! 3. `contact_task.rs` owns the contact from here to its end. It asks the state machine what to do, and records the
 //!    facts (`stream.rs`, `generation.rs`) before it does what depends on them.
 //! 4. `contact_task/effects.rs` answers the caller; `plane/` plays prompts and music.
-//! 5. Routing offers the contact to an agent: `rpc.rs` brings the offer to the contact, and `legs.rs` rings the
+//!    A flow's steps may ask a program of the company who calls (`customers.rs`).
+//! 5. Routing offers the contact to an agent: `rpc.rs` brings the offer to the contact, and `ringing.rs` rings the
 //!    agent's phone.
 //! 6. The agent answers: `reservation.rs` asks agent-state to accept the reservation, and `plane/` then connects the
 //!    caller and the agent.
@@ -33,6 +34,7 @@ mod arrival;
 mod calls;
 pub mod config;
 mod contact_task;
+mod customers;
 mod desk;
 mod dispatch;
 pub mod error;
@@ -44,6 +46,7 @@ mod known;
 mod legs;
 mod letter;
 mod lookup;
+mod lost_calls;
 mod node;
 mod numbers;
 mod opened;
@@ -55,18 +58,24 @@ mod references;
 mod registrar;
 mod reservation;
 mod resumed;
+mod ringing;
 mod rpc;
 mod service;
 pub mod sip;
 mod sites;
+mod standby;
 mod stream;
+mod taking_over;
 mod trace;
 mod trunks;
 mod voicemail;
+mod waiting;
 pub mod wire;
 
+pub use crate::sites::describe_node;
 pub use config::MediaConfig;
 pub use error::MediaError;
 pub use known::{KnownAgents, KnownContacts};
 pub use recordings::shelf::RecordingsConfig;
 pub use service::{Media, run};
+pub use sip::tls::SipTlsConfig;

@@ -8,10 +8,11 @@ use std::sync::{Arc, Mutex, RwLock};
 use std::time::Duration;
 
 use tokio::sync::mpsc;
+use tonic::transport::Channel;
 use tracing::warn;
 use trunkline_domain::directory::Directory;
 use trunkline_domain::facts::ContactFact;
-use trunkline_domain::media::{Phones, RoutingOwners};
+use trunkline_domain::media::{Neighbours, Phones, RoutingOwners};
 use trunkline_domain::vocabulary::{CompanyId, ContactId, Timestamp};
 use trunkline_runtime::agent_state_client::AgentStateClient;
 use trunkline_runtime::platform::Platform;
@@ -19,6 +20,7 @@ use trunkline_runtime::spool::{Spool, SpoolOptions};
 use trunkline_runtime::telemetry::names;
 
 use crate::config::MediaConfig;
+use crate::customers::Customers;
 use crate::generation::Generation;
 use crate::guests::Guests;
 use crate::letter::Letter;
@@ -30,6 +32,16 @@ use crate::sip::digest::Guard;
 use crate::sip::stack::{Stack, lock};
 use crate::sites::Sites;
 use crate::trunks::Trunks;
+use crate::waiting;
+
+/// The node's addresses for audio of one kind, IPv4 or IPv6.
+#[derive(Debug, Clone, Copy)]
+pub(crate) struct AudioHome {
+    /// Where audio is received.
+    pub ip: IpAddr,
+    /// What peers are told.
+    pub advertised: IpAddr,
+}
 
 /// One media node.
 pub(crate) struct Node {
@@ -37,7 +49,8 @@ pub(crate) struct Node {
     pub platform: Platform,
     /// Keeps facts on this node's disk while the log cannot be written.
     pub spool: Spool,
-    pub rtp_ip: IpAddr,
+    /// The main address for audio.
+    pub audio: AudioHome,
     pub stack: Stack,
     pub plane: MediaPlane,
     pub agent_state: AgentStateClient,
@@ -47,6 +60,8 @@ pub(crate) struct Node {
     pub passwords: Mutex<Guard>,
     /// The newest owner of each routing partition. Media refuses commands of older ones.
     pub routing_owners: Mutex<RoutingOwners>,
+    /// The leases of the other media nodes.
+    pub neighbours: Mutex<Neighbours>,
     /// What this node knows of the operator's trunks.
     pub trunks: Mutex<Trunks>,
     pub draining: AtomicBool,
@@ -54,6 +69,10 @@ pub(crate) struct Node {
     pub sites: Mutex<Sites>,
     /// The recordings of conversations.
     pub recordings: Shelf,
+    /// Programs of companies that say who calls.
+    pub customers: Customers,
+    /// The processes of routing.
+    pub routing: Vec<Channel>,
     contacts: Mutex<Guests>,
     /// The contact of each dialog, by Call-ID and our tag.
     dialogs: Mutex<BTreeMap<(String, String), mpsc::Sender<Letter>>>,
@@ -75,7 +94,7 @@ impl Node {
         stack: Stack,
         plane: MediaPlane,
         agent_state: AgentStateClient,
-        rtp_ip: IpAddr,
+        audio: AudioHome,
         passwords: Guard,
         recordings: Shelf,
     ) -> Self {
@@ -84,11 +103,15 @@ impl Node {
             bytes_max: config.spool_bytes_max,
             ..SpoolOptions::new(platform.data_dir.join("media").join("spool"))
         };
+        // The settings were checked.
+        let allowed = config.lookup_networks().unwrap_or_default();
         Self {
             spool: Spool::new(spool, &platform.telemetry),
+            customers: Customers::new(allowed, config.lookup_token_dir.clone()),
+            routing: waiting::channels(&platform.endpoints.routing),
             config,
             platform,
-            rtp_ip,
+            audio,
             stack,
             plane,
             agent_state,
@@ -96,6 +119,7 @@ impl Node {
             phones: RwLock::default(),
             passwords: Mutex::new(passwords),
             routing_owners: Mutex::default(),
+            neighbours: Mutex::default(),
             trunks: Mutex::default(),
             draining: AtomicBool::new(false),
             recordings,
@@ -111,6 +135,14 @@ impl Node {
 
     pub fn now(&self) -> Timestamp {
         self.platform.clock.now()
+    }
+
+    /// The addresses for audio that goes to `ip`. Those of the main kind when the node has no others.
+    pub fn audio_near(&self, ip: IpAddr) -> AudioHome {
+        match self.config.ipv6 {
+            Some(ipv6) if ip.is_ipv6() => AudioHome { ip: ipv6.into(), advertised: ipv6.into() },
+            _ => self.audio,
+        }
     }
 
     /// The ownership under which new contacts begin. `None` without a lease.
@@ -229,6 +261,8 @@ impl Node {
             ("no RTP", leg.invalid_count),
             ("payload type not agreed", leg.other_payload_count),
             ("not from the peer", leg.other_source_count),
+            ("not encrypted with the agreed key", leg.unauthentic_count),
+            ("came twice", leg.replayed_count),
             ("the other leg cannot take it", leg.unmapped_count),
             ("not sent by the system", leg.send_failed_count),
         ] {

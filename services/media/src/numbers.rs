@@ -10,7 +10,7 @@ use trunkline_domain::facts::{NumberPlan, Rewrite, Trunk};
 use trunkline_domain::vocabulary::{PhoneNumber, Timestamp};
 
 use crate::sip::fields::Uri;
-use crate::trunks::Trunks;
+use crate::trunks::{Trunks, uri_at};
 
 /// The trunk that calls come through from this address. The only trunk, when its address is a name: carriers send calls
 /// from other addresses than they take them at.
@@ -21,7 +21,7 @@ pub(crate) fn trunk_at<'a>(
     at: Timestamp,
 ) -> Option<&'a Trunk> {
     let trunks = &directory.operator(at)?.trunks;
-    let host = |trunk: &Trunk| Uri::parse(&format!("sip:{}", trunk.address)).map(|uri| uri.host);
+    let host = |trunk: &Trunk| Uri::parse(&uri_at("", &trunk.address)).map(|uri| uri.host);
     let there = trunks.iter().find(|it| host(it).is_some_and(|host| host.parse() == Ok(source)));
     let found = || trunks.iter().find(|it| Some(&it.trunk_id) == known.at(source));
     let named = |it: &&Trunk| host(it).is_some_and(|host| host.parse::<IpAddr>().is_err());

@@ -10,7 +10,7 @@ use trunkline_domain::vocabulary::{
     CallbackTerms, Channel, CompanyId, ContactId, Owner, PhoneNumber, Promise, QueueId, Timestamp,
 };
 
-use crate::arrival::Arrival;
+use crate::arrival::{Arrival, OtherLeg};
 use crate::contact_task;
 use crate::legs::CallerLeg;
 use crate::letter::Deed;
@@ -117,6 +117,7 @@ impl Node {
                 at,
                 shown_as,
                 begun: Some(begun),
+                other: OtherLeg::default(),
             }
         };
         if self.away_count() >= AWAY_COUNT_MAX {

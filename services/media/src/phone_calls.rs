@@ -20,7 +20,7 @@ use crate::sip::message::Message;
 use crate::sip::stack::{Peer, ServerTransaction};
 
 /// The agent whose phone sent a call. `None` for a caller's call through a trunk.
-pub(crate) fn caller(node: &Node, invite: &Message, source: Peer, now: Timestamp) -> Option<Agent> {
+pub(crate) fn caller(node: &Node, invite: &Message, source: &Peer, now: Timestamp) -> Option<Agent> {
     let user = Uri::parse(&invite.from()?.uri)?.user;
     let agent = {
         let directory = node.directory.read().unwrap_or_else(PoisonError::into_inner);
@@ -34,7 +34,7 @@ pub(crate) fn caller(node: &Node, invite: &Message, source: Peer, now: Timestamp
             return received == source.address.to_string();
         }
         let port = phone.port.unwrap_or(5060);
-        let sent = phone.host == source.address.ip().to_string() && port == source.address.port();
+        let sent = phone.host.parse() == Ok(source.address.ip()) && port == source.address.port();
         let told =
             contact.as_ref().is_some_and(|it| it.host == phone.host && it.port.unwrap_or(5060) == port);
         sent || told

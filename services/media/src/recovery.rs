@@ -1,15 +1,15 @@
 //! How an ownership of this node's lane begins.
 //!
-//! The node drains what an earlier ownership left in the spool, fences its lane in every cell and folds it. It ends
-//! the calls that were lost with an earlier run of this node, and goes on with the contacts that need no call. After a
-//! lost lease the contacts are still live: they go on, and keep their agents.
+//! The node drains what an earlier ownership left in the spool, fences its lane in every cell and folds it. It goes on with
+//! the contacts of an earlier run of this node: it invites the parties of each call again. Calls that cannot go on end. After
+//! a lost lease the contacts are still live: they go on, and keep their agents, unless another node has taken them over.
 
+use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use tokio::sync::watch;
 use tracing::info;
 use trunkline_domain::facts::{AgentFact, ContactFact, Outcome, ReleaseOutcome};
-use trunkline_domain::kernel::Projection;
 use trunkline_domain::vocabulary::{Cell, ContactId, LogName};
 use trunkline_runtime::event_log::LogError;
 use trunkline_runtime::lease::Lease;
@@ -20,6 +20,8 @@ use trunkline_runtime::telemetry::names::span;
 use crate::arrival::Arrival;
 use crate::generation::{Generation, Stilled};
 use crate::known::{KnownAgents, KnownContacts};
+use crate::letter::Letter;
+use crate::lost_calls::{Lost, Next, hang_up};
 use crate::node::Node;
 use crate::reservation::Reservation;
 use crate::resumed::resume;
@@ -30,8 +32,9 @@ pub(crate) fn lane(node: &Node) -> String {
     format!("media/{}", node.platform.node_id)
 }
 
-/// Opens the lane under a new lease. The contacts of `stilled` go on. Every other contact that was live ends once, as lost.
-/// Contacts that begin again are returned: callers who wait for a callback, and written contacts.
+/// Opens the lane under a new lease. The contacts of `stilled` go on. Returns the other contacts that go on: calls, callers
+/// that wait for a callback, and written contacts. Every contact that cannot go on ends once, as lost. Calls go on only in the
+/// `first` ownership of this run: a later one finds calls that this run has hung up on.
 ///
 /// # Errors
 /// When the log cannot be read or written, or when the spool of an earlier ownership cannot be drained. The spool is drained
@@ -40,6 +43,7 @@ pub(crate) async fn begin(
     node: &Arc<Node>,
     lease: &Lease,
     stilled: &mut Option<Stilled>,
+    first: bool,
 ) -> Result<(Arc<Generation>, Vec<Arrival>), SpoolError> {
     let lane = lane(node);
     let log = &node.platform.log;
@@ -47,10 +51,13 @@ pub(crate) async fn begin(
         node.spool.drain(log, LogName::Contacts, cell, &lane).await?;
     }
     let mut writers = Vec::new();
-    match fence(node, lease, &lane, &mut writers, stilled.is_some()).await {
-        Ok(kept) => {
+    match fence(node, lease, &lane, &mut writers, stilled.is_some(), first).await {
+        Ok(Left { kept, moved }) => {
+            for contact in moved.iter().filter_map(|contact_id| node.contact(contact_id)) {
+                tokio::spawn(async move { drop(contact.send(Letter::TakenOver).await) });
+            }
             let generation = match stilled.take() {
-                Some(stilled) => stilled.go_on(lease, writers),
+                Some(stilled) => stilled.go_on(lease, writers, &moved),
                 None => Arc::new(Generation::new(lease, writers)),
             };
             Ok((generation, kept))
@@ -64,6 +71,15 @@ pub(crate) async fn begin(
     }
 }
 
+/// What an earlier ownership left.
+#[derive(Default)]
+struct Left {
+    /// Contacts that go on.
+    kept: Vec<Arrival>,
+    /// Contacts that this node knows, and that another node has taken over.
+    moved: BTreeSet<ContactId>,
+}
+
 /// Begins the epoch in every cell, and puts one writer for each cell into `writers`. `go_on` when the contacts that this
 /// node knows are live.
 async fn fence(
@@ -72,24 +88,30 @@ async fn fence(
     lane: &str,
     writers: &mut Vec<SpooledWriter<ContactFact>>,
     go_on: bool,
-) -> Result<Vec<Arrival>, SpoolError> {
+    first: bool,
+) -> Result<Left, SpoolError> {
     let lives = |contact_id: &ContactId| go_on && node.contact(contact_id).is_some();
     let log = &node.platform.log;
-    let (mut lost_count, mut kept) = (0, Vec::new());
+    let (mut lost_count, mut left, mut calls) = (0, Left::default(), BTreeSet::new());
     for cell in (0..log.cell_count()).map(Cell) {
         let (writer, fence) = SpooledWriter::open(log, &node.spool, cell, lane, lease.epoch).await?;
         writers.push(writer);
         let writer = &writers[writers.len() - 1];
-        let (known, marks) = snapshots::begin::<KnownContacts>(log, cell).await;
+        let (mut known, marks) = snapshots::begin::<KnownContacts>(log, cell).await;
         let mut reader = marks.reader::<ContactFact>(log, cell).await?;
-        let mut live = known.of(lane);
+        let mut written = BTreeSet::new();
         writer
             .catch_up(&mut reader, fence, |delivered| {
-                if delivered.lane == lane {
-                    delivered.outcome.facts.iter().for_each(|fact| live.fold(fact));
+                if go_on && delivered.lane != lane {
+                    let contacts = delivered.outcome.facts.iter().map(|it| it.fact.contact_id());
+                    written.extend(contacts.filter(|contact_id| lives(contact_id)).cloned());
                 }
+                known.fold(&delivered);
             })
             .await?;
+        let mut live = known.of(lane);
+        let elsewhere = known.elsewhere(lane).filter(|contact_id| lives(contact_id)).cloned();
+        left.moved.extend(elsewhere.chain(written).filter(|contact_id| !live.has(contact_id)));
         for (contact_id, contact) in live.take().filter(|(contact_id, _)| !lives(contact_id)) {
             let at = contact.lost_at(lease.previous_renewed_at);
             // A caller that had begun to leave a message is not called back.
@@ -98,6 +120,25 @@ async fn fence(
                 Some(_) => None,
                 None => resume(node, &contact_id, &contact, node.now()),
             };
+            if first && voicemail.is_none() && resumed.is_none() {
+                let from = &node.platform.node_id;
+                match (Lost { contact_id: &contact_id, live: &contact, from, at }).next(node) {
+                    Next::GoOn(arrival, _) => {
+                        calls.insert(contact_id);
+                        left.kept.push(*arrival);
+                        continue;
+                    }
+                    Next::End(dialogs) => {
+                        let node = Arc::clone(node);
+                        tokio::spawn(async move {
+                            for dialog in &dialogs {
+                                hang_up(&node, dialog).await;
+                            }
+                        });
+                    }
+                    Next::Leave => {}
+                }
+            }
             let facts = match &resumed {
                 Some(_) => contact.closed(&contact_id, at),
                 None => contact.lost(&contact_id, at, voicemail),
@@ -110,21 +151,23 @@ async fn fence(
             if !outcome.facts.is_empty() {
                 writer.append(&outcome).await?;
             }
-            kept.extend(resumed.map(|arrival| Arrival { stream, ..arrival }));
+            left.kept.extend(resumed.map(|arrival| Arrival { stream, ..arrival }));
         }
     }
     if lost_count > 0 {
         info!(lost_count, "ended the contacts that were lost with an earlier run of this node");
     }
-    settle_reservations(node, lease, lives).await?;
-    Ok(kept)
+    settle_reservations(node, lease, lives, &calls).await?;
+    Ok(left)
 }
 
-/// Keeps the agents that are reserved for live contacts of this node, and releases those whose contact was lost.
+/// Keeps the agents that are reserved for live contacts of this node, and releases those whose contact was lost. The tasks of
+/// `calls` keep theirs.
 async fn settle_reservations(
     node: &Arc<Node>,
     lease: &Lease,
     lives: impl Fn(&ContactId) -> bool,
+    calls: &BTreeSet<ContactId>,
 ) -> Result<(), LogError> {
     let log = &node.platform.log;
     let (mut known, marks) = snapshots::begin::<KnownAgents>(log, Cell(0)).await;
@@ -134,6 +177,9 @@ async fn settle_reservations(
     }
     let mut kept = Vec::new();
     for (offer_id, held) in known.phones.reservations_of(&node.platform.node_id) {
+        if calls.contains(&held.contact_id) {
+            continue;
+        }
         let lives = lives(&held.contact_id);
         let epoch = watch::Sender::new(lease.epoch).subscribe();
         let reservation = Reservation { offer_id, agent_id: held.agent_id, token: held.token, epoch };

@@ -8,8 +8,8 @@ use trunkline_domain::facts::Agent;
 use trunkline_domain::vocabulary::{AgentId, DeviceId, Millis, Phone, Timestamp, device_id};
 use trunkline_proto::agent_state::v1 as api;
 
-use crate::legs::called_as;
 use crate::node::Node;
+use crate::ringing::called_as;
 use crate::sip::digest::{Algorithm, Credentials, Verdict};
 use crate::sip::fields::{NameAddr, Uri};
 use crate::sip::message::{Message, Method};
@@ -17,6 +17,9 @@ use crate::sip::stack::{Peer, RECEIVED, ServerTransaction, Transport, lock};
 
 /// How many phones one agent may have registered. One more takes the place of the oldest.
 const PHONE_COUNT_MAX: usize = 5;
+
+/// The longest registration of a phone on a TCP or TLS connection, in s.
+const FLOW_EXPIRES_S_MAX: u32 = 540;
 
 /// What a REGISTER asks for.
 enum Wish {
@@ -47,7 +50,7 @@ pub(crate) async fn register(node: &Node, transaction: ServerTransaction) {
                 info!(agent_id = %agent.agent_id, site, "sent a phone to another site");
                 Message::response(&request, 503, "registrar")
             }
-            None => bind(node, &request, source, &agent, arrived_at).await,
+            None => bind(node, &request, &source, &agent, arrived_at).await,
         },
         Err(answer) => answer,
     };
@@ -105,17 +108,22 @@ pub(crate) fn authenticate(
 
 /// Where a phone is called: at its Contact, or where its REGISTER came from when a NAT stands between (RFC 5626 §5.3). A
 /// phone on a connection is called on it.
-fn reached_at(uri: &str, source: Peer) -> String {
-    let same = Uri::parse(uri).is_some_and(|uri| uri.host.parse() == Ok(source.address.ip()));
-    let flows = source.transport == Transport::Tcp && uri.to_ascii_lowercase().contains("transport=tcp");
+fn reached_at(uri: &str, source: &Peer) -> String {
+    let parsed = Uri::parse(uri);
+    let same = parsed.as_ref().is_some_and(|uri| uri.host.parse() == Ok(source.address.ip()));
+    let wanted = parsed.map_or(Transport::Udp, |uri| Transport::of(&uri));
+    let secured = source.transport == Transport::Tls;
+    let flows = secured || (source.transport == Transport::Tcp && wanted == Transport::Tcp);
     // Headers behind the URI would take the address for their own.
     if (same && !flows) || uri.contains('?') {
         return uri.to_owned();
     }
-    format!("{uri}{RECEIVED}{}", source.address)
+    // Not every phone that uses TLS says so in its Contact.
+    let suffix = if secured && wanted != Transport::Tls { Transport::Tls.suffix() } else { "" };
+    format!("{uri}{RECEIVED}{}{suffix}", source.address)
 }
 
-fn wish(node: &Node, request: &Message, source: Peer) -> Result<Wish, Message> {
+fn wish(node: &Node, request: &Message, source: &Peer) -> Result<Wish, Message> {
     let answer = |status| Message::response(request, status, "registrar");
     let contacts = request.list("contact");
     let general = match request.value("expires") {
@@ -129,7 +137,9 @@ fn wish(node: &Node, request: &Message, source: Peer) -> Result<Wish, Message> {
     let mut bindings = Vec::new();
     for contact in &contacts {
         let contact = NameAddr::parse(contact).ok_or_else(|| answer(400))?;
-        Uri::parse(&contact.uri).filter(|uri| uri.scheme == "sip").ok_or_else(|| answer(400))?;
+        let usable =
+            |uri: &Uri| uri.scheme == "sip" || (uri.scheme == "sips" && source.transport == Transport::Tls);
+        Uri::parse(&contact.uri).filter(usable).ok_or_else(|| answer(400))?;
         let own = contact.param("expires").and_then(|text| text.parse::<u32>().ok());
         let config = &node.config;
         let expires = own.or(general).unwrap_or(config.register_expires_s_default);
@@ -141,12 +151,16 @@ fn wish(node: &Node, request: &Message, source: Peer) -> Result<Wish, Message> {
             .map(|instance| format!("{instance} {}", contact.param("reg-id").unwrap_or_default()));
         let uri = reached_at(&contact.uri, source);
         let name = named.unwrap_or_else(|| contact.uri.clone());
-        bindings.push(Binding { name, uri, expires: expires.min(config.register_expires_s_max) });
+        // The node closes a connection that is silent for longer, and could not call the phone any more.
+        let on_a_connection = source.transport != Transport::Udp;
+        let open_for = if on_a_connection { FLOW_EXPIRES_S_MAX } else { u32::MAX };
+        let longest = config.register_expires_s_max.min(open_for.max(config.register_expires_s_min));
+        bindings.push(Binding { name, uri, expires: expires.min(longest) });
     }
     Ok(if bindings.is_empty() { Wish::Query } else { Wish::Bind(bindings) })
 }
 
-async fn bind(node: &Node, request: &Message, source: Peer, agent: &Agent, now: Timestamp) -> Message {
+async fn bind(node: &Node, request: &Message, source: &Peer, agent: &Agent, now: Timestamp) -> Message {
     let answer = |status| Message::response(request, status, "registrar");
     let wish = match wish(node, request, source) {
         Ok(wish) => wish,

@@ -9,9 +9,9 @@ use tokio::sync::{mpsc, watch};
 use tonic::Status;
 use tracing::info;
 use trunkline_domain::facts::ReleaseOutcome;
-use trunkline_domain::vocabulary::{AgentId, Epoch, OfferId};
+use trunkline_domain::vocabulary::{AgentId, Epoch, NodeId, OfferId};
 use trunkline_proto::agent_state::v1 as api;
-use trunkline_runtime::agent_state_client::undecided;
+use trunkline_runtime::agent_state_client::{AgentStateClient, undecided};
 use trunkline_runtime::grpc::reason_of;
 use trunkline_runtime::mint::Mint;
 
@@ -80,12 +80,16 @@ impl Node {
     }
 
     /// Tells agent-state the state of an accepted reservation: first `word`, then what the returned channel is sent.
-    /// Ends with the reservation, or when the channel closes.
-    pub fn report(&self, reservation: Reservation, word: Word) -> watch::Sender<Word> {
+    /// Ends with the reservation, or when the channel closes. The reservation of a lost node, `from`, is taken over before.
+    pub fn report(&self, reservation: Reservation, word: Word, from: Option<NodeId>) -> watch::Sender<Word> {
         let (words, mut heard) = watch::channel(word);
         let (client, mint) = (self.agent_state.clone(), self.platform.mint.clone());
-        let node_id = self.platform.node_id.to_string();
+        let own = self.platform.node_id.clone();
         tokio::spawn(async move {
+            if let Some(from) = from {
+                keep(&client, &mint, reservation.clone(), &from, &own).await;
+            }
+            let node_id = own.to_string();
             let Reservation { offer_id, agent_id, token, mut epoch } = reservation;
             let mut told = Standing::Connected;
             loop {
@@ -129,26 +133,31 @@ impl Node {
 
     /// Tells agent-state that a reservation has ended.
     pub fn release(&self, reservation: Reservation, outcome: ReleaseOutcome, traceparent: String) {
-        drop(self.report(reservation, (Standing::Over(outcome), traceparent)));
+        drop(self.report(reservation, (Standing::Over(outcome), traceparent), None));
     }
 
     /// Keeps an agent that is reserved for a live contact, when this node has another lease than before. If agent-state has
     /// released the agent meanwhile, the conversation goes on without the reservation.
     pub async fn take_over(&self, reservation: Reservation) {
-        let Reservation { offer_id, agent_id, token, mut epoch } = reservation;
-        let node_id = self.platform.node_id.to_string();
-        let request = |command_id, epoch: Epoch| api::TakeOverReservationRequest {
-            command_id,
-            agent_id: agent_id.to_string(),
-            offer_id: offer_id.to_string(),
-            token,
-            from_node_id: node_id.clone(),
-            node_id: node_id.clone(),
-            media_epoch: epoch.0,
-        };
-        let attempt = |command_id, epoch| self.agent_state.take_over_reservation(request(command_id, epoch));
-        insist("take over", &offer_id, &self.platform.mint, &mut epoch, attempt).await;
+        let own = &self.platform.node_id;
+        keep(&self.agent_state, &self.platform.mint, reservation, own, own).await;
     }
+}
+
+/// Takes over the reservation that `from` had. If agent-state has released the agent meanwhile, nothing changes.
+async fn keep(client: &AgentStateClient, mint: &Mint, reservation: Reservation, from: &NodeId, own: &NodeId) {
+    let Reservation { offer_id, agent_id, token, mut epoch } = reservation;
+    let request = |command_id, epoch: Epoch| api::TakeOverReservationRequest {
+        command_id,
+        agent_id: agent_id.to_string(),
+        offer_id: offer_id.to_string(),
+        token,
+        from_node_id: from.to_string(),
+        node_id: own.to_string(),
+        media_epoch: epoch.0,
+    };
+    let attempt = |command_id, epoch| client.take_over_reservation(request(command_id, epoch));
+    insist("take over", &offer_id, mint, &mut epoch, attempt).await;
 }
 
 /// Repeats one request, with the same command id, until agent-state has decided about it. A request under a lease that was

@@ -3,19 +3,21 @@
 
 use std::sync::PoisonError;
 
-use trunkline_domain::media::{HAD_BEFORE, Input, Kept, LiveContact, Reopened, Resumed, Written};
-use trunkline_domain::vocabulary::{ContactId, Owner, Timestamp};
+use trunkline_domain::media::{
+    HAD_BEFORE, Input, Kept, LiveContact, Reopened, Resumed, Service, Ways, Written, shown_as,
+};
+use trunkline_domain::vocabulary::{ContactId, FlowId, Owner, QueueId, Timestamp};
 
-use crate::arrival::Arrival;
+use crate::arrival::{Arrival, OtherLeg};
 use crate::legs::CallerLeg;
-use crate::lookup::{Lookup, service_without_flow};
+use crate::lookup::service_without_flow;
 use crate::node::Node;
 use crate::sip::stack::lock;
 use crate::stream::FactStream;
 use crate::trace::Trace;
 
 /// Goes on with a contact behind its last fact. Its flow and queue may be retired: it came by them, and what was
-/// promised is kept. `None` when the contact was a call: it ends then.
+/// promised is kept. `None` when the contact was a call, see `lost_calls.rs`.
 pub(crate) fn resume(
     node: &Node,
     contact_id: &ContactId,
@@ -23,18 +25,7 @@ pub(crate) fn resume(
     at: Timestamp,
 ) -> Option<Arrival> {
     let Some(kept) = live.kept().cloned() else { return reopen(node, contact_id, live, at) };
-    let (service, shown_as) = {
-        let directory = node.directory.read().unwrap_or_else(PoisonError::into_inner);
-        let queue = directory.last_queue(&kept.queue_id, at)?;
-        match &kept.flow_id {
-            None => service_without_flow(directory.last_company(&queue.company_id, at)?, queue),
-            Some(flow_id) => {
-                let flow = directory.last_flow(flow_id, at)?;
-                let company = directory.last_company(&flow.company_id, at)?;
-                Lookup::new(&directory, &node.platform.mint, at).service(company, flow, queue)
-            }
-        }
-    };
+    let (service, shown_as) = service_of(node, kept.flow_id.as_ref(), &kept.queue_id, at)?;
     let Kept { visit, enqueued_at, promise, promised_at, called_count, missed_count, .. } = kept;
     let caller_number = Some(promise.number.clone());
     let resumed = Resumed {
@@ -50,6 +41,26 @@ pub(crate) fn resume(
     };
     let first = Input::Resumed(Box::new(resumed));
     Some(Arrival { first, caller_number, shown_as, ..behind(node, contact_id, live, at) })
+}
+
+/// What the directory said last about the flow and the queue that a contact came through, and what agents' phones show.
+pub(crate) fn service_of(
+    node: &Node,
+    flow_id: Option<&FlowId>,
+    queue_id: &QueueId,
+    at: Timestamp,
+) -> Option<(Service, String)> {
+    let directory = node.directory.read().unwrap_or_else(PoisonError::into_inner);
+    let queue = directory.last_queue(queue_id, at)?;
+    Some(match flow_id {
+        None => service_without_flow(directory.last_company(&queue.company_id, at)?, queue),
+        Some(flow_id) => {
+            let flow = directory.last_flow(flow_id, at)?;
+            let company = directory.last_company(&flow.company_id, at)?;
+            let leg = || node.platform.mint.leg();
+            (Ways::new(&directory, at, &leg).service(company, flow, queue), shown_as(company, queue))
+        }
+    })
 }
 
 /// Goes on with a written contact. For [`HAD_BEFORE`] it waits for the agent that had it.
@@ -92,5 +103,6 @@ fn behind(node: &Node, contact_id: &ContactId, live: &LiveContact, at: Timestamp
         at,
         shown_as: String::new(),
         begun: None,
+        other: OtherLeg::default(),
     }
 }

@@ -7,6 +7,7 @@ use std::sync::atomic::Ordering;
 use std::sync::{Arc, PoisonError};
 use std::time::Duration;
 
+use tokio::sync::mpsc;
 use tokio_util::sync::CancellationToken;
 use tonic::service::Routes;
 use tracing::{info, warn};
@@ -31,7 +32,7 @@ use crate::error::MediaError;
 use crate::follow;
 use crate::generation::Stilled;
 use crate::letter::Letter;
-use crate::node::Node;
+use crate::node::{AudioHome, Node};
 use crate::phone_calls;
 use crate::plane::{DEFAULT_MUSIC, MediaPlane};
 use crate::recordings::answer::Recordings;
@@ -39,8 +40,12 @@ use crate::recordings::shelf::{self, Shelf};
 use crate::recovery;
 use crate::rpc::Commands;
 use crate::sip::digest::Guard;
+use crate::sip::homes::Unusable;
 use crate::sip::stack::{Stack, StackConfig};
+use crate::sip::tls::Certificates;
 use crate::sites;
+use crate::standby::Standby;
+use crate::taking_over;
 use crate::trunks;
 use crate::voicemail::answer::Voicemails;
 
@@ -87,29 +92,41 @@ impl Media {
         let (plane, events) = MediaPlane::start(&config.plane)?;
         let token = CancellationToken::new();
         let address = config.sip_listen;
+        let certificates = |listen| match Certificates::open(&config.sip_tls) {
+            Ok(certificates) => Ok((listen, certificates)),
+            Err(error) => Err(MediaError::Config(format!("media.sip_tls: {}", error_chain(&error)))),
+        };
+        let tls = config.sip_tls.listen.map(certificates).transpose()?;
         let stack_config = StackConfig {
             listen: address,
             advertised: config.advertised_ip.map(|ip| SocketAddr::new(ip, address.port())),
+            ipv6: config.ipv6,
+            tls,
             transaction_count_max: config.transaction_count_max,
             connection_count_max: config.connection_count_max,
             trunks: networks,
+            name_servers: config.name_servers.clone(),
         };
         let (clock, mint, telemetry) =
             (platform.clock.clone(), platform.mint.clone(), platform.telemetry.clone());
         let (stack, requests) = Stack::start(stack_config, clock, mint, telemetry, token.clone())
             .await
-            .map_err(|source| MediaError::Sip { address, source })?;
+            .map_err(|Unusable { address, source }| MediaError::Sip { address, source })?;
         info!(address = %stack.local(), "listening for SIP over UDP and TCP");
+        if let Some(port) = stack.tls_port() {
+            info!(port, "listening for SIP over TLS");
+        }
         let agent_state = AgentStateClient::new(&platform.endpoints.agent_state, platform.mint.clone());
         let mut secret = [0; 32];
         for part in secret.chunks_mut(8) {
             part.copy_from_slice(&platform.mint.random().to_le_bytes());
         }
-        let rtp_ip = config.rtp_ip.unwrap_or(stack.local().ip());
+        let ip = config.rtp_ip.unwrap_or(stack.local().ip());
+        let audio = AudioHome { ip, advertised: stack.advertised().ip() };
         let recordings = Shelf::open(&config.recordings, &platform.data_dir.join("media").join("recordings"));
         let recordings = recordings.map_err(MediaError::Config)?;
         let passwords = Guard::new(secret);
-        let node = Node::new(config, platform, stack, plane, agent_state, rtp_ip, passwords, recordings);
+        let node = Node::new(config, platform, stack, plane, agent_state, audio, passwords, recordings);
         let node = Arc::new(node);
         let known = Arc::downgrade(&node);
         node.stack.admit(move |invite, source| {
@@ -127,6 +144,11 @@ impl Media {
         self.node.stack.local()
     }
 
+    /// The port on which the node listens for SIP over TLS. `None` when it does not.
+    pub fn sip_tls_port(&self) -> Option<u16> {
+        self.node.stack.tls_port()
+    }
+
     /// Serves calls until `shutdown` begins. Then waits for the contacts to end, at most for the grace period.
     ///
     /// # Errors
@@ -139,7 +161,20 @@ impl Media {
             named => named.to_owned(),
         };
         let followers = Shutdown::new();
-        follow::logs(&node, &followers).await?;
+        let (gone, lost_nodes) = mpsc::unbounded_channel();
+        follow::logs(&node, &followers, &gone).await?;
+        followers.spawn("media take-overs", {
+            let standby = Standby::begin(&node, &followers);
+            let (watched, ended) =
+                (taking_over::watch(Arc::clone(&node), standby, lost_nodes), followers.clone());
+            async move {
+                tokio::select! {
+                    biased;
+                    () = ended.begun() => {}
+                    () = watched => {}
+                }
+            }
+        });
         read_music(&node).await;
         let component = node.platform.health.component("media/log");
         followers.spawn("media spool", follow::spool(Arc::clone(&node), component, followers.clone()));
@@ -196,7 +231,7 @@ async fn own(node: &Arc<Node>, address: &str, shutdown: &Shutdown) -> Result<(),
     let lane = recovery::lane(node);
     let mut why = "has no lease yet".to_owned();
     let mut pause = PAUSE_MIN;
-    let mut stilled = None;
+    let (mut stilled, mut first) = (None, true);
     loop {
         ready.not_ready(why.as_str());
         let ttl = Millis(node.config.lease_ttl_ms);
@@ -219,7 +254,7 @@ async fn own(node: &Arc<Node>, address: &str, shutdown: &Shutdown) -> Result<(),
         let begun = tokio::select! {
             biased;
             () = shutdown.begun() => None,
-            begun = recovery::begin(node, &lease, &mut stilled) => Some(begun),
+            begun = recovery::begin(node, &lease, &mut stilled, first) => Some(begun),
         };
         let (generation, kept) = match begun {
             Some(Ok(begun)) => begun,
@@ -242,12 +277,12 @@ async fn own(node: &Arc<Node>, address: &str, shutdown: &Shutdown) -> Result<(),
                 continue;
             }
         };
-        pause = PAUSE_MIN;
+        (pause, first) = (PAUSE_MIN, false);
         node.own(Some(Arc::clone(&generation)));
         if !kept.is_empty() {
-            info!(kept_count = kept.len(), "goes on with contacts that wait without a caller on the line");
+            info!(kept_count = kept.len(), "goes on with the contacts of an earlier run of this node");
         }
-        kept.into_iter().for_each(|arrival| contact_task::start_away(node, &generation, arrival));
+        kept.into_iter().for_each(|arrival| contact_task::start_again(node, &generation, arrival));
         ready.ready();
         info!(epoch = %lease.epoch, live_count = node.contact_count(), "this media node takes calls");
         let (tenure, mut valid) = (lease.tenure(), true);
@@ -333,7 +368,7 @@ async fn drain(node: &Arc<Node>) {
     for contact in node.every_contact() {
         let _ = contact.try_send(Letter::NodeStops);
     }
-    gone(node, Duration::from_millis(node.config.drain_ms)).await;
+    tokio::join!(gone(node, Duration::from_millis(node.config.drain_ms)), trunks::leave(node));
     for contact in node.every_contact() {
         let _ = contact.try_send(Letter::Drain);
     }

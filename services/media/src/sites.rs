@@ -13,7 +13,8 @@ use trunkline_domain::vocabulary::{AgentId, Millis, Timestamp};
 use trunkline_proto::agent_state::v1::ListLeasesRequest;
 use trunkline_proto::media::v1::media_service_client::MediaServiceClient;
 use trunkline_proto::media::v1::{DescribeNodeRequest, DescribeNodeResponse};
-use trunkline_runtime::grpc::channel;
+use trunkline_runtime::grpc::channel_to;
+use trunkline_runtime::tls::Identity;
 
 use crate::node::Node;
 use crate::sip::fields::{NameAddr, Uri};
@@ -149,6 +150,13 @@ pub(crate) async fn watch(node: Arc<Node>) {
     }
 }
 
+/// What a media node says of itself. `None` when it does not answer in time.
+pub async fn describe_node(address: &str, within: Duration) -> Option<DescribeNodeResponse> {
+    let mut client = MediaServiceClient::new(channel_to(Identity::Media, address, within));
+    let answer = tokio::time::timeout(within, client.describe_node(DescribeNodeRequest {})).await;
+    Some(answer.ok()?.ok()?.into_inner())
+}
+
 /// The answers of all other nodes that answer. The leases tell where they are.
 async fn ask_all(node: &Node) -> Vec<DescribeNodeResponse> {
     let client = node.agent_state.with_time_max(ANSWER_TIME_MAX);
@@ -156,13 +164,10 @@ async fn ask_all(node: &Node) -> Vec<DescribeNodeResponse> {
         return Vec::new();
     };
     let own = node.platform.node_id.as_str();
-    let others = listed.leases.into_iter().filter(|it| it.resource.starts_with("media/") && it.holder != own);
-    let ask = |address: String| async move {
-        let mut client = MediaServiceClient::new(channel(&address));
-        let answer =
-            tokio::time::timeout(ANSWER_TIME_MAX, client.describe_node(DescribeNodeRequest {})).await;
-        Some(answer.ok()?.ok()?.into_inner())
-    };
+    // The lease of a lost node has no address while another node takes its calls over.
+    let others = listed.leases.into_iter().filter(|it| !it.address.is_empty());
+    let others = others.filter(|it| it.resource.starts_with("media/") && it.holder != own);
+    let ask = |address: String| async move { describe_node(&address, ANSWER_TIME_MAX).await };
     join_all(others.map(|it| ask(it.address))).await.into_iter().flatten().collect()
 }
 

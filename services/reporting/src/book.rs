@@ -31,6 +31,9 @@ const CLOSED_EVERY: Millis = Millis::from_secs(60);
 const ORPHANED_AFTER: Millis = Millis::from_secs(3_600);
 /// Contacts that one checkpoint takes out of memory, at most: the book is locked meanwhile.
 const CLOSED_COUNT_MAX: usize = 2_000;
+/// Quarter-hours of agents in memory, at most, before a fold that catches up waits for a checkpoint. Years of them are read in
+/// seconds, and each needs almost a kilobyte.
+const QUARTER_COUNT_MAX: usize = 10_000;
 
 /// How far one partition was folded.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -77,6 +80,8 @@ pub struct Book {
     checkpoint_number: u64,
     /// Whether the last checkpoint took as many contacts out of memory as one can, so that the next one has work at once.
     pub crowded: bool,
+    /// Whether the last checkpoint could not be stored.
+    refused: bool,
     changed: Changed,
     store: Option<Store>,
 }
@@ -367,6 +372,12 @@ impl Book {
         self.reporting.agents.quarters().iter().chain(writing)
     }
 
+    /// Whether a checkpoint should take booked time out of memory before there is more of it. While the store refuses, memory has to
+    /// hold it.
+    pub fn is_full(&self) -> bool {
+        self.store.is_some() && !self.refused && self.reporting.agents.quarters().len() >= QUARTER_COUNT_MAX
+    }
+
     /// Work that was over an hour ago for contacts that never came: another process reports them.
     fn orphans(&self) -> Vec<(ContactId, Folder)> {
         let Reporting { contacts, agents, .. } = &self.reporting;
@@ -395,6 +406,7 @@ impl Book {
 
     /// The store has a checkpoint: what is over leaves memory.
     pub fn stored(&mut self, checkpoint: &Checkpoint, applied: &Applied) {
+        self.refused = false;
         self.closing.clear();
         self.strangers.clear();
         self.reopening.clear();
@@ -433,6 +445,7 @@ impl Book {
 
     /// A checkpoint was not stored: everything in it is to be stored still.
     pub fn not_stored(&mut self, checkpoint: Checkpoint) {
+        self.refused = true;
         self.closing.clear();
         self.reopening.clear();
         self.writing.clear();

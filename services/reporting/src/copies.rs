@@ -1,11 +1,13 @@
 //! Copies of the report store, beside the archive of the logs.
 
 use std::path::Path;
+use std::sync::Arc;
 
 use trunkline_runtime::error_chain;
 use trunkline_runtime::platform::Platform;
 use trunkline_runtime::shutdown::Shutdown;
 use trunkline_runtime::snapshots::{CopiedStore, fetch_store};
+use trunkline_runtime::stores::Coming;
 
 use crate::ReportingConfig;
 use crate::catch_up::CatchUp;
@@ -19,10 +21,10 @@ fn name(config: &ReportingConfig, version: u8) -> String {
     format!("reporting{cells}.v{version}")
 }
 
-/// Puts the newest copy at `path`, when there is no store and one is kept.
-pub(crate) async fn fetch(platform: &Platform, config: &ReportingConfig, path: &Path) {
+/// Lets the newest copy come to `path`, when there is no store and one is kept.
+pub(crate) async fn fetch(platform: &Platform, config: &ReportingConfig, path: &Path) -> Option<Arc<Coming>> {
     let names = (VERSION_READ_MIN..=VERSION).rev().map(|version| name(config, version));
-    fetch_store(platform, names, path).await;
+    fetch_store(platform, names, path).await
 }
 
 /// Copies the store whenever enough was folded since the last copy, until shutdown begins.
@@ -36,6 +38,7 @@ pub(crate) fn begin(
     let (counted, copied, catch_up) = (book.clone(), book.clone(), catch_up.clone());
     let store = CopiedStore {
         name: name(config, VERSION),
+        path: platform.data_dir.join("reporting").join("store.redb"),
         aside: platform.data_dir.join("reporting").join("store.copy"),
         every_count: config.copy_every_count,
         // A store that is behind is no better than an older copy.

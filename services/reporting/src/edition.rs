@@ -97,9 +97,10 @@ impl Edition {
     }
 }
 
-/// Puts the new store into the place of the old one. Blocks.
+/// Puts the new store into the place of the old one. One that cannot be read is put aside, and the logs are folded from the begin.
+/// Blocks.
 fn take_place(path: &Path) -> Result<(Store, crate::book::Book), StoreError> {
     let refused = |source| StoreError::File { path: path.to_owned(), source };
     std::fs::rename(rebuild::path_beside(path), path).map_err(refused)?;
-    Store::open(path)
+    Store::open_or_quarantine(path)
 }

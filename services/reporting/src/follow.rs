@@ -3,6 +3,7 @@
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
+use tokio::sync::Notify;
 use trunkline_domain::facts::{
     AgentFact, BillingFact, ContactFact, DirectoryFact, LogFact, Recorded, RoutingFact,
 };
@@ -21,17 +22,46 @@ const AGAIN_AFTER: Duration = Duration::from_secs(5);
 
 /// The book, shared by those who fold it and those who read it. Held for the time of one record or one answer.
 #[derive(Clone, Default)]
-pub struct SharedBook(Arc<Mutex<Book>>);
+pub struct SharedBook(Arc<Shared>);
+
+#[derive(Default)]
+struct Shared {
+    book: Mutex<Book>,
+    /// A fold waits for a checkpoint.
+    wanted: Notify,
+    /// A checkpoint was written, or could not be.
+    written: Notify,
+}
 
 impl SharedBook {
     /// A book that others can use.
     pub fn new(book: Book) -> Self {
-        Self(Arc::new(Mutex::new(book)))
+        Self(Arc::new(Shared { book: Mutex::new(book), ..Shared::default() }))
     }
 
     /// The book, alone. A panic while it was held has stopped the process's group of tasks already.
     pub fn lock(&self) -> MutexGuard<'_, Book> {
-        self.0.lock().unwrap_or_else(PoisonError::into_inner)
+        self.0.book.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    /// Resolves when a fold waits for a checkpoint. Cancel-safe.
+    pub async fn checkpoint_wanted(&self) {
+        self.0.wanted.notified().await;
+    }
+
+    /// A checkpoint was written, or could not be: folds go on.
+    pub fn checkpoint_over(&self) {
+        self.0.written.notify_waiters();
+    }
+
+    /// Waits for a checkpoint when the book holds as much booked time as it should.
+    async fn room(&self) {
+        let mut written = std::pin::pin!(self.0.written.notified());
+        written.as_mut().enable();
+        if self.lock().is_full() {
+            self.0.wanted.notify_one();
+            written.await;
+        }
     }
 }
 
@@ -91,6 +121,7 @@ async fn read<F: Folded + Traced>(
                 let fact_count = delivered.outcome.facts.len();
                 catch_up.advanced(partition, delivered.position, at, fact_count).await;
             }
+            book.room().await;
         }
     }
     book.lock().caught_up(partition);
@@ -131,5 +162,63 @@ impl Traced for ContactFact {
             span.set(attribute::QUEUE_ID, visit.queue_id.as_str());
             span.set_number(attribute::CELL_START, visit.entered_at.floor_to(INTERVAL).0);
         }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use std::sync::Arc;
+
+    use trunkline_domain::samples::{Pen, id, signed_in, signed_out};
+    use trunkline_domain::vocabulary::{AgentId, Epoch, LogName, Timestamp};
+    use trunkline_runtime::event_log::{EmbeddedLog, EmbeddedOptions};
+    use trunkline_runtime::facts::FactWriter;
+    use trunkline_runtime::health::Health;
+
+    use super::*;
+    use crate::keeper::store_now;
+    use crate::store::Store;
+
+    /// Agents of a year ago have booked 90,000 quarter-hours, which are read within a moment.
+    #[tokio::test]
+    async fn a_long_past_does_not_fill_the_memory() {
+        const AGENTS: usize = 30;
+        const DAYS: i64 = 30;
+        let dir = tempfile::tempdir().unwrap();
+        let (log, _) = EmbeddedLog::open(EmbeddedOptions::new(dir.path().join("log"), "test", 1)).unwrap();
+        let log: SharedLog = Arc::new(log);
+        let (mut writer, _) = FactWriter::<AgentFact>::open(&log, Cell(0), "agents", Epoch(1)).await.unwrap();
+        let (mut pen, team) = (Pen::default(), (0..AGENTS).map(|it| id::<AgentId>(&format!("agt_a{it}"))));
+        let team: Vec<AgentId> = team.collect();
+        let day_ms = 86_400_000;
+        for facts in [(0, signed_in as fn(&AgentId) -> AgentFact), (DAYS * day_ms, signed_out)] {
+            for agent_id in &team {
+                writer.append(&pen.outcome(facts.0, [facts.1(agent_id)])).unwrap().await.unwrap();
+            }
+        }
+
+        let (store, book) = Store::open_or_quarantine(&dir.path().join("store.redb")).unwrap();
+        let (book, partition) = (SharedBook::new(book), (LogName::Agents, Cell(0)));
+        let catch_up = CatchUp::new(Health::new().component("reporting"), [partition]);
+        let fold = follow::<AgentFact>(log, Cell(0), book.clone(), catch_up.clone(), Telemetry::off());
+        let fold = tokio::spawn(fold);
+        let (mut most, mut checkpoint_count) = (0, 0);
+        while catch_up.progress().is_some() {
+            tokio::select! {
+                () = book.checkpoint_wanted() => {}
+                () = catch_up.done() => {}
+            }
+            most = most.max(book.lock().reporting.agents.quarters().len());
+            store_now(&store, &book).await.unwrap();
+            checkpoint_count += 1;
+        }
+        fold.abort();
+
+        let all = AGENTS * usize::try_from(DAYS).unwrap() * 96;
+        assert!(most < all / 6, "{most} of {all} quarter-hours were in memory");
+        assert!(checkpoint_count > 6);
+        let booked = store.past().unwrap().quarters(Timestamp(0), Timestamp(DAYS * day_ms)).unwrap();
+        let booked_ms = booked.values().flat_map(|it| it.booked.values()).map(|it| it.0).sum::<i64>();
+        assert_eq!(booked_ms, DAYS * day_ms * i64::try_from(AGENTS).unwrap());
     }
 }

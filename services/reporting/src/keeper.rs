@@ -59,7 +59,11 @@ impl Keeper {
                     self.component.not_ready(reason);
                 }
             }
-            tokio::time::sleep(if failing { AGAIN_AFTER } else { every }).await;
+            let pause = tokio::time::sleep(if failing { AGAIN_AFTER } else { every });
+            tokio::select! {
+                () = pause => {}
+                () = book.checkpoint_wanted() => {}
+            }
         }
     }
 
@@ -103,28 +107,31 @@ impl Keeper {
     }
 }
 
-/// Writes what changed in a book since the last time.
+/// Writes what changed in a book since the last time. Folds that wait for it go on.
 ///
 /// # Errors
 /// When the store cannot be written; nothing is forgotten.
 pub(crate) async fn store_now(store: &Store, book: &SharedBook) -> Result<(), StoreError> {
-    let (store, book) = (store.clone(), book.clone());
-    let written = tokio::task::spawn_blocking(move || {
-        loop {
-            let Some(checkpoint) = book.lock().checkpoint() else { return Ok(()) };
-            match store.apply(&checkpoint) {
-                Ok(applied) => book.lock().stored(&checkpoint, &applied),
-                Err(error) => {
-                    book.lock().not_stored(checkpoint);
-                    // What this says is said again at the next attempt.
-                    let _ = store.reopen();
-                    return Err(error);
-                }
-            }
-            if !book.lock().crowded {
-                return Ok(());
+    let (store, changed) = (store.clone(), book.clone());
+    let written = tokio::task::spawn_blocking(move || write_changes(&store, &changed)).await;
+    book.checkpoint_over();
+    written.unwrap_or(Err(StoreError::Panicked))
+}
+
+fn write_changes(store: &Store, book: &SharedBook) -> Result<(), StoreError> {
+    loop {
+        let Some(checkpoint) = book.lock().checkpoint() else { return Ok(()) };
+        match store.apply(&checkpoint) {
+            Ok(applied) => book.lock().stored(&checkpoint, &applied),
+            Err(error) => {
+                book.lock().not_stored(checkpoint);
+                // What this says is said again at the next attempt.
+                let _ = store.reopen();
+                return Err(error);
             }
         }
-    });
-    written.await.unwrap_or(Err(StoreError::Panicked))
+        if !book.lock().crowded {
+            return Ok(());
+        }
+    }
 }

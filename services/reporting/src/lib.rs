@@ -81,7 +81,7 @@ pub async fn run(
     beside.ready();
     let dir = platform.data_dir.join("reporting");
     let path = dir.join("store.redb");
-    copies::fetch(&platform, &config, &path).await;
+    let coming = copies::fetch(&platform, &config, &path).await;
     let opened = path.clone();
     let (published, (store, book)) = tokio::task::spawn_blocking(move || {
         // The store of releases before redb; the logs have everything that was in it.
@@ -100,6 +100,15 @@ pub async fn run(
     } else if beside_path.exists() {
         // An earlier process has begun to build it anew.
         store.flaw().tell();
+    }
+    if let Some(coming) = coming {
+        let (flaw, group) = (store.flaw(), shutdown.clone());
+        shutdown.spawn("reporting/copy", async move {
+            tokio::select! {
+                () = group.begun() => {}
+                () = coming.damaged() => flaw.tell(),
+            }
+        });
     }
     let partitions = partitions(&platform.log, &config);
     book.follow(partitions.iter().copied());

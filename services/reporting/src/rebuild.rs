@@ -57,7 +57,11 @@ pub(crate) async fn build(
     let built = async {
         while catch_up.progress().is_some() {
             store_now(&store, &book).await?;
-            let _ = tokio::time::timeout(STORE_EVERY, catch_up.done()).await;
+            tokio::select! {
+                () = tokio::time::sleep(STORE_EVERY) => {}
+                () = book.checkpoint_wanted() => {}
+                () = catch_up.done() => {}
+            }
         }
         compare(old, &book).await
     };

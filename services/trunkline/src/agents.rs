@@ -43,7 +43,8 @@ pub(crate) async fn run(args: AgentsArgs) -> Result<(), Failure> {
     let group = args.group.read()?;
     let (client, clock) = (group.client(ASK_TIME_MAX), Clock::system());
     if args.json || live::once(args.once) {
-        let listed = client.list_agents(api::ListAgentsRequest { stale_ok: args.stale }).await;
+        let listed =
+            client.list_agents(api::ListAgentsRequest { stale_ok: args.stale, agent_ids: Vec::new() }).await;
         let listed = listed.map_err(|status| group.failure("list the agents", &status))?;
         if args.json {
             println!("{}", as_json(&listed));

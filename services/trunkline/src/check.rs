@@ -60,7 +60,7 @@ pub(crate) fn read(file: &Path) -> Result<String, Failure> {
     decode(&bytes).map_err(|problem| Failure::usage(place(&file.display().to_string(), &problem)))
 }
 
-fn refuse(name: &str, problems: &[PlacedProblem]) -> Failure {
+pub(crate) fn refuse(name: &str, problems: &[PlacedProblem]) -> Failure {
     let lines: Vec<String> = problems.iter().map(|it| place(name, it)).collect();
     Failure::usage(format!("the document has {} problem(s)\n{}", lines.len(), lines.join("\n")))
 }

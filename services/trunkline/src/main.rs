@@ -11,6 +11,7 @@ mod dev;
 mod endpoints;
 mod erlang;
 mod export;
+mod flow;
 mod history;
 mod import;
 mod invoice;
@@ -20,6 +21,7 @@ mod logs;
 mod margin;
 mod password;
 mod process;
+mod prompts;
 mod queues;
 mod raft;
 mod rate;
@@ -38,6 +40,7 @@ mod voters;
 mod work;
 
 use std::process::ExitCode;
+use std::time::Duration;
 
 use clap::{CommandFactory, Parser, Subcommand};
 
@@ -47,6 +50,10 @@ static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
 
 /// Wrong usage or configuration, as BSD's sysexits has it.
 const EXIT_USAGE: u8 = 64;
+
+/// How long the program waits for its clients of Kafka to end: they encrypt with a library that ends with the program. A broker that is
+/// silent may keep one for longer.
+const CLIENTS_END_WITHIN: Duration = Duration::from_secs(2);
 
 #[derive(Parser)]
 #[command(name = "trunkline", version, about = "Run and inspect a contact-centre cluster")]
@@ -65,6 +72,11 @@ enum Command {
     Apply(apply::ApplyArgs),
     /// Say what is wrong with a configuration document, without a cluster.
     Check(check::CheckArgs),
+    /// Play the flows of a configuration document without a phone.
+    #[command(subcommand)]
+    Flow(flow::FlowCommand),
+    /// Make the prompts that tell callers their place and their wait, with a speech engine of this machine.
+    Prompts(prompts::PromptsArgs),
     /// Make the hash of a password for `people` in a configuration document: typed, or the first line of the input.
     Password,
     /// Print every key of the document and every setting, with its default and meaning.
@@ -167,6 +179,8 @@ fn main() -> ExitCode {
             Command::Serve(args) => dev::serve(args).await,
             Command::Apply(args) => apply::run(args).await,
             Command::Check(args) => check::run(&args),
+            Command::Flow(flow::FlowCommand::Try(args)) => flow::run(&args),
+            Command::Prompts(args) => prompts::run(&args),
             Command::Password => password::run(),
             Command::Reference => {
                 print!("{}", reference::text());
@@ -199,6 +213,8 @@ fn main() -> ExitCode {
             }
         }
     });
+    drop(runtime);
+    trunkline_runtime::event_log::kafka::ended(CLIENTS_END_WITHIN);
     match result {
         Ok(()) => ExitCode::SUCCESS,
         Err(failure) => report(&failure),

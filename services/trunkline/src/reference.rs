@@ -48,6 +48,7 @@ fn sections() -> impl IntoIterator<Item = Section> {
         "media.plane" "PlaneConfig" in "../../media/src/plane/mod.rs" = trunkline_media::plane::PlaneConfig;
         "media.recordings" "RecordingsConfig" in "../../media/src/recordings/shelf.rs"
             = trunkline_media::RecordingsConfig;
+        "media.sip_tls" "SipTlsConfig" in "../../media/src/sip/tls.rs" = trunkline_media::SipTlsConfig;
         "reporting" "ReportingConfig" in "../../reporting/src/config.rs" = trunkline_reporting::ReportingConfig;
         "reporting.exports" "ExportsConfig" in "../../reporting/src/exports/config.rs"
             = trunkline_reporting::ExportsConfig;
@@ -100,7 +101,8 @@ const SETTINGS: &str = "
 
 Settings stand in `trunkline.toml` in the data directory, or in the file that `--config` names, one section each. An
 environment variable such as `TRUNKLINE_MEDIA__RING_MS` goes over the file, and `--set media.ring_ms=500` over both. A text may be
-in a file of its own, as a password: `{file = '/run/secrets/password'}`, or a variable that ends with `__FILE`.
+in a file of its own, as a password: `{file = '/run/secrets/password'}`, or a variable that ends with `__FILE`. One `trunkline.toml` can
+serve all machines: such a file is read only where its service runs.
 ";
 
 fn write_part(text: &mut String, part: &Part) {
@@ -166,12 +168,14 @@ fn form(type_name: &str) -> Option<&'static str> {
     let inner =
         type_name.strip_prefix("Option<").and_then(|rest| rest.strip_suffix('>')).unwrap_or(type_name);
     Some(match inner {
-        "ExportsConfig" | "PlaneConfig" | "Vec<ProviderConfig>" => return None,
+        "ExportsConfig" | "PlaneConfig" | "RecordingsConfig" | "SipTlsConfig" | "Vec<ProviderConfig>" => {
+            return None;
+        }
         "SocketAddr" => "`IP:PORT`",
-        "IpAddr" => "IP address",
+        "IpAddr" | "Ipv6Addr" => "IP address",
         "bool" => "`true` or `false`",
         "PathBuf" => "path",
-        "Vec<String>" => "list",
+        "Vec<String>" | "Vec<SocketAddr>" => "list",
         "BTreeMap<String, String>" => "table",
         number if number.starts_with(['u', 'i']) => "number",
         _ => "text",

@@ -4,6 +4,7 @@ use std::net::{IpAddr, SocketAddr};
 
 use clap::ValueEnum;
 use serde::Deserialize;
+use serde::de::DeserializeOwned;
 use trunkline_runtime::config::{ConfigError, Settings};
 use trunkline_runtime::error_chain;
 use trunkline_runtime::event_log::settings::LogSettings;
@@ -202,6 +203,17 @@ pub(crate) fn identify(config: &TlsConfig) -> Result<(), Failure> {
     Ok(())
 }
 
+/// The section of a service. It is checked in the processes that run the service.
+fn own<T: DeserializeOwned>(
+    settings: &mut Settings,
+    services: &[Service],
+    service: Service,
+    check: fn(&T) -> Result<(), String>,
+) -> Result<T, ConfigError> {
+    let name = if service == Service::AgentState { "agent_state" } else { service.name() };
+    if services.contains(&service) { settings.section(name, check) } else { settings.section_of_others(name) }
+}
+
 /// Every section, read and checked before any socket opens.
 pub(crate) struct Config {
     pub log: LogSettings,
@@ -232,13 +244,28 @@ impl Config {
             })?,
             tls: settings.section("tls", TlsConfig::check)?,
             telemetry: settings.section("telemetry", TelemetryConfig::check)?,
-            agent_state: settings.section("agent_state", trunkline_agent_state::Config::check)?,
-            billing: settings.section("billing", trunkline_billing::BillingConfig::check)?,
-            directory: settings.section("directory", trunkline_directory::DirectoryConfig::check)?,
-            gateway: settings.section("gateway", trunkline_gateway::GatewayConfig::check)?,
-            media: settings.section("media", trunkline_media::MediaConfig::check)?,
-            reporting: settings.section("reporting", trunkline_reporting::ReportingConfig::check)?,
-            routing: settings.section("routing", trunkline_routing::RoutingConfig::check)?,
+            agent_state: own(
+                &mut settings,
+                services,
+                Service::AgentState,
+                trunkline_agent_state::Config::check,
+            )?,
+            billing: own(&mut settings, services, Service::Billing, trunkline_billing::BillingConfig::check)?,
+            directory: own(
+                &mut settings,
+                services,
+                Service::Directory,
+                trunkline_directory::DirectoryConfig::check,
+            )?,
+            gateway: own(&mut settings, services, Service::Gateway, trunkline_gateway::GatewayConfig::check)?,
+            media: own(&mut settings, services, Service::Media, trunkline_media::MediaConfig::check)?,
+            reporting: own(
+                &mut settings,
+                services,
+                Service::Reporting,
+                trunkline_reporting::ReportingConfig::check,
+            )?,
+            routing: own(&mut settings, services, Service::Routing, trunkline_routing::RoutingConfig::check)?,
         };
         settings.finish()?;
         Ok(config)

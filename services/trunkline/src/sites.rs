@@ -8,11 +8,11 @@ use futures::future::join_all;
 use serde_json::json;
 use tonic::service::interceptor::InterceptedService;
 use tonic::transport::Channel;
+use trunkline_media::describe_node;
 use trunkline_proto::agent_state::v1::ListLeasesRequest;
 use trunkline_proto::directory::v1 as pb;
 use trunkline_proto::directory::v1::traffic_service_client::TrafficServiceClient;
-use trunkline_proto::media::v1::media_service_client::MediaServiceClient;
-use trunkline_proto::media::v1::{DescribeNodeRequest, DescribeNodeResponse};
+use trunkline_proto::media::v1::DescribeNodeResponse;
 use trunkline_runtime::grpc::{address_error, channel};
 
 use crate::apply::author;
@@ -185,11 +185,7 @@ async fn show(cluster: &ClusterArgs, json: bool) -> Result<(), Failure> {
     let leases = group.client(ASK_TIME_MAX).list_leases(asked).await;
     let leases = leases.map_err(|status| group.failure("ask which media nodes there are", &status))?.leases;
     let nodes = leases.into_iter().filter(|it| it.resource.starts_with("media/"));
-    let ask = |address: String| async move {
-        let mut client = MediaServiceClient::new(channel(&address));
-        let told = tokio::time::timeout(NODE_TIME_MAX, client.describe_node(DescribeNodeRequest {})).await;
-        told.ok()?.ok().map(tonic::Response::into_inner)
-    };
+    let ask = |address: String| async move { describe_node(&address, NODE_TIME_MAX).await };
     let told = join_all(nodes.map(|it| ask(it.address))).await;
     let silent_count = told.iter().filter(|it| it.is_none()).count();
     let nodes: Vec<_> = told.into_iter().flatten().collect();

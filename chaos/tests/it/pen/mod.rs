@@ -219,6 +219,7 @@ pub fn outside_connected(n: u32) -> ContactFact {
         visit: 1,
         leg_id: id("leg_one"),
         rang_ms: Millis(0),
+        dialog: None,
     }
 }
 /// There was no room in its queue.

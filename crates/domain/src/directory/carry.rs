@@ -88,7 +88,10 @@ carry! {
         tier, head_start_ms, ageing, steps, selection, ring, last_agent, pullable, channel,
         exits(each, |it| it.when),
     }
-    Flow { flow_id, company_id, calendar_id, closed_prompt, closed_to, greeting_prompt, music, queue_id }
+    Flow {
+        flow_id, company_id, calendar_id, closed_prompt, closed_to, greeting_prompt, music, queue_id, survey_flow_id,
+        steps(each, |it| it.name.clone()),
+    }
     Number { number, company_id, flow_id }
     ApiKey { name, key_sha256, company_id, expires_at, previous_sha256, previous_until, kept }
     BlocklistEntry { number, company_id, reason }

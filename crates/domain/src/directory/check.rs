@@ -11,6 +11,7 @@ mod scripts;
 mod service;
 mod share;
 mod sign_in;
+mod steps;
 mod tariff;
 mod terms;
 

@@ -147,6 +147,8 @@ pub(super) fn fields(fact: &DirectoryFact) -> Vec<Field> {
             field("closed_prompt", &it.closed_prompt),
             optional("closed_to", it.closed_to.as_ref().map(place_text)),
             field("music", &it.music),
+            list("steps", &it.steps),
+            optional("survey", it.survey_flow_id.as_ref()),
         ],
         DirectoryFact::NumberDefined(it) => {
             vec![field("flow", &it.flow_id), field("company", &it.company_id)]

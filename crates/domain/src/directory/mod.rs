@@ -29,6 +29,8 @@ mod revision;
 #[cfg(test)]
 mod rule_tests;
 mod sounds;
+#[cfg(test)]
+mod steps_tests;
 mod traffic;
 mod versions;
 

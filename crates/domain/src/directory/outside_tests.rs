@@ -102,8 +102,8 @@ fn a_trunk_names_a_host_and_numbers_begin_with_a_plus() {
         },
         expect![[r#"
             operator.trunks[1].id: trunk trk_a is defined twice
-            operator.trunks[1].address: expected a host and a port, as sip.example.net:5060 or with ;transport=tcp behind
-            operator.trunks[2].address: expected a host and a port, as sip.example.net:5060 or with ;transport=tcp behind
+            operator.trunks[1].address: expected a host and a port, as sip.example.net:5060 or with ;transport=tcp or ;transport=tls behind
+            operator.trunks[2].address: expected a host and a port, as sip.example.net:5060 or with ;transport=tcp or ;transport=tls behind
             operator.number_zones[1].numbers: +1 is listed twice
             operator.number_zones[2].numbers: expected how numbers begin: a plus and digits, as +1212
             operator.number_zones[3].time_zone: `London` is not a time zone: expected an IANA name, as in Europe/Berlin

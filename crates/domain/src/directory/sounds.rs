@@ -1,7 +1,7 @@
 //! The prompts and music that a configuration names. They are files on the media nodes.
 
 use super::Wanted;
-use crate::vocabulary::Destination;
+use crate::vocabulary::{Destination, Way, spoken};
 
 /// A file that callers are to hear.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
@@ -16,7 +16,8 @@ pub enum Sound {
 pub fn sounds(wanted: &Wanted) -> Vec<(String, Sound)> {
     let mut sounds = Vec::new();
     let mut prompt = |path: String, name: &str| {
-        if !name.is_empty() {
+        // What media puts together itself has no file of that name.
+        if !name.is_empty() && spoken(name).is_none() {
             sounds.push((path, Sound::Prompt(name.to_owned())));
         }
     };
@@ -40,6 +41,15 @@ pub fn sounds(wanted: &Wanted) -> Vec<(String, Sound)> {
         prompt(format!("{path}.closed_prompt"), &flow.closed_prompt);
         if let Some(to) = &flow.closed_to {
             on_the_way(&format!("{path}.closed_to"), to, &mut prompt);
+        }
+        for (index, step) in flow.steps.iter().enumerate() {
+            let at = format!("{path}.steps[{index}]");
+            prompt(at.clone(), step.act.prompt());
+            for (way, to) in step.all_ways() {
+                if let Way::To(to) = to {
+                    on_the_way(&format!("{at}{way}.to"), to, &mut prompt);
+                }
+            }
         }
     }
     for placed in wanted.flows.iter().filter(|it| !it.wanted.music.is_empty()) {

@@ -1,6 +1,6 @@
 //! The facts of the contacts log, which media writes.
 
-use super::LogFact;
+use super::{LogFact, SipDialog};
 use crate::vocabulary::{
     AgentId, CalendarId, CallbackTerms, CallerDigest, Channel, Clause, CompanyId, ContactEndCause, ContactId,
     Destination, FlowId, Key, LegId, Listening, LogName, Millis, NodeId, OfferId, Owner, Party, PhoneNumber,
@@ -26,13 +26,21 @@ facts! {
             sip_call_id: String,
             flow_id: Option<FlowId>,
             directory_revision: u64,
+            forwarded_by: Option<PhoneNumber>,
         },
         /// What a contact is about that nobody called for: something written, or a callback that somebody arranged. Behind its arrival.
         ContactDescribed { contact_id: ContactId, about: About },
         /// The business hours were looked up.
         BusinessHoursChecked { contact_id: ContactId, calendar_id: CalendarId, open: bool },
         /// A leg was answered: media flows on it. The caller's leg has no agent.
-        LegAnswered { contact_id: ContactId, leg_id: LegId, party: Party, agent_id: Option<AgentId> },
+        LegAnswered {
+            contact_id: ContactId,
+            leg_id: LegId,
+            party: Party,
+            agent_id: Option<AgentId>,
+            /// What another node needs to go on with the line.
+            dialog: Option<Box<SipDialog>>,
+        },
         /// A prompt began to play to the caller.
         PromptStarted { contact_id: ContactId, prompt: String },
         /// A prompt ended; `played_ms` is less than its length when it was cut.
@@ -106,6 +114,8 @@ facts! {
             /// As of the contact's last visit.
             enqueued_at: Timestamp,
             node_id: NodeId,
+            /// Whether the colleague is a supervisor that takes the caller over. The agent talks to the caller until then.
+            taken_over: bool,
         },
         /// The colleague answered: the two agents hear each other, and the caller waits.
         ConsultationBegan {
@@ -162,6 +172,20 @@ facts! {
         KeyPressed { contact_id: ContactId, queue_id: QueueId, visit: u32, key: Key },
         /// The contact goes through another flow than it came to, from its beginning.
         FlowEntered { contact_id: ContactId, company_id: CompanyId, flow_id: FlowId },
+        /// The contact leaves a step of a flow.
+        FlowStepTaken {
+            contact_id: ContactId,
+            company_id: CompanyId,
+            flow_id: FlowId,
+            /// The step's name.
+            step: String,
+            /// What came out of it: a key, `open`, or the word of a company's program. Empty when only one thing can.
+            outcome: String,
+            /// What the caller typed. Empty for nothing, and for what is secret.
+            digits: String,
+            /// The language in which the caller hears prompts from here on. Empty when it stays.
+            language: String,
+        },
         /// A number outside is called for the contact, which has left its queue.
         OutsideCalled { contact_id: ContactId, company_id: CompanyId, leg_id: LegId, number: PhoneNumber },
         /// Caller and number hear each other.
@@ -174,6 +198,8 @@ facts! {
             visit: u32,
             leg_id: LegId,
             rang_ms: Millis,
+            /// What another node needs to go on with the line.
+            dialog: Option<Box<SipDialog>>,
         },
         /// The number was not reached; the contact goes on.
         OutsideFailed { contact_id: ContactId, leg_id: LegId, reason: CallFailure, rang_ms: Millis },
@@ -212,6 +238,8 @@ facts! {
         },
         /// The caller was not reached; it is tried again, or the contact ends.
         CallbackFailed { contact_id: ContactId, leg_id: LegId, reason: CallFailure, rang_ms: Millis },
+        /// The caller leaves a message from now on.
+        VoicemailBegun { contact_id: ContactId, company_id: CompanyId },
         /// The caller left a message; it is on the disk of its node.
         VoicemailLeft {
             contact_id: ContactId,
@@ -480,6 +508,7 @@ impl ContactFact {
             Self::PromptStarted { .. }
                 | Self::PromptFinished { .. }
                 | Self::KeyPressed { .. }
+                | Self::FlowStepTaken { .. }
                 | Self::OfferAlerting { .. }
                 | Self::LegAnswered { .. }
                 | Self::ContactConnected { .. }

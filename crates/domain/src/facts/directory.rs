@@ -9,8 +9,8 @@ use super::{
 };
 use crate::vocabulary::{
     AgentId, Announcement, CalendarId, Cell, ChannelRule, Clause, CompanyId, ContactId, ContractId,
-    Destination, FlowId, LogName, Millis, OperatorId, PhoneNumber, QueueId, QueuePlan, RecordingRule, Share,
-    SiteId, SkillId, SkillLevel, Term, Timestamp,
+    Destination, FlowId, FlowStep, LogName, Millis, OperatorId, PhoneNumber, QueueId, QueuePlan,
+    RecordingRule, Share, SiteId, SkillId, SkillLevel, Term, Timestamp,
 };
 
 facts! {
@@ -380,7 +380,7 @@ impl WrapUpMode {
     }
 }
 
-/// What a contact goes through: hours, greeting, queue with music, agent, hang-up.
+/// What a contact goes through: hours, greeting, steps, queue with music, agent, survey.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Flow {
     /// Its id.
@@ -399,6 +399,28 @@ pub struct Flow {
     pub music: String,
     /// Where it waits.
     pub queue_id: QueueId,
+    /// What the caller goes through before the queue. Empty for nothing.
+    pub steps: Vec<FlowStep>,
+    /// The flow for a caller whose agent has hung up.
+    pub survey_flow_id: Option<FlowId>,
+}
+
+impl Flow {
+    /// A flow of which nothing else is said: it is always open, says nothing and leads to its queue.
+    pub fn new(flow_id: FlowId, company_id: CompanyId, queue_id: QueueId) -> Self {
+        Self {
+            flow_id,
+            company_id,
+            calendar_id: None,
+            closed_prompt: String::new(),
+            closed_to: None,
+            greeting_prompt: String::new(),
+            music: String::new(),
+            queue_id,
+            steps: Vec::new(),
+            survey_flow_id: None,
+        }
+    }
 }
 
 /// A dialled number.

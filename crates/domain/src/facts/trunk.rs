@@ -7,7 +7,7 @@ use crate::vocabulary::{PhoneNumber, TrunkId};
 pub struct Trunk {
     /// Its id.
     pub trunk_id: TrunkId,
-    /// Where it takes calls, as `sip.example.net:5060`; over TCP with `;transport=tcp`.
+    /// Where it takes calls, as `sip.example.net:5060`; over TCP with `;transport=tcp`, over TLS with `;transport=tls`.
     pub address: String,
     /// The number shown to the called party. When absent the caller's, or to the caller the number it had dialled.
     pub caller_id: Option<PhoneNumber>,

@@ -37,7 +37,7 @@ fn a_caller_hears_that_its_key_leads_nowhere_and_keeps_waiting() {
         vec![],
         &[(1_000, nowhere()), (1_500, nowhere()), (2_000, said(1_000))],
         expect![[r#"
-            @0 ContactArrived {caller: Some(+…11), dialled: Some(+…22), , sip_call_id: "abc", flow_id: Some(flw_main), directory_revision: 7} + LegAnswered {leg_id: leg_caller, party: Caller, agent_id: None}
+            @0 ContactArrived {caller: Some(+…11), dialled: Some(+…22), , sip_call_id: "abc", flow_id: Some(flw_main), directory_revision: 7, forwarded_by: None} + LegAnswered {leg_id: leg_caller, party: Caller, agent_id: None}
               > AnswerCaller
             @0 ContactQueueRequested {visit: 1, priority: 1, enqueued_at: @0, required_skills: [skl_sales]}
               > Music {class: "default"}
@@ -67,7 +67,7 @@ fn what_is_said_is_said_again_and_the_music_goes_on_behind_it() {
             (50_000, Input::Tick),
         ],
         expect![[r#"
-            @0 ContactArrived {caller: Some(+…11), dialled: Some(+…22), , sip_call_id: "abc", flow_id: Some(flw_main), directory_revision: 7} + LegAnswered {leg_id: leg_caller, party: Caller, agent_id: None}
+            @0 ContactArrived {caller: Some(+…11), dialled: Some(+…22), , sip_call_id: "abc", flow_id: Some(flw_main), directory_revision: 7, forwarded_by: None} + LegAnswered {leg_id: leg_caller, party: Caller, agent_id: None}
               > AnswerCaller
             @0 ContactQueueRequested {visit: 1, priority: 1, enqueued_at: @0, required_skills: [skl_sales]}
               > Music {class: "default"}
@@ -101,7 +101,7 @@ fn an_answer_bridges_at_once_whatever_is_being_said() {
             (1_601, said(600)),
         ],
         expect![[r#"
-            @0 ContactArrived {caller: Some(+…11), dialled: Some(+…22), , sip_call_id: "abc", flow_id: Some(flw_main), directory_revision: 7} + LegAnswered {leg_id: leg_caller, party: Caller, agent_id: None}
+            @0 ContactArrived {caller: Some(+…11), dialled: Some(+…22), , sip_call_id: "abc", flow_id: Some(flw_main), directory_revision: 7, forwarded_by: None} + LegAnswered {leg_id: leg_caller, party: Caller, agent_id: None}
               > AnswerCaller
             @0 ContactQueueRequested {visit: 1, priority: 1, enqueued_at: @0, required_skills: [skl_sales]}
               > Music {class: "default"}
@@ -124,33 +124,33 @@ fn a_key_works_while_it_is_said_and_whoever_leaves_has_heard_its_beginning() {
         (
             to_end,
             expect![[r#"
-            @0 ContactArrived {caller: Some(+…11), dialled: Some(+…22), , sip_call_id: "abc", flow_id: Some(flw_main), directory_revision: 7} + LegAnswered {leg_id: leg_caller, party: Caller, agent_id: None}
-              > AnswerCaller
-            @0 ContactQueueRequested {visit: 1, priority: 1, enqueued_at: @0, required_skills: [skl_sales]}
-              > Music {class: "default"}
-            @1000 PromptStarted {prompt: "press_one"}
-              > Play {prompt: "press_one"}
-            @1700 KeyPressed {visit: 1, key: 1}
-              > LeadOut {visit: 1, reason: ExitKey, to: End {prompt: ""}}
-            @1800 PromptFinished {prompt: "press_one", played_ms: 800ms} + ContactFlowedOut {visit: 1, waited_ms: 1800ms, reason: ExitKey} + ContactEnded {cause: FlowedOut, by: System, sip_status: None}
-              > ByeCaller {cause: FlowedOut}
-              > Closed
-        "#]],
+                @0 ContactArrived {caller: Some(+…11), dialled: Some(+…22), , sip_call_id: "abc", flow_id: Some(flw_main), directory_revision: 7, forwarded_by: None} + LegAnswered {leg_id: leg_caller, party: Caller, agent_id: None}
+                  > AnswerCaller
+                @0 ContactQueueRequested {visit: 1, priority: 1, enqueued_at: @0, required_skills: [skl_sales]}
+                  > Music {class: "default"}
+                @1000 PromptStarted {prompt: "press_one"}
+                  > Play {prompt: "press_one"}
+                @1700 KeyPressed {visit: 1, key: 1}
+                  > LeadOut {visit: 1, reason: ExitKey, to: End {prompt: ""}}
+                @1800 PromptFinished {prompt: "press_one", played_ms: 800ms} + ContactFlowedOut {visit: 1, waited_ms: 1800ms, reason: ExitKey} + ContactEnded {cause: FlowedOut, by: System, sip_status: None}
+                  > ByeCaller {cause: FlowedOut}
+                  > Closed
+            "#]],
         ),
         (
             Input::CallerBye,
             expect![[r#"
-            @0 ContactArrived {caller: Some(+…11), dialled: Some(+…22), , sip_call_id: "abc", flow_id: Some(flw_main), directory_revision: 7} + LegAnswered {leg_id: leg_caller, party: Caller, agent_id: None}
-              > AnswerCaller
-            @0 ContactQueueRequested {visit: 1, priority: 1, enqueued_at: @0, required_skills: [skl_sales]}
-              > Music {class: "default"}
-            @1000 PromptStarted {prompt: "press_one"}
-              > Play {prompt: "press_one"}
-            @1700 KeyPressed {visit: 1, key: 1}
-              > LeadOut {visit: 1, reason: ExitKey, to: End {prompt: ""}}
-            @1800 PromptFinished {prompt: "press_one", played_ms: 800ms} + ContactAbandoned {visit: 1, waited_ms: 1800ms} + ContactEnded {cause: Abandoned, by: Caller, sip_status: None}
-              > Closed
-        "#]],
+                @0 ContactArrived {caller: Some(+…11), dialled: Some(+…22), , sip_call_id: "abc", flow_id: Some(flw_main), directory_revision: 7, forwarded_by: None} + LegAnswered {leg_id: leg_caller, party: Caller, agent_id: None}
+                  > AnswerCaller
+                @0 ContactQueueRequested {visit: 1, priority: 1, enqueued_at: @0, required_skills: [skl_sales]}
+                  > Music {class: "default"}
+                @1000 PromptStarted {prompt: "press_one"}
+                  > Play {prompt: "press_one"}
+                @1700 KeyPressed {visit: 1, key: 1}
+                  > LeadOut {visit: 1, reason: ExitKey, to: End {prompt: ""}}
+                @1800 PromptFinished {prompt: "press_one", played_ms: 800ms} + ContactAbandoned {visit: 1, waited_ms: 1800ms} + ContactEnded {cause: Abandoned, by: Caller, sip_status: None}
+                  > Closed
+            "#]],
         ),
     ] {
         let pressed = Input::Key("1".parse().unwrap());
@@ -180,7 +180,7 @@ fn another_queue_says_its_own_from_when_the_contact_came_there() {
             (11_000, Input::Tick),
         ],
         expect![[r#"
-            @0 ContactArrived {caller: Some(+…11), dialled: Some(+…22), , sip_call_id: "abc", flow_id: Some(flw_main), directory_revision: 7} + LegAnswered {leg_id: leg_caller, party: Caller, agent_id: None}
+            @0 ContactArrived {caller: Some(+…11), dialled: Some(+…22), , sip_call_id: "abc", flow_id: Some(flw_main), directory_revision: 7, forwarded_by: None} + LegAnswered {leg_id: leg_caller, party: Caller, agent_id: None}
               > AnswerCaller
             @0 ContactQueueRequested {visit: 1, priority: 1, enqueued_at: @0, required_skills: [skl_sales]}
               > Music {class: "default"}

@@ -20,9 +20,13 @@ pub(super) fn transfer(to: Onward) -> Input {
     Input::Transfer(Box::new(Transfer { target, to, owner: None, note: String::new() }))
 }
 
-/// Anna has talked to the caller since 1 s. Prints what comes out after that.
 #[track_caller]
 fn check(script: &[(i64, Input)], then: Expect) {
+    then.assert_eq(&story(script));
+}
+
+/// Anna has talked to the caller since 1 s. Prints what comes out after that.
+fn story(script: &[(i64, Input)]) -> String {
     let mut contact = Contact::default();
     let service = Service { hours: None, greeting_prompt: String::new(), ..service() };
     contact.handle(Timestamp(0), invited(Plan::Serve(Box::new(service))));
@@ -42,7 +46,7 @@ fn check(script: &[(i64, Input)], then: Expect) {
             text.push('\n');
         }
     }
-    then.assert_eq(&text);
+    text
 }
 
 fn consult_ben() -> Vec<(i64, Input)> {
@@ -194,6 +198,22 @@ fn an_agent_consults_a_colleague_and_goes_back_to_the_caller() {
           > Release {offer_id: ofr_1, token: 101, outcome: Completed}
           > Closed
     "#]],
+    );
+}
+
+#[test]
+fn to_hand_over_to_a_person_whose_phone_rings_is_as_to_hang_up() {
+    let rings = |then: Input| {
+        let mut script = consult_ben();
+        script.truncate(3);
+        script.push((12_000, then));
+        story(&script)
+    };
+    let handed = rings(Input::HandOver);
+    assert_eq!(handed, rings(Input::AgentBye { offer_id: offer_id(1) }));
+    assert!(
+        handed.contains("ContactTransferred") && handed.contains("ByeAgent {offer_id: ofr_1}"),
+        "{handed}"
     );
 }
 
@@ -414,6 +434,86 @@ fn a_colleague_who_does_not_answer_leaves_the_agent_with_the_caller() {
           > ByeAgent {offer_id: ofr_1}
           > Release {offer_id: ofr_1, token: 101, outcome: Completed}
           > Closed
+    "#]],
+    );
+}
+
+#[test]
+fn a_supervisor_takes_the_caller_over_and_until_then_the_two_talk() {
+    let take = (10_000, Input::TakeCaller { supervisor_id: id("agt_ben") });
+    let mut script = consult_ben();
+    script[0] = take.clone();
+    check(
+        &script,
+        expect![[r#"
+        @10000 ConsultationRequested {visit: 2, colleague_id: agt_ben, enqueued_at: @0, , taken_over: true}
+          > InviteAgent {offer_id: ofr_2, agent_id: agt_ben, leg_id: leg_agent-2, device_uri: "sip:anna@127.0.0.1:5070"}
+        @10200 OfferAlerting {offer_id: ofr_2, agent_id: agt_ben, leg_id: leg_agent-2}
+        @14000 LegAnswered {leg_id: leg_agent-2, party: Agent, agent_id: Some(agt_ben)}
+          > RequestAccept {offer_id: ofr_2, agent_id: agt_ben, token: 102}
+        @14000 ConsultationBegan {visit: 2, offer_id: ofr_2, agent_id: agt_ben, leg_id: leg_agent-2, rang_ms: 4000ms}
+          > AckAgent {offer_id: ofr_2}
+        @14000 ContactJoined {leg_id: leg_agent-2, offer_id: Some(ofr_2), agent_id: Some(agt_ben)}
+          > Connect([Caller, Agent(ofr_1), Agent(ofr_2)])
+          > Hold {offer_id: ofr_1, token: 101, on_hold: false}
+          > Hold {offer_id: ofr_2, agent_id: agt_ben, token: 102, on_hold: false}
+        @14000 ContactDisconnected {offer_id: ofr_1, talked_ms: 13000ms, by: Agent} + ContactTransferred {to_queue_id: None, to_agent_id: Some(agt_ben), to_number: None}
+          > ByeAgent {offer_id: ofr_1}
+          > Release {offer_id: ofr_1, token: 101, outcome: Completed}
+          > Connect([Caller, Agent(ofr_2)])
+    "#]],
+    );
+    let gone = Input::AgentRefused { offer_id: offer_id(2), status: 486 };
+    check(
+        &[take.clone(), script[1].clone(), (12_000, gone)],
+        expect![[r#"
+        @10000 ConsultationRequested {visit: 2, colleague_id: agt_ben, enqueued_at: @0, , taken_over: true}
+          > InviteAgent {offer_id: ofr_2, agent_id: agt_ben, leg_id: leg_agent-2, device_uri: "sip:anna@127.0.0.1:5070"}
+        @12000 OfferDeclined {offer_id: ofr_2, agent_id: agt_ben, sip_status: 486}
+          > Release {offer_id: ofr_2, agent_id: agt_ben, token: 102, outcome: Declined}
+        @12000 ConsultationEnded {visit: 2, agent_id: agt_ben, talked_ms: 0ms, by: System}
+    "#]],
+    );
+    let alone = Input::AgentBye { offer_id: offer_id(1) };
+    check(
+        &[take, (12_000, alone)],
+        expect![[r#"
+        @10000 ConsultationRequested {visit: 2, colleague_id: agt_ben, enqueued_at: @0, , taken_over: true}
+        @12000 ConsultationEnded {visit: 2, agent_id: agt_ben, talked_ms: 0ms, by: Agent}
+        @12000 ContactDisconnected {offer_id: ofr_1, talked_ms: 11000ms, by: Agent} + ContactTransferred {to_queue_id: None, to_agent_id: Some(agt_ben), to_number: None} + ContactQueueRequested {visit: 3, priority: 1, enqueued_at: @0, required_skills: [skl_sales], , owner: Some(Owner {agent_id: agt_ben, until: @72000}), keeps_place: true}
+          > Music {class: "default"}
+          > ByeAgent {offer_id: ofr_1}
+          > Release {offer_id: ofr_1, token: 101, outcome: Completed}
+    "#]],
+    );
+}
+
+#[test]
+fn a_phone_with_two_lines_goes_from_one_to_the_other() {
+    let held = |held| Input::Direction { by: Party::Agent, held };
+    let lines = [(15_000, held(true)), (16_000, held(false)), (17_000, held(true))];
+    check(
+        &then(consult_ben(), &lines),
+        expect![[r#"
+        @10000 ConsultationRequested {visit: 2, colleague_id: agt_ben, enqueued_at: @0}
+          > Unbridge
+          > Music {class: "default"}
+          > RingToAgent {offer_id: ofr_1}
+          > Consulting {offer_id: ofr_1, token: 101}
+          > InviteAgent {offer_id: ofr_2, agent_id: agt_ben, leg_id: leg_agent-2, device_uri: "sip:anna@127.0.0.1:5070"}
+        @10200 OfferAlerting {offer_id: ofr_2, agent_id: agt_ben, leg_id: leg_agent-2}
+        @14000 LegAnswered {leg_id: leg_agent-2, party: Agent, agent_id: Some(agt_ben)}
+          > RequestAccept {offer_id: ofr_2, agent_id: agt_ben, token: 102}
+        @14000 ConsultationBegan {visit: 2, offer_id: ofr_2, agent_id: agt_ben, leg_id: leg_agent-2, rang_ms: 4000ms}
+          > AckAgent {offer_id: ofr_2}
+          > Connect([Agent(ofr_1), Agent(ofr_2)])
+          > Consulting {offer_id: ofr_2, agent_id: agt_ben, token: 102}
+        @15000 LegHeld {leg_id: leg_agent-1, by: Agent}
+          > ChangeLine {offer_id: ofr_1, music: Some("default")}
+        @16000 LegRetrieved {leg_id: leg_agent-1, by: Agent}
+          > ChangeLine {offer_id: ofr_1, music: None}
+        @17000 LegHeld {leg_id: leg_agent-1, by: Agent}
+          > ChangeLine {offer_id: ofr_1, music: Some("default")}
     "#]],
     );
 }

@@ -1,10 +1,13 @@
 //! Everything that can happen to a contact, as the media service reports it.
 
-use crate::facts::{About, CallFailure, FlowOutReason};
+use super::lost_call::LostCall;
+use super::output::Line;
+use super::question::Answer;
+use crate::facts::{About, CallFailure, ContactFact, FlowOutReason};
 use crate::vocabulary::{
     AgentId, Announcement, CalendarId, Clause, CompanyId, ContactEndCause, ContactId, Destination, Exit,
-    ExitCause, FlowId, Key, LegId, Millis, NodeId, OfferId, Owner, Party, PhoneNumber, Promise, QueueId,
-    RecordingRule, Timestamp, TrunkId, VoicemailTerms,
+    ExitCause, FlowId, FlowStep, Key, LegId, Millis, NodeId, OfferId, Owner, Party, PhoneNumber, Promise,
+    QueueId, RecordingRule, Timestamp, TrunkId, VoicemailTerms,
 };
 
 /// One thing that happened.
@@ -36,6 +39,13 @@ pub enum Input {
     VoicemailKept {
         /// The message. `None` when it is shorter than [`VOICEMAIL_MS_MIN`](super::VOICEMAIL_MS_MIN).
         voicemail: Option<Voicemail>,
+    },
+    /// Media answers the contact's question with this number.
+    Answered {
+        /// The number of the question.
+        number: u32,
+        /// What media found out.
+        answer: Answer,
     },
     /// The latest prompt reached its end, was cut, or could not be played.
     PromptFinished {
@@ -104,6 +114,11 @@ pub enum Input {
     Transfer(Box<Transfer>),
     /// The agent that has the caller calls another person. The caller waits.
     Consult(Consulted),
+    /// A supervisor takes the caller over from its agent.
+    TakeCaller {
+        /// The agent that the supervisor is.
+        supervisor_id: AgentId,
+    },
     /// The agent brings the caller and the person it called together.
     Join,
     /// The agent leaves the caller to the person it called.
@@ -122,6 +137,15 @@ pub enum Input {
     /// The log has a contact of this node whose caller waits for a callback. Always the first input when the node
     /// goes on with it.
     Resumed(Box<Resumed>),
+    /// The log has a call whose media node was lost. Always the first input when a node goes on with it.
+    TakenOver(Box<TakenOver>),
+    /// A party answered or refused the INVITE of [`Output::Regain`](super::Output::Regain), or did not answer.
+    Regained {
+        /// The party's line.
+        line: Line,
+        /// Whether the party answered.
+        answered: bool,
+    },
     /// Agent-state accepted the reservation: caller and agent may be connected.
     AcceptGranted {
         /// The offer that the reservation is for.
@@ -162,6 +186,8 @@ pub struct Invited {
     pub caller: Option<PhoneNumber>,
     /// The number that was dialled, when it is one.
     pub dialled: Option<PhoneNumber>,
+    /// The number that was called first, when the call was forwarded from there.
+    pub forwarded_by: Option<PhoneNumber>,
     /// The revision of the directory that media read.
     pub directory_revision: u64,
     /// What to do with the call.
@@ -207,6 +233,29 @@ pub struct Service {
     pub music: String,
     /// The queue where the contact waits.
     pub queue: QueueTerms,
+    /// What the caller goes through before the queue.
+    pub steps: Vec<FlowStep>,
+    /// The flow for a caller whose agent has hung up.
+    pub survey: Option<Box<Service>>,
+}
+
+impl Service {
+    /// Straight to a queue, without a flow.
+    pub fn straight(company_id: CompanyId, queue: QueueTerms) -> Self {
+        Self {
+            company_id,
+            flow_id: None,
+            hours: None,
+            ring_ms: Millis::ZERO,
+            greeting_prompt: String::new(),
+            closed_prompt: String::new(),
+            closed_to: None,
+            music: String::new(),
+            queue,
+            steps: Vec::new(),
+            survey: None,
+        }
+    }
 }
 
 /// What happened to a call to a number outside.
@@ -341,6 +390,25 @@ pub struct Resumed {
     pub called_count: u32,
     /// How many of those calls count as attempts, see [`CallFailure::counts`].
     pub missed_count: u32,
+}
+
+/// A call whose media node was lost, as the log has it.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct TakenOver {
+    /// The contact.
+    pub contact_id: ContactId,
+    /// The media node that holds the contact now.
+    pub node_id: NodeId,
+    /// The queue that the caller waits in or came from, and its terms.
+    pub service: Box<Service>,
+    /// How far the call had come.
+    pub call: LostCall,
+    /// The fencing token of the agent's reservation. 0 when there is no agent.
+    pub token: u64,
+    /// When the node was lost.
+    pub lost_at: Timestamp,
+    /// The facts that close what was open then, see [`LiveContact::interrupted`](super::LiveContact::interrupted).
+    pub interrupted: Vec<ContactFact>,
 }
 
 /// Where a contact goes after its queue, with what the directory says about it.

@@ -6,6 +6,7 @@ use std::collections::BTreeMap;
 use crate::facts::{About, CallFailure, ContactFact, FlowOutReason, Recorded};
 use crate::kernel::Projection;
 use crate::media::input::Voicemail;
+use crate::media::lines::Lines;
 use crate::vocabulary::{
     AgentId, Cell, Channel, CompanyId, ContactEndCause, ContactId, EventId, FlowId, LegId, Millis, NodeId,
     OfferId, Party, PhoneNumber, Promise, QueueId, RecordingEnd, Timestamp,
@@ -13,7 +14,7 @@ use crate::vocabulary::{
 
 /// Contacts that have arrived and not ended.
 #[derive(Debug, Clone, Default)]
-pub struct LiveContacts(BTreeMap<ContactId, LiveContact>);
+pub struct LiveContacts(pub(super) BTreeMap<ContactId, LiveContact>);
 
 /// A contact that has arrived and not ended.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -34,28 +35,30 @@ pub struct LiveContact {
     pub traceparent: String,
     /// The number that the caller dialled.
     pub dialled: Option<PhoneNumber>,
-    flow_id: Option<FlowId>,
+    pub(super) flow_id: Option<FlowId>,
     /// The prompt that is playing, and when it began.
-    prompt: Option<(String, Timestamp)>,
-    visit: Option<Visit>,
+    pub(super) prompt: Option<(String, Timestamp)>,
+    pub(super) visit: Option<Visit>,
     /// The queue and the number of the last visit that is over.
     left: Option<(QueueId, u32)>,
     /// The time that the contact's wait counts from.
-    enqueued_at: Option<Timestamp>,
+    pub(super) enqueued_at: Option<Timestamp>,
     /// The agents that hear the caller.
-    talks: Vec<Talk>,
+    pub(super) talks: Vec<Talk>,
     /// The colleague that an agent has called, and since when the two talk.
-    consulting: Option<(AgentId, u32, Option<Timestamp>)>,
+    pub(super) consulting: Option<(AgentId, u32, Option<Timestamp>)>,
     /// The callback call that is under way, and when it began.
-    calling: Option<(LegId, Timestamp)>,
-    outside: Option<Outside>,
+    pub(super) calling: Option<(LegId, Timestamp)>,
+    pub(super) outside: Option<Outside>,
     /// The number of the recording that goes on, and when it began.
-    recording: Option<(u32, Timestamp)>,
-    kept: Option<Kept>,
+    pub(super) recording: Option<(u32, Timestamp)>,
+    pub(super) kept: Option<Kept>,
     /// What the contact is about, if no call began it.
-    about: Option<About>,
+    pub(super) about: Option<About>,
     /// For a written contact: its last queue, the number of that visit, and the agent that took the contact there.
     written: Option<(QueueId, u32, Option<AgentId>)>,
+    /// What another node needs to go on with the call.
+    pub(super) lines: Lines,
 }
 
 /// How long a written contact waits for the agent that had it, after its media node was lost.
@@ -96,29 +99,29 @@ pub struct Kept {
 }
 
 #[derive(Debug, Clone, PartialEq, Eq)]
-struct Visit {
+pub(super) struct Visit {
     company_id: CompanyId,
-    queue_id: QueueId,
+    pub queue_id: QueueId,
     number: u32,
     since: Timestamp,
 }
 
 /// A number outside that rings, or talks to the caller.
 #[derive(Debug, Clone, PartialEq, Eq)]
-struct Outside {
-    leg_id: LegId,
-    since: Timestamp,
+pub(super) struct Outside {
+    pub leg_id: LegId,
+    pub since: Timestamp,
     /// The company, queue and visit that the caller came from. `None` while the number rings.
-    connected: Option<(CompanyId, QueueId, u32)>,
+    pub connected: Option<(CompanyId, QueueId, u32)>,
 }
 
 #[derive(Debug, Clone, PartialEq, Eq)]
-struct Talk {
+pub(super) struct Talk {
     company_id: CompanyId,
-    queue_id: QueueId,
-    offer_id: OfferId,
-    agent_id: AgentId,
-    since: Timestamp,
+    pub queue_id: QueueId,
+    pub offer_id: OfferId,
+    pub agent_id: AgentId,
+    pub since: Timestamp,
 }
 
 impl LiveContacts {
@@ -280,7 +283,10 @@ impl Projection for LiveContacts {
 
     fn fold(&mut self, event: &Recorded<ContactFact>) {
         let Recorded { meta, fact } = event;
-        if let ContactFact::ContactArrived { contact_id, company_id, dialled, node_id, flow_id, .. } = fact {
+        if let ContactFact::ContactArrived {
+            contact_id, company_id, caller, dialled, node_id, flow_id, ..
+        } = fact
+        {
             self.0.insert(
                 contact_id.clone(),
                 LiveContact {
@@ -305,6 +311,7 @@ impl Projection for LiveContacts {
                     kept: None,
                     about: None,
                     written: None,
+                    lines: Lines::of(caller.clone()),
                 },
             );
             return;
@@ -318,6 +325,7 @@ impl Projection for LiveContacts {
         live.last_event_id = meta.event_id.clone();
         live.last_at = live.last_at.max(meta.occurred_at);
         live.traceparent.clone_from(&meta.traceparent);
+        live.lines.fold(event);
         match fact {
             ContactFact::ContactQueueRequested { company_id, queue_id, visit, enqueued_at, .. } => {
                 live.visit = Some(Visit {
@@ -460,7 +468,7 @@ crate::saved_records! {
     LiveContact {
         cell, company_id, last_sequence, last_event_id, last_at, node_id, traceparent, dialled, flow_id, prompt, visit,
         left, enqueued_at, talks, consulting, calling, outside, recording,
-        kept, about, written
+        kept, about, written, lines
     }
     Kept { flow_id, queue_id, visit, enqueued_at, promise, promised_at, called_count, missed_count }
     Visit { company_id, queue_id, number, since }

@@ -5,20 +5,25 @@
 //!
 //! 1. `contact/mod.rs`: the caller's INVITE arrives. The contact is refused or answered, and the caller hears the
 //!    greeting.
-//! 2. `contact/mod.rs`, `contact/announcing.rs`: the caller waits in a queue, and hears music and announcements.
-//! 3. `contact/offering.rs`, with `round.rs` and `offer_leg.rs`: routing offers the contact to agents, their phones
+//! 2. `contact/stepping.rs`: the caller takes the steps of the flow, such as menus.
+//! 3. `contact/mod.rs`, `contact/announcing.rs`: the caller waits in a queue, and hears music and announcements.
+//! 4. `contact/offering.rs`, with `round.rs` and `offer_leg.rs`: routing offers the contact to agents, their phones
 //!    ring, and one agent answers.
-//! 4. `contact/talking.rs`: caller and agent talk, one of them may hold the other, and the contact ends.
+//! 5. `contact/talking.rs`: caller and agent talk, one of them may hold the other, and the contact ends.
 //!
 //! An agent may consult another person and bring the three together (`contact/consulting.rs`), or hand the caller on
-//! (`contact/transferring.rs`). What they say to the caller may be recorded (`contact/recording.rs`).
+//! (`contact/transferring.rs`). What they say to the caller may be recorded (`contact/recording.rs`), and supervisors may
+//! listen or take the caller over (`contact/listening.rs`).
 //!
 //! Other ways out of a queue are in `contact/leaving.rs`: to another queue or flow, to a number outside
 //! (`contact/outside.rs`), to a callback (`contact/calling_back.rs`) or to voicemail (`contact/voicemail.rs`).
 //! Contacts that no call began are in `contact/opened.rs`.
 //!
-//! Three folds tell a media node what it has to know: [`LiveContacts`] which contacts were lost when the node failed,
-//! [`Phones`] where agents are called, and [`RoutingOwners`] which routing owner media obeys.
+//! When a media node fails, another one goes on with its calls (`lost_call.rs`, `contact/taking_over.rs`).
+//!
+//! Four folds tell a media node what it has to know: [`LiveContacts`] which contacts were lost when a node failed,
+//! [`Neighbours`] which node failed, [`Phones`] where agents are called, and [`RoutingOwners`] which routing owner media
+//! obeys.
 
 #[cfg(test)]
 mod announcing_tests;
@@ -28,7 +33,12 @@ mod callback_tests;
 mod consulting_tests;
 mod contact;
 mod input;
+mod lines;
 mod lost;
+mod lost_call;
+#[cfg(test)]
+mod lost_call_tests;
+mod neighbours;
 mod offer_leg;
 #[cfg(test)]
 mod opened_tests;
@@ -39,26 +49,37 @@ mod owners;
 mod phones;
 #[cfg(test)]
 mod property_tests;
+mod question;
 #[cfg(test)]
 mod recording_tests;
 mod round;
 #[cfg(test)]
 mod round_tests;
+mod speech;
+#[cfg(test)]
+mod stepping_tests;
 #[cfg(test)]
 mod tests;
 #[cfg(test)]
 mod turn_away_tests;
 #[cfg(test)]
 mod voicemail_tests;
+mod ways;
 
 pub use contact::{
-    Contact, HANDED_ON_FOR, REFUSED, RecordingRefusal, SILENCE_MS_MAX, TONE_MS, VOICEMAIL_MS_MIN,
+    Contact, HANDED_ON_FOR, QUIET, REFUSED, RecordingRefusal, SILENCE_MS_MAX, SupervisorRefusal, TONE_MS,
+    VOICEMAIL_MS_MIN,
 };
 pub use input::{
     CallSignal, Consulted, Input, Invited, Offer, Onward, Opened, Outside, Plan, QueueTerms, RecordingWish,
-    Reopened, Resumed, Service, Target, Transfer, Voicemail,
+    Reopened, Resumed, Service, TakenOver, Target, Transfer, Voicemail,
 };
 pub use lost::{HAD_BEFORE, Kept, LiveContact, LiveContacts, Written};
+pub use lost_call::{Fate, LostCall, OtherSide, with_dialogs};
+pub use neighbours::Neighbours;
 pub use output::{Line, Output, with_rtp_counts};
 pub use owners::RoutingOwners;
 pub use phones::{Phones, Reservation};
+pub use question::{Answer, Customer, Question};
+pub use speech::{LANGUAGES, place, texts, wait};
+pub use ways::{Ways, shown_as};

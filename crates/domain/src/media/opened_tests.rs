@@ -69,7 +69,7 @@ fn a_letter_waits_is_laid_on_a_desk_and_is_done_when_its_agent_says_so() {
             (300_000, done),
         ],
         expect![[r#"
-            @0 ContactArrived {caller: None, dialled: None, , sip_call_id: "", flow_id: None, directory_revision: 7} + ContactDescribed {about: About {channel: Email, reference: "T-7", subject: "a broken lamp", link: "", author: ""}} + ContactQueueRequested {visit: 1, priority: 1, enqueued_at: @0, required_skills: [skl_sales], caller_digest: None}
+            @0 ContactArrived {caller: None, dialled: None, , sip_call_id: "", flow_id: None, directory_revision: 7, forwarded_by: None} + ContactDescribed {about: About {channel: Email, reference: "T-7", subject: "a broken lamp", link: "", author: ""}} + ContactQueueRequested {visit: 1, priority: 1, enqueued_at: @0, required_skills: [skl_sales], caller_digest: None}
             @100 OfferAlerting {offer_id: ofr_1, leg_id: leg_agent-1}
             @9000 LegAnswered {leg_id: leg_agent-1, party: Agent, agent_id: Some(agt_anna)}
               > RequestAccept {offer_id: ofr_1, token: 101}
@@ -98,7 +98,7 @@ fn a_letter_that_nobody_takes_goes_back_and_one_that_is_closed_is_over() {
             (15_000, Input::CallerBye),
         ],
         expect![[r#"
-            @0 ContactArrived {caller: None, dialled: None, , sip_call_id: "", flow_id: None, directory_revision: 7} + ContactDescribed {about: About {channel: Email, reference: "T-7", subject: "a broken lamp", link: "", author: ""}} + ContactQueueRequested {visit: 1, priority: 1, enqueued_at: @0, required_skills: [skl_sales], caller_digest: None}
+            @0 ContactArrived {caller: None, dialled: None, , sip_call_id: "", flow_id: None, directory_revision: 7, forwarded_by: None} + ContactDescribed {about: About {channel: Email, reference: "T-7", subject: "a broken lamp", link: "", author: ""}} + ContactQueueRequested {visit: 1, priority: 1, enqueued_at: @0, required_skills: [skl_sales], caller_digest: None}
             @100 OfferAlerting {offer_id: ofr_1, leg_id: leg_agent-1}
             @10000 OfferUnanswered {offer_id: ofr_1, rang_ms: 9900ms}
               > CancelAgent {offer_id: ofr_1}
@@ -190,7 +190,7 @@ fn who_was_promised_a_call_at_a_time_is_called_then_by_whom_it_was_promised() {
     let (more, _) = tell(&mut contact, &script);
     let (rest, _) = tell(&mut contact, &[(605_000, reached(1))]);
     expect![[r#"
-        @0 ContactArrived {caller: Some(+…11), dialled: None, , sip_call_id: "", flow_id: None, directory_revision: 7} + ContactDescribed {about: About {channel: Voice, reference: "T-7", subject: "a broken lamp", link: "", author: ""}} + CallbackPromised {visit: 0, number: +…11, time_zone: "Europe/Berlin", terms: CallbackTerms {prompt: "", first: Agent, attempts_max: 2, retry_ms: 60000ms, ring_ms: 30000ms, within_ms: 3600000ms, hours: CallingHours {from_minute: 0, until_minute: 1440}, trunk_id: Some(trk_carrier)}, due_at: Some(@600000), owner: Some(Owner {until: @900000})}
+        @0 ContactArrived {caller: Some(+…11), dialled: None, , sip_call_id: "", flow_id: None, directory_revision: 7, forwarded_by: None} + ContactDescribed {about: About {channel: Voice, reference: "T-7", subject: "a broken lamp", link: "", author: ""}} + CallbackPromised {visit: 0, number: +…11, time_zone: "Europe/Berlin", terms: CallbackTerms {prompt: "", first: Agent, attempts_max: 2, retry_ms: 60000ms, ring_ms: 30000ms, within_ms: 3600000ms, hours: CallingHours {from_minute: 0, until_minute: 1440}, trunk_id: Some(trk_carrier)}, due_at: Some(@600000), owner: Some(Owner {until: @900000})}
         @600000 ContactQueueRequested {visit: 1, priority: 1, enqueued_at: @600000, required_skills: [skl_sales], , owner: Some(Owner {until: @900000}), keeps_place: true}
           > InviteAgent {offer_id: ofr_1, leg_id: leg_agent-1, device_uri: "sip:anna@127.0.0.1:5070"}
         @601000 LegAnswered {leg_id: leg_agent-1, party: Agent, agent_id: Some(agt_anna)}

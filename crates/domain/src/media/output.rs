@@ -1,5 +1,6 @@
 //! Everything that a contact asks the media service to do.
 
+use super::question::Question;
 use crate::facts::{ContactFact, FlowOutReason, ReleaseOutcome};
 use crate::vocabulary::{
     AgentId, CompanyId, ContactEndCause, Destination, LegId, Millis, OfferId, PhoneNumber, Timestamp, TrunkId,
@@ -48,6 +49,23 @@ pub enum Output {
         /// The prompt's name in the prompt library.
         prompt: String,
     },
+    /// Find something out for the contact. Media answers with [`Input::Answered`](super::Input::Answered).
+    Ask {
+        /// The number of the question.
+        number: u32,
+        /// What the contact has to know.
+        question: Question,
+    },
+    /// Play the caller's prompts in this language from now on.
+    Language {
+        /// Its code, as `de`.
+        language: String,
+    },
+    /// Show this to the agents whose phones ring for the caller.
+    Note {
+        /// What is known about the caller.
+        text: String,
+    },
     /// Play a tone to the caller, and record what the caller says after it. The recording ends at `length_ms_max`, or
     /// when the caller has been silent for [`SILENCE_MS_MAX`](super::SILENCE_MS_MAX).
     TakeVoicemail {
@@ -64,6 +82,9 @@ pub enum Output {
         /// The class of the music.
         class: String,
     },
+    /// Invite a party again in its old dialog. Its media node was lost. The answer comes back as
+    /// [`Input::Regained`](super::Input::Regained).
+    Regain(Line),
     /// Call an agent's phone.
     InviteAgent {
         /// The offer that the phone is called for.
@@ -168,6 +189,13 @@ pub enum Output {
     Bridge {
         /// The offer that the agent answered.
         offer_id: OfferId,
+    },
+    /// The agent goes from one line of its phone to the other while it consults. Does nothing when the phone has one line.
+    ChangeLine {
+        /// The offer by which the agent has the caller.
+        offer_id: OfferId,
+        /// The music that the caller hears while the agent is on the other line. `None` when the two talk.
+        music: Option<String>,
     },
     /// End the bridge between caller and agent.
     Unbridge,

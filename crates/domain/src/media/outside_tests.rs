@@ -73,7 +73,7 @@ fn who_has_waited_too_long_may_be_sent_on() {
             (60_002, Input::LeadsNowhere { visit: 1, reason: FlowOutReason::WaitedTooLong }),
         ],
         expect![[r#"
-            @0 ContactArrived {caller: Some(+…11), dialled: Some(+…22), , sip_call_id: "abc", flow_id: Some(flw_main), directory_revision: 7} + LegAnswered {leg_id: leg_caller, party: Caller, agent_id: None}
+            @0 ContactArrived {caller: Some(+…11), dialled: Some(+…22), , sip_call_id: "abc", flow_id: Some(flw_main), directory_revision: 7, forwarded_by: None} + LegAnswered {leg_id: leg_caller, party: Caller, agent_id: None}
               > AnswerCaller
             @0 ContactQueueRequested {visit: 1, priority: 1, enqueued_at: @0, required_skills: [skl_sales]}
               > Music {class: "default"}

@@ -56,6 +56,11 @@ impl Phones {
             .collect()
     }
 
+    /// The live reservation of an offer.
+    pub fn reservation(&self, offer_id: &OfferId) -> Option<&Reservation> {
+        self.reservations.get(offer_id)
+    }
+
     /// The contact for which an agent is reserved: the one that it talks to, or that rings.
     pub fn contact_of(&self, agent_id: &AgentId) -> Option<&ContactId> {
         let mut ours = self.reservations.values().filter(|it| it.agent_id == *agent_id);

@@ -56,7 +56,7 @@ fn outside(otherwise: Onward) -> Onward {
 
 /// Key 0 ends the contact, 1 leads to a queue, 2 and 3 to a callback, 4 to voicemail. The longest wait leads through
 /// another flow.
-fn exits() -> Vec<Exit> {
+pub(super) fn exits() -> Vec<Exit> {
     let exit =
         |event, to| Exit { when: ExitCause::Key(Key::of_event(event).unwrap()), after_ms: Millis::ZERO, to };
     let callback = |first| Destination::Callback(Box::new(terms(first)));
@@ -73,7 +73,7 @@ fn exits() -> Vec<Exit> {
     ]
 }
 
-fn announcements() -> Vec<Announcement> {
+pub(super) fn announcements() -> Vec<Announcement> {
     let announcement = |after_ms, every_ms, prompt: &str| Announcement {
         after_ms: Millis(after_ms),
         every_ms: Millis(every_ms),
@@ -87,28 +87,39 @@ fn message() -> VoicemailTerms {
 }
 
 /// What the media service answers at once.
-fn answered_at_once(output: &Output) -> Option<Input> {
+pub(super) fn answered_at_once(output: &Output) -> Option<Input> {
     if *output == Output::KeepVoicemail {
         let recorded_ms = Millis(1_000);
         let voicemail = Some(Voicemail { recorded_ms, byte_count: 8_142, sha256: String::new() });
         return Some(Input::VoicemailKept { voicemail });
     }
+    if let Output::Ask { number, question } = output {
+        let answer = match question {
+            Question::Way(to) => Answer::Way(Some(Box::new(way_to(to)))),
+            Question::Hours(_) => Answer::Hours { open: true },
+            Question::Customer { .. } => Answer::Customer(None),
+        };
+        return Some(Input::Answered { number: *number, answer });
+    }
     let Output::LeadOut { visit, reason, to } = output else { return None };
-    let to = match to {
+    Some(Input::Leave { visit: *visit, reason: *reason, to: way_to(to) })
+}
+
+fn way_to(to: &Destination) -> Onward {
+    match to {
         Destination::Queue(_) => {
             let (exits, announcements) = (exits(), announcements());
             Onward::Queue(Box::new(QueueTerms { exits, announcements, ..service().queue }))
         }
         Destination::Callback(terms) => called_back((**terms).clone()),
-        Destination::Flow(_) => Onward::Flow(Box::new(service())),
+        Destination::Flow(_) => Onward::Flow(Box::new(super::stepping_tests::with_steps())),
         Destination::Number(_) => outside(Onward::end()),
         Destination::Voicemail(terms) => Onward::Voicemail(terms.clone()),
         Destination::End { prompt } => Onward::End { prompt: prompt.clone() },
-    };
-    Some(Input::Leave { visit: *visit, reason: *reason, to })
+    }
 }
 
-fn input() -> impl Strategy<Value = Input> {
+pub(super) fn input() -> impl Strategy<Value = Input> {
     let n = 1u32..4;
     prop_oneof![
         1 => Just(Input::CallerBye),
@@ -161,6 +172,7 @@ fn input() -> impl Strategy<Value = Input> {
         ]
             .prop_map(Input::Consult),
         2 => prop_oneof![Just(Input::Join), Just(Input::HandOver), Just(Input::Resume)],
+        2 => Just(Input::TakeCaller { supervisor_id: "agt_ben".parse().unwrap() }),
         1 => prop_oneof![Just(Onward::Queue(Box::new(service().queue))), Just(outside(Onward::end()))]
             .prop_map(super::consulting_tests::transfer),
         4 => prop_oneof![
@@ -174,9 +186,9 @@ fn input() -> impl Strategy<Value = Input> {
 
 /// What a contact's facts have opened and not closed. Panics when they contradict each other.
 #[derive(Default)]
-struct Story {
+pub(super) struct Story {
     facts: usize,
-    ended: bool,
+    pub ended: bool,
     visit_open: bool,
     /// The agents that hear the caller.
     talking: Vec<OfferId>,
@@ -194,7 +206,7 @@ struct Story {
 }
 
 impl Story {
-    fn take(&mut self, fact: &ContactFact) {
+    pub fn take(&mut self, fact: &ContactFact) {
         assert!(!self.ended, "a fact behind the end: {fact:?}");
         assert_eq!(
             matches!(fact, ContactFact::ContactArrived { .. }),

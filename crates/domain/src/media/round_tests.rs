@@ -140,6 +140,17 @@ fn each_ends_alone_and_the_others_ring_on() {
 }
 
 #[test]
+fn a_phone_that_cannot_take_the_call_is_no_agent_who_declines() {
+    check(
+        &[(30, Input::AgentRefused { offer_id: offer_id(1), status: 488 })],
+        expect![[r#"
+            @30 OfferFailed {offer_id: ofr_1, reason: DeviceUnreachable}
+              > Release {offer_id: ofr_1, token: 101, outcome: Failed}
+        "#]],
+    );
+}
+
+#[test]
 fn a_caller_who_leaves_or_is_sent_on_ends_all_of_them() {
     check(
         &[(30, answered(3)), (35, Input::CallerBye)],

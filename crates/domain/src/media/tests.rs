@@ -30,6 +30,8 @@ pub(super) fn service() -> Service {
             announcements: Vec::new(),
             recording: RecordingRule::Never,
         },
+        steps: Vec::new(),
+        survey: None,
     }
 }
 
@@ -41,6 +43,7 @@ pub(super) fn invited(plan: Plan) -> Input {
         sip_call_id: "abc".to_owned(),
         caller: PhoneNumber::parse("+4930111111").ok(),
         dialled: PhoneNumber::parse("+4930222222").ok(),
+        forwarded_by: None,
         directory_revision: 7,
         plan,
     }))
@@ -82,7 +85,10 @@ fn short(text: &str) -> String {
         "caller_digest: Some(#…), ",
         ", keeps_place: false",
         ", due_at: None",
+        ", dialog: None",
         ", owner: None",
+        ", taken_over: false",
+        ", language: \"\"",
         "node_id: nod_1",
         ", rtp_received_count: 0, rtp_sent_count: 0",
         "company_id: None, ",
@@ -151,7 +157,7 @@ fn a_whole_contact_goes_from_hours_to_hang_up() {
             (69_010, Input::CallerBye),
         ],
         expect![[r#"
-            @0 ContactArrived {caller: Some(+…11), dialled: Some(+…22), , sip_call_id: "abc", flow_id: Some(flw_main), directory_revision: 7} + BusinessHoursChecked {calendar_id: cal_week, open: true} + LegAnswered {leg_id: leg_caller, party: Caller, agent_id: None} + PromptStarted {prompt: "hello"}
+            @0 ContactArrived {caller: Some(+…11), dialled: Some(+…22), , sip_call_id: "abc", flow_id: Some(flw_main), directory_revision: 7, forwarded_by: None} + BusinessHoursChecked {calendar_id: cal_week, open: true} + LegAnswered {leg_id: leg_caller, party: Caller, agent_id: None} + PromptStarted {prompt: "hello"}
               > AnswerCaller
               > Play {prompt: "hello"}
             @3000 PromptFinished {prompt: "hello", played_ms: 2980ms} + ContactQueueRequested {visit: 1, priority: 1, enqueued_at: @3000, required_skills: [skl_sales]}
@@ -179,13 +185,13 @@ fn a_caller_outside_the_hours_hears_so_and_is_hung_up_on() {
         closed,
         &[(2_000, Input::PromptFinished { played_ms: Millis(1_980) })],
         expect![[r#"
-        @0 ContactArrived {caller: Some(+…11), dialled: Some(+…22), , sip_call_id: "abc", flow_id: Some(flw_main), directory_revision: 7} + BusinessHoursChecked {calendar_id: cal_week, open: false} + LegAnswered {leg_id: leg_caller, party: Caller, agent_id: None} + PromptStarted {prompt: "closed"}
-          > AnswerCaller
-          > Play {prompt: "closed"}
-        @2000 PromptFinished {prompt: "closed", played_ms: 1980ms} + ContactEnded {cause: Closed, by: System, sip_status: None}
-          > ByeCaller {cause: Closed}
-          > Closed
-    "#]],
+            @0 ContactArrived {caller: Some(+…11), dialled: Some(+…22), , sip_call_id: "abc", flow_id: Some(flw_main), directory_revision: 7, forwarded_by: None} + BusinessHoursChecked {calendar_id: cal_week, open: false} + LegAnswered {leg_id: leg_caller, party: Caller, agent_id: None} + PromptStarted {prompt: "closed"}
+              > AnswerCaller
+              > Play {prompt: "closed"}
+            @2000 PromptFinished {prompt: "closed", played_ms: 1980ms} + ContactEnded {cause: Closed, by: System, sip_status: None}
+              > ByeCaller {cause: Closed}
+              > Closed
+        "#]],
     );
 }
 
@@ -216,23 +222,23 @@ fn a_cancel_counts_while_the_caller_hears_ringing_and_no_longer() {
         ringing.clone(),
         &[(300, Input::CallerCancelled)],
         expect![[r#"
-        @0 ContactArrived {caller: Some(+…11), dialled: Some(+…22), , sip_call_id: "abc", flow_id: Some(flw_main), directory_revision: 7} + BusinessHoursChecked {calendar_id: cal_week, open: true}
-          > RingCaller
-        @300 ContactEnded {cause: LeftInFlow, by: Caller, sip_status: Some(487)}
-          > RefuseCaller {status: 487, cause: LeftInFlow}
-          > Closed
-    "#]],
+            @0 ContactArrived {caller: Some(+…11), dialled: Some(+…22), , sip_call_id: "abc", flow_id: Some(flw_main), directory_revision: 7, forwarded_by: None} + BusinessHoursChecked {calendar_id: cal_week, open: true}
+              > RingCaller
+            @300 ContactEnded {cause: LeftInFlow, by: Caller, sip_status: Some(487)}
+              > RefuseCaller {status: 487, cause: LeftInFlow}
+              > Closed
+        "#]],
     );
     check(
         ringing,
         &[(500, Input::Tick), (501, Input::CallerCancelled)],
         expect![[r#"
-        @0 ContactArrived {caller: Some(+…11), dialled: Some(+…22), , sip_call_id: "abc", flow_id: Some(flw_main), directory_revision: 7} + BusinessHoursChecked {calendar_id: cal_week, open: true}
-          > RingCaller
-        @500 LegAnswered {leg_id: leg_caller, party: Caller, agent_id: None} + PromptStarted {prompt: "hello"}
-          > AnswerCaller
-          > Play {prompt: "hello"}
-    "#]],
+            @0 ContactArrived {caller: Some(+…11), dialled: Some(+…22), , sip_call_id: "abc", flow_id: Some(flw_main), directory_revision: 7, forwarded_by: None} + BusinessHoursChecked {calendar_id: cal_week, open: true}
+              > RingCaller
+            @500 LegAnswered {leg_id: leg_caller, party: Caller, agent_id: None} + PromptStarted {prompt: "hello"}
+              > AnswerCaller
+              > Play {prompt: "hello"}
+        "#]],
     );
 }
 
@@ -556,13 +562,13 @@ fn a_drain_ends_talk_waiting_and_prompt_each_once() {
         service(),
         &[(40, Input::Drain)],
         expect![[r#"
-        @0 ContactArrived {caller: Some(+…11), dialled: Some(+…22), , sip_call_id: "abc", flow_id: Some(flw_main), directory_revision: 7} + BusinessHoursChecked {calendar_id: cal_week, open: true} + LegAnswered {leg_id: leg_caller, party: Caller, agent_id: None} + PromptStarted {prompt: "hello"}
-          > AnswerCaller
-          > Play {prompt: "hello"}
-        @40 PromptFinished {prompt: "hello", played_ms: 40ms} + ContactEnded {cause: Drained, by: System, sip_status: None}
-          > ByeCaller {cause: Drained}
-          > Closed
-    "#]],
+            @0 ContactArrived {caller: Some(+…11), dialled: Some(+…22), , sip_call_id: "abc", flow_id: Some(flw_main), directory_revision: 7, forwarded_by: None} + BusinessHoursChecked {calendar_id: cal_week, open: true} + LegAnswered {leg_id: leg_caller, party: Caller, agent_id: None} + PromptStarted {prompt: "hello"}
+              > AnswerCaller
+              > Play {prompt: "hello"}
+            @40 PromptFinished {prompt: "hello", played_ms: 40ms} + ContactEnded {cause: Drained, by: System, sip_status: None}
+              > ByeCaller {cause: Drained}
+              > Closed
+        "#]],
     );
 }
 

@@ -58,10 +58,10 @@ fn a_full_queue_ends_the_contact_once_and_only_in_that_visit() {
         service(),
         &[(40, turn_away(1))],
         expect![[r#"
-        @0 ContactArrived {caller: Some(+…11), dialled: Some(+…22), , sip_call_id: "abc", flow_id: Some(flw_main), directory_revision: 7} + BusinessHoursChecked {calendar_id: cal_week, open: true} + LegAnswered {leg_id: leg_caller, party: Caller, agent_id: None} + PromptStarted {prompt: "hello"}
-          > AnswerCaller
-          > Play {prompt: "hello"}
-    "#]],
+            @0 ContactArrived {caller: Some(+…11), dialled: Some(+…22), , sip_call_id: "abc", flow_id: Some(flw_main), directory_revision: 7, forwarded_by: None} + BusinessHoursChecked {calendar_id: cal_week, open: true} + LegAnswered {leg_id: leg_caller, party: Caller, agent_id: None} + PromptStarted {prompt: "hello"}
+              > AnswerCaller
+              > Play {prompt: "hello"}
+        "#]],
     );
 }
 
@@ -152,7 +152,7 @@ fn a_key_that_leads_out_does_so_and_another_does_not() {
         service.clone(),
         &[(10, pressed("2")), (20, pressed("1")), (30, turn_away(1)), (40, pressed("1"))],
         expect![[r#"
-            @0 ContactArrived {caller: Some(+…11), dialled: Some(+…22), , sip_call_id: "abc", flow_id: Some(flw_main), directory_revision: 7} + LegAnswered {leg_id: leg_caller, party: Caller, agent_id: None}
+            @0 ContactArrived {caller: Some(+…11), dialled: Some(+…22), , sip_call_id: "abc", flow_id: Some(flw_main), directory_revision: 7, forwarded_by: None} + LegAnswered {leg_id: leg_caller, party: Caller, agent_id: None}
               > AnswerCaller
             @0 ContactQueueRequested {visit: 1, priority: 1, enqueued_at: @0, required_skills: [skl_sales]}
               > Music {class: "default"}
@@ -168,14 +168,14 @@ fn a_key_that_leads_out_does_so_and_another_does_not() {
         service.clone(),
         &[(10, offer(1, 90_000)), (20, pressed("1"))],
         expect![[r#"
-        @0 ContactArrived {caller: Some(+…11), dialled: Some(+…22), , sip_call_id: "abc", flow_id: Some(flw_main), directory_revision: 7} + LegAnswered {leg_id: leg_caller, party: Caller, agent_id: None}
-          > AnswerCaller
-        @0 ContactQueueRequested {visit: 1, priority: 1, enqueued_at: @0, required_skills: [skl_sales]}
-          > Music {class: "default"}
-          > InviteAgent {offer_id: ofr_1, leg_id: leg_agent-1, device_uri: "sip:anna@127.0.0.1:5070"}
-        @20 KeyPressed {visit: 1, key: 1}
-          > LeadOut {visit: 1, reason: ExitKey, to: End {prompt: ""}}
-    "#]],
+            @0 ContactArrived {caller: Some(+…11), dialled: Some(+…22), , sip_call_id: "abc", flow_id: Some(flw_main), directory_revision: 7, forwarded_by: None} + LegAnswered {leg_id: leg_caller, party: Caller, agent_id: None}
+              > AnswerCaller
+            @0 ContactQueueRequested {visit: 1, priority: 1, enqueued_at: @0, required_skills: [skl_sales]}
+              > Music {class: "default"}
+              > InviteAgent {offer_id: ofr_1, leg_id: leg_agent-1, device_uri: "sip:anna@127.0.0.1:5070"}
+            @20 KeyPressed {visit: 1, key: 1}
+              > LeadOut {visit: 1, reason: ExitKey, to: End {prompt: ""}}
+        "#]],
     );
     // An agent's answer stands while agent-state decides.
     check(
@@ -188,7 +188,7 @@ fn a_key_that_leads_out_does_so_and_another_does_not() {
             (50, pressed("1")),
         ],
         expect![[r#"
-            @0 ContactArrived {caller: Some(+…11), dialled: Some(+…22), , sip_call_id: "abc", flow_id: Some(flw_main), directory_revision: 7} + LegAnswered {leg_id: leg_caller, party: Caller, agent_id: None}
+            @0 ContactArrived {caller: Some(+…11), dialled: Some(+…22), , sip_call_id: "abc", flow_id: Some(flw_main), directory_revision: 7, forwarded_by: None} + LegAnswered {leg_id: leg_caller, party: Caller, agent_id: None}
               > AnswerCaller
             @0 ContactQueueRequested {visit: 1, priority: 1, enqueued_at: @0, required_skills: [skl_sales]}
               > Music {class: "default"}

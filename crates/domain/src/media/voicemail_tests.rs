@@ -30,53 +30,53 @@ fn a_caller_hears_what_to_do_and_its_message_is_kept_before_the_contact_ends() {
         (
             Input::CallerBye,
             expect![[r#"
-            @10 ContactFlowedOut {visit: 1, waited_ms: 10ms, reason: ExitKey} + PromptStarted {prompt: "leave"}
-              > Play {prompt: "leave"}
-            @3000 PromptFinished {prompt: "leave", played_ms: 2990ms}
-              > TakeVoicemail {length_ms_max: 180000ms}
-              > KeepVoicemail
-            @9002 VoicemailLeft {queue_id: Some(que_sales), visit: 1, , recorded_ms: 5500ms, byte_count: 9000, sha256: "5e"} + ContactEnded {cause: FlowedOut, by: Caller, sip_status: None}
-              > Closed
-        "#]],
+                @10 ContactFlowedOut {visit: 1, waited_ms: 10ms, reason: ExitKey} + PromptStarted {prompt: "leave"}
+                  > Play {prompt: "leave"}
+                @3000 PromptFinished {prompt: "leave", played_ms: 2990ms} + VoicemailBegun {company_id: cmp_acme}
+                  > TakeVoicemail {length_ms_max: 180000ms}
+                  > KeepVoicemail
+                @9002 VoicemailLeft {queue_id: Some(que_sales), visit: 1, , recorded_ms: 5500ms, byte_count: 9000, sha256: "5e"} + ContactEnded {cause: FlowedOut, by: Caller, sip_status: None}
+                  > Closed
+            "#]],
         ),
         (
             Input::Key("#".parse().unwrap()),
             expect![[r#"
-            @10 ContactFlowedOut {visit: 1, waited_ms: 10ms, reason: ExitKey} + PromptStarted {prompt: "leave"}
-              > Play {prompt: "leave"}
-            @3000 PromptFinished {prompt: "leave", played_ms: 2990ms}
-              > TakeVoicemail {length_ms_max: 180000ms}
-              > KeepVoicemail
-            @9002 VoicemailLeft {queue_id: Some(que_sales), visit: 1, , recorded_ms: 5500ms, byte_count: 9000, sha256: "5e"} + ContactEnded {cause: FlowedOut, by: System, sip_status: None}
-              > ByeCaller {cause: FlowedOut}
-              > Closed
-        "#]],
+                @10 ContactFlowedOut {visit: 1, waited_ms: 10ms, reason: ExitKey} + PromptStarted {prompt: "leave"}
+                  > Play {prompt: "leave"}
+                @3000 PromptFinished {prompt: "leave", played_ms: 2990ms} + VoicemailBegun {company_id: cmp_acme}
+                  > TakeVoicemail {length_ms_max: 180000ms}
+                  > KeepVoicemail
+                @9002 VoicemailLeft {queue_id: Some(que_sales), visit: 1, , recorded_ms: 5500ms, byte_count: 9000, sha256: "5e"} + ContactEnded {cause: FlowedOut, by: System, sip_status: None}
+                  > ByeCaller {cause: FlowedOut}
+                  > Closed
+            "#]],
         ),
         (
             Input::VoicemailOver,
             expect![[r#"
-            @10 ContactFlowedOut {visit: 1, waited_ms: 10ms, reason: ExitKey} + PromptStarted {prompt: "leave"}
-              > Play {prompt: "leave"}
-            @3000 PromptFinished {prompt: "leave", played_ms: 2990ms}
-              > TakeVoicemail {length_ms_max: 180000ms}
-              > KeepVoicemail
-            @9002 VoicemailLeft {queue_id: Some(que_sales), visit: 1, , recorded_ms: 5500ms, byte_count: 9000, sha256: "5e"} + ContactEnded {cause: FlowedOut, by: System, sip_status: None}
-              > ByeCaller {cause: FlowedOut}
-              > Closed
-        "#]],
+                @10 ContactFlowedOut {visit: 1, waited_ms: 10ms, reason: ExitKey} + PromptStarted {prompt: "leave"}
+                  > Play {prompt: "leave"}
+                @3000 PromptFinished {prompt: "leave", played_ms: 2990ms} + VoicemailBegun {company_id: cmp_acme}
+                  > TakeVoicemail {length_ms_max: 180000ms}
+                  > KeepVoicemail
+                @9002 VoicemailLeft {queue_id: Some(que_sales), visit: 1, , recorded_ms: 5500ms, byte_count: 9000, sha256: "5e"} + ContactEnded {cause: FlowedOut, by: System, sip_status: None}
+                  > ByeCaller {cause: FlowedOut}
+                  > Closed
+            "#]],
         ),
         (
             Input::Drain,
             expect![[r#"
-            @10 ContactFlowedOut {visit: 1, waited_ms: 10ms, reason: ExitKey} + PromptStarted {prompt: "leave"}
-              > Play {prompt: "leave"}
-            @3000 PromptFinished {prompt: "leave", played_ms: 2990ms}
-              > TakeVoicemail {length_ms_max: 180000ms}
-              > KeepVoicemail
-            @9002 VoicemailLeft {queue_id: Some(que_sales), visit: 1, , recorded_ms: 5500ms, byte_count: 9000, sha256: "5e"} + ContactEnded {cause: Drained, by: System, sip_status: None}
-              > ByeCaller {cause: Drained}
-              > Closed
-        "#]],
+                @10 ContactFlowedOut {visit: 1, waited_ms: 10ms, reason: ExitKey} + PromptStarted {prompt: "leave"}
+                  > Play {prompt: "leave"}
+                @3000 PromptFinished {prompt: "leave", played_ms: 2990ms} + VoicemailBegun {company_id: cmp_acme}
+                  > TakeVoicemail {length_ms_max: 180000ms}
+                  > KeepVoicemail
+                @9002 VoicemailLeft {queue_id: Some(que_sales), visit: 1, , recorded_ms: 5500ms, byte_count: 9000, sha256: "5e"} + ContactEnded {cause: Drained, by: System, sip_status: None}
+                  > ByeCaller {cause: Drained}
+                  > Closed
+            "#]],
         ),
     ] {
         check_queued(
@@ -101,7 +101,7 @@ fn a_message_is_no_longer_than_it_may_be_and_none_is_kept_of_who_said_nothing() 
     check_queued(
         &[(10, goes(voicemail(""))), (180_509, Input::Tick), (180_510, Input::Tick), (180_511, kept(0))],
         expect![[r#"
-            @10 ContactFlowedOut {visit: 1, waited_ms: 10ms, reason: ExitKey}
+            @10 ContactFlowedOut {visit: 1, waited_ms: 10ms, reason: ExitKey} + VoicemailBegun {company_id: cmp_acme}
               > TakeVoicemail {length_ms_max: 180000ms}
               > KeepVoicemail
             @180511 ContactEnded {cause: FlowedOut, by: System, sip_status: None}
@@ -140,10 +140,10 @@ fn a_closed_flow_may_lead_on() {
         voicemail(""),
         &[(900, finished.clone()), (9_000, Input::CallerBye), (9_001, kept(7_600))],
         expect![[r#"
-            @0 ContactArrived {caller: Some(+…11), dialled: Some(+…22), , sip_call_id: "abc", flow_id: Some(flw_main), directory_revision: 7} + BusinessHoursChecked {calendar_id: cal_week, open: false} + LegAnswered {leg_id: leg_caller, party: Caller, agent_id: None} + PromptStarted {prompt: "closed"}
+            @0 ContactArrived {caller: Some(+…11), dialled: Some(+…22), , sip_call_id: "abc", flow_id: Some(flw_main), directory_revision: 7, forwarded_by: None} + BusinessHoursChecked {calendar_id: cal_week, open: false} + LegAnswered {leg_id: leg_caller, party: Caller, agent_id: None} + PromptStarted {prompt: "closed"}
               > AnswerCaller
               > Play {prompt: "closed"}
-            @900 PromptFinished {prompt: "closed", played_ms: 900ms}
+            @900 PromptFinished {prompt: "closed", played_ms: 900ms} + VoicemailBegun {company_id: cmp_acme}
               > TakeVoicemail {length_ms_max: 180000ms}
               > KeepVoicemail
             @9001 VoicemailLeft {queue_id: None, visit: 0, , recorded_ms: 7600ms, byte_count: 9000, sha256: "5e"} + ContactEnded {cause: FlowedOut, by: Caller, sip_status: None}
@@ -155,12 +155,12 @@ fn a_closed_flow_may_lead_on() {
         voicemail(""),
         &[(500, Input::CallerBye)],
         expect![[r#"
-        @0 ContactArrived {caller: Some(+…11), dialled: Some(+…22), , sip_call_id: "abc", flow_id: Some(flw_main), directory_revision: 7} + BusinessHoursChecked {calendar_id: cal_week, open: false} + LegAnswered {leg_id: leg_caller, party: Caller, agent_id: None} + PromptStarted {prompt: "closed"}
-          > AnswerCaller
-          > Play {prompt: "closed"}
-        @500 PromptFinished {prompt: "closed", played_ms: 500ms} + ContactEnded {cause: Closed, by: Caller, sip_status: None}
-          > Closed
-    "#]],
+            @0 ContactArrived {caller: Some(+…11), dialled: Some(+…22), , sip_call_id: "abc", flow_id: Some(flw_main), directory_revision: 7, forwarded_by: None} + BusinessHoursChecked {calendar_id: cal_week, open: false} + LegAnswered {leg_id: leg_caller, party: Caller, agent_id: None} + PromptStarted {prompt: "closed"}
+              > AnswerCaller
+              > Play {prompt: "closed"}
+            @500 PromptFinished {prompt: "closed", played_ms: 500ms} + ContactEnded {cause: Closed, by: Caller, sip_status: None}
+              > Closed
+        "#]],
     );
     // In a queue the caller hears music. Nothing has started it before.
     let rest = QueueTerms { queue_id: id("que_rest"), ..service().queue };
@@ -169,13 +169,13 @@ fn a_closed_flow_may_lead_on() {
         Onward::Queue(Box::new(rest)),
         &[(500, Input::CallerBye)],
         expect![[r#"
-        @0 ContactArrived {caller: Some(+…11), dialled: Some(+…22), , sip_call_id: "abc", flow_id: Some(flw_main), directory_revision: 7} + BusinessHoursChecked {calendar_id: cal_week, open: false} + LegAnswered {leg_id: leg_caller, party: Caller, agent_id: None}
-          > AnswerCaller
-        @0 ContactQueueRequested {queue_id: que_rest, visit: 1, priority: 1, enqueued_at: @0, required_skills: [skl_sales]}
-          > Music {class: "default"}
-        @500 ContactAbandoned {queue_id: que_rest, visit: 1, waited_ms: 500ms} + ContactEnded {cause: Abandoned, by: Caller, sip_status: None}
-          > Closed
-    "#]],
+            @0 ContactArrived {caller: Some(+…11), dialled: Some(+…22), , sip_call_id: "abc", flow_id: Some(flw_main), directory_revision: 7, forwarded_by: None} + BusinessHoursChecked {calendar_id: cal_week, open: false} + LegAnswered {leg_id: leg_caller, party: Caller, agent_id: None}
+              > AnswerCaller
+            @0 ContactQueueRequested {queue_id: que_rest, visit: 1, priority: 1, enqueued_at: @0, required_skills: [skl_sales]}
+              > Music {class: "default"}
+            @500 ContactAbandoned {queue_id: que_rest, visit: 1, waited_ms: 500ms} + ContactEnded {cause: Abandoned, by: Caller, sip_status: None}
+              > Closed
+        "#]],
     );
 }
 
@@ -192,6 +192,7 @@ fn a_message_that_a_closed_flow_leads_to_is_of_the_queue_that_was_left() {
         &[(10, goes(Onward::Flow(Box::new(closed)))), (5_000, Input::CallerBye), (5_001, kept(4_400))],
         expect![[r#"
             @10 ContactFlowedOut {visit: 1, waited_ms: 10ms, reason: ExitKey} + FlowEntered {flow_id: flw_main} + BusinessHoursChecked {calendar_id: cal_week, open: false}
+            @10 VoicemailBegun {company_id: cmp_acme}
               > TakeVoicemail {length_ms_max: 180000ms}
               > KeepVoicemail
             @5001 VoicemailLeft {queue_id: Some(que_sales), visit: 1, , recorded_ms: 4400ms, byte_count: 9000, sha256: "5e"} + ContactEnded {cause: FlowedOut, by: Caller, sip_status: None}

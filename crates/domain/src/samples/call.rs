@@ -83,6 +83,7 @@ impl Call {
             sip_call_id: self.contact_id.to_string(),
             flow_id: None,
             directory_revision: 1,
+            forwarded_by: None,
         }
     }
 

@@ -71,16 +71,7 @@ pub fn queue(name: &str) -> Queue {
 
 /// A flow that is always open, says nothing and leads to the queue of its name.
 pub fn flow(name: &str) -> Flow {
-    Flow {
-        flow_id: id(&format!("flw_{name}")),
-        company_id: company_id(),
-        calendar_id: None,
-        closed_prompt: String::new(),
-        closed_to: None,
-        greeting_prompt: String::new(),
-        music: String::new(),
-        queue_id: id(&format!("que_{name}")),
-    }
+    Flow::new(id(&format!("flw_{name}")), company_id(), id(&format!("que_{name}")))
 }
 
 /// A telephone number, as `+4930555000`, that leads to the flow of that name.

@@ -16,6 +16,24 @@ pub struct Announcement {
     pub prompt: String,
 }
 
+/// What an announcement can tell that no single prompt has.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Spoken {
+    /// The caller's place in the queue.
+    Place,
+    /// How long the caller will probably wait.
+    Wait,
+}
+
+/// What an announcement with this name tells. `None` for every other prompt.
+pub fn spoken(prompt: &str) -> Option<Spoken> {
+    match prompt {
+        "say/place" => Some(Spoken::Place),
+        "say/wait" => Some(Spoken::Wait),
+        _ => None,
+    }
+}
+
 impl Announcement {
     /// When it comes again that was due at `due_at` and has been said by `now`: at the next of its times, not at those it missed.
     pub fn again(&self, due_at: Timestamp, now: Timestamp) -> Option<Timestamp> {

@@ -50,17 +50,7 @@ impl Centre {
         }
         let contact = Contact::default();
         let mut centre = Self { world, contact, log: Vec::new(), wanted: 0, offers: BTreeMap::new() };
-        let service = Service {
-            company_id: id("cmp_acme"),
-            flow_id: Some(id("flw_main")),
-            hours: None,
-            ring_ms: Millis::ZERO,
-            greeting_prompt: String::new(),
-            closed_prompt: String::new(),
-            closed_to: None,
-            music: String::new(),
-            queue: terms(),
-        };
+        let service = Service { flow_id: Some(id("flw_main")), ..Service::straight(id("cmp_acme"), terms()) };
         let invited = Invited {
             contact_id: id("ctc_1"),
             node_id: id("nod_m"),
@@ -68,6 +58,7 @@ impl Centre {
             sip_call_id: String::new(),
             caller: Some(phone("+4930111111")),
             dialled: Some(phone("+4930222222")),
+            forwarded_by: None,
             directory_revision: 1,
             plan: Plan::Serve(Box::new(service)),
         };

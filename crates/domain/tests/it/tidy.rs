@@ -18,9 +18,10 @@ const CORE_DEPENDENCIES: &[&str] = &["jiff", "sha2", "thiserror"];
 
 /// Crates of the workspace that each crate may name, tests included.
 const LAYERS: &[(&str, &[&str])] = &[
-    ("crates/buckets", &[]),
+    ("crates/buckets", &["trunkline-https"]),
     ("crates/domain", &[]),
     ("crates/exports", &["trunkline-buckets"]),
+    ("crates/https", &[]),
     ("crates/invoices", &[]),
     ("crates/replay", &["trunkline-domain"]),
     ("crates/rig", &[]),
@@ -38,8 +39,8 @@ const LAYERS: &[(&str, &[&str])] = &[
         ],
     ),
     ("services/directory", BELOW_SERVICES),
-    ("services/gateway", BELOW_SERVICES),
-    ("services/media", BELOW_SERVICES),
+    ("services/gateway", &["trunkline-domain", "trunkline-https", "trunkline-proto", "trunkline-runtime"]),
+    ("services/media", &["trunkline-domain", "trunkline-https", "trunkline-proto", "trunkline-runtime"]),
     (
         "services/reporting",
         &["trunkline-domain", "trunkline-exports", "trunkline-proto", "trunkline-runtime"],
@@ -59,6 +60,7 @@ const TOP: &[&str] = &[
     "loadtest/rating",
     "loadtest/reports",
     "loadtest/routing",
+    "loadtest/rtp",
 ];
 
 /// Inside the core: a module may use these and itself. `directory` is the one fold that everybody keeps.
@@ -269,8 +271,13 @@ const ASLEEP: &[(&str, usize, &str)] = &[
         2,
         "until the contact's next time; until the caller's session needs a refresh",
     ),
+    (
+        "services/media/src/contact_task/regaining.rs",
+        1,
+        "a phone of a lost node has a request under way: invited again",
+    ),
     ("services/media/src/generation.rs", 1, "facts that nobody acts upon"),
-    ("services/media/src/legs.rs", 1, "until a phone has been silent for too long"),
+    ("services/media/src/ringing.rs", 1, "until a phone has been silent for too long"),
     ("services/media/src/reservation.rs", 1, "agent-state did not answer: asked again"),
     (
         "services/agent-state/src/outbox.rs",
@@ -304,6 +311,7 @@ fn nothing_on_the_way_of_an_offer_waits_for_a_tick() {
         "services/media/src/contact_task",
         "services/media/src/generation.rs",
         "services/media/src/legs.rs",
+        "services/media/src/ringing.rs",
         "services/media/src/reservation.rs",
         "services/media/src/rpc.rs",
         "services/agent-state/src/door.rs",

@@ -83,7 +83,7 @@ impl Phone<'_> {
         std::fs::create_dir_all(dir)?;
         std::fs::write(dir.join("plan.csv"), format!("SEQUENTIAL\n{}", self.plan))?;
         let (codec, payload_type) = (self.codec.0, self.codec.1.to_string());
-        let args = ["-inf", "plan.csv", "-rtp_echo", "-trace_screen", "-screen_file", "screens.txt"];
+        let args = ["-inf", "plan.csv", "-rtp_echo"];
         let keys = ["-key", "payload_type", &payload_type, "-key", "codec", codec];
         let args = args.iter().chain(&keys).map(ToString::to_string).collect();
         let mut phone = Sipp::start(Start { scenario: PHONE, dir, args, server: "", site: self.site })?;

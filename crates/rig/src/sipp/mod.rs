@@ -11,7 +11,7 @@ use rustix::process::{Pid, Signal, kill_process};
 
 pub use self::cast::{Caller, Phone};
 pub use self::messages::{Message, callers, timeline};
-use crate::{Failure, Ports, until};
+use crate::{Failure, Ports};
 
 /// A running sipp with its own directory of logs. It is ended when this is dropped.
 #[derive(Debug)]
@@ -95,22 +95,15 @@ impl Sipp {
         }
     }
 
-    /// Asks a phone for its counters, then lets it finish its calls and end; gives its exit code, and how many packets it has
-    /// heard and sent back.
+    /// Lets a phone finish its calls and end; gives its exit code.
     ///
     /// # Errors
-    /// When it does not write its counters.
-    pub async fn finish(&mut self) -> Result<(i32, u64), Failure> {
-        let mut echoed = 0;
+    /// When it cannot be told.
+    pub async fn finish(&mut self) -> Result<i32, Failure> {
         if self.exit_code().is_none() {
-            self.signal(Signal::USR2)?; // writes its screens into the screen file, when it comes to it
-            echoed = until("the counters of a phone", async || {
-                echo_count(&self.read("screens.txt")).ok_or_else(|| format!("none in {}", self.dir.display()))
-            })
-            .await?;
             self.signal(Signal::USR1)?;
         }
-        Ok((self.ended(crate::PATIENCE).await, echoed))
+        Ok(self.ended(crate::PATIENCE).await)
     }
 
     /// Every message that it sent or got so far, whole.
@@ -145,23 +138,5 @@ impl Drop for Sipp {
     fn drop(&mut self) {
         let _ = self.child.kill();
         let _ = self.child.wait();
-    }
-}
-
-/// "Total echo RTP pckts 1st stream" of the last screen that has it.
-fn echo_count(screens: &str) -> Option<u64> {
-    let lines = screens.lines().filter(|line| line.contains("echo RTP pckts 1st stream"));
-    lines.filter_map(|line| line.split_whitespace().next()?.parse().ok()).next_back()
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn the_echo_count_is_of_the_last_screen() {
-        let screens = "  7 Total echo RTP pckts 1st stream     34.4 rate\n  0 Total echo RTP pckts 2nd stream\n\
-                       100 Total echo RTP pckts 1st stream     34.4 rate\n";
-        assert_eq!((echo_count(screens), echo_count("")), (Some(100), None));
     }
 }

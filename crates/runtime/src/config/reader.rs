@@ -108,21 +108,26 @@ fn wants(expected: &dyn Expected) -> String {
 pub(super) struct Reader<'a> {
     node: &'a Node,
     path: String,
+    /// Whether texts are read from the files that are named. Otherwise they are empty.
+    files: bool,
 }
 
 impl<'a> Reader<'a> {
-    pub(super) fn new(node: &'a Node, path: impl Into<String>) -> Self {
-        Self { node, path: path.into() }
+    pub(super) fn new(node: &'a Node, path: impl Into<String>, files: bool) -> Self {
+        Self { node, path: path.into(), files }
     }
 
     fn any<'de, V: Visitor<'de>>(self, visitor: V) -> Result<V::Value, Refusal> {
         match &self.node.value {
             Value::Table(table) => {
-                visitor.visit_map(Entries { left: table.iter(), value: None, path: &self.path })
+                let path = &self.path;
+                visitor.visit_map(Entries { left: table.iter(), value: None, path, files: self.files })
             }
-            Value::Array(nodes) => {
-                visitor.visit_seq(Items { left: nodes.iter().enumerate(), path: &self.path })
-            }
+            Value::Array(nodes) => visitor.visit_seq(Items {
+                left: nodes.iter().enumerate(),
+                path: &self.path,
+                files: self.files,
+            }),
             Value::String(text) | Value::Text(text) => visitor.visit_str(text),
             Value::Integer(number) => visitor.visit_i64(*number),
             Value::Float(number) => visitor.visit_f64(*number),
@@ -178,6 +183,9 @@ impl<'de> Deserializer<'de> for Reader<'_> {
         let (Value::String(path) | Value::Text(path)) = &named.value else {
             return self.deserialize_any(visitor);
         };
+        if !self.files {
+            return visitor.visit_str("");
+        }
         let placed = |refusal: Refusal| refusal.at(&format!("{}.{key}", self.path), named);
         match std::fs::read_to_string(path) {
             Ok(text) => visitor.visit_str(text.trim_end_matches(['\r', '\n'])).map_err(placed),
@@ -213,7 +221,8 @@ impl<'de> Deserializer<'de> for Reader<'_> {
                 let nodes =
                     split.map(|part| Node { value: Value::Text(part.to_owned()), origin: origin.clone() });
                 let nodes: Vec<Node> = nodes.collect();
-                visitor.visit_seq(Items { left: nodes.iter().enumerate(), path: &reader.path })
+                let (path, files) = (&reader.path, reader.files);
+                visitor.visit_seq(Items { left: nodes.iter().enumerate(), path, files })
             }
             _ => reader.any(visitor),
         })
@@ -249,6 +258,7 @@ struct Entries<'a> {
     /// The value whose key was given out.
     value: Option<(&'a String, &'a Node)>,
     path: &'a str,
+    files: bool,
 }
 
 impl<'de> MapAccess<'de> for Entries<'_> {
@@ -267,7 +277,8 @@ impl<'de> MapAccess<'de> for Entries<'_> {
             return Err(Refusal::plain("a value was asked for before its key"));
         };
         let path = format!("{}.{key}", self.path);
-        seed.deserialize(Reader::new(node, path.clone())).map_err(|refusal| refusal.at(&path, node))
+        seed.deserialize(Reader::new(node, path.clone(), self.files))
+            .map_err(|refusal| refusal.at(&path, node))
     }
 }
 
@@ -275,6 +286,7 @@ impl<'de> MapAccess<'de> for Entries<'_> {
 struct Items<'a> {
     left: std::iter::Enumerate<std::slice::Iter<'a, Node>>,
     path: &'a str,
+    files: bool,
 }
 
 impl<'de> SeqAccess<'de> for Items<'_> {
@@ -283,6 +295,8 @@ impl<'de> SeqAccess<'de> for Items<'_> {
     fn next_element_seed<T: DeserializeSeed<'de>>(&mut self, seed: T) -> Result<Option<T::Value>, Refusal> {
         let Some((place, node)) = self.left.next() else { return Ok(None) };
         let path = format!("{}[{place}]", self.path);
-        seed.deserialize(Reader::new(node, path.clone())).map(Some).map_err(|refusal| refusal.at(&path, node))
+        seed.deserialize(Reader::new(node, path.clone(), self.files))
+            .map(Some)
+            .map_err(|refusal| refusal.at(&path, node))
     }
 }

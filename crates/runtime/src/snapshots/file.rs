@@ -7,19 +7,22 @@
 //! There are two copies, and the older one is written each time. A copy that was not finished is recognised by its digests.
 
 use std::fs::{self, File};
-use std::io::{ErrorKind, Read, Seek, SeekFrom, Write};
+use std::io::{Read, Seek, SeekFrom, Write};
 use std::path::Path;
+use std::sync::{Arc, OnceLock};
 
 use bytes::Bytes;
 use flate2::Compression;
 use flate2::read::ZlibDecoder;
 use flate2::write::ZlibEncoder;
 use sha2::{Digest, Sha256};
+use tokio::runtime::Runtime;
 use trunkline_domain::kernel::{restored, saved};
 use trunkline_domain::saved_records;
 
 use super::Snapshots;
 use crate::event_log::archive::PlaceError;
+use crate::stores::{Coming, Source};
 
 /// Of a part, before compression.
 const PART_BYTES: u64 = 4 << 20;
@@ -99,38 +102,22 @@ impl FileCopies {
 }
 
 impl Snapshots {
-    /// Puts the newest copy of a file at `path`, where there must be none. Says `false` when none is kept.
+    /// Lets the newest copy of a file come to `path`, where there must be none. `None` when none is kept.
     ///
     /// # Errors
-    /// In words, when a copy is damaged or cannot be read; there is no file then.
-    pub async fn fetch_file(&self, name: &str, path: &Path) -> Result<bool, String> {
+    /// In words, when the copies cannot be looked at, or the file cannot be made.
+    pub async fn fetch_file(&self, name: &str, path: &Path) -> Result<Option<Arc<Coming>>, String> {
         let lists = self.lists(name).await?;
         let copy = usize::from(lists[1].number > lists[0].number);
-        let list = &lists[copy];
+        let [first, second] = lists;
+        let list = if copy == 1 { second } else { first };
         if list.number == 0 {
-            return Ok(false);
+            return Ok(None);
         }
-        let partial = path.with_extension("partial");
-        let failed = |error: std::io::Error| format!("{}: {error}", partial.display());
-        if let Some(folder) = path.parent() {
-            fs::create_dir_all(folder).map_err(failed)?;
-        }
-        match fs::remove_file(&partial) {
-            Err(error) if error.kind() != ErrorKind::NotFound => return Err(failed(error)),
-            _ => {}
-        }
-        for (part, digest) in list.digests.iter().enumerate() {
-            let name = format!("{name}/{copy}-{part:06}.part");
-            let packed = self.get(&name).await.map_err(|error| format!("{name}: {error}"))?;
-            let (partial, digest) = (partial.clone(), digest.clone());
-            let written = tokio::task::spawn_blocking(move || write_part(&partial, &packed, &digest)).await;
-            written.map_err(|error| error.to_string())?.map_err(|error| format!("{name}: {error}"))?;
-        }
-        if list.byte_count != fs::metadata(&partial).map_err(failed)?.len() {
-            return Err(format!("{name}: it has another size than its list says"));
-        }
-        fs::rename(&partial, path).map_err(failed)?;
-        Ok(true)
+        let (name, runtime) = (format!("{name}/{copy}"), OnceLock::new());
+        let copy = Copy { snapshots: self.clone(), name, list, runtime };
+        let began = Coming::begin(path, copy).map_err(|error| format!("{}: {error}", path.display()))?;
+        Ok(Some(began))
     }
 
     /// The lists of both copies. One that is missing, damaged or of another cluster counts as empty.
@@ -166,22 +153,44 @@ fn read_part(path: &Path, part: u64, known: Option<&str>) -> std::io::Result<(St
     Ok((digest, Some(packed.finish()?.into())))
 }
 
-fn write_part(partial: &Path, packed: &[u8], digest: &str) -> std::io::Result<()> {
-    let mut plain = Vec::new();
-    ZlibDecoder::new(packed).take(PART_BYTES + 1).read_to_end(&mut plain)?;
-    if hex::encode(Sha256::digest(&plain)) != digest {
-        return Err(std::io::Error::other("it is damaged, or of another copy"));
+/// One copy, as the source of a file.
+struct Copy {
+    snapshots: Snapshots,
+    name: String,
+    list: List,
+    /// Parts come in a runtime of their own: that of the process may wait for one of them.
+    runtime: OnceLock<Result<Runtime, String>>,
+}
+
+impl Source for Copy {
+    fn byte_count(&self) -> u64 {
+        self.list.byte_count
     }
-    let mut file = File::options().create(true).append(true).open(partial)?;
-    file.write_all(&plain)?;
-    // The file gets its name only when it is whole on disk.
-    file.sync_data()
+
+    fn part_bytes(&self) -> u64 {
+        PART_BYTES
+    }
+
+    fn part(&self, nth: u64) -> Result<Option<Vec<u8>>, String> {
+        let name = format!("{}-{nth:06}.part", self.name);
+        let runtime = self.runtime.get_or_init(|| {
+            let mut runtime = tokio::runtime::Builder::new_multi_thread();
+            runtime.worker_threads(1).enable_all().build().map_err(|error| error.to_string())
+        });
+        let packed = match runtime.as_ref()?.block_on(self.snapshots.get(&name)) {
+            Err(PlaceError::Missing) => return Ok(None),
+            packed => packed.map_err(|error| format!("{name}: {error}"))?,
+        };
+        let mut plain = Vec::new();
+        let read = ZlibDecoder::new(&packed[..]).take(PART_BYTES + 1).read_to_end(&mut plain);
+        let digest = usize::try_from(nth).ok().and_then(|nth| self.list.digests.get(nth));
+        let whole = read.is_ok() && digest == Some(&hex::encode(Sha256::digest(&plain)));
+        Ok(whole.then_some(plain))
+    }
 }
 
 #[cfg(test)]
 mod tests {
-    use std::sync::Arc;
-
     use super::*;
     use crate::event_log::archive::{Archive, Folder};
 
@@ -190,7 +199,7 @@ mod tests {
         let dir = tempfile::tempdir().unwrap();
         let snapshots = Archive::new(Arc::new(Folder::new(dir.path())), "cls_a").snapshots();
         let (store, back) = (dir.path().join("store"), dir.path().join("back"));
-        assert_eq!(snapshots.fetch_file("s.v1", &back).await, Ok(false));
+        assert!(snapshots.fetch_file("s.v1", &back).await.unwrap().is_none());
         let mut copies = FileCopies::new(snapshots.clone(), "s.v1");
         let mut content: Vec<u8> = (0..PART_BYTES * 2 + 10).map(|nth| (nth % 251) as u8).collect();
         let mut written = Vec::new();
@@ -198,19 +207,18 @@ mod tests {
             content[usize::try_from(PART_BYTES).unwrap()] = nth;
             fs::write(&store, &content).unwrap();
             written.push(copies.keep(&store).await.unwrap().written_count);
-            assert_eq!(snapshots.fetch_file("s.v1", &back).await, Ok(true));
+            snapshots.fetch_file("s.v1", &back).await.unwrap().unwrap().wait();
             assert!(fs::read(&back).unwrap() == content);
+            fs::remove_file(&back).unwrap();
         }
         assert_eq!(written, [3, 3, 1, 1]);
 
         // The newest copy lost a part.
         let folder = dir.path().join("cls_a/snapshots/s.v1");
         fs::write(folder.join("1-000001.part"), b"").unwrap();
+        snapshots.fetch_file("s.v1", &back).await.unwrap().unwrap().damaged().await;
         fs::remove_file(&back).unwrap();
-        let refused = snapshots.fetch_file("s.v1", &back).await.unwrap_err();
-        assert!(refused.contains("1-000001.part"), "{refused}");
-        assert!(!back.exists());
         let other = Archive::new(Arc::new(Folder::new(dir.path())), "cls.a").snapshots();
-        assert_eq!(other.fetch_file("s.v1", &back).await, Ok(false), "another cluster's");
+        assert!(other.fetch_file("s.v1", &back).await.unwrap().is_none(), "another cluster's");
     }
 }

@@ -5,6 +5,7 @@
 
 use std::convert::Infallible;
 use std::path::{Path, PathBuf};
+use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use trunkline_domain::vocabulary::Millis;
@@ -13,6 +14,7 @@ use super::{FileCopies, Snapshots};
 use crate::host::owner::{Cold, Seat, hold};
 use crate::platform::Platform;
 use crate::shutdown::Shutdown;
+use crate::stores::{Coming, discard_unfinished, is_coming};
 
 /// Between two looks at how much was folded since the last copy.
 const LOOK: Duration = Duration::from_secs(5);
@@ -21,29 +23,37 @@ const PARTS: u32 = 20;
 /// How long the lease lasts without renewal. No request depends on copies.
 const LEASE_TTL: Millis = Millis::from_secs(10);
 
-/// Puts the newest copy at `path`, when no store is there and a copy is kept under one of these names, the best first.
-pub async fn fetch_store(platform: &Platform, names: impl IntoIterator<Item = String>, path: &Path) {
-    let Some(snapshots) = platform.log.snapshots().filter(|_| !path.exists()) else { return };
+/// Lets the newest copy come to `path`, when no store is there and a copy is kept under one of these names, the best first.
+pub async fn fetch_store(
+    platform: &Platform,
+    names: impl IntoIterator<Item = String>,
+    path: &Path,
+) -> Option<Arc<Coming>> {
+    if let Err(error) = discard_unfinished(path) {
+        tracing::warn!(path = %path.display(), %error, "could not remove an unfinished copy of a store");
+    }
+    let snapshots = platform.log.snapshots().filter(|_| !path.exists())?;
     for name in names {
-        let began = Instant::now();
         match snapshots.fetch_file(&name, path).await {
-            Ok(true) => {
-                let took_ms = u64::try_from(began.elapsed().as_millis()).unwrap_or(u64::MAX);
-                tracing::info!(name, took_ms, "store begins with a copy");
-                return;
+            Ok(Some(coming)) => {
+                tracing::info!(name, "store begins with a copy");
+                return Some(coming);
             }
-            Ok(false) => {}
+            Ok(None) => {}
             Err(reason) => {
                 tracing::warn!(name, reason, "copy of a store cannot be used; the logs are read again");
             }
         }
     }
+    None
 }
 
 /// A store of which copies are kept.
 pub struct CopiedStore<C, W> {
     /// Names the copies, with the version of the store.
     pub name: String,
+    /// The store's file.
+    pub path: PathBuf,
     /// Where the file is on its way: beside the store.
     pub aside: PathBuf,
     /// A copy is made after so many new records.
@@ -77,7 +87,7 @@ where
         loop {
             tokio::time::sleep(LOOK.max(rest)).await;
             let count = (self.record_count)();
-            if count < copied_count + self.every_count {
+            if count < copied_count + self.every_count || is_coming(&self.path) {
                 continue;
             }
             let (began, name) = (Instant::now(), &self.name);

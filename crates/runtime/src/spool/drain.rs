@@ -4,7 +4,7 @@ use std::path::Path;
 
 use tokio::task::spawn_blocking;
 use tokio::time::Instant;
-use tracing::info;
+use tracing::{info, warn};
 use trunkline_domain::vocabulary::{Cell, Epoch, LogName};
 
 use super::courier::Courier;
@@ -18,7 +18,7 @@ impl Spool {
     /// Brings what an earlier life left in the spool of a lane into the log, under the epoch it was decided in; returns how
     /// many records the log lacked, when it has them all and nothing is left on disk. The lane must have no writer.
     ///
-    /// Once this has succeeded, the next epoch of the lane may begin.
+    /// Once this has succeeded, the next epoch of the lane may begin. What is of an epoch that was superseded is void, and dropped.
     ///
     /// # Errors
     /// When the log cannot be read or written ([`SpoolError::Log`]): it may be tried again. [`SpoolError::Unfit`] when what
@@ -38,7 +38,12 @@ impl Spool {
             lane.epoch = epoch;
             let known = Known::read(log, &lane).await?;
             let lacking = found.lacking(&folder, &lane, &known)?;
-            if lacking.record_count > 0 {
+            let superseded_by = known.current.filter(|current| *current > epoch);
+            if let (Some(current), 1..) = (superseded_by, lacking.record_count) {
+                // Another node took the lane over meanwhile, and went on from what the log had.
+                let record_count = lacking.record_count;
+                warn!(log = %name, %cell, %epoch, %current, record_count, "dropped facts that an earlier life spooled: they are void");
+            } else if lacking.record_count > 0 {
                 let record_count = lacking.record_count;
                 self.explain(&lane, "an earlier life of this node left it".to_owned());
                 let drained = self.carry(log, &lane, found.reels, lacking).await;
@@ -134,13 +139,7 @@ impl Found {
                 lacking.bytes += size;
             }
         }
-        match known.current {
-            Some(current) if current > *epoch && lacking.record_count > 0 => {
-                let count = lacking.record_count;
-                unfit(format!("{count} records of epoch {epoch} of lane {name} were superseded by {current}"))
-            }
-            _ => Ok(lacking),
-        }
+        Ok(lacking)
     }
 }
 

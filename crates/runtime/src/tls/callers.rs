@@ -18,8 +18,8 @@ const TABLE: &[(&str, &[Row])] = &[
             "SignIn", "KeepSession", "SignOut", "GoReady", "GoNotReady", "ForcePresence", "RequestWrapUp", "ExtendWrapUp",
             "FinishWrapUp", "NoteContact", "WatchAgents",
         ]),
-        // `trunkline apply`, beside directory, asks which of the removed agents are at work.
-        (&[Gateway, Directory], &["ListAgents"]),
+        // `trunkline apply`, beside directory, asks which of the removed agents are at work. Media asks whether a supervisor is ready.
+        (&[Gateway, Directory, Media], &["ListAgents"]),
         // Media nodes ask which others there are. So does `trunkline sites`, beside directory.
         (&[Gateway, Directory, Media], &["ListLeases"]),
         (&[Media], &["RegisterDevice", "UnregisterDevice", "AcceptReservation", "HoldReservation", "TakeOverReservation"]),
@@ -61,7 +61,7 @@ const TABLE: &[(&str, &[Row])] = &[
         (&[Gateway], &["GetTraffic", "MoveTraffic"]),
     ]),
     ("trunkline.media.v1.CallService", &[
-        (&[Gateway], &["TransferCall", "ConsultCall", "JoinCall", "HandOverCall", "ResumeCall", "RecordCall", "ListenToCall"]),
+        (&[Gateway], &["TransferCall", "ConsultCall", "JoinCall", "HandOverCall", "ResumeCall", "RecordCall", "ListenToCall", "TakeOverCall"]),
     ]),
     ("trunkline.media.v1.ContactService", &[
         (&[Gateway], &["OpenContact", "ScheduleCallback", "PromiseCallback", "CloseContact", "TakeContact", "DeclineContact", "CompleteContact"]),
@@ -92,8 +92,10 @@ const TABLE: &[(&str, &[Row])] = &[
     ("trunkline.routing.v1.RoutingService", &[
         // As with agents.
         (&[Gateway, Directory], &["ListQueues"]),
+        // Media tells callers their place.
+        (&[Gateway, Media], &["ExplainContact"]),
         (&[Gateway], &[
-            "WatchQueues", "ExplainContact", "ReplanQueue", "PauseQueue", "DrainQueue", "ResumeQueue", "ReprioritiseContact",
+            "WatchQueues", "ReplanQueue", "PauseQueue", "DrainQueue", "ResumeQueue", "ReprioritiseContact",
             "MoveContact", "WantAgent", "PushContact", "PullContact",
         ]),
     ]),

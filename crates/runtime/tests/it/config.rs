@@ -329,3 +329,14 @@ fn a_text_may_be_in_a_file_of_its_own() {
     expect![[r#"could not use media.pin.file = "/nowhere/pin" from environment variable TRUNKLINE_MEDIA__PIN__FILE: could not read the file: No such file or directory (os error 2)"#]]
         .assert_eq(&refused.to_string());
 }
+
+#[test]
+fn the_secrets_of_a_service_elsewhere_need_not_be_here_but_its_names_count() {
+    let read = |text: &'static str| -> Result<Media, ConfigError> {
+        Settings::new().file_text("a.toml", text).unwrap().section_of_others("media")
+    };
+    let media = read("[media]\ntrunk_password = { file = \"/nowhere/password\" }\n").unwrap();
+    assert_eq!(media.trunk_password.reveal(), "");
+    let refused = read("[media]\ntrunk_pass = { file = \"/nowhere/password\" }\n").unwrap_err();
+    assert!(refused.to_string().contains("no such setting"), "{refused}");
+}

@@ -151,7 +151,7 @@ async fn a_missing_topic_is_named_and_made_again() {
     let options = options(&broker_or_return!(), 1);
     drop(open(&options, &ALONE).await);
     let topic = options.topic(LogName::Routing);
-    admin(&options.brokers).delete_topics(&[&topic], &AdminOptions::new()).await.unwrap();
+    remove(&options, &topic).await;
     let words = wrong(&options).await;
     assert!(words.ends_with(&format!(": {topic} is missing")), "{words}");
     drop(open(&options, &ALONE).await);

@@ -392,15 +392,17 @@ async fn drain(bed: &Bed, log: &SharedLog, lane: &str) -> Result<u64, SpoolError
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn a_spool_that_does_not_continue_the_log_is_not_drained() {
-    // Its epoch was superseded: what it holds would be void.
+async fn what_was_spooled_before_another_node_took_the_lane_over_is_void_and_dropped() {
     let bed = spooled(1 << 20).await;
     let log = Fickle::over(&bed.truth);
     log.append(LOG, CELL, record_of(LANE, 2, 0, "")).unwrap().await.unwrap();
-    let unfit = drain(&bed, &shared(&log), LANE).await.unwrap_err().to_string();
-    assert!(unfit.ends_with("10 records of epoch 1 of lane media/nod_a were superseded by 2"), "{unfit}");
-    assert_eq!(reels(&bed.spool_dir()).len(), 1);
+    assert_eq!(drain(&bed, &shared(&log), LANE).await.unwrap(), 0);
+    assert_eq!(reels(&bed.spool_dir()).len(), 0);
+    assert_eq!(bed.facts().await, Vec::<String>::new());
+}
 
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_spool_that_does_not_continue_the_log_is_not_drained() {
     // Another log than the one it was to go to.
     let bed = spooled(1 << 20).await;
     let other = tempfile::TempDir::new().unwrap();

@@ -4,7 +4,7 @@ apiVersion: v1
 kind: Pod
 metadata:
   {{- include "trunkline.metadata" (list . "test" "-test") | nindent 2 }}
-  annotations: {helm.sh/hook: test, helm.sh/hook-delete-policy: before-hook-creation}
+  annotations: {helm.sh/hook: test, helm.sh/hook-delete-policy: "before-hook-creation,hook-succeeded"}
 spec:
   restartPolicy: Never
   {{- with .Values.image.pullSecrets }}

@@ -7,8 +7,8 @@ use trunkline_domain::facts::{
 };
 use trunkline_domain::samples;
 use trunkline_domain::vocabulary::{
-    Announcement, Cell, Channel, ChannelRule, CountedWhen, Millis, QueuePlan, ServiceLevel, Share, Term,
-    TermMetric, TermPeriod, Treatment,
+    Act, Announcement, Asking, Cell, Channel, ChannelRule, CountedWhen, Destination, FlowStep, Millis,
+    NumberOf, QueuePlan, ServiceLevel, Share, StepWay, Term, TermMetric, TermPeriod, Treatment, Way,
 };
 
 use super::{
@@ -357,6 +357,15 @@ pub fn directory() -> Vec<Sample<DirectoryFact>> {
             "flow flw_aurora of cmp_aurora defined: to que_aurora",
         ),
         (
+            "steps",
+            DirectoryFact::FlowDefined(Flow {
+                steps: flow_steps(),
+                survey_flow_id: Some(id("flw_survey")),
+                ..samples::flow("aurora")
+            }),
+            "flow flw_aurora of cmp_aurora defined: to que_aurora",
+        ),
+        (
             "",
             DirectoryFact::NumberDefined(Number {
                 number: number("+4930555010"),
@@ -556,4 +565,26 @@ fn party(name: &str) -> LegalParty {
         contact_phone: "+49 40 5550 100".to_owned(),
         contact_email: "accounts@meridian.example".to_owned(),
     }
+}
+
+/// A step of each kind.
+fn flow_steps() -> Vec<FlowStep> {
+    let asking = || Asking { prompt: "menu".to_owned(), wait_ms: Millis(5_000), tries: 3 };
+    let acts = [
+        Act::Say { prompt: "hello".to_owned() },
+        Act::Menu(asking()),
+        Act::Digits { asking: asking(), count_min: 4, count_max: 10, secret: true },
+        Act::Hours { calendar_id: id("cal_berlin") },
+        Act::Language { language: "de".to_owned() },
+        Act::Priority { by: -5 },
+        Act::Number { of: NumberOf::Dialled },
+        Act::Lookup { url: "https://crm.example/callers".to_owned(), wait_ms: Millis(2_000) },
+    ];
+    let step = |(index, act)| FlowStep {
+        name: format!("step-{index}"),
+        act,
+        ways: vec![StepWay { when: "1".to_owned(), way: Way::Step(format!("step-{}", index + 1)) }],
+        otherwise: Way::To(Destination::Queue(id("que_aurora"))),
+    };
+    acts.into_iter().enumerate().map(step).collect()
 }

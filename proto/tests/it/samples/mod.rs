@@ -16,7 +16,9 @@ mod audit;
 mod billing;
 mod calls;
 mod contacts;
+mod dialogs;
 mod directory;
+mod flows;
 mod recorded;
 mod reports;
 mod routing;
@@ -31,7 +33,8 @@ pub use tariff::tariff;
 
 /// The facts of the contacts log.
 pub fn contacts() -> Vec<Sample<ContactFact>> {
-    [contacts::contacts(), calls::handed_on(), recorded::recorded()].concat()
+    [contacts::contacts(), flows::flows(), dialogs::dialogs(), calls::handed_on(), recorded::recorded()]
+        .concat()
 }
 
 /// The facts of the directory log.

@@ -402,7 +402,11 @@ async fn whoever_has_no_quorum_says_so_at_once_and_shows_what_it_knew_when_that_
     let mut voter = AgentStateServiceClient::new(channel(&group.peers[leads]));
     let (code, reason, _) = refused(voter.list_agents(api::ListAgentsRequest::default()).await);
     assert_eq!((code, reason.as_str()), (Code::Unavailable, "NO_QUORUM"));
-    let shown = voter.list_agents(api::ListAgentsRequest { stale_ok: true }).await.unwrap().into_inner();
+    let shown = voter
+        .list_agents(api::ListAgentsRequest { stale_ok: true, agent_ids: Vec::new() })
+        .await
+        .unwrap()
+        .into_inner();
     assert_eq!((shown.stale, shown.agents.len(), shown.known_at_ms), (true, 2, 1_000));
     assert!(shown.raft_index > 0);
 
@@ -413,7 +417,8 @@ async fn whoever_has_no_quorum_says_so_at_once_and_shows_what_it_knew_when_that_
     let mut voter = AgentStateServiceClient::new(channel(&group.peers[follows]));
     let refusal = voter.list_agents(api::ListAgentsRequest::default()).await.unwrap_err();
     assert_eq!(reason_of(&refusal), Some("NOT_LEADER"));
-    let shown = voter.list_agents(api::ListAgentsRequest { stale_ok: true }).await.unwrap();
+    let shown =
+        voter.list_agents(api::ListAgentsRequest { stale_ok: true, agent_ids: Vec::new() }).await.unwrap();
     assert_eq!(shown.metadata().get(LEADER_KEY).unwrap().to_str().unwrap(), group.peers[again]);
     assert!(shown.into_inner().stale);
 

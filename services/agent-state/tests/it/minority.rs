@@ -29,7 +29,8 @@ async fn a_minority_says_so_though_somebody_asks_its_leader_all_the_time() {
     }
     let mut reader = AgentStateServiceClient::new(channel(&group.peers[leader]));
     until("word that there is no quorum", async || {
-        let read = reader.list_agents(api::ListAgentsRequest { stale_ok: false }).await;
+        let read =
+            reader.list_agents(api::ListAgentsRequest { stale_ok: false, agent_ids: Vec::new() }).await;
         let answers = [read.map(drop), group.ask(leader).await, group.ask(others[0]).await];
         answers.iter().all(|it| it.as_ref().is_err_and(|it| reason_of(it) == NO_QUORUM)).then_some(())
     })
@@ -37,8 +38,11 @@ async fn a_minority_says_so_though_somebody_asks_its_leader_all_the_time() {
     // What is known is told, and that it is old.
     for place in [leader, others[0]] {
         let mut client = AgentStateServiceClient::new(channel(&group.peers[place]));
-        let listed =
-            client.list_agents(api::ListAgentsRequest { stale_ok: true }).await.unwrap().into_inner();
+        let listed = client
+            .list_agents(api::ListAgentsRequest { stale_ok: true, agent_ids: Vec::new() })
+            .await
+            .unwrap()
+            .into_inner();
         assert!(listed.stale);
     }
     // A board that must not be old ends; one that may be says so, also one that is opened now.

@@ -22,11 +22,10 @@ mod waiting;
 use std::path::{Path, PathBuf};
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, PoisonError, RwLock};
-use std::time::{Duration, Instant};
 
-use redb::{Database, DatabaseError, Durability, ReadTransaction, ReadableDatabase, WriteTransaction};
+use redb::{Database, Durability, ReadTransaction, ReadableDatabase, WriteTransaction};
 use tokio::sync::Notify;
-use trunkline_runtime::error_chain;
+use trunkline_runtime::{error_chain, stores};
 
 pub(crate) use self::documents::Shelf;
 pub(crate) use self::enter::Read;
@@ -41,9 +40,7 @@ pub(crate) const VERSION: u8 = 1;
 /// The oldest version whose rows can still be read, so that a store of it answers until the new one is there.
 const VERSION_READ_MIN: u8 = 1;
 /// What may be held of the store in memory, in bytes.
-const CACHE_BYTES: usize = 64 << 20;
-/// How long a lock is waited for: a process that ends now may not have closed the file yet.
-const UNLOCKED_WITHIN: Duration = Duration::from_secs(5);
+const CACHE_BYTES: usize = 6 << 20;
 
 /// Why the store cannot be used.
 #[derive(Debug, thiserror::Error)]
@@ -317,33 +314,10 @@ impl Store {
 }
 
 fn open_database(path: &Path) -> Result<Database, StoreError> {
-    if let Some(dir) = path.parent() {
-        let refused = |source| StoreError::File { path: dir.to_owned(), source };
-        std::fs::create_dir_all(dir).map_err(refused)?;
-    }
-    let began = Instant::now();
-    loop {
-        match Database::builder().set_cache_size(CACHE_BYTES).create(path) {
-            Err(DatabaseError::DatabaseAlreadyOpen) if began.elapsed() < UNLOCKED_WITHIN => {
-                std::thread::sleep(Duration::from_millis(20));
-            }
-            opened => return opened.map_err(failed("open")),
-        }
-    }
+    stores::open(path, CACHE_BYTES).map_err(failed("open"))
 }
 
 /// Puts a file aside as `<path>.quarantined-<n>`.
 fn quarantine(path: &Path) -> Result<(), StoreError> {
-    let aside = (1_u32..).map(|n| {
-        let mut name = path.as_os_str().to_owned();
-        name.push(format!(".quarantined-{n}"));
-        PathBuf::from(name)
-    });
-    let Some(aside) = aside.into_iter().find(|it| !it.exists()) else { return Ok(()) };
-    match std::fs::rename(path, aside) {
-        Err(source) if source.kind() != std::io::ErrorKind::NotFound => {
-            Err(StoreError::File { path: path.to_owned(), source })
-        }
-        _ => Ok(()),
-    }
+    stores::quarantine(path).map_err(|source| StoreError::File { path: path.to_owned(), source })
 }

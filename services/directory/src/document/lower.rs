@@ -408,7 +408,10 @@ impl Lower {
     }
 
     fn flow(&mut self, at: &str, node: &schema::Flow, company_id: &CompanyId) -> Flow {
+        let queue_id = self.id(at, "queue", &node.queue);
         Flow {
+            steps: self.flow_steps(&format!("{at}.steps"), &node.steps, &queue_id),
+            survey_flow_id: node.survey.as_ref().map(|node| self.id(at, "survey", node)),
             flow_id: self.id(at, "id", &node.id),
             company_id: company_id.clone(),
             calendar_id: node.calendar.as_ref().map(|node| self.id(at, "calendar", node)),
@@ -419,7 +422,7 @@ impl Lower {
                 .map(|node| self.one(format!("{at}.closed_to"), node, Self::place).wanted),
             greeting_prompt: self.optional_text(at, "greeting_prompt", node.greeting_prompt.as_ref()),
             music: self.optional_text(at, "music", node.music.as_ref()),
-            queue_id: self.id(at, "queue", &node.queue),
+            queue_id,
         }
     }
 

@@ -1,6 +1,7 @@
 //! The shape of the document. Every scalar keeps its place; what it means is read in `lower`.
 
 mod contract;
+mod flow;
 mod parties;
 mod queue;
 mod terms;
@@ -12,6 +13,7 @@ use super::keys::{NEEDED, NOTHING, parts};
 pub(super) use contract::{
     Band, Contract, Credit, Fee, Minimum, PARTS as CONTRACT_PARTS, Pay, Price, Surcharge,
 };
+pub(super) use flow::{Digits, FlowStep, Lookup, Menu, PARTS as FLOW_PARTS};
 pub(super) use parties::{Account, Address, Contact, Invoicing, PARTS as PARTY_PARTS, Seller};
 pub(super) use queue::{
     Ageing, Announcement, Callback, Destination, Exit, LastAgent, OutsideNumber, PARTS as QUEUE_PARTS, Queue,
@@ -101,7 +103,7 @@ parts! {
     Trunk at "operator.trunks[]" {
         /// Its id.
         id: Text = NEEDED, "`trk_…`";
-        /// Where it takes calls; over TCP with `;transport=tcp` behind.
+        /// Where it takes calls; over TCP with `;transport=tcp` behind, over TLS with `;transport=tls`.
         address: Text = NEEDED, "`sip.example.net:5060`";
         /// The number that is shown to the called party. Without it, the caller's, or to the caller the number it had dialled.
         caller_id: Option<Text> = NOTHING, "telephone number";
@@ -227,7 +229,7 @@ parts! {
         text: Text = NEEDED, "text, at most 20000 bytes";
     }
 
-    /// What a call goes through: hours, greeting, queue.
+    /// What a call goes through: hours, greeting, steps, queue, survey.
     Flow at "companies[].flows[]" {
         /// Its id.
         id: Text = NEEDED, "`flw_…`";
@@ -243,6 +245,10 @@ parts! {
         music: Option<Text> = "default", "music class";
         /// Where it waits: a queue of this company.
         queue: Text = NEEDED, "`que_…`";
+        /// What the caller goes through before the queue, such as a menu. It begins with the first.
+        steps: Vec<Spanned<FlowStep>> = NOTHING, "list, at most 50";
+        /// The flow for a caller whose agent has hung up.
+        survey: Option<Text> = NOTHING, "`flw_…`";
     }
 
     /// A number that callers dial.

@@ -1,16 +1,15 @@
 //! The HTTP client for identity providers, on hyper like the rest of the process.
 
-use std::sync::Arc;
 use std::time::Duration;
 
 use bytes::Bytes;
 use http::{Request, Response};
 use http_body_util::{BodyExt, Full, Limited};
-use hyper_rustls::{HttpsConnector, HttpsConnectorBuilder};
+use hyper_rustls::HttpsConnector;
 use hyper_util::client::legacy::Client;
 use hyper_util::client::legacy::connect::HttpConnector;
 use hyper_util::rt::TokioExecutor;
-use rustls::{ClientConfig, RootCertStore};
+use trunkline_https::over_tls;
 
 /// For one request. A person waits for it.
 const REQUEST_TIME_MAX: Duration = Duration::from_secs(5);
@@ -37,18 +36,7 @@ impl Https {
     /// # Errors
     /// When the library cannot be set up.
     pub(crate) fn new() -> Result<Self, rustls::Error> {
-        // Without certificates, a provider without TLS can be used all the same, as in tests.
-        let mut roots = RootCertStore::empty();
-        roots.add_parsable_certificates(rustls_native_certs::load_native_certs().certs);
-        #[expect(deprecated, reason = "the provider with newer algorithms needs a C++ build of minutes")]
-        let provider = rustls::crypto::ring::default_provider();
-        let config = ClientConfig::builder_with_provider(Arc::new(provider))
-            .with_safe_default_protocol_versions()?
-            .with_root_certificates(roots)
-            .with_no_client_auth();
-        let https =
-            HttpsConnectorBuilder::new().with_tls_config(config).https_or_http().enable_http1().build();
-        Ok(Self(Client::builder(TokioExecutor::new()).build(https)))
+        Ok(Self(Client::builder(TokioExecutor::new()).build(over_tls(HttpConnector::new())?)))
     }
 
     /// Sends a request. Redirects are not followed: a provider that sends elsewhere is not the one that was named.

@@ -4,14 +4,15 @@
 use std::sync::PoisonError;
 
 use tracing::info;
-use trunkline_domain::media::{Consulted, HANDED_ON_FOR, Input, Line, Onward, Outside, Target, Transfer};
+use trunkline_domain::media::{
+    Consulted, HANDED_ON_FOR, Input, Line, Onward, Outside, QueueTerms, Target, Transfer,
+};
 use trunkline_domain::vocabulary::{AgentId, Channel, LegId, Millis, Owner, PhoneNumber, Timestamp};
 
 use super::recording::refused;
 use super::{ContactTask, Fenced};
 use crate::legs::Session;
 use crate::letter::{Handling, NotDone};
-use crate::lookup;
 
 /// How long a number outside rings to which a caller was handed on.
 const RINGS_FOR: Millis = Millis(30_000);
@@ -81,7 +82,7 @@ impl ContactTask {
             },
             Handling::Resume if answered.is_some() => Ok(Input::Resume),
             Handling::Join if answered == Some(true) => Ok(Input::Join),
-            Handling::HandOver if answered == Some(true) => Ok(Input::HandOver),
+            Handling::HandOver if answered.is_some() => Ok(Input::HandOver),
             Handling::Join | Handling::HandOver | Handling::Resume => {
                 Err(NotDone::Refused("NOBODY_THERE", "has no other person on the line"))
             }
@@ -103,7 +104,7 @@ impl ContactTask {
                 let ours = queue.filter(|it| Some(&it.company_id) == self.engine.company_id());
                 let queue = ours.filter(|it| it.plan.channel == Channel::Voice);
                 let queue = queue.ok_or(NotDone::Refused("UNKNOWN_QUEUE", "has no such queue for calls"))?;
-                Ok((Onward::Queue(Box::new(lookup::terms(queue))), None))
+                Ok((Onward::Queue(Box::new(QueueTerms::of(queue))), None))
             }
             Target::Agent(colleague) => {
                 self.colleague(now, agent_id, colleague)?;
@@ -155,7 +156,7 @@ impl ContactTask {
 
     /// Calls a number for an agent. The caller hears music meanwhile.
     pub(super) fn call_aside(&mut self, leg_id: LegId, number: &PhoneNumber) {
-        let session = self.session_beside(self.caller.session.as_ref());
+        let session = self.session_beside(self.caller.session.as_ref(), self.near_trunk(None).as_ref());
         // The company's own number is shown: the number outside may call back there.
         self.call_other(leg_id, number, self.dialled.clone(), session.ok());
     }

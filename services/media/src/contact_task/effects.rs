@@ -4,15 +4,18 @@ use std::sync::{Arc, PoisonError};
 
 use tracing::{debug, warn};
 use trunkline_domain::media::Input;
-use trunkline_domain::vocabulary::{AgentId, ContactEndCause, LegId, Millis, OfferId};
+use trunkline_domain::vocabulary::{AgentId, ContactEndCause, LegId, OfferId};
 
 use super::ContactTask;
-use super::refreshing::Refreshing;
 use crate::forking::call_phones;
-use crate::legs::{AgentLeg, CODECS, Cancel, SDP, Session, invitation, next_hop};
+use crate::legs::{AgentLeg, CODECS, Cancel, SDP, Session};
 use crate::letter::Called;
+use crate::node::AudioHome;
 use crate::plane::{DEFAULT_MUSIC, PlaneError};
+use crate::ringing::{invitation, next_hop};
 use crate::sip::message::{Message, Method};
+use crate::sip::refreshing::Refreshing;
+use crate::sip::stack::Peer;
 use crate::wire::Codec;
 
 /// The caller.
@@ -21,8 +24,10 @@ impl ContactTask {
         self.caller.answered = true;
         let description = self.caller.incoming.as_ref().map(|it| it.description.clone()).unwrap_or_default();
         let invite = self.caller.incoming.as_ref().map(|it| &it.invite);
-        self.refreshing = invite.and_then(|invite| Refreshing::asked(invite, self.node.now()));
-        let refreshing = self.refreshing;
+        let refreshing = invite.and_then(|invite| Refreshing::asked(invite, self.node.now()));
+        if let Some(dialog) = &mut self.caller.dialog {
+            dialog.refreshing = refreshing;
+        }
         self.caller.respond(&self.node, 200, |ok| {
             let ok = ok.with_body(SDP, description);
             refreshing.into_iter().fold(ok, |ok, it| it.confirm(ok))
@@ -74,17 +79,6 @@ impl ContactTask {
         }
     }
 
-    pub(super) async fn play(&mut self, prompt: &str) {
-        let Some(session) = &self.caller.session else { return };
-        match self.node.plane.play(session.media.handle, prompt).await {
-            Ok(()) => self.caller.play_count += 1,
-            Err(error) => {
-                warn!(contact_id = %self.stream.contact_id, prompt, %error, "could not play a prompt");
-                self.again.push_back(Input::PromptFinished { played_ms: Millis::ZERO });
-            }
-        }
-    }
-
     pub(super) async fn music(&mut self, class: &str) {
         let class = if class.is_empty() { DEFAULT_MUSIC } else { class };
         if let Some(session) = &self.caller.session {
@@ -103,7 +97,10 @@ impl ContactTask {
         device_uri: String,
     ) {
         let unreachable = Input::AgentUnreachable { offer_id: offer_id.clone() };
-        let session = match self.session_beside(self.caller.session.as_ref()) {
+        let phones = self.phones_of(agent_id, device_uri);
+        // All phones are offered the same ports, which are near the first one.
+        let near = phones.first().map(|uri| self.node.stack.outlook(uri));
+        let mut session = match self.session_beside(self.caller.session.as_ref(), near.as_ref()) {
             Ok(session) => session,
             Err(error) => {
                 warn!(%offer_id, %error, "could not open audio ports for an agent");
@@ -113,8 +110,8 @@ impl ContactTask {
         let user = self.shown_number().unwrap_or("anonymous");
         let from = format!("\"{}\" <sip:{user}@{}>", self.shown_as, self.node.stack.advertised());
         let (mut invites, mut calls) = (Vec::new(), Vec::new());
-        for uri in self.phones_of(agent_id, device_uri) {
-            let (invite, local_tag, call_id) = invitation(&self.node, &uri, &from, &session);
+        for uri in phones {
+            let (invite, local_tag, call_id) = invitation(&self.node, &uri, &from, &mut session);
             let invite = invite
                 .with("X-Trunkline-Contact", self.stream.contact_id.as_str())
                 .with("X-Trunkline-Offer", offer_id.as_str());
@@ -132,6 +129,7 @@ impl ContactTask {
         let called = Called::Agent(offer_id.clone());
         tokio::spawn(call_phones(node, invites, called, cancel.clone(), outbox));
         let agent = AgentLeg {
+            leg_id: leg_id.clone(),
             session: Some(session),
             calls,
             dialog: None,
@@ -158,17 +156,27 @@ impl ContactTask {
     }
 
     /// Opens ports for one more leg. With `other`, the new leg offers that leg's codec first: between two legs of one
-    /// codec the media plane relays audio as it is.
-    pub(super) fn session_beside(&self, other: Option<&Session>) -> Result<Session, PlaneError> {
+    /// codec the media plane relays audio as it is. `near` is the peer that the leg will lead to.
+    pub(super) fn session_beside(
+        &self,
+        other: Option<&Session>,
+        near: Option<&Peer>,
+    ) -> Result<Session, PlaneError> {
+        let home = near.map_or(self.node.audio, |peer| self.node.audio_near(peer.address.ip()));
+        self.session_at(other, home)
+    }
+
+    /// The same with known addresses.
+    pub(super) fn session_at(&self, other: Option<&Session>, home: AudioHome) -> Result<Session, PlaneError> {
         let node = &self.node;
         let media = match other {
-            Some(other) => node.plane.allocate_beside(other.media.handle, node.rtp_ip)?,
-            None => node.plane.allocate(node.rtp_ip)?,
+            Some(other) => node.plane.allocate_beside(other.media.handle, home.ip)?,
+            None => node.plane.allocate(home.ip)?,
         };
         let first = other.and_then(|other| other.agreed).map_or(Codec::Pcmu, |agreed| agreed.codec);
         let rest = CODECS.into_iter().filter(|codec| *codec != first);
         let codecs = std::iter::once(first).chain(rest).collect();
-        Ok(Session::new(media, node.stack.advertised().ip(), node.platform.mint.random(), codecs))
+        Ok(Session::new(media, home.advertised, &node.platform.mint, codecs))
     }
 
     /// Stops calling an agent's phone. The phone is told the reason.

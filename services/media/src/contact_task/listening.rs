@@ -1,24 +1,35 @@
 //! Supervisors who listen to a conversation. Media calls the supervisor's own phone, and mixes it into the conversation:
-//! unheard, heard by the agent alone, or by both sides.
+//! unheard, heard by the agent alone, or by both sides. A supervisor may also take the caller over.
 
 use std::sync::{Arc, PoisonError};
 
 use tracing::{debug, info};
 use trunkline_domain::facts::ContactFact;
-use trunkline_domain::vocabulary::{AgentId, LegId, Listening, Timestamp};
+use trunkline_domain::media::{Input, SupervisorRefusal};
+use trunkline_domain::vocabulary::{AgentId, LegId, Listening, OfferId, Timestamp};
 
 use super::{ContactTask, Fenced};
 use crate::forking::call_phones;
-use crate::legs::{Cancel, SDP, Session, invitation, next_hop};
+use crate::legs::{AgentLeg, Cancel, SDP, Session};
 use crate::letter::{Called, NotDone, PhoneSignal};
 use crate::plane::{Audience, LegHandle};
+use crate::ringing::{invitation, next_hop};
 use crate::sip::dialog::Dialog;
 use crate::sip::door::ALLOW;
 use crate::sip::message::{Message, Method};
+use crate::sip::reliable;
 use crate::sip::stack::ServerTransaction;
 
-/// How many supervisors may listen to one conversation.
-const LISTENER_COUNT_MAX: usize = 4;
+/// What a supervisor is told that cannot listen, or take the caller over.
+fn not_supervised(why: SupervisorRefusal) -> NotDone {
+    let (code, words) = match why {
+        SupervisorRefusal::NoConversation => ("NO_CONVERSATION", "has no caller and agent who talk now"),
+        SupervisorRefusal::SameAgent => ("SAME_AGENT", "is with this agent"),
+        SupervisorRefusal::TooManyListeners => ("TOO_MANY_LISTENERS", "has as many listeners as it may have"),
+        SupervisorRefusal::Consults => ("CONSULTS", "has an agent that has called another person"),
+    };
+    NotDone::Refused(code, words)
+}
 
 /// A supervisor that listens, or whose phone rings.
 pub(super) struct Listener {
@@ -53,6 +64,55 @@ impl ContactTask {
         Ok(self.call_listener(now, agent_id, heard_by))
     }
 
+    /// A supervisor takes the caller over as soon as agent-state has reserved it.
+    pub(super) async fn take_caller(
+        &mut self,
+        now: Timestamp,
+        supervisor_id: AgentId,
+    ) -> Result<Result<(), NotDone>, Fenced> {
+        if let Some(why) = self.engine.refuses_supervisor(&supervisor_id) {
+            return Ok(Err(not_supervised(why)));
+        }
+        if self.phones_of_supervisor(&supervisor_id, now).is_empty() {
+            let why = "cannot be taken over without a registered phone";
+            return Ok(Err(NotDone::Refused("NOT_REACHABLE", why)));
+        }
+        self.turn(now, Input::TakeCaller { supervisor_id }).await.map(Ok)
+    }
+
+    /// Gives a supervisor that listens the caller by the call that its phone has already. Returns whether it has one.
+    pub(super) async fn has_phone_of(
+        &mut self,
+        agent_id: &AgentId,
+        offer_id: &OfferId,
+        leg_id: &LegId,
+    ) -> Result<bool, Fenced> {
+        let listens = |it: &Listener| it.agent_id == *agent_id && it.dialog.is_some();
+        let Some(place) = self.listeners.iter().position(listens) else { return Ok(false) };
+        let Listener { session, calls, cancel, dialog, .. } = self.listeners.remove(place);
+        let leg = AgentLeg {
+            leg_id: leg_id.clone(),
+            session: Some(session),
+            calls,
+            dialog,
+            cseq: 1,
+            cancel,
+            finished: true,
+            acked: true,
+        };
+        self.agents.insert(offer_id.clone(), leg);
+        let (contact_id, agent_id) = (self.stream.contact_id.clone(), agent_id.clone());
+        self.record(self.last_at, vec![ContactFact::ListeningEnded { contact_id, agent_id }]).await?;
+        self.again.push_back(Input::AgentAnswered { offer_id: offer_id.clone() });
+        Ok(true)
+    }
+
+    fn phones_of_supervisor(&self, agent_id: &AgentId, now: Timestamp) -> Vec<String> {
+        let phones = self.node.phones.read().unwrap_or_else(PoisonError::into_inner);
+        let registered = phones.registered(agent_id, now);
+        registered.into_iter().map(|(_, phone)| phone.contact_uri.clone()).collect()
+    }
+
     fn call_listener(
         &mut self,
         now: Timestamp,
@@ -60,32 +120,26 @@ impl ContactTask {
         heard_by: Listening,
     ) -> Result<(), NotDone> {
         let refused = |code, words| Err(NotDone::Refused(code, words));
-        if self.with_caller.is_empty() || self.engine.talks_with().is_none() {
-            return refused("NO_CONVERSATION", "has no caller and agent who talk now");
+        if let Some(why) = self.engine.refuses_listener(agent_id, self.listeners.len()) {
+            return Err(not_supervised(why));
         }
-        if self.engine.talks_with() == Some(agent_id) {
-            return refused("SAME_AGENT", "is with this agent");
-        }
-        if self.listeners.len() >= LISTENER_COUNT_MAX {
-            return refused("TOO_MANY_LISTENERS", "has as many listeners as it may have");
-        }
-        let phones = {
-            let phones = self.node.phones.read().unwrap_or_else(PoisonError::into_inner);
-            let registered = phones.registered(agent_id, now);
-            registered.into_iter().map(|(_, phone)| phone.contact_uri.clone()).collect::<Vec<_>>()
-        };
+        let phones = self.phones_of_supervisor(agent_id, now);
         if phones.is_empty() {
             return refused("NOT_REACHABLE", "cannot be heard without a registered phone");
         }
-        let Ok(session) = self.session_beside(self.caller.session.as_ref()) else {
+        let near = phones.first().map(|uri| self.node.stack.outlook(uri));
+        let Ok(mut session) = self.session_beside(self.caller.session.as_ref(), near.as_ref()) else {
             return refused("NO_PORTS", "cannot be heard now: this node has no free audio ports");
         };
         let from = format!("\"{}\" <sip:listen@{}>", self.shown_as, self.node.stack.advertised());
         let (mut invites, mut calls) = (Vec::new(), Vec::new());
         for uri in phones {
-            let (invite, local_tag, call_id) = invitation(&self.node, &uri, &from, &session);
+            let (invite, local_tag, call_id) = invitation(&self.node, &uri, &from, &mut session);
             self.node.expect(&call_id, &local_tag, self.outbox.clone());
-            invites.push((invite.with("X-Trunkline-Contact", self.stream.contact_id.as_str()), uri));
+            let mut invite = invite.with("X-Trunkline-Contact", self.stream.contact_id.as_str());
+            // No session timer: only the sessions of the contact's parties are refreshed.
+            invite.set("Supported", reliable::EXTENSION);
+            invites.push((invite, uri));
             calls.push((call_id, local_tag));
         }
         let (leg_id, cancel) = (self.node.platform.mint.leg(), Cancel::default());
@@ -112,7 +166,7 @@ impl ContactTask {
     ) -> Result<(), Fenced> {
         let Some(listener) = self.listeners.iter_mut().find(|it| it.leg_id == *leg_id) else {
             if let PhoneSignal::Answered { dialog, .. } = signal {
-                crate::legs::hang_up_late(&self.node, *dialog).await;
+                crate::ringing::hang_up_late(&self.node, *dialog).await;
             }
             return Ok(());
         };
@@ -232,7 +286,7 @@ impl ContactTask {
                 }
                 responder.respond(match described {
                     Ok(body) => answer(200)
-                        .with("Contact", self.node.stack.contact("", source.transport))
+                        .with("Contact", self.node.stack.contact("", &source, request.uri()))
                         .with("Allow", ALLOW)
                         .with_body(SDP, body),
                     Err(()) => answer(488),

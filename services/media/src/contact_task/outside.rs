@@ -9,13 +9,14 @@ use trunkline_domain::media::{CallSignal, Input};
 use trunkline_domain::vocabulary::{LegId, OfferId, PhoneNumber, Timestamp, TrunkId};
 
 use super::{ContactTask, Fenced};
-use crate::legs::{CallOutside, CallerLeg, Cancel, OutsideLeg, Session, Whom, invitation, next_hop};
+use crate::legs::{CallOutside, CallerLeg, Cancel, HOPS_MAX, OutsideLeg, Session, Whom};
 use crate::letter::{Called, PhoneSignal};
 use crate::numbers;
 use crate::plane::RINGING;
+use crate::ringing::{invitation, next_hop};
 use crate::sip::message::Method;
-use crate::sip::stack::lock;
-use crate::trunks::{Route, call_number};
+use crate::sip::stack::{Peer, lock};
+use crate::trunks::{CallThrough, Route, uri_at};
 
 /// Callbacks.
 impl ContactTask {
@@ -44,7 +45,8 @@ impl ContactTask {
         offer_id: Option<&OfferId>,
     ) {
         let agent = offer_id.and_then(|offer_id| self.agents.get(offer_id));
-        let session = self.session_beside(agent.and_then(|agent| agent.session.as_ref()));
+        let near = self.near_trunk(trunk_id);
+        let session = self.session_beside(agent.and_then(|agent| agent.session.as_ref()), near.as_ref());
         self.call(Whom::Caller, leg_id, number, trunk_id, self.dialled.clone(), session.ok());
     }
 
@@ -73,7 +75,8 @@ impl ContactTask {
         trunk_id: Option<&TrunkId>,
     ) {
         self.music(RINGING).await;
-        let session = self.session_beside(self.caller.session.as_ref());
+        let near = self.near_trunk(trunk_id);
+        let session = self.session_beside(self.caller.session.as_ref(), near.as_ref());
         let shown = self.shown_number().map(str::to_owned);
         self.call(Whom::Other, leg_id, number, trunk_id, shown, session.ok());
     }
@@ -110,6 +113,15 @@ impl ContactTask {
 }
 
 impl ContactTask {
+    /// Where the trunk for a call is, or the first trunk when the call names none.
+    pub(super) fn near_trunk(&self, trunk_id: Option<&TrunkId>) -> Option<Peer> {
+        let directory = self.node.directory.read().unwrap_or_else(PoisonError::into_inner);
+        let trunks = &directory.operator(self.node.now())?.trunks;
+        let named = trunks.iter().find(|trunk| Some(&trunk.trunk_id) == trunk_id).or(trunks.first())?;
+        let found = lock(&self.node.trunks).peer(&named.trunk_id).cloned();
+        Some(found.unwrap_or_else(|| self.node.stack.outlook(&uri_at("", &named.address))))
+    }
+
     fn call(
         &mut self,
         whom: Whom,
@@ -126,31 +138,56 @@ impl ContactTask {
             let all = operator.map(|operator| operator.trunks.as_slice()).unwrap_or_default();
             lock(&self.node.trunks).order(all, trunk_id, self.node.platform.mint.random())
         };
-        let (Some(first), Some(session)) = (trunks.first().cloned(), session) else {
+        let (Some(first), Some(mut session)) = (trunks.first().cloned(), session) else {
             warn!(%leg_id, trunk_count = trunks.len(), "could not call a number outside");
             let signal = CallSignal::Failed(CallFailure::Unreachable);
             return self.again.push_back(Input::Called { leg_id, signal });
         };
+        let hops = if whom == Whom::Other { self.caller.hops_left() } else { HOPS_MAX };
+        if hops == 0 {
+            warn!(%leg_id, "did not call a number outside: the call has come round again and again");
+            let signal = CallSignal::Failed(CallFailure::Unreachable);
+            return self.again.push_back(Input::Called { leg_id, signal });
+        }
+        // A carrier may take a foreign number only from a call that says through which of its own numbers it came (RFC 5806).
+        let handed_on = shown.is_some() && shown.as_deref() == self.shown_number();
+        let dialled = self.dialled.as_deref().filter(|_| whom == Whom::Other && handed_on);
+        let dialled = dialled.and_then(|dialled| PhoneNumber::kept(dialled).ok());
         let shown = shown.and_then(|shown| PhoneNumber::kept(&shown).ok());
         let at = |trunk: &Trunk| {
             let plan = trunk.number_plan.as_ref();
             let shown = trunk.caller_id.as_ref().or(shown.as_ref());
             let shown = shown.map_or_else(|| "anonymous".to_owned(), |shown| numbers::written(plan, shown));
-            let uri = format!("sip:{}@{}", numbers::written(plan, number), trunk.address);
+            let uri = uri_at(&numbers::written(plan, number), &trunk.address);
             (uri, format!("<sip:{shown}@{}>", self.node.stack.advertised()))
         };
+        let identity = |trunk: &Trunk, from: &str| {
+            let known = !from.starts_with("<sip:anonymous@");
+            let asserted = known.then(|| ("P-Asserted-Identity", from.to_owned()));
+            let through = dialled.as_ref().filter(|_| trunk.caller_id.is_none()).map(|dialled| {
+                let own = numbers::written(trunk.number_plan.as_ref(), dialled);
+                ("Diversion", format!("<sip:{own}@{}>;reason=unconditional", self.node.stack.advertised()))
+            });
+            asserted.into_iter().chain(through).collect()
+        };
         let (uri, from) = at(&first);
-        let (invite, local_tag, call_id) = invitation(&self.node, &uri, &from, &session);
+        let (mut invite, local_tag, call_id) = invitation(&self.node, &uri, &from, &mut session);
+        invite.set("Max-Forwards", hops.to_string());
         let route = |trunk: Trunk| {
             let (uri, from) = at(&trunk);
-            Route { trunk, uri, from: format!("{from};tag={local_tag}") }
+            let peer = self.node.stack.outlook(&uri);
+            let contact = self.node.stack.contact("", &peer, Some(&uri));
+            let offer = session.offer_over(peer.transport);
+            let identity = identity(&trunk, &from);
+            Route { trunk, uri, from: format!("{from};tag={local_tag}"), contact, identity, offer }
         };
         let routes = trunks.into_iter().map(route).collect();
         debug!(%leg_id, trunk_id = %first.trunk_id, ?whom, "calling a number outside");
         self.node.expect(&call_id, &local_tag, self.outbox.clone());
         let (cancel, called) = (Cancel::default(), Called::Outside(leg_id.clone()));
         let (node, contact) = (Arc::clone(&self.node), self.outbox.clone());
-        tokio::spawn(call_number(node, invite, routes, called, cancel.clone(), contact));
+        let call = CallThrough { node, called, cancel: cancel.clone(), contact };
+        tokio::spawn(call.run(invite, routes));
         let call = CallOutside { whom, session, local_tag, call_id, cancel, given_up: false };
         self.calls_outside.insert(leg_id, call);
     }
@@ -166,13 +203,18 @@ impl ContactTask {
             return;
         }
         let (early, remote) = (call.session.media.handle, call.session.remote());
+        // An agent that called from its phone hears it on the line of that call.
+        let second = self.second.as_ref().filter(|it| !it.answered).map(|it| &it.session);
         let ear = match waits {
-            Some(offer_id) => self.agents.get(&offer_id).and_then(|agent| agent.session.as_ref()),
+            Some(offer_id) => second.or_else(|| self.agents.get(&offer_id)?.session.as_ref()),
             None => self.caller.session.as_ref(),
         };
-        if let (Some(remote), Some(ear)) = (remote, ear.map(|session| session.media.handle)) {
+        let ear = ear.and_then(|session| Some((session.media.handle, session.remote()?)));
+        if let (Some(remote), Some((ear, hears_at))) = (remote, ear) {
+            self.said(self.node.plane.set_remote(ear, hears_at), "address a party");
             self.said(self.node.plane.set_remote(early, remote), "address a number outside");
             self.said(self.node.plane.bridge(ear, early), "let a carrier's announcement be heard");
+            self.announce_second();
         }
     }
 
@@ -211,7 +253,7 @@ impl ContactTask {
                 let described = body.is_empty() && call.session.agreed.is_some();
                 let heard = described || call.session.accept(&body).is_ok();
                 let (mut dialog, target) = (*dialog.clone(), next_hop(&self.node, &dialog).await);
-                self.node.stack.acknowledge(dialog.ack_invite(), target).await;
+                self.node.stack.acknowledge(dialog.ack_invite(), target.clone()).await;
                 if heard && !call.given_up {
                     if call.whom == Whom::Caller {
                         self.node.listen(call.session.media.handle, &self.outbox);
@@ -239,6 +281,10 @@ impl ContactTask {
         self.node.free(call.session.media.handle).await;
         if call.given_up {
             return Ok(());
+        }
+        if self.second.as_ref().is_some_and(|it| !it.answered) {
+            // The phone shows its agent why.
+            self.end_second(if failure == CallFailure::Busy { 486 } else { 480 }).await;
         }
         self.turn(at, Input::Called { leg_id, signal: CallSignal::Failed(failure) }).await
     }

@@ -1,116 +1,119 @@
-//! Session timers (RFC 4028): a caller whose carrier died without a BYE leaves the queue.
-//!
-//! The caller's carrier asks for them in its INVITE. Either side refreshes the session, and the other one ends it when no
-//! refresh has come.
+//! Refreshes the sessions of a contact's parties, so that a caller whose carrier died without a BYE leaves the queue.
 
-use trunkline_domain::media::Input;
-use trunkline_domain::vocabulary::{Millis, Timestamp};
+use std::sync::Arc;
 
+use trunkline_domain::media::{CallSignal, Input, Line};
+use trunkline_domain::vocabulary::{Party, Timestamp};
+
+use super::regaining::{TRIES, invite_again};
 use super::{ContactTask, Fenced};
-use crate::legs::next_hop;
 use crate::letter::Letter;
-use crate::sip::fields::param;
+use crate::ringing::next_hop;
 use crate::sip::message::{Message, Method};
-
-/// The shortest session interval that we accept (RFC 4028 §5).
-pub(crate) const INTERVAL_S_MIN: i64 = 90;
-
-/// When the caller's session ends without a refresh.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) struct Refreshing {
-    interval: Millis,
-    /// Whether the caller's side refreshes the session.
-    theirs: bool,
-    /// Our next refresh, or the end of the wait for theirs.
-    pub due_at: Timestamp,
-}
-
-impl Refreshing {
-    /// What a request of the caller's side asks for. `None` when it knows no session timers.
-    pub fn asked(request: &Message, now: Timestamp) -> Option<Self> {
-        let supported = ["supported", "require"]
-            .iter()
-            .any(|name| request.list(name).iter().any(|tag| tag.eq_ignore_ascii_case("timer")));
-        let value = request.value("session-expires")?;
-        let interval_s: i64 = value.split(';').next()?.trim().parse().ok()?;
-        let theirs = param(value, "refresher").is_none_or(|who| !who.eq_ignore_ascii_case("uas"));
-        let interval = Millis::from_secs(interval_s.max(INTERVAL_S_MIN));
-        supported.then(|| Self { interval, theirs, due_at: now }.again(now))
-    }
-
-    /// The same after a refresh at `now`.
-    pub fn again(self, now: Timestamp) -> Self {
-        let interval = self.interval.0;
-        // RFC 4028 §10: the refresher is early, the other side waits until shortly before the end.
-        let after = if self.theirs { interval - (interval / 3).min(32_000) } else { interval / 2 };
-        Self { due_at: now + Millis(after), ..self }
-    }
-
-    /// The same headers for the answer to the request that asked.
-    pub fn confirm(self, answer: Message) -> Message {
-        let refresher = if self.theirs { "uac" } else { "uas" };
-        let expires = format!("{};refresher={refresher}", self.interval.0 / 1_000);
-        let answer = answer.with("Session-Expires", expires);
-        if self.theirs { answer.with("Require", "timer") } else { answer }
-    }
-}
+use crate::sip::refreshing::Refreshing;
 
 impl ContactTask {
-    /// The time of the last refresh is over, or ours is due.
+    /// When the next session must be refreshed, or ends without a refresh.
+    pub(super) fn refresh_at(&self) -> Option<Timestamp> {
+        let caller = self.caller.dialog.as_ref().filter(|_| self.caller.session.is_some());
+        let agents = self.agents.values().filter(|agent| agent.session.is_some());
+        let agents = agents.filter_map(|agent| agent.dialog.as_ref());
+        let outside = self.outside.as_ref().map(|leg| &leg.dialog);
+        let dialogs = caller.into_iter().chain(agents).chain(outside).filter(|_| !self.closed);
+        dialogs.filter_map(|dialog| dialog.refreshing).map(|it| it.due_at).min()
+    }
+
+    /// Refreshes the sessions that are due, and ends those that the other side did not refresh.
     pub(super) async fn refresh(&mut self, now: Timestamp) -> Result<(), Fenced> {
-        let Some(refreshing) = self.refreshing else { return Ok(()) };
-        if refreshing.theirs {
-            self.refreshing = None;
-            return self.turn(now, Input::CallerFailed).await;
+        let agents = self.agents.keys().cloned().map(Line::Agent);
+        let outside = self.outside.iter().map(|leg| Line::Outside(leg.leg_id.clone()));
+        for line in std::iter::once(Line::Caller).chain(agents).chain(outside).collect::<Vec<_>>() {
+            let Some((dialog, _)) = self.party(&line) else { continue };
+            let Some(refreshing) = dialog.refreshing.filter(|it| it.due_at <= now) else { continue };
+            dialog.refreshing = Some(refreshing.again(now)).filter(|it| !it.theirs);
+            if refreshing.theirs {
+                self.gone(now, line).await?;
+            } else if dialog.updates {
+                self.refresh_by_update(line, refreshing).await;
+            } else {
+                self.refresh_by_invite(line);
+            }
         }
-        self.refreshing = Some(refreshing.again(now));
-        let Some(dialog) = &mut self.caller.dialog else { return Ok(()) };
+        Ok(())
+    }
+
+    async fn refresh_by_update(&mut self, line: Line, refreshing: Refreshing) {
+        let (node, contact) = (Arc::clone(&self.node), self.outbox.clone());
+        let Some((dialog, _)) = self.party(&line) else { return };
+        let target = dialog.remote_target().to_owned();
         let request = dialog
             .request(Method::Update)
-            .with("Contact", self.node.stack.contact("", dialog.peer.transport))
-            .with("Supported", "timer")
-            .with("Session-Expires", format!("{};refresher=uac", refreshing.interval.0 / 1_000));
-        let target = next_hop(&self.node, dialog).await;
-        let mut call = self.node.stack.request(request, target).await;
-        let contact = self.outbox.clone();
+            .with("Contact", node.stack.contact("", &dialog.peer, Some(&target)));
+        let target = next_hop(&node, dialog).await;
+        let mut call = node.stack.request(refreshing.again_by(request), target).await;
         tokio::spawn(async move {
             while let Some(answer) = call.responses.recv().await {
-                // RFC 5057 §5: these mean that the dialog is gone. Any other refusal shows that the other side lives.
-                let gone = matches!(answer.status(), Some(404 | 408 | 410 | 481 | 503));
-                if gone {
-                    let _ = contact.send(Letter::CallerGone).await;
+                if is_gone(&answer) {
+                    let _ = contact.send(Letter::Gone(line.clone())).await;
                 }
             }
         });
-        Ok(())
+    }
+
+    /// Refreshes the session with a side that takes no UPDATE. The answer comes as [`Letter::Refreshed`].
+    fn refresh_by_invite(&mut self, line: Line) {
+        let (node, contact) = (Arc::clone(&self.node), self.outbox.clone());
+        let Some((dialog, session)) = self.party(&line) else { return };
+        let (again, offer) = (dialog.clone(), session.offer());
+        dialog.skip(TRIES);
+        tokio::spawn(async move {
+            let answer = invite_again(&node, again, &offer).await.map(Box::new);
+            let _ = contact.send(Letter::Refreshed { line, answer }).await;
+        });
+    }
+
+    /// A party answered our re-INVITE.
+    pub(super) async fn refreshed(&mut self, line: Line, answer: Option<Box<Message>>) -> Result<(), Fenced> {
+        let now = self.node.now();
+        let Some(answer) = answer.filter(|answer| !is_gone(answer)) else {
+            return self.gone(now, line).await;
+        };
+        // After a refusal the session stays as it was.
+        let held = self.hear_again(&line, &answer).await;
+        let (by, offer_id) = match &line {
+            Line::Caller => (Party::Caller, None),
+            Line::Agent(offer_id) => (Party::Agent, Some(offer_id)),
+            Line::Outside(_) => (Party::Outside, None),
+        };
+        match held.filter(|_| self.may_hold(by, offer_id)) {
+            Some(held) => self.turn(now, Input::Direction { by, held }).await,
+            None => Ok(()),
+        }
+    }
+
+    /// A party no longer knows the call, or did not refresh it in time.
+    pub(super) async fn gone(&mut self, now: Timestamp, line: Line) -> Result<(), Fenced> {
+        let input = match line.clone() {
+            Line::Caller => return self.turn(now, Input::CallerFailed).await,
+            Line::Agent(offer_id) => Input::AgentBye { offer_id },
+            Line::Outside(leg_id) => Input::Called { leg_id, signal: CallSignal::HungUp },
+        };
+        let Some((dialog, _)) = self.party(&line) else { return Ok(()) };
+        dialog.refreshing = None;
+        // It may be there all the same.
+        let (bye, dialog) = (dialog.request(Method::Bye), dialog.clone());
+        let target = next_hop(&self.node, &dialog).await;
+        self.node.stack.request(bye, target).await;
+        if let Line::Agent(offer_id) = &line
+            && let Some(agent) = self.agents.get_mut(offer_id)
+        {
+            agent.dialog = None;
+        }
+        self.turn(now, input).await
     }
 }
 
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    fn invite(headers: &[(&str, &str)]) -> Message {
-        headers
-            .iter()
-            .fold(Message::request(Method::Invite, "sip:x"), |it, (name, value)| it.with(name, *value))
-    }
-
-    #[test]
-    fn the_side_that_the_caller_names_refreshes_the_session() {
-        let now = Timestamp(0);
-        let asked = |headers: &[(&str, &str)]| Refreshing::asked(&invite(headers), now);
-        let theirs =
-            asked(&[("Supported", "100rel, timer"), ("Session-Expires", "1800;refresher=uac")]).unwrap();
-        assert_eq!((theirs.theirs, theirs.due_at), (true, Timestamp(1_768_000)));
-        let ours = asked(&[("Supported", "timer"), ("Session-Expires", "90;refresher=uas")]).unwrap();
-        assert_eq!((ours.theirs, ours.due_at), (false, Timestamp(45_000)));
-        let brief = asked(&[("Require", "timer"), ("Session-Expires", "10")]).unwrap();
-        assert_eq!((brief.interval, brief.due_at), (Millis(90_000), Timestamp(60_000)));
-        assert_eq!(asked(&[("Session-Expires", "90")]), None);
-        assert_eq!(asked(&[("Supported", "timer")]), None);
-        let answer = theirs.confirm(Message::response(&invite(&[]), 200, "t"));
-        assert_eq!(answer.value("session-expires"), Some("1800;refresher=uac"));
-        assert_eq!(answer.value("require"), Some("timer"));
-    }
+/// Whether an answer means that the dialog is gone (RFC 5057 §5). Any other refusal shows that the other side lives.
+fn is_gone(answer: &Message) -> bool {
+    matches!(answer.status(), Some(404 | 408 | 410 | 481 | 503))
 }

@@ -7,14 +7,16 @@ use trunkline_domain::media::{Input, Target};
 use trunkline_domain::vocabulary::{AgentId, OfferId, Timestamp};
 
 use super::{ContactTask, Fenced};
-use crate::legs::{Incoming, SDP, Session, next_hop};
+use crate::legs::{Incoming, SDP, Session, audio_near};
 use crate::letter::{Handling, Letter, NotDone};
 use crate::phone_calls::{replaced, target_of};
+use crate::ringing::next_hop;
 use crate::sip::dialog::Dialog;
 use crate::sip::door::ALLOW;
 use crate::sip::fields::NameAddr;
 use crate::sip::message::{Message, Method};
-use crate::sip::stack::{Responder, ServerSignal, ServerTransaction, Transport};
+use crate::sip::reliable;
+use crate::sip::stack::{Peer, Responder, ServerSignal, ServerTransaction};
 
 /// The second call of an agent's phone.
 pub(crate) struct SecondCall {
@@ -41,16 +43,20 @@ impl ContactTask {
             return Ok(());
         };
         let to_tag = self.node.stack.unique();
+        let home = audio_near(&self.node, &request.body, &source);
+        let transport = source.transport;
         let Some(dialog) = Dialog::of_caller(&request, &to_tag, source) else {
             refuse(400);
             return Ok(());
         };
-        let Ok(mut session) = self.session_beside(self.caller.session.as_ref()) else {
+        let Ok(mut session) = self.session_at(self.caller.session.as_ref(), home) else {
             refuse(503);
             return Ok(());
         };
-        let described =
-            if request.body.is_empty() { Ok(session.offer()) } else { session.answer(&request.body) };
+        let described = match request.body.is_empty() {
+            true => Ok(session.offer_over(transport)),
+            false => session.answer(&request.body),
+        };
         let Ok(description) = described else {
             self.node.free(session.media.handle).await;
             refuse(488);
@@ -61,6 +67,8 @@ impl ContactTask {
         let incoming = Incoming { invite: request, responder, to_tag, description };
         self.second = Some(SecondCall { offer_id, incoming, dialog, session, answered: false });
         match self.handle_call(arrived_at, agent_id, Handling::Consult(target)).await? {
+            // The phone rings by itself when it wants to acknowledge that.
+            Ok(()) if self.second.as_ref().is_some_and(|it| reliable::required(&it.incoming.invite)) => {}
             Ok(()) => self.respond_second(180, None),
             Err(why) => {
                 debug!(contact_id = %self.stream.contact_id, ?why, "refused the second call of an agent's phone");
@@ -73,12 +81,23 @@ impl ContactTask {
     fn respond_second(&self, status: u16, body: Option<&str>) {
         let Some(SecondCall { incoming, dialog, .. }) = &self.second else { return };
         let response = Message::response(&incoming.invite, status, &incoming.to_tag)
-            .with("Contact", self.node.stack.contact("", dialog.peer.transport))
+            .with("Contact", self.node.stack.contact("", &dialog.peer, incoming.invite.uri()))
             .with("Allow", ALLOW);
         incoming.responder.respond(match body {
             Some(body) => response.with_body(SDP, body),
             None => response,
         });
+    }
+
+    /// Lets the phone hear a carrier's announcement before the answer (RFC 3960).
+    pub(super) fn announce_second(&self) {
+        let Some(second) = self.second.as_ref().filter(|it| !it.answered && it.session.agreed.is_some())
+        else {
+            return;
+        };
+        if !reliable::required(&second.incoming.invite) {
+            self.respond_second(183, Some(&second.incoming.description));
+        }
     }
 
     /// The person whom the phone called has answered.
@@ -87,6 +106,20 @@ impl ContactTask {
         second.answered = true;
         let description = second.incoming.description.clone();
         self.respond_second(200, Some(&description));
+    }
+
+    /// The agent goes from one line of its phone to the other. Its phone holds the line that it leaves.
+    pub(super) async fn change_line(&mut self, offer_id: &OfferId, music: Option<&str>) {
+        if self.second.as_ref().is_none_or(|it| it.offer_id != *offer_id) {
+            return;
+        }
+        match music {
+            Some(class) => {
+                self.with_caller(Vec::new());
+                self.music(class).await;
+            }
+            None => self.bridge(offer_id),
+        }
     }
 
     /// Ends the phone's second call: `status` is for a call that was not answered.
@@ -135,7 +168,7 @@ impl ContactTask {
                 responder.respond(match described {
                     Ok(body) => {
                         let ok = answer(200)
-                            .with("Contact", self.node.stack.contact("", source.transport))
+                            .with("Contact", self.node.stack.contact("", &source, request.uri()))
                             .with("Allow", ALLOW);
                         body.into_iter().fold(ok, |ok, body| ok.with_body(SDP, body))
                     }
@@ -143,7 +176,7 @@ impl ContactTask {
                 });
                 Ok(())
             }
-            Some(Method::Refer) => self.refer(&request, responder, arrived_at).await,
+            Some(Method::Refer) => self.refer(&request, &source, responder, arrived_at).await,
             _ => {
                 responder.respond(answer(200).with("Allow", ALLOW));
                 Ok(())
@@ -179,6 +212,7 @@ impl ContactTask {
     pub(super) async fn refer(
         &mut self,
         request: &Message,
+        source: &Peer,
         responder: Responder,
         at: Timestamp,
     ) -> Result<(), Fenced> {
@@ -206,7 +240,7 @@ impl ContactTask {
                     .ok_or(NotDone::NotTheirs)
             }
         };
-        responder.respond(answer(202).with("Contact", self.node.stack.contact("", Transport::Udp)));
+        responder.respond(answer(202).with("Contact", self.node.stack.contact("", source, request.uri())));
         let number = request.cseq().map_or(0, |cseq| cseq.number);
         let checked = match handling {
             Ok(handling) => self.input_for(at, &agent_id, handling),
@@ -236,11 +270,12 @@ impl ContactTask {
             _ => self.agents.values_mut().filter_map(|it| it.dialog.as_mut()).find(|it| it.matches(refer)),
         };
         let Some(dialog) = dialog else { return };
+        let target = dialog.remote_target().to_owned();
         let notify = dialog
             .request(Method::Notify)
             .with("Event", format!("refer;id={id}"))
             .with("Subscription-State", state)
-            .with("Contact", self.node.stack.contact("", dialog.peer.transport))
+            .with("Contact", self.node.stack.contact("", &dialog.peer, Some(&target)))
             .with_body("message/sipfrag;version=2.0", format!("{fragment}\r\n"));
         let target = next_hop(&self.node, dialog).await;
         self.node.stack.request(notify, target).await;

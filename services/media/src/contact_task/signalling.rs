@@ -5,13 +5,14 @@ use tracing::info;
 use trunkline_domain::media::{CallSignal, Input};
 use trunkline_domain::vocabulary::{OfferId, Party, Timestamp};
 
-use super::refreshing::Refreshing;
 use super::{ContactTask, Fenced, KeySource};
 use crate::legs::{SDP, Session};
 use crate::letter::{Letter, PhoneSignal};
+use crate::sip::dialog::Dialog;
 use crate::sip::door::ALLOW;
 use crate::sip::info;
 use crate::sip::message::{Message, Method};
+use crate::sip::refreshing::Refreshing;
 use crate::sip::stack::{ServerSignal, ServerTransaction};
 
 impl ContactTask {
@@ -28,11 +29,7 @@ impl ContactTask {
             responder.respond(answer(481));
             return Ok(());
         };
-        let dialog = match &offer_id {
-            None if party == Party::Outside => self.outside.as_mut().map(|leg| &mut leg.dialog),
-            None => self.caller.dialog.as_mut(),
-            Some(offer_id) => self.agents.get_mut(offer_id).and_then(|agent| agent.dialog.as_mut()),
-        };
+        let dialog = self.dialog_with(party, offer_id.as_ref());
         if let Some(Err(status)) = dialog.map(|dialog| dialog.admit(&request)) {
             responder.respond(answer(status).with("Retry-After", "1"));
             return Ok(());
@@ -61,19 +58,17 @@ impl ContactTask {
                 match self.renegotiate(&request, party, offer_id.as_ref()) {
                     Ok((body, held)) => {
                         let mut ok = answer(200)
-                            .with("Contact", self.node.stack.contact("", source.transport))
+                            .with("Contact", self.node.stack.contact("", &source, request.uri()))
                             .with("Allow", ALLOW);
                         if let Some(body) = body {
                             ok = ok.with_body(SDP, body);
                         }
-                        if party == Party::Caller
-                            && let Some(asked) = Refreshing::asked(&request, arrived_at)
-                        {
-                            self.refreshing = Some(asked);
-                            ok = asked.confirm(ok);
-                        } else if party == Party::Caller {
-                            self.refreshing = self.refreshing.map(|it| it.again(arrived_at));
+                        let asked = Refreshing::asked(&request, arrived_at);
+                        if let Some(dialog) = self.dialog_with(party, offer_id.as_ref()) {
+                            let going_on = dialog.refreshing.map(|it| it.again(arrived_at));
+                            dialog.refreshing = asked.or(going_on);
                         }
+                        ok = asked.into_iter().fold(ok, |ok, it| it.confirm(ok));
                         if request.body.is_empty() && request.method() == Some(&Method::Invite) {
                             tokio::spawn(answer_in_ack(signals, self.outbox.clone()));
                         }
@@ -106,7 +101,13 @@ impl ContactTask {
                     responder.respond(answer(403));
                     return Ok(());
                 }
-                self.refer(&request, responder, arrived_at).await
+                self.refer(&request, &source, responder, arrived_at).await
+            }
+            Some(Method::Prack) => {
+                let ringing = self.caller.ringing.as_mut().filter(|_| party == Party::Caller);
+                let known = ringing.is_some_and(|it| it.acknowledged(&request));
+                responder.respond(answer(if known { 200 } else { 481 }));
+                Ok(())
             }
             Some(Method::Info | Method::Options) => {
                 responder.respond(answer(200).with("Allow", ALLOW));
@@ -116,6 +117,14 @@ impl ContactTask {
                 responder.respond(answer(405).with("Allow", ALLOW));
                 Ok(())
             }
+        }
+    }
+
+    fn dialog_with(&mut self, party: Party, offer_id: Option<&OfferId>) -> Option<&mut Dialog> {
+        match offer_id {
+            None if party == Party::Outside => self.outside.as_mut().map(|leg| &mut leg.dialog),
+            None => self.caller.dialog.as_mut(),
+            Some(offer_id) => self.agents.get_mut(offer_id)?.dialog.as_mut(),
         }
     }
 
@@ -145,7 +154,7 @@ impl ContactTask {
 
     /// Whether a party may hold the other side or hand the caller on: the caller, and the agent that has it. A person whom
     /// that agent has called may do neither.
-    fn may_hold(&self, party: Party, offer_id: Option<&OfferId>) -> bool {
+    pub(super) fn may_hold(&self, party: Party, offer_id: Option<&OfferId>) -> bool {
         let own = self.engine.talks_with().and_then(|agent_id| self.engine.held_by(agent_id));
         party == Party::Caller || (offer_id.is_some() && offer_id == own)
     }

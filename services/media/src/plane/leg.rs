@@ -15,10 +15,13 @@ use super::keys::Keys;
 use super::latch::{Latch, Verdict};
 use super::player::{Music, Player};
 use super::relay::{Outlet, Stamp};
+use super::secrecy::Secrecy;
+use super::tones::Tones;
 use super::{Heard, LegHandle, PlaneEvent, PlayEnd, RemoteMedia};
 use crate::wire::Codec;
 use crate::wire::rtp::{HEADER_LEN, Header, PACKET_LEN_MAX, Packet};
 use crate::wire::sdp::TELEPHONE_EVENT;
+use crate::wire::srtp::Refusal;
 
 /// The counts of a leg. Bytes are payload bytes, without headers.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
@@ -41,6 +44,10 @@ pub struct LegStats {
     pub other_source_count: u64,
     /// Key presses that could not be relayed, because the other leg has no telephone-event.
     pub unmapped_count: u64,
+    /// Packets that were not encrypted with the agreed key.
+    pub unauthentic_count: u64,
+    /// Encrypted packets that came a second time, or much too late.
+    pub replayed_count: u64,
     /// Packets that the system refused to send.
     pub send_failed_count: u64,
     /// Datagrams on the RTCP port.
@@ -86,6 +93,14 @@ impl Tally {
     fn lost(&self) -> u64 {
         self.lost_before + self.source.as_ref().map_or(0, |run| (run.span + 1).saturating_sub(run.received))
     }
+}
+
+/// What the other side takes.
+#[derive(Clone, Copy)]
+struct Format {
+    codec: Codec,
+    payload_type: u8,
+    telephone_event: Option<u8>,
 }
 
 /// The content of a received packet.
@@ -136,10 +151,13 @@ pub(super) struct Leg {
     player: Option<Player>,
     /// The place where the last music stopped.
     music: Option<Music>,
-    remote: Option<RemoteMedia>,
+    remote: Option<Format>,
+    /// `None` for plain RTP.
+    secrecy: Option<Box<Secrecy>>,
     latch: Latch,
     outlet: Outlet,
     keys: Keys,
+    tones: Tones,
     tally: Tally,
     stats: LegStats,
 }
@@ -163,21 +181,26 @@ impl Leg {
             player: None,
             music: None,
             remote: None,
+            secrecy: None,
             latch: Latch::new(window),
             outlet: Outlet::new(
                 u32::from_be_bytes([a, b, c, d]),
-                u16::from_be_bytes([e, f]),
+                // In the lower half: a receiver that misses the first packets must not miss a wrap (RFC 3711 §3.3.1).
+                u16::from_be_bytes([e & 0x7f, f]),
                 u32::from_be_bytes([g, h, i, j]),
             ),
             keys: Keys::default(),
+            tones: Tones::default(),
             tally: Tally::default(),
             stats: LegStats::default(),
         }
     }
 
     pub(super) fn set_remote(&mut self, now: Instant, remote: RemoteMedia) {
-        self.latch.signal(now, remote.address);
-        self.remote = Some(remote);
+        let RemoteMedia { address, codec, payload_type, telephone_event, keys } = remote;
+        self.latch.signal(now, address);
+        Secrecy::signal(&mut self.secrecy, keys);
+        self.remote = Some(Format { codec, payload_type, telephone_event });
     }
 
     pub(super) fn stats(&self) -> LegStats {
@@ -241,13 +264,26 @@ impl Leg {
 
     /// Reads one datagram from the RTP port and checks it.
     pub(super) fn receive(&mut self, now: Instant, buffer: &mut [u8; PACKET_LEN_MAX]) -> Received {
-        let (length, source) = loop {
+        let (mut length, source) = loop {
             match self.rtp.recv_from(buffer) {
                 Ok(datagram) => break datagram,
                 Err(error) if error.kind() == ErrorKind::Interrupted => {}
                 Err(_) => return Received::Nothing,
             }
         };
+        if let Some(secrecy) = &mut self.secrecy {
+            match secrecy.open(&mut buffer[..length]) {
+                Ok(plain) => length = plain,
+                Err(refusal) => {
+                    *match refusal {
+                        Refusal::NoRtp => &mut self.stats.invalid_count,
+                        Refusal::WrongTag => &mut self.stats.unauthentic_count,
+                        Refusal::Replayed => &mut self.stats.replayed_count,
+                    } += 1;
+                    return Received::Dropped;
+                }
+            }
+        }
         let Ok(Packet { header, payload, payload_start }) = Packet::parse(&buffer[..length]) else {
             self.stats.invalid_count += 1;
             return Received::Dropped;
@@ -288,6 +324,14 @@ impl Leg {
         match packet.content {
             Content::Event => {
                 self.keys.hear(now, &packet.header, &buffer[packet.payload_start..packet.payload_end])
+            }
+            // One that has telephone-events sends its keys in them.
+            Content::Audio(codec)
+                if self.bridged.is_none()
+                    && self.room.is_none()
+                    && self.remote.is_some_and(|remote| remote.telephone_event.is_none()) =>
+            {
+                self.tones.hear(codec, &buffer[packet.payload_start..packet.payload_end])
             }
             Content::Audio(_) => None,
         }
@@ -339,7 +383,7 @@ impl Leg {
         self.send(stamp, packet.content, buffer, payload);
     }
 
-    /// Writes the RTP header in front of the payload, and sends both.
+    /// Writes the RTP header in front of the payload, and sends both, encrypted if the leg has keys.
     fn send(
         &mut self,
         stamp: Stamp,
@@ -356,7 +400,13 @@ impl Leg {
         let header = Header { marker, payload_type, sequence, timestamp, ssrc };
         let start = payload.start - HEADER_LEN;
         buffer[start..payload.start].copy_from_slice(&header.to_bytes());
-        match self.rtp.send_to(&buffer[start..payload.end], target) {
+        let mut end = payload.end;
+        if let Some(secrecy) = &mut self.secrecy {
+            // A packet that the other leg sent twice goes out once.
+            let Some(sealed) = secrecy.seal(buffer, start..end) else { return };
+            end = sealed;
+        }
+        match self.rtp.send_to(&buffer[start..end], target) {
             Ok(_) => {
                 self.stats.rtp_sent_count += 1;
                 self.stats.sent_bytes += payload.len() as u64;

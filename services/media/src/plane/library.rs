@@ -60,6 +60,9 @@ pub enum LibraryError {
     /// The directory of the class has no WAV file, or only empty ones.
     #[error("there is no music in {}", .0.display())]
     NoMusic(PathBuf),
+    /// Nothing is known that could be said.
+    #[error("there is nothing to say")]
+    Nothing,
     /// The process stopped while the file was being read.
     #[error("could not finish reading `{0}`")]
     Cut(String),
@@ -82,6 +85,13 @@ impl Clip {
             codes.into_boxed_slice()
         };
         Self { sample_count: samples.len(), pcmu: encode(Codec::Pcmu), pcma: encode(Codec::Pcma) }
+    }
+
+    /// One behind the other. Each begins with a packet of its own.
+    fn joined(clips: &[Arc<Self>]) -> Self {
+        let codes = |of: fn(&Self) -> &[u8]| clips.iter().flat_map(|clip| of(clip)).copied().collect();
+        let (pcmu, pcma): (Box<[u8]>, Box<[u8]>) = (codes(|it| &it.pcmu), codes(|it| &it.pcma));
+        Self { sample_count: pcmu.len(), pcmu, pcma }
     }
 
     /// The payload of one packet. `None` after the end.
@@ -139,6 +149,33 @@ impl Library {
         match kept(&self.prompts, name) {
             Some(clip) => Ok(clip),
             None => self.aside(&self.turns[0], name, Self::read_prompt).await,
+        }
+    }
+
+    /// Several prompts as one. Each is taken from the folder of the language, or else from where all others are.
+    ///
+    /// # Errors
+    /// When a prompt is in neither place, or there is none.
+    pub async fn sentence(
+        self: &Arc<Self>,
+        language: &str,
+        names: &[String],
+    ) -> Result<Arc<Clip>, LibraryError> {
+        let mut clips = Vec::new();
+        for name in names {
+            let spoken = match language {
+                "" => None,
+                language => self.prompt(&format!("{language}/{name}")).await.ok(),
+            };
+            clips.push(match spoken {
+                Some(clip) => clip,
+                None => self.prompt(name).await?,
+            });
+        }
+        match clips.as_slice() {
+            [] => Err(LibraryError::Nothing),
+            [clip] => Ok(Arc::clone(clip)),
+            clips => Ok(Arc::new(Clip::joined(clips))),
         }
     }
 
@@ -354,6 +391,26 @@ mod tests {
         assert_eq!(library.read_prompt("digits/1").unwrap().length_ms(), 20);
         std::fs::remove_file(directory.path().join("prompts/hello.wav")).unwrap();
         assert_eq!(library.read_prompt("hello").unwrap().length_ms(), 50);
+    }
+
+    #[tokio::test]
+    async fn a_sentence_is_put_together_in_the_language_as_far_as_it_is_there() {
+        let (directory, library) = library();
+        let (library, german) = (Arc::new(library), directory.path().join("prompts/de"));
+        std::fs::create_dir_all(&german).unwrap();
+        std::fs::write(german.join("hello.wav"), wav::file_of(&[1_000; 800])).unwrap();
+        let names = |names: &[&str]| names.iter().map(|it| (*it).to_owned()).collect::<Vec<_>>();
+        for (language, said, length_ms) in [
+            ("", names(&["hello"]), 50),
+            ("de", names(&["hello"]), 100),
+            ("fr", names(&["hello"]), 50),
+            ("de", names(&["hello", "digits/1"]), 120),
+        ] {
+            assert_eq!(library.sentence(language, &said).await.unwrap().length_ms(), length_ms, "{language}");
+        }
+        let missing = library.sentence("de", &names(&["hello", "gone"])).await.unwrap_err();
+        assert!(missing.to_string().starts_with("could not read prompt `gone`"), "{missing}");
+        assert!(matches!(library.sentence("de", &[]).await, Err(LibraryError::Nothing)));
     }
 
     #[test]

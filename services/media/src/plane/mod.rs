@@ -17,7 +17,10 @@
 //!   costs less.
 //! - **Every prompt ends once.** Each accepted [`MediaPlane::play`] has exactly one [`PlaneEvent::PlayEnded`], also
 //!   when another prompt, music, stop, bridge or free cuts it.
-//! - **Keys** that are pressed on a leg come back as [`PlaneEvent::KeyPressed`], once for each press (see `keys.rs`).
+//! - **Encryption** is each leg's own (see `secrecy.rs`): a leg with SRTP can hear one with plain RTP. A leg with keys takes and
+//!   sends nothing else.
+//! - **Keys** that are pressed on a leg come back as [`PlaneEvent::KeyPressed`], once for each press (see `keys.rs`, and `tones.rs` for
+//!   sides that send them as tones).
 //!   If the leg is bridged, they go to the other side instead.
 //! - **RTCP** is read and counted on the odd port beside each RTP port, so that peers find no closed port. Its
 //!   content is not used, and none is sent.
@@ -33,7 +36,9 @@ mod player;
 mod ports;
 mod relay;
 mod room;
+mod secrecy;
 mod shard;
+mod tones;
 
 use std::net::{IpAddr, SocketAddr};
 use std::path::PathBuf;
@@ -47,6 +52,7 @@ use trunkline_domain::vocabulary::Key;
 use trunkline_runtime::config::within;
 
 use crate::wire::Codec;
+use crate::wire::sdes::Keys;
 pub use leg::LegStats;
 pub use library::{BEEP, DEFAULT_MUSIC, Library, LibraryError, RINGING, SILENCE};
 use ports::Ports;
@@ -141,12 +147,14 @@ pub struct RemoteMedia {
     pub payload_type: u8,
     /// The other side's payload type for telephone-event (RFC 4733), when agreed.
     pub telephone_event: Option<u8>,
+    /// The keys of SRTP. `None` for plain RTP.
+    pub keys: Option<Keys>,
 }
 
 impl RemoteMedia {
-    /// A side that uses the static payload type of its codec, without telephone-event.
+    /// A side that uses the static payload type of its codec, without telephone-event and encryption.
     pub fn new(address: SocketAddr, codec: Codec) -> Self {
-        Self { address, codec, payload_type: codec.payload_type(), telephone_event: None }
+        Self { address, codec, payload_type: codec.payload_type(), telephone_event: None, keys: None }
     }
 }
 
@@ -340,6 +348,21 @@ impl MediaPlane {
     /// When the prompt does not exist, or the thread is busy.
     pub async fn play(&self, leg: LegHandle, prompt: &str) -> Result<(), PlaneError> {
         let clip = self.0.library.prompt(prompt).await?;
+        self.send(leg, Command::Play { leg, prompt: prompt.to_owned(), clip })
+    }
+
+    /// As [`MediaPlane::play`], several prompts as one, each in this language if there is one.
+    ///
+    /// # Errors
+    /// When a prompt does not exist, or the thread is busy.
+    pub async fn say(
+        &self,
+        leg: LegHandle,
+        prompt: &str,
+        language: &str,
+        names: &[String],
+    ) -> Result<(), PlaneError> {
+        let clip = self.0.library.sentence(language, names).await?;
         self.send(leg, Command::Play { leg, prompt: prompt.to_owned(), clip })
     }
 

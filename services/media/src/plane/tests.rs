@@ -2,6 +2,8 @@ use std::net::UdpSocket;
 
 use super::*;
 use crate::wire::rtp::{Header, Packet};
+use crate::wire::sdes::{Key, Suite};
+use crate::wire::srtp::{Opener, Sealer};
 use crate::wire::wav;
 
 const HOST: IpAddr = IpAddr::V4(std::net::Ipv4Addr::LOCALHOST);
@@ -215,6 +217,23 @@ async fn music_goes_round_and_a_prompt_silences_the_bridge_towards_its_leg() {
 }
 
 #[tokio::test]
+async fn a_phone_without_telephone_events_presses_keys_by_tones() {
+    let mut fixture = Fixture::new();
+    let (leg, mut phone) = fixture.leg(Codec::Pcma, None);
+    let wave = |n: usize, frequency: f32| (std::f32::consts::TAU * frequency * n as f32 / 8_000.0).sin();
+    // The key 5, for 60 ms.
+    let five = |n: usize| Codec::Pcma.encode((6_000.0 * (wave(n, 770.0) + wave(n, 1_336.0))) as i16);
+    let audio: Vec<u8> = (0..480).map(five).collect();
+    audio.chunks(160).for_each(|packet| phone.say(packet));
+    loop {
+        match fixture.event().await {
+            PlaneEvent::Latched { .. } => {}
+            other => break assert_eq!(other, PlaneEvent::KeyPressed { leg, key: "5".parse().unwrap() }),
+        }
+    }
+}
+
+#[tokio::test]
 async fn digits_keep_their_bytes_and_take_the_listeners_payload_type() {
     let fixture = Fixture::new();
     let (a, mut peer_a) = fixture.leg(Codec::Pcmu, Some(101));
@@ -348,5 +367,51 @@ fn a_start_without_its_files_or_with_bad_numbers_fails_with_the_name() {
     ] {
         let error = MediaPlane::start(&change).err().expect("refused").to_string();
         assert_eq!(error.replace(files.path().to_str().unwrap(), "DIR"), expected);
+    }
+}
+
+#[tokio::test]
+async fn an_encrypted_leg_drops_and_counts_what_is_plain_foreign_or_repeated() {
+    let fixture = Fixture::new();
+    let key = |byte| Key { suite: Suite::Sha1Tag80, master: [byte; 30], number_len: 0 };
+    let keys = Keys { ours: key(1), theirs: key(2) };
+    let leg = fixture.plane.allocate(HOST).unwrap();
+    let mut peer = Peer::new(leg.local, Codec::Pcmu);
+    let remote = RemoteMedia { keys: Some(keys), ..RemoteMedia::new(peer.address(), Codec::Pcmu) };
+    fixture.plane.set_remote(leg.handle, remote).unwrap();
+    let (other, plain) = fixture.leg(Codec::Pcmu, None);
+    fixture.plane.bridge(leg.handle, other).unwrap();
+    fixture.plane.stats(other).await.unwrap(); // commands run in order, so the bridge stands now
+
+    let header = peer.header;
+    let sealed = |key: &Key, sequence| {
+        let header = Header { sequence, ..header };
+        let mut datagram = [&header.to_bytes()[..], &[0x21; 160], &[0; 10]].concat();
+        Sealer::new(key).seal(&mut datagram, 0..172).unwrap();
+        datagram
+    };
+    let good = sealed(&keys.theirs, 10);
+    peer.send(&sealed(&key(3), 9));
+    peer.send(&good);
+    peer.send(&good);
+    assert_eq!(plain.hear().1, [0x21; 160], "the other leg hears the right packet alone");
+    peer.say(&[0x35; 160]);
+    peer.send(b"hello, hello, hello");
+    peer.send(&sealed(&keys.theirs, 11));
+    assert_eq!(plain.hear().1, [0x21; 160]);
+    let stats = fixture.plane.stats(leg.handle).await.unwrap();
+    let counted =
+        (stats.rtp_received_count, stats.unauthentic_count, stats.replayed_count, stats.invalid_count);
+    assert_eq!(counted, (2, 2, 1, 1));
+
+    // What the leg sends is encrypted with its own key, through every wrap of the sequence that the other leg makes.
+    let mut opener = Opener::new(&keys.ours);
+    let mut plain = plain;
+    for n in 0..20 {
+        plain.say(&[n; 160]);
+        let mut buffer = [0; 2_000];
+        let (length, _) = peer.socket.recv_from(&mut buffer).unwrap();
+        assert_eq!(opener.open(&mut buffer[..length]), Ok(172));
+        assert_eq!(buffer[12..172], [n; 160]);
     }
 }

@@ -162,16 +162,22 @@ impl Shelf {
     /// # Errors
     /// When the place or the disk cannot be read.
     pub async fn get(&self, name: &Name) -> Result<Option<Bytes>, PlaceError> {
-        match self.0.place.get(&name.to_string()).await {
-            Ok(file) => return Ok(Some(file)),
-            Err(PlaceError::Missing) => {}
-            Err(error) => return Err(error),
+        if let Some(file) = self.placed(name).await? {
+            return Ok(Some(file));
         }
         let path = self.path(name);
         match on_disk(move || read(&path)).await {
             Ok(file) => Ok(Some(file.into())),
-            Err(error) if error.kind() == std::io::ErrorKind::NotFound => Ok(None),
+            // It was moved between the two looks.
+            Err(error) if error.kind() == std::io::ErrorKind::NotFound => self.placed(name).await,
             Err(error) => Err(PlaceError::Failed { action: "read", reason: error.to_string() }),
+        }
+    }
+
+    async fn placed(&self, name: &Name) -> Result<Option<Bytes>, PlaceError> {
+        match self.0.place.get(&name.to_string()).await {
+            Err(PlaceError::Missing) => Ok(None),
+            file => file.map(Some),
         }
     }
 

@@ -1,7 +1,10 @@
 //! One side of a SIP dialog (RFC 3261 §12): makes requests inside the dialog, and checks those that come.
 
+mod kept;
+
 use super::fields::{NameAddr, Uri};
 use super::message::{Message, Method};
+use super::refreshing::Refreshing;
 use super::stack::Peer;
 
 /// A dialog. The other side is a caller that called us, or a phone that we called.
@@ -22,7 +25,13 @@ pub struct Dialog {
     /// The proxies on the way, in the order in which our requests pass them.
     route_set: Vec<String>,
     local_cseq: u32,
+    /// The number of our INVITE that began the dialog. 0 in a caller's dialog.
+    invited: u32,
     remote_cseq: Option<u32>,
+    /// Whether the other side says that it takes UPDATE (RFC 3311).
+    pub updates: bool,
+    /// When the session must be refreshed, if both sides agreed on that.
+    pub refreshing: Option<Refreshing>,
     /// Where the dialog's first message came from or went to.
     pub peer: Peer,
     /// Whether every request goes to `peer`, because the other side's Contact cannot be reached: it is behind a NAT.
@@ -41,7 +50,10 @@ impl Dialog {
             remote_target: contact_uri(invite)?,
             route_set: invite.list("record-route"),
             local_cseq: 0,
+            invited: 0,
             remote_cseq: Some(invite.cseq()?.number),
+            updates: takes_update(invite),
+            refreshing: None,
             peer,
             flow: false,
         })
@@ -60,7 +72,10 @@ impl Dialog {
             remote_target: contact_uri(response)?,
             route_set,
             local_cseq: invite.cseq()?.number,
+            invited: invite.cseq()?.number,
             remote_cseq: None,
+            updates: takes_update(response),
+            refreshing: None,
             peer,
             flow: false,
         })
@@ -72,9 +87,15 @@ impl Dialog {
         Self { flow: true, ..self }
     }
 
-    /// The ACK of the 2xx to our INVITE, before any other request in the dialog.
+    /// The same dialog, which goes on where its early one ended.
+    #[must_use]
+    pub fn behind(self, early: &Self) -> Self {
+        Self { local_cseq: early.local_cseq, ..self }
+    }
+
+    /// The ACK of the 2xx to our INVITE.
     pub fn ack_invite(&self) -> Message {
-        self.ack(self.local_cseq)
+        self.ack(self.invited)
     }
 
     /// The next request inside the dialog.
@@ -139,12 +160,21 @@ impl Dialog {
         Ok(())
     }
 
+    /// The URI in the other side's Contact.
+    pub fn remote_target(&self) -> &str {
+        &self.remote_target
+    }
+
     /// Whether a message that we received is inside this dialog.
     pub fn matches(&self, request: &Message) -> bool {
         request.call_id() == self.call_id
             && request.to_tag().as_deref() == Some(&self.local_tag)
             && request.from_tag().as_deref() == Some(&self.remote_tag)
     }
+}
+
+fn takes_update(message: &Message) -> bool {
+    message.list("allow").iter().any(|it| it.eq_ignore_ascii_case("UPDATE"))
 }
 
 /// The URI of the first Contact.
@@ -167,7 +197,7 @@ mod tests {
     }
 
     fn peer() -> Peer {
-        Peer { address: "127.0.0.1:5060".parse().unwrap(), transport: Transport::Udp }
+        Peer::new("127.0.0.1:5060".parse().unwrap(), Transport::Udp)
     }
 
     #[test]

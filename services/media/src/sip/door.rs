@@ -12,12 +12,20 @@ use trunkline_domain::vocabulary::{Millis, Timestamp};
 
 use super::fields::{self, Uri, Via};
 use super::message::{MESSAGE_LEN_MAX, Message, Method, Start};
+use super::reliable;
 
 /// The methods that we answer, for the `Allow` header.
-pub const ALLOW: &str = "INVITE, ACK, BYE, CANCEL, OPTIONS, REGISTER, INFO, UPDATE, REFER";
+pub const ALLOW: &str = "INVITE, ACK, BYE, CANCEL, OPTIONS, REGISTER, INFO, UPDATE, REFER, PRACK";
 
-/// The extensions that a peer may require.
-const EXTENSIONS: [&str; 2] = ["timer", "replaces"];
+/// Whether a peer may require an extension of a request. A phone may hand a caller on to replace a call of its own, but no call
+/// that comes in replaces another.
+fn supported(method: Option<&Method>, extension: &str) -> bool {
+    match extension.to_ascii_lowercase().as_str() {
+        "timer" | reliable::EXTENSION => true,
+        "replaces" => method != Some(&Method::Invite),
+        _ => false,
+    }
+}
 
 /// The drop reason of a keepalive, which needs no answer and is not counted.
 pub const KEEPALIVE: &str = "keepalive";
@@ -137,7 +145,7 @@ fn check(message: &Message) -> Result<(), (u16, &'static str)> {
     }
     match method {
         Some(Method::Other(_)) => return Err((501, "Not Implemented")),
-        Some(Method::Subscribe | Method::Notify | Method::Message | Method::Publish | Method::Prack) => {
+        Some(Method::Subscribe | Method::Notify | Method::Message | Method::Publish) => {
             return Err((405, "Method Not Allowed"));
         }
         _ => {}
@@ -156,8 +164,7 @@ fn check(message: &Message) -> Result<(), (u16, &'static str)> {
         }
     }
     let asks = !matches!(method, Some(Method::Ack | Method::Cancel));
-    let unknown =
-        message.list("require").iter().any(|it| !EXTENSIONS.contains(&it.to_ascii_lowercase().as_str()));
+    let unknown = message.list("require").iter().any(|it| !supported(method, it));
     if asks && (unknown || !message.list("proxy-require").is_empty()) {
         return Err((420, "Bad Extension"));
     }
@@ -189,7 +196,7 @@ fn refuse(mut request: Message, source: SocketAddr, status: u16, reason: &'stati
         405 | 501 => answer.push("Allow", ALLOW),
         420 => {
             let mut unsupported = request.list("require");
-            unsupported.retain(|it| !EXTENSIONS.contains(&it.to_ascii_lowercase().as_str()));
+            unsupported.retain(|it| !supported(request.method(), it));
             unsupported.extend(request.list("proxy-require"));
             answer.push("Unsupported", unsupported.join(", "));
         }
@@ -268,6 +275,8 @@ mod tests {
             ("sip:x@127.0.0.1", "mailto:x@y", "416"),
             ("sip:x@127.0.0.1", "sip:", "400"),
             ("\r\n\r\n", "\r\nRequire: a, b\r\n\r\n", "420"),
+            ("\r\n\r\n", "\r\nRequire: 100rel, Timer, replaces\r\n\r\n", "pass"),
+            ("OPTIONS", "INVITE", "pass"),
             ("\r\n\r\n", "\r\nMax-Forwards: -1\r\n\r\n", "400"),
             ("Via: SIP/2.0/UDP 10.0.0.1:5070;branch=z9hG4bK1;rport\r\n", "", "Missing Via"),
             (GOOD, "\r\n\r\n", "keepalive"),

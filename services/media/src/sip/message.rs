@@ -287,6 +287,13 @@ impl Message {
         self.headers.push((name.to_owned(), value.into()));
     }
 
+    /// Changes the value of a header that is there.
+    pub fn set(&mut self, name: &str, value: impl Into<String>) {
+        if let Some((_, old)) = self.headers.iter_mut().find(|(it, _)| it.eq_ignore_ascii_case(name)) {
+            *old = value.into();
+        }
+    }
+
     /// Adds a header at the end, and returns the message.
     #[must_use]
     pub fn with(mut self, name: &str, value: impl Into<String>) -> Self {

@@ -1,11 +1,11 @@
 //! The way to the network. A message that comes in passes the [`Door`] and reaches its transaction. A request that
 //! goes out gets a Via.
 //!
-//! One task reads the UDP socket, and one task reads each TCP connection. A task hands a message to the transaction
+//! One task reads each UDP socket, and one task reads each TCP or TLS connection. A task hands a message to the transaction
 //! layer before it reads the next one, so a flood fills the kernel's buffers and not our memory.
 
 use std::collections::BTreeMap;
-use std::net::SocketAddr;
+use std::net::{IpAddr, Ipv6Addr, SocketAddr};
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::{Arc, Mutex, OnceLock, PoisonError};
 use std::time::Duration;
@@ -21,9 +21,12 @@ use trunkline_runtime::network::Network;
 use trunkline_runtime::telemetry::{Counter, Telemetry, names};
 
 use super::door::{Door, KEEPALIVE, Verdict, response_address};
-use super::fields::Uri;
+use super::homes::{self, Homes, Unusable};
 use super::message::{Message, Method};
+pub use super::peer::{Peer, Transport};
+use super::servers::Servers;
 use super::tcp;
+use super::tls::Certificates;
 use super::transactions::Transactions;
 
 /// How long the other side may repeat a 2xx, and so how long we keep its ACK: 64·T1.
@@ -38,36 +41,23 @@ const FINISHED_FACTOR: usize = 10;
 pub const RECEIVED: &str = ";received=";
 
 /// The settings of the stack.
-#[derive(Debug, Clone)]
 pub struct StackConfig {
     /// The address to listen on, with UDP and TCP on the same port. With port 0 the system chooses.
     pub listen: SocketAddr,
     /// The address that peers are told. Without it, the one we listen on.
     pub advertised: Option<SocketAddr>,
+    /// A second address to listen on, with the same ports. Peers on IPv6 are told this one.
+    pub ipv6: Option<Ipv6Addr>,
+    /// The address to listen on for TLS, and the certificates. Without them there is no TLS.
+    pub tls: Option<(SocketAddr, Certificates)>,
     /// How many transactions may be open. Another request is answered 503.
     pub transaction_count_max: usize,
-    /// How many TCP connections may be open.
+    /// How many TCP and TLS connections may be open.
     pub connection_count_max: usize,
     /// The networks that calls may come from. An INVITE from another network is answered 403, unless [`Stack::admit`] knows it.
     pub trunks: Vec<Network>,
-}
-
-/// How a message travels.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-pub enum Transport {
-    /// In a UDP datagram.
-    Udp,
-    /// On a TCP connection.
-    Tcp,
-}
-
-/// Where a message came from or goes to.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-pub struct Peer {
-    /// The address.
-    pub address: SocketAddr,
-    /// UDP or TCP.
-    pub transport: Transport,
+    /// The name servers that know the servers of a domain. Those of the system when there are none.
+    pub name_servers: Vec<SocketAddr>,
 }
 
 /// A request that came in.
@@ -126,16 +116,15 @@ pub struct ClientTransaction {
 }
 
 /// Says whether an INVITE from outside the trunks may come in.
-type Admits = Box<dyn Fn(&Message, Peer) -> bool + Send + Sync>;
+type Admits = Box<dyn Fn(&Message, &Peer) -> bool + Send + Sync>;
 
 /// The stack. Clones share the same sockets, which close when the token is cancelled.
 #[derive(Clone)]
-pub struct Stack(Arc<Shared>);
+pub struct Stack(pub(super) Arc<Shared>);
 
 pub(super) struct Shared {
-    pub udp: Arc<UdpSocket>,
-    pub local: SocketAddr,
-    pub advertised: SocketAddr,
+    pub homes: Homes,
+    pub certificates: Option<Certificates>,
     pub clock: Clock,
     pub mint: Mint,
     pub token: CancellationToken,
@@ -143,42 +132,50 @@ pub(super) struct Shared {
     pub flows: tcp::Flows,
     pub door: Mutex<Door>,
     telemetry: Telemetry,
-    pub config: StackConfig,
-    acks: Mutex<BTreeMap<String, (Message, Peer)>>,
+    pub limits: Limits,
+    trunks: Vec<Network>,
+    pub servers: Servers,
+    pub acks: Mutex<BTreeMap<String, (Message, Peer)>>,
     tag_salt: AtomicU64,
     admits: OnceLock<Admits>,
 }
 
+/// How much may be open at the same time.
+pub(super) struct Limits {
+    transaction_count_max: usize,
+    pub connection_count_max: usize,
+}
+
 impl Stack {
-    /// Opens both sockets and begins to read. The receiver gets one item for each new request.
+    /// Opens the sockets and begins to read. The receiver gets one item for each new request.
     ///
     /// # Errors
-    /// When UDP and TCP cannot have the same port.
+    /// When an address cannot be listened on, or UDP and TCP cannot have the same port.
     pub async fn start(
         config: StackConfig,
         clock: Clock,
         mint: Mint,
         telemetry: Telemetry,
         token: CancellationToken,
-    ) -> std::io::Result<(Self, mpsc::UnboundedReceiver<ServerTransaction>)> {
-        let (udp, listener) = bind(config.listen).await?;
-        let local = udp.local_addr()?;
-        let advertised = match config.advertised {
-            Some(mut advertised) => {
-                if advertised.port() == 0 {
-                    advertised.set_port(local.port());
-                }
-                advertised
-            }
-            None => local,
+    ) -> Result<(Self, mpsc::UnboundedReceiver<ServerTransaction>), Unusable> {
+        let StackConfig { listen, advertised, ipv6, tls, .. } = config;
+        let ips = |main: SocketAddr| -> Vec<IpAddr> {
+            std::iter::once(main.ip()).chain(ipv6.map(IpAddr::V6)).collect()
         };
-        let udp = Arc::new(udp);
-        let (transactions, incoming) = Transactions::start(Arc::clone(&udp), local, token.clone()).await;
+        let (udp, listeners) = homes::bind(&ips(listen), listen.port()).await?;
+        let (mut tls_listeners, mut certificates) = (Vec::new(), None);
+        if let Some((listen, files)) = tls {
+            tls_listeners = homes::bind_tcp(&ips(listen), listen.port()).await?;
+            certificates = Some(files);
+        }
+        let tls_port = tls_listeners.first().map(TcpListener::local_addr).transpose();
+        let tls_port = tls_port.map_err(Unusable::at(listen))?.map(|it| it.port());
+        let homes = Homes::new(udp, advertised, tls_port).map_err(Unusable::at(listen))?;
+        let (transactions, incoming) = Transactions::start(&homes, token.clone()).await;
         let tag_salt = AtomicU64::new(mint.random());
         let shared = Arc::new(Shared {
-            udp,
-            local,
-            advertised,
+            homes,
+            certificates,
             clock,
             mint,
             token,
@@ -186,31 +183,53 @@ impl Stack {
             flows: tcp::Flows::default(),
             door: Mutex::default(),
             telemetry,
-            config,
+            limits: Limits {
+                transaction_count_max: config.transaction_count_max,
+                connection_count_max: config.connection_count_max,
+            },
+            trunks: config.trunks,
+            servers: Servers::new(&config.name_servers),
             acks: Mutex::default(),
             tag_salt,
             admits: OnceLock::new(),
         });
         let requests = shared.transactions.accept(&shared, incoming);
-        tokio::spawn(read_udp(Arc::clone(&shared)));
-        tokio::spawn(tcp::accept(Arc::clone(&shared), listener));
+        for home in shared.homes.all() {
+            tokio::spawn(read_udp(Arc::clone(&shared), Arc::clone(&home.udp)));
+        }
+        for listener in listeners {
+            tokio::spawn(tcp::accept(Arc::clone(&shared), listener, Transport::Tcp));
+        }
+        for listener in tls_listeners {
+            tokio::spawn(tcp::accept(Arc::clone(&shared), listener, Transport::Tls));
+        }
         Ok((Self(shared), requests))
     }
 
     /// Lets in the calls from outside the trunks for which `admits` is true: those of agents' phones, which may be anywhere.
-    pub fn admit(&self, admits: impl Fn(&Message, Peer) -> bool + Send + Sync + 'static) {
+    pub fn admit(&self, admits: impl Fn(&Message, &Peer) -> bool + Send + Sync + 'static) {
         // It is said once, before the first phone registers.
         let _ = self.0.admits.set(Box::new(admits));
     }
 
-    /// The address that the stack listens on.
+    /// The address that the stack listens on; the main one of two.
     pub fn local(&self) -> SocketAddr {
-        self.0.local
+        self.0.homes.main().local
     }
 
-    /// The address that peers are told.
+    /// The address that peers are told; the main one of two.
     pub fn advertised(&self) -> SocketAddr {
-        self.0.advertised
+        self.0.homes.main().advertised
+    }
+
+    /// The address that a peer is told, for messages that travel in the same way.
+    pub fn told(&self, peer: &Peer) -> SocketAddr {
+        self.0.homes.told(peer)
+    }
+
+    /// The port for TLS. `None` without TLS.
+    pub fn tls_port(&self) -> Option<u16> {
+        self.0.homes.tls_port()
     }
 
     /// How many transactions are open.
@@ -224,16 +243,20 @@ impl Stack {
         format!("{:016x}{salt:x}", self.0.mint.random())
     }
 
-    /// The value of our Contact header.
-    pub fn contact(&self, user: &str, transport: Transport) -> String {
+    /// The value of our Contact header towards a peer. `uri` is the address of the request: when that is `sips:`, so is our
+    /// Contact (RFC 3261 §8.1.1.8, §12.1.1).
+    pub fn contact(&self, user: &str, peer: &Peer, uri: Option<&str>) -> String {
         let at = if user.is_empty() { "" } else { "@" };
-        let suffix = if transport == Transport::Tcp { ";transport=tcp" } else { "" };
-        format!("<sip:{user}{at}{}{suffix}>", self.0.advertised)
+        let secured = uri.and_then(|uri| uri.get(..5)).is_some_and(|it| it.eq_ignore_ascii_case("sips:"));
+        match secured && peer.transport == Transport::Tls {
+            true => format!("<sips:{user}{at}{}>", self.told(peer)),
+            false => format!("<sip:{user}{at}{}{}>", self.told(peer), peer.transport.suffix()),
+        }
     }
 
     /// Sends a request in a new transaction. `request` has no Via yet.
     pub async fn request(&self, mut request: Message, target: Peer) -> ClientTransaction {
-        self.stamp(&mut request, target.transport);
+        self.stamp(&mut request, &target);
         self.send_transaction(request, target).await
     }
 
@@ -259,17 +282,17 @@ impl Stack {
     }
 
     async fn send_transaction(&self, request: Message, target: Peer) -> ClientTransaction {
-        let connection = self.0.connection(target).await;
-        let responses = self.0.transactions.request(&request, target, connection);
+        let connection = self.0.connection(&target).await;
+        let responses = self.0.transactions.request(&request, &target, connection).await;
         ClientTransaction { request, target, responses }
     }
 
     /// Acknowledges a 2xx. When the 2xx is repeated, the ACK is sent again.
     pub async fn acknowledge(&self, mut ack: Message, target: Peer) {
-        self.stamp(&mut ack, target.transport);
+        self.stamp(&mut ack, &target);
         let key = ack_key(&ack);
-        lock(&self.0.acks).insert(key.clone(), (ack.clone(), target));
-        self.0.send(&ack, target).await;
+        lock(&self.0.acks).insert(key.clone(), (ack.clone(), target.clone()));
+        self.0.send(&ack, &target).await;
         let shared = Arc::clone(&self.0);
         tokio::spawn(async move {
             tokio::select! {
@@ -280,49 +303,27 @@ impl Stack {
         });
     }
 
-    /// The address of a URI. A host name is looked up for at most 3 s.
-    ///
-    /// # Errors
-    /// When the text is no SIP URI, or the host name has no address.
-    pub async fn resolve(&self, uri: &str) -> Result<Peer, String> {
-        let uri = Uri::parse(uri).filter(|uri| uri.scheme == "sip").ok_or("not a sip: URI")?;
-        let tcp = uri.param("transport").is_some_and(|transport| transport.eq_ignore_ascii_case("tcp"));
-        let transport = if tcp { Transport::Tcp } else { Transport::Udp };
-        let port = uri.port.unwrap_or(5060);
-        let received = uri.param("received").and_then(|address| address.parse().ok());
-        if let Some(address) = received.filter(|at| !tcp || self.0.flows.open(*at).is_some()) {
-            return Ok(Peer { address, transport });
-        }
-        if let Ok(ip) = uri.host.parse() {
-            return Ok(Peer { address: SocketAddr::new(ip, port), transport });
-        }
-        let look_up = tokio::net::lookup_host((uri.host.as_str(), port));
-        match tokio::time::timeout(Duration::from_secs(3), look_up).await {
-            Ok(Ok(mut found)) => {
-                found.next().map(|address| Peer { address, transport }).ok_or_else(|| "no address".to_owned())
-            }
-            Ok(Err(error)) => Err(error.to_string()),
-            Err(_) => Err("the name was not resolved in 3 s".to_owned()),
-        }
-    }
-
-    fn stamp(&self, request: &mut Message, transport: Transport) {
-        let name = if transport == Transport::Tcp { "TCP" } else { "UDP" };
-        let via = format!("SIP/2.0/{name} {};rport;branch=z9hG4bK{}", self.0.advertised, self.unique());
+    fn stamp(&self, request: &mut Message, target: &Peer) {
+        let (name, told) = (target.transport.name(), self.told(target));
+        let via = format!("SIP/2.0/{name} {told};rport;branch=z9hG4bK{}", self.unique());
         request.headers.insert(0, ("Via".to_owned(), via));
         request.push("User-Agent", "Trunkline");
     }
 }
 
-fn ack_key(message: &Message) -> String {
-    let tag = |tag: Option<String>| tag.unwrap_or_default();
+/// Names a call of ours: the same for all phones that a carrier rings for it.
+pub(super) fn answered_key(message: &Message) -> String {
     let cseq = message.cseq().map_or(0, |cseq| cseq.number);
-    format!("{}\n{}\n{}\n{cseq}", message.call_id(), tag(message.from_tag()), tag(message.to_tag()))
+    format!("{}\n{}\n{cseq}\n", message.call_id(), message.from_tag().unwrap_or_default())
+}
+
+fn ack_key(message: &Message) -> String {
+    answered_key(message) + &message.to_tag().unwrap_or_default()
 }
 
 impl Shared {
     /// Takes in one message. Returns an answer that needs no transaction.
-    pub async fn take(self: &Arc<Self>, raw: &[u8], source: Peer) -> Option<Message> {
+    pub async fn take(self: &Arc<Self>, raw: &[u8], source: &Peer) -> Option<Message> {
         let now = self.clock.now();
         let verdict = lock(&self.door).admit(raw, source.address, now);
         match verdict {
@@ -332,7 +333,11 @@ impl Shared {
                 if invite_2xx {
                     let known = lock(&self.acks).get(&ack_key(&message)).cloned();
                     if let Some((ack, target)) = known {
-                        self.acknowledge_again(&ack, target).await;
+                        self.acknowledge_again(&ack, &target).await;
+                        return None;
+                    }
+                    if self.forked(&message) {
+                        self.hang_up_forked(message, source);
                         return None;
                     }
                 }
@@ -345,7 +350,7 @@ impl Shared {
                 }
                 let new =
                     !matches!(message.method(), None | Some(Method::Ack | Method::Cancel | Method::Bye));
-                let count_max = self.config.transaction_count_max;
+                let count_max = self.limits.transaction_count_max;
                 let remembers_too_much =
                     !invites && self.transactions.finished_count() >= FINISHED_FACTOR * count_max;
                 if new && (self.transactions.count() >= count_max || remembers_too_much) {
@@ -367,16 +372,16 @@ impl Shared {
     }
 
     /// Whether calls may come from this address.
-    fn of_a_trunk(&self, source: Peer) -> bool {
-        self.config.trunks.iter().any(|network| network.contains(source.address.ip()))
+    pub fn of_a_trunk(&self, source: &Peer) -> bool {
+        self.trunks.iter().any(|network| network.contains(source.address.ip()))
     }
 
     /// Sends an ACK again. Does not open a connection, because the task that reads the socket must not wait here.
-    async fn acknowledge_again(self: &Arc<Self>, ack: &Message, target: Peer) {
+    async fn acknowledge_again(self: &Arc<Self>, ack: &Message, target: &Peer) {
         match target.transport {
             Transport::Udp => self.send(ack, target).await,
-            Transport::Tcp => {
-                if let Some(flow) = self.flows.open(target.address) {
+            Transport::Tcp | Transport::Tls => {
+                if let Some(flow) = self.flows.open(target) {
                     flow.write(ack.to_bytes());
                 }
             }
@@ -394,49 +399,44 @@ impl Shared {
     }
 
     /// Sends a message outside any transaction.
-    async fn send(self: &Arc<Self>, message: &Message, target: Peer) {
+    async fn send(self: &Arc<Self>, message: &Message, target: &Peer) {
         let bytes = message.to_bytes();
         match target.transport {
             Transport::Udp => {
-                if let Err(error) = self.udp.send_to(&bytes, target.address).await {
+                if let Err(error) =
+                    self.homes.near(target.address.ip()).udp.send_to(&bytes, target.address).await
+                {
                     debug!(%error, "could not send a datagram");
                 }
             }
-            Transport::Tcp => match tcp::flow(self, target.address).await {
+            Transport::Tcp | Transport::Tls => match tcp::flow(self, target).await {
                 Ok(flow) => flow.write(bytes),
                 Err(error) => debug!(%error, "could not connect"),
             },
         }
     }
 
-    async fn connection(self: &Arc<Self>, target: Peer) -> Option<rsipstack::transport::SipConnection> {
+    async fn connection(self: &Arc<Self>, target: &Peer) -> Option<rsipstack::transport::SipConnection> {
         match target.transport {
-            Transport::Udp => Some(self.transactions.udp()),
-            Transport::Tcp => tcp::flow(self, target.address).await.ok().map(|flow| flow.connection),
+            Transport::Udp => Some(self.transactions.udp(target.address)),
+            Transport::Tcp | Transport::Tls => match tcp::flow(self, target).await {
+                Ok(flow) => Some(flow.connection),
+                Err(error) => {
+                    debug!(%error, "could not connect");
+                    None
+                }
+            },
         }
     }
 }
 
-/// Opens UDP and TCP on the same port. With port 0 it tries up to 32 ports, because one of the two may be taken.
-async fn bind(listen: SocketAddr) -> std::io::Result<(UdpSocket, TcpListener)> {
-    let mut attempts = if listen.port() == 0 { 32 } else { 1 };
-    loop {
-        let listener = TcpListener::bind(listen).await?;
-        match UdpSocket::bind(listener.local_addr()?).await {
-            Ok(udp) => return Ok((udp, listener)),
-            Err(error) if attempts <= 1 => return Err(error),
-            Err(_) => attempts -= 1,
-        }
-    }
-}
-
-async fn read_udp(shared: Arc<Shared>) {
+async fn read_udp(shared: Arc<Shared>, udp: Arc<UdpSocket>) {
     let mut buffer = vec![0u8; 65_536];
     loop {
         let received = tokio::select! {
             biased;
             () = shared.token.cancelled() => return,
-            received = shared.udp.recv_from(&mut buffer) => received,
+            received = udp.recv_from(&mut buffer) => received,
         };
         let (len, address) = match received {
             Ok(received) => received,
@@ -448,13 +448,13 @@ async fn read_udp(shared: Arc<Shared>) {
         };
         if &buffer[..len] == b"\r\n\r\n" {
             // RFC 5626 §4.4.1: a ping is answered with a pong.
-            let _ = shared.udp.send_to(b"\r\n", address).await;
+            let _ = udp.send_to(b"\r\n", address).await;
             continue;
         }
-        let source = Peer { address, transport: Transport::Udp };
-        if let Some(answer) = shared.take(&buffer[..len], source).await {
+        let source = Peer::new(address, Transport::Udp);
+        if let Some(answer) = shared.take(&buffer[..len], &source).await {
             let to = response_address(&answer, address);
-            if let Err(error) = shared.udp.send_to(&answer.to_bytes(), to).await {
+            if let Err(error) = udp.send_to(&answer.to_bytes(), to).await {
                 warn!(%error, "could not send a datagram");
             }
         }

@@ -1,33 +1,36 @@
-//! SIP over TCP, for connections that we open and that peers open. Content-Length separates the messages (RFC 3261
+//! SIP over TCP and TLS, for connections that we open and that peers open. Content-Length separates the messages (RFC 3261
 //! §18.3).
 
 use std::collections::BTreeMap;
-use std::net::SocketAddr;
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
 use futures::future::BoxFuture;
 use rsipstack::transport::channel::ChannelConnection;
 use rsipstack::transport::{SipConnection, TransportEvent};
-use tokio::io::{AsyncReadExt, AsyncWriteExt};
-use tokio::net::tcp::{OwnedReadHalf, OwnedWriteHalf};
+use tokio::io::{AsyncRead, AsyncReadExt, AsyncWrite, AsyncWriteExt};
 use tokio::net::{TcpListener, TcpStream};
-use tokio::sync::mpsc;
+use tokio::sync::{Semaphore, mpsc};
 use tracing::debug;
 
 use super::message::{MESSAGE_LEN_MAX, find};
 use super::stack::{Peer, Shared, Transport, lock};
+use super::transactions::sip_addr;
 
-/// How long a connection may be silent.
-const IDLE_MAX: Duration = Duration::from_secs(600);
+/// How long a connection may be silent. A phone on one has to register more often.
+pub const IDLE_MAX: Duration = Duration::from_secs(600);
+/// The same for a connection from the trunks' networks. Nothing may come on it while its calls last.
+const TRUNK_IDLE_MAX: Duration = Duration::from_secs(86_400);
+/// How many connections to one port may be agreeing on their encryption. The next ones wait.
+const GREETING_COUNT_MAX: usize = 256;
 /// How long a connect or a write may take.
 const STALL_MAX: Duration = Duration::from_secs(5);
 /// How many messages may wait for a peer that does not read. One more closes the connection.
 const WAITING_COUNT_MAX: usize = 1_024;
 
-/// The open connections, by the peer's address.
+/// The open connections.
 #[derive(Default)]
-pub(super) struct Flows(Mutex<BTreeMap<SocketAddr, Flow>>);
+pub(super) struct Flows(Mutex<BTreeMap<Peer, Flow>>);
 
 /// One open connection.
 #[derive(Clone)]
@@ -47,78 +50,133 @@ impl Flow {
 }
 
 impl Flows {
-    /// The open connection to an address.
-    pub fn open(&self, address: SocketAddr) -> Option<Flow> {
-        lock(&self.0).get(&address).cloned()
+    /// The open connection to a peer. For a peer with a name, only one whose certificate was checked for that name.
+    pub fn open(&self, peer: &Peer) -> Option<Flow> {
+        let flows = lock(&self.0);
+        let (found, flow) = flows.range(peer.clone()..).next()?;
+        let same = (found.address, found.transport) == (peer.address, peer.transport);
+        (same && (peer.name.is_none() || found.name == peer.name)).then(|| flow.clone())
     }
 }
 
-/// The open connection to an address, or a new one.
+/// The open connection to a peer, or a new one.
 ///
 /// The future is boxed because a message read on one connection may need another connection.
-pub(super) fn flow(shared: &Arc<Shared>, address: SocketAddr) -> BoxFuture<'static, std::io::Result<Flow>> {
-    let shared = Arc::clone(shared);
+pub(super) fn flow(shared: &Arc<Shared>, peer: &Peer) -> BoxFuture<'static, std::io::Result<Flow>> {
+    let (shared, peer) = (Arc::clone(shared), peer.clone());
     Box::pin(async move {
-        if let Some(flow) = shared.flows.open(address) {
+        if let Some(flow) = shared.flows.open(&peer) {
             return Ok(flow);
         }
-        let stream = tokio::time::timeout(STALL_MAX, TcpStream::connect(address)).await??;
-        run(&shared, stream, address).await
+        let connect = async {
+            if peer.transport == Transport::Tcp {
+                return run(&shared, TcpStream::connect(peer.address).await?, peer).await;
+            }
+            let (Some(certificates), Some(name)) = (&shared.certificates, peer.name.clone()) else {
+                return Err(std::io::Error::other("the peer's TLS connection has ended"));
+            };
+            let stream = TcpStream::connect(peer.address).await?;
+            stream.set_nodelay(true)?;
+            serve(&shared, certificates.connect(&name, stream).await?, peer).await
+        };
+        tokio::time::timeout(STALL_MAX, connect).await?
     })
 }
 
 /// Accepts connections until the stack ends.
-pub(super) async fn accept(shared: Arc<Shared>, listener: TcpListener) {
+pub(super) async fn accept(shared: Arc<Shared>, listener: TcpListener, transport: Transport) {
+    let greeting = Arc::new(Semaphore::new(GREETING_COUNT_MAX));
     loop {
         let accepted = tokio::select! {
             biased;
             () = shared.token.cancelled() => return,
             accepted = listener.accept() => accepted,
         };
-        match accepted {
-            Ok((stream, address)) => {
-                if lock(&shared.flows.0).len() >= shared.config.connection_count_max {
-                    shared.count("too many connections");
-                } else if let Err(error) = run(&shared, stream, address).await {
-                    debug!(%error, "could not use a connection");
-                }
-            }
+        let (stream, address) = match accepted {
+            Ok(accepted) => accepted,
             Err(error) => {
                 // The process has no file descriptor left. Open connections go on, and new ones wait 50 ms.
                 debug!(%error, "could not accept a connection");
                 tokio::time::sleep(Duration::from_millis(50)).await;
+                continue;
             }
+        };
+        let peer = Peer::new(address, transport);
+        if lock(&shared.flows.0).len() >= shared.limits.connection_count_max {
+            shared.count("too many connections");
+        } else if transport == Transport::Tcp {
+            if let Err(error) = run(&shared, stream, peer).await {
+                debug!(%error, "could not use a connection");
+            }
+        } else {
+            let Ok(permit) = Arc::clone(&greeting).acquire_owned().await else { return };
+            let shared = Arc::clone(&shared);
+            tokio::spawn(async move {
+                if !greet(&shared, stream, peer).await {
+                    shared.count("no TLS");
+                }
+                drop(permit);
+            });
         }
     }
 }
 
-async fn run(shared: &Arc<Shared>, stream: TcpStream, address: SocketAddr) -> std::io::Result<Flow> {
+/// Encrypts a connection that a peer opened, and serves it.
+async fn greet(shared: &Arc<Shared>, stream: TcpStream, peer: Peer) -> bool {
+    let Some(certificates) = &shared.certificates else { return false };
+    let greeted = async {
+        stream.set_nodelay(true)?;
+        serve(shared, certificates.accept(stream).await?, peer).await
+    };
+    match tokio::time::timeout(STALL_MAX, greeted).await {
+        Ok(Ok(_)) => true,
+        Ok(Err(error)) => {
+            debug!(%error, "a peer did not agree on the encryption");
+            false
+        }
+        Err(_) => false,
+    }
+}
+
+async fn run(shared: &Arc<Shared>, stream: TcpStream, peer: Peer) -> std::io::Result<Flow> {
     stream.set_nodelay(true)?;
-    let (read, write) = stream.into_split();
+    serve(shared, stream, peer).await
+}
+
+/// Reads and writes a connection in a task of its own, until it ends.
+async fn serve<S>(shared: &Arc<Shared>, stream: S, peer: Peer) -> std::io::Result<Flow>
+where
+    S: AsyncRead + AsyncWrite + Send + 'static,
+{
+    let (read, write) = tokio::io::split(stream);
     let (_to_layer, from_layer) = rsipstack::platform::mpsc::unbounded_channel();
     let (events, layer_events) = rsipstack::platform::mpsc::unbounded_channel();
-    let channel = ChannelConnection::create_connection(from_layer, events, address.into(), None)
+    let channel = ChannelConnection::create_connection(from_layer, events, sip_addr(&peer), None)
         .await
         .map_err(|error| std::io::Error::other(error.to_string()))?;
     let (outgoing, queue) = mpsc::channel(WAITING_COUNT_MAX);
     let flow = Flow { connection: SipConnection::Channel(channel), outgoing };
-    lock(&shared.flows.0).insert(address, flow.clone());
+    lock(&shared.flows.0).insert(peer.clone(), flow.clone());
     let shared = Arc::clone(shared);
     let served = flow.clone();
     tokio::spawn(async move {
         tokio::select! {
             biased;
             () = shared.token.cancelled() => {}
-            () = read_frames(&shared, read, address, &served) => {}
+            () = read_frames(&shared, read, &peer, &served) => {}
             () = write_frames(write, queue, layer_events) => {}
         }
-        lock(&shared.flows.0).remove(&address);
+        let mut flows = lock(&shared.flows.0);
+        // Another connection may have taken this one's place.
+        if flows.get(&peer).is_some_and(|flow| flow.outgoing.same_channel(&served.outgoing)) {
+            flows.remove(&peer);
+        }
     });
     Ok(flow)
 }
 
 async fn write_frames(
-    mut write: OwnedWriteHalf,
+    mut write: impl AsyncWrite + Unpin,
     mut queue: mpsc::Receiver<Vec<u8>>,
     mut layer: rsipstack::transport::connection::TransportReceiver,
 ) {
@@ -134,15 +192,20 @@ async fn write_frames(
         if layer.len() > WAITING_COUNT_MAX {
             return;
         }
-        match tokio::time::timeout(STALL_MAX, write.write_all(&bytes)).await {
+        let written = async {
+            write.write_all(&bytes).await?;
+            // TLS keeps the end of a message back otherwise.
+            write.flush().await
+        };
+        match tokio::time::timeout(STALL_MAX, written).await {
             Ok(Ok(())) => {}
             Ok(Err(_)) | Err(_) => return,
         }
     }
 }
 
-async fn read_frames(shared: &Arc<Shared>, mut read: OwnedReadHalf, address: SocketAddr, flow: &Flow) {
-    let source = Peer { address, transport: Transport::Tcp };
+async fn read_frames(shared: &Arc<Shared>, mut read: impl AsyncRead + Unpin, source: &Peer, flow: &Flow) {
+    let idle_max = if shared.of_a_trunk(source) { TRUNK_IDLE_MAX } else { IDLE_MAX };
     let mut buffer: Vec<u8> = Vec::with_capacity(4_096);
     loop {
         while let Some(frame) = next_frame(&mut buffer) {
@@ -164,7 +227,7 @@ async fn read_frames(shared: &Arc<Shared>, mut read: OwnedReadHalf, address: Soc
                 }
             }
         }
-        match tokio::time::timeout(IDLE_MAX, read.read_buf(&mut buffer)).await {
+        match tokio::time::timeout(idle_max, read.read_buf(&mut buffer)).await {
             Ok(Ok(0) | Err(_)) | Err(_) => return,
             Ok(Ok(_)) => {}
         }

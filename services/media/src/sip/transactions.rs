@@ -15,7 +15,6 @@ use rsipstack::transaction::key::{TransactionKey, TransactionRole};
 use rsipstack::transaction::transaction::{Transaction, TransactionEvent, TransactionEventSender};
 use rsipstack::transport::udp::{UdpConnection, UdpInner};
 use rsipstack::transport::{SipAddr, SipConnection, TransportLayer};
-use tokio::net::UdpSocket;
 use tokio::sync::mpsc;
 use tokio_util::sync::CancellationToken;
 use tracing::{debug, warn};
@@ -23,23 +22,24 @@ use trunkline_runtime::telemetry::Counter;
 
 use super::door::response_address;
 use super::fields::Via;
+use super::homes::{Home, Homes};
 use super::message::{Message, Method};
 use super::stack::{Peer, Respond, Responder, ServerSignal, ServerTransaction, Shared, Transport};
 
 pub(super) struct Transactions {
     endpoint: Endpoint,
-    udp: SipConnection,
+    /// One for each address of the node.
+    udp: Vec<(SocketAddr, SipConnection)>,
 }
 
 impl Transactions {
-    pub async fn start(
-        udp: Arc<UdpSocket>,
-        local: SocketAddr,
-        token: CancellationToken,
-    ) -> (Self, TransactionReceiver) {
-        let address = SipAddr { r#type: Some(rsipstack::sip::Transport::Udp), addr: local.into() };
-        let connection =
-            UdpConnection::attach(UdpInner { conn: udp, addr: address }, None, Some(token.clone())).await;
+    pub async fn start(homes: &Homes, token: CancellationToken) -> (Self, TransactionReceiver) {
+        let mut udp = Vec::new();
+        for Home { udp: conn, local, .. } in homes.all() {
+            let inner = UdpInner { conn: conn.clone(), addr: sip_addr(&Peer::new(*local, Transport::Udp)) };
+            let connection = UdpConnection::attach(inner, None, Some(token.clone())).await;
+            udp.push((*local, SipConnection::Udp(connection)));
+        }
         // We send the ACK of an agent's 2xx ourselves, and only after agent-state has accepted the reservation.
         let option = EndpointOption { auto_ack_2xx: false, ..EndpointOption::default() };
         let endpoint = EndpointBuilder::new()
@@ -58,11 +58,13 @@ impl Transactions {
             }
         });
         let incoming = incoming.expect("the endpoint was made a line above, its receiver is still there");
-        (Self { endpoint, udp: SipConnection::Udp(connection) }, incoming)
+        (Self { endpoint, udp }, incoming)
     }
 
-    pub fn udp(&self) -> SipConnection {
-        self.udp.clone()
+    /// The socket from which the node talks to an address.
+    pub fn udp(&self, address: SocketAddr) -> SipConnection {
+        let near = self.udp.iter().find(|(local, _)| local.is_ipv4() == address.is_ipv4());
+        near.unwrap_or(&self.udp[0]).1.clone()
     }
 
     pub fn count(&self) -> usize {
@@ -100,10 +102,10 @@ impl Transactions {
 
     /// Gives a message to its transaction, or begins one for a new request. Returns an answer when the layer cannot
     /// read the message.
-    pub async fn receive(&self, shared: &Arc<Shared>, message: Message, source: Peer) -> Option<Message> {
+    pub async fn receive(&self, shared: &Arc<Shared>, message: Message, source: &Peer) -> Option<Message> {
         let connection = match source.transport {
-            Transport::Udp => self.udp(),
-            Transport::Tcp => match super::tcp::flow(shared, source.address).await {
+            Transport::Udp => self.udp(source.address),
+            Transport::Tcp | Transport::Tls => match super::tcp::flow(shared, source).await {
                 Ok(flow) => flow.connection,
                 Err(_) => return None,
             },
@@ -126,10 +128,10 @@ impl Transactions {
     }
 
     /// Sends a request. The receiver gets its responses. Without a connection it gets a 503 that we made ourselves.
-    pub fn request(
+    pub async fn request(
         &self,
         request: &Message,
-        target: Peer,
+        target: &Peer,
         connection: Option<SipConnection>,
     ) -> mpsc::UnboundedReceiver<Message> {
         let (sender, responses) = mpsc::unbounded_channel();
@@ -146,13 +148,13 @@ impl Transactions {
             return responses;
         };
         transaction.destination = Some(sip_addr(target));
-        let failed = local(request, 503);
+        // Sent before this returns, so that the requests of a dialog leave in their order.
+        if let Err(error) = transaction.send().await {
+            debug!(%error, "could not send a request");
+            let _ = sender.send(local(request, 503));
+            return responses;
+        }
         tokio::spawn(async move {
-            if let Err(error) = transaction.send().await {
-                debug!(%error, "could not send a request");
-                let _ = sender.send(failed);
-                return;
-            }
             while let Some(message) = transaction.receive().await {
                 let SipMessage::Response(response) = message else { continue };
                 if let Some(response) = ours(&SipMessage::Response(response)) {
@@ -180,10 +182,12 @@ fn ours(message: &SipMessage) -> Option<Message> {
     Message::parse(&message.to_bytes()).ok()
 }
 
-fn sip_addr(peer: Peer) -> SipAddr {
+/// A peer, as the transaction layer names it.
+pub(super) fn sip_addr(peer: &Peer) -> SipAddr {
     let transport = match peer.transport {
         Transport::Udp => rsipstack::sip::Transport::Udp,
         Transport::Tcp => rsipstack::sip::Transport::Tcp,
+        Transport::Tls => rsipstack::sip::Transport::Tls,
     };
     SipAddr { r#type: Some(transport), addr: peer.address.into() }
 }
@@ -193,7 +197,7 @@ fn serve(shared: &Arc<Shared>, mut transaction: Transaction) -> Option<ServerTra
     let source = source_of(shared, &transaction, &request);
     if source.transport == Transport::Udp {
         let to = response_address(&request, source.address);
-        transaction.destination = Some(sip_addr(Peer { address: to, ..source }));
+        transaction.destination = Some(sip_addr(&Peer::new(to, Transport::Udp)));
     }
     let (signals, receiver) = mpsc::unbounded_channel();
     let cancelled = Arc::new(AtomicBool::new(false));
@@ -235,19 +239,21 @@ fn serve(shared: &Arc<Shared>, mut transaction: Transaction) -> Option<ServerTra
     Some(ServerTransaction { arrived_at: shared.clock.now(), request, source, responder, signals: receiver })
 }
 
-/// Where a request came from. Over TCP that is the other end of the connection; over UDP the door wrote it into the
+/// Where a request came from. Over TCP and TLS that is the other end of the connection; over UDP the door wrote it into the
 /// Via.
 fn source_of(shared: &Shared, transaction: &Transaction, request: &Message) -> Peer {
     if let Some(SipConnection::Channel(channel)) = &transaction.connection {
-        let address = channel.get_addr().get_socketaddr().unwrap_or(shared.local);
-        return Peer { address, transport: Transport::Tcp };
+        let peer = channel.get_addr();
+        let tls = peer.r#type == Some(rsipstack::sip::Transport::Tls);
+        let address = peer.get_socketaddr().unwrap_or(shared.homes.main().local);
+        return Peer::new(address, if tls { Transport::Tls } else { Transport::Tcp });
     }
     let top = request.list("via").into_iter().next().unwrap_or_default();
     let via = Via::parse(&top);
     let param = |name| via.as_ref().and_then(|via| via.param(name));
-    let ip = param("received").and_then(|ip| ip.parse().ok()).unwrap_or(shared.local.ip());
+    let ip = param("received").and_then(|ip| ip.parse().ok()).unwrap_or(shared.homes.main().local.ip());
     let port = param("rport").and_then(|port| port.parse().ok()).or(via.as_ref().and_then(|via| via.port));
-    Peer { address: SocketAddr::new(ip, port.unwrap_or(5060)), transport: Transport::Udp }
+    Peer::new(SocketAddr::new(ip, port.unwrap_or(5060)), Transport::Udp)
 }
 
 /// A request that has no final response yet.

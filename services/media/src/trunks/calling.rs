@@ -7,11 +7,12 @@ use tracing::info;
 use trunkline_domain::facts::Trunk;
 use trunkline_domain::vocabulary::Millis;
 
-use crate::legs::{Cancel, call_phone};
+use crate::legs::Cancel;
 use crate::letter::{Called, Letter, PhoneSignal};
 use crate::node::Node;
+use crate::ringing::{Callee, call_phone, hang_up_late};
 use crate::sip::message::{Message, Start};
-use crate::sip::stack::lock;
+use crate::sip::stack::{Peer, lock};
 
 /// How long a trunk may take for its first response. Then the next one is tried.
 const PATIENCE: Millis = Millis(3_000);
@@ -23,6 +24,12 @@ pub(crate) struct Route {
     pub uri: String,
     /// The value of From there, with our tag.
     pub from: String,
+    /// The value of Contact there.
+    pub contact: String,
+    /// Headers that say for whom the call is made.
+    pub identity: Vec<(&'static str, String)>,
+    /// Our session description there: encrypted over TLS.
+    pub offer: String,
 }
 
 /// What became of one trunk.
@@ -33,107 +40,131 @@ enum Attempt {
     Next,
 }
 
-/// Calls a number, and tells the contact. `invite` is the request for the first route.
-pub(crate) async fn call_number(
-    node: Arc<Node>,
-    invite: Message,
-    routes: Vec<Route>,
-    called: Called,
-    cancel: Cancel,
-    contact: mpsc::Sender<Letter>,
-) {
-    let count = routes.len();
-    for (nth, route) in routes.into_iter().enumerate() {
-        let invite = through(&invite, &route, nth);
-        let last = nth + 1 == count;
-        let trunk_id = route.trunk.trunk_id.clone();
-        match attempt(&node, invite, route, last, &called, &cancel, &contact).await {
-            Attempt::Over => return,
-            Attempt::Next => info!(%called, %trunk_id, "a trunk did not take a call: the next one is tried"),
+/// A call to a number outside.
+pub(crate) struct CallThrough {
+    pub node: Arc<Node>,
+    pub called: Called,
+    pub cancel: Cancel,
+    pub contact: mpsc::Sender<Letter>,
+}
+
+impl CallThrough {
+    /// Calls the number, and tells the contact. `invite` is the request for the first route. A trunk with several servers is tried at
+    /// each of them.
+    pub async fn run(self, invite: Message, routes: Vec<Route>) {
+        let mut number = 1;
+        let mut routes = routes.into_iter().peekable();
+        while let Some(route) = routes.next() {
+            // A trunk that is not found is tried all the same, so that the log says why.
+            let servers = self.servers(&route).await;
+            let mut servers = servers.into_iter().peekable();
+            while let Some(server) = servers.next() {
+                let invite = through(&invite, &route, number);
+                // An attempt has up to two requests: one without and one with credentials.
+                number += 2;
+                let other_server = servers.peek().is_some();
+                let last = !other_server && routes.peek().is_none();
+                match self.attempt(invite, &route, server, (last, other_server)).await {
+                    Attempt::Over => return,
+                    Attempt::Next => {
+                        let trunk_id = &route.trunk.trunk_id;
+                        info!(called = %self.called, %trunk_id, "a trunk did not take a call: the next one is tried");
+                    }
+                }
+            }
+        }
+    }
+
+    /// The servers of a trunk, that which answered last first.
+    async fn servers(&self, route: &Route) -> Vec<Option<Peer>> {
+        let Ok(mut servers) = self.node.stack.ways(&route.uri).await else { return vec![None] };
+        let answered = lock(&self.node.trunks).peer(&route.trunk.trunk_id).cloned();
+        servers.sort_by_key(|server| Some(server) != answered.as_ref());
+        servers.into_iter().map(Some).collect()
+    }
+
+    /// `last` when no other way is left, and whether the trunk has another server.
+    async fn attempt(
+        &self,
+        invite: Message,
+        route: &Route,
+        peer: Option<Peer>,
+        (last, other_server): (bool, bool),
+    ) -> Attempt {
+        let Self { node, called, cancel, contact } = self;
+        let (outbox, mut signals) = mpsc::channel(16);
+        let (own, account) = (Cancel::default(), node.account(&route.trunk));
+        let callee = Callee { uri: route.uri.clone(), peer, account };
+        tokio::spawn(call_phone(Arc::clone(node), invite, callee, called.clone(), own.clone(), outbox));
+        let mut patient_until = Some(node.now() + PATIENCE);
+        let (mut cancelled, trunk_id) = (false, &route.trunk.trunk_id);
+        loop {
+            let letter = tokio::select! {
+                biased;
+                () = cancel.cancelled(), if !cancelled => {
+                    cancelled = true;
+                    own.cancel(cancel.reason());
+                    continue;
+                }
+                letter = signals.recv() => letter,
+                () = node.platform.clock.sleep_until(patient_until) => {
+                    if !other_server {
+                        lock(&node.trunks).heard(trunk_id, false);
+                    }
+                    // A late answer is hung up on.
+                    own.cancel(None);
+                    None
+                }
+            };
+            let Some(Letter::Phone { signal, at, .. }) = letter else {
+                if !last && !cancelled {
+                    return Attempt::Next;
+                }
+                let signal = if cancelled { PhoneSignal::Gone } else { PhoneSignal::Unreachable };
+                let _ = contact.send(Letter::Phone { called: called.clone(), signal, at: node.now() }).await;
+                return Attempt::Over;
+            };
+            let (passes, over) = match &signal {
+                PhoneSignal::Trying => {
+                    patient_until = None;
+                    lock(&node.trunks).heard(trunk_id, true);
+                    continue;
+                }
+                PhoneSignal::Alerting | PhoneSignal::Early(_) => (false, false),
+                PhoneSignal::Unreachable => (true, true),
+                // The trunk itself failed, and not the number (RFC 3261 §21.5).
+                PhoneSignal::Refused(status) => (matches!(status, 500 | 502..=504), true),
+                PhoneSignal::Answered { .. } | PhoneSignal::Gone => (false, true),
+            };
+            if passes && !last && !cancelled {
+                return Attempt::Next;
+            }
+            // When the contact is over, `call_phone` hangs up: nobody takes the signal out of the closed channel.
+            if let Err(unsent) = contact.send(Letter::Phone { called: called.clone(), signal, at }).await
+                && let Letter::Phone { signal: PhoneSignal::Answered { dialog, .. }, .. } = unsent.0
+            {
+                hang_up_late(node, *dialog).await;
+            }
+            if over {
+                return Attempt::Over;
+            }
         }
     }
 }
 
 /// The request for another trunk. It has the same Call-ID and tag, and the next CSeq.
-fn through(invite: &Message, route: &Route, nth: usize) -> Message {
+fn through(invite: &Message, route: &Route, number: u32) -> Message {
     let mut invite = invite.clone();
     if let Start::Request { uri, .. } = &mut invite.start {
         uri.clone_from(&route.uri);
     }
-    for (name, value) in &mut invite.headers {
-        match name.as_str() {
-            "From" => value.clone_from(&route.from),
-            "To" => *value = format!("<{}>", route.uri),
-            // An attempt has up to two requests: one without and one with credentials.
-            "CSeq" => *value = format!("{} INVITE", 2 * nth + 1),
-            _ => {}
-        }
+    invite.set("From", &route.from);
+    invite.set("Contact", &route.contact);
+    invite.set("To", format!("<{}>", route.uri));
+    invite.set("CSeq", format!("{number} INVITE"));
+    for (name, value) in &route.identity {
+        invite.push(name, value);
     }
+    invite.body = route.offer.clone().into_bytes();
     invite
-}
-
-async fn attempt(
-    node: &Arc<Node>,
-    invite: Message,
-    route: Route,
-    last: bool,
-    called: &Called,
-    cancel: &Cancel,
-    contact: &mpsc::Sender<Letter>,
-) -> Attempt {
-    let (outbox, mut signals) = mpsc::channel(16);
-    let (own, account) = (Cancel::default(), node.account(&route.trunk));
-    let call = call_phone(Arc::clone(node), invite, route.uri, called.clone(), own.clone(), outbox, account);
-    tokio::spawn(call);
-    let mut patient_until = Some(node.now() + PATIENCE);
-    let (mut cancelled, trunk_id) = (false, route.trunk.trunk_id);
-    loop {
-        let letter = tokio::select! {
-            biased;
-            () = cancel.cancelled(), if !cancelled => {
-                cancelled = true;
-                own.cancel(cancel.reason());
-                continue;
-            }
-            letter = signals.recv() => letter,
-            () = node.platform.clock.sleep_until(patient_until) => {
-                lock(&node.trunks).heard(&trunk_id, false);
-                // A late answer is hung up on.
-                own.cancel(None);
-                None
-            }
-        };
-        let Some(Letter::Phone { signal, at, .. }) = letter else {
-            if !last && !cancelled {
-                return Attempt::Next;
-            }
-            let signal = if cancelled { PhoneSignal::Gone } else { PhoneSignal::Unreachable };
-            let _ = contact.send(Letter::Phone { called: called.clone(), signal, at: node.now() }).await;
-            return Attempt::Over;
-        };
-        let (passes, over) = match &signal {
-            PhoneSignal::Trying => {
-                patient_until = None;
-                lock(&node.trunks).heard(&trunk_id, true);
-                continue;
-            }
-            PhoneSignal::Alerting | PhoneSignal::Early(_) => (false, false),
-            PhoneSignal::Unreachable => (true, true),
-            // The trunk itself failed, and not the number (RFC 3261 §21.5).
-            PhoneSignal::Refused(status) => (matches!(status, 500 | 502..=504), true),
-            PhoneSignal::Answered { .. } | PhoneSignal::Gone => (false, true),
-        };
-        if passes && !last && !cancelled {
-            return Attempt::Next;
-        }
-        // When the contact is over, `call_phone` hangs up: nobody takes the signal out of the closed channel.
-        if let Err(unsent) = contact.send(Letter::Phone { called: called.clone(), signal, at }).await
-            && let Letter::Phone { signal: PhoneSignal::Answered { dialog, .. }, .. } = unsent.0
-        {
-            crate::legs::hang_up_late(node, *dialog).await;
-        }
-        if over {
-            return Attempt::Over;
-        }
-    }
 }

@@ -10,10 +10,26 @@ use std::collections::{BTreeMap, BTreeSet};
 use trunkline_domain::facts::Trunk;
 use trunkline_domain::vocabulary::TrunkId;
 
-use crate::sip::stack::Peer;
+use crate::sip::stack::{Peer, Transport};
 
-pub(crate) use calling::{Route, call_number};
-pub(crate) use keeping::keep;
+pub(crate) use calling::{CallThrough, Route};
+pub(crate) use keeping::{keep, leave};
+
+/// The URI of a trunk, or of a number there. `sips:` in front of the address means TLS, as `;transport=tls` behind it does.
+/// The URI is `sip:` all the same, because many carriers take no other.
+///
+/// The transport is in capitals, as the transaction layer writes it: the answer to a password request must name the URI of the
+/// request (RFC 7616 §3.4.6).
+pub(crate) fn uri_at(user: &str, address: &str) -> String {
+    let at = if user.is_empty() { "" } else { "@" };
+    let secured = address.split_at_checked(5).filter(|(scheme, _)| scheme.eq_ignore_ascii_case("sips:"));
+    let (host, transport) = match secured {
+        Some((_, host)) => (host, Some("tls")),
+        None => address.split_once(";transport=").map_or((address, None), |(host, it)| (host, Some(it))),
+    };
+    let transport = transport.map(|it| format!(";transport={}", it.to_ascii_uppercase()));
+    format!("sip:{user}{at}{host}{}", transport.unwrap_or_default())
+}
 
 /// What a node knows of its trunks.
 #[derive(Default)]
@@ -21,8 +37,10 @@ pub(crate) struct Trunks {
     silent: BTreeSet<TrunkId>,
     /// Trunks that refuse the account's registration, with the reason.
     unregistered: BTreeMap<TrunkId, String>,
-    /// Where each trunk was found.
-    peers: BTreeMap<TrunkId, Peer>,
+    /// Where each trunk was found: the server that answered last comes first.
+    peers: BTreeMap<TrunkId, Vec<Peer>>,
+    /// Why a trunk cannot even be asked, for people.
+    unreached: BTreeMap<TrunkId, String>,
 }
 
 impl Trunks {
@@ -39,14 +57,35 @@ impl Trunks {
         }
     }
 
-    /// A trunk was found at this address.
-    pub fn found(&mut self, trunk_id: &TrunkId, peer: Peer) {
-        self.peers.insert(trunk_id.clone(), peer);
+    /// A trunk was found at these addresses.
+    pub fn found(&mut self, trunk_id: &TrunkId, peers: Vec<Peer>) {
+        self.unreached.remove(trunk_id);
+        self.peers.insert(trunk_id.clone(), peers);
+    }
+
+    /// A trunk has no address, or takes no connection. Returns whether that is news.
+    pub fn unreached(&mut self, trunk_id: &TrunkId, why: String) -> bool {
+        self.unreached.insert(trunk_id.clone(), why.clone()) != Some(why)
+    }
+
+    /// Where a trunk was found.
+    pub fn peer(&self, trunk_id: &TrunkId) -> Option<&Peer> {
+        self.peers.get(trunk_id)?.first()
+    }
+
+    /// The trunk at the address of a peer, if both are reached over TLS.
+    pub fn over_tls(&self, peer: &Peer) -> Option<Peer> {
+        let same = |it: &&Peer| {
+            it.address.ip() == peer.address.ip()
+                && (it.transport, peer.transport) == (Transport::Tls, Transport::Tls)
+        };
+        self.peers.values().flatten().find(same).cloned()
     }
 
     /// The trunk whose name was found at this address.
     pub fn at(&self, address: std::net::IpAddr) -> Option<&TrunkId> {
-        self.peers.iter().find(|(_, peer)| peer.address.ip() == address).map(|(trunk_id, _)| trunk_id)
+        let here = |peers: &Vec<Peer>| peers.iter().any(|peer| peer.address.ip() == address);
+        self.peers.iter().find(|(_, peers)| here(peers)).map(|(trunk_id, _)| trunk_id)
     }
 
     /// Forgets trunks that are no longer defined.
@@ -55,11 +94,15 @@ impl Trunks {
         self.silent.retain(there);
         self.unregistered.retain(|trunk_id, _| there(trunk_id));
         self.peers.retain(|trunk_id, _| there(trunk_id));
+        self.unreached.retain(|trunk_id, _| there(trunk_id));
     }
 
     /// What is wrong with the trunks, for people. `None` when all of them answer.
     pub fn remark(&self) -> Option<String> {
-        let silent = self.silent.iter().map(|trunk_id| format!("{trunk_id} does not answer"));
+        let silent = self.silent.iter().map(|trunk_id| match self.unreached.get(trunk_id) {
+            Some(why) => format!("{trunk_id} cannot be reached: {why}"),
+            None => format!("{trunk_id} does not answer"),
+        });
         let refused =
             self.unregistered.iter().map(|(trunk_id, why)| format!("{trunk_id} is not registered: {why}"));
         let all: Vec<String> = silent.chain(refused).collect();
@@ -117,6 +160,47 @@ mod tests {
         assert_eq!(known.remark().as_deref(), Some("trk_three does not answer"));
         known.heard(&trunks[2].trunk_id, true);
         assert_eq!(known.remark(), None);
+    }
+
+    #[test]
+    fn a_trunk_s_address_says_how_it_is_reached() {
+        for (address, expected) in [
+            ("sip.example.net", "sip:7@sip.example.net"),
+            ("192.0.2.1:5070;transport=tcp", "sip:7@192.0.2.1:5070;transport=TCP"),
+            ("sips:sip.example.net:5061", "sip:7@sip.example.net:5061;transport=TLS"),
+            ("[::1]", "sip:7@[::1]"),
+        ] {
+            assert_eq!(uri_at("7", address), expected);
+        }
+        assert_eq!(uri_at("", "sips:[::1]"), "sip:[::1];transport=TLS");
+    }
+
+    #[test]
+    fn a_trunk_that_cannot_be_asked_is_reported_with_the_reason_until_it_is_found() {
+        let one = trunk("one", 1).trunk_id;
+        let mut known = Trunks::default();
+        known.heard(&one, false);
+        assert!(
+            known.unreached(&one, "no route".to_owned()) && !known.unreached(&one, "no route".to_owned())
+        );
+        assert_eq!(known.remark().as_deref(), Some("trk_one cannot be reached: no route"));
+        known.found(&one, vec![Peer::new("192.0.2.1:5060".parse().unwrap(), Transport::Udp)]);
+        assert_eq!(known.remark().as_deref(), Some("trk_one does not answer"));
+    }
+
+    #[test]
+    fn a_carrier_that_closed_its_connection_is_reached_by_the_name_of_its_trunk() {
+        let came_from = Peer::new("192.0.2.1:40000".parse().unwrap(), Transport::Tls);
+        let found = |transport| {
+            let name = Some(std::sync::Arc::from("sip.example.net"));
+            let trunk_peer = Peer { address: "192.0.2.1:5061".parse().unwrap(), transport, name };
+            let mut known = Trunks::default();
+            let other = Peer::new("192.0.2.7:5060".parse().unwrap(), Transport::Udp);
+            known.found(&trunk("one", 1).trunk_id, vec![other, trunk_peer]);
+            known.over_tls(&came_from).map(|peer| (peer.address.port(), peer.name.unwrap().to_string()))
+        };
+        assert_eq!(found(Transport::Tls), Some((5061, "sip.example.net".to_owned())));
+        assert_eq!(found(Transport::Tcp), None);
     }
 
     #[test]

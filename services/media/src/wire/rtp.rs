@@ -57,19 +57,8 @@ impl<'a> Packet<'a> {
     /// # Errors
     /// When it is not a whole RTP packet of version 2 with a payload.
     pub fn parse(datagram: &'a [u8]) -> Result<Self, RtpError> {
+        let start = payload_start(datagram)?;
         let header: &[u8; HEADER_LEN] = datagram.first_chunk().ok_or(RtpError::Short)?;
-        if header[0] >> 6 != 2 {
-            return Err(RtpError::Version);
-        }
-        if (192..=223).contains(&header[1]) {
-            return Err(RtpError::Rtcp);
-        }
-        let mut start = HEADER_LEN + usize::from(header[0] & 0x0f) * 4;
-        if header[0] & 0x10 != 0 {
-            // RFC 3550 §5.3.1: 16 bits of profile, then the number of 32-bit words that follow.
-            let length = datagram.get(start + 2..start + 4).ok_or(RtpError::Short)?;
-            start += 4 + usize::from(u16::from_be_bytes([length[0], length[1]])) * 4;
-        }
         let mut payload = datagram.get(start..).ok_or(RtpError::Short)?;
         if header[0] & 0x20 != 0 {
             let count = usize::from(*payload.last().ok_or(RtpError::Padding)?);
@@ -90,6 +79,27 @@ impl<'a> Packet<'a> {
         };
         Ok(Self { header, payload, payload_start: start })
     }
+}
+
+/// Where the payload of a packet begins, padding not checked. It may lie behind the end of the datagram.
+///
+/// # Errors
+/// When the datagram has no whole header of version 2, or is RTCP.
+pub fn payload_start(datagram: &[u8]) -> Result<usize, RtpError> {
+    let header: &[u8; HEADER_LEN] = datagram.first_chunk().ok_or(RtpError::Short)?;
+    if header[0] >> 6 != 2 {
+        return Err(RtpError::Version);
+    }
+    if (192..=223).contains(&header[1]) {
+        return Err(RtpError::Rtcp);
+    }
+    let mut start = HEADER_LEN + usize::from(header[0] & 0x0f) * 4;
+    if header[0] & 0x10 != 0 {
+        // RFC 3550 §5.3.1: 16 bits of profile, then the number of 32-bit words that follow.
+        let length = datagram.get(start + 2..start + 4).ok_or(RtpError::Short)?;
+        start += 4 + usize::from(u16::from_be_bytes([length[0], length[1]])) * 4;
+    }
+    Ok(start)
 }
 
 impl Header {

@@ -1,4 +1,5 @@
-//! Session descriptions (RFC 8866), and offer and answer (RFC 3264), for one stream of G.711 with telephone-event.
+//! Session descriptions (RFC 8866), and offer and answer (RFC 3264), for one stream of G.711 with telephone-event. The
+//! stream is plain RTP, or SRTP with the keys in the description (RFC 4568).
 //!
 //! Lines that media does not need are skipped. Our descriptions contain only our own values, and the media lines that
 //! an answer must repeat (RFC 3264 §6). So no attribute of one leg reaches the other leg.
@@ -13,6 +14,7 @@ use std::net::{IpAddr, SocketAddr};
 pub use model::{Direction, Host, Media, SdpError, Session, parse};
 
 use super::Codec;
+use super::sdes::{Crypto, Key, Keys, Suite};
 
 /// The payload type of telephone-event (RFC 4733) in our offers.
 pub const TELEPHONE_EVENT: u8 = 101;
@@ -30,6 +32,21 @@ pub struct Local<'a> {
     pub direction: Direction,
     /// Our codecs, best first. Not empty.
     pub codecs: &'a [Codec],
+    /// Our key for each suite, best first.
+    pub keys: &'a [Key],
+    /// How our offers are sent. Our answers are as the other side's offer is.
+    pub profile: Profile,
+}
+
+/// How the streams that we offer are sent.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Profile {
+    /// As RTP: `RTP/AVP`.
+    Plain,
+    /// As SRTP: `RTP/SAVP`.
+    Secured,
+    /// One peer was offered RTP and another one SRTP, and either may answer.
+    Either,
 }
 
 /// What both sides have agreed on.
@@ -45,6 +62,8 @@ pub struct Agreed {
     pub telephone_event: Option<u8>,
     /// Whether we may send and receive.
     pub direction: Direction,
+    /// The keys of both sides. `None` for plain RTP.
+    pub keys: Option<Keys>,
 }
 
 impl Agreed {
@@ -67,10 +86,12 @@ pub struct Audio {
     pub telephone_event: Option<u8>,
     /// Whether the other side sends and receives.
     pub direction: Direction,
+    /// The other side's keys, in its order. Empty for plain RTP, and only then.
+    pub crypto: Vec<Crypto>,
 }
 
 impl Audio {
-    /// The first audio stream over RTP/AVP that has an address, a port and one of our codecs.
+    /// The first audio stream over RTP or SRTP that has an address, a port and one of our codecs.
     ///
     /// # Errors
     /// When there is none. The reason is about the last stream.
@@ -89,9 +110,17 @@ impl Audio {
 
     fn of_media(session: &Session, index: usize, media: &Media) -> Result<Self, SdpError> {
         let refuse = |reason: String| Err(SdpError { line: media.line, reason });
-        if media.protocol != "RTP/AVP" {
-            return refuse(format!("audio over `{}` is not supported, only RTP/AVP", media.protocol));
-        }
+        let crypto = match media.protocol.as_str() {
+            "RTP/AVP" => Vec::new(),
+            "RTP/SAVP" if media.crypto.is_empty() => {
+                let suites = Suite::ALL.map(Suite::name).join(" or ");
+                return refuse(format!("SRTP needs an a=crypto line with {suites}"));
+            }
+            "RTP/SAVP" => media.crypto.clone(),
+            other => {
+                return refuse(format!("audio over `{other}` is not supported, only RTP/AVP and RTP/SAVP"));
+            }
+        };
         let ip = match media.connection.as_ref().or(session.connection.as_ref()) {
             Some(Host::Ip(ip)) if !ip.is_multicast() => *ip,
             Some(Host::Ip(ip)) => return refuse(format!("the audio's address {ip} is a multicast address")),
@@ -114,6 +143,7 @@ impl Audio {
             codecs,
             telephone_event,
             direction: media.direction.unwrap_or(session.direction),
+            crypto,
         })
     }
 }
@@ -138,7 +168,9 @@ fn codec_of(media: &Media, format: &str) -> Option<(Codec, u8)> {
 pub fn offer(local: &Local<'_>) -> String {
     let mut text = head(local);
     let codecs: Vec<(Codec, u8)> = local.codecs.iter().map(|codec| (*codec, codec.payload_type())).collect();
-    write_audio(&mut text, local.address.port(), &codecs, Some(TELEPHONE_EVENT), local.direction);
+    let keys = if local.profile == Profile::Plain { &[] } else { local.keys };
+    let crypto: Vec<Crypto> = (1..).zip(keys).map(|(tag, key)| Crypto { tag, key: *key }).collect();
+    write_audio(&mut text, local, &codecs, Some(TELEPHONE_EVENT), local.direction, &crypto);
     text
 }
 
@@ -154,28 +186,32 @@ pub fn answer(offer: &Session, local: &Local<'_>) -> Result<(String, Agreed), Sd
         return Err(SdpError::new(line, "none of its codecs is one of ours"));
     };
     let direction = local.direction.and(audio.direction.reversed());
+    let ours = |theirs: &Crypto| {
+        let ours = *local.keys.iter().find(|key| key.suite == theirs.key.suite)?;
+        Some((Crypto { tag: theirs.tag, key: ours }, Keys { ours, theirs: theirs.key }))
+    };
+    let (crypto, keys) = audio.crypto.iter().find_map(ours).unzip();
+    if !audio.crypto.is_empty() && keys.is_none() {
+        let line = offer.media.get(audio.index).map_or(0, |media| media.line);
+        return Err(SdpError::new(line, "none of its a=crypto lines has one of our suites"));
+    }
     let mut text = head(local);
     for (index, media) in offer.media.iter().enumerate() {
         if index == audio.index {
-            write_audio(
-                &mut text,
-                local.address.port(),
-                &[(codec, payload_type)],
-                audio.telephone_event,
-                direction,
-            );
+            let codec = [(codec, payload_type)];
+            write_audio(&mut text, local, &codec, audio.telephone_event, direction, crypto.as_slice());
         } else {
             let _ = write!(text, "m={} 0 {} {}\r\n", media.kind, media.protocol, media.formats.join(" "));
         }
     }
     let telephone_event = audio.telephone_event;
-    Ok((text, Agreed { remote: audio.address, codec, payload_type, telephone_event, direction }))
+    Ok((text, Agreed { remote: audio.address, codec, payload_type, telephone_event, direction, keys }))
 }
 
 /// What the other side's answer to our offer agreed to.
 ///
 /// # Errors
-/// When the other side refused the stream, or answered with a codec that we did not offer.
+/// When the other side refused the stream, or answered with a codec or an encryption that we did not offer.
 pub fn accept(answer: &Session, local: &Local<'_>) -> Result<Agreed, SdpError> {
     let audio = Audio::of(answer)?;
     let chosen = audio.codecs.iter().find(|(codec, _)| local.codecs.contains(codec));
@@ -183,12 +219,31 @@ pub fn accept(answer: &Session, local: &Local<'_>) -> Result<Agreed, SdpError> {
         let line = answer.media.get(audio.index).map_or(0, |media| media.line);
         return Err(SdpError::new(line, "the answer has no codec of the offer"));
     };
+    let line = answer.media.get(audio.index).map_or(0, |media| media.line);
+    let keys = match (audio.crypto.first(), local.profile) {
+        (None, Profile::Plain | Profile::Either) => None,
+        (None, Profile::Secured) => {
+            return Err(SdpError::new(line, "the answer is RTP, and SRTP was offered"));
+        }
+        (Some(_), Profile::Plain) => {
+            return Err(SdpError::new(line, "the answer is SRTP, and RTP was offered"));
+        }
+        (Some(theirs), Profile::Secured | Profile::Either) => {
+            let ours =
+                (1..).zip(local.keys).find(|(tag, key)| (*tag, key.suite) == (theirs.tag, theirs.key.suite));
+            let Some((_, ours)) = ours else {
+                return Err(SdpError::new(line, "the answer has no a=crypto line of the offer"));
+            };
+            Some(Keys { ours: *ours, theirs: theirs.key })
+        }
+    };
     Ok(Agreed {
         remote: audio.address,
         codec,
         payload_type,
         telephone_event: audio.telephone_event,
         direction: local.direction.and(audio.direction.reversed()),
+        keys,
     })
 }
 
@@ -203,13 +258,15 @@ fn head(local: &Local<'_>) -> String {
 
 fn write_audio(
     text: &mut String,
-    port: u16,
+    local: &Local<'_>,
     codecs: &[(Codec, u8)],
     telephone_event: Option<u8>,
     direction: Direction,
+    crypto: &[Crypto],
 ) {
+    let (port, profile) = (local.address.port(), if crypto.is_empty() { "RTP/AVP" } else { "RTP/SAVP" });
     // Writing into a String cannot fail.
-    let _ = write!(text, "m=audio {port} RTP/AVP");
+    let _ = write!(text, "m=audio {port} {profile}");
     for payload_type in codecs.iter().map(|(_, payload_type)| *payload_type).chain(telephone_event) {
         let _ = write!(text, " {payload_type}");
     }
@@ -221,5 +278,6 @@ fn write_audio(
         let _ = write!(text, "a=rtpmap:{payload_type} telephone-event/8000\r\n");
         let _ = write!(text, "a=fmtp:{payload_type} 0-15\r\n");
     }
+    crypto.iter().for_each(|crypto| text.push_str(&crypto.line()));
     let _ = write!(text, "a=ptime:20\r\na={}\r\n", direction.as_str());
 }

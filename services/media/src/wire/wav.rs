@@ -2,6 +2,10 @@
 
 use super::Codec;
 use super::g711::CLOCK_HZ;
+use super::resample::at_8_khz;
+
+/// The highest rate of a file.
+const RATE_MAX: u32 = 192_000;
 
 /// Why a file cannot be played.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
@@ -16,14 +20,14 @@ pub enum WavError {
     #[error("it has no `{0}` chunk")]
     Missing(&'static str),
     /// The file has a format that media does not play.
-    #[error("it has {0}; expected PCM of 16 bits, µ-law or A-law, mono, 8000 Hz")]
+    #[error("it has {0}; expected PCM of 16 bits, µ-law or A-law, one or two channels, 8 to 192 kHz")]
     Unsupported(String),
 }
 
 /// Reads a file as linear 16-bit samples at 8 kHz.
 ///
-/// Accepts the format tags 1 (PCM, 16 bits), 6 (A-law), 7 (µ-law) and 0xFFFE (extensible, with one of these), mono,
-/// at 8000 Hz.
+/// Accepts the format tags 1 (PCM, 16 bits), 6 (A-law), 7 (µ-law) and 0xFFFE (extensible, with one of these). Two channels are
+/// mixed.
 ///
 /// # Errors
 /// When the file is not a WAV file, is cut, or has another format.
@@ -51,9 +55,16 @@ pub fn samples(file: &[u8]) -> Result<Vec<i16>, WavError> {
 }
 
 #[derive(Clone, Copy)]
-enum Format {
+enum Coding {
     Pcm16,
     G711(Codec),
+}
+
+#[derive(Clone, Copy)]
+struct Format {
+    coding: Coding,
+    stereo: bool,
+    rate: u32,
 }
 
 impl Format {
@@ -67,22 +78,30 @@ impl Format {
             0xfffe => field(24)?, // the GUID of the sub-format begins with the plain tag
             tag => tag,
         };
-        if channels != 1 || rate != CLOCK_HZ {
+        if !(1..=2).contains(&channels) || !(CLOCK_HZ..=RATE_MAX).contains(&rate) {
             let plural = if channels == 1 { "" } else { "s" };
             return Err(WavError::Unsupported(format!("{channels} channel{plural} at {rate} Hz")));
         }
-        match (tag, bits) {
-            (1, 16) => Ok(Self::Pcm16),
-            (6, 8) => Ok(Self::G711(Codec::Pcma)),
-            (7, 8) => Ok(Self::G711(Codec::Pcmu)),
-            (tag, bits) => Err(WavError::Unsupported(format!("format {tag} with {bits} bits"))),
-        }
+        let coding = match (tag, bits) {
+            (1, 16) => Coding::Pcm16,
+            (6, 8) => Coding::G711(Codec::Pcma),
+            (7, 8) => Coding::G711(Codec::Pcmu),
+            (tag, bits) => return Err(WavError::Unsupported(format!("format {tag} with {bits} bits"))),
+        };
+        Ok(Self { coding, stereo: channels == 2, rate })
     }
 
     fn decode(self, data: &[u8]) -> Vec<i16> {
-        match self {
-            Self::Pcm16 => data.chunks_exact(2).map(|b| i16::from_le_bytes([b[0], b[1]])).collect(),
-            Self::G711(codec) => data.iter().map(|code| codec.decode(*code)).collect(),
+        let samples: Vec<i16> = match self.coding {
+            Coding::Pcm16 => data.chunks_exact(2).map(|b| i16::from_le_bytes([b[0], b[1]])).collect(),
+            Coding::G711(codec) => data.iter().map(|code| codec.decode(*code)).collect(),
+        };
+        match self.stereo {
+            false => at_8_khz(&samples, self.rate),
+            true => {
+                let mixed = samples.chunks_exact(2).map(|both| both[0].midpoint(both[1]));
+                at_8_khz(&mixed.collect::<Vec<_>>(), self.rate)
+            }
         }
     }
 }
@@ -222,20 +241,28 @@ mod tests {
             ("cut data", cut()[..58].to_vec(), Err("the file ends within its `data` chunk")),
             ("no data", cut()[..50].to_vec(), Err("it has no `data` chunk")),
             ("no format", b"RIFF\0\0\0\0WAVEdata\0\0\0\0".to_vec(), Err("it has no `fmt ` chunk")),
+            ("stereo", file(1, 2, 8_000, 16, &[4, 0, 8, 0, 1, 0, 1, 0]), Ok(vec![6, 1])),
+            ("16 kHz", file(1, 1, 16_000, 16, &[0; 8]), Ok(vec![0, 0])),
             (
-                "stereo",
-                file(1, 2, 8_000, 16, &[]),
-                Err("it has 2 channels at 8000 Hz; expected PCM of 16 bits, µ-law or A-law, mono, 8000 Hz"),
+                "surround",
+                file(1, 6, 48_000, 16, &[]),
+                Err(
+                    "it has 6 channels at 48000 Hz; expected PCM of 16 bits, µ-law or A-law, one or two channels, 8 to 192 kHz",
+                ),
             ),
             (
-                "44.1 kHz",
-                file(1, 1, 44_100, 16, &[]),
-                Err("it has 1 channel at 44100 Hz; expected PCM of 16 bits, µ-law or A-law, mono, 8000 Hz"),
+                "slow",
+                file(1, 1, 4_000, 16, &[]),
+                Err(
+                    "it has 1 channel at 4000 Hz; expected PCM of 16 bits, µ-law or A-law, one or two channels, 8 to 192 kHz",
+                ),
             ),
             (
                 "GSM",
                 file(49, 1, 8_000, 0, &[]),
-                Err("it has format 49 with 0 bits; expected PCM of 16 bits, µ-law or A-law, mono, 8000 Hz"),
+                Err(
+                    "it has format 49 with 0 bits; expected PCM of 16 bits, µ-law or A-law, one or two channels, 8 to 192 kHz",
+                ),
             ),
         ] {
             let got = samples(&file).map_err(|error| error.to_string());

@@ -176,7 +176,14 @@ async fn a_caller_without_a_number_hears_that_it_cannot_be_called_back() {
     define_callback(&world, &carrier).await;
     let node = world.start(world.config()).await;
     let (mut caller, mut rtp) = (Ua::new(node.sip).await, Rtp::new());
-    let (invite, ok) = caller.call_with("anonymous", BACK, "withheld", rtp.sdp()).await;
+    // The carrier knows the number, and the caller withholds it.
+    let mut invite = caller.invite("anonymous", BACK, "withheld").with("Privacy", "id");
+    invite.push("P-Asserted-Identity", format!("<sip:+{CALLER}@carrier.test>"));
+    invite.body = rtp.sdp();
+    caller.send(&invite).await;
+    let ok = caller.answer(Method::Invite).await;
+    let ack = caller.inside(Method::Ack, &invite, &ok, 1);
+    caller.send(&ack).await;
     rtp.to(&ok);
     visit(&world, 1).await;
     rtp.press("2".parse().unwrap());
@@ -189,6 +196,7 @@ async fn a_caller_without_a_number_hears_that_it_cannot_be_called_back() {
     let facts = world.ended(1).await;
     assert_eq!(causes(&facts), [ContactEndCause::Abandoned]);
     assert!(!names(&facts).contains(&"CallbackPromised"));
+    assert!(!format!("{facts:?}").contains(CALLER));
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]

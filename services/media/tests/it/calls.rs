@@ -368,7 +368,7 @@ async fn a_hold_is_answered_and_is_a_fact_and_agent_state_hears_of_it_in_order()
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn a_restarted_node_ends_what_it_had_lost_once() {
+async fn a_restarted_node_ends_once_a_call_whose_caller_has_left() {
     let world = World::new().await;
     let node = world.start(world.config()).await;
     let mut caller = Ua::new(node.sip).await;
@@ -377,8 +377,14 @@ async fn a_restarted_node_ends_what_it_had_lost_once() {
     // As when the process is killed: the node sends and writes nothing more.
     node.served.abort();
     let _ = node.served.await;
-    for _ in 0..2 {
+    for left in [false, true] {
         let again = world.start(world.config()).await;
+        if !left {
+            let invite = caller.request(Method::Invite).await;
+            caller.peer = again.sip;
+            caller.respond(&invite, 481, false).await;
+            world.ended(1).await;
+        }
         again.shutdown.begin();
         again.served.await.unwrap().unwrap();
     }

@@ -115,6 +115,39 @@ impl Centre {
         answers(&mut self.node, &self.contact_id, ben, "ben", self.offers, visit).await
     }
 
+    /// Anna's phone calls another person, with its password.
+    async fn second_call(&mut self, to: &str, sound: &Rtp) -> Message {
+        // Media finds the caller of a phone by its agent's reservation.
+        let reserved = samples::Call {
+            offer_id: id("ofr_1"),
+            contact_id: self.contact_id.clone(),
+            agent_id: id("agt_anna"),
+            ..samples::call("anna")
+        };
+        self.world.agent_state.tell(reserved.reserved()).await;
+        let ua = &mut self.anna.ua;
+        let mut invite = ua.invite("anna", to, "second-call");
+        invite.body = sound.sdp();
+        ua.send(&invite).await;
+        let challenged = ua.answer(Method::Invite).await;
+        assert_eq!(challenged.status(), Some(401), "a phone gives its password");
+        let uri = invite.uri().unwrap().to_owned();
+        // Without its ACK the refusal comes again, and would be taken for the answer to the next INVITE.
+        let ack = Message::request(Method::Ack, uri.clone())
+            .with("Via", invite.value("via").unwrap())
+            .with("Max-Forwards", "70")
+            .with("From", invite.value("from").unwrap())
+            .with("To", challenged.value("to").unwrap())
+            .with("Call-ID", invite.call_id())
+            .with("CSeq", "1 ACK");
+        ua.send(&ack).await;
+        invite.set("CSeq", "2 INVITE");
+        invite.set("Via", ua.via());
+        let invite = invite.with("Authorization", credentials(&challenged, &uri));
+        ua.send(&invite).await;
+        invite
+    }
+
     fn transfer(&self) -> TransferCallRequest {
         let (contact_id, agent_id) = (self.contact_id.to_string(), "agt_anna".to_owned());
         TransferCallRequest { contact_id, agent_id, ..TransferCallRequest::default() }
@@ -153,6 +186,17 @@ impl Centre {
             ResumeCallRequest { contact_id: self.contact_id.to_string(), agent_id: "agt_anna".to_owned() };
         self.node.calls.resume_call(resume).await.unwrap();
         ben
+    }
+
+    /// Anna's phone holds the caller, or retrieves it.
+    async fn anna_holds(&mut self, direction: &str, cseq: u32) {
+        let sdp = [self.anna.sound.sdp(), format!("a={direction}\r\n").into_bytes()].concat();
+        let invite = self.anna.ua.inside_called(Method::Invite, &self.anna.ringing, cseq);
+        self.anna.ua.send(&invite.with_body("application/sdp", sdp)).await;
+        let ok = self.anna.ua.answer(Method::Invite).await;
+        assert_eq!(ok.status(), Some(200));
+        let ack = self.anna.ua.inside_called(Method::Ack, &self.anna.ringing, cseq);
+        self.anna.ua.send(&ack).await;
     }
 
     async fn ends(mut self, names_behind: &[&str]) {
@@ -297,40 +341,9 @@ fn refer(desk: &mut Desk, cseq: u32, to: &str) -> Message {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_phone_calls_a_colleague_and_hands_the_caller_on_with_replaces() {
     let mut centre = Centre::new().await;
-    // Media finds the caller of a phone by its agent's reservation.
-    let reserved = samples::Call {
-        offer_id: id("ofr_1"),
-        contact_id: centre.contact_id.clone(),
-        agent_id: id("agt_anna"),
-        ..samples::call("anna")
-    };
-    centre.world.agent_state.tell(reserved.reserved()).await;
     let ben = centre.known_ben().await;
     let mut second = Rtp::new();
-    let mut invite = centre.anna.ua.invite("anna", "ben", "second-call");
-    invite.body = second.sdp();
-    centre.anna.ua.send(&invite).await;
-    let challenged = centre.anna.ua.answer(Method::Invite).await;
-    assert_eq!(challenged.status(), Some(401), "a phone gives its password");
-    let uri = invite.uri().unwrap().to_owned();
-    // Without its ACK the refusal comes again, and would be taken for the answer to the next INVITE.
-    let ack = Message::request(Method::Ack, uri.clone())
-        .with("Via", invite.value("via").unwrap())
-        .with("Max-Forwards", "70")
-        .with("From", invite.value("from").unwrap())
-        .with("To", challenged.value("to").unwrap())
-        .with("Call-ID", invite.call_id())
-        .with("CSeq", "1 ACK");
-    centre.anna.ua.send(&ack).await;
-    for (name, value) in &mut invite.headers {
-        match name.as_str() {
-            "CSeq" => *value = "2 INVITE".to_owned(),
-            "Via" => *value = centre.anna.ua.via(),
-            _ => {}
-        }
-    }
-    let invite = invite.with("Authorization", credentials(&challenged, &uri));
-    centre.anna.ua.send(&invite).await;
+    let invite = centre.second_call("ben", &second).await;
     let asked =
         |it: &Recorded<ContactFact>| matches!(&it.fact, ContactFact::ConsultationRequested { visit: 3, .. });
     centre.world.facts_until("another request for Ben", |facts| facts.iter().any(asked)).await;
@@ -342,10 +355,20 @@ async fn a_phone_calls_a_colleague_and_hands_the_caller_on_with_replaces() {
     second.to(&ok);
     assert!(second.reaches(&ben.sound, ANNA) && ben.sound.reaches(&second, OTHER));
 
+    // She goes back to the caller, and to Ben again. Her phone holds the other line each time.
+    centre.anna_holds("sendonly", 1).await;
+    centre.anna_holds("sendrecv", 2).await;
+    assert!(
+        centre.sound.reaches(&centre.anna.sound, CALLER) && centre.anna.sound.reaches(&centre.sound, ANNA)
+    );
+    centre.anna_holds("sendonly", 3).await;
+    assert!(second.reaches(&ben.sound, ANNA) && ben.sound.reaches(&second, OTHER));
+    assert!(!centre.sound.reaches_at_once(&centre.anna.sound, CALLER), "the caller hears music");
+
     let (to_tag, from_tag) = (ok.to_tag().unwrap(), invite.from_tag().unwrap());
     let replaces =
         format!("<sip:ben@trunkline?Replaces=second-call%3Bto-tag%3D{to_tag}%3Bfrom-tag%3D{from_tag}>");
-    let request = refer(&mut centre.anna, 1, &replaces);
+    let request = refer(&mut centre.anna, 4, &replaces);
     centre.anna.ua.send(&request).await;
     assert_eq!(centre.anna.ua.answer(Method::Refer).await.status(), Some(202));
     let told = centre.anna.ua.until(|it| it.body.starts_with(b"SIP/2.0 200")).await;
@@ -375,4 +398,27 @@ async fn a_phone_hands_the_caller_on_to_a_queue_and_hears_why_it_cannot() {
     centre.world.facts_until("another queue", |facts| facts.iter().any(there)).await;
     centre.caller.bye(&centre.invite, &centre.ok).await;
     centre.world.ended(1).await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_phone_hears_the_carriers_announcement_on_its_second_line_and_why_the_call_failed() {
+    let mut centre = Centre::new().await;
+    let mut second = Rtp::new();
+    centre.second_call("+49307770", &second).await;
+    let called = centre.carrier.request(Method::Invite).await;
+    let mut announcement = Rtp::new();
+    let contact = format!("<{}>", centre.carrier.uri("phone"));
+    let progress = Message::response(&called, 183, "phone").with("Contact", contact);
+    centre.carrier.send(&progress.with_body("application/sdp", announcement.sdp())).await;
+    announcement.to(&called);
+    let told = centre.anna.ua.until(|it| it.status() == Some(183)).await;
+    second.to(&told);
+    assert!(announcement.reaches(&second, OTHER));
+    centre.carrier.respond(&called, 486, false).await;
+    assert_eq!(centre.anna.ua.answer(Method::Invite).await.status(), Some(486));
+    assert!(
+        centre.sound.reaches(&centre.anna.sound, CALLER) && centre.anna.sound.reaches(&centre.sound, ANNA)
+    );
+    centre.node.shutdown.begin();
+    centre.node.served.await.unwrap().unwrap();
 }

@@ -3,6 +3,7 @@
 use crate::recordings::{ANNA, CALLER, Talk};
 use crate::support;
 
+use support::phone::offer;
 use support::rtp::Rtp;
 use support::ua::Ua;
 use support::*;
@@ -11,7 +12,9 @@ use trunkline_domain::facts::*;
 use trunkline_domain::vocabulary::*;
 use trunkline_media::sip::message::{Message, Method};
 use trunkline_proto::contacts::v1::Listening as Heard;
-use trunkline_proto::media::v1::{ListenToCallRequest, TransferCallRequest};
+use trunkline_proto::media::v1::{
+    ListenToCallRequest, OfferContactRequest, TakeOverCallRequest, TransferCallRequest,
+};
 
 const VERA: u8 = 0x59;
 
@@ -90,4 +93,49 @@ async fn a_supervisor_listens_whispers_and_joins_and_each_is_a_fact() {
     let facts = talk.hang_up().await;
     let listening: Vec<_> = facts.into_iter().filter(|name| name.starts_with("Listening")).collect();
     assert_eq!(listening, ["ListeningBegan", "ListeningBegan", "ListeningBegan", "ListeningEnded"]);
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_supervisor_that_listens_takes_the_caller_over_without_another_ring() {
+    let mut talk = Talk::new(RecordingRule::Never).await;
+    let (ua, ringing, mut vera) = vera_listens(&mut talk).await;
+    let take = |agent_id: &str| TakeOverCallRequest {
+        contact_id: talk.contact_id.to_string(),
+        agent_id: agent_id.to_owned(),
+    };
+    let (theirs, hers) = (take("agt_anna"), take("agt_vera"));
+    let refused = talk.node.calls.take_over_call(theirs).await.unwrap_err();
+    assert!(refused.message().contains("is with this agent"), "{refused}");
+    talk.node.calls.take_over_call(hers.clone()).await.unwrap();
+    let asked = talk.world.fact("ConsultationRequested").await.fact;
+    let ContactFact::ConsultationRequested { visit, taken_over: true, .. } = asked else {
+        panic!("{asked:?}")
+    };
+    assert!(talk.sound.reaches(&talk.anna, CALLER) && talk.anna.reaches(&talk.sound, ANNA), "they talk on");
+    let again = talk.node.calls.take_over_call(hers).await.unwrap_err();
+    assert!(again.message().contains("has called another person"), "{again}");
+    // Routing has reserved Vera. Anna may have been offered the contact several times before her phone rang.
+    let request =
+        OfferContactRequest { agent_id: "agt_vera".to_owned(), visit, ..offer(&talk.contact_id, 1_000, 1) };
+    talk.node.rpc.offer_contact(request).await.unwrap();
+    talk.anna_is_let_go().await;
+    assert!(talk.sound.reaches(&vera, CALLER) && vera.reaches(&talk.sound, VERA));
+    assert!(!talk.sound.reaches_at_once(&talk.anna, CALLER), "Anna has left");
+    let facts = talk.ends().await;
+    // Her phone ended the same call in which she listened.
+    assert_eq!(ua.request(Method::Bye).await.call_id(), ringing.call_id());
+    let told: Vec<_> = facts.into_iter().skip_while(|name| *name != "ListeningBegan").collect();
+    let expected = [
+        "ListeningBegan",
+        "ConsultationRequested",
+        "ListeningEnded",
+        "LegAnswered",
+        "ConsultationBegan",
+        "ContactJoined",
+        "ContactDisconnected",
+        "ContactTransferred",
+        "ContactDisconnected",
+        "ContactEnded",
+    ];
+    assert_eq!(told, expected);
 }

@@ -136,7 +136,7 @@ async fn answered(ua: &mut Ua, invite: &Message) -> Message {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_spool_that_is_short_of_room_takes_no_new_calls_and_lets_those_that_are_up_end() {
     let world = World::new().await;
-    let node = world.start(MediaConfig { spool_bytes_max: 20_000, ..config(&world) }).await;
+    let node = world.start(MediaConfig { spool_bytes_max: 40_000, ..config(&world) }).await;
     world.outage.begin();
     let mut up = Vec::new();
     let refusal = loop {
@@ -155,7 +155,7 @@ async fn a_spool_that_is_short_of_room_takes_no_new_calls_and_lets_those_that_ar
     assert_eq!((refusal.status(), refusal.value("retry-after")), (Some(503), Some("5")));
     assert!(up.len() > 2, "{}", up.len());
     until("why", || said(&node).starts_with("the spool is full, ")).await;
-    assert!(said(&node).contains(" of 20000 bytes: no new calls; log contacts/0 is slow"), "{}", said(&node));
+    assert!(said(&node).contains(" of 40000 bytes: no new calls; log contacts/0 is slow"), "{}", said(&node));
     assert!(!node.health.ready());
     let mut peer = Ua::new(node.sip).await;
     assert_eq!(options(&mut peer, "full").await, Some(503));

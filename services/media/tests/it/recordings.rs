@@ -29,6 +29,8 @@ pub struct Talk {
     ok: Message,
     pub sound: Rtp,
     phone: Ua,
+    /// The INVITE that the phone answered.
+    ringing: Message,
     pub anna: Rtp,
 }
 
@@ -40,7 +42,7 @@ impl Talk {
         Self::in_world(world).await
     }
 
-    async fn in_world(world: World) -> Self {
+    pub async fn in_world(world: World) -> Self {
         let mut node = world.start(world.config()).await;
         let (mut caller, mut sound) = (Ua::new(node.sip).await, Rtp::new());
         let (invite, ok) = caller.call_with("4930111111", SALES, "recorded", sound.sdp()).await;
@@ -54,7 +56,14 @@ impl Talk {
         anna.to(&ringing);
         world.fact("ContactConnected").await;
         assert!(sound.reaches(&anna, 0xff) && anna.reaches(&sound, 0xff));
-        Self { world, node, contact_id, caller, invite, ok, sound, phone, anna }
+        Self { world, node, contact_id, caller, invite, ok, sound, phone, ringing, anna }
+    }
+
+    /// Anna hangs up.
+    pub async fn anna_leaves(&mut self) {
+        let bye = self.phone.inside_called(Method::Bye, &self.ringing, 1);
+        self.phone.send(&bye).await;
+        assert_eq!(self.phone.answer(Method::Bye).await.status(), Some(200));
     }
 
     /// Both speak for a second.
@@ -73,8 +82,19 @@ impl Talk {
     }
 
     pub async fn hang_up(&mut self) -> Vec<&'static str> {
-        self.caller.bye(&self.invite, &self.ok).await;
+        let facts = self.ends().await;
+        self.anna_is_let_go().await;
+        facts
+    }
+
+    /// Media hangs up on Anna.
+    pub async fn anna_is_let_go(&mut self) {
         self.phone.request(Method::Bye).await;
+    }
+
+    /// The caller hangs up.
+    pub async fn ends(&mut self) -> Vec<&'static str> {
+        self.caller.bye(&self.invite, &self.ok).await;
         names(&self.world.ended(1).await)
     }
 }

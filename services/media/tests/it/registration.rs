@@ -6,8 +6,9 @@ use crate::support;
 use md5::{Digest as _, Md5};
 use support::ua::Ua;
 use support::*;
-use trunkline_domain::facts::AgentFact;
+use trunkline_domain::facts::{AgentFact, DirectoryFact, Operator, Trunk};
 use trunkline_domain::vocabulary::Cell;
+use trunkline_media::MediaConfig;
 use trunkline_media::sip::fields::split_list;
 use trunkline_media::sip::message::{Message, Method};
 use trunkline_runtime::event_log::ReadFrom;
@@ -45,15 +46,29 @@ fn credentials(challenge: &str, user: &str, password: &str, nc: u32) -> String {
 
 impl Phone {
     pub(crate) async fn new(node: &Node) -> Self {
-        Self { ua: Ua::new(node.sip).await, cseq: 0 }
+        Self::of(Ua::new(node.sip).await)
+    }
+
+    pub(crate) fn of(ua: Ua) -> Self {
+        Self { ua, cseq: 0 }
     }
 
     /// Registers with the right password; gives the final status.
     pub(crate) async fn register_anna(&mut self) -> Option<u16> {
+        let contact = format!("<{}>", self.ua.uri("anna"));
+        self.register_at(&contact).await.status()
+    }
+
+    /// Registers with the right password for an hour.
+    pub(crate) async fn register_at(&mut self, contact: &str) -> Message {
         let challenge = self.challenge().await;
         let answer = credentials(&challenge, "anna", ANNA_PASSWORD, 1);
-        let contact = format!("<sip:anna@{}>", self.ua.address);
-        self.register(&[("Authorization", &answer), ("Contact", &contact)]).await.status()
+        self.register(&[("Authorization", &answer), ("Contact", contact), ("Expires", "3600")]).await
+    }
+
+    /// The phone, which can be called now.
+    pub(crate) fn into_ua(self) -> Ua {
+        self.ua
     }
 
     async fn register(&mut self, more: &[(&str, &str)]) -> Message {
@@ -185,4 +200,38 @@ async fn bindings_are_bounded_listed_and_taken_back() {
     let uri = format!("sip:anna@{}", phone.ua.address);
     assert!(matches!(&told[0], AgentFact::DeviceRegistered { contact_uri, .. } if *contact_uri == uri));
     assert!(matches!(&told[1], AgentFact::DeviceUnregistered { .. }));
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_node_registers_at_a_carrier_with_its_password_and_takes_that_back_when_it_stops() {
+    let mut carrier = Ua::new("127.0.0.1:9".parse().unwrap()).await;
+    let world = World::new().await;
+    let trunk = Trunk {
+        user: "northwind".to_owned(),
+        registers: true,
+        ..Trunk::new(id("trk_carrier"), carrier.address.to_string())
+    };
+    let operator = Operator { trunks: vec![trunk], ..trunkline_domain::samples::operator() };
+    world.revise(3, vec![DirectoryFact::OperatorDefined(operator)]).await;
+    let passwords = tempfile::tempdir().unwrap();
+    std::fs::write(passwords.path().join("trk_carrier"), "hush\n").unwrap();
+    let config = MediaConfig { trunk_password_dir: passwords.path().to_owned(), ..world.config() };
+    let node = world.start(config).await;
+    carrier.peer = node.sip;
+    let register = async || {
+        let asked = carrier.request(Method::Register).await;
+        let challenge = Message::response(&asked, 401, "carrier")
+            .with("WWW-Authenticate", "Digest realm=\"carrier\", nonce=\"n\", qop=\"auth\"");
+        carrier.send(&challenge).await;
+        let proved = carrier.request(Method::Register).await;
+        let proof = proved.value("authorization").unwrap_or_default();
+        assert!(proof.contains("username=\"northwind\""), "{proved:?}");
+        carrier.respond(&proved, 200, false).await;
+        (proved.value("contact").unwrap().to_owned(), proved.value("expires").unwrap().to_owned())
+    };
+    let (contact, expires) = register().await;
+    assert_eq!(expires, "600");
+    node.shutdown.begin();
+    assert_eq!(register().await, (contact, "0".to_owned()));
+    node.served.await.unwrap().unwrap();
 }

@@ -195,7 +195,7 @@ impl TryFrom<ContactRow> for ContactRecord {
 
     fn try_from(row: ContactRow) -> Result<Self, RowError> {
         let number = |it: Option<String>| {
-            it.map(|it| PhoneNumber::parse(&it)).transpose().map_err(|_| RowError::Field("number"))
+            it.map(|it| PhoneNumber::kept(&it)).transpose().map_err(|_| RowError::Field("number"))
         };
         Ok(Self {
             contact_id: row.contact_id.parse()?,

@@ -18,11 +18,10 @@ mod write;
 
 use std::path::{Path, PathBuf};
 use std::sync::{Arc, PoisonError, RwLock};
-use std::time::{Duration, Instant};
 
-use redb::{Database, DatabaseError, Durability};
+use redb::{Database, Durability};
 use tokio::sync::Notify;
-use trunkline_runtime::error_chain;
+use trunkline_runtime::{error_chain, stores};
 
 pub use self::chunks::day_of;
 use self::names::Names;
@@ -34,7 +33,7 @@ use crate::book::Book;
 use crate::rows::{RowError, VERSION, VERSION_READ_MIN};
 
 /// What may be held of the store in memory, in bytes.
-const CACHE_BYTES: usize = 48 << 20;
+const CACHE_BYTES: usize = 6 << 20;
 
 /// Why the store cannot be used.
 #[derive(Debug, thiserror::Error)]
@@ -122,10 +121,6 @@ pub struct Store {
     names: Arc<Names>,
     flaw: Flaw,
 }
-
-/// How long a lock is waited for: another process, or this one before, may not have closed the file yet, and a file that is
-/// merely locked must not be put aside.
-const UNLOCKED_WITHIN: Duration = Duration::from_secs(5);
 
 impl Store {
     /// Opens the store at `path` with what is in memory of it. One that cannot be opened or read is put aside as
@@ -223,33 +218,10 @@ fn open(path: &Path) -> Result<Database, StoreError> {
 /// # Errors
 /// When its directory cannot be made, or the database refuses.
 pub(crate) fn open_database(path: &Path, cache_bytes: usize) -> Result<Database, StoreError> {
-    if let Some(dir) = path.parent() {
-        let refused = |source| StoreError::File { path: dir.to_owned(), source };
-        std::fs::create_dir_all(dir).map_err(refused)?;
-    }
-    let began = Instant::now();
-    loop {
-        match Database::builder().set_cache_size(cache_bytes).create(path) {
-            Err(DatabaseError::DatabaseAlreadyOpen) if began.elapsed() < UNLOCKED_WITHIN => {
-                std::thread::sleep(Duration::from_millis(20));
-            }
-            opened => return opened.map_err(failed("open")),
-        }
-    }
+    stores::open(path, cache_bytes).map_err(failed("open"))
 }
 
 /// Puts a file aside as `<path>.quarantined-<n>`.
 pub(crate) fn quarantine(path: &Path) -> Result<(), StoreError> {
-    let aside = (1_u32..).map(|n| {
-        let mut name = path.as_os_str().to_owned();
-        name.push(format!(".quarantined-{n}"));
-        PathBuf::from(name)
-    });
-    let Some(aside) = aside.into_iter().find(|it| !it.exists()) else { return Ok(()) };
-    match std::fs::rename(path, aside) {
-        Err(source) if source.kind() != std::io::ErrorKind::NotFound => {
-            Err(StoreError::File { path: path.to_owned(), source })
-        }
-        _ => Ok(()),
-    }
+    stores::quarantine(path).map_err(|source| StoreError::File { path: path.to_owned(), source })
 }

@@ -169,7 +169,12 @@ fn story(chance: &mut Chance, n: u64) -> Vec<(i64, Result<ContactFact, Vec<Agent
     let mut at = i64::try_from(chance.below(2 * 86_400_000)).unwrap();
     let mut arrived = call.arrived();
     if let ContactFact::ContactArrived { caller, .. } = &mut arrived {
-        *caller = PhoneNumber::parse(&format!("+4930{:07}", chance.below(10_000_000))).ok();
+        let digits = format!("4930{:07}", chance.below(10_000_000));
+        // Some trunks send numbers whose country is not known.
+        *caller = match chance.below(4) {
+            0 => PhoneNumber::as_sent(&digits),
+            _ => PhoneNumber::parse(&format!("+{digits}")).ok(),
+        };
     }
     let mut facts = vec![(at, Ok(arrived))];
     let mut later = |chance: &mut Chance, most: u64| {

@@ -184,18 +184,15 @@ async fn an_owner_whose_clock_stood_still_has_no_effect_and_comes_back_as_a_stan
     // It believes in its lease for ever; for everybody else it has lapsed.
     floor.hand.advance(Millis(60_000));
     owned_by(&floor, "second").await;
+    // Otherwise the old owner may read that the agent is taken before it asks for the agent itself.
+    floor.agent_state.state().refuses_first = true;
     floor.agent_state.comes("anna").await;
     floor.queues("one").await;
     let offer = floor.next_offer().await;
     let new = floor.agent_state.state().owner.clone().unwrap().1;
     assert_eq!(offer.routing_epoch, new);
-    timely(async {
-        while floor.agent_state.state().refused.is_empty() {
-            tokio::task::yield_now().await;
-        }
-    })
-    .await;
-    assert!(floor.agent_state.state().refused.iter().all(|epoch| *epoch == old));
+    let refused = floor.agent_state.state().refused.clone();
+    assert!(!refused.is_empty() && refused.iter().all(|epoch| *epoch == old), "{refused:?}");
     let mut raw = floor.log.read(LogName::Routing, Cell(0), ReadFrom::Start).await.unwrap();
     timely(async {
         let mut fenced = false;

@@ -39,6 +39,7 @@ pub(super) fn facts(company_id: &CompanyId, past: &Past, nth: usize) -> Vec<(Tim
                 sip_call_id: String::new(),
                 flow_id: None,
                 directory_revision: 0,
+                forwarded_by: None,
             },
         ),
         (

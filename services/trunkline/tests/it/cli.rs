@@ -240,3 +240,78 @@ fn on_a_terminal_the_table_of_queues_follows_them() {
     assert_eq!(ended.code(), Some(0));
     cluster.stop();
 }
+
+/// The demo's document, whose first flow begins with a menu.
+fn with_a_menu(dir: &TempDir) -> String {
+    let steps = "        queue: que_aurora-bookings
+        steps:
+          - name: choose
+            menu: { prompt: vm-options }
+            on: [{ is: 1, next: number }, { is: 2, to: { queue: que_aurora-changes } }]
+            to: { queue: que_aurora-bookings }
+          - { name: number, digits: { least: 4, most: 8 } }
+          - { name: first, priority: -50 }
+";
+    let demo = include_str!("../../../../deploy/demo/operator.yaml");
+    let file = dir.path().join("operator.yaml");
+    std::fs::write(&file, demo.replacen("        queue: que_aurora-bookings\n", steps, 1)).unwrap();
+    file.display().to_string()
+}
+
+#[test]
+fn a_flow_is_tried_without_a_phone() {
+    let dir = TempDir::new().unwrap();
+    let file = with_a_menu(&dir);
+    let tried = |args: &[&str], keys: &str| {
+        let mut child = Command::new(TRUNKLINE)
+            .args([&["flow", "try", &file], args].concat())
+            .stdin(Stdio::piped())
+            .stdout(Stdio::piped())
+            .stderr(Stdio::piped())
+            .spawn()
+            .unwrap();
+        child.stdin.take().unwrap().write_all(keys.as_bytes()).unwrap();
+        told(&child.wait_with_output().unwrap())
+    };
+    let (code, stdout, stderr) = tried(&[], "1\n4711#\n");
+    assert_eq!(code, Some(0), "{stderr}");
+    expect_test::expect![[r#"
+        flw_aurora-bookings of Aurora Travel GmbH: Aurora bookings
+        hears hello-world
+        hears vm-options
+        choose: presses 1, 2: 1
+        number: types 4 to 8 digits: 4711#
+        agents read: number: 4711
+        waits in que_aurora-bookings, priority -50
+    "#]]
+    .assert_eq(&stdout);
+    let (_, stdout, _) = tried(&[], "2\n");
+    assert!(stdout.ends_with("waits in que_aurora-changes, priority -10\n"), "{stdout}");
+    let (_, stdout, _) = tried(&[], "");
+    assert_eq!(stdout.matches("hears vm-options").count(), 3, "{stdout}");
+    let (code, _, stderr) = tried(&["--flow", "flw_gone"], "");
+    assert_eq!((code, stderr.as_str()), (Some(64), "trunkline: the document has no such flow\n"));
+}
+
+/// The engine writes what it was told, so that the test can read it.
+#[test]
+fn prompts_are_made_once_and_own_recordings_stay() {
+    let dir = TempDir::new().unwrap();
+    let engine = dir.path().join("engine");
+    std::fs::write(&engine, "#!/bin/sh\ncat > \"$1\"\n").unwrap();
+    let mode = std::os::unix::fs::PermissionsExt::from_mode(0o755);
+    std::fs::set_permissions(&engine, mode).unwrap();
+    let own = dir.path().join("prompts/de/say/your-place.wav");
+    std::fs::create_dir_all(own.parent().unwrap()).unwrap();
+    std::fs::write(&own, "our own").unwrap();
+    let (prompts, engine) = (dir.path().join("prompts"), format!("{} {{file}}", engine.display()));
+    let made = || trunkline(&["prompts", prompts.to_str().unwrap(), "--language", "de", "--engine", &engine]);
+    assert_eq!(told(&made()).1, "de: 38 prompts made, 1 were there\n");
+    assert_eq!(told(&made()).1, "de: 0 prompts made, 39 were there\n");
+    assert_eq!(std::fs::read_to_string(own).unwrap(), "our own");
+    let minute = std::fs::read_to_string(prompts.join("de/say/minutes-1.wav")).unwrap();
+    assert_eq!(minute, "eine Minute");
+    let (code, _, stderr) = told(&trunkline(&["prompts", prompts.to_str().unwrap(), "--engine", "false"]));
+    assert_eq!(code, Some(1));
+    assert!(stderr.starts_with("trunkline: false made no file for "), "{stderr}");
+}

@@ -27,6 +27,13 @@ fn operate(cluster: &Cluster, dir: &Path) {
     std::fs::write(&changed, document).unwrap();
     let applied = trunkline(&["apply", "-f", &changed.display().to_string(), "--data", &cluster.data()]);
     assert_eq!(applied.status.code(), Some(0), "{:?}", told(&applied));
+    // Until agent-state knows the queue, a letter from it has no after-contact work.
+    until("the agent's new channel", || {
+        let listed = cluster.get("/v1/agents")?;
+        let agent = list(&listed, "agents").iter().find(|it| text(it, "agent_id") == "agt_1");
+        let mut channels = agent.into_iter().flat_map(|it| list(it, "channels"));
+        hold(channels.any(|it| text(it, "channel") == "CHANNEL_EMAIL"), &listed)
+    });
 }
 
 /// What `trunkline audit` tells, as `actor action subject`.

@@ -73,6 +73,7 @@ impl Call {
             sip_call_id: name,
             caller: Some(caller),
             dialled: None,
+            forwarded_by: None,
             directory_revision: 1,
             plan: Plan::Serve(Box::new(service)),
         };

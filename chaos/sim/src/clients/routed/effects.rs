@@ -82,15 +82,22 @@ impl Tenant<'_> {
             }
             // Sounds, and the other ends of dialogs: nobody here would notice.
             Output::RingCaller
+            // No node takes calls over here.
+            | Output::Regain(_)
             | Output::RefuseCaller { .. }
             | Output::ByeCaller { .. }
             | Output::Music { .. }
+            // No flow here has steps.
+            | Output::Ask { .. }
+            | Output::Language { .. }
+            | Output::Note { .. }
             | Output::AckAgent { .. }
             | Output::ByeAgent { .. }
             | Output::RingToAgent { .. }
             | Output::Connect(_)
             // No agent consults anybody here.
             | Output::CallAside { .. }
+            | Output::ChangeLine { .. }
             | Output::Consulting { .. }
             | Output::JoinOutside { .. }
             | Output::Unbridge

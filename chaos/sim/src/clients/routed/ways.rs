@@ -2,9 +2,7 @@
 
 use trunkline_domain::directory::Directory;
 use trunkline_domain::media::{Onward, Outside, QueueTerms, Service};
-use trunkline_domain::vocabulary::{
-    Destination, ExitCause, FlowId, LegId, Millis, PhoneNumber, Promise, QueueId, Timestamp,
-};
+use trunkline_domain::vocabulary::{Destination, FlowId, LegId, PhoneNumber, Promise, QueueId, Timestamp};
 
 use crate::chance::Chance;
 
@@ -12,31 +10,17 @@ use crate::chance::Chance;
 pub(super) fn service(directory: &Directory, flow_id: &FlowId, now: Timestamp) -> Service {
     let flow = directory.flow(flow_id, now).expect("flows are defined from the beginning on");
     Service {
-        company_id: flow.company_id.clone(),
         flow_id: Some(flow.flow_id.clone()),
-        hours: None,
-        ring_ms: Millis::ZERO,
         greeting_prompt: flow.greeting_prompt.clone(),
         closed_prompt: flow.closed_prompt.clone(),
-        closed_to: None,
         music: flow.music.clone(),
-        queue: terms(directory, &flow.queue_id, now),
+        ..Service::straight(flow.company_id.clone(), terms(directory, &flow.queue_id, now))
     }
 }
 
 /// A queue, as far as one contact needs it.
 pub(super) fn terms(directory: &Directory, queue_id: &QueueId, now: Timestamp) -> QueueTerms {
-    let queue = directory.queue(queue_id, now).expect("queues are defined from the beginning on");
-    let opens = |when| matches!(when, ExitCause::Key(_) | ExitCause::WaitedTooLong);
-    QueueTerms {
-        queue_id: queue.queue_id.clone(),
-        priority: queue.priority,
-        required_skills: queue.required_skills.clone(),
-        wait_ms_max: queue.wait_ms_max,
-        exits: queue.plan.exits.iter().filter(|exit| opens(exit.when)).cloned().collect(),
-        announcements: queue.announcements.clone(),
-        recording: queue.recording,
-    }
+    QueueTerms::of(directory.queue(queue_id, now).expect("queues are defined from the beginning on"))
 }
 
 /// The way on to where a caller is sent.

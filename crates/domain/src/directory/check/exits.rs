@@ -3,8 +3,8 @@
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
 use super::Check;
-use crate::facts::Queue;
-use crate::vocabulary::{Channel, CompanyId, Destination, EXITS_MAX, Exit, ExitCause, Millis};
+use crate::facts::{Flow, Queue};
+use crate::vocabulary::{Act, Channel, CompanyId, Destination, EXITS_MAX, Exit, ExitCause, Millis, Way};
 
 const DAY: Millis = Millis(86_400_000);
 /// What a caller's message may be bounded to: a sentence, and what somebody will still listen to.
@@ -77,10 +77,8 @@ impl Check<'_> {
         }
         for placed in &wanted.flows {
             let flow = &placed.wanted;
-            let closed = flow.closed_to.as_ref().and_then(place_of);
-            ways.entry(flow.flow_id.as_str())
-                .or_default()
-                .extend(closed.into_iter().chain([flow.queue_id.as_str()]));
+            let out = ways_of_flow(&placed.path, flow).into_iter().filter_map(|(.., to)| place_of(to));
+            ways.entry(flow.flow_id.as_str()).or_default().extend(out.chain([flow.queue_id.as_str()]));
         }
         let endless = endless(&ways);
         for placed in &wanted.queues {
@@ -98,16 +96,19 @@ impl Check<'_> {
             }
         }
         for placed in &wanted.flows {
-            let (flow, path) = (&placed.wanted, format!("{}.closed_to", placed.path));
-            let Some(to) = &flow.closed_to else { continue };
-            if flow.calendar_id.is_none() {
-                self.problem(&path, "never taken: a flow without a calendar is always open");
+            let flow = &placed.wanted;
+            if flow.closed_to.is_some() && flow.calendar_id.is_none() {
+                let path = format!("{}.closed_to", placed.path);
+                self.problem(path, "never taken: a flow without a calendar is always open");
             }
-            let from = Leaving { company_id: &flow.company_id, channel: Channel::Voice, pressed: false };
-            self.leads_somewhere(&path, from, to);
-            let Some(next) = place_of(to).filter(|next| endless.contains(next)) else { continue };
-            if let Some(way) = way_between(&ways, next, flow.flow_id.as_str()) {
-                self.problem(path, format!("the ways out go round: {} → {}", flow.flow_id, way.join(" → ")));
+            for (path, pressed, to) in ways_of_flow(&placed.path, flow) {
+                let from = Leaving { company_id: &flow.company_id, channel: Channel::Voice, pressed };
+                self.leads_somewhere(&path, from, to);
+                let Some(next) = place_of(to).filter(|next| endless.contains(next)) else { continue };
+                if let Some(way) = way_between(&ways, next, flow.flow_id.as_str()) {
+                    let why = format!("the ways out go round: {} → {}", flow.flow_id, way.join(" → "));
+                    self.problem(path, why);
+                }
             }
         }
     }
@@ -174,6 +175,19 @@ fn ways_of<'a>(path: &str, queue: &'a Queue) -> Vec<(String, bool, &'a Destinati
         (format!("{path}.exits[{index}].to"), matches!(exit.when, ExitCause::Key(_)), &exit.to)
     });
     steps.chain(exits).collect()
+}
+
+/// The same of a flow: where it leads when it is closed, and what its steps lead to.
+fn ways_of_flow<'a>(path: &str, flow: &'a Flow) -> Vec<(String, bool, &'a Destination)> {
+    let closed = flow.closed_to.iter().map(|to| (format!("{path}.closed_to"), false, to));
+    let steps = flow.steps.iter().enumerate().flat_map(|(index, step)| {
+        let (at, asks) = (format!("{path}.steps[{index}]"), matches!(step.act, Act::Menu(_)));
+        step.all_ways().filter_map(move |(way, to)| match to {
+            Way::To(to) => Some((format!("{at}{way}.to"), asks && !way.is_empty(), to)),
+            Way::Step(_) => None,
+        })
+    });
+    closed.chain(steps).collect()
 }
 
 /// The place one may go on from.

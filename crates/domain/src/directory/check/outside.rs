@@ -22,7 +22,7 @@ impl Check<'_> {
                 self.problem(format!("{path}.id"), format!("trunk {} is defined twice", trunk.trunk_id));
             }
             if !names_a_host(&trunk.address) {
-                let why = "expected a host and a port, as sip.example.net:5060 or with ;transport=tcp behind";
+                let why = "expected a host and a port, as sip.example.net:5060 or with ;transport=tcp or ;transport=tls behind";
                 self.problem(format!("{path}.address"), why);
             }
         }
@@ -81,5 +81,5 @@ fn names_a_host(address: &str) -> bool {
     let (host, transport) = address.split_once(';').unwrap_or((address, "transport=udp"));
     let plain = |b: u8| b.is_ascii_alphanumeric() || matches!(b, b'.' | b'-' | b':' | b'[' | b']');
     let named = (1..=255).contains(&host.len()) && host.bytes().all(plain);
-    named && ["transport=tcp", "transport=udp"].contains(&transport)
+    named && ["transport=tls", "transport=tcp", "transport=udp"].contains(&transport)
 }

@@ -212,6 +212,7 @@ impl Check<'_> {
             self.prompt(format!("{path}.greeting_prompt"), &flow.greeting_prompt);
             self.prompt(format!("{path}.closed_prompt"), &flow.closed_prompt);
             self.prompt(format!("{path}.music"), &flow.music);
+            self.flow_steps(path, flow);
         }
     }
 

@@ -4,7 +4,7 @@
 //! answer, the queue visit ends and the next one counts from the same time. The log has the promise, so it outlives
 //! the media node.
 
-use super::{Call, Contact, Phase, Then, Timer, Timers};
+use super::{Call, Contact, Phase, Then, Timer, Timers, Walked};
 use crate::facts::{CallFailure, ContactFact, FlowOutReason, ReleaseOutcome};
 use crate::media::input::{CallSignal, Offer, Resumed, Service};
 use crate::media::offer_leg::release;
@@ -320,6 +320,7 @@ impl Contact {
             leg_id,
             party: Party::Caller,
             agent_id: None,
+            dialog: None,
         };
         let Place { service, visit, enqueued_at } = place;
         let Some(Waits { offer, visit_since }) = waits else {
@@ -469,6 +470,7 @@ impl Contact {
             owner,
             written: false,
             transferred: false,
+            walked: Walked::default(),
         });
         self.queue_again(now, Place { service, visit, enqueued_at }, now.max(promised_at));
     }

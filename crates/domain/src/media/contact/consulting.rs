@@ -1,8 +1,9 @@
 //! An agent calls another person while the caller waits: a colleague or a number outside. The agent may then bring the
 //! three together, leave the caller to that person, or go back to the caller.
 
+use super::calling_back::Place;
 use super::outside::Stage as Outward;
-use super::{Contact, Phase, Timer};
+use super::{Call, Contact, Phase, Timer};
 use crate::facts::{CallFailure, ContactFact, ReleaseOutcome};
 use crate::media::input::{
     CallSignal, Consulted, Offer, Onward, Outside, QueueTerms, Service, Target, Transfer,
@@ -14,8 +15,8 @@ use crate::vocabulary::{
     AgentId, ContactId, LegId, Millis, OfferId, Owner, Party, PhoneNumber, RecordingEnd, Timestamp,
 };
 
-/// How long a person may ring whom an agent calls.
-const RINGS_FOR: Millis = Millis(45_000);
+/// How long a person may ring whom an agent calls, or a supervisor that takes a caller over.
+pub(super) const RINGS_FOR: Millis = Millis(45_000);
 
 /// How long a caller waits for the colleague to whom it was handed on, before other agents of the queue may get it.
 pub const HANDED_ON_FOR: Millis = Millis(60_000);
@@ -27,10 +28,12 @@ pub(super) struct Aside {
     /// When the agent called.
     called_at: Timestamp,
     stage: Stage,
+    /// Whether the person is a supervisor that takes the caller over. Caller and agent talk until then.
+    takes_over: bool,
 }
 
 #[derive(Debug)]
-enum Whom {
+pub(super) enum Whom {
     /// A colleague. `round` is the phone that rings, `offer` the one by which the colleague answered.
     Colleague { agent_id: AgentId, visit: u32, round: Round, offer: Option<Offer> },
     /// A number outside.
@@ -47,6 +50,16 @@ enum Stage {
 }
 
 impl Aside {
+    /// A supervisor that takes the caller over once it has answered.
+    pub fn taking_over(whom: Whom, called_at: Timestamp) -> Self {
+        Self { whom, called_at, stage: Stage::Ringing, takes_over: true }
+    }
+
+    /// Whether the caller waits while the agent talks to this person, or waits for it.
+    pub fn parts(&self) -> bool {
+        !self.joined() && !self.takes_over
+    }
+
     /// Whether the person has answered.
     pub fn answered(&self) -> bool {
         self.stage != Stage::Ringing
@@ -148,33 +161,18 @@ impl Contact {
         if call.written {
             return;
         }
-        let contact_id = call.contact_id.clone();
-        let company_id = place.service.company_id.clone();
         let mut rings = None;
         let (fact, whom) = match whom {
-            Consulted::Agent(colleague_id) => {
-                place.visit += 1;
-                let requested = ContactFact::ConsultationRequested {
-                    contact_id,
-                    company_id,
-                    queue_id: place.service.queue.queue_id.clone(),
-                    visit: place.visit,
-                    agent_id: offer.agent_id.clone(),
-                    colleague_id: colleague_id.clone(),
-                    enqueued_at: place.enqueued_at,
-                    node_id: call.node_id.clone(),
-                };
-                let (agent_id, visit) = (colleague_id, place.visit);
-                (requested, Whom::Colleague { agent_id, visit, round: Round::default(), offer: None })
-            }
+            Consulted::Agent(colleague_id) => call.ask_colleague(place, offer, colleague_id, false),
             Consulted::Number { leg_id, number } => {
+                let (contact_id, company_id) = (call.contact_id.clone(), place.service.company_id.clone());
                 rings = Some(Output::CallAside { leg_id: leg_id.clone(), number: number.clone() });
                 let (called, to) = (leg_id.clone(), number.clone());
                 let fact = ContactFact::OutsideCalled { contact_id, company_id, leg_id: called, number: to };
                 (fact, Whom::Number { leg_id, number })
             }
         };
-        *aside = Some(Box::new(Aside { whom, called_at: now, stage: Stage::Ringing }));
+        *aside = Some(Box::new(Aside { whom, called_at: now, stage: Stage::Ringing, takes_over: false }));
         let effects = [
             Output::Unbridge,
             Output::Music { class: place.service.music.clone() },
@@ -206,15 +204,16 @@ impl Contact {
             rang_ms: now.since(aside.called_at),
         };
         let lines = vec![Line::Agent(offer.offer_id.clone()), Line::Agent(answered.offer_id.clone())];
-        let effects = [
-            Output::AckAgent { offer_id: answered.offer_id.clone() },
-            Output::Connect(lines),
-            consults(&answered),
-        ];
+        let acknowledged = Output::AckAgent { offer_id: answered.offer_id.clone() };
+        let consulted = (!aside.takes_over).then(|| [Output::Connect(lines), consults(&answered)]);
         *theirs = Some(answered);
         self.timers.cancel(&Timer::ConsultationLimit);
         self.record(now, vec![began]);
-        self.outputs.extend(effects);
+        self.outputs.push_back(acknowledged);
+        match consulted {
+            Some(effects) => self.outputs.extend(effects),
+            None => self.hand_over(now),
+        }
     }
 
     /// The colleague's phone does not ring any more: the agent talks to the caller again. Does nothing for a contact
@@ -248,6 +247,7 @@ impl Contact {
                     visit: place.visit,
                     leg_id: called.clone(),
                     rang_ms: now.since(aside.called_at),
+                    dialog: None,
                 };
                 let lines = vec![Line::Agent(offer.offer_id.clone()), Line::Outside(called.clone())];
                 self.timers.cancel(&Timer::ConsultationLimit);
@@ -277,6 +277,7 @@ impl Contact {
         let Some(aside) = aside.take() else { return };
         let (service, visit) = (place.service.clone(), place.visit);
         let (offer, on_hold, consulted) = (offer.clone(), !held_by.is_empty(), !aside.joined());
+        let parted = !aside.takes_over;
         let waits = held_by.contains(&Party::Agent);
         let (mut facts, effects) = self.part_aside(now, &service, visit, *aside, by);
         for fact in &mut facts {
@@ -287,6 +288,9 @@ impl Contact {
         self.timers.cancel(&Timer::ConsultationLimit);
         self.record(now, facts);
         self.outputs.extend(effects);
+        if !parted {
+            return;
+        }
         self.outputs.push_back(Output::Connect(vec![Line::Caller, Line::Agent(offer.offer_id.clone())]));
         self.outputs.extend(waits.then(|| Output::Music { class: service.music.clone() }));
         self.outputs.extend(consulted.then(|| talks(&offer, on_hold)));
@@ -305,23 +309,17 @@ impl Contact {
                 return self.transfer(now, transfer);
             }
         };
-        let recorded = self.end_recording(now, RecordingEnd::Over);
         let (place, offer, since, aside) = match std::mem::take(&mut self.phase) {
             Phase::Talking { place, offer, since, aside: Some(aside), .. } => (place, offer, since, aside),
             other => return self.phase = other,
         };
+        let target = Target::Number(number.clone());
+        let mut facts = self.handed_on(now, &place.service, (&offer, since), &target);
+        facts.extend(self.end_recording(now, RecordingEnd::Over));
         let Some(call) = &mut self.call else { return };
         (call.owner, call.transferred, call.callback) = (None, true, None);
-        let target = Target::Number(number.clone());
-        let mut facts = vec![
-            disconnected(&call.contact_id, &place.service, &offer, now.since(since), Party::Agent),
-            call.transferred_to(&place.service, &offer, &target),
-        ];
-        facts.extend(recorded);
         self.record(now, facts);
-        self.outputs.push_back(Output::ByeAgent { offer_id: offer.offer_id.clone() });
-        self.outputs.push_back(release(&offer, ReleaseOutcome::Completed));
-        self.past.push(offer.offer_id, None, true);
+        self.let_go(offer);
         self.timers.cancel(&Timer::ConsultationLimit);
         self.timers.set(Timer::RingLimit, aside.called_at + RINGS_FOR);
         let outside = Outside { leg_id, number, trunk_id: None, ring_ms: RINGS_FOR, otherwise: queue };
@@ -435,34 +433,31 @@ impl Contact {
         self.outputs.extend(told);
     }
 
-    /// The agent leaves the caller to the person it called.
+    /// The agent leaves the caller to the person it called. While that person's phone rings, this is as hanging up.
     pub(super) fn hand_over(&mut self, now: Timestamp) {
-        if !matches!(&self.phase, Phase::Talking { aside: Some(aside), .. } if aside.answered()) {
-            return;
+        match &self.phase {
+            Phase::Talking { aside: Some(aside), .. } if aside.answered() => {}
+            Phase::Talking { aside: Some(_), .. } => return self.follow_aside(now),
+            _ => return,
         }
         self.join(now);
         let (place, offer, since, aside) = match std::mem::take(&mut self.phase) {
             Phase::Talking { place, offer, since, aside: Some(aside), .. } => (place, offer, since, aside),
             other => return self.phase = other,
         };
-        let outside = matches!(aside.whom, Whom::Number { .. });
-        let recorded = outside.then(|| self.end_recording(now, RecordingEnd::Over)).flatten();
-        let Some(call) = &mut self.call else { return };
-        call.transferred = true;
         let target = match &aside.whom {
             Whom::Colleague { agent_id, .. } => Target::Agent(agent_id.clone()),
             Whom::Number { number, .. } => Target::Number(number.clone()),
         };
-        let mut facts = vec![
-            disconnected(&call.contact_id, &place.service, &offer, now.since(since), Party::Agent),
-            call.transferred_to(&place.service, &offer, &target),
-        ];
-        facts.extend(recorded);
+        let mut facts = self.handed_on(now, &place.service, (&offer, since), &target);
+        if matches!(target, Target::Number(_)) {
+            facts.extend(self.end_recording(now, RecordingEnd::Over));
+        }
+        let Some(call) = &mut self.call else { return };
+        call.transferred = true;
         self.record(now, facts);
-        self.outputs.push_back(Output::ByeAgent { offer_id: offer.offer_id.clone() });
-        self.outputs.push_back(release(&offer, ReleaseOutcome::Completed));
+        self.let_go(offer);
         self.outputs.extend(aside.line().map(|line| Output::Connect(vec![Line::Caller, line])));
-        self.past.push(offer.offer_id, None, true);
         let since = match aside.stage {
             Stage::Joined(since) | Stage::Consulting(since) => since,
             Stage::Ringing => now,
@@ -479,6 +474,32 @@ impl Contact {
             // Unreachable: a colleague who joined has an offer.
             Whom::Colleague { offer: None, .. } => Phase::Over,
         };
+    }
+}
+
+impl Call {
+    /// The fact that asks routing for a colleague, and that colleague.
+    pub(super) fn ask_colleague(
+        &self,
+        place: &mut Place,
+        offer: &Offer,
+        colleague_id: AgentId,
+        taken_over: bool,
+    ) -> (ContactFact, Whom) {
+        place.visit += 1;
+        let requested = ContactFact::ConsultationRequested {
+            contact_id: self.contact_id.clone(),
+            company_id: place.service.company_id.clone(),
+            queue_id: place.service.queue.queue_id.clone(),
+            visit: place.visit,
+            agent_id: offer.agent_id.clone(),
+            colleague_id: colleague_id.clone(),
+            enqueued_at: place.enqueued_at,
+            node_id: self.node_id.clone(),
+            taken_over,
+        };
+        let (agent_id, visit) = (colleague_id, place.visit);
+        (requested, Whom::Colleague { agent_id, visit, round: Round::default(), offer: None })
     }
 }
 

@@ -4,10 +4,13 @@ mod announcing;
 mod calling_back;
 mod consulting;
 mod leaving;
+mod listening;
 mod offering;
 mod opened;
 mod outside;
 mod recording;
+mod stepping;
+mod taking_over;
 mod talking;
 mod transferring;
 mod voicemail;
@@ -19,9 +22,12 @@ use self::calling_back::{Callback, Place, Waits};
 use self::consulting::Aside;
 pub use self::consulting::HANDED_ON_FOR;
 pub use self::leaving::REFUSED;
+pub use self::listening::SupervisorRefusal;
 use self::outside::Stage;
 pub use self::recording::RecordingRefusal;
 use self::recording::Recordings;
+pub use self::stepping::QUIET;
+use self::stepping::{Walk, Walked};
 pub use self::voicemail::{SILENCE_MS_MAX, TONE_MS, VOICEMAIL_MS_MIN};
 use super::input::{Input, Invited, Offer, Outside, Plan, Service};
 use super::offer_leg::PastOffers;
@@ -65,6 +71,8 @@ struct Call {
     written: bool,
     /// Whether an agent has handed the caller on. A queue then admits the contact however full it is.
     transferred: bool,
+    /// What the steps of flows left.
+    walked: Walked,
 }
 
 #[derive(Debug, Default)]
@@ -76,6 +84,8 @@ enum Phase {
     Ringing(Box<Service>),
     /// The caller hears a prompt.
     Prompting { service: Box<Service>, prompt: String, since: Timestamp, then: Then },
+    /// The caller takes the steps of a flow.
+    Stepping(Box<Walk>),
     /// The contact waits in a queue. A caller on the line hears music.
     Queued {
         service: Box<Service>,
@@ -129,6 +139,7 @@ enum Timer {
     RingLimit,
     VoicemailLimit,
     ConsultationLimit,
+    Step,
 }
 
 /// How a contact ends.
@@ -154,6 +165,7 @@ impl Engine for Contact {
                 Timer::CallBack => self.may_be_called(now),
                 Timer::VoicemailLimit => self.voicemail_over(now),
                 Timer::ConsultationLimit => self.not_consulted(now, CallFailure::Unanswered),
+                Timer::Step => self.step_over(now),
                 Timer::RingLimit => {
                     self.not_reached(now, CallFailure::Unanswered);
                     self.outside_failed(now, CallFailure::Unanswered);
@@ -182,7 +194,11 @@ impl Engine for Contact {
             Input::PromptFinished { played_ms } if matches!(self.phase, Phase::Queued { .. }) => {
                 self.announced(now, played_ms);
             }
+            Input::PromptFinished { played_ms } if matches!(self.phase, Phase::Stepping(_)) => {
+                self.step_said(now, played_ms);
+            }
             Input::PromptFinished { played_ms } => self.prompt_finished(now, played_ms),
+            Input::Answered { number, answer } => self.answered(now, number, answer),
             Input::Offer(offer) => self.offer(now, *offer),
             Input::CancelOffer { offer_id } => self.cancel_offer(now, &offer_id),
             Input::Leave { visit, reason, to } => self.leave(now, visit, reason, to),
@@ -201,6 +217,7 @@ impl Engine for Contact {
             }
             Input::Transfer(transfer) => self.transfer(now, *transfer),
             Input::Consult(consult) => self.consult(now, consult),
+            Input::TakeCaller { supervisor_id } => self.take_caller(now, supervisor_id),
             Input::Join => self.join(now),
             Input::HandOver => self.hand_over(now),
             Input::Resume => self.resume(now, Party::Agent),
@@ -209,6 +226,8 @@ impl Engine for Contact {
             Input::Resumed(resumed) => self.resumed(now, *resumed),
             Input::Opened(opened) => self.opened(now, *opened),
             Input::Reopened(reopened) => self.reopened(now, *reopened),
+            Input::TakenOver(taken) => self.taken_over(now, *taken),
+            Input::Regained { line, answered } => self.regained(now, &line, answered),
             Input::AcceptGranted { offer_id } => self.accept_granted(now, &offer_id),
             Input::AcceptRefused { offer_id } => {
                 self.offer_failed(now, &offer_id, OfferFailure::ReservationRefused);
@@ -244,14 +263,24 @@ impl Contact {
         if !matches!(self.phase, Phase::New) {
             return;
         }
-        let Invited { contact_id, node_id, leg_id, sip_call_id, caller, dialled, directory_revision, plan } =
-            invited;
+        let Invited {
+            contact_id,
+            node_id,
+            leg_id,
+            sip_call_id,
+            caller,
+            dialled,
+            forwarded_by,
+            directory_revision,
+            plan,
+        } = invited;
         let (company_id, flow_id) = match &plan {
             Plan::Refuse { company_id, flow_id, .. } => (company_id.clone(), flow_id.clone()),
             Plan::Serve(service) => (Some(service.company_id.clone()), service.flow_id.clone()),
         };
         let both = company_id.as_ref().zip(caller.as_ref());
         let caller_digest = both.map(|(company_id, caller)| CallerDigest::of(company_id, caller));
+        let walked = Walked::between(caller.clone(), dialled.clone());
         let arrived = ContactFact::ContactArrived {
             contact_id: contact_id.clone(),
             company_id: company_id.clone(),
@@ -261,6 +290,7 @@ impl Contact {
             sip_call_id,
             flow_id,
             directory_revision,
+            forwarded_by,
         };
         let contact = contact_id.clone();
         let call = Call {
@@ -273,6 +303,7 @@ impl Contact {
             owner: None,
             written: false,
             transferred: false,
+            walked,
         };
         match plan {
             Plan::Refuse { cause, status, .. } => {
@@ -316,6 +347,7 @@ impl Contact {
             leg_id: call.leg_id.clone(),
             party: Party::Caller,
             agent_id: None,
+            dialog: None,
         });
         let then = Then::Queue { visit: 1, enqueued_at: None };
         self.begin_flow(now, service, facts, Some(Output::AnswerCaller), then);
@@ -390,6 +422,9 @@ impl Contact {
             Then::Voicemail { visit, enqueued_at, length_ms_max } => {
                 self.take_voicemail(now, Place { service, visit, enqueued_at }, length_ms_max, facts);
             }
+            Then::Queue { visit, enqueued_at } if !service.steps.is_empty() => {
+                self.walk(now, service, visit, enqueued_at, facts);
+            }
             Then::Queue { visit, enqueued_at } => {
                 let enqueued_at = enqueued_at.unwrap_or(now);
                 facts.push(call.queue_requested(&service, visit, enqueued_at));
@@ -438,7 +473,7 @@ impl Call {
             company_id: service.company_id.clone(),
             queue_id: service.queue.queue_id.clone(),
             visit,
-            priority: service.queue.priority,
+            priority: self.walked.priority_in(&service.queue),
             enqueued_at,
             required_skills: service.queue.required_skills.clone(),
             caller_digest: self.caller_digest,
@@ -461,7 +496,7 @@ impl Call {
         ContactFact::ContactEnded {
             contact_id: self.contact_id.clone(),
             company_id: self.company_id.clone(),
-            cause,
+            cause: self.walked.cause(cause),
             by,
             sip_status,
             rtp_received_count: 0,

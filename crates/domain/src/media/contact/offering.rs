@@ -13,6 +13,10 @@ fn rings(leg: &OfferLeg) -> bool {
     leg.state != LegState::Accepting
 }
 
+/// The SIP statuses of a phone that cannot take such a call at all (RFC 3261 §21.4). Its agent did not see the call, and declined
+/// nothing.
+const CANNOT: [u16; 4] = [415, 420, 421, 488];
+
 impl Contact {
     pub(super) fn offer(&mut self, now: Timestamp, offer: Offer) {
         let Some(call) = &self.call else { return };
@@ -108,6 +112,7 @@ impl Contact {
             leg_id,
             party: Party::Agent,
             agent_id: Some(agent_id.clone()),
+            dialog: None,
         };
         self.record(now, vec![answered]);
         self.outputs.push_back(Output::RequestAccept { offer_id, agent_id, token });
@@ -180,7 +185,11 @@ impl Contact {
         facts
     }
 
+    /// The phone refused, with or without its agent.
     pub(super) fn agent_refused(&mut self, now: Timestamp, offer_id: &OfferId, sip_status: u16) {
+        if CANNOT.contains(&sip_status) {
+            return self.offer_failed(now, offer_id, OfferFailure::DeviceUnreachable);
+        }
         let (Some(leg), Some(call)) = (self.take_leg(offer_id, rings), &self.call) else { return };
         let declined = ContactFact::OfferDeclined {
             contact_id: call.contact_id.clone(),
@@ -243,6 +252,9 @@ impl Contact {
             Phase::Talking { offer, aside: Some(_), .. } if offer.offer_id == *offer_id => {
                 self.follow_aside(now);
             }
+            Phase::Talking { offer, .. } if offer.offer_id == *offer_id && self.surveys() => {
+                self.survey(now);
+            }
             Phase::Talking { offer, .. } if offer.offer_id == *offer_id => {
                 self.end(now, End { cause: ContactEndCause::Completed, by: Party::Agent, flow_out: None });
             }
@@ -272,6 +284,7 @@ impl Contact {
             Phase::New
             | Phase::Ringing(_)
             | Phase::Prompting { .. }
+            | Phase::Stepping(_)
             | Phase::Promised(_)
             | Phase::Outside { .. }
             | Phase::Voicemail { .. }

@@ -5,7 +5,7 @@
 //! offers it first to the agent that had it.
 
 use super::calling_back::{Callback, Place, leg_of};
-use super::{Call, Contact, End, Phase, Timers};
+use super::{Call, Contact, End, Phase, Timers, Walked};
 use crate::facts::{CallFailure, ContactFact, FlowOutReason, ReleaseOutcome};
 use crate::media::input::{Opened, Reopened};
 use crate::media::offer_leg::{LegState, OfferLeg, release};
@@ -52,6 +52,7 @@ impl Contact {
             owner: callback.as_ref().and_then(|promise| promise.owner.clone()),
             written: callback.is_none(),
             transferred: false,
+            walked: Walked::default(),
         };
         let mut facts = vec![
             ContactFact::ContactArrived {
@@ -63,6 +64,7 @@ impl Contact {
                 sip_call_id: String::new(),
                 flow_id: None,
                 directory_revision,
+                forwarded_by: None,
             },
             ContactFact::ContactDescribed { contact_id: contact_id.clone(), about },
         ];
@@ -104,6 +106,7 @@ impl Contact {
             owner,
             written: true,
             transferred: false,
+            walked: Walked::default(),
         };
         let requested = call.queue_requested_again(&service, visit + 1, enqueued_at);
         self.call = Some(call);

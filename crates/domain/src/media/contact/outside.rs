@@ -57,6 +57,7 @@ impl Contact {
                     visit: place.visit,
                     leg_id: called.clone(),
                     rang_ms: now.since(since),
+                    dialog: None,
                 };
                 self.timers.cancel(&Timer::RingLimit);
                 self.record(now, vec![connected]);

@@ -17,6 +17,13 @@ pub(super) struct Recordings {
     live: Option<Live>,
 }
 
+impl Recordings {
+    /// None goes on, and there have been this many.
+    pub fn after(count: u32) -> Self {
+        Self { count, live: None }
+    }
+}
+
 /// The recording that goes on.
 #[derive(Debug, Clone, Copy)]
 struct Live {
@@ -67,6 +74,18 @@ impl Contact {
     pub(super) fn record_by_rule(&mut self, now: Timestamp) {
         if self.recording_rule() == Some(RecordingRule::Always) {
             self.begin_recording(now, Party::System);
+        }
+    }
+
+    /// The conversation was recorded until its media node was lost: the next recording begins, paused as the last one was.
+    pub(super) fn record_again(&mut self, now: Timestamp, paused: bool) {
+        match self.recording_rule() {
+            None | Some(RecordingRule::Never) => return,
+            Some(RecordingRule::Always) => self.begin_recording(now, Party::System),
+            Some(RecordingRule::OnRequest) => self.begin_recording(now, Party::Agent),
+        }
+        if paused {
+            self.pause_recording(now, true);
         }
     }
 

@@ -30,7 +30,7 @@ impl Contact {
         // Both parties may hold at the same time. The agent talks again when neither does.
         // While the agent consults, agent-state knows of that instead.
         let on_hold = !held_by.is_empty();
-        let consults = aside.as_ref().is_some_and(|it| !it.joined());
+        let consults = aside.as_ref().is_some_and(|it| it.parts());
         let changed = (on_hold != was_on_hold && !consults).then(|| Output::Hold {
             offer_id: offer.offer_id.clone(),
             agent_id: offer.agent_id.clone(),
@@ -38,7 +38,12 @@ impl Contact {
             on_hold,
         });
         // The caller hears music while the agent holds it. Between the others of a conference nothing changes.
-        let audio = (by == Party::Agent && aside.is_none()).then(|| match held {
+        let joined = aside.as_ref().is_some_and(|it| it.joined());
+        let audio = (by == Party::Agent && !joined).then(|| match held {
+            _ if consults => {
+                let music = held.then(|| place.service.music.clone());
+                Output::ChangeLine { offer_id: offer.offer_id.clone(), music }
+            }
             true => Output::Music { class: place.service.music.clone() },
             false => Output::Connect(vec![Line::Caller, Line::Agent(offer.offer_id.clone())]),
         });
@@ -60,6 +65,7 @@ impl Contact {
             Phase::New
             | Phase::Ringing(_)
             | Phase::Prompting { .. }
+            | Phase::Stepping(_)
             | Phase::Promised(_)
             | Phase::CallingBack { .. }
             | Phase::Outside { .. }
@@ -94,6 +100,7 @@ impl Contact {
             Phase::Prompting { prompt, since, .. } => {
                 facts.push(ContactFact::PromptFinished { contact_id, prompt, played_ms: now.since(since) });
             }
+            Phase::Stepping(walk) => facts.extend(walk.cut(&contact_id, now)),
             Phase::Queued { service, visit, since, mut round, .. } => {
                 for leg in round.take_all() {
                     facts.extend(self.withdrawn(&leg, end.by));

@@ -12,7 +12,7 @@ use crate::vocabulary::{Channel, Party, RecordingEnd, Timestamp};
 
 impl Call {
     /// The fact that an agent handed the caller on.
-    pub(super) fn transferred_to(&self, service: &Service, offer: &Offer, target: &Target) -> ContactFact {
+    fn transferred_to(&self, service: &Service, offer: &Offer, target: &Target) -> ContactFact {
         let (mut to_queue_id, mut to_agent_id, mut to_number) = (None, None, None);
         match target.clone() {
             Target::Queue(queue_id) => to_queue_id = Some(queue_id),
@@ -32,6 +32,31 @@ impl Call {
 }
 
 impl Contact {
+    /// The facts of an agent that leaves the caller to a target, after talking to the caller since `since`.
+    pub(super) fn handed_on(
+        &self,
+        now: Timestamp,
+        service: &Service,
+        (offer, since): (&Offer, Timestamp),
+        target: &Target,
+    ) -> Vec<ContactFact> {
+        let facts = |call: &Call| {
+            let talked_ms = now.since(since);
+            [
+                disconnected(&call.contact_id, service, offer, talked_ms, Party::Agent),
+                call.transferred_to(service, offer, target),
+            ]
+        };
+        self.call.iter().flat_map(facts).collect()
+    }
+
+    /// Ends the call to an agent that has left the caller. After-contact work may follow.
+    pub(super) fn let_go(&mut self, offer: Offer) {
+        self.outputs.push_back(Output::ByeAgent { offer_id: offer.offer_id.clone() });
+        self.outputs.push_back(release(&offer, ReleaseOutcome::Completed));
+        self.past.push(offer.offer_id, None, true);
+    }
+
     pub(super) fn transfer(&mut self, now: Timestamp, transfer: Transfer) {
         if self.is_written() {
             return;
@@ -41,14 +66,10 @@ impl Contact {
             Phase::Talking { place, offer, since, .. } => (place, offer, since),
             other => return self.phase = other,
         };
-        let recorded = self.end_recording(now, RecordingEnd::Over);
-        let Some(call) = &mut self.call else { return };
         let Transfer { target, to, owner, note } = transfer;
-        let mut facts = vec![
-            disconnected(&call.contact_id, &place.service, &offer, now.since(since), Party::Agent),
-            call.transferred_to(&place.service, &offer, &target),
-        ];
-        facts.extend(recorded);
+        let mut facts = self.handed_on(now, &place.service, (&offer, since), &target);
+        facts.extend(self.end_recording(now, RecordingEnd::Over));
+        let Some(call) = &mut self.call else { return };
         if !note.is_empty() {
             let about = About {
                 channel: Channel::Voice,
@@ -61,8 +82,6 @@ impl Contact {
         // The caller was served, so no callback is owed any more.
         (call.owner, call.transferred, call.callback) = (owner, true, None);
         self.go_on_without_music(now, place, to, facts);
-        self.outputs.push_back(Output::ByeAgent { offer_id: offer.offer_id.clone() });
-        self.outputs.push_back(release(&offer, ReleaseOutcome::Completed));
-        self.past.push(offer.offer_id, None, true);
+        self.let_go(offer);
     }
 }

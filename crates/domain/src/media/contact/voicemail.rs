@@ -22,11 +22,15 @@ impl Contact {
         now: Timestamp,
         place: Place,
         length_ms_max: Millis,
-        facts: Vec<ContactFact>,
+        mut facts: Vec<ContactFact>,
     ) {
+        let company_id = place.service.company_id.clone();
+        facts.extend(self.call.as_ref().map(|call| ContactFact::VoicemailBegun {
+            contact_id: call.contact_id.clone(),
+            company_id: company_id.clone(),
+        }));
         self.record(now, facts);
         self.timers.set(Timer::VoicemailLimit, now + TONE_MS + length_ms_max);
-        let company_id = place.service.company_id.clone();
         self.outputs.push_back(Output::TakeVoicemail { company_id, length_ms_max });
         self.phase = Phase::Voicemail { place, end: None };
     }

@@ -1,7 +1,7 @@
 //! The producer of one partition, and a connected spare for the next partition that needs one.
 
 use std::sync::{Arc, Mutex, OnceLock, PoisonError, Weak};
-use std::time::Duration;
+use std::time::{Duration, Instant};
 
 use rdkafka::ClientContext;
 use rdkafka::client::OAuthToken;
@@ -13,6 +13,7 @@ use rdkafka::producer::{BaseProducer, DeliveryResult, Producer, ProducerContext,
 use super::KafkaOptions;
 use super::client::Voice;
 use super::partition::Partition;
+use super::threads;
 
 /// A producer. A thread brings its reports for as long as anybody holds it, and ends it.
 pub type Line = Arc<BaseProducer<Reports>>;
@@ -21,6 +22,9 @@ pub type Line = Arc<BaseProducer<Reports>>;
 /// without a pause in the last millisecond of it: with the 100 ms of the library's own thread each producer takes a hundredth
 /// of a core for nothing.
 const LISTEN: Duration = Duration::from_secs(2);
+/// The same for a young producer: a command ends soon, and waits for its producers.
+const LISTEN_YOUNG: Duration = Duration::from_millis(50);
+const YOUNG_FOR: Duration = Duration::from_secs(10);
 
 /// Where a producer reports to.
 #[derive(Default)]
@@ -69,10 +73,11 @@ fn line(options: &KafkaOptions) -> Result<Line, KafkaError> {
         options.producer().create_with_context(Reports { voice: options.voice(), ..Reports::default() })?,
     );
     let producer = line.clone();
-    let thread = std::thread::Builder::new().name("kafka-reports".to_owned()).spawn(move || {
+    let thread = threads::start("kafka-reports", move || {
+        let began = Instant::now();
         // Nobody can take hold of what only we have.
         while Arc::strong_count(&producer) > 1 {
-            producer.poll(LISTEN);
+            producer.poll(if began.elapsed() < YOUNG_FOR { LISTEN_YOUNG } else { LISTEN });
         }
     });
     thread

@@ -14,6 +14,7 @@ mod line;
 mod options;
 mod partition;
 mod stream;
+mod threads;
 mod token;
 mod topics;
 mod wire;
@@ -26,6 +27,7 @@ use tokio::sync::watch;
 use trunkline_domain::vocabulary::{Cell, LogName, Position};
 
 pub use self::options::KafkaOptions;
+pub use self::threads::ended;
 pub use self::topics::{Finding, TopicShape, check, create};
 
 use self::client::{Asker, log_error};

@@ -14,7 +14,7 @@ use tokio::time::{Instant, sleep_until};
 use trunkline_domain::vocabulary::{Cell, LogName, Position};
 
 use super::client::{Asker, Voice, locks_out, log_error, partition_of, passes, unknown};
-use super::{KafkaOptions, wire};
+use super::{KafkaOptions, threads, wire};
 use crate::event_log::{LogError, Pace, RecordStream, Stored};
 
 const READ: &str = "read the records";
@@ -96,11 +96,10 @@ impl KafkaStream {
 
     /// Ends the consumer, which takes its time; nobody should wait for it.
     fn end(&mut self) {
-        if let Some(consumer) = self.consumer.take() {
-            let thread = std::thread::Builder::new().name("kafka-reader-end".to_owned());
-            if let Err(error) = thread.spawn(move || drop(consumer)) {
-                tracing::warn!(%error, "could not end a kafka consumer aside");
-            }
+        if let Some(consumer) = self.consumer.take()
+            && let Err(error) = threads::start("kafka-reader-end", move || drop(consumer))
+        {
+            tracing::warn!(%error, "could not end a kafka consumer aside");
         }
     }
 

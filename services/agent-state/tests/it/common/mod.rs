@@ -85,7 +85,11 @@ impl Replica {
     /// Waits until the rules of a level hold.
     pub async fn rules(&self, level: u32) {
         until("the newer rules", async || {
-            let listed = self.client.list_agents(api::ListAgentsRequest { stale_ok: false }).await.ok()?;
+            let listed = self
+                .client
+                .list_agents(api::ListAgentsRequest { stale_ok: false, agent_ids: Vec::new() })
+                .await
+                .ok()?;
             (listed.feature_level == level).then_some(())
         })
         .await;

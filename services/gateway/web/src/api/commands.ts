@@ -39,6 +39,8 @@ export const pushContact = (id: string, command: Why & { agentId: string; forMs:
 export type HeardBy = NonNullable<Schemas['trunkline.media.v1.ListenToCallRequest']['heardBy']>;
 export const listenTo = (id: string, agentId: string, heardBy: HeardBy) =>
   body(api.POST('/v1/contacts/{contact_id}:listen', { params: contact(id), body: { agentId, heardBy } }));
+export const takeOver = (id: string, agentId: string) =>
+  body(api.POST('/v1/contacts/{contact_id}:takeOver', { params: contact(id), body: { agentId } }));
 export const reprioritise = (id: string, command: Why & { priority: number }) =>
   body(api.POST('/v1/contacts/{contact_id}:reprioritise', { params: contact(id), body: command }));
 

@@ -1359,6 +1359,27 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/v1/contacts/{contact_id}:takeOver": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * A supervisor takes the caller over from the agent. The two go on talking until the supervisor has answered; the phone of a
+         * @description A supervisor takes the caller over from the agent. The two go on talking until the supervisor has answered; the phone of a
+         *     supervisor that listens does not ring again. Refused unless the supervisor is ready for calls.
+         */
+        post: operations["TakeOverCall"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/v1/contacts/{contact_id}:transfer": {
         parameters: {
             query?: never;
@@ -3596,6 +3617,15 @@ export interface components {
         };
         /** @description The agent has the contact. */
         "trunkline.media.v1.TakeContactResponse": Record<string, never>;
+        /** @description Takes a caller over from its agent. */
+        "trunkline.media.v1.TakeOverCallRequest": {
+            /** @description The agent that the supervisor is, `agt_…`, with a registered phone. */
+            agentId?: string;
+            /** @description The contact, `ctc_…`. */
+            contactId?: string;
+        };
+        /** @description Agent-state reserves the supervisor, who then has the caller. */
+        "trunkline.media.v1.TakeOverCallResponse": Record<string, never>;
         /** @description Hands the caller on. Names one of the three targets. */
         "trunkline.media.v1.TransferCallRequest": {
             /** @description The agent that talks to the caller, `agt_…`. */
@@ -4886,6 +4916,8 @@ export interface operations {
     ListAgents: {
         parameters: {
             query?: {
+                /** @description Only these agents, `agt_…`. Empty for all. */
+                agentIds?: string[];
                 /**
                  * @description Whether any voter may answer from its own state without asking the others. Dashboards use it, so that they go on
                  *     without a leader. Base no decision on such an answer.
@@ -7388,6 +7420,42 @@ export interface operations {
                 };
                 content: {
                     "application/json": components["schemas"]["trunkline.media.v1.TakeContactResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    TakeOverCall: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description The contact, `ctc_…`. */
+                contact_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: {
+            content: {
+                "application/json": components["schemas"]["trunkline.media.v1.TakeOverCallRequest"];
+            };
+        };
+        responses: {
+            /** @description Agent-state reserves the supervisor, who then has the caller. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.media.v1.TakeOverCallResponse"];
                 };
             };
             /** @description What went wrong. */

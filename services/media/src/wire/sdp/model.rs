@@ -3,8 +3,12 @@
 use std::collections::BTreeMap;
 use std::net::IpAddr;
 
+use crate::wire::sdes::Crypto;
+
 /// How many media lines a description may have.
 const MEDIA_COUNT_MAX: usize = 32;
+/// How many keys of one stream are read.
+const CRYPTO_COUNT_MAX: usize = 16;
 
 /// Why a description cannot be used.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -134,6 +138,8 @@ pub struct Media {
     pub direction: Option<Direction>,
     /// The encoding name and clock of each payload type, from `a=rtpmap`.
     pub encodings: BTreeMap<u8, (String, u32)>,
+    /// The keys in `a=crypto` that media can use, in order.
+    pub crypto: Vec<Crypto>,
 }
 
 /// Reads a description. Skips unknown lines and attributes. Lines may end without CR.
@@ -231,6 +237,7 @@ fn media(line: usize, value: &str) -> Result<Media, SdpError> {
         connection: None,
         direction: None,
         encodings: BTreeMap::new(),
+        crypto: Vec::new(),
     })
 }
 
@@ -242,9 +249,13 @@ fn attribute(session: &mut Session, line: usize, value: &str) -> Result<(), SdpE
         }
         return Ok(());
     }
-    let (Some(mapping), Some(media)) = (value.strip_prefix("rtpmap:"), session.media.last_mut()) else {
+    let Some(media) = session.media.last_mut() else { return Ok(()) };
+    if let Some(crypto) = value.strip_prefix("crypto:") {
+        // Lines that media cannot use are passed over (RFC 4568 §7.1.2).
+        media.crypto.extend(Crypto::parse(crypto).filter(|_| media.crypto.len() < CRYPTO_COUNT_MAX));
         return Ok(());
-    };
+    }
+    let Some(mapping) = value.strip_prefix("rtpmap:") else { return Ok(()) };
     let parsed = mapping.trim().split_once(' ').and_then(|(payload_type, encoding)| {
         let mut parts = encoding.trim().split('/');
         let name = parts.next().filter(|name| !name.is_empty())?;

@@ -6,9 +6,14 @@ use super::*;
 
 const OFFER: &str = "v=0\r\no=alice 1 2 IN IP4 192.0.2.1\r\ns=-\r\nc=IN IP4 192.0.2.1\r\nt=0 0\r\n";
 
+const KEYS: [Key; 2] = [
+    Key { suite: Suite::Sha1Tag80, master: [1; 30], number_len: 0 },
+    Key { suite: Suite::Sha1Tag32, master: [2; 30], number_len: 0 },
+];
+
 fn local(direction: Direction, codecs: &[Codec]) -> Local<'_> {
     let address = "198.51.100.7:20000".parse().unwrap();
-    Local { address, session_id: 7, version: 1, direction, codecs }
+    Local { address, session_id: 7, version: 1, direction, codecs, keys: &KEYS, profile: Profile::Plain }
 }
 
 /// One line with codec, payload type, type of telephone-event, address and our direction; or the error.
@@ -74,7 +79,16 @@ fn an_offer_is_answered_or_refused_for_a_named_reason() {
         ),
         ("", "session description: no audio stream is offered".to_owned()),
         ("m=video 5000 RTP/AVP 31", "session description: no audio stream is offered".to_owned()),
-        ("m=audio 4000 RTP/SAVP 0", format!("{line} audio over `RTP/SAVP` is not supported, only RTP/AVP")),
+        (
+            "m=audio 4000 UDP/TLS/RTP/SAVPF 0",
+            format!("{line} audio over `UDP/TLS/RTP/SAVPF` is not supported, only RTP/AVP and RTP/SAVP"),
+        ),
+        (
+            "m=audio 4000 RTP/SAVP 0|a=crypto:1 F8_128_HMAC_SHA1_80 inline:eA==",
+            format!(
+                "{line} SRTP needs an a=crypto line with AES_CM_128_HMAC_SHA1_80 or AES_CM_128_HMAC_SHA1_32"
+            ),
+        ),
         ("m=audio 4000 RTP/AVP 9 18", format!("{line} none of its codecs is PCMU or PCMA")),
         (
             "m=audio 4000 RTP/AVP 0|a=rtpmap:0 OPUS/48000",
@@ -149,6 +163,74 @@ fn an_answer_mirrors_the_media_lines_and_holds_nothing_else_of_the_offer() {
         a=sendrecv
     "]]
     .assert_eq(&text.replace("\r\n", "\n"));
+}
+
+/// The value of `a=crypto` with a key of one repeated byte.
+fn crypto(tag: u32, suite: Suite, byte: u8) -> String {
+    Crypto { tag, key: Key { suite, master: [byte; 30], number_len: 0 } }.line().trim_end().to_owned()
+}
+
+fn keys(agreed: &Agreed) -> Option<(&'static str, u8, u8)> {
+    agreed.keys.map(|keys| (keys.ours.suite.name(), keys.ours.master[0], keys.theirs.master[0]))
+}
+
+#[test]
+fn an_encrypted_stream_is_answered_with_our_key_for_the_first_suite_that_we_have() {
+    let [strong, weak] = Suite::ALL;
+    for (lines, answered, expected) in [
+        ([crypto(4, weak, 8), crypto(5, strong, 9)], crypto(4, weak, 2), (weak.name(), 2, 8)),
+        (
+            ["a=crypto:1 F8_128_HMAC_SHA1_80 inline:eA==".to_owned(), crypto(2, strong, 9)],
+            crypto(2, strong, 1),
+            (strong.name(), 1, 9),
+        ),
+    ] {
+        let offered = format!("{OFFER}m=audio 4000 RTP/SAVP 0\r\n{}\r\n", lines.join("\r\n"));
+        let (text, agreed) =
+            answer(&parse(offered.as_bytes()).unwrap(), &local(Direction::SendRecv, &[Codec::Pcmu])).unwrap();
+        assert!(text.contains("m=audio 20000 RTP/SAVP 0\r\n"), "{text}");
+        let ours: Vec<&str> = text.lines().filter(|line| line.starts_with("a=crypto")).collect();
+        assert_eq!((ours, keys(&agreed)), (vec![answered.as_str()], Some(expected)));
+    }
+}
+
+#[test]
+fn an_answer_is_encrypted_as_the_offer_was() {
+    let [strong, weak] = Suite::ALL;
+    let plain = "m=audio 4000 RTP/AVP 0".to_owned();
+    let with = |crypto: String| format!("m=audio 4000 RTP/SAVP 0\r\n{crypto}");
+    let line = "session description line 6:";
+    for (profile, answered, expected) in [
+        (Profile::Secured, with(crypto(2, weak, 9)), Ok(Some((weak.name(), 2, 9)))),
+        (Profile::Either, with(crypto(1, strong, 9)), Ok(Some((strong.name(), 1, 9)))),
+        (Profile::Either, plain.clone(), Ok(None)),
+        (Profile::Plain, plain.clone(), Ok(None)),
+        (Profile::Secured, plain, Err(format!("{line} the answer is RTP, and SRTP was offered"))),
+        (
+            Profile::Plain,
+            with(crypto(1, strong, 9)),
+            Err(format!("{line} the answer is SRTP, and RTP was offered")),
+        ),
+        (
+            Profile::Secured,
+            with(crypto(1, weak, 9)),
+            Err(format!("{line} the answer has no a=crypto line of the offer")),
+        ),
+        (
+            Profile::Secured,
+            with(crypto(3, strong, 9)),
+            Err(format!("{line} the answer has no a=crypto line of the offer")),
+        ),
+    ] {
+        let ours = Local { profile, ..local(Direction::SendRecv, &[Codec::Pcmu]) };
+        let text = offer(&ours);
+        let crypto_count = text.lines().filter(|line| line.starts_with("a=crypto:")).count();
+        let offered = (text.contains("RTP/SAVP"), crypto_count);
+        assert_eq!(offered, if profile == Profile::Plain { (false, 0) } else { (true, 2) });
+        let answered = parse(format!("{OFFER}{answered}\r\n").as_bytes()).unwrap();
+        let agreed = accept(&answered, &ours).map(|agreed| keys(&agreed)).map_err(|error| error.to_string());
+        assert_eq!(agreed, expected, "{profile:?}");
+    }
 }
 
 #[test]
@@ -239,7 +321,8 @@ proptest! {
         lines in proptest::collection::vec(
             prop_oneof![
                 "[a-z]=[ -~]{0,30}",
-                "m=(audio|video) [0-9]{1,6} RTP/AVP( [0-9]{1,3}){0,4}",
+                "m=(audio|video) [0-9]{1,6} RTP/S?AVP( [0-9]{1,3}){0,4}",
+                "a=crypto:[0-9]{1,3} AES_CM_128_HMAC_SHA1_(80|32) inline:[A-Za-z0-9]{40}",
                 "c=IN IP[46] [0-9.:a-f]{1,20}",
                 "a=rtpmap:[0-9]{1,3} (PCMU|telephone-event|x)/[0-9]{1,5}",
                 "a=(sendonly|recvonly|inactive|sendrecv)",

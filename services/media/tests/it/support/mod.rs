@@ -5,13 +5,15 @@
 
 pub mod agent_state;
 pub mod carrier;
+pub mod dns;
 pub mod outage;
 pub mod phone;
 pub mod rtp;
+pub mod tls;
 pub mod ua;
 
 use std::net::{SocketAddr, TcpListener};
-use std::path::Path;
+use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -62,6 +64,8 @@ pub struct World {
 /// A running media node.
 pub struct Node {
     pub sip: SocketAddr,
+    /// Where it listens for SIP over TLS.
+    pub sip_tls: Option<SocketAddr>,
     pub rpc: MediaServiceClient<tonic::transport::Channel>,
     pub voicemail: VoicemailServiceClient<tonic::transport::Channel>,
     pub desk: ContactServiceClient<tonic::transport::Channel>,
@@ -109,6 +113,15 @@ impl World {
     }
 
     pub async fn start(&self, config: MediaConfig) -> Node {
+        self.start_in(self.dir.path().to_owned(), &self.node_id, config).await
+    }
+
+    /// Starts another node, with a directory of its own.
+    pub async fn start_as(&self, node_id: &NodeId, config: MediaConfig) -> Node {
+        self.start_in(self.dir.path().join(node_id.as_str()), node_id, config).await
+    }
+
+    async fn start_in(&self, data_dir: PathBuf, node_id: &NodeId, config: MediaConfig) -> Node {
         let clock = Clock::system();
         let health = Health::new();
         let telemetry = Telemetry::off();
@@ -117,8 +130,8 @@ impl World {
             mint: Mint::system(clock.clone()),
             clock,
             telemetry: telemetry.clone(),
-            data_dir: self.dir.path().to_owned(),
-            node_id: self.node_id.clone(),
+            data_dir,
+            node_id: node_id.clone(),
             health: health.clone(),
             endpoints: Endpoints { agent_state: vec![self.address.clone()], ..Endpoints::default() },
         };
@@ -127,6 +140,7 @@ impl World {
         let shutdown = Shutdown::new();
         let media = Media::start(config, platform).await.unwrap();
         let sip = media.sip_address();
+        let sip_tls = media.sip_tls_port().map(|port| SocketAddr::new(sip.ip(), port));
         let served = tokio::spawn(media.serve(listener, shutdown.clone()));
         let mut ready = health.watch();
         tokio::time::timeout(PATIENCE, ready.wait_for(|ready| *ready)).await.expect("ready in time").unwrap();
@@ -136,7 +150,7 @@ impl World {
         let (desk, calls) =
             (ContactServiceClient::new(channel.clone()), CallServiceClient::new(channel.clone()));
         let recordings = RecordingServiceClient::new(channel);
-        Node { sip, rpc, voicemail, desk, calls, recordings, shutdown, served, health, telemetry }
+        Node { sip, sip_tls, rpc, voicemail, desk, calls, recordings, shutdown, served, health, telemetry }
     }
 
     /// Waits until `wanted` finds what it looks for in the contacts log, and returns all facts so far.

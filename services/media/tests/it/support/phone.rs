@@ -11,17 +11,22 @@ use super::{Node, World, id};
 /// Anna's phone, registered without a REGISTER.
 pub async fn phone(world: &World, node: &Node) -> Ua {
     let phone = Ua::new(node.sip).await;
+    register(world, &phone).await;
+    phone
+}
+
+/// Makes this phone Anna's.
+pub async fn register(world: &World, phone: &Ua) {
     world
         .agent_state
         .tell(AgentFact::DeviceRegistered {
             agent_id: id("agt_anna"),
             device_id: id("dev_anna"),
-            contact_uri: format!("sip:anna@{}", phone.address),
+            contact_uri: phone.uri("anna"),
             node_id: world.node_id.clone(),
             expires_at: Timestamp(i64::MAX),
         })
         .await;
-    phone
 }
 
 pub fn offer(contact_id: &ContactId, number: u32, epoch: u64) -> OfferContactRequest {

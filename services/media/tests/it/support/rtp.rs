@@ -1,12 +1,15 @@
 //! A caller's audio and key presses: RTP on a real socket.
 
-use std::net::{SocketAddr, UdpSocket};
+use std::net::{IpAddr, SocketAddr, UdpSocket};
+use std::sync::Mutex;
 use std::time::Duration;
 
 use trunkline_domain::vocabulary::Key;
 use trunkline_media::sip::message::Message;
 use trunkline_media::wire::rtp::{Header, Packet};
+use trunkline_media::wire::sdes::{self, Crypto, Suite};
 use trunkline_media::wire::sdp;
+use trunkline_media::wire::srtp::{Opener, Sealer};
 
 use super::PATIENCE;
 
@@ -17,37 +20,83 @@ pub struct Rtp {
     socket: UdpSocket,
     header: Header,
     to: Option<SocketAddr>,
+    secret: Option<Secret>,
+}
+
+/// The encryption of one side.
+struct Secret {
+    crypto: Crypto,
+    sealer: Sealer,
+    /// Once the other side's key is known.
+    opener: Mutex<Option<Opener>>,
 }
 
 impl Rtp {
     pub fn new() -> Self {
-        let socket = UdpSocket::bind("127.0.0.1:0").unwrap();
+        Self::at("127.0.0.1")
+    }
+
+    /// Audio with SRTP. `byte` fills the key.
+    pub fn secured(suite: Suite, byte: u8) -> Self {
+        let crypto = Crypto { tag: 1, key: sdes::Key { suite, master: [byte; 30], number_len: 0 } };
+        let secret = Secret { crypto, sealer: Sealer::new(&crypto.key), opener: Mutex::default() };
+        Self { secret: Some(secret), ..Self::new() }
+    }
+
+    /// Audio at this address.
+    pub fn at(ip: &str) -> Self {
+        let socket = UdpSocket::bind((ip, 0)).unwrap();
         socket.set_read_timeout(Some(PATIENCE)).unwrap();
         let header =
             Header { marker: false, payload_type: 0, sequence: 7, timestamp: 70_000, ssrc: 0x0707_0707 };
-        Self { socket, header, to: None }
+        Self { socket, header, to: None, secret: None }
     }
 
     /// A session description with this socket's address.
     pub fn sdp(&self) -> Vec<u8> {
-        let port = self.socket.local_addr().unwrap().port();
+        let address = self.socket.local_addr().unwrap();
+        let (ip, port) = (address.ip(), address.port());
+        let family = if matches!(ip, IpAddr::V4(_)) { "IP4" } else { "IP6" };
+        let secret = self.secret.as_ref().map(|secret| secret.crypto.line());
+        let (profile, crypto) = secret.map_or(("RTP/AVP", String::new()), |line| ("RTP/SAVP", line));
         format!(
-            "v=0\r\no=- 1 1 IN IP4 127.0.0.1\r\ns=-\r\nc=IN IP4 127.0.0.1\r\nt=0 0\r\nm=audio {port} RTP/AVP 0 {TELEPHONE_EVENT}\r\n\
-             a=rtpmap:{TELEPHONE_EVENT} telephone-event/8000\r\n"
+            "v=0\r\no=- 1 1 IN {family} {ip}\r\ns=-\r\nc=IN {family} {ip}\r\nt=0 0\r\n\
+             m=audio {port} {profile} 0 {TELEPHONE_EVENT}\r\na=rtpmap:{TELEPHONE_EVENT} telephone-event/8000\r\n{crypto}"
         )
         .into_bytes()
     }
 
-    /// Sends to the address in the other side's description.
+    /// Sends to the address in the other side's description, and knows its key.
     pub fn to(&mut self, described: &Message) {
-        let session = sdp::parse(&described.body).unwrap();
-        self.to = Some(sdp::Audio::of(&session).unwrap().address);
+        let audio = sdp::Audio::of(&sdp::parse(&described.body).unwrap()).unwrap();
+        self.to = Some(audio.address);
+        if let Some(Secret { crypto, opener, .. }) = &self.secret {
+            let theirs = audio.crypto.iter().find(|theirs| theirs.key.suite == crypto.key.suite);
+            *opener.lock().unwrap() = Some(Opener::new(&theirs.expect("a key for the suite").key));
+        } else {
+            assert_eq!(audio.crypto, [], "plain audio for a plain phone");
+        }
+    }
+
+    /// The payload of a packet that arrived.
+    fn open(&self, datagram: &mut [u8]) -> Vec<u8> {
+        let mut length = datagram.len();
+        if let Some(secret) = &self.secret {
+            let mut opener = secret.opener.lock().unwrap();
+            length = opener.as_mut().expect("the other side's key").open(datagram).expect("encrypted audio");
+        }
+        Packet::parse(&datagram[..length]).unwrap().payload.to_vec()
     }
 
     fn send(&mut self, header: Header, payload: &[u8]) {
         self.header.sequence = self.header.sequence.wrapping_add(1);
         let header = Header { sequence: self.header.sequence, ..header };
-        let datagram = [&header.to_bytes()[..], payload].concat();
+        let mut datagram = [&header.to_bytes()[..], payload].concat();
+        if let Some(secret) = &mut self.secret {
+            let length = datagram.len();
+            datagram.resize(length + secret.crypto.key.suite.tag_len(), 0);
+            secret.sealer.seal(&mut datagram, 0..length).expect("a new packet");
+        }
         self.socket.send_to(&datagram, self.to.expect("somebody to talk to")).unwrap();
     }
 
@@ -94,7 +143,7 @@ impl Rtp {
         self.socket.set_nonblocking(true).unwrap();
         let packets: Vec<_> = std::iter::from_fn(|| {
             let (length, _) = self.socket.recv_from(&mut buffer).ok()?;
-            Some(Packet::parse(&buffer[..length]).unwrap().payload.to_vec())
+            Some(self.open(&mut buffer[..length]))
         })
         .collect();
         self.socket.set_nonblocking(false).unwrap();
@@ -105,6 +154,6 @@ impl Rtp {
     pub fn hear(&self) -> Vec<u8> {
         let mut buffer = [0; 2_000];
         let (length, _) = self.socket.recv_from(&mut buffer).expect("audio in time");
-        Packet::parse(&buffer[..length]).unwrap().payload.to_vec()
+        self.open(&mut buffer[..length])
     }
 }

@@ -1,17 +1,19 @@
-//! A small SIP phone on a real socket. It sends what the test tells it, and nothing by itself.
+//! A small SIP phone on a real socket or connection. It sends what the test tells it, and nothing by itself.
 
 use std::net::SocketAddr;
 use std::time::Duration;
 
+use tokio::io::{AsyncRead, AsyncReadExt, AsyncWrite, AsyncWriteExt};
 use tokio::net::UdpSocket;
+use tokio::sync::Mutex;
 use trunkline_media::sip::fields::NameAddr;
 use trunkline_media::sip::message::{Message, Method};
 
 use super::PATIENCE;
 
-/// One phone with its own socket.
+/// One phone with its own socket or connection.
 pub struct Ua {
-    socket: UdpSocket,
+    line: Line,
     /// The address it sends to.
     pub peer: SocketAddr,
     /// Its own address.
@@ -28,7 +30,39 @@ impl Ua {
     pub async fn at(ip: &str, peer: SocketAddr) -> Self {
         let socket = UdpSocket::bind((ip, 0)).await.unwrap();
         let address = socket.local_addr().unwrap();
-        Self { socket, peer, address, branch: 0 }
+        Self { line: Line::Udp(socket), peer, address, branch: 0 }
+    }
+
+    /// A phone or carrier on an encrypted connection.
+    pub fn on_stream(
+        stream: impl AsyncRead + AsyncWrite + Send + 'static,
+        peer: SocketAddr,
+        address: SocketAddr,
+    ) -> Self {
+        let (read, write) = tokio::io::split(stream);
+        let line = Line::Stream {
+            read: Mutex::new((Box::new(read), Vec::new())),
+            write: Mutex::new(Box::new(write)),
+        };
+        Self { line, peer, address, branch: 0 }
+    }
+
+    /// Ends the phone's connection, and waits until the node has done the same.
+    pub async fn disconnect(self) {
+        let Line::Stream { read, write } = self.line else { panic!("a datagram needs no connection") };
+        write.into_inner().shutdown().await.unwrap();
+        let read = async { read.into_inner().0.read_to_end(&mut Vec::new()).await };
+        // Some systems report the end as an error.
+        let _ = tokio::time::timeout(PATIENCE, read).await.expect("the node closes the connection");
+    }
+
+    /// The URI of this phone.
+    pub fn uri(&self, user: &str) -> String {
+        format!("sip:{user}@{}{}", self.address, if self.secured() { ";transport=tls" } else { "" })
+    }
+
+    fn secured(&self) -> bool {
+        matches!(self.line, Line::Stream { .. })
     }
 
     /// A session description with an open port that is never read.
@@ -40,7 +74,13 @@ impl Ua {
 
     pub fn via(&mut self) -> String {
         self.branch += 1;
-        format!("SIP/2.0/UDP {};rport;branch=z9hG4bK-{}-{}", self.address, self.address.port(), self.branch)
+        let transport = if self.secured() { "TLS" } else { "UDP" };
+        format!(
+            "SIP/2.0/{transport} {};rport;branch=z9hG4bK-{}-{}",
+            self.address,
+            self.address.port(),
+            self.branch
+        )
     }
 
     /// An INVITE from one number to another.
@@ -52,7 +92,7 @@ impl Ua {
             .with("To", format!("<sip:{dialled}@{}>", self.peer))
             .with("Call-ID", call_id)
             .with("CSeq", "1 INVITE")
-            .with("Contact", format!("<sip:{caller}@{}>", self.address))
+            .with("Contact", format!("<{}>", self.uri(caller)))
             .with_body("application/sdp", self.sdp())
     }
 
@@ -67,7 +107,7 @@ impl Ua {
             .with("To", ok.value("to").unwrap())
             .with("Call-ID", invite.call_id())
             .with("CSeq", format!("{cseq} {name}"))
-            .with("Contact", format!("<sip:me@{}>", self.address))
+            .with("Contact", format!("<{}>", self.uri("me")))
     }
 
     pub async fn send(&self, message: &Message) {
@@ -75,15 +115,12 @@ impl Ua {
     }
 
     pub async fn raw(&self, bytes: &[u8]) {
-        self.socket.send_to(bytes, self.peer).await.unwrap();
+        self.line.send(bytes, self.peer).await;
     }
 
     /// The next message.
     pub async fn next(&self) -> Message {
-        let mut buffer = vec![0; 65_536];
-        let received = tokio::time::timeout(PATIENCE, self.socket.recv_from(&mut buffer)).await;
-        let (len, _) = received.expect("a message in time").unwrap();
-        Message::parse(&buffer[..len]).unwrap()
+        tokio::time::timeout(PATIENCE, self.line.receive()).await.expect("a message in time")
     }
 
     /// The next message for which `wanted` returns true. Skips the others.
@@ -118,21 +155,21 @@ impl Ua {
             .with("To", invite.value("from").unwrap())
             .with("Call-ID", invite.call_id())
             .with("CSeq", format!("{cseq} {name}"))
-            .with("Contact", format!("<sip:phone@{}>", self.address))
+            .with("Contact", format!("<{}>", self.uri("phone")))
     }
 
     /// Answers a call with this session description.
     pub async fn answer_with(&self, invite: &Message, sdp: Vec<u8>) {
         let ok = Message::response(invite, 200, "phone")
-            .with("Contact", format!("<sip:phone@{}>", self.address))
+            .with("Contact", format!("<{}>", self.uri("phone")))
             .with_body("application/sdp", sdp);
         self.send(&ok).await;
     }
 
     /// Answers a request with this phone's tag and Contact.
     pub async fn respond(&self, request: &Message, status: u16, body: bool) {
-        let mut response = Message::response(request, status, "phone")
-            .with("Contact", format!("<sip:phone@{}>", self.address));
+        let mut response =
+            Message::response(request, status, "phone").with("Contact", format!("<{}>", self.uri("phone")));
         if body {
             response = response.with_body("application/sdp", self.sdp());
         }
@@ -141,8 +178,7 @@ impl Ua {
 
     /// Whether nothing arrives within `time`. Only for messages that must not come: a longer wait proves more.
     pub async fn silent_for(&self, time: Duration) -> bool {
-        let mut buffer = vec![0; 65_536];
-        tokio::time::timeout(time, self.socket.recv_from(&mut buffer)).await.is_err()
+        tokio::time::timeout(time, self.line.receive()).await.is_err()
     }
 
     /// A whole call into the queue: INVITE, 200, ACK.
@@ -173,5 +209,56 @@ impl Ua {
         let bye = self.inside(Method::Bye, invite, ok, 2);
         self.send(&bye).await;
         assert_eq!(self.answer(Method::Bye).await.status(), Some(200));
+    }
+}
+
+/// What messages travel on.
+enum Line {
+    Udp(UdpSocket),
+    Stream {
+        /// With the bytes that were read and are no whole message yet.
+        read: Mutex<(Box<dyn AsyncRead + Send + Unpin>, Vec<u8>)>,
+        write: Mutex<Box<dyn AsyncWrite + Send + Unpin>>,
+    },
+}
+
+impl Line {
+    async fn send(&self, bytes: &[u8], peer: SocketAddr) {
+        match self {
+            Self::Udp(socket) => drop(socket.send_to(bytes, peer).await.unwrap()),
+            Self::Stream { write, .. } => {
+                let mut write = write.lock().await;
+                write.write_all(bytes).await.unwrap();
+                write.flush().await.unwrap();
+            }
+        }
+    }
+
+    async fn receive(&self) -> Message {
+        match self {
+            Self::Udp(socket) => {
+                let mut buffer = vec![0; 65_536];
+                loop {
+                    let (len, _) = socket.recv_from(&mut buffer).await.unwrap();
+                    // Audio for a phone of another test, which had this port before.
+                    if buffer[0] < 0x80 {
+                        return Message::parse(&buffer[..len]).unwrap();
+                    }
+                }
+            }
+            Self::Stream { read, .. } => {
+                let (read, buffer) = &mut *read.lock().await;
+                loop {
+                    // A body that is not whole yet is refused for being too short.
+                    if let Some(at) = buffer.windows(4).position(|it| it == b"\r\n\r\n")
+                        && let Ok(message) = Message::parse(buffer)
+                    {
+                        buffer.drain(..at + 4 + message.body.len());
+                        return message;
+                    }
+                    assert_ne!(read.read_buf(buffer).await.unwrap(), 0, "the node closed the connection");
+                }
+            }
+        }
     }
 }

@@ -2,6 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Arc, Mutex, MutexGuard};
+use std::time::Duration;
 
 use tonic::{Request, Response, Status};
 use trunkline_domain::facts::*;
@@ -42,6 +43,8 @@ pub struct State {
     pub granted: Vec<(u64, String)>,
     /// Epochs whose turns were refused as a whole.
     pub refused: Vec<u64>,
+    /// The owner gets an agent only after a turn of another epoch was refused.
+    pub refuses_first: bool,
     /// Offers rescinded.
     pub rescinded: Vec<String>,
     answers: BTreeMap<String, api::ReserveAgentsResponse>,
@@ -64,10 +67,15 @@ impl State {
             held: BTreeMap::new(),
             granted: Vec::new(),
             refused: Vec::new(),
+            refuses_first: false,
             rescinded: Vec::new(),
             answers: BTreeMap::new(),
             unheard: Vec::new(),
         }
+    }
+
+    fn owns(&self, epoch: u64) -> bool {
+        self.owner.as_ref().is_some_and(|(_, owner)| *owner == epoch)
     }
 
     fn wish(
@@ -138,6 +146,17 @@ impl Fake {
         let signed_in = signed_in(&agent_id);
         let registered = registered(&agent_id, &node_id);
         self.tell(vec![signed_in, registered, AgentFact::AgentBecameReady { agent_id }]).await;
+    }
+
+    /// Waits until an owner of this epoch may be answered.
+    async fn its_turn(&self, epoch: u64) {
+        let waits = || {
+            let state = self.state();
+            state.refuses_first && state.refused.is_empty() && state.owns(epoch)
+        };
+        while waits() {
+            tokio::time::sleep(Duration::from_millis(1)).await;
+        }
     }
 
     /// The media node reports how a reservation ended.
@@ -230,12 +249,13 @@ macro_rules! unknown {
                 request: Request<api::ReserveAgentsRequest>,
             ) -> Result<Response<api::ReserveAgentsResponse>, Status> {
                 let it = request.into_inner();
+                self.its_turn(it.routing_epoch).await;
                 let (response, ticket) = {
                     let mut state = self.state();
                     if let Some(answer) = state.answers.get(&it.command_id) {
                         return Ok(Response::new(answer.clone()));
                     }
-                    if state.owner.as_ref().is_none_or(|(_, epoch)| *epoch != it.routing_epoch) {
+                    if !state.owns(it.routing_epoch) {
                         state.refused.push(it.routing_epoch);
                         return Err(stale());
                     }

@@ -8,6 +8,7 @@ use std::process::{Command, Output};
 use std::sync::atomic::{AtomicU32, Ordering};
 
 use serde_json::Value;
+use trunkline_media::wire::wav::file_of;
 use trunkline_rig::http::Rest;
 pub use trunkline_rig::http::{field, int, list, text};
 use trunkline_rig::{Ports, Process, Trunkline, caught_up};
@@ -34,6 +35,15 @@ pub fn free_port() -> u16 {
     let port = ports.port(0);
     std::mem::forget(ports);
     port
+}
+
+/// A folder with a second of the music that the flows name. What a machine may have installed lasts for minutes, and each start would read it.
+fn music(data: &Path) -> PathBuf {
+    let folder = data.with_extension("music");
+    std::fs::create_dir_all(&folder).expect("a folder for music");
+    std::fs::write(folder.join("macroform-cold_day.wav"), file_of(&[1_000; 8_000]))
+        .expect("a file with music");
+    folder
 }
 
 /// A process that is killed when dropped.
@@ -214,6 +224,7 @@ impl Starting {
     pub fn wrapped(wrap: &[&str], data: &Path, args: &[&str]) -> Self {
         static NEXT: AtomicU32 = AtomicU32::new(0);
         let mut process = Process::all_in_one(data).expect("free ports");
+        process.settings.push(format!("media.plane.music_dir={}", music(data).display()));
         for pair in args.chunks(2) {
             let [flag, value] = pair else { panic!("{args:?} are not flags with a value each") };
             let value = (*value).to_owned();

@@ -9,6 +9,7 @@ export const ACTIONS: Record<string, MessageId> = {
   password_set: 'audit.passwordSet',
   contact_viewed: 'audit.contactViewed',
   call_listened: 'audit.callListened',
+  call_taken_over: 'audit.callTakenOver',
   recording_heard: 'audit.recordingHeard',
   voicemail_heard: 'audit.voicemailHeard',
   export_downloaded: 'audit.exportDownloaded',

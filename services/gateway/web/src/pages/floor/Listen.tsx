@@ -1,6 +1,6 @@
 import { useState, type ReactNode } from 'react';
 
-import { listenTo, type HeardBy } from '../../api/commands';
+import { listenTo, takeOver, type HeardBy } from '../../api/commands';
 import type { Agent } from '../../api/operator';
 import { useSession } from '../../app/session';
 import { nameOf } from '../../format/names';
@@ -13,7 +13,7 @@ const SIDES = {
   LISTENING_TO_BOTH: 'listen.toBoth',
 } as const;
 
-/** Lets a supervisor with a phone listen to the call of an agent. */
+/** Lets a supervisor with a phone listen to the call of an agent, or take the caller over. */
 export function Listen({ agent }: { agent: Agent }): ReactNode {
   const t = useText();
   const { agentId } = useSession();
@@ -23,27 +23,36 @@ export function Listen({ agent }: { agent: Agent }): ReactNode {
   );
   if (!agentId || !call || agentId === agent.agentId) return null;
   return (
-    <Action
-      title={t('listen.title')}
-      about={nameOf(agent.agentId)}
-      effect={t('listen.effect')}
-      signed={false}
-      act={() => listenTo(call.contactId, agentId, heardBy)}
-    >
-      <fieldset>
-        <legend>{t('listen.heard')}</legend>
-        {Object.entries(SIDES).map(([value, word]) => (
-          <label key={value} className="choice">
-            <input
-              type="radio"
-              name="heard"
-              checked={heardBy === value}
-              onChange={() => setHeardBy(value as HeardBy)}
-            />
-            {t(word)}
-          </label>
-        ))}
-      </fieldset>
-    </Action>
+    <>
+      <Action
+        title={t('listen.title')}
+        about={nameOf(agent.agentId)}
+        effect={t('listen.effect')}
+        signed={false}
+        act={() => listenTo(call.contactId, agentId, heardBy)}
+      >
+        <fieldset>
+          <legend>{t('listen.heard')}</legend>
+          {Object.entries(SIDES).map(([value, word]) => (
+            <label key={value} className="choice">
+              <input
+                type="radio"
+                name="heard"
+                checked={heardBy === value}
+                onChange={() => setHeardBy(value as HeardBy)}
+              />
+              {t(word)}
+            </label>
+          ))}
+        </fieldset>
+      </Action>
+      <Action
+        title={t('takeOver.title')}
+        about={nameOf(agent.agentId)}
+        effect={t('takeOver.effect')}
+        signed={false}
+        act={() => takeOver(call.contactId, agentId)}
+      />
+    </>
   );
 }

@@ -1,0 +1,43 @@
+//! The threads that end clients. A program must not end before them: the client encrypts with a library that is taken down at the end
+//! of a process, and would crash.
+
+use std::sync::{Condvar, Mutex, PoisonError};
+use std::time::Duration;
+
+/// How many there are.
+static ALIVE: Mutex<usize> = Mutex::new(0);
+static ENDED: Condvar = Condvar::new();
+
+struct Alive;
+
+impl Alive {
+    fn new() -> Self {
+        *ALIVE.lock().unwrap_or_else(PoisonError::into_inner) += 1;
+        Self
+    }
+}
+
+impl Drop for Alive {
+    fn drop(&mut self) {
+        *ALIVE.lock().unwrap_or_else(PoisonError::into_inner) -= 1;
+        ENDED.notify_all();
+    }
+}
+
+/// Starts a thread that owns a client and drops it.
+pub(super) fn start(name: &str, work: impl FnOnce() + Send + 'static) -> std::io::Result<()> {
+    let alive = Alive::new();
+    let thread = std::thread::Builder::new().name(name.to_owned());
+    // Counted until everything that the work owns is dropped.
+    let counted = move || {
+        work();
+        drop(alive);
+    };
+    thread.spawn(counted).map(drop)
+}
+
+/// Waits until all clients that were given up have ended, no longer than this. Blocks.
+pub fn ended(within: Duration) {
+    let alive = ALIVE.lock().unwrap_or_else(PoisonError::into_inner);
+    drop(ENDED.wait_timeout_while(alive, within, |count| *count > 0));
+}

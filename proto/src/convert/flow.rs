@@ -1,0 +1,105 @@
+//! Converts the steps of flows.
+
+use trunkline_domain::vocabulary::{Act, Asking, FlowStep, NumberOf, StepWay, Way};
+
+use super::{DecodeError, Field};
+use crate::directory::v1 as wire;
+use crate::directory::v1::flow_step::Act as WireAct;
+use crate::directory::v1::flow_target::Target;
+
+values!(NumberOf as wire::FlowNumber [Caller, Dialled, Digits]);
+
+impl Field for Vec<FlowStep> {
+    type Wire = Vec<wire::FlowStep>;
+
+    fn to_wire(&self) -> Self::Wire {
+        let way = |it: &StepWay| wire::FlowWay { when: it.when.clone(), way: Some(target(&it.way)) };
+        let step = |it: &FlowStep| wire::FlowStep {
+            name: it.name.clone(),
+            ways: it.ways.iter().map(way).collect(),
+            otherwise: Some(target(&it.otherwise)),
+            act: Some(act(&it.act)),
+        };
+        self.iter().map(step).collect()
+    }
+
+    fn from_wire(wire: Self::Wire, _: &'static str) -> Result<Self, DecodeError> {
+        let way = |it: wire::FlowWay| Ok(StepWay { when: it.when, way: read_target(it.way, "FlowWay.way")? });
+        let step = |it: wire::FlowStep| {
+            Ok(FlowStep {
+                name: Field::from_wire(it.name, "FlowStep.name")?,
+                act: read_act(it.act.ok_or(DecodeError::UnknownArm { field: "FlowStep.act" })?)?,
+                ways: it.ways.into_iter().map(way).collect::<Result<_, DecodeError>>()?,
+                otherwise: read_target(it.otherwise, "FlowStep.otherwise")?,
+            })
+        };
+        wire.into_iter().map(step).collect()
+    }
+}
+
+fn target(way: &Way) -> wire::FlowTarget {
+    let target = match way {
+        Way::Step(name) => Some(Target::Step(name.clone())),
+        Way::To(to) => to.to_wire().map(Target::To),
+    };
+    wire::FlowTarget { target }
+}
+
+fn read_target(wire: Option<wire::FlowTarget>, field: &'static str) -> Result<Way, DecodeError> {
+    let target = wire.ok_or(DecodeError::Missing { field })?.target;
+    match target.ok_or(DecodeError::UnknownArm { field: "FlowTarget.target" })? {
+        Target::Step(name) => Ok(Way::Step(name)),
+        Target::To(to) => Field::from_wire(Some(to), "FlowTarget.to").map(Way::To),
+    }
+}
+
+fn asked(it: &Asking) -> wire::FlowAsking {
+    wire::FlowAsking { prompt: it.prompt.clone(), wait_ms: it.wait_ms.0, try_count: it.tries }
+}
+
+fn read_asked(it: wire::FlowAsking) -> Result<Asking, DecodeError> {
+    let wait_ms = Field::from_wire(it.wait_ms, "FlowAsking.wait_ms")?;
+    Ok(Asking { prompt: it.prompt, wait_ms, tries: it.try_count })
+}
+
+fn act(act: &Act) -> WireAct {
+    match act {
+        Act::Say { prompt } => WireAct::SayPrompt(prompt.clone()),
+        Act::Menu(asking) => WireAct::Menu(asked(asking)),
+        Act::Digits { asking, count_min, count_max, secret } => WireAct::Digits(wire::FlowDigits {
+            asking: Some(asked(asking)),
+            digit_count_min: *count_min,
+            digit_count_max: *count_max,
+            secret: *secret,
+        }),
+        Act::Hours { calendar_id } => WireAct::HoursCalendarId(calendar_id.to_wire()),
+        Act::Language { language } => WireAct::Language(language.clone()),
+        Act::Priority { by } => WireAct::Priority(*by),
+        Act::Number { of } => WireAct::Number(of.to_wire()),
+        Act::Lookup { url, wait_ms } => {
+            WireAct::Lookup(wire::FlowLookup { url: url.clone(), wait_ms: wait_ms.0 })
+        }
+    }
+}
+
+fn read_act(act: WireAct) -> Result<Act, DecodeError> {
+    Ok(match act {
+        WireAct::SayPrompt(prompt) => Act::Say { prompt },
+        WireAct::Menu(asking) => Act::Menu(read_asked(asking)?),
+        WireAct::Digits(it) => Act::Digits {
+            asking: read_asked(it.asking.ok_or(DecodeError::Missing { field: "FlowDigits.asking" })?)?,
+            count_min: it.digit_count_min,
+            count_max: it.digit_count_max,
+            secret: it.secret,
+        },
+        WireAct::HoursCalendarId(id) => {
+            Act::Hours { calendar_id: Field::from_wire(id, "FlowStep.hours_calendar_id")? }
+        }
+        WireAct::Language(language) => Act::Language { language },
+        WireAct::Priority(by) => Act::Priority { by },
+        WireAct::Number(of) => Act::Number { of: Field::from_wire(of, "FlowStep.number")? },
+        WireAct::Lookup(it) => {
+            Act::Lookup { url: it.url, wait_ms: Field::from_wire(it.wait_ms, "FlowLookup.wait_ms")? }
+        }
+    })
+}

@@ -1,0 +1,80 @@
+//! Callers on their way through flows.
+
+use trunkline_domain::facts::ContactFact;
+use trunkline_domain::vocabulary::{ContactId, PhoneNumber};
+
+use super::{Sample, id};
+
+pub fn flows() -> Vec<Sample<ContactFact>> {
+    let contact = || id::<ContactId>("ctc_01jnf9h3zqv7e0w1m2x4k5t6r8");
+    vec![
+        (
+            "forwarded",
+            ContactFact::ContactArrived {
+                contact_id: contact(),
+                company_id: Some(id("cmp_aurora")),
+                caller: None,
+                dialled: None,
+                node_id: id("nod_m1"),
+                sip_call_id: "3-4711@127.0.0.1".to_owned(),
+                flow_id: Some(id("flw_aurora")),
+                directory_revision: 2,
+                forwarded_by: PhoneNumber::parse("+4930555020").ok(),
+            },
+            "arrived from unknown caller to an unknown number for cmp_aurora, flow flw_aurora, forwarded by +…20, on nod_m1",
+        ),
+        (
+            "",
+            ContactFact::FlowEntered {
+                contact_id: contact(),
+                company_id: id("cmp_aurora"),
+                flow_id: id("flw_evening"),
+            },
+            "goes through flw_evening",
+        ),
+        (
+            "",
+            ContactFact::FlowStepTaken {
+                contact_id: contact(),
+                company_id: id("cmp_aurora"),
+                flow_id: id("flw_aurora"),
+                step: "customer".to_owned(),
+                outcome: String::new(),
+                digits: "4711".to_owned(),
+                language: String::new(),
+            },
+            "took step customer of flw_aurora, typed 4 digits",
+        ),
+        (
+            "menu",
+            ContactFact::FlowStepTaken {
+                contact_id: contact(),
+                company_id: id("cmp_aurora"),
+                flow_id: id("flw_aurora"),
+                step: "choose".to_owned(),
+                outcome: "1".to_owned(),
+                digits: String::new(),
+                language: String::new(),
+            },
+            "took step choose of flw_aurora: 1",
+        ),
+        (
+            "language",
+            ContactFact::FlowStepTaken {
+                contact_id: contact(),
+                company_id: id("cmp_aurora"),
+                flow_id: id("flw_aurora"),
+                step: "german".to_owned(),
+                outcome: String::new(),
+                digits: String::new(),
+                language: "de".to_owned(),
+            },
+            "took step german of flw_aurora, prompts in de",
+        ),
+        (
+            "",
+            ContactFact::VoicemailBegun { contact_id: contact(), company_id: id("cmp_aurora") },
+            "leaves a message",
+        ),
+    ]
+}

@@ -1,0 +1,81 @@
+//! The steps of flows.
+
+use serde_saphyr::Spanned;
+
+use super::{Destination, Text, Whole};
+use crate::document::keys::{NEEDED, NOTHING, parts};
+
+parts! {
+    /// A step of a flow. It has one of the keys from `say` to `lookup`.
+    FlowStep at "companies[].flows[].steps[]" {
+        /// Its name, by which other steps lead to it.
+        name: Text = NEEDED, "1 to 40 of a-z, A-Z, 0-9, `-`, `_`";
+        /// The caller hears this.
+        say: Option<Text> = NOTHING, "prompt";
+        /// The caller presses a key. `on` says which leads where.
+        menu: Option<Spanned<Menu>> = NOTHING, "keys";
+        /// The caller types digits. Agents see them.
+        digits: Option<Spanned<Digits>> = NOTHING, "keys";
+        /// Business hours decide: `on` has `open` or `closed`.
+        hours: Option<Text> = NOTHING, "`cal_…`";
+        /// From now on the caller hears prompts from the folder of this language.
+        language: Option<Text> = NOTHING, "code, as `de`";
+        /// From now on this is added to the priority of queues. The smallest is served first.
+        priority: Option<Whole> = NOTHING, "-1000 to 1000";
+        /// The beginning of a number decides: the caller's, the one that was dialled, or the digits typed last.
+        number: Option<Text> = NOTHING, "`caller`, `dialled` or `digits`";
+        /// A program of the company says who calls: its answer decides.
+        lookup: Option<Spanned<Lookup>> = NOTHING, "keys";
+        /// Where the caller goes, by what came out of the step.
+        on: Vec<Spanned<StepWay>> = NOTHING, "list";
+        /// The step that follows otherwise. Without `next` and `to`, it is the next one of the list, and the flow's queue behind the last.
+        next: Option<Text> = NOTHING, "name of a step";
+        /// Where the caller goes otherwise, out of the flow.
+        to: Option<Spanned<Destination>> = NOTHING, "destination";
+    }
+
+    /// Where a step leads when this came out of it. It has either `next` or `to`.
+    StepWay at "companies[].flows[].steps[].on[]" {
+        /// What came out: a key; `open`, `closed`; how a number begins; what a program answered, or `failed`; `nothing` when no digits
+        /// were typed.
+        is: Text = NEEDED, "text";
+        /// The step that follows.
+        next: Option<Text> = NOTHING, "name of a step";
+        /// Where the caller goes, out of the flow.
+        to: Option<Spanned<Destination>> = NOTHING, "destination";
+    }
+
+    /// A question that is answered by a key.
+    Menu at "companies[].flows[].steps[].menu" {
+        /// What the caller hears. A key cuts it short.
+        prompt: Option<Text> = NOTHING, "prompt";
+        /// How long the caller has for a key behind the prompt.
+        wait: Option<Text> = "5s", "span, 1s to 1m";
+        /// How often the caller is asked.
+        tries: Option<Whole> = "3", "1 to 10";
+    }
+
+    /// A question that is answered by digits. `#` ends them, `*` begins anew.
+    Digits at "companies[].flows[].steps[].digits" {
+        /// What the caller hears. A key cuts it short.
+        prompt: Option<Text> = NOTHING, "prompt";
+        /// How many digits there are at least.
+        least: Option<Whole> = "1", "1 to 30";
+        /// How many there are at most. The last one ends the step.
+        most: Whole = NEEDED, "1 to 30";
+        /// How long the caller has for each.
+        wait: Option<Text> = "5s", "span, 1s to 1m";
+        /// How often the caller is asked.
+        tries: Option<Whole> = "3", "1 to 10";
+        /// Whether the digits are written down nowhere and shown to no agent, as those of a card.
+        secret: bool = "false", "`true` or `false`";
+    }
+
+    /// A question to a program, over HTTP.
+    Lookup at "companies[].flows[].steps[].lookup" {
+        /// Where it is asked.
+        url: Text = NEEDED, "`https://crm.example.net/callers`";
+        /// How long it has for the answer.
+        wait: Option<Text> = "2s", "span, 200ms to 10s";
+    }
+}

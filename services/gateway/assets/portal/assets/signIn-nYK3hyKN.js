@@ -1,1 +1,0 @@
-export{n as signIn}from"./signIn-BP2QY1Nq.js";

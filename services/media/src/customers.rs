@@ -1,0 +1,252 @@
+//! Asks a program of a company who calls. The address comes from the configuration document, so that a document could make this node
+//! ask any machine near it: addresses that are not public need a setting of the node.
+
+use std::io;
+use std::net::{IpAddr, SocketAddr};
+use std::path::PathBuf;
+use std::sync::{Arc, OnceLock};
+use std::time::Duration;
+
+use bytes::Bytes;
+use http::header::{AUTHORIZATION, CONTENT_TYPE, HeaderValue};
+use http::{Request, StatusCode, Uri};
+use http_body_util::{BodyExt, Full, Limited};
+use hyper_rustls::HttpsConnector;
+use hyper_util::client::legacy::Client;
+use hyper_util::client::legacy::connect::HttpConnector;
+use hyper_util::client::legacy::connect::dns::Name;
+use hyper_util::rt::TokioExecutor;
+use serde::{Deserialize, Serialize};
+use tower::util::BoxCloneSyncService;
+use trunkline_domain::media::Customer;
+use trunkline_domain::vocabulary::Millis;
+use trunkline_https::over_tls;
+use trunkline_runtime::error_chain;
+use trunkline_runtime::network::{Network, is_public};
+
+/// The largest answer.
+const ANSWER_BYTES_MAX: usize = 16 << 10;
+/// The longest word that can decide about a way.
+const WORD_LEN_MAX: usize = 40;
+
+type Resolver = BoxCloneSyncService<Name, std::vec::IntoIter<SocketAddr>, io::Error>;
+type Https = Client<HttpsConnector<HttpConnector<Resolver>>, Full<Bytes>>;
+
+/// What the program is told.
+#[derive(Debug, Serialize)]
+pub(crate) struct Asked {
+    pub contact_id: String,
+    pub company_id: String,
+    /// Absent when the caller withholds its number.
+    pub caller: Option<String>,
+    pub dialled: Option<String>,
+    /// What the caller typed last. Absent when it typed nothing.
+    pub digits: Option<String>,
+}
+
+/// What the program answers. Other keys are ignored.
+#[derive(Debug, Default, Deserialize)]
+#[serde(default)]
+struct Answered {
+    answer: String,
+    note: String,
+    language: String,
+    priority: i32,
+}
+
+/// Asks programs of companies.
+pub(crate) struct Customers {
+    client: OnceLock<Result<Https, String>>,
+    allowed: Arc<[Network]>,
+    token_dir: PathBuf,
+}
+
+impl Customers {
+    /// `allowed` are networks without public addresses that may be asked.
+    pub fn new(allowed: Vec<Network>, token_dir: PathBuf) -> Self {
+        Self { client: OnceLock::new(), allowed: allowed.into(), token_dir }
+    }
+
+    /// Asks the program at `url`.
+    ///
+    /// # Errors
+    /// Why nothing is known about the caller, as a sentence.
+    pub async fn ask(&self, url: &str, wait_ms: Millis, asked: &Asked) -> Result<Customer, String> {
+        let wait = Duration::from_millis(u64::try_from(wait_ms.0).unwrap_or(0));
+        match tokio::time::timeout(wait, self.send(url, asked)).await {
+            Ok(answer) => answer,
+            Err(_) => Err(format!("no answer within {} ms", wait_ms.0)),
+        }
+    }
+
+    async fn send(&self, url: &str, asked: &Asked) -> Result<Customer, String> {
+        let client = self.client.get_or_init(|| client(Arc::clone(&self.allowed))).as_ref()?;
+        let uri: Uri = url.parse().map_err(|error| format!("the address cannot be read: {error}"))?;
+        let host = uri.host().unwrap_or_default().to_owned();
+        // The connector resolves no address that is written in numbers.
+        if let Ok(ip) = host.trim_matches(['[', ']']).parse::<IpAddr>() {
+            may_be_asked(&self.allowed, ip).map_err(|error| error.to_string())?;
+        }
+        let body = serde_json::to_vec(asked).map_err(|error| error.to_string())?;
+        let mut request = Request::post(uri)
+            .header(CONTENT_TYPE, "application/json")
+            .body(Full::new(Bytes::from(body)))
+            .map_err(|error| error.to_string())?;
+        if let Some(token) = self.token(&host).await? {
+            request.headers_mut().insert(AUTHORIZATION, token);
+        }
+        let answer = client.request(request).await.map_err(|error| error_chain(&error))?;
+        if answer.status() != StatusCode::OK {
+            return Err(format!("the program answered {}", answer.status()));
+        }
+        let body = Limited::new(answer.into_body(), ANSWER_BYTES_MAX).collect().await;
+        let body = body.map_err(|error| format!("the answer broke off or is too large: {error}"))?.to_bytes();
+        read(&body)
+    }
+
+    /// The credentials for a host.
+    async fn token(&self, host: &str) -> Result<Option<HeaderValue>, String> {
+        if self.token_dir.as_os_str().is_empty() || host.contains(['/', '\\']) || host.starts_with('.') {
+            return Ok(None);
+        }
+        let path = self.token_dir.join(host);
+        match tokio::fs::read_to_string(&path).await {
+            Ok(token) => {
+                let mut value = HeaderValue::try_from(format!("Bearer {}", token.trim()))
+                    .map_err(|_| format!("{} holds no token", path.display()))?;
+                value.set_sensitive(true);
+                Ok(Some(value))
+            }
+            Err(error) if error.kind() == io::ErrorKind::NotFound => Ok(None),
+            Err(error) => Err(format!("could not read {}: {error}", path.display())),
+        }
+    }
+}
+
+fn read(body: &[u8]) -> Result<Customer, String> {
+    let Answered { answer, note, language, priority } =
+        serde_json::from_slice(body).map_err(|error| format!("the answer cannot be read: {error}"))?;
+    let word = |text: &str, len_max: usize| {
+        text.len() <= len_max && text.bytes().all(|b| b.is_ascii_alphanumeric() || b == b'-' || b == b'_')
+    };
+    if !word(&answer, WORD_LEN_MAX) || !word(&language, 8) {
+        return Err("`answer` and `language` are words of a-z, A-Z, 0-9, `-`, `_`".to_owned());
+    }
+    Ok(Customer { answer, note, language, priority })
+}
+
+fn may_be_asked(allowed: &[Network], ip: IpAddr) -> io::Result<()> {
+    if is_public(ip) || allowed.iter().any(|network| network.contains(ip)) {
+        return Ok(());
+    }
+    let reason = format!("{ip} is no public address, and media.lookup_networks does not name it");
+    Err(io::Error::new(io::ErrorKind::PermissionDenied, reason))
+}
+
+/// A client that trusts the certificates of the system.
+fn client(allowed: Arc<[Network]>) -> Result<Https, String> {
+    // The addresses are looked at here, behind the name server: a name may lead elsewhere from one question to the next.
+    let resolver = tower::service_fn(move |name: Name| {
+        let allowed = Arc::clone(&allowed);
+        async move {
+            let found: Vec<SocketAddr> = tokio::net::lookup_host((name.as_str(), 0)).await?.collect();
+            found.iter().try_for_each(|address| may_be_asked(&allowed, address.ip()))?;
+            Ok(found.into_iter())
+        }
+    });
+    let tcp = HttpConnector::new_with_resolver(BoxCloneSyncService::new(resolver));
+    let https = over_tls(tcp).map_err(|error| error.to_string())?;
+    Ok(Client::builder(TokioExecutor::new()).build(https))
+}
+
+#[cfg(test)]
+mod tests {
+    use tokio::io::{AsyncReadExt, AsyncWriteExt};
+    use tokio::net::TcpListener;
+
+    use super::*;
+
+    fn asked() -> Asked {
+        Asked {
+            contact_id: "ctc_1".to_owned(),
+            company_id: "cmp_acme".to_owned(),
+            caller: Some("+4930111111".to_owned()),
+            dialled: None,
+            digits: Some("4711".to_owned()),
+        }
+    }
+
+    /// Answers every request with `body`; gives the address, and each request as it came.
+    async fn program(body: &'static str) -> (String, tokio::sync::mpsc::UnboundedReceiver<String>) {
+        let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
+        let address = listener.local_addr().unwrap();
+        let (seen, requests) = tokio::sync::mpsc::unbounded_channel();
+        tokio::spawn(async move {
+            while let Ok((mut stream, _)) = listener.accept().await {
+                let (mut bytes, mut part) = (Vec::new(), [0; 4_096]);
+                while !bytes.ends_with(b"}") {
+                    match stream.read(&mut part).await {
+                        Ok(1..) => {
+                            bytes.extend_from_slice(part.split(|b| *b == 0).next().unwrap_or_default())
+                        }
+                        _ => break,
+                    }
+                    part = [0; 4_096];
+                }
+                let _ = seen.send(String::from_utf8_lossy(&bytes).into_owned());
+                let head =
+                    format!("HTTP/1.1 200 OK\r\nconnection: close\r\ncontent-length: {}\r\n\r\n", body.len());
+                let _ = stream.write_all(format!("{head}{body}").as_bytes()).await;
+            }
+        });
+        (format!("http://{address}/callers"), requests)
+    }
+
+    fn customers(allowed: &[&str], token_dir: PathBuf) -> Customers {
+        Customers::new(allowed.iter().map(|it| Network::parse(it).unwrap()).collect(), token_dir)
+    }
+
+    #[tokio::test]
+    async fn a_program_says_who_calls() {
+        let dir = tempfile::tempdir().unwrap();
+        std::fs::write(dir.path().join("127.0.0.1"), "secret\n").unwrap();
+        let (url, mut requests) =
+            program(r#"{"answer": "gold", "note": "a good customer", "priority": -5, "more": [1]}"#).await;
+        let customers = customers(&["127.0.0.0/8"], dir.path().to_owned());
+        let customer = customers.ask(&url, Millis(5_000), &asked()).await.unwrap();
+        assert_eq!((customer.answer.as_str(), customer.priority), ("gold", -5));
+        let request = requests.recv().await.unwrap();
+        assert!(request.contains("authorization: Bearer secret\r\n"), "{request}");
+        let told = r#"{"contact_id":"ctc_1","company_id":"cmp_acme","caller":"+4930111111","dialled":null,"digits":"4711"}"#;
+        assert!(request.ends_with(told), "{request}");
+    }
+
+    #[tokio::test]
+    async fn addresses_that_are_not_public_are_not_asked_unless_they_are_allowed() {
+        let (url, mut requests) = program("{}").await;
+        let port = url.split([':', '/']).nth(4).unwrap().to_owned();
+        let closed = customers(&["10.0.0.0/8"], PathBuf::new());
+        for host in ["127.0.0.1", "localhost", "[::1]", "[::ffff:127.0.0.1]"] {
+            let refused = closed.ask(&format!("http://{host}:{port}/"), Millis(5_000), &asked()).await;
+            assert!(refused.unwrap_err().contains("is no public address"), "{host}");
+        }
+        assert!(requests.try_recv().is_err());
+    }
+
+    #[tokio::test]
+    async fn a_wrong_answer_is_none() {
+        let customers = customers(&["127.0.0.0/8"], PathBuf::new());
+        for (body, reason) in [
+            ("gold", "the answer cannot be read"),
+            (r#"{"answer": "a b"}"#, "`answer` and `language` are words"),
+            (r#"{"answer": 5}"#, "the answer cannot be read"),
+        ] {
+            let (url, _requests) = program(body).await;
+            let error = customers.ask(&url, Millis(5_000), &asked()).await.unwrap_err();
+            assert!(error.starts_with(reason), "{error}");
+        }
+        let silent = TcpListener::bind("127.0.0.1:0").await.unwrap();
+        let url = format!("http://{}/", silent.local_addr().unwrap());
+        assert_eq!(customers.ask(&url, Millis(50), &asked()).await, Err("no answer within 50 ms".to_owned()));
+    }
+}

@@ -1,0 +1,87 @@
+//! A dialog in a fact, so that another media node can go on with it.
+
+use trunkline_domain::facts::SipDialog;
+
+use super::{Dialog, contact_uri, takes_update};
+use crate::sip::fields::param;
+use crate::sip::message::Message;
+use crate::sip::stack::{Peer, Transport};
+
+impl Dialog {
+    /// The dialog for a fact. The caller of this function knows the audio.
+    pub fn kept(&self, session_id: u64, payload_type: u8, withheld: bool) -> SipDialog {
+        SipDialog {
+            call_id: self.call_id.clone(),
+            local: self.local.clone(),
+            remote: self.remote.clone(),
+            remote_target: self.remote_target.clone(),
+            route_set: self.route_set.clone(),
+            cseq: self.local_cseq,
+            peer: self.peer.address.to_string(),
+            transport: self.peer.transport.name().to_owned(),
+            behind_nat: self.flow,
+            session_id,
+            payload_type,
+            withheld,
+        }
+    }
+
+    /// The dialog of a node that was lost. `None` when the fact has no tags or no address.
+    pub fn of_fact(kept: &SipDialog) -> Option<Self> {
+        let transport = Transport::named(&kept.transport)?;
+        Some(Self {
+            call_id: kept.call_id.clone(),
+            local_tag: param(&kept.local, "tag")?,
+            remote_tag: param(&kept.remote, "tag")?,
+            local: kept.local.clone(),
+            remote: kept.remote.clone(),
+            remote_target: kept.remote_target.clone(),
+            route_set: kept.route_set.clone(),
+            local_cseq: kept.cseq,
+            invited: 0,
+            updates: false,
+            refreshing: None,
+            // The other side may have sent requests since. The next one is taken, whatever its number.
+            remote_cseq: None,
+            peer: Peer::new(kept.peer.parse().ok()?, transport),
+            flow: kept.behind_nat,
+        })
+    }
+
+    /// Leaves out some numbers, which requests made elsewhere may have.
+    pub fn skip(&mut self, count: u32) {
+        self.local_cseq += count;
+    }
+
+    /// Remembers the Contact in the 2xx to a re-INVITE (RFC 3261 §12.2.1.2).
+    pub fn refreshed(&mut self, response: &Message) {
+        if let Some(target) = contact_uri(response) {
+            self.remote_target = target;
+        }
+        self.updates = takes_update(response);
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::sip::message::Method;
+
+    #[test]
+    fn another_node_s_requests_are_in_the_same_dialog_with_the_next_number() {
+        let raw = "INVITE sip:1@us SIP/2.0\r\nVia: SIP/2.0/UDP p;branch=z9hG4bK1\r\nFrom: \"a;b\" <sip:a@b;x=1>;tag=them\r\n\
+                   To: <sip:1@us>\r\nCall-ID: c\r\nCSeq: 5 INVITE\r\nContact: <sip:a@10.0.0.1:5070>\r\n\
+                   Record-Route: <sip:p1;lr>\r\n\r\n";
+        let peer = Peer::new("[::1]:5060".parse().unwrap(), Transport::Tcp);
+        let mut dialog =
+            Dialog::of_caller(&Message::parse(raw.as_bytes()).unwrap(), "us", peer.clone()).unwrap();
+        dialog.request(Method::Update);
+        let mut next = Dialog::of_fact(&dialog.kept(7, 0, false)).unwrap();
+        let (ours, theirs) = (dialog.request(Method::Bye), next.request(Method::Bye));
+        assert_eq!(ours.to_bytes(), theirs.to_bytes());
+        assert_eq!((next.local_tag.as_str(), next.remote_tag.as_str(), next.peer), ("us", "them", peer));
+        assert!(
+            Dialog::of_fact(&SipDialog { peer: "here".to_owned(), ..dialog.kept(7, 0, false) }).is_none()
+        );
+    }
+}

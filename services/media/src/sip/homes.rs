@@ -1,0 +1,141 @@
+//! The node's own addresses for SIP: one, or an IPv4 and an IPv6 one.
+
+use std::io;
+use std::net::{IpAddr, SocketAddr};
+use std::sync::Arc;
+
+use tokio::net::{TcpListener, UdpSocket};
+
+use super::peer::{Peer, Transport};
+
+/// How often the system may choose a port that is taken for another socket.
+const ATTEMPT_COUNT_MAX: usize = 32;
+
+/// One of the node's addresses.
+pub(super) struct Home {
+    pub udp: Arc<UdpSocket>,
+    pub local: SocketAddr,
+    /// The address that peers are told.
+    pub advertised: SocketAddr,
+}
+
+/// The node's addresses, the main one first. Not empty.
+pub(super) struct Homes {
+    all: Vec<Home>,
+    tls_port: Option<u16>,
+}
+
+impl Homes {
+    /// `advertised` is for the main address.
+    pub fn new(
+        udp: Vec<UdpSocket>,
+        advertised: Option<SocketAddr>,
+        tls_port: Option<u16>,
+    ) -> io::Result<Self> {
+        let mut advertised = advertised;
+        let home = |udp: UdpSocket| {
+            let local = udp.local_addr()?;
+            let told = advertised.take().unwrap_or(local);
+            let port = if told.port() == 0 { local.port() } else { told.port() };
+            Ok(Home { udp: Arc::new(udp), local, advertised: SocketAddr::new(told.ip(), port) })
+        };
+        let all = udp.into_iter().map(home).collect::<io::Result<_>>()?;
+        Ok(Self { all, tls_port })
+    }
+
+    pub fn all(&self) -> &[Home] {
+        &self.all
+    }
+
+    pub fn main(&self) -> &Home {
+        &self.all[0]
+    }
+
+    pub fn tls_port(&self) -> Option<u16> {
+        self.tls_port
+    }
+
+    /// The address from which the node talks to `ip`.
+    pub fn near(&self, ip: IpAddr) -> &Home {
+        self.all.iter().find(|home| home.local.is_ipv4() == ip.is_ipv4()).unwrap_or_else(|| self.main())
+    }
+
+    /// Whether the node has an address from which it can talk to `ip`.
+    pub fn reach(&self, ip: IpAddr) -> bool {
+        self.near(ip).local.is_ipv4() == ip.is_ipv4()
+    }
+
+    /// The address that a peer is told, for messages that travel in the same way.
+    pub fn told(&self, peer: &Peer) -> SocketAddr {
+        let mut advertised = self.near(peer.address.ip()).advertised;
+        if let (Transport::Tls, Some(port)) = (peer.transport, self.tls_port) {
+            advertised.set_port(port);
+        }
+        advertised
+    }
+}
+
+/// An address that the node cannot listen on.
+#[derive(Debug)]
+pub struct Unusable {
+    /// The address.
+    pub address: SocketAddr,
+    /// The system's error.
+    pub source: io::Error,
+}
+
+impl Unusable {
+    pub(super) fn at(address: SocketAddr) -> impl FnOnce(io::Error) -> Self {
+        move |source| Self { address, source }
+    }
+}
+
+/// Opens UDP and TCP on the same port of every address. With port 0 it tries several ports, because another program may have
+/// one of the sockets.
+pub(super) async fn bind(ips: &[IpAddr], port: u16) -> Result<(Vec<UdpSocket>, Vec<TcpListener>), Unusable> {
+    let mut attempts = if port == 0 { ATTEMPT_COUNT_MAX } else { 1 };
+    loop {
+        match bind_all(ips, port).await {
+            Err(_) if attempts > 1 => attempts -= 1,
+            bound => return bound,
+        }
+    }
+}
+
+async fn bind_all(ips: &[IpAddr], port: u16) -> Result<(Vec<UdpSocket>, Vec<TcpListener>), Unusable> {
+    let tcp = bind_tcp(ips, port).await?;
+    let mut udp = Vec::new();
+    for (ip, listener) in ips.iter().zip(&tcp) {
+        let address = listener.local_addr().map_err(Unusable::at(SocketAddr::new(*ip, port)))?;
+        udp.push(UdpSocket::bind(address).await.map_err(Unusable::at(address))?);
+    }
+    Ok((udp, tcp))
+}
+
+/// Opens TCP on the same port of every address.
+pub(super) async fn bind_tcp(ips: &[IpAddr], port: u16) -> Result<Vec<TcpListener>, Unusable> {
+    let (mut listeners, mut port) = (Vec::new(), port);
+    for ip in ips {
+        let address = SocketAddr::new(*ip, port);
+        let listener = TcpListener::bind(address).await.map_err(Unusable::at(address))?;
+        port = listener.local_addr().map_err(Unusable::at(address))?.port();
+        listeners.push(listener);
+    }
+    Ok(listeners)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[tokio::test]
+    async fn an_error_names_the_one_address_of_several_that_is_taken() {
+        let (v4, v6): (IpAddr, IpAddr) = ("127.0.0.1".parse().unwrap(), "::1".parse().unwrap());
+        let (_udp, taken) = bind(&[v6], 0).await.unwrap();
+        let address = taken[0].local_addr().unwrap();
+        assert_eq!(bind_tcp(&[v6], address.port()).await.unwrap_err().address, address);
+        // The IPv4 address may have the same port taken by another program.
+        let error = bind(&[v4, v6], address.port()).await.unwrap_err();
+        assert_eq!((error.address.port(), error.source.kind()), (address.port(), io::ErrorKind::AddrInUse));
+    }
+}

@@ -1,0 +1,100 @@
+//! How messages travel, and the other sides that they travel to.
+
+use std::net::SocketAddr;
+use std::sync::Arc;
+
+use super::fields::Uri;
+
+/// How a message travels.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Transport {
+    /// In a UDP datagram.
+    Udp,
+    /// On a TCP connection.
+    Tcp,
+    /// On a TCP connection that is encrypted.
+    Tls,
+}
+
+impl Transport {
+    /// How a URI wants to be reached (RFC 3261 §26.2.2: `sips:` means TLS). UDP when it does not say.
+    pub fn of(uri: &Uri) -> Self {
+        let named = uri.param("transport").unwrap_or_default();
+        match uri.scheme.as_str() {
+            "sips" => Self::Tls,
+            _ => [Self::Tcp, Self::Tls]
+                .into_iter()
+                .find(|transport| named.eq_ignore_ascii_case(transport.name()))
+                .unwrap_or(Self::Udp),
+        }
+    }
+
+    /// The transport with this name in a Via.
+    pub fn named(name: &str) -> Option<Self> {
+        [Self::Udp, Self::Tcp, Self::Tls].into_iter().find(|it| it.name() == name)
+    }
+
+    /// The name in a Via.
+    pub const fn name(self) -> &'static str {
+        match self {
+            Self::Udp => "UDP",
+            Self::Tcp => "TCP",
+            Self::Tls => "TLS",
+        }
+    }
+
+    /// What says so at the end of a `sip:` URI.
+    pub const fn suffix(self) -> &'static str {
+        match self {
+            Self::Udp => "",
+            Self::Tcp => ";transport=tcp",
+            Self::Tls => ";transport=tls",
+        }
+    }
+
+    /// The port of a URI that names none (RFC 3261 §19.1.2).
+    pub const fn port(self) -> u16 {
+        match self {
+            Self::Udp | Self::Tcp => 5060,
+            Self::Tls => 5061,
+        }
+    }
+}
+
+/// Where a message came from or goes to.
+#[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
+pub struct Peer {
+    /// The address.
+    pub address: SocketAddr,
+    /// How messages reach it.
+    pub transport: Transport,
+    /// For TLS, the name that must be in the other side's certificate. Without it, the peer is reached on the connection that
+    /// it opened itself, and on no other.
+    pub name: Option<Arc<str>>,
+}
+
+impl Peer {
+    /// A peer whose certificate need not be checked.
+    pub const fn new(address: SocketAddr, transport: Transport) -> Self {
+        Self { address, transport, name: None }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_uri_says_how_it_is_reached() {
+        for (uri, transport) in [
+            ("sip:a@b", Transport::Udp),
+            ("sip:a@b;transport=udp", Transport::Udp),
+            ("sip:a@b;transport=TCP", Transport::Tcp),
+            ("sip:a@b;lr;transport=tls", Transport::Tls),
+            ("sips:a@b", Transport::Tls),
+            ("sips:a@b;transport=tcp", Transport::Tls),
+        ] {
+            assert_eq!(Transport::of(&Uri::parse(uri).unwrap()), transport, "{uri}");
+        }
+    }
+}

@@ -1,0 +1,249 @@
+//! What carriers do beside plain calls, over real sockets.
+
+use crate::support;
+
+use support::carrier::{OUTSIDE, define_ways_to};
+use support::dns::name_server;
+use support::rtp::Rtp;
+use support::ua::Ua;
+use support::*;
+use trunkline_domain::facts::*;
+use trunkline_domain::vocabulary::*;
+use trunkline_media::MediaConfig;
+use trunkline_media::sip::message::{Message, Method};
+
+/// A world whose callers reach a number outside with the key 3, through the trunk at `address`.
+async fn world_with_trunk(address: String) -> World {
+    let world = World::new().await;
+    let number = OutsideNumber {
+        number: PhoneNumber::parse("+4930777777").unwrap(),
+        trunk_id: None,
+        ring_ms: Millis(30_000),
+        otherwise: Destination::Queue(id("que_sales")),
+    };
+    define_ways_to(&world, address, vec![("3", Destination::Number(Box::new(number)))]).await;
+    world
+}
+
+/// A caller presses 3; gives the INVITE that the carrier gets.
+async fn called(world: &World, node: &Node, carrier: &mut Ua) -> (Ua, Rtp, Message) {
+    carrier.peer = node.sip;
+    let (mut caller, mut sound) = (Ua::new(node.sip).await, Rtp::new());
+    let (_, ok) = caller.call_with("4930111111", OUTSIDE, "outside", sound.sdp()).await;
+    sound.to(&ok);
+    world.fact("ContactQueueRequested").await;
+    sound.press("3".parse().unwrap());
+    let invite = carrier.request(Method::Invite).await;
+    (caller, sound, invite)
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_domain_with_several_servers_is_called_at_the_next_when_one_is_silent() {
+    let (silent, mut carrier) =
+        (Ua::new("127.0.0.1:9".parse().unwrap()).await, Ua::new(([127, 0, 0, 1], 9).into()).await);
+    let world = world_with_trunk("carrier.test".to_owned()).await;
+    let ports = vec![silent.address.port(), carrier.address.port()];
+    let name_servers = vec![name_server("_sip._udp.carrier.test.", ports).await];
+    let node = world.start(MediaConfig { name_servers, ..world.config() }).await;
+    let (_caller, mut sound, invite) = called(&world, &node, &mut carrier).await;
+    assert_eq!(invite.uri(), Some("sip:+4930777777@carrier.test"));
+    let mut other = Rtp::new();
+    carrier.answer_with(&invite, other.sdp()).await;
+    other.to(&invite);
+    world.fact("OutsideConnected").await;
+    assert!(sound.reaches(&other, 0x21) && other.reaches(&sound, 0x35));
+    node.shutdown.begin();
+    node.served.await.unwrap().unwrap();
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_carrier_hears_who_calls_through_which_number_and_how_far_the_call_may_go() {
+    let mut carrier = Ua::new("127.0.0.1:9".parse().unwrap()).await;
+    let world = world_with_trunk(carrier.address.to_string()).await;
+    let node = world.start(world.config()).await;
+    let (_caller, _sound, invite) = called(&world, &node, &mut carrier).await;
+    let header = |name| invite.value(name).unwrap().to_owned();
+    assert!(header("p-asserted-identity").starts_with("<sip:+4930111111@"), "{invite:?}");
+    assert!(header("diversion").starts_with(&format!("<sip:+{OUTSIDE}@")), "{invite:?}");
+    // The caller's INVITE had 70.
+    assert_eq!(header("max-forwards"), "69");
+    node.shutdown.begin();
+    node.served.await.unwrap().unwrap();
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn ringing_of_a_carrier_that_wants_it_is_acknowledged_and_the_call_goes_on_behind_it() {
+    let mut carrier = Ua::new("127.0.0.1:9".parse().unwrap()).await;
+    let world = world_with_trunk(carrier.address.to_string()).await;
+    let node = world.start(world.config()).await;
+    let (caller, _sound, invite) = called(&world, &node, &mut carrier).await;
+    assert_eq!(invite.value("supported"), Some("100rel, timer"));
+    let contact = format!("<{}>", carrier.uri("phone"));
+    let ringing = Message::response(&invite, 180, "phone");
+    carrier.send(&ringing.with("Contact", contact).with("Require", "100rel").with("RSeq", "9")).await;
+    let prack = carrier.request(Method::Prack).await;
+    let number = invite.cseq().unwrap().number;
+    assert_eq!(prack.value("rack"), Some(format!("9 {number} INVITE").as_str()));
+    carrier.respond(&prack, 200, false).await;
+    carrier.respond(&invite, 200, true).await;
+    assert_eq!(carrier.request(Method::Ack).await.cseq().unwrap().number, number);
+    world.fact("OutsideConnected").await;
+    drop(caller);
+    node.shutdown.begin();
+    let bye = carrier.request(Method::Bye).await;
+    assert!(bye.cseq().unwrap().number > prack.cseq().unwrap().number);
+    carrier.respond(&bye, 200, false).await;
+    node.served.await.unwrap().unwrap();
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn of_two_phones_that_a_carrier_rings_for_one_call_the_second_answer_is_hung_up_on() {
+    let mut carrier = Ua::new("127.0.0.1:9".parse().unwrap()).await;
+    let world = world_with_trunk(carrier.address.to_string()).await;
+    let node = world.start(world.config()).await;
+    let (_caller, _sound, invite) = called(&world, &node, &mut carrier).await;
+    carrier.respond(&invite, 200, true).await;
+    carrier.request(Method::Ack).await;
+    let second =
+        Message::response(&invite, 200, "second").with("Contact", format!("<{}>", carrier.uri("second")));
+    let second = second.with_body("application/sdp", carrier.sdp());
+    carrier.send(&second).await;
+    let to_second = |it: &Message| it.to_tag().as_deref() == Some("second");
+    let ack = carrier.until(|it| it.method() == Some(&Method::Ack) && to_second(it)).await;
+    assert_eq!(ack.cseq().unwrap().number, invite.cseq().unwrap().number);
+    let bye = carrier.until(|it| it.method() == Some(&Method::Bye) && to_second(it)).await;
+    carrier.respond(&bye, 200, false).await;
+    world.fact("OutsideConnected").await;
+    node.shutdown.begin();
+    node.served.await.unwrap().unwrap();
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_caller_whose_carrier_wants_to_acknowledge_the_ringing_hears_it_until_then() {
+    let world = World::new().await;
+    let node = world.start(MediaConfig { ring_ms: 3_000, ..world.config() }).await;
+    let mut caller = Ua::new(node.sip).await;
+    let invite = caller.invite("4930111111", SALES, "reliable").with("Require", "100rel");
+    caller.send(&invite).await;
+    let rings = |it: &Message| it.status() == Some(180);
+    let ringing = caller.until(rings).await;
+    assert_eq!(ringing.value("require"), Some("100rel"));
+    let number = ringing.value("rseq").unwrap().to_owned();
+    // The first may have been lost.
+    assert_eq!(caller.until(rings).await.value("rseq"), Some(number.as_str()));
+    let mut prack = caller.inside(Method::Prack, &invite, &ringing, 2);
+    prack.push("RAck", "0 1 INVITE");
+    caller.send(&prack).await;
+    assert_eq!(caller.answer(Method::Prack).await.status(), Some(481));
+    let prack = caller.inside(Method::Prack, &invite, &ringing, 3).with("RAck", format!("{number} 1 INVITE"));
+    caller.send(&prack).await;
+    assert_eq!(caller.answer(Method::Prack).await.status(), Some(200));
+    let next = caller.until(|it| it.status() >= Some(180)).await;
+    assert_eq!(next.status(), Some(200), "nothing is repeated any more");
+    let ack = caller.inside(Method::Ack, &invite, &next, 1);
+    caller.send(&ack).await;
+    let bye = caller.inside(Method::Bye, &invite, &next, 4);
+    caller.send(&bye).await;
+    assert_eq!(caller.answer(Method::Bye).await.status(), Some(200));
+    node.shutdown.begin();
+    node.served.await.unwrap().unwrap();
+}
+
+/// The shortest session lasts 90 s, so the refresh comes after 45 s.
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_caller_hears_the_carriers_announcement_before_the_number_answers() {
+    let mut carrier = Ua::new("127.0.0.1:9".parse().unwrap()).await;
+    let world = world_with_trunk(carrier.address.to_string()).await;
+    let node = world.start(world.config()).await;
+    let (_caller, sound, invite) = called(&world, &node, &mut carrier).await;
+    let mut announcement = Rtp::new();
+    let contact = format!("<{}>", carrier.uri("phone"));
+    let progress = Message::response(&invite, 183, "phone").with("Contact", contact);
+    carrier.send(&progress.with_body("application/sdp", announcement.sdp())).await;
+    announcement.to(&invite);
+    assert!(announcement.reaches(&sound, 0x35));
+    node.shutdown.begin();
+    node.served.await.unwrap().unwrap();
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_call_goes_through_the_next_trunk_when_the_first_is_out_of_order() {
+    let (mut first, mut second) =
+        (Ua::new("127.0.0.1:9".parse().unwrap()).await, Ua::new("127.0.0.1:9".parse().unwrap()).await);
+    let world = world_with_trunk(first.address.to_string()).await;
+    let trunks = [("trk_first", &first), ("trk_second", &second)]
+        .map(|(name, it)| Trunk::new(id(name), it.address.to_string()));
+    let operator = Operator { trunks: trunks.to_vec(), ..trunkline_domain::samples::operator() };
+    world.revise(3, vec![DirectoryFact::OperatorDefined(operator)]).await;
+    let node = world.start(world.config()).await;
+    second.peer = node.sip;
+    let (_caller, _sound, invite) = called(&world, &node, &mut first).await;
+    first.respond(&invite, 503, false).await;
+    let invite = second.request(Method::Invite).await;
+    second.respond(&invite, 200, true).await;
+    world.fact("OutsideConnected").await;
+    node.shutdown.begin();
+    node.served.await.unwrap().unwrap();
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_call_without_an_offer_gets_one_and_is_heard_where_the_acknowledgement_says() {
+    let world = World::new().await;
+    let node = world.start(world.config()).await;
+    let (mut caller, sound) = (Ua::new(node.sip).await, Rtp::new());
+    let mut invite = caller.invite("4930111111", SALES, "late-offer");
+    invite.headers.retain(|(name, _)| name != "Content-Type");
+    invite.body.clear();
+    caller.send(&invite).await;
+    let ok = caller.answer(Method::Invite).await;
+    assert!(String::from_utf8_lossy(&ok.body).contains("m=audio "), "{ok:?}");
+    let ack = caller.inside(Method::Ack, &invite, &ok, 1).with_body("application/sdp", sound.sdp());
+    caller.send(&ack).await;
+    assert_eq!(sound.hear().len(), 160);
+
+    // The same within the call: the next description has a higher version (RFC 3264 §8).
+    let again = caller.inside(Method::Invite, &invite, &ok, 2);
+    caller.send(&again).await;
+    let next = caller.answer(Method::Invite).await;
+    let version = |message: &Message| {
+        let text = String::from_utf8_lossy(&message.body).into_owned();
+        let origin = text.lines().find_map(|line| line.strip_prefix("o=")).unwrap().to_owned();
+        origin.split(' ').nth(2).unwrap().parse::<u64>().unwrap()
+    };
+    assert!(version(&next) > version(&ok));
+    let moved = Rtp::new();
+    let ack = caller.inside(Method::Ack, &invite, &ok, 2).with_body("application/sdp", moved.sdp());
+    caller.send(&ack).await;
+    assert_eq!(moved.hear().len(), 160);
+    let bye = caller.inside(Method::Bye, &invite, &ok, 3);
+    caller.send(&bye).await;
+    assert_eq!(caller.answer(Method::Bye).await.status(), Some(200));
+
+    // What is over is unknown (RFC 3261 §12.2.2).
+    let late = caller.inside(Method::Bye, &invite, &ok, 4);
+    caller.send(&late).await;
+    assert_eq!(caller.answer(Method::Bye).await.status(), Some(481));
+    node.shutdown.begin();
+    node.served.await.unwrap().unwrap();
+}
+
+/// The carrier may tell the number to those that it trusts (RFC 3325 §7). Clients read the facts.
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_withheld_number_is_in_no_fact() {
+    let world = World::new().await;
+    let node = world.start(world.config()).await;
+    let mut caller = Ua::new(node.sip).await;
+    let asserted = "<sip:+4930111111@carrier.test>";
+    let mut invite = caller.invite("anonymous", SALES, "withheld");
+    invite = invite.with("P-Asserted-Identity", asserted).with("Privacy", "id");
+    caller.send(&invite).await;
+    let ok = caller.answer(Method::Invite).await;
+    let ack = caller.inside(Method::Ack, &invite, &ok, 1);
+    caller.send(&ack).await;
+    caller.bye(&invite, &ok).await;
+    let facts = world.ended(1).await;
+    assert!(matches!(&facts[0].fact, ContactFact::ContactArrived { caller: None, .. }), "{:?}", facts[0]);
+    assert!(!format!("{facts:?}").contains("4930111111"));
+    node.shutdown.begin();
+    node.served.await.unwrap().unwrap();
+}

@@ -1,0 +1,123 @@
+//! Callers go through the steps of a flow, over real sockets.
+
+use crate::recordings::Talk;
+use crate::support;
+
+use support::rtp::Rtp;
+use support::ua::Ua;
+use support::*;
+use tokio::io::{AsyncReadExt, AsyncWriteExt};
+use trunkline_domain::facts::*;
+use trunkline_domain::samples::revision;
+use trunkline_domain::vocabulary::*;
+
+fn asking(prompt: &str) -> Asking {
+    Asking { prompt: prompt.to_owned(), wait_ms: Millis(10_000), tries: 2 }
+}
+
+fn step(name: &str, act: Act, ways: &[(&str, Way)], otherwise: Way) -> FlowStep {
+    let ways = ways.iter().map(|(when, way)| StepWay { when: (*when).to_owned(), way: way.clone() });
+    FlowStep { name: name.to_owned(), act, ways: ways.collect(), otherwise }
+}
+
+fn to(name: &str) -> Way {
+    Way::Step(name.to_owned())
+}
+
+/// Every step that was taken, with what came out.
+fn steps(facts: &[Recorded<ContactFact>]) -> Vec<(&str, &str, &str)> {
+    let taken = |it: &'_ Recorded<ContactFact>| matches!(it.fact, ContactFact::FlowStepTaken { .. });
+    let told = facts.iter().filter(|it| taken(it)).map(|it| match &it.fact {
+        ContactFact::FlowStepTaken { step, outcome, digits, .. } => {
+            (step.as_str(), outcome.as_str(), digits.as_str())
+        }
+        other => panic!("{other:?}"),
+    });
+    told.collect()
+}
+
+/// A program that says of every caller that it is a good one. Gives its address, and what it was asked.
+async fn program() -> (String, tokio::sync::oneshot::Receiver<String>) {
+    let listener = tokio::net::TcpListener::bind("127.0.0.1:0").await.unwrap();
+    let (address, (seen, asked)) = (listener.local_addr().unwrap(), tokio::sync::oneshot::channel());
+    tokio::spawn(async move {
+        let (mut stream, _) = listener.accept().await.unwrap();
+        let mut request = Vec::new();
+        while !request.ends_with(b"}") {
+            stream.read_buf(&mut request).await.unwrap();
+        }
+        seen.send(String::from_utf8(request).unwrap()).unwrap();
+        let body = r#"{"answer": "gold", "note": "a good customer"}"#;
+        let head = format!("HTTP/1.1 200 OK\r\ncontent-length: {}\r\n\r\n", body.len());
+        stream.write_all(format!("{head}{body}").as_bytes()).await.unwrap();
+    });
+    (format!("http://{address}/callers"), asked)
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn keys_digits_and_a_program_decide_how_a_caller_waits() {
+    let (world, (url, asked)) = (World::new().await, program().await);
+    let queue = || Way::To(Destination::Queue(id("que_sales")));
+    let digits = Act::Digits { asking: asking("hello"), count_min: 2, count_max: 4, secret: false };
+    let steps_of_sales = vec![
+        step("choose", Act::Menu(asking("hello")), &[("1", to("number"))], queue()),
+        step("number", digits, &[], to("who")),
+        step("who", Act::Lookup { url, wait_ms: Millis(5_000) }, &[("gold", to("first"))], queue()),
+        step("first", Act::Priority { by: -5 }, &[], queue()),
+    ];
+    let flow = Flow { steps: steps_of_sales, greeting_prompt: String::new(), ..flow("sales", "sales") };
+    world.define(vec![revision(2, 0), DirectoryFact::FlowDefined(flow)]).await;
+    let mut config = world.config();
+    config.lookup_networks = vec!["127.0.0.1".to_owned()];
+    let node = world.start(config).await;
+    let (mut caller, mut rtp) = (Ua::new(node.sip).await, Rtp::new());
+    let (invite, ok) = caller.call_with("4930111111", SALES, "menu", rtp.sdp()).await;
+    rtp.to(&ok);
+    rtp.hear();
+    // 9 leads nowhere: the caller hears the menu again.
+    for pressed in ["9", "1", "4", "7", "#"] {
+        rtp.press(pressed.parse().unwrap());
+    }
+    let facts = world.facts_until("visit", |it| names(it).contains(&"ContactQueueRequested")).await;
+    let taken = [("choose", "1", ""), ("number", "", "47"), ("who", "gold", ""), ("first", "", "")];
+    assert_eq!(steps(&facts), taken);
+    let about = facts.iter().find_map(|it| match &it.fact {
+        ContactFact::ContactDescribed { about, .. } => Some(about.subject.clone()),
+        _ => None,
+    });
+    assert_eq!(about.as_deref(), Some("number: 47; a good customer"));
+    let priority = facts.iter().find_map(|it| match it.fact {
+        ContactFact::ContactQueueRequested { priority, .. } => Some(priority),
+        _ => None,
+    });
+    assert_eq!(priority, Some(sales().priority - 5));
+    let asked = asked.await.unwrap();
+    assert!(asked.contains(r#""caller":"+4930111111""#) && asked.ends_with(r#""digits":"47"}"#), "{asked}");
+    caller.bye(&invite, &ok).await;
+    world.ended(1).await;
+    node.shutdown.begin();
+    node.served.await.unwrap().unwrap();
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_caller_grades_the_conversation_when_the_agent_has_hung_up() {
+    let world = World::new().await;
+    let end = || Way::To(Destination::End { prompt: "closed".to_owned() });
+    let grade = step("grade", Act::Menu(asking("hello")), &[("5", end())], end());
+    let survey = Flow { steps: vec![grade], greeting_prompt: String::new(), ..flow("survey", "sales") };
+    let sales = Flow { survey_flow_id: Some(id("flw_survey")), ..flow("sales", "sales") };
+    let flows = [survey, sales].map(DirectoryFact::FlowDefined);
+    world.define(std::iter::once(revision(2, 0)).chain(flows).collect()).await;
+    let mut talk = Talk::in_world(world).await;
+    talk.anna_leaves().await;
+    talk.world.fact("FlowEntered").await;
+    talk.sound.press("5".parse().unwrap());
+    let facts = talk.world.ended(1).await;
+    assert_eq!(steps(&facts), [("grade", "5", "")]);
+    assert_eq!(causes(&facts), [ContactEndCause::Completed]);
+    let told = names(&facts);
+    let left = told.iter().position(|it| *it == "ContactDisconnected").unwrap();
+    assert_eq!(told[left..left + 3], ["ContactDisconnected", "FlowEntered", "PromptStarted"]);
+    talk.node.shutdown.begin();
+    talk.node.served.await.unwrap().unwrap();
+}

@@ -1,0 +1,211 @@
+//! A media node dies, and another one goes on with its calls.
+
+use crate::support;
+
+use std::time::Duration;
+
+use support::phone::{offer_until_it_rings, phone};
+use support::rtp::Rtp;
+use support::ua::Ua;
+use support::*;
+use trunkline_domain::facts::*;
+use trunkline_domain::samples::{Call, call};
+use trunkline_domain::vocabulary::*;
+use trunkline_media::sip::message::{Message, Method};
+use trunkline_proto::agent_state::v1::ReservationOutcome;
+use trunkline_runtime::telemetry::names as metrics;
+
+/// What each side says, in µ-law.
+const CALLER: u8 = 0x21;
+const ANNA: u8 = 0x42;
+
+/// A caller and Anna talk on the first node.
+struct Talk {
+    world: World,
+    node: Node,
+    caller: (Ua, Rtp),
+    phone: (Ua, Rtp),
+    invite: Message,
+    ok: Message,
+}
+
+impl Talk {
+    async fn new() -> Self {
+        let world = World::new().await;
+        let mut node = world.start(world.config()).await;
+        let (mut caller, mut mouth) = (Ua::new(node.sip).await, Rtp::new());
+        let (invite, ok) = caller.call_with("4930111111", SALES, "goes-on", mouth.sdp()).await;
+        mouth.to(&ok);
+        let contact_id = world.fact("ContactQueueRequested").await.fact.contact_id().clone();
+        let (phone, mut ear) = (phone(&world, &node).await, Rtp::new());
+        let ringing = offer_until_it_rings(&world, &mut node, &phone, &contact_id).await;
+        ear.to(&ringing);
+        phone.answer_with(&ringing, ear.sdp()).await;
+        phone.request(Method::Ack).await;
+        let ContactFact::ContactConnected { offer_id, agent_id, .. } =
+            world.fact("ContactConnected").await.fact
+        else {
+            unreachable!("it was asked for by name")
+        };
+        let held = Call { contact_id, offer_id, agent_id, node_id: world.node_id.clone(), ..call("held") };
+        world.agent_state.tell(held.reserved()).await;
+        assert!(mouth.reaches(&ear, CALLER) && ear.reaches(&mouth, ANNA));
+        Self { world, node, caller: (caller, mouth), phone: (phone, ear), invite, ok }
+    }
+}
+
+/// A second node, which learns that the lease of the first one has run out.
+async fn next_node(world: &World) -> Node {
+    let next = world.start_as(&id("nod_next"), world.config()).await;
+    let (resource, holder) = (format!("media/{}", world.node_id), world.node_id.clone());
+    world.agent_state.tell(AgentFact::LeaseLapsed { resource, holder, epoch: Epoch(100) }).await;
+    next
+}
+
+/// Answers the re-INVITE of the next node, and speaks to that node from then on.
+async fn go_along((ua, sound): &mut (Ua, Rtp), next: &Node) -> Message {
+    let again = ua.request(Method::Invite).await;
+    ua.peer = next.sip;
+    sound.to(&again);
+    ua.answer_with(&again, sound.sdp()).await;
+    ua.request(Method::Ack).await;
+    again
+}
+
+/// The numbers of a contact's facts have no gap, whichever node wrote them.
+#[track_caller]
+fn check_numbers(facts: &[Recorded<ContactFact>]) {
+    let numbers: Vec<u64> = facts.iter().map(|it| it.meta.sequence).collect();
+    assert_eq!(numbers, (1..=facts.len() as u64).collect::<Vec<_>>(), "{:?}", names(facts));
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_conversation_outlives_its_node_and_is_counted_once() {
+    let Talk { world, node, mut caller, mut phone, invite, ok } = Talk::new().await;
+    node.served.abort();
+    let next = next_node(&world).await;
+    let again = go_along(&mut caller, &next).await;
+    go_along(&mut phone, &next).await;
+    // In the old dialog, with a higher number and the new node's address.
+    assert_eq!(
+        (again.call_id(), again.from_tag(), again.to_tag()),
+        (ok.call_id(), ok.to_tag(), ok.from_tag())
+    );
+    assert!(again.cseq().unwrap().number > 1_000);
+    assert!(again.value("contact").unwrap().contains(&next.sip.to_string()), "{again:?}");
+    assert!(caller.1.reaches(&phone.1, CALLER) && phone.1.reaches(&caller.1, ANNA));
+    world.agent_state.heard_last("taken over").await;
+
+    // A hold, as on any call.
+    let sdp = [caller.1.sdp(), b"a=sendonly\r\n".to_vec()].concat();
+    let hold = caller.0.inside(Method::Invite, &invite, &ok, 2).with_body("application/sdp", sdp);
+    caller.0.send(&hold).await;
+    assert_eq!(caller.0.answer(Method::Invite).await.status(), Some(200));
+    let ack = caller.0.inside(Method::Ack, &invite, &ok, 2);
+    caller.0.send(&ack).await;
+    world.fact("LegHeld").await;
+
+    let bye = caller.0.inside(Method::Bye, &invite, &ok, 3);
+    caller.0.send(&bye).await;
+    assert_eq!(caller.0.answer(Method::Bye).await.status(), Some(200));
+    let bye = phone.0.request(Method::Bye).await;
+    phone.0.respond(&bye, 200, false).await;
+    let facts = world.ended(1).await;
+    assert_eq!(causes(&facts), [ContactEndCause::Completed]);
+    let count = |name| names(&facts).iter().filter(|it| **it == name).count();
+    assert_eq!((count("ContactConnected"), count("ContactDisconnected")), (1, 1), "{:?}", names(&facts));
+    check_numbers(&facts);
+    let mut released = world.agent_state.released.lock().await;
+    let completed = async { while released.recv().await.unwrap().1 != ReservationOutcome::Completed {} };
+    tokio::time::timeout(PATIENCE, completed).await.expect("the reservation was released");
+    assert!(caller.0.silent_for(Duration::from_millis(300)).await, "the lost node says nothing more");
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_caller_that_waits_keeps_its_place_at_another_node() {
+    let world = World::new().await;
+    let node = world.start(world.config()).await;
+    let mut caller = (Ua::new(node.sip).await, Rtp::new());
+    let sdp = caller.1.sdp();
+    let (invite, ok) = caller.0.call_with("4930111111", SALES, "waits-on", sdp).await;
+    world.fact("ContactQueueRequested").await;
+    node.served.abort();
+    let next = next_node(&world).await;
+    go_along(&mut caller, &next).await;
+    caller.1.hear();
+    caller.0.bye(&invite, &ok).await;
+    let facts = world.ended(1).await;
+    let requested = facts.iter().filter_map(|it| match &it.fact {
+        ContactFact::ContactQueueRequested { visit, enqueued_at, node_id, keeps_place, .. } => {
+            Some((*visit, *enqueued_at, node_id.as_str(), *keeps_place))
+        }
+        _ => None,
+    });
+    let requested: Vec<_> = requested.collect();
+    let [(1, first, "nod_media", false), (2, second, "nod_next", true)] = requested[..] else {
+        panic!("{requested:?}")
+    };
+    assert_eq!(first, second, "its wait counts from when it first waited");
+    assert_eq!(causes(&facts), [ContactEndCause::Abandoned]);
+    check_numbers(&facts);
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_phone_that_refuses_ends_the_call_for_both() {
+    let Talk { world, node, mut caller, mut phone, .. } = Talk::new().await;
+    node.served.abort();
+    let next = next_node(&world).await;
+    go_along(&mut caller, &next).await;
+    // The phone has a request of its own under way, and then cannot agree.
+    for status in [491, 488] {
+        let again = phone.0.request(Method::Invite).await;
+        phone.0.peer = next.sip;
+        phone.0.respond(&again, status, false).await;
+        phone.0.request(Method::Ack).await;
+    }
+    for (ua, _) in [&caller, &phone] {
+        let bye = ua.request(Method::Bye).await;
+        ua.respond(&bye, 200, false).await;
+    }
+    let facts = world.ended(1).await;
+    assert_eq!(causes(&facts), [ContactEndCause::MediaLost]);
+    assert!(names(&facts).ends_with(&["ContactDisconnected", "ContactEnded"]), "{:?}", names(&facts));
+    check_numbers(&facts);
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_node_that_lives_after_all_says_and_writes_nothing_more_about_a_call_that_was_taken_over() {
+    let Talk { world, node, mut caller, mut phone, invite, ok } = Talk::new().await;
+    let live = || node.telemetry.gauge(metrics::CONTACTS_LIVE, &[]).value();
+    assert_eq!(live(), 1);
+    let next = next_node(&world).await;
+    go_along(&mut caller, &next).await;
+    go_along(&mut phone, &next).await;
+    let left = async {
+        while live() > 0 {
+            tokio::time::sleep(Duration::from_millis(5)).await;
+        }
+    };
+    tokio::time::timeout(PATIENCE, left).await.expect("the first node lets go of the call");
+    assert!(caller.1.reaches(&phone.1, CALLER) && phone.1.reaches(&caller.1, ANNA));
+    assert!(caller.0.silent_for(Duration::from_millis(300)).await);
+    caller.0.bye(&invite, &ok).await;
+    let facts = world.ended(1).await;
+    assert_eq!(causes(&facts), [ContactEndCause::Completed]);
+    check_numbers(&facts);
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_restarted_node_goes_on_with_its_own_calls() {
+    let Talk { world, node, mut caller, mut phone, invite, ok } = Talk::new().await;
+    node.served.abort();
+    let _ = node.served.await;
+    let again = world.start(world.config()).await;
+    go_along(&mut caller, &again).await;
+    go_along(&mut phone, &again).await;
+    assert!(caller.1.reaches(&phone.1, CALLER) && phone.1.reaches(&caller.1, ANNA));
+    caller.0.bye(&invite, &ok).await;
+    let facts = world.ended(1).await;
+    assert_eq!(causes(&facts), [ContactEndCause::Completed]);
+    check_numbers(&facts);
+}
