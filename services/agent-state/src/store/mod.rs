@@ -191,12 +191,17 @@ impl Store {
             let index = |log_id: Option<LogId>| log_id.map_or(0, |it| it.index);
             return Err(StoreError::LogLost { applied: index(found_at), last: index(known) });
         }
+        let mut unkept = Touched::default();
         let (meta, state) = match (found, snapshot) {
             (Some(found), _) if found_at >= snapshot_at => found,
-            (_, Some((meta, bytes))) => {
+            (found, Some((meta, bytes))) => {
                 let state = snapshot::decode_state(&bytes)?;
                 let meta = Meta { last_applied: meta.last_log_id, membership: meta.last_membership };
-                db.replace(&state, &meta)?;
+                match found {
+                    Some(_) => db.replace(&state, &meta)?,
+                    // The keeper fills an empty database once, when the log behind the snapshot is applied.
+                    None => unkept = rows::everything(&state),
+                }
                 (meta, state)
             }
             (found, None) => found.unwrap_or_else(|| (Meta::default(), State::default())),
@@ -218,7 +223,7 @@ impl Store {
             last_applied: meta.last_applied,
             membership: meta.membership,
             feed: Feed::beginning_at(meta.last_applied.map_or(0, |log_id| log_id.index)),
-            unkept: Touched::default(),
+            unkept,
         };
         let failure = wal.failure().clone();
         let log = wal.progress().clone();

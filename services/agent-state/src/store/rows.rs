@@ -51,17 +51,21 @@ impl Wire for Head {
     }
 }
 
-/// Every row of a state.
-pub fn rows(state: &State) -> Vec<Row> {
-    let everything = Touched {
+/// All of a state, as if it had changed.
+pub fn everything(state: &State) -> Touched {
+    Touched {
         roster: true,
         agents: state.agents.keys().cloned().collect(),
         seen: BTreeSet::new(),
         leases: state.leases.keys().cloned().collect(),
         answers: state.answers.keys().cloned().collect(),
         outbox: state.outbox.keys().copied().collect(),
-    };
-    changes(state, &everything).into_iter().filter_map(|(key, value)| Some((key, value?))).collect()
+    }
+}
+
+/// Every row of a state.
+pub fn rows(state: &State) -> Vec<Row> {
+    changes(state, &everything(state)).into_iter().filter_map(|(key, value)| Some((key, value?))).collect()
 }
 
 /// The rows that changed, `None` for those that are gone.

@@ -22,6 +22,10 @@ const BYTES_FLOOR: u64 = 32 << 20;
 /// And how many bytes for each of the state.
 const AMPLIFICATION_MAX: u64 = 16;
 
+/// An empty database gets more rows than this one by one. sled copies a page again and again while it fills, and frees the copies
+/// of a batch only after its end. They leave holes in the heap, which cost a rebuilt replica 30 MiB until its next start.
+const FIRST_BATCH_LEN_MAX: usize = 256;
+
 /// How long a lock that somebody has is waited for.
 const UNLOCKED_WITHIN: Duration = Duration::from_secs(5);
 
@@ -145,6 +149,8 @@ impl StateDb {
 
     fn try_write(&mut self, changes: Vec<(Vec<u8>, Option<Vec<u8>>)>, meta: &Meta) -> sled::Result<()> {
         let mut batch = sled::Batch::default();
+        // A crash in between leaves rows without meta, and the state is rebuilt as it was this time.
+        let one_by_one = self.count == 0 && changes.len() > FIRST_BATCH_LEN_MAX;
         for (key, value) in changes {
             let before = self.db.get(&key)?;
             if let Some(crc) = before.as_ref().and_then(|before| row_crc(before).ok()) {
@@ -155,7 +161,10 @@ impl StateDb {
                 Some(value) => {
                     self.sum = self.sum.wrapping_add(checksum(&key, &value).into());
                     self.count += 1;
-                    batch.insert(key.as_slice(), row(&key, &value));
+                    match one_by_one {
+                        true => drop(self.db.insert(key.as_slice(), row(&key, &value))?),
+                        false => batch.insert(key.as_slice(), row(&key, &value)),
+                    }
                 }
                 None if before.is_some() => batch.remove(key),
                 // Made and gone between two batches.
@@ -305,7 +314,9 @@ mod tests {
     #[test]
     fn a_state_put_in_the_place_of_another_is_found_again() {
         let dir = tempfile::tempdir().unwrap();
-        for leases in [&["a", "b", "c"][..], &["b", "c", "d", "e"], &[], &["a"], &["a"]] {
+        let many: Vec<String> = (0..=FIRST_BATCH_LEN_MAX).map(|number| number.to_string()).collect();
+        let many: Vec<&str> = many.iter().map(String::as_str).collect();
+        for leases in [&many[..], &["a", "b", "c"], &["b", "c", "d", "e"], &[], &["a"], &["a"]] {
             let wanted = state(leases);
             {
                 let (mut db, _) = StateDb::open(dir.path()).unwrap();
