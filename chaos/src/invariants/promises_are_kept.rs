@@ -37,6 +37,8 @@ pub fn check(history: &History) -> Vec<Violation> {
     let retired = retired(history);
     let mut open: BTreeMap<&ContactId, Open> = BTreeMap::new();
     let (mut served, mut legs) = (BTreeSet::new(), BTreeSet::new());
+    // Customers whom an agent calls: once, without a promise.
+    let mut placed = BTreeSet::new();
     let mut found = Vec::new();
     for seen in history.contact_facts() {
         let contact_id = seen.fact.contact_id();
@@ -51,6 +53,11 @@ pub fn check(history: &History) -> Vec<Violation> {
                 Some(format!("called on {leg_id}, as before: what is heard of one call counts for the other"))
             }
             (Some(promise), _) => promise.broken_by(&seen, &retired),
+            (None, ContactFact::CallPlaced { .. }) => {
+                placed.insert(contact_id);
+                None
+            }
+            (None, ContactFact::CallbackBegun { .. }) if placed.remove(contact_id) => None,
             (None, ContactFact::CallbackBegun { .. }) if served.contains(contact_id) => {
                 Some("called again after it had talked to somebody".to_owned())
             }

@@ -72,7 +72,7 @@ fn recount(history: &History) -> BTreeMap<Queue<'_>, VisitCounts> {
             continue;
         }
         match seen.fact {
-            ContactFact::CallbackPromised { .. } => {
+            ContactFact::CallbackPromised { .. } | ContactFact::CallPlaced { .. } => {
                 called_back.insert(contact_id);
             }
             ContactFact::ContactQueueRequested { company_id, queue_id, .. } => {

@@ -48,6 +48,7 @@ facts! {
         contact_id, company_id, queue_id, visit, number, time_zone, terms, owner
         ; due_at as due_at_ms
     }
+    CallPlaced { contact_id, company_id, queue_id, agent_id }
     CallbackBegun { contact_id, leg_id | attempt as attempt_count }
     CallbackFailed { contact_id, leg_id, reason, rang_ms }
     VoicemailBegun { contact_id, company_id }
@@ -66,10 +67,13 @@ facts! {
 /// written, or arranged for a time, and have owners; a reader before it would give them to whoever is free. Callers leave messages.
 /// Version 5: callbacks are called off. Version 6: agents consult others and hand callers on. A reader before it would count one agent
 /// where two work. Numbers are as trunks sent them when their country is not known. Version 7: conversations are recorded. A reader before it would let a recording go
-/// on for ever. Version 8: callers take the steps of flows, and it is told when a message begins. A reader before it does not know those facts.
+/// on for ever. Version 8: callers take the steps of flows, agents call customers, and it is told when a message begins.
+/// A reader before it does not know those facts.
 fn version_of(fact: &ContactFact) -> u32 {
     match fact {
-        ContactFact::FlowStepTaken { .. } | ContactFact::VoicemailBegun { .. } => 8,
+        ContactFact::FlowStepTaken { .. }
+        | ContactFact::VoicemailBegun { .. }
+        | ContactFact::CallPlaced { .. } => 8,
         ContactFact::RecordingStarted { .. }
         | ContactFact::RecordingPaused { .. }
         | ContactFact::RecordingResumed { .. }

@@ -133,6 +133,9 @@ pub(super) fn contact(fact: &Fact) -> String {
         Fact::CallbackFailed { reason, rang_ms, .. } => {
             format!("was not reached after {}: {}", seconds(*rang_ms), words(reason.as_str()))
         }
+        Fact::CallPlaced { queue_id, agent_id, .. } => {
+            format!("is called by {} for {}", short(agent_id), short(queue_id))
+        }
         Fact::VoicemailBegun { .. } => "leaves a message".to_owned(),
         Fact::VoicemailLeft { node_id, recorded_ms, byte_count, .. } => {
             format!("left a message of {}, {byte_count} bytes on {}", seconds(*recorded_ms), short(node_id))

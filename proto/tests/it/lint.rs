@@ -57,6 +57,8 @@ const NOT_SENSITIVE: &[(&str, &str)] = &[
     ("trunkline.agent_state.v1.AddLearnerRequest.address", "where a process of ours answers"),
     ("trunkline.agent_state.v1.AddVoterRequest.address", "where a process of ours answers"),
     ("trunkline.agent_state.v1.LeaseView.address", "where a process of ours answers"),
+    ("trunkline.media.v1.DescribeNodeResponse.sip_address", "where a process of ours answers"),
+    ("trunkline.media.v1.DescribeNodeResponse.sip_tls_address", "where a process of ours answers"),
     ("trunkline.agent_state.v1.RaftMember.address", "where a process of ours answers"),
     ("trunkline.agent_state.v1.RaftMemberView.address", "where a process of ours answers"),
     ("trunkline.agent_state.v1.TransferLeadershipResponse.address", "where a process of ours answers"),

@@ -12,6 +12,7 @@ use trunkline_domain::vocabulary::{
 use trunkline_runtime::mint::Mint;
 use trunkline_runtime::telemetry::names::attribute;
 
+use crate::dialled::Dialled;
 use crate::legs::{AgentLeg, CODECS, CallerLeg, Incoming, OutsideLeg, Session, audio_near};
 use crate::node::Node;
 use crate::numbers;
@@ -41,17 +42,18 @@ pub(crate) struct Arrival {
     pub shown_as: String,
     /// Told when the contact's first facts are in the log.
     pub begun: Option<oneshot::Sender<()>>,
-    /// The other side of a call that goes on after the loss of its node.
+    /// The other side of the call, if it is on the line already.
     pub other: OtherLeg,
 }
 
-/// The leg that the caller of a lost node talks to.
+/// The leg that the caller of a lost node talks to, or the call of an agent that has dialled the caller.
 #[derive(Default)]
 pub(crate) struct OtherLeg {
     pub agent: Option<(OfferId, AgentLeg)>,
     pub outside: Option<OutsideLeg>,
     /// The agent's reservation.
     pub reserved: Option<Held>,
+    pub dialled: Option<Box<Dialled>>,
 }
 
 /// A reservation that the lost node had.

@@ -1,19 +1,24 @@
-//! Answers agents' desktops: they hand callers on, consult others, and bring three together.
+//! Answers agents' desktops: they make calls, hand callers on, consult others, and bring three together.
 
-use std::sync::Arc;
+use std::sync::{Arc, PoisonError};
 
 use tokio::sync::oneshot;
 use tonic::{Request, Response, Status};
-use trunkline_domain::media::{RecordingWish, Target};
+use trunkline_domain::media::{CallFor, DialRefusal, RecordingWish, Target, queues_to_call_for};
 use trunkline_domain::vocabulary::{AgentId, ContactId, Listening, PhoneNumber};
 use trunkline_proto::agent_state::v1::{AgentActivity, ListAgentsRequest};
 use trunkline_proto::contacts::v1 as wire;
 use trunkline_proto::media::v1 as api;
 use trunkline_proto::media::v1::call_service_server::CallService;
+use trunkline_runtime::grpc::{RejectionKind, status_of};
+use trunkline_runtime::telemetry;
 
-use crate::desk::{not_done, refused, text};
+use crate::colleagues;
+use crate::desk::{about, not_done, not_opened, refused, text};
 use crate::letter::{Handling, Letter, NotDone};
 use crate::node::Node;
+use crate::opened::Placed;
+use crate::placing::{NotPlaced, Presence, call_customer};
 use crate::rpc::{gone, id};
 
 /// Answers `trunkline.media.v1.CallService`.
@@ -53,8 +58,61 @@ fn target(queue_id: &str, agent_id: &str, number: &str) -> Result<Target, Status
     }
 }
 
+fn not_placed(why: NotPlaced) -> Status {
+    let (kind, code) = match &why {
+        NotPlaced::NotOpened(why) => return not_opened(why),
+        NotPlaced::Refused(DialRefusal::NotAllowed) => {
+            (RejectionKind::FailedPrecondition, "NUMBER_NOT_ALLOWED")
+        }
+        NotPlaced::Refused(DialRefusal::NoQueue) => (RejectionKind::InvalidArgument, "UNKNOWN_QUEUE"),
+        NotPlaced::Refused(DialRefusal::SeveralCompanies) => (RejectionKind::InvalidArgument, "NO_QUEUE"),
+        NotPlaced::NotReady => (RejectionKind::FailedPrecondition, "NOT_READY"),
+        NotPlaced::NoPhone(_) => (RejectionKind::FailedPrecondition, "NOT_REACHABLE"),
+        NotPlaced::Busy(_) => (RejectionKind::FailedPrecondition, "BUSY"),
+        NotPlaced::OwnNumber => (RejectionKind::InvalidArgument, "SAME_AGENT"),
+    };
+    status_of(kind, code, why.to_string())
+}
+
 #[tonic::async_trait]
 impl CallService for Calls {
+    async fn place_call(
+        &self,
+        request: Request<api::PlaceCallRequest>,
+    ) -> Result<Response<api::PlaceCallResponse>, Status> {
+        let traceparent = telemetry::extract(&request);
+        let it = request.into_inner();
+        let agent_id: AgentId = id(&it.agent_id)?;
+        let named = if it.queue_id.is_empty() { CallFor::Unnamed } else { CallFor::Queue(id(&it.queue_id)?) };
+        let about = about(it.reference, it.subject, String::new(), it.agent_id)?;
+        let (node, from) = (&self.0, Placed::AtDesk);
+        let placed = match target("", &it.to_agent_id, &it.to_number)? {
+            Target::Queue(_) => Err(NotPlaced::OwnNumber),
+            Target::Agent(colleague_id) => {
+                colleagues::call(node, &agent_id, &colleague_id, from).await.map(|()| None)
+            }
+            Target::Number(_) if node.presence(&agent_id).await == Presence::SignedOut => {
+                Err(NotPlaced::NotReady)
+            }
+            Target::Number(number) => {
+                call_customer(node, &agent_id, (number, &named), about, from, &traceparent).await.map(Some)
+            }
+        };
+        let contact_id = placed.map_err(not_placed)?.map(|it| it.to_string()).unwrap_or_default();
+        Ok(Response::new(api::PlaceCallResponse { contact_id }))
+    }
+
+    async fn list_call_queues(
+        &self,
+        request: Request<api::ListCallQueuesRequest>,
+    ) -> Result<Response<api::ListCallQueuesResponse>, Status> {
+        let agent_id: AgentId = id(&request.get_ref().agent_id)?;
+        let directory = self.0.directory.read().unwrap_or_else(PoisonError::into_inner);
+        let queues = queues_to_call_for(&directory, &agent_id, self.0.now());
+        let queue_ids = queues.iter().map(|queue| queue.queue_id.to_string()).collect();
+        Ok(Response::new(api::ListCallQueuesResponse { queue_ids }))
+    }
+
     async fn transfer_call(
         &self,
         request: Request<api::TransferCallRequest>,

@@ -49,6 +49,8 @@ pub struct MediaConfig {
     pub ring_ms: i64,
     /// How long a caller may send no audio before the contact ends, in ms. 0 for no limit.
     pub media_timeout_ms: u64,
+    /// Whether agents hand callers on, consult and pause recordings with keys that begin with `*`.
+    pub feature_keys: bool,
     /// How many contacts the node may have at the same time. Another call is refused with 503. When the cluster
     /// serves several companies, the last eighth is kept for companies with few contacts.
     pub contact_count_max: usize,
@@ -95,6 +97,7 @@ impl Default for MediaConfig {
             lookup_token_dir: PathBuf::new(),
             ring_ms: 0,
             media_timeout_ms: 0,
+            feature_keys: false,
             contact_count_max: 2_000,
             transaction_count_max: 20_000,
             connection_count_max: 2_000,

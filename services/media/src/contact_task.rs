@@ -7,13 +7,17 @@
 //! desks say is read in [`signalling`] and [`desk`]. What agents do with their callers is in [`consulting`], and the
 //! second calls of their phones in [`second`]. [`recording`] says which lines a recording hears, and
 //! [`listening`] lets supervisors listen. [`regaining`] brings back the parties of a call whose media node was lost.
-//! [`steps`] answers what the steps of a flow ask.
+//! [`steps`] answers what the steps of a flow ask. [`dialling`] has the call of a phone that dials a customer, and
+//! [`keypad`] the commands that agents type.
 
 mod consulting;
 mod desk;
+mod dialling;
 mod effects;
+mod keypad;
 mod listening;
 mod outside;
+mod reading;
 mod recording;
 mod refreshing;
 mod regaining;
@@ -34,6 +38,8 @@ use trunkline_domain::vocabulary::{
     AgentId, ContactEndCause, Destination, Key, LegId, Millis, OfferId, PhoneNumber, Timestamp,
 };
 
+use self::dialling::Dialling;
+use self::keypad::Keypad;
 use self::listening::Listener;
 use self::recording::Taped;
 pub(crate) use self::regaining::start_again;
@@ -41,9 +47,9 @@ use self::second::SecondCall;
 use crate::arrival::Arrival;
 use crate::generation::Generation;
 use crate::legs::{ANSWERED_ELSEWHERE, AgentLeg, CallOutside, CallerLeg, OutsideLeg};
-use crate::letter::{Called, INBOX_LEN_MAX, Letter, NotDone, OfferReply};
+use crate::letter::{INBOX_LEN_MAX, Letter, NotDone};
 use crate::node::Node;
-use crate::plane::{LegHandle, SILENCE};
+use crate::plane::LegHandle;
 use crate::reservation::{Reservation, Standing, Word};
 use crate::ringing::next_hop;
 use crate::sip::message::Message;
@@ -122,6 +128,8 @@ struct ContactTask {
     outside: Option<OutsideLeg>,
     /// The second call of the phone of the caller's agent.
     second: Option<SecondCall>,
+    dialling: Dialling,
+    keypad: Keypad,
     /// The message that the caller is leaving.
     recording: Option<Recording>,
     /// The recording of the conversation.
@@ -177,6 +185,8 @@ async fn run(
         calls_outside: BTreeMap::new(),
         outside: None,
         second: None,
+        dialling: Dialling::default(),
+        keypad: Keypad::default(),
         recording: None,
         taped: None,
         with_caller: Vec::new(),
@@ -242,109 +252,6 @@ impl ContactTask {
             && self.caller.bye_waits.is_none()
             && self.calls_outside.is_empty()
             && self.agents.values().all(|agent| agent.finished)
-    }
-
-    async fn read(&mut self, letter: Letter) -> Result<(), Fenced> {
-        let now = self.node.now();
-        match letter {
-            Letter::Request(transaction) => self.request(transaction).await,
-            Letter::Invite(signal) => self.invite_signal(signal).await,
-            Letter::Phone { called: Called::Agent(offer_id), signal, at } => {
-                self.agent_signal(offer_id, signal, at).await
-            }
-            Letter::Phone { called: Called::Outside(leg_id), signal, at } => {
-                self.outside_signal(leg_id, signal, at).await
-            }
-            Letter::Phone { called: Called::Listener(leg_id), signal, at } => {
-                self.listener_signal(&leg_id, signal, at).await
-            }
-            Letter::Listen { agent_id, heard_by, reply } => {
-                let done = self.listen(now, &agent_id, heard_by).await?;
-                let _ = reply.send(done);
-                Ok(())
-            }
-            Letter::TakeCaller { supervisor_id, reply } => {
-                let done = self.take_caller(now, supervisor_id).await?;
-                let _ = reply.send(done);
-                Ok(())
-            }
-            Letter::Played { played_ms } => {
-                self.caller.play_count = self.caller.play_count.saturating_sub(1);
-                // Another prompt has replaced this one, and the contact has gone on from it.
-                if self.caller.play_count > 0 {
-                    return Ok(());
-                }
-                if self.recording.is_some() {
-                    self.music(SILENCE).await;
-                }
-                self.turn(now, Input::PromptFinished { played_ms }).await
-            }
-            Letter::Key(key) => self.pressed(now, key, KeySource::Audio).await,
-            Letter::Answered { number, answer } => self.turn(now, Input::Answered { number, answer }).await,
-            Letter::VoicemailOver => self.turn(now, Input::VoicemailOver).await,
-            // The next recording may have begun meanwhile.
-            Letter::RecordingCut(number) if !self.records(number) => Ok(()),
-            Letter::RecordingCut(_) => self.turn(now, Input::RecordingCut).await,
-            Letter::Offer { offer, traceparent, reply } => {
-                if !self.agents.contains_key(&offer.offer_id) {
-                    self.trace.offered(&offer, &traceparent);
-                }
-                let closed = self.closed;
-                self.turn(now, Input::Offer(offer)).await?;
-                let _ = reply.send(if closed { OfferReply::Gone } else { OfferReply::Taken });
-                Ok(())
-            }
-            Letter::CancelOffer { offer_id, reply } => {
-                // Routing may hear sooner than this node that another agent has the caller. The phone is told why all the same.
-                if self.accepts_pending > 0 {
-                    self.cancel_agent(&offer_id, Some(ANSWERED_ELSEWHERE));
-                }
-                self.turn(now, Input::CancelOffer { offer_id }).await?;
-                let _ = reply.send(());
-                Ok(())
-            }
-            Letter::Leave { visit, reason, to, reply } => {
-                self.turn(now, Input::Leave { visit, reason, to }).await?;
-                let _ = reply.send(());
-                Ok(())
-            }
-            Letter::Handling { agent_id, handling, reply } => {
-                let done = self.handle_call(now, &agent_id, handling).await?;
-                let _ = reply.send(done);
-                Ok(())
-            }
-            Letter::PhoneCalls { transaction, agent_id, target } => {
-                self.phone_calls(transaction, &agent_id, target).await
-            }
-            Letter::SecondInvite(signal) => self.second_signal(signal).await,
-            Letter::GivenBack { offer_id } => self.turn(now, Input::GivenBack { offer_id }).await,
-            Letter::Desk { deed, reply } => self.at_desk(now, deed, reply).await,
-            Letter::Accept { offer_id, granted } => {
-                self.accepts_pending -= 1;
-                let decided = offer_id.clone();
-                let input = match granted {
-                    true => Input::AcceptGranted { offer_id },
-                    false => Input::AcceptRefused { offer_id },
-                };
-                // An agent that took the contact at a desk is told the result, so the facts must be durable first.
-                self.go_on(now, input, self.takes.contains_key(&decided)).await?;
-                self.tell_taker(&decided);
-                Ok(())
-            }
-            // A party on hold may send no audio.
-            Letter::MediaTimeout if self.caller_holds() => Ok(()),
-            Letter::MediaTimeout => self.turn(now, Input::MediaTimeout).await,
-            Letter::Regained { line, answer } => self.regained(line, answer).await,
-            Letter::Refreshed { line, answer } => self.refreshed(line, answer).await,
-            Letter::TakenOver => {
-                self.leave_to_other_node().await;
-                Ok(())
-            }
-            Letter::Gone(line) => self.gone(now, line).await,
-            Letter::LateAnswer(ack) => self.late_answer(&ack, now).await,
-            Letter::NodeStops if !self.engine.outlives_its_node() => Ok(()),
-            Letter::NodeStops | Letter::Drain => self.turn(now, Input::Drain).await,
-        }
     }
 
     /// The caller pressed a key. Some phones send each press both ways: it counts once.
@@ -421,7 +328,9 @@ impl ContactTask {
             }
             Output::Regain(line) => self.regain(line),
             Output::InviteAgent { offer_id, agent_id, leg_id, device_uri } => {
-                if !self.has_phone_of(&agent_id, &offer_id, &leg_id).await? {
+                if !self.has_dialled(&offer_id, &leg_id)
+                    && !self.has_phone_of(&agent_id, &offer_id, &leg_id).await?
+                {
                     self.invite_agent(offer_id, &agent_id, &leg_id, device_uri);
                 }
             }
@@ -430,6 +339,7 @@ impl ContactTask {
             Output::AckAgent { offer_id } => self.ack_agent(&offer_id).await,
             Output::ByeAgent { offer_id } => self.bye_agent(&offer_id).await,
             Output::RequestAccept { offer_id, agent_id, token } => {
+                self.agent_on_line(&agent_id, &offer_id);
                 self.accepts_pending += 1;
                 let traceparent = self.trace.accepting(&offer_id);
                 let reservation = Reservation { offer_id, agent_id, token, epoch: self.generation.epoch() };
@@ -461,6 +371,7 @@ impl ContactTask {
                 }
             }
             Output::Release { offer_id, agent_id, token, outcome } => {
+                self.agent_off_line(&offer_id);
                 let reservation = Reservation { offer_id, agent_id, token, epoch: self.generation.epoch() };
                 self.report(reservation, Standing::Over(outcome));
             }

@@ -5,9 +5,10 @@ use std::sync::{Arc, PoisonError};
 
 use tonic::{Request, Response, Status};
 use trunkline_domain::facts::About;
+use trunkline_domain::media::serves;
 use trunkline_domain::vocabulary::{
     AgentId, CallbackTerms, CalledFirst, CallingHours, Channel, CompanyId, ContactId, Millis, Owner,
-    PhoneNumber, QueueId, Timestamp, level_of,
+    PhoneNumber, QueueId, Timestamp,
 };
 use trunkline_proto::media::v1 as api;
 use trunkline_proto::media::v1::contact_service_server::ContactService;
@@ -40,7 +41,12 @@ pub(crate) fn text(what: &str, text: String, least: usize, most: usize) -> Resul
     }
 }
 
-fn about(reference: String, subject: String, link: String, author: String) -> Result<About, Status> {
+pub(crate) fn about(
+    reference: String,
+    subject: String,
+    link: String,
+    author: String,
+) -> Result<About, Status> {
     Ok(About {
         channel: Channel::Voice,
         reference: text("reference", reference, 0, 100)?,
@@ -67,7 +73,7 @@ fn span(
     }
 }
 
-fn not_opened(why: &NotOpened) -> Status {
+pub(crate) fn not_opened(why: &NotOpened) -> Status {
     let (kind, code) = match why {
         // Another media node may be able to open the contact.
         NotOpened::Closed | NotOpened::NoOperator => (RejectionKind::Unavailable, "NOT_OPEN"),
@@ -85,15 +91,21 @@ impl Desk {
         let at = self.0.now();
         let directory = self.0.directory.read().unwrap_or_else(PoisonError::into_inner);
         let (agent, queue) = (directory.agent(agent_id, at), directory.queue(queue_id, at));
-        let served = agent.zip(queue).filter(|(agent, queue)| {
-            let cell = directory.company(&queue.company_id, at).map(|company| company.cell);
-            let level = |skill_id: &_| level_of(&agent.skills, skill_id);
-            cell == Some(agent.cell) && queue.required_skills.iter().all(|clause| clause.holds(level))
-        });
+        let served = agent.zip(queue).filter(|(agent, queue)| serves(&directory, agent, queue, at));
         served.map(|(_, queue)| queue.company_id.clone()).ok_or_else(|| {
             let why = format!("{agent_id} serves no queue {queue_id}");
             status_of(RejectionKind::NotFound, "UNKNOWN_QUEUE", why)
         })
+    }
+
+    /// Keeps an agent from reaching a forbidden number by promising it a callback. A callback needs no rule that allows it.
+    fn not_forbidden(&self, number: &PhoneNumber) -> Result<(), Status> {
+        let directory = self.0.directory.read().unwrap_or_else(PoisonError::into_inner);
+        if directory.call_rule(number, self.0.now()) == Some(false) {
+            let why = "operator.agents_may_not_call forbids this number";
+            return Err(status_of(RejectionKind::FailedPrecondition, "NUMBER_NOT_ALLOWED", why));
+        }
+        Ok(())
     }
 
     async fn open(&self, order: Order, traceparent: &str) -> Result<(String, bool), Status> {
@@ -153,7 +165,7 @@ fn arranged(request: &api::ScheduleCallbackRequest, now: Timestamp) -> Result<Ar
         hours: CallingHours::ALWAYS,
         trunk_id: None,
     };
-    Ok(Arranged { number, terms, due_at, owner })
+    Ok(Arranged { number, terms, due_at, owner, placed: None })
 }
 
 #[tonic::async_trait]
@@ -202,7 +214,9 @@ impl ContactService for Desk {
             agent_id: if it.own { it.agent_id.clone() } else { String::new() },
             ..api::ScheduleCallbackRequest::default()
         };
-        let callback = Some(arranged(&wanted, self.0.now())?);
+        let callback = arranged(&wanted, self.0.now())?;
+        self.not_forbidden(&callback.number)?;
+        let callback = Some(callback);
         let about = about(it.reference, it.subject, String::new(), it.agent_id)?;
         let (contact_id, known) =
             self.open(Order { company_id, queue_id, about, callback }, &traceparent).await?;

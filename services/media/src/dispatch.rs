@@ -8,6 +8,7 @@ use trunkline_runtime::telemetry::names;
 
 use crate::arrival;
 use crate::contact_task;
+use crate::dialled::forward;
 use crate::letter::{INBOX_LEN_MAX, Letter};
 use crate::node::Node;
 use crate::phone_calls;
@@ -15,7 +16,7 @@ use crate::plane::PlaneEvent;
 use crate::registrar;
 use crate::sip::door::ALLOW;
 use crate::sip::message::{Message, Method};
-use crate::sip::stack::{ServerSignal, ServerTransaction};
+use crate::sip::stack::{ServerTransaction, lock};
 
 /// Takes SIP requests until the stack ends. Never waits: a request that takes time gets a task of its own.
 pub(crate) async fn requests(node: Arc<Node>, mut requests: mpsc::UnboundedReceiver<ServerTransaction>) {
@@ -79,20 +80,12 @@ fn invite(node: &Arc<Node>, transaction: ServerTransaction) {
     if let Some(session) = &arrival.caller.session {
         node.listen(session.media.handle, &outbox);
     }
-    tokio::spawn(forward(signals, outbox.clone()));
+    tokio::spawn(forward(signals, outbox.clone(), Letter::Invite));
     contact_task::start(node, generation, arrival, inbox, outbox);
 }
 
 fn unavailable(request: &Message) -> Message {
     Message::response(request, 503, "trunkline").with("Retry-After", "5")
-}
-
-async fn forward(mut signals: mpsc::UnboundedReceiver<ServerSignal>, contact: mpsc::Sender<Letter>) {
-    while let Some(signal) = signals.recv().await {
-        if contact.send(Letter::Invite(signal)).await.is_err() {
-            return;
-        }
-    }
 }
 
 /// Tells contacts about prompts that ended and keys that callers pressed, until the media plane ends.
@@ -110,6 +103,11 @@ pub(crate) async fn audio(node: Arc<Node>, mut events: mpsc::Receiver<PlaneEvent
             PlaneEvent::KeyPressed { leg, key } => {
                 if let Some(contact) = node.listener(leg) {
                     let _ = contact.try_send(Letter::Key(key));
+                }
+            }
+            PlaneEvent::Typed { leg, command } => {
+                if let Some((_, contact)) = lock(&node.agent_lines).on(leg) {
+                    let _ = contact.try_send(Letter::Typed { line: leg, command });
                 }
             }
             PlaneEvent::Latched { .. } => {}

@@ -9,7 +9,7 @@ use trunkline_domain::vocabulary::LegId;
 use trunkline_runtime::mint::Mint;
 
 use crate::node::{AudioHome, Node};
-use crate::plane::{LegMedia, RemoteMedia};
+use crate::plane::{LegMedia, PlaneError, RemoteMedia};
 use crate::sip::dialog::Dialog;
 use crate::sip::message::Message;
 use crate::sip::reliable::{self, Repeated};
@@ -50,6 +50,38 @@ impl Session {
         let address = SocketAddr::new(advertised, media.local.port());
         let (id, keys) = (mint.random() >> 2, Suite::ALL.map(|suite| new_key(suite, mint)));
         Self { media, address, id, version: 1, codecs, keys, offered: None, mint: mint.clone(), agreed: None }
+    }
+
+    /// Opens ports at `home`. With `other`, the two legs can be bridged, and the new one prefers that leg's codec.
+    pub fn open(node: &Node, other: Option<&Self>, home: AudioHome) -> Result<Self, PlaneError> {
+        let media = match other {
+            Some(other) => node.plane.allocate_beside(other.media.handle, home.ip)?,
+            None => node.plane.allocate(home.ip)?,
+        };
+        let first = other.and_then(|other| other.agreed).map_or(Codec::Pcmu, |agreed| agreed.codec);
+        let rest = CODECS.into_iter().filter(|codec| *codec != first);
+        let codecs = std::iter::once(first).chain(rest).collect();
+        Ok(Self::new(media, home.advertised, &node.platform.mint, codecs))
+    }
+
+    /// Opens ports for a call to a peer.
+    pub fn towards(node: &Node, other: Option<&Self>, near: Option<&Peer>) -> Result<Self, PlaneError> {
+        Self::open(node, other, near.map_or(node.audio, |peer| node.audio_near(peer.address.ip())))
+    }
+
+    /// Tells the media plane where the other side receives audio.
+    pub fn address(&self, node: &Node) {
+        if let Some(Err(error)) = self.remote().map(|remote| node.plane.set_remote(self.media.handle, remote))
+        {
+            tracing::warn!(%error, "the media plane refused the address of a phone");
+        }
+    }
+
+    /// Takes the answer out of an ACK. It is there when our 200 carried the first offer.
+    pub fn acknowledged(&mut self, node: &Node, ack: &Message) {
+        if self.agreed.is_none() && !ack.body.is_empty() && self.accept(&ack.body).is_ok() {
+            self.address(node);
+        }
     }
 
     /// The session of a lost node, on ports of this one. Its next description has a higher version than all before.

@@ -7,9 +7,10 @@ use std::fmt;
 
 use tokio::sync::{mpsc, oneshot};
 use trunkline_domain::facts::FlowOutReason;
-use trunkline_domain::media::{Answer, Line, Offer, Onward, RecordingWish, Target};
+use trunkline_domain::media::{Answer, KeyCommand, Line, Offer, Onward, RecordingWish, Target};
 use trunkline_domain::vocabulary::{AgentId, CompanyId, Key, LegId, Listening, Millis, OfferId, Timestamp};
 
+use crate::plane::LegHandle;
 use crate::sip::dialog::Dialog;
 use crate::sip::message::Message;
 use crate::sip::stack::{ServerSignal, ServerTransaction};
@@ -52,6 +53,10 @@ pub(crate) enum Letter {
     PhoneCalls { transaction: ServerTransaction, agent_id: AgentId, target: Target },
     /// What became of that call's INVITE.
     SecondInvite(ServerSignal),
+    /// What became of the INVITE with which an agent's phone began the call.
+    DialledInvite(ServerSignal),
+    /// An agent typed a command on its line.
+    Typed { line: LegHandle, command: KeyCommand },
     /// Agent-state ended the session of the agent that has the contact.
     GivenBack { offer_id: OfferId },
     /// Agent-state granted or refused an agent's answer.
@@ -92,15 +97,15 @@ pub(crate) enum Called {
     Agent(OfferId),
     /// A number outside, on this leg.
     Outside(LegId),
-    /// The phone of a supervisor that listens.
-    Listener(LegId),
+    /// The phone of a supervisor that listens, or of one of two colleagues.
+    Side(LegId),
 }
 
 impl fmt::Display for Called {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             Self::Agent(offer_id) => offer_id.fmt(f),
-            Self::Outside(leg_id) | Self::Listener(leg_id) => leg_id.fmt(f),
+            Self::Outside(leg_id) | Self::Side(leg_id) => leg_id.fmt(f),
         }
     }
 }

@@ -21,7 +21,8 @@
 //! 7. One side hangs up: `contact_task/signalling.rs` reads the BYE, and the contact's last facts are recorded.
 //!
 //! An agent hands its caller on or consults others from a desktop (`calls.rs`) or from its phone (`phone_calls.rs`);
-//! `contact_task/consulting.rs` does it.
+//! `contact_task/consulting.rs` does it. An agent without a caller calls customers (`placing.rs`) and colleagues
+//! (`colleagues.rs`) in the same two ways.
 //!
 //! Other entrances: `registrar.rs` registers agents' phones, `desk.rs` opens written contacts and callbacks, and
 //! `voicemail/` keeps callers' messages, `recordings/` those conversations that a queue has recorded. `service.rs` starts and stops all of this. When the node takes its lease,
@@ -30,12 +31,15 @@
 //! The modules form layers: a module uses only those below it. `node.rs` is in the middle: it has what all contacts
 //! share, and `letter.rs` has what a contact can be told.
 
+mod agent_lines;
 mod arrival;
 mod calls;
+mod colleagues;
 pub mod config;
 mod contact_task;
 mod customers;
 mod desk;
+mod dialled;
 mod dispatch;
 pub mod error;
 mod follow;
@@ -51,6 +55,7 @@ mod node;
 mod numbers;
 mod opened;
 mod phone_calls;
+mod placing;
 pub mod plane;
 mod recordings;
 mod recovery;
@@ -61,11 +66,13 @@ mod resumed;
 mod ringing;
 mod rpc;
 mod service;
+mod side_line;
 pub mod sip;
 mod sites;
 mod standby;
 mod stream;
 mod taking_over;
+mod targets;
 mod trace;
 mod trunks;
 mod voicemail;

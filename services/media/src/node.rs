@@ -4,7 +4,7 @@
 use std::collections::BTreeMap;
 use std::net::IpAddr;
 use std::sync::atomic::{AtomicBool, Ordering};
-use std::sync::{Arc, Mutex, RwLock};
+use std::sync::{Arc, Mutex, PoisonError, RwLock};
 use std::time::Duration;
 
 use tokio::sync::mpsc;
@@ -13,12 +13,13 @@ use tracing::warn;
 use trunkline_domain::directory::Directory;
 use trunkline_domain::facts::ContactFact;
 use trunkline_domain::media::{Neighbours, Phones, RoutingOwners};
-use trunkline_domain::vocabulary::{CompanyId, ContactId, Timestamp};
+use trunkline_domain::vocabulary::{AgentId, CompanyId, ContactId, Timestamp};
 use trunkline_runtime::agent_state_client::AgentStateClient;
 use trunkline_runtime::platform::Platform;
 use trunkline_runtime::spool::{Spool, SpoolOptions};
 use trunkline_runtime::telemetry::names;
 
+use crate::agent_lines::AgentLines;
 use crate::config::MediaConfig;
 use crate::customers::Customers;
 use crate::generation::Generation;
@@ -56,6 +57,7 @@ pub(crate) struct Node {
     pub agent_state: AgentStateClient,
     pub directory: RwLock<Directory>,
     pub phones: RwLock<Phones>,
+    pub agent_lines: Mutex<AgentLines>,
     /// Checks the passwords of agents' phones, and knows the nonces in use.
     pub passwords: Mutex<Guard>,
     /// The newest owner of each routing partition. Media refuses commands of older ones.
@@ -117,6 +119,7 @@ impl Node {
             agent_state,
             directory: RwLock::default(),
             phones: RwLock::default(),
+            agent_lines: Mutex::default(),
             passwords: Mutex::new(passwords),
             routing_owners: Mutex::default(),
             neighbours: Mutex::default(),
@@ -143,6 +146,13 @@ impl Node {
             Some(ipv6) if ip.is_ipv6() => AudioHome { ip: ipv6.into(), advertised: ipv6.into() },
             _ => self.audio,
         }
+    }
+
+    /// The URIs of an agent's registered phones.
+    pub fn phones_of(&self, agent_id: &AgentId) -> Vec<String> {
+        let phones = self.phones.read().unwrap_or_else(PoisonError::into_inner);
+        let registered = phones.registered(agent_id, self.now());
+        registered.into_iter().map(|(_, phone)| phone.contact_uri.clone()).collect()
     }
 
     /// The ownership under which new contacts begin. `None` without a lease.
@@ -245,6 +255,7 @@ impl Node {
     /// Closes a leg's ports.
     pub async fn free(&self, leg: LegHandle) {
         lock(&self.listeners).remove(&leg);
+        lock(&self.agent_lines).end(leg);
         match self.plane.free(leg).await {
             Ok(stats) => self.meter_audio(&stats),
             Err(error) => warn!(%error, "could not free a leg"),

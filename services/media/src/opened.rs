@@ -1,4 +1,4 @@
-//! Opens contacts that no caller's call began: written ones, and callbacks that were arranged.
+//! Opens contacts that no caller's call began: written ones, callbacks that were arranged, and agents' calls.
 
 use std::sync::{Arc, PoisonError};
 
@@ -12,6 +12,7 @@ use trunkline_domain::vocabulary::{
 
 use crate::arrival::{Arrival, OtherLeg};
 use crate::contact_task;
+use crate::dialled::Dialled;
 use crate::legs::CallerLeg;
 use crate::letter::Deed;
 use crate::lookup::service_without_flow;
@@ -39,6 +40,16 @@ pub(crate) struct Arranged {
     pub terms: CallbackTerms,
     pub due_at: Timestamp,
     pub owner: Option<Owner>,
+    /// Set when the owner calls a customer now, who was promised nothing.
+    pub placed: Option<Placed>,
+}
+
+/// From where an agent makes a call.
+pub(crate) enum Placed {
+    /// From a desktop: the agent's phone has to be called.
+    AtDesk,
+    /// From the phone, with this call.
+    ByPhone(Box<Dialled>),
 }
 
 /// Why a contact is not opened.
@@ -74,7 +85,12 @@ impl Node {
         traceparent: &str,
     ) -> Result<(ContactId, bool), NotOpened> {
         let generation = self.open().ok_or(NotOpened::Closed)?;
-        let Order { company_id, queue_id, about, callback } = order;
+        let Order { company_id, queue_id, about, mut callback } = order;
+        let (first, dialled): (fn(_) -> Input, _) = match callback.as_mut().and_then(|it| it.placed.take()) {
+            None => (Input::Opened, None),
+            Some(Placed::AtDesk) => (Input::Placed, None),
+            Some(Placed::ByPhone(dialled)) => (Input::Placed, Some(dialled)),
+        };
         let (at, contact_id) = (self.now(), self.platform.mint.contact());
         let (begun, told) = oneshot::channel();
         let arrival = {
@@ -91,7 +107,7 @@ impl Node {
             if callback.is_some() && directory.operator(at).is_some() && directory.trunk(None, at).is_none() {
                 return Err(NotOpened::NoTrunk);
             }
-            let promise = callback.map(|Arranged { number, terms, due_at, owner }| {
+            let promise = callback.map(|Arranged { number, terms, due_at, owner, .. }| {
                 let time_zone = directory.zone_of(&number, at).ok_or(NotOpened::NoOperator)?.to_owned();
                 Ok(Box::new(Promise { number, time_zone, terms, due_at: Some(due_at), owner }))
             });
@@ -108,7 +124,7 @@ impl Node {
             Arrival {
                 stream: FactStream::new(contact_id.clone(), company.cell),
                 company_id: None,
-                first: Input::Opened(Box::new(opened)),
+                first: first(Box::new(opened)),
                 caller: CallerLeg::away(),
                 caller_number: promise.map(|promise| promise.number),
                 withheld: false,
@@ -117,7 +133,7 @@ impl Node {
                 at,
                 shown_as,
                 begun: Some(begun),
-                other: OtherLeg::default(),
+                other: OtherLeg { dialled, ..OtherLeg::default() },
             }
         };
         if self.away_count() >= AWAY_COUNT_MAX {

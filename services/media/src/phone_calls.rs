@@ -1,4 +1,4 @@
-//! Calls that agents' phones make, and whom they mean.
+//! Calls that agents' phones make: beside a caller, or to a customer or a colleague.
 //!
 //! An INVITE comes from an agent's phone when From names the agent and the phone is registered at the INVITE's address.
 //! The phone has to give its password, so that no stranger calls at the operator's cost.
@@ -6,18 +6,22 @@
 use std::sync::{Arc, PoisonError};
 
 use tracing::info;
-use trunkline_domain::facts::Agent;
-use trunkline_domain::media::Target;
-use trunkline_domain::vocabulary::{ContactId, Timestamp};
+use trunkline_domain::facts::{About, Agent};
+use trunkline_domain::media::{CallFor, Target};
+use trunkline_domain::vocabulary::{AgentId, OfferId, Timestamp};
 
+use crate::colleagues;
+use crate::dialled::Dialled;
 use crate::letter::Letter;
 use crate::node::Node;
-use crate::numbers;
+use crate::opened::Placed;
+use crate::placing::{self, NotPlaced, Presence};
 use crate::registrar;
-use crate::sip::dialog::Dialog;
-use crate::sip::fields::{NameAddr, Uri, unescape};
+use crate::sip::fields::{NameAddr, Uri};
 use crate::sip::message::Message;
-use crate::sip::stack::{Peer, ServerTransaction};
+use crate::sip::stack::{Peer, ServerTransaction, Transport, lock};
+use crate::sites::{ANSWER_TIME_MAX, describe_node};
+use crate::targets::target_named;
 
 /// The agent whose phone sent a call. `None` for a caller's call through a trunk.
 pub(crate) fn caller(node: &Node, invite: &Message, source: &Peer, now: Timestamp) -> Option<Agent> {
@@ -42,79 +46,87 @@ pub(crate) fn caller(node: &Node, invite: &Message, source: &Peer, now: Timestam
     phones.registered(&agent.agent_id, now).iter().any(|(_, phone)| same(&phone.contact_uri)).then_some(agent)
 }
 
-/// Takes a call from an agent's phone: it belongs to the contact that the agent has.
+/// Takes a call from an agent's phone. If the agent has a caller, the call belongs to that contact.
 pub(crate) fn take(node: &Arc<Node>, transaction: ServerTransaction, agent: &Agent) {
     let ServerTransaction { request, arrived_at, responder, .. } = &transaction;
     if let Err(answer) = registrar::authenticate(node, request, &agent.sip_user, *arrived_at) {
         return responder.respond(answer);
     }
-    let refuse = |status| responder.respond(Message::response(request, status, "trunkline"));
-    let contact_id: Option<ContactId> = {
-        let phones = node.phones.read().unwrap_or_else(PoisonError::into_inner);
-        phones.contact_of(&agent.agent_id).cloned()
+    let user = request.uri().and_then(Uri::parse).map(|uri| uri.user).unwrap_or_default();
+    let (named, typed) = match user.split_once('*') {
+        Some((digits, typed)) => (CallFor::Number(digits.to_owned()), typed),
+        None => (CallFor::Unnamed, user.as_str()),
     };
-    let Some(contact) = contact_id.and_then(|contact_id| node.contact(&contact_id)) else {
-        info!(agent_id = %agent.agent_id, "refused a call of an agent's phone: the agent has no caller on this node");
-        return refuse(403);
+    let Some(target) = target_named(node, typed, *arrived_at) else {
+        return responder.respond(Message::response(request, 404, "trunkline"));
     };
-    let target = request.uri().and_then(|uri| target_of(node, uri, *arrived_at));
-    let Some(target) = target else { return refuse(404) };
     responder.respond(Message::response(request, 100, ""));
-    // A full inbox drops the transaction, and the call is answered 500.
-    drop(contact.try_send(Letter::PhoneCalls { transaction, agent_id: agent.agent_id.clone(), target }));
-}
-
-/// Whom a URI means that an agent's phone calls: a colleague by the name of the phone, a queue by one of its numbers, or
-/// a number outside.
-pub(crate) fn target_of(node: &Node, uri: &str, at: Timestamp) -> Option<Target> {
-    let user = Uri::parse(uri)?.user;
-    let directory = node.directory.read().unwrap_or_else(PoisonError::into_inner);
-    if let Some(agent) = directory.agent_by_sip_user(&user, at) {
-        return Some(Target::Agent(agent.agent_id.clone()));
+    let agent_id = agent.agent_id.clone();
+    if let Some(owner) = lock(&node.agent_lines).call_of(&agent_id) {
+        // A full inbox drops the transaction, and the call is answered 500.
+        return drop(owner.try_send(Letter::PhoneCalls { transaction, agent_id, target }));
     }
-    let number = numbers::typed(&directory, &user, at)?;
-    let flow = directory.number(&number, at).and_then(|it| directory.flow(&it.flow_id, at));
-    Some(flow.map_or_else(|| Target::Number(number), |flow| Target::Queue(flow.queue_id.clone())))
-}
-
-/// The dialog that a `Replaces` names (RFC 3891 §3).
-pub(crate) struct Replaced {
-    call_id: String,
-    tags: [String; 2],
-}
-
-impl Replaced {
-    pub fn names(&self, dialog: &Dialog) -> bool {
-        let tags = [&dialog.local_tag, &dialog.remote_tag];
-        dialog.call_id == self.call_id && tags.iter().all(|tag| self.tags.contains(*tag))
-    }
-}
-
-/// The `Replaces` header in the URI of a Refer-To.
-pub(crate) fn replaced(uri: &str) -> Option<Replaced> {
-    let (_, headers) = uri.split_once('?')?;
-    let value = headers.split('&').find_map(|header| {
-        let (name, value) = header.split_once('=')?;
-        name.eq_ignore_ascii_case("replaces").then_some(value)
-    })?;
-    let value = unescape(value);
-    let call_id = value.split(';').next()?.to_owned();
-    let tag = |name: &str| {
-        value.split(';').find_map(|part| part.trim().strip_prefix(name)?.strip_prefix('=').map(str::to_owned))
-    };
-    Some(Replaced { call_id, tags: [tag("to-tag")?, tag("from-tag")?] })
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn the_replaced_call_is_read_out_of_a_refer_to() {
-        let it = replaced("sip:1002@h?Replaces=a%40b%3Bto-tag%3Dt1%3Bfrom-tag%3Df1&x=y").unwrap();
-        assert_eq!((it.call_id.as_str(), it.tags), ("a@b", ["t1".to_owned(), "f1".to_owned()]));
-        for uri in ["sip:1002@h", "sip:1002@h?x=y", "sip:1002@h?Replaces=a"] {
-            assert!(replaced(uri).is_none(), "{uri}");
+    let (node, request, responder) = (Arc::clone(node), request.clone(), responder.clone());
+    tokio::spawn(async move {
+        if let Err(why) = first_call(&node, transaction, &agent_id, target, &named).await {
+            info!(%agent_id, %why, "refused a call of an agent's phone");
+            // RFC 3261 §20.43: many phones show this text.
+            let warning = format!("399 trunkline \"{why}\"");
+            responder
+                .respond(Message::response(&request, why.sip_status(), "trunkline").with("Warning", warning));
         }
+    });
+}
+
+/// Takes the call of an agent that has no other call on this node.
+async fn first_call(
+    node: &Arc<Node>,
+    transaction: ServerTransaction,
+    agent_id: &AgentId,
+    target: Target,
+    named: &CallFor,
+) -> Result<(), NotPlaced> {
+    let presence = node.presence(agent_id).await;
+    if let Presence::OnCall(offer_id) = &presence
+        && let Some(moved) = to_callers_node(node, &transaction, offer_id).await
+    {
+        transaction.responder.respond(moved);
+        return Ok(());
     }
+    let Some(dialled) = Dialled::take(node, transaction, None).await else { return Ok(()) };
+    let (line, from) = (dialled.session.media.handle, Placed::ByPhone(Box::new(dialled)));
+    let placed = match (target, presence) {
+        (Target::Queue(_), _) => Err(NotPlaced::OwnNumber),
+        (Target::Agent(colleague_id), _) => colleagues::call(node, agent_id, &colleague_id, from).await,
+        // The agent would listen to silence until the call is given up.
+        (Target::Number(_), Presence::SignedOut | Presence::NotReady) => Err(NotPlaced::NotReady),
+        (Target::Number(number), _) => {
+            let about = About { author: agent_id.to_string(), ..About::default() };
+            placing::call_customer(node, agent_id, (number, named), about, from, "").await.map(drop)
+        }
+    };
+    if placed.is_err() {
+        node.free(line).await;
+    }
+    placed
+}
+
+/// The response that sends a phone's second call to the node that has its caller (RFC 3261 §21.3.3). A phone sends all its
+/// calls to the node at which it has registered, and a caller arrives at any node.
+async fn to_callers_node(
+    node: &Node,
+    transaction: &ServerTransaction,
+    offer_id: &OfferId,
+) -> Option<Message> {
+    let holder = {
+        let phones = node.phones.read().unwrap_or_else(PoisonError::into_inner);
+        phones.reservation(offer_id).map(|it| it.node_id.clone()).filter(|it| *it != node.platform.node_id)?
+    };
+    let address = lock(&node.neighbours).address(&holder)?.to_owned();
+    let other = describe_node(&address, ANSWER_TIME_MAX).await?;
+    let ServerTransaction { request, source, .. } = transaction;
+    let at = if source.transport == Transport::Tls { other.sip_tls_address } else { other.sip_address };
+    let (dialled, _) = request.uri()?.split_once('@').filter(|_| !at.is_empty())?;
+    let contact = format!("<{dialled}@{at}{}>", source.transport.suffix());
+    Some(Message::response(request, 302, "trunkline").with("Contact", contact))
 }

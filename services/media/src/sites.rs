@@ -4,6 +4,7 @@
 //! that arrives here. The rules are in `trunkline_domain::directory::Traffic`.
 
 use std::collections::BTreeMap;
+use std::net::SocketAddr;
 use std::sync::{Arc, PoisonError};
 use std::time::Duration;
 
@@ -24,7 +25,7 @@ use crate::sip::stack::lock;
 /// The pause between two rounds of questions.
 const ASKED_EVERY: Duration = Duration::from_secs(2);
 /// How long a node may take to answer. Another site may be some hundred milliseconds away.
-const ANSWER_TIME_MAX: Duration = Duration::from_secs(1);
+pub(crate) const ANSWER_TIME_MAX: Duration = Duration::from_secs(1);
 /// A site that takes no calls for less than this, as during an election, does not count as lost.
 const PAUSE_MAX: Millis = Millis(10_000);
 /// So many of a caller's last digits count: carriers write the beginning of a number in different ways.
@@ -83,12 +84,16 @@ impl Node {
         let now = self.now();
         let up = lock(&self.sites).own.map_or(Millis::ZERO, |(since, _)| now.since(since));
         let takes_calls = self.open().is_some();
+        let sip = self.stack.advertised();
+        let tls = self.stack.tls_port().map(|port| SocketAddr::new(sip.ip(), port).to_string());
         DescribeNodeResponse {
             node_id: self.platform.node_id.to_string(),
             site: self.config.site.clone(),
             takes_calls,
             up_ms: if takes_calls { up.0 } else { 0 },
             contact_count: u32::try_from(self.contact_count()).unwrap_or(u32::MAX),
+            sip_address: sip.to_string(),
+            sip_tls_address: tls.unwrap_or_default(),
         }
     }
 

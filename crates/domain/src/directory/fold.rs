@@ -137,9 +137,14 @@ impl Directory {
     /// Whether agents may call a number outside, or hand callers on to it: the rule with the longest beginning decides.
     /// Numbers without a rule are refused, so that no agent and no stolen phone calls numbers that cost.
     pub fn may_call(&self, number: &PhoneNumber, at: Timestamp) -> bool {
+        self.call_rule(number, at) == Some(true)
+    }
+
+    /// Whether the rule for a number allows agents to call it. `None` when no rule fits.
+    pub fn call_rule(&self, number: &PhoneNumber, at: Timestamp) -> Option<bool> {
         let rules = self.operator(at).into_iter().flat_map(|it| &it.call_rules);
         let fits = rules.filter(|rule| number.reveal().starts_with(&rule.prefix));
-        fits.max_by_key(|rule| rule.prefix.len()).is_some_and(|rule| rule.allowed)
+        fits.max_by_key(|rule| rule.prefix.len()).map(|rule| rule.allowed)
     }
 
     /// The time zone of a number: of the longest beginning that is known, or else the operator's own.

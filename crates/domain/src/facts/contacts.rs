@@ -229,6 +229,8 @@ facts! {
             /// Who calls it, if that was promised.
             owner: Option<Owner>,
         },
+        /// An agent calls a customer, who is the contact's caller. The facts of one attempt of a callback follow.
+        CallPlaced { contact_id: ContactId, company_id: CompanyId, queue_id: QueueId, agent_id: AgentId },
         /// The caller's phone is called.
         CallbackBegun {
             contact_id: ContactId,

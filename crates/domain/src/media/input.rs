@@ -131,6 +131,9 @@ pub enum Input {
     RecordingCut,
     /// A program opened a contact that no call began. Always the first input of such a contact.
     Opened(Box<Opened>),
+    /// An agent calls a customer: a callback that is due now, with the agent as its owner. Always the first input of
+    /// such a contact.
+    Placed(Box<Opened>),
     /// The log has a written contact of this node that has not ended. Always the first input when the node goes on
     /// with it.
     Reopened(Box<Reopened>),
@@ -165,7 +168,7 @@ pub enum Input {
         /// The offer by which the agent had the contact.
         offer_id: OfferId,
     },
-    /// The company no longer wants a written contact, or a callback.
+    /// The company no longer wants a written contact or a callback, or an agent a call that it placed.
     Closed,
     /// Nothing but time passed.
     Tick,

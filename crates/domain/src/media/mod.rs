@@ -17,7 +17,8 @@
 //!
 //! Other ways out of a queue are in `contact/leaving.rs`: to another queue or flow, to a number outside
 //! (`contact/outside.rs`), to a callback (`contact/calling_back.rs`) or to voicemail (`contact/voicemail.rs`).
-//! Contacts that no call began are in `contact/opened.rs`.
+//! Contacts that no call began are in `contact/opened.rs`. `dialling.rs` says whom an agent may call and for which queue,
+//! `contact/placing.rs` how such a call differs from a callback, and `feature_keys.rs` what an agent's keys mean.
 //!
 //! When a media node fails, another one goes on with its calls (`lost_call.rs`, `contact/taking_over.rs`).
 //!
@@ -32,6 +33,8 @@ mod callback_tests;
 #[cfg(test)]
 mod consulting_tests;
 mod contact;
+mod dialling;
+mod feature_keys;
 mod input;
 mod lines;
 mod lost;
@@ -47,6 +50,8 @@ mod output;
 mod outside_tests;
 mod owners;
 mod phones;
+#[cfg(test)]
+mod placing_tests;
 #[cfg(test)]
 mod property_tests;
 mod question;
@@ -70,6 +75,8 @@ pub use contact::{
     Contact, HANDED_ON_FOR, QUIET, REFUSED, RecordingRefusal, SILENCE_MS_MAX, SupervisorRefusal, TONE_MS,
     VOICEMAIL_MS_MIN,
 };
+pub use dialling::{CallFor, DialRefusal, placed_terms, queue_to_call_for, queues_to_call_for, serves};
+pub use feature_keys::{FeatureKeys, KeyCommand, Pressed};
 pub use input::{
     CallSignal, Consulted, Input, Invited, Offer, Onward, Opened, Outside, Plan, QueueTerms, RecordingWish,
     Reopened, Resumed, Service, TakenOver, Target, Transfer, Voicemail,
@@ -82,4 +89,4 @@ pub use owners::RoutingOwners;
 pub use phones::{Phones, Reservation};
 pub use question::{Answer, Customer, Question};
 pub use speech::{LANGUAGES, place, texts, wait};
-pub use ways::{Ways, shown_as};
+pub use ways::{Ways, shown, shown_as};

@@ -70,6 +70,10 @@ struct Past {
 }
 
 impl PastOffers {
+    pub fn is_empty(&self) -> bool {
+        self.0.is_empty()
+    }
+
     pub fn knows(&self, offer_id: &OfferId) -> bool {
         self.0.iter().any(|past| past.offer_id == *offer_id)
     }

@@ -28,7 +28,7 @@ pub(super) fn opened(callback: Option<Promise>) -> Input {
     }))
 }
 
-fn tell(contact: &mut Contact, script: &[(i64, Input)]) -> (String, Vec<Output>) {
+pub(super) fn tell(contact: &mut Contact, script: &[(i64, Input)]) -> (String, Vec<Output>) {
     let (mut text, mut outputs) = (String::new(), Vec::new());
     for (at, input) in script {
         contact.handle(Timestamp(*at), input.clone());
@@ -41,7 +41,7 @@ fn tell(contact: &mut Contact, script: &[(i64, Input)]) -> (String, Vec<Output>)
 }
 
 /// What the log has of a contact.
-fn folded(outputs: &[Output]) -> LiveContacts {
+pub(super) fn folded(outputs: &[Output]) -> LiveContacts {
     let (mut live, mut pen) = (LiveContacts::default(), Pen::default());
     for output in outputs {
         let Output::Record { at, facts } = output else { continue };

@@ -61,12 +61,6 @@ impl Phones {
         self.reservations.get(offer_id)
     }
 
-    /// The contact for which an agent is reserved: the one that it talks to, or that rings.
-    pub fn contact_of(&self, agent_id: &AgentId) -> Option<&ContactId> {
-        let mut ours = self.reservations.values().filter(|it| it.agent_id == *agent_id);
-        ours.next().map(|it| &it.contact_id)
-    }
-
     /// A digest of the whole state.
     pub fn state_hash(&self) -> StateHash {
         let mut hasher = StateHasher::new();

@@ -20,6 +20,8 @@ enum Begins {
     Written,
     /// As an arranged callback.
     Arranged,
+    /// As an agent's call to a customer.
+    Placed,
 }
 
 fn terms(first: CalledFirst) -> CallbackTerms {
@@ -402,7 +404,7 @@ proptest! {
         recording in prop::sample::select(&RecordingRule::ALL[..]),
         steps in prop::collection::vec((0i64..3_000, input()), 0..40),
         lost_behind in 0usize..60,
-        begins in prop_oneof![4 => Just(Begins::Called), 1 => Just(Begins::Written), 1 => Just(Begins::Arranged)],
+        begins in prop_oneof![4 => Just(Begins::Called), 1 => Just(Begins::Written), 1 => Just(Begins::Arranged), 1 => Just(Begins::Placed)],
     ) {
         let mut plan = service();
         plan.ring_ms = Millis(ring_ms);
@@ -422,6 +424,7 @@ proptest! {
         let mut now = 0;
         let first = match begins {
             Begins::Called => invited(Plan::Serve(Box::new(plan))),
+            Begins::Placed => super::placing_tests::placed(),
             Begins::Written => super::opened_tests::opened(None),
             Begins::Arranged => super::opened_tests::opened(Some(promise(terms(CalledFirst::Agent), Some(Timestamp(900))))),
         };
@@ -437,14 +440,14 @@ proptest! {
                 drain(at, &mut contact, &mut story, &mut wire, &mut log);
             }
             now = until;
-            contact.handle(Timestamp(now), input.clone());
-            drain(Timestamp(now), &mut contact, &mut story, &mut wire, &mut log);
             if let Input::AgentAnswered { offer_id }
             | Input::AgentRefused { offer_id, .. }
-            | Input::AgentUnreachable { offer_id } = input
+            | Input::AgentUnreachable { offer_id } = &input
             {
-                wire.ringing.retain(|it| *it != offer_id);
+                wire.ringing.retain(|it| it != offer_id);
             }
+            contact.handle(Timestamp(now), input);
+            drain(Timestamp(now), &mut contact, &mut story, &mut wire, &mut log);
         }
         prop_assert_eq!(wire.closed + wire.suspended, 1);
         prop_assert_eq!(story.ended, wire.closed == 1);

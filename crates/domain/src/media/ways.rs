@@ -133,7 +133,7 @@ pub fn shown_as(company: &Company, queue: &Queue) -> String {
 }
 
 /// A display name that cannot break out of its quotes, of at most 80 characters.
-fn shown(name: &str) -> String {
+pub fn shown(name: &str) -> String {
     name.chars().filter(|c| !c.is_control() && !matches!(c, '"' | '\\')).take(80).collect()
 }
 

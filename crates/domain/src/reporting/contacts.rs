@@ -26,7 +26,7 @@ pub struct ContactRecord {
     pub sip_call_id: String,
     /// When it arrived.
     pub arrived_at: Timestamp,
-    /// Whether its caller was promised a callback.
+    /// Whether its caller was promised a callback, or called by an agent.
     pub called_back: bool,
     /// What it is about, if nobody called for it.
     pub about: Option<About>,
@@ -291,6 +291,8 @@ impl Projection for Contacts {
                     attempt_count: 0,
                 });
             }
+            // No caller waited, so the call must not count in the service level.
+            ContactFact::CallPlaced { .. } => record.called_back = true,
             ContactFact::OutsideConnected { .. } => record.promised = None,
             ContactFact::CallbackBegun { attempt, .. } => {
                 if let Some(promised) = &mut record.promised {

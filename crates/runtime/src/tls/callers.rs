@@ -62,6 +62,7 @@ const TABLE: &[(&str, &[Row])] = &[
     ]),
     ("trunkline.media.v1.CallService", &[
         (&[Gateway], &["TransferCall", "ConsultCall", "JoinCall", "HandOverCall", "ResumeCall", "RecordCall", "ListenToCall", "TakeOverCall"]),
+        (&[Gateway], &["PlaceCall", "ListCallQueues"]),
     ]),
     ("trunkline.media.v1.ContactService", &[
         (&[Gateway], &["OpenContact", "ScheduleCallback", "PromiseCallback", "CloseContact", "TakeContact", "DeclineContact", "CompleteContact"]),

@@ -76,5 +76,15 @@ pub fn flows() -> Vec<Sample<ContactFact>> {
             ContactFact::VoicemailBegun { contact_id: contact(), company_id: id("cmp_aurora") },
             "leaves a message",
         ),
+        (
+            "",
+            ContactFact::CallPlaced {
+                contact_id: contact(),
+                company_id: id("cmp_aurora"),
+                queue_id: id("que_sales"),
+                agent_id: id("agt_anna"),
+            },
+            "is called by agt_anna for que_sales",
+        ),
     ]
 }

@@ -47,3 +47,22 @@ test('an agent takes a task, finishes it, has a break and ends work', async () =
   assert.deepEqual(troubles, []);
   await context.close();
 });
+
+test('an agent calls a customer for one of its queues, and reads why a number is refused', async () => {
+  const { page, troubles, context } = await open(browser, { at: '/desk?agent=agt_anna' });
+  await page.getByRole('button', { name: 'Call a customer' }).click();
+  const dialog = page.getByRole('dialog');
+  const call = async (number) => {
+    await dialog.locator('[name=number]').fill(number);
+    await dialog.getByRole('button', { name: 'Call a customer' }).click();
+  };
+  await dialog.getByLabel('For the queue').selectOption('que_aurora-changes');
+  await call('+49 900 1234567');
+  await dialog.getByText(/no rule of operator.agents_may_call/).waitFor();
+  const answer = page.waitForResponse(/:call$/);
+  await call('+49 30 23125 777');
+  assert.match((await (await answer).json()).contactId, /^ctc_/);
+  await dialog.waitFor({ state: 'hidden' });
+  assert.deepEqual(troubles, []);
+  await context.close();
+});

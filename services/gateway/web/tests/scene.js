@@ -21,7 +21,7 @@ const CLIENT = `
   - { id: ${QUIET}, name: Quiet, service_level_threshold: 20s }
 `;
 /** Callbacks are promised only where there is a way to call. These are due later than any test lasts. */
-const TRUNK = '\n  trunks: [{ id: trk_portal, address: "127.0.0.1:9" }]';
+const TRUNK = '\n  trunks: [{ id: trk_portal, address: "127.0.0.1:9" }]\n  agents_may_call: ["+49 30"]';
 const SKILL = '\n  - { id: skl_portal, name: Portal }';
 const PERSON = `\n  - { id: ${AGENT}, name: Pia, skills: [skl_portal], sip_user: "1099", sip_password: portal-test, channels: [{ channel: task }] }`;
 

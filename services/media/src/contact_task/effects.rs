@@ -1,6 +1,6 @@
 //! What a contact does to the phones of its caller and its agents, and to their audio.
 
-use std::sync::{Arc, PoisonError};
+use std::sync::Arc;
 
 use tracing::{debug, warn};
 use trunkline_domain::media::Input;
@@ -8,15 +8,13 @@ use trunkline_domain::vocabulary::{AgentId, ContactEndCause, LegId, OfferId};
 
 use super::ContactTask;
 use crate::forking::call_phones;
-use crate::legs::{AgentLeg, CODECS, Cancel, SDP, Session};
+use crate::legs::{AgentLeg, Cancel, SDP, Session};
 use crate::letter::Called;
-use crate::node::AudioHome;
 use crate::plane::{DEFAULT_MUSIC, PlaneError};
 use crate::ringing::{invitation, next_hop};
 use crate::sip::message::{Message, Method};
 use crate::sip::refreshing::Refreshing;
 use crate::sip::stack::Peer;
-use crate::wire::Codec;
 
 /// The caller.
 impl ContactTask {
@@ -148,9 +146,7 @@ impl ContactTask {
 
     /// The phones of an agent: the one that routing names, and all others that are registered.
     fn phones_of(&self, agent_id: &AgentId, device_uri: String) -> Vec<String> {
-        let phones = self.node.phones.read().unwrap_or_else(PoisonError::into_inner);
-        let registered = phones.registered(agent_id, self.node.now());
-        let others = registered.into_iter().map(|(_, phone)| phone.contact_uri.clone());
+        let others = self.node.phones_of(agent_id).into_iter();
         let others: Vec<String> = others.filter(|uri| *uri != device_uri).collect();
         std::iter::once(device_uri).chain(others).collect()
     }
@@ -162,21 +158,7 @@ impl ContactTask {
         other: Option<&Session>,
         near: Option<&Peer>,
     ) -> Result<Session, PlaneError> {
-        let home = near.map_or(self.node.audio, |peer| self.node.audio_near(peer.address.ip()));
-        self.session_at(other, home)
-    }
-
-    /// The same with known addresses.
-    pub(super) fn session_at(&self, other: Option<&Session>, home: AudioHome) -> Result<Session, PlaneError> {
-        let node = &self.node;
-        let media = match other {
-            Some(other) => node.plane.allocate_beside(other.media.handle, home.ip)?,
-            None => node.plane.allocate(home.ip)?,
-        };
-        let first = other.and_then(|other| other.agreed).map_or(Codec::Pcmu, |agreed| agreed.codec);
-        let rest = CODECS.into_iter().filter(|codec| *codec != first);
-        let codecs = std::iter::once(first).chain(rest).collect();
-        Ok(Session::new(media, home.advertised, &node.platform.mint, codecs))
+        Session::towards(&self.node, other, near)
     }
 
     /// Stops calling an agent's phone. The phone is told the reason.
@@ -195,6 +177,7 @@ impl ContactTask {
     }
 
     pub(super) async fn bye_agent(&mut self, offer_id: &OfferId) {
+        self.refuse_dialled().await;
         let Some(agent) = self.agents.get_mut(offer_id) else { return };
         if let Some(mut dialog) = agent.dialog.take() {
             let target = next_hop(&self.node, &dialog).await;
@@ -221,6 +204,7 @@ impl ContactTask {
         }
         self.said(self.node.plane.bridge(caller.media.handle, line), "bridge");
         self.with_caller(vec![line]);
+        self.answer_dialled();
     }
 
     pub(super) async fn free_agent(&mut self, offer_id: &OfferId) {
@@ -233,6 +217,7 @@ impl ContactTask {
 
     /// Closes every port of the contact.
     pub(super) async fn free(&mut self) {
+        self.refuse_dialled().await;
         if let Some(session) = self.caller.session.take() {
             self.node.free(session.media.handle).await;
         }

@@ -62,6 +62,7 @@ impl ContactTask {
             self.said(self.node.plane.set_remote(agent.media.handle, remote), "address the agent");
         }
         self.said(self.node.plane.music(agent.media.handle, RINGING).await, "let an agent hear ringing");
+        self.ring_dialled();
     }
 }
 
@@ -214,7 +215,7 @@ impl ContactTask {
             self.said(self.node.plane.set_remote(ear, hears_at), "address a party");
             self.said(self.node.plane.set_remote(early, remote), "address a number outside");
             self.said(self.node.plane.bridge(ear, early), "let a carrier's announcement be heard");
-            self.announce_second();
+            self.ring_second(true);
         }
     }
 
@@ -282,9 +283,11 @@ impl ContactTask {
         if call.given_up {
             return Ok(());
         }
+        // A phone that has dialled shows its agent why.
+        let status = if failure == CallFailure::Busy { 486 } else { 480 };
+        self.dialled_fails_with(status);
         if self.second.as_ref().is_some_and(|it| !it.answered) {
-            // The phone shows its agent why.
-            self.end_second(if failure == CallFailure::Busy { 486 } else { 480 }).await;
+            self.end_second(status).await;
         }
         self.turn(at, Input::Called { leg_id, signal: CallSignal::Failed(failure) }).await
     }

@@ -80,13 +80,17 @@ impl ContactTask {
         self.node.forget(&self.stream.contact_id, self.caller.dialog.as_ref());
     }
 
-    /// Takes the other side of a call that a lost node had.
+    /// Takes the other side of a call that a lost node had, or that an agent's phone has dialled.
     pub(super) fn bring(&mut self, other: OtherLeg) {
         self.outside = other.outside;
+        if let Some(dialled) = other.dialled {
+            self.take_dialled(*dialled);
+        }
         if let Some((offer_id, leg)) = other.agent {
             self.agents.insert(offer_id, leg);
         }
         if let Some(held) = other.reserved {
+            self.agent_on_line(&held.agent_id, &held.offer_id);
             let standing = if held.on_hold { Standing::OnHold } else { Standing::Connected };
             let (offer_id, epoch) = (held.offer_id, self.generation.epoch());
             let reservation =

@@ -1,28 +1,28 @@
 //! An agent's phone has a second call while its caller waits, and hands the caller on with REFER (RFC 3515), also to the
 //! person of the second call (Replaces, RFC 3891).
 
-use tokio::sync::mpsc;
 use tracing::{debug, info};
 use trunkline_domain::media::{Input, Target};
 use trunkline_domain::vocabulary::{AgentId, OfferId, Timestamp};
 
 use super::{ContactTask, Fenced};
-use crate::legs::{Incoming, SDP, Session, audio_near};
+use crate::dialled::{Dialled, DialledInvite};
+use crate::legs::Session;
 use crate::letter::{Handling, Letter, NotDone};
-use crate::phone_calls::{replaced, target_of};
 use crate::ringing::next_hop;
+use crate::side_line::renegotiate;
 use crate::sip::dialog::Dialog;
 use crate::sip::door::ALLOW;
 use crate::sip::fields::NameAddr;
 use crate::sip::message::{Message, Method};
-use crate::sip::reliable;
 use crate::sip::stack::{Peer, Responder, ServerSignal, ServerTransaction};
+use crate::targets::{replaced, target_of};
 
 /// The second call of an agent's phone.
 pub(crate) struct SecondCall {
     /// The offer by which the agent has the caller.
     pub offer_id: OfferId,
-    pub incoming: Incoming,
+    pub invite: DialledInvite,
     pub dialog: Dialog,
     pub session: Session,
     pub answered: bool,
@@ -36,40 +36,18 @@ impl ContactTask {
         agent_id: &AgentId,
         target: Target,
     ) -> Result<(), Fenced> {
-        let ServerTransaction { request, source, arrived_at, responder, signals } = transaction;
-        let refuse = |status| responder.respond(Message::response(&request, status, "trunkline"));
+        let arrived_at = transaction.arrived_at;
         let Some(offer_id) = self.engine.held_by(agent_id).cloned().filter(|_| self.second.is_none()) else {
-            refuse(486);
+            transaction.responder.respond(Message::response(&transaction.request, 486, "trunkline"));
             return Ok(());
         };
-        let to_tag = self.node.stack.unique();
-        let home = audio_near(&self.node, &request.body, &source);
-        let transport = source.transport;
-        let Some(dialog) = Dialog::of_caller(&request, &to_tag, source) else {
-            refuse(400);
+        let Some(dialled) = Dialled::take(&self.node, transaction, self.caller.session.as_ref()).await else {
             return Ok(());
         };
-        let Ok(mut session) = self.session_at(self.caller.session.as_ref(), home) else {
-            refuse(503);
-            return Ok(());
-        };
-        let described = match request.body.is_empty() {
-            true => Ok(session.offer_over(transport)),
-            false => session.answer(&request.body),
-        };
-        let Ok(description) = described else {
-            self.node.free(session.media.handle).await;
-            refuse(488);
-            return Ok(());
-        };
-        self.node.expect(&dialog.call_id, &dialog.local_tag, self.outbox.clone());
-        tokio::spawn(forward(signals, self.outbox.clone()));
-        let incoming = Incoming { invite: request, responder, to_tag, description };
-        self.second = Some(SecondCall { offer_id, incoming, dialog, session, answered: false });
+        let (invite, dialog, session) = dialled.give(&self.node, &self.outbox, Letter::SecondInvite);
+        self.second = Some(SecondCall { offer_id, invite, dialog, session, answered: false });
         match self.handle_call(arrived_at, agent_id, Handling::Consult(target)).await? {
-            // The phone rings by itself when it wants to acknowledge that.
-            Ok(()) if self.second.as_ref().is_some_and(|it| reliable::required(&it.incoming.invite)) => {}
-            Ok(()) => self.respond_second(180, None),
+            Ok(()) => self.ring_second(false),
             Err(why) => {
                 debug!(contact_id = %self.stream.contact_id, ?why, "refused the second call of an agent's phone");
                 self.end_second(why.sip_status()).await;
@@ -78,25 +56,10 @@ impl ContactTask {
         Ok(())
     }
 
-    fn respond_second(&self, status: u16, body: Option<&str>) {
-        let Some(SecondCall { incoming, dialog, .. }) = &self.second else { return };
-        let response = Message::response(&incoming.invite, status, &incoming.to_tag)
-            .with("Contact", self.node.stack.contact("", &dialog.peer, incoming.invite.uri()))
-            .with("Allow", ALLOW);
-        incoming.responder.respond(match body {
-            Some(body) => response.with_body(SDP, body),
-            None => response,
-        });
-    }
-
-    /// Lets the phone hear a carrier's announcement before the answer (RFC 3960).
-    pub(super) fn announce_second(&self) {
-        let Some(second) = self.second.as_ref().filter(|it| !it.answered && it.session.agreed.is_some())
-        else {
-            return;
-        };
-        if !reliable::required(&second.incoming.invite) {
-            self.respond_second(183, Some(&second.incoming.description));
+    /// Tells the phone that the other one rings. With `audio`, it plays the carrier's announcement.
+    pub(super) fn ring_second(&self, audio: bool) {
+        if let Some(second) = self.second.as_ref().filter(|it| !it.answered) {
+            second.invite.ring(&self.node, audio);
         }
     }
 
@@ -104,8 +67,7 @@ impl ContactTask {
     pub(super) fn answer_second(&mut self) {
         let Some(second) = self.second.as_mut().filter(|it| !it.answered) else { return };
         second.answered = true;
-        let description = second.incoming.description.clone();
-        self.respond_second(200, Some(&description));
+        second.invite.answer(&self.node, &mut second.dialog);
     }
 
     /// The agent goes from one line of its phone to the other. Its phone holds the line that it leaves.
@@ -124,8 +86,8 @@ impl ContactTask {
 
     /// Ends the phone's second call: `status` is for a call that was not answered.
     pub(super) async fn end_second(&mut self, status: u16) {
-        if self.second.as_ref().is_some_and(|it| !it.answered) {
-            self.respond_second(status, None);
+        if let Some(second) = self.second.as_ref().filter(|it| !it.answered) {
+            second.invite.refuse(&self.node, status);
         }
         let Some(SecondCall { mut dialog, session, answered, .. }) = self.second.take() else { return };
         if answered {
@@ -156,24 +118,8 @@ impl ContactTask {
                 self.turn(arrived_at, Input::Resume).await
             }
             Some(Method::Invite | Method::Update) => {
-                let described = match (request.body.is_empty(), request.method()) {
-                    (true, Some(Method::Invite)) => Ok(Some(second.session.offer())),
-                    (true, _) => Ok(None),
-                    (false, _) => second.session.answer(&request.body).map(Some),
-                };
-                let (handle, remote) = (second.session.media.handle, second.session.remote());
-                if let Some(remote) = remote {
-                    self.said(self.node.plane.set_remote(handle, remote), "address a party anew");
-                }
-                responder.respond(match described {
-                    Ok(body) => {
-                        let ok = answer(200)
-                            .with("Contact", self.node.stack.contact("", &source, request.uri()))
-                            .with("Allow", ALLOW);
-                        body.into_iter().fold(ok, |ok, body| ok.with_body(SDP, body))
-                    }
-                    Err(()) => answer(488),
-                });
+                let SecondCall { dialog, session, .. } = second;
+                responder.respond(renegotiate(&self.node, dialog, session, &request, &source));
                 Ok(())
             }
             Some(Method::Refer) => self.refer(&request, &source, responder, arrived_at).await,
@@ -195,13 +141,8 @@ impl ContactTask {
             ServerSignal::Cancelled => Ok(()),
             ServerSignal::NeverAcked | ServerSignal::Gone => self.turn(self.node.now(), Input::Resume).await,
             ServerSignal::Acked(ack) => {
-                if let Some(second) = self.second.as_mut().filter(|_| !ack.body.is_empty())
-                    && second.session.agreed.is_none()
-                    && second.session.accept(&ack.body).is_ok()
-                    && let Some(remote) = second.session.remote()
-                {
-                    let handle = second.session.media.handle;
-                    self.said(self.node.plane.set_remote(handle, remote), "address a party");
+                if let Some(second) = &mut self.second {
+                    second.session.acknowledged(&self.node, &ack);
                 }
                 Ok(())
             }
@@ -279,13 +220,5 @@ impl ContactTask {
             .with_body("message/sipfrag;version=2.0", format!("{fragment}\r\n"));
         let target = next_hop(&self.node, dialog).await;
         self.node.stack.request(notify, target).await;
-    }
-}
-
-async fn forward(mut signals: mpsc::UnboundedReceiver<ServerSignal>, contact: mpsc::Sender<Letter>) {
-    while let Some(signal) = signals.recv().await {
-        if contact.send(Letter::SecondInvite(signal)).await.is_err() {
-            return;
-        }
     }
 }

@@ -82,6 +82,13 @@ impl ContactTask {
                 Ok(())
             }
             Some(Method::Info) if !request.body.is_empty() => {
+                if self.node.config.feature_keys
+                    && self.may_hold(party, offer_id.as_ref())
+                    && let Some((offer_id, key)) = offer_id.zip(info::key_of(&request))
+                {
+                    responder.respond(answer(200));
+                    return self.agent_pressed(arrived_at, &offer_id, key).await;
+                }
                 // Media passes a key on to nobody, so it takes one only where the key means something to the queue.
                 match info::key_of(&request).filter(|_| party == Party::Caller && !self.engine.is_connected())
                 {

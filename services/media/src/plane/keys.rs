@@ -14,7 +14,8 @@
 
 use std::time::{Duration, Instant};
 
-use trunkline_domain::vocabulary::Key;
+use trunkline_domain::media::{FeatureKeys, KeyCommand, Pressed};
+use trunkline_domain::vocabulary::{Key, Millis};
 
 use crate::wire::rtp::Header;
 
@@ -61,6 +62,28 @@ impl Keys {
         }
         self.0 = Some(Run { ssrc, event, timestamp, duration, ended, told_at: now });
         Some(key)
+    }
+}
+
+/// Reads an agent's commands out of the keys of its leg.
+#[derive(Debug, Default)]
+pub(super) struct Commands {
+    keys: FeatureKeys,
+    pressed_at: Option<Instant>,
+    /// Whether the latest press belongs to a command. None of its packets is relayed then.
+    pub(super) kept: bool,
+}
+
+impl Commands {
+    /// Takes a press. Returns the command that it completes.
+    pub(super) fn press(&mut self, now: Instant, key: Key) -> Option<KeyCommand> {
+        let pause = now.saturating_duration_since(self.pressed_at.replace(now).unwrap_or(now));
+        let pressed = self.keys.press(key, Millis(i64::try_from(pause.as_millis()).unwrap_or(i64::MAX)));
+        self.kept = pressed != Pressed::Passes;
+        match pressed {
+            Pressed::Command(command) => Some(command),
+            Pressed::Passes | Pressed::Kept => None,
+        }
     }
 }
 

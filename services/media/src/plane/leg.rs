@@ -11,7 +11,7 @@ use tokio::sync::mpsc;
 use tokio::sync::mpsc::error::TrySendError;
 use trunkline_domain::vocabulary::Key;
 
-use super::keys::Keys;
+use super::keys::{Commands, Keys};
 use super::latch::{Latch, Verdict};
 use super::player::{Music, Player};
 use super::relay::{Outlet, Stamp};
@@ -148,6 +148,8 @@ pub(super) struct Leg {
     pub(super) room: Option<u64>,
     /// A recording that also gets the peer's audio.
     pub(super) ear: Option<mpsc::Sender<Heard>>,
+    /// Set for an agent that may type commands.
+    pub(super) commands: Option<Commands>,
     player: Option<Player>,
     /// The place where the last music stopped.
     music: Option<Music>,
@@ -178,6 +180,7 @@ impl Leg {
             bridged: None,
             room: None,
             ear: None,
+            commands: None,
             player: None,
             music: None,
             remote: None,

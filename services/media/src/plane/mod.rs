@@ -48,6 +48,7 @@ use std::time::{Duration, Instant};
 
 use serde::Deserialize;
 use tokio::sync::{mpsc, oneshot};
+use trunkline_domain::media::KeyCommand;
 use trunkline_domain::vocabulary::Key;
 use trunkline_runtime::config::within;
 
@@ -179,6 +180,13 @@ pub enum PlaneEvent {
         leg: LegHandle,
         /// The key.
         key: Key,
+    },
+    /// An agent typed a command, see [`MediaPlane::read_commands`].
+    Typed {
+        /// The agent's leg.
+        leg: LegHandle,
+        /// The command.
+        command: KeyCommand,
     },
     /// The address of the other side is settled. Audio from it is heard from now on.
     Latched {
@@ -391,6 +399,14 @@ impl MediaPlane {
     /// When the thread is busy.
     pub fn hear_no_more(&self, leg: LegHandle) -> Result<(), PlaneError> {
         self.send(leg, Command::Listen { leg, ear: None })
+    }
+
+    /// Reads an agent's commands out of the leg's keys, and keeps these keys from the other leg.
+    ///
+    /// # Errors
+    /// When the thread is busy.
+    pub fn read_commands(&self, leg: LegHandle) -> Result<(), PlaneError> {
+        self.send(leg, Command::Keypad { leg })
     }
 
     /// Ends the leg's prompt or music.

@@ -38,6 +38,7 @@ pub(super) enum Command {
     Music { leg: LegHandle, clips: Arc<[Arc<Clip>]> },
     Listen { leg: LegHandle, ear: Option<mpsc::Sender<Heard>> },
     Stop { leg: LegHandle },
+    Keypad { leg: LegHandle },
     Bridge { a: LegHandle, b: LegHandle },
     Connect { legs: Vec<(LegHandle, Audience)> },
     Unbridge { leg: LegHandle },
@@ -198,6 +199,11 @@ impl Worker {
                     leg.ear = ear;
                 }
             }
+            Command::Keypad { leg } => {
+                if let Some(leg) = self.legs.get_mut(&leg.number) {
+                    leg.commands.get_or_insert_default();
+                }
+            }
             Command::Stop { leg } => self.silence(leg),
             Command::Bridge { a, b } => self.bridge(a, b),
             Command::Connect { legs } => self.connect(now, &legs),
@@ -329,10 +335,18 @@ impl Worker {
                     if let Some(source) = settled {
                         self.waiting.push_back(PlaneEvent::Latched { leg: leg.handle, source });
                     }
-                    let key =
-                        leg.key(now, &packet, &self.buffer).filter(|_| bridged.is_none() && room.is_none());
-                    if let Some(key) = key.filter(|_| self.waiting.len() < KEYS_WAITING_MAX) {
-                        self.waiting.push_back(PlaneEvent::KeyPressed { leg: leg.handle, key });
+                    let told = leg.key(now, &packet, &self.buffer).and_then(|key| match &mut leg.commands {
+                        Some(it) => {
+                            it.press(now, key).map(|command| PlaneEvent::Typed { leg: leg.handle, command })
+                        }
+                        None if bridged.is_some() || room.is_some() => None,
+                        None => Some(PlaneEvent::KeyPressed { leg: leg.handle, key }),
+                    });
+                    if self.waiting.len() < KEYS_WAITING_MAX {
+                        self.waiting.extend(told);
+                    }
+                    if packet.audio().is_none() && leg.commands.as_ref().is_some_and(|it| it.kept) {
+                        continue;
                     }
                     if let Some(other) = bridged.and_then(|other| self.legs.get_mut(&other.number)) {
                         other.relay(now, packet, &mut self.buffer);

@@ -43,6 +43,16 @@ impl Refreshing {
         request.with("Supported", EXTENSION).with("Session-Expires", expires)
     }
 
+    /// Leaves the refreshes to the phone that is called, which cannot choose otherwise (RFC 4028 §9).
+    pub fn leave_to_callee(invite: Message) -> Message {
+        invite.with("Session-Expires", format!("{};refresher=uas", INTERVAL.0 / 1_000))
+    }
+
+    /// What a request asks for, if the other side makes the refreshes.
+    pub fn by_them(request: &Message, now: Timestamp) -> Option<Self> {
+        Self::asked(request, now).filter(|it| it.theirs)
+    }
+
     /// The interval for the next attempt, after the other side wanted a longer one (422).
     pub fn longer(refusal: &Message) -> Option<Millis> {
         refusal.value("min-se")?.split(';').next()?.trim().parse().ok().map(Millis::from_secs)

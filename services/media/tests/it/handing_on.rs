@@ -2,7 +2,6 @@
 
 use crate::support;
 
-use md5::{Digest as _, Md5};
 use support::carrier::operator_with;
 use support::phone::offer;
 use support::rtp::Rtp;
@@ -12,7 +11,6 @@ use trunkline_domain::facts::*;
 use trunkline_domain::samples;
 use trunkline_domain::vocabulary::*;
 use trunkline_media::MediaConfig;
-use trunkline_media::sip::fields::split_list;
 use trunkline_media::sip::message::{Message, Method};
 use trunkline_proto::media::v1::*;
 
@@ -95,13 +93,17 @@ impl Centre {
         ];
         world.define(facts).await;
         // Agents' phones are outside the networks of the trunks.
-        let config = MediaConfig { trunks: vec!["127.0.0.2".to_owned()], ..world.config() };
+        let config =
+            MediaConfig { trunks: vec!["127.0.0.2".to_owned()], feature_keys: true, ..world.config() };
+        // Before the start, so that the node has read it.
+        let mut anna = Ua::new(carrier.peer).await;
+        support::phone::register(&world, &anna).await;
         let mut node = world.start(config).await;
+        anna.peer = node.sip;
         let (mut caller, mut sound) = (Ua::at("127.0.0.2", node.sip).await, Rtp::new());
         let (invite, ok) = caller.call_with("4930111111", SALES, "handed-on", sound.sdp()).await;
         sound.to(&ok);
         let contact_id = world.fact("ContactQueueRequested").await.fact.contact_id().clone();
-        let anna = register(&world, &node, "anna").await;
         let mut anna = answers(&mut node, &contact_id, anna, "anna", 1, 1).await;
         world.fact("ContactConnected").await;
         assert!(sound.reaches(&anna.sound, CALLER) && anna.sound.reaches(&sound, ANNA));
@@ -117,35 +119,10 @@ impl Centre {
 
     /// Anna's phone calls another person, with its password.
     async fn second_call(&mut self, to: &str, sound: &Rtp) -> Message {
-        // Media finds the caller of a phone by its agent's reservation.
-        let reserved = samples::Call {
-            offer_id: id("ofr_1"),
-            contact_id: self.contact_id.clone(),
-            agent_id: id("agt_anna"),
-            ..samples::call("anna")
-        };
-        self.world.agent_state.tell(reserved.reserved()).await;
-        let ua = &mut self.anna.ua;
-        let mut invite = ua.invite("anna", to, "second-call");
+        // The agents log has no reservation of Anna, as when it is late: the node knows her call by itself.
+        let mut invite = self.anna.ua.invite("anna", to, "second-call");
         invite.body = sound.sdp();
-        ua.send(&invite).await;
-        let challenged = ua.answer(Method::Invite).await;
-        assert_eq!(challenged.status(), Some(401), "a phone gives its password");
-        let uri = invite.uri().unwrap().to_owned();
-        // Without its ACK the refusal comes again, and would be taken for the answer to the next INVITE.
-        let ack = Message::request(Method::Ack, uri.clone())
-            .with("Via", invite.value("via").unwrap())
-            .with("Max-Forwards", "70")
-            .with("From", invite.value("from").unwrap())
-            .with("To", challenged.value("to").unwrap())
-            .with("Call-ID", invite.call_id())
-            .with("CSeq", "1 ACK");
-        ua.send(&ack).await;
-        invite.set("CSeq", "2 INVITE");
-        invite.set("Via", ua.via());
-        let invite = invite.with("Authorization", credentials(&challenged, &uri));
-        ua.send(&invite).await;
-        invite
+        self.anna.ua.with_password(invite, "anna", ANNA_PASSWORD).await
     }
 
     fn transfer(&self) -> TransferCallRequest {
@@ -318,21 +295,6 @@ async fn a_number_outside_is_called_only_where_a_rule_allows_it() {
     centre.ends(&told).await;
 }
 
-/// The value of Authorization that answers the challenge to an INVITE.
-fn credentials(challenged: &Message, uri: &str) -> String {
-    let challenge = challenged.value("www-authenticate").unwrap().strip_prefix("Digest ").unwrap();
-    let nonce =
-        split_list(challenge).into_iter().find_map(|part| Some(part.strip_prefix("nonce=\"")?.to_owned()));
-    let nonce = nonce.unwrap().trim_end_matches('"').to_owned();
-    let hash = |text: String| hex::encode(Md5::digest(text));
-    let (ha1, ha2) = (hash(format!("anna:trunkline:{ANNA_PASSWORD}")), hash(format!("INVITE:{uri}")));
-    let response = hash(format!("{ha1}:{nonce}:00000001:abc:auth:{ha2}"));
-    format!(
-        "Digest username=\"anna\", realm=\"trunkline\", nonce=\"{nonce}\", uri=\"{uri}\", response=\"{response}\", \
-         algorithm=MD5, cnonce=\"abc\", qop=auth, nc=00000001"
-    )
-}
-
 /// A REFER inside the call that media made to a phone.
 fn refer(desk: &mut Desk, cseq: u32, to: &str) -> Message {
     desk.ua.inside_called(Method::Refer, &desk.ringing, cseq).with("Refer-To", to)
@@ -421,4 +383,91 @@ async fn a_phone_hears_the_carriers_announcement_on_its_second_line_and_why_the_
     );
     centre.node.shutdown.begin();
     centre.node.served.await.unwrap().unwrap();
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn an_agent_goes_back_to_the_caller_with_keys_in_the_audio() {
+    let mut centre = Centre::new().await;
+    let request = ConsultCallRequest { to_number: "+49307770".to_owned(), ..centre.consult() };
+    centre.node.calls.consult_call(request).await.unwrap();
+    let called = centre.carrier.request(Method::Invite).await;
+    centre.carrier.respond(&called, 180, false).await;
+    // A busy node may read two keys in the same moment, and takes them for one. Anna then types again.
+    let typing = async {
+        loop {
+            "*0".chars().for_each(|key| centre.anna.sound.press(key.to_string().parse().unwrap()));
+            tokio::task::yield_now().await;
+        }
+    };
+    tokio::select! {
+        biased;
+        _ = centre.carrier.request(Method::Cancel) => {}
+        () = typing => {}
+    }
+    centre.carrier.respond(&called, 487, false).await;
+    assert!(centre.anna.sound.reaches(&centre.sound, ANNA), "she is back with the caller");
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn the_keys_of_a_command_do_not_reach_the_caller_and_others_do() {
+    let mut centre = Centre::new().await;
+    for key in ["*", "1", "4", "*"] {
+        centre.anna.sound.press(key.parse().unwrap());
+        // Once the node has relayed what follows a key, it has read the key.
+        (0..3).for_each(|_| {
+            centre.anna.sound.say(OTHER);
+            let heard = std::iter::repeat_with(|| centre.sound.hear()).find(|it| it[0] != ANNA);
+            assert_eq!(heard.unwrap(), [OTHER; 160], "the caller heard {key}");
+        });
+        (0..3).for_each(|_| centre.anna.sound.say(ANNA));
+    }
+    centre.anna.sound.press("5".parse().unwrap());
+    assert_eq!(centre.sound.next_key().as_str(), "5");
+}
+
+impl Desk {
+    /// Sends keys as INFO. `cseq` numbers the first one.
+    async fn types(&mut self, keys: &str, cseq: u32) {
+        for (key, cseq) in keys.chars().zip(cseq..) {
+            let info = self.ua.inside_called(Method::Info, &self.ringing, cseq);
+            self.ua.send(&info.with_body("application/dtmf-relay", format!("Signal={key}\r\n"))).await;
+            assert_eq!(self.ua.answer(Method::Info).await.status(), Some(200));
+        }
+    }
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn an_agent_consults_joins_and_hands_over_by_keys_and_reaches_no_forbidden_number() {
+    let mut centre = Centre::new().await;
+    centre.anna.types("*100499007770#*20049307770#", 1).await;
+    let called = centre.carrier.request(Method::Invite).await;
+    assert!(called.uri().unwrap().starts_with("sip:+49307770@"), "{called:?}");
+    let mut other = Rtp::new();
+    centre.carrier.answer_with(&called, other.sdp()).await;
+    other.to(&called);
+    assert!(other.reaches(&centre.anna.sound, OTHER));
+    assert!(!other.reaches_at_once(&centre.sound, OTHER), "the caller hears music");
+    centre.anna.types("*3", 100).await;
+    assert!(centre.sound.reaches(&other, CALLER) && centre.sound.reaches(&centre.anna.sound, CALLER));
+    centre.anna.types("*4", 200).await;
+    centre.anna.ua.request(Method::Bye).await;
+    assert!(other.reaches(&centre.sound, OTHER));
+    centre.world.fact("ContactTransferred").await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_second_call_at_another_node_is_sent_to_the_node_that_has_the_caller() {
+    let mut centre = Centre::new().await;
+    let (world, node_id) = (&centre.world, centre.world.node_id.clone());
+    world.agent_state.tell(samples::leased(&node_id, 1, &centre.node.grpc)).await;
+    let call =
+        samples::Call { offer_id: id("ofr_1"), agent_id: id("agt_anna"), node_id, ..samples::call("anna") };
+    world.agent_state.tell(call.reserved()).await;
+    *world.agent_state.talks_by.lock().await = Some(call.offer_id);
+    let registrar = world.start_as(&id("nod_other"), world.config()).await;
+    centre.anna.ua.peer = registrar.sip;
+    centre.second_call("+49307770", &Rtp::new()).await;
+    let moved = centre.anna.ua.answer(Method::Invite).await;
+    let there = format!("<sip:+49307770@{}>", centre.node.sip);
+    assert_eq!((moved.status(), moved.value("contact")), (Some(302), Some(there.as_str())));
 }

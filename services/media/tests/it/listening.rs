@@ -33,6 +33,8 @@ async fn vera_listens(talk: &mut Talk) -> (Ua, Message, Rtp) {
     let ask = async { while talk.listen(Heard::Silent).await.is_err() {} };
     tokio::time::timeout(PATIENCE, ask).await.unwrap();
     let ringing = ua.request(Method::Invite).await;
+    assert!(ringing.value("supported").unwrap().contains("timer"), "her phone may demand a session timer");
+    assert_eq!(ringing.value("session-expires"), Some("1800;refresher=uas"));
     let mut vera = Rtp::new();
     ua.answer_with(&ringing, vera.sdp()).await;
     ua.request(Method::Ack).await;
@@ -80,7 +82,7 @@ async fn a_supervisor_listens_whispers_and_joins_and_each_is_a_fact() {
     assert_eq!(talk.hear(&mut vera), [false, false]);
     talk.listen(Heard::ToAgent).await.unwrap();
     assert!(vera.reaches(&talk.anna, VERA));
-    assert_eq!(talk.hear(&mut vera), [false, true]);
+    assert!(!vera.reaches_at_once(&talk.sound, VERA), "the caller does not hear a whisper");
     talk.listen(Heard::ToBoth).await.unwrap();
     assert!(vera.reaches(&talk.sound, VERA) && vera.reaches(&talk.anna, VERA));
 
@@ -90,6 +92,8 @@ async fn a_supervisor_listens_whispers_and_joins_and_each_is_a_fact() {
     assert_eq!(ua.answer(Method::Bye).await.status(), Some(200));
     talk.world.fact("ListeningEnded").await;
     assert!(talk.sound.reaches(&talk.anna, CALLER) && talk.anna.reaches(&talk.sound, ANNA));
+    talk.anna.press("7".parse().unwrap());
+    assert_eq!(talk.sound.next_key().as_str(), "7", "keys pass again");
     let facts = talk.hang_up().await;
     let listening: Vec<_> = facts.into_iter().filter(|name| name.starts_with("Listening")).collect();
     assert_eq!(listening, ["ListeningBegan", "ListeningBegan", "ListeningBegan", "ListeningEnded"]);

@@ -22,6 +22,7 @@ mod invoices;
 mod kafka;
 mod kill;
 mod leaving;
+mod placing;
 mod plan;
 mod portal;
 mod queue_full;

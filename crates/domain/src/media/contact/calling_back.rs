@@ -10,7 +10,7 @@ use crate::media::input::{CallSignal, Offer, Resumed, Service};
 use crate::media::offer_leg::release;
 use crate::media::output::Output;
 use crate::vocabulary::{
-    CalledFirst, CallerDigest, ContactEndCause, ContactId, LegId, OfferId, Party, Promise, Timestamp,
+    AgentId, CalledFirst, CallerDigest, ContactEndCause, ContactId, LegId, OfferId, Party, Promise, Timestamp,
 };
 
 /// A callback that the caller was promised.
@@ -25,6 +25,8 @@ pub(super) struct Callback {
     missed_count: u32,
     /// Whether the caller is on the line: before hanging up, or after answering the callback.
     on_line: bool,
+    /// The agent that calls a customer who was promised nothing.
+    pub placed_by: Option<AgentId>,
 }
 
 /// A contact's place in a queue. The contact has left its visit there and may get the place again.
@@ -53,8 +55,8 @@ pub(super) fn leg_of(contact_id: &ContactId, called_count: u32) -> Option<LegId>
 
 impl Callback {
     /// A callback to a caller who is not on the line and has not been called yet.
-    pub(super) fn new(promise: Promise, promised_at: Timestamp) -> Self {
-        Self { promise, promised_at, called_count: 0, missed_count: 0, on_line: false }
+    pub(super) fn new(promise: Promise, promised_at: Timestamp, placed_by: Option<AgentId>) -> Self {
+        Self { promise, promised_at, called_count: 0, missed_count: 0, on_line: false, placed_by }
     }
 }
 
@@ -66,7 +68,8 @@ impl Contact {
     /// Whether the contact outlives its media node: it is written, or its caller waits for a callback and is not on
     /// the line.
     pub fn outlives_its_node(&self) -> bool {
-        (self.is_away() || self.is_written()) && !matches!(self.phase, Phase::Over)
+        let promised = self.is_away() && self.placed_by().is_none();
+        (promised || self.is_written()) && !matches!(self.phase, Phase::Over)
     }
 
     /// Whether a promised callback is still owed: the caller has not been connected, on the line or not.
@@ -124,8 +127,7 @@ impl Contact {
         // A caller who was called back may ask for another callback. The count of calls goes on, so that each call
         // has a leg id of its own.
         let called_count = call.callback.as_ref().map_or(0, |callback| callback.called_count);
-        call.callback =
-            Some(Callback { promise, promised_at: now, called_count, missed_count: 0, on_line: true });
+        call.callback = Some(Callback { called_count, on_line: true, ..Callback::new(promise, now, None) });
         if prompt.is_empty() {
             self.record(now, facts);
             self.outputs.push_back(Output::ByeCaller { cause: ContactEndCause::FlowedOut });
@@ -312,7 +314,7 @@ impl Contact {
         self.timers.cancel(&Timer::RingLimit);
         call.leg_id = leg_id.clone();
         if let Some(callback) = &mut call.callback {
-            callback.on_line = true;
+            (callback.on_line, callback.placed_by) = (true, None);
         }
         let contact_id = call.contact_id.clone();
         let answered = ContactFact::LegAnswered {
@@ -357,7 +359,7 @@ impl Contact {
         let Some(callback) = &mut call.callback else { return };
         callback.missed_count += u32::from(reason.counts());
         let retry_ms = callback.promise.terms.retry_ms;
-        if callback.missed_count >= callback.promise.terms.attempts_max {
+        if callback.placed_by.is_some() || callback.missed_count >= callback.promise.terms.attempts_max {
             facts.push(call.ended(ContactEndCause::NotReached, Party::System, None));
             self.record(now, facts);
             self.outputs.extend(effects);
@@ -459,7 +461,7 @@ impl Contact {
         let caller_digest = Some(CallerDigest::of(&company_id, &promise.number));
         let Some(leg_id) = leg_of(&contact_id, 0) else { return };
         let owner = promise.owner.clone();
-        let callback = Callback { promise, promised_at, called_count, missed_count, on_line: false };
+        let callback = Callback { called_count, missed_count, ..Callback::new(promise, promised_at, None) };
         self.call = Some(Call {
             contact_id,
             node_id,

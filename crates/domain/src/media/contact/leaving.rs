@@ -55,6 +55,9 @@ impl Contact {
             Phase::Queued { visit, round, .. } if *visit == from && !round.answered() => {}
             _ => return,
         }
+        if self.placed_by().is_some() {
+            return self.taken_back(now);
+        }
         // The caller has an earlier promise, or called again and was served.
         if self.is_away() && reason == FlowOutReason::CallbackPromised {
             return self.taken_back(now);

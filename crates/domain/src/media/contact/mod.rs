@@ -8,6 +8,7 @@ mod listening;
 mod offering;
 mod opened;
 mod outside;
+mod placing;
 mod recording;
 mod stepping;
 mod taking_over;
@@ -224,7 +225,8 @@ impl Engine for Contact {
             Input::Recording(wish) => self.recording_wish(now, wish),
             Input::RecordingCut => self.recording_over(now, RecordingEnd::Cut),
             Input::Resumed(resumed) => self.resumed(now, *resumed),
-            Input::Opened(opened) => self.opened(now, *opened),
+            Input::Opened(opened) => self.opened(now, *opened, None),
+            Input::Placed(opened) => self.placed(now, *opened),
             Input::Reopened(reopened) => self.reopened(now, *reopened),
             Input::TakenOver(taken) => self.taken_over(now, *taken),
             Input::Regained { line, answered } => self.regained(now, &line, answered),
@@ -235,12 +237,14 @@ impl Engine for Contact {
             Input::GivenBack { offer_id } => self.given_back(now, &offer_id),
             Input::Closed => self.taken_back(now),
             Input::Drain if self.is_written() => self.put_away(now),
+            Input::Drain if self.placed_by().is_some() => self.taken_back(now),
             Input::Drain if self.keeps_promise() => self.suspend(now),
             Input::Drain => {
                 let flow_out = Some(FlowOutReason::Drained);
                 self.end(now, End { cause: ContactEndCause::Drained, by: Party::System, flow_out });
             }
         }
+        self.end_if_placed_in_vain(now);
     }
 
     fn poll(&mut self) -> Option<Output> {

@@ -20,9 +20,13 @@ const CANNOT: [u16; 4] = [415, 420, 421, 488];
 impl Contact {
     pub(super) fn offer(&mut self, now: Timestamp, offer: Offer) {
         let Some(call) = &self.call else { return };
-        let contact_id = call.contact_id.clone();
+        let (contact_id, written) = (call.contact_id.clone(), call.written);
         if self.past.knows(&offer.offer_id) || self.lives(&offer.offer_id) {
             return; // a retry
+        }
+        // A supervisor may have pushed the contact to another agent, who has not asked for this call.
+        if self.placed_by().is_some_and(|agent_id| *agent_id != offer.agent_id) {
+            self.taken_back(now);
         }
         if self.calls_caller_first(&offer) {
             return self.call_before(now, offer);
@@ -38,7 +42,7 @@ impl Contact {
                 None => OfferFailure::ContactGone,
                 Some(round) => match offer.device_uri.clone() {
                     _ if offer.expires_at <= now => OfferFailure::ReservationRefused,
-                    _ if call.written => return self.lay_out(now, offer),
+                    _ if written => return self.lay_out(now, offer),
                     None => OfferFailure::DeviceUnreachable,
                     Some(device_uri) => {
                         self.timers.set(Timer::OfferExpiry(offer.offer_id.clone()), offer.expires_at);

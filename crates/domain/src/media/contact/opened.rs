@@ -37,7 +37,8 @@ impl Contact {
         }
     }
 
-    pub(super) fn opened(&mut self, now: Timestamp, opened: Opened) {
+    /// `placed_by` is the agent that calls a customer now.
+    pub(super) fn opened(&mut self, now: Timestamp, opened: Opened, placed_by: Option<AgentId>) {
         let Opened { contact_id, node_id, service, about, directory_revision, callback } = opened;
         let (Phase::New, Some(leg_id)) = (&self.phase, leg_of(&contact_id, 0)) else { return };
         let company_id = service.company_id.clone();
@@ -75,18 +76,22 @@ impl Contact {
             return self.begin_visit(now, service, 1, now);
         };
         let due_at = promise.due_at.unwrap_or(now).max(now);
-        facts.push(ContactFact::CallbackPromised {
-            contact_id,
-            company_id,
-            queue_id: service.queue.queue_id.clone(),
-            visit: 0,
-            number: promise.number.clone(),
-            time_zone: promise.time_zone.clone(),
-            terms: promise.terms.clone(),
-            due_at: Some(due_at),
-            owner: promise.owner.clone(),
+        let queue_id = service.queue.queue_id.clone();
+        facts.push(match placed_by.clone() {
+            Some(agent_id) => ContactFact::CallPlaced { contact_id, company_id, queue_id, agent_id },
+            None => ContactFact::CallbackPromised {
+                contact_id,
+                company_id,
+                queue_id,
+                visit: 0,
+                number: promise.number.clone(),
+                time_zone: promise.time_zone.clone(),
+                terms: promise.terms.clone(),
+                due_at: Some(due_at),
+                owner: promise.owner.clone(),
+            },
         });
-        self.call = Some(Call { callback: Some(Callback::new(*promise, due_at)), ..call });
+        self.call = Some(Call { callback: Some(Callback::new(*promise, due_at, placed_by)), ..call });
         self.record(now, facts);
         self.queue_again(now, Place { service, visit: 0, enqueued_at: due_at }, due_at);
     }

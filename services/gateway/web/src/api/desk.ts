@@ -14,6 +14,7 @@ export type Slot = Schemas['trunkline.agent_state.v1.AgentSlot'];
 type Message = Schemas['trunkline.agent_state.v1.WatchAgentsResponse'];
 export type Recording = NonNullable<Schemas['trunkline.media.v1.RecordCallRequest']['action']>;
 type Promised = Schemas['trunkline.media.v1.PromiseCallbackRequest'];
+type Placed = Schemas['trunkline.media.v1.PlaceCallRequest'];
 export type AtDesk = Schemas['trunkline.reporting.v1.GetDeskContactResponse'];
 export type Past = Schemas['trunkline.reporting.v1.PastContact'];
 export type Note = Schemas['trunkline.reporting.v1.Note'];
@@ -66,6 +67,13 @@ export const atDeskQuery = (agent: string, id: string) =>
 const of = (agent: string) => ({ path: { agent_id: agent } });
 const contact = (id: string) => ({ path: { contact_id: id } });
 
+/** The queues for which an agent can call customers. */
+export const callQueuesQuery = (agent: string) =>
+  queryOptions({
+    queryKey: ['call queues', agent],
+    queryFn: ({ signal }) => body(api.GET('/v1/agents/{agent_id}/callQueues', { params: of(agent), signal })),
+  });
+
 /** Each can be sent again: what is so already stays so. */
 export const desk = {
   signIn: (agent: string) =>
@@ -89,6 +97,8 @@ export const desk = {
     body(api.POST('/v1/contacts/{contact_id}:record', { params: contact(id), body: { agentId, action } })),
   note: (agent: string, offerId: string, note: string) =>
     body(api.POST('/v1/agents/{agent_id}:noteContact', { params: of(agent), body: { offerId, note } })),
+  call: (agent: string, wanted: Placed) =>
+    body(api.POST('/v1/agents/{agent_id}:call', { params: of(agent), body: wanted })),
   promise: (agent: string, wanted: Promised) =>
     body(api.POST('/v1/agents/{agent_id}/callbacks', { params: of(agent), body: wanted })),
 };

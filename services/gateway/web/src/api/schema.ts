@@ -44,6 +44,29 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/v1/agents/{agent_id}:call": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * An agent calls a customer or a colleague. The agent's own phone rings first. Any media node takes this request.
+         * @description An agent calls a customer or a colleague. The agent's own phone rings first. Any media node takes this request.
+         *
+         *     A call to a customer is the agent's next contact, and is given up unless the agent is ready within a minute. It is
+         *     tried once. A call to a colleague is no contact.
+         */
+        post: operations["PlaceCall"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/v1/agents/{agent_id}:extendWrapUp": {
         parameters: {
             query?: never;
@@ -262,6 +285,26 @@ export interface paths {
          * @description An agent promises a customer to be called back, in a queue that the agent serves.
          */
         post: operations["PromiseCallback"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/agents/{agent_id}/callQueues": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Lists the queues for which an agent can call customers.
+         * @description Lists the queues for which an agent can call customers.
+         */
+        get: operations["ListCallQueues"];
+        put?: never;
+        post?: never;
         delete?: never;
         options?: never;
         head?: never;
@@ -3468,6 +3511,11 @@ export interface components {
         };
         /** @description All three hear each other. */
         "trunkline.media.v1.JoinCallResponse": Record<string, never>;
+        /** @description The queues for calls whose skills the agent has. */
+        "trunkline.media.v1.ListCallQueuesResponse": {
+            /** @description The queues, `que_…`; none when the operator lets agents call no number. */
+            queueIds: string[];
+        };
         /** @description Listens to a conversation. */
         "trunkline.media.v1.ListenToCallRequest": {
             /** @description The agent that the supervisor is, `agt_…`, with a registered phone. */
@@ -3506,6 +3554,26 @@ export interface components {
             contactId: string;
             /** @description Whether a live contact already had the reference; `contact_id` is then its id. */
             known: boolean;
+        };
+        /** @description Calls a customer or a colleague. Names one of the two. */
+        "trunkline.media.v1.PlaceCallRequest": {
+            /** @description The agent that calls, `agt_…`, with a registered phone. */
+            agentId?: string;
+            /** @description The queue for which the customer is called, `que_…`. May be empty when the agent works for one company. */
+            queueId?: string;
+            /** @description At most 100 bytes. While a contact with this reference is live, another request with it calls no customer. */
+            reference?: string;
+            /** @description What the call to a customer is about, at most 200 bytes. */
+            subject?: string;
+            /** @description A colleague, `agt_…`. */
+            toAgentId?: string;
+            /** @description A customer's number, E.164, that a rule of `operator.agents_may_call` allows. */
+            toNumber?: string;
+        };
+        /** @description The agent's phone will ring. */
+        "trunkline.media.v1.PlaceCallResponse": {
+            /** @description The contact, `ctc_…`; empty for a call to a colleague. */
+            contactId: string;
         };
         /** @description A callback that an agent promises. */
         "trunkline.media.v1.PromiseCallbackRequest": {
@@ -4989,6 +5057,42 @@ export interface operations {
             };
         };
     };
+    PlaceCall: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description The agent that calls, `agt_…`, with a registered phone. */
+                agent_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: {
+            content: {
+                "application/json": components["schemas"]["trunkline.media.v1.PlaceCallRequest"];
+            };
+        };
+        responses: {
+            /** @description The agent's phone will ring. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.media.v1.PlaceCallResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
     ExtendWrapUp: {
         parameters: {
             query?: never;
@@ -5372,6 +5476,38 @@ export interface operations {
                 };
                 content: {
                     "application/json": components["schemas"]["trunkline.media.v1.PromiseCallbackResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    ListCallQueues: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description The agent, `agt_…`. */
+                agent_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description The queues for calls whose skills the agent has. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.media.v1.ListCallQueuesResponse"];
                 };
             };
             /** @description What went wrong. */

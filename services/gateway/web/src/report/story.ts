@@ -19,6 +19,7 @@ const SENTENCES = {
   ContactFlowedOut: 'story.flowedOut',
   OutsideConnected: 'story.outside',
   CallbackPromised: 'story.promised',
+  CallPlaced: 'story.placed',
   CallbackBegun: 'story.calledBack',
   VoicemailLeft: 'story.voicemail',
   RecordingStarted: 'story.recordingStarted',

@@ -23,6 +23,8 @@ pub struct FakeAgentState {
     epoch: AtomicU64,
     /// The leases that it lists.
     pub leases: Mutex<Vec<LeaseView>>,
+    /// The offer by which it lists any agent as talking. Without one, it does not list agents.
+    pub talks_by: Mutex<Option<OfferId>>,
     /// Whether it accepts reservations.
     pub grants: AtomicBool,
     /// Whether it renews leases.
@@ -47,6 +49,7 @@ impl FakeAgentState {
             writer: Mutex::new((writer, 0)),
             epoch: AtomicU64::new(100),
             leases: Mutex::default(),
+            talks_by: Mutex::default(),
             grants: AtomicBool::new(true),
             renews: AtomicBool::new(true),
             busy: AtomicU64::new(0),
@@ -254,7 +257,10 @@ impl AgentStateService for Service {
         &self,
         _: Request<ListAgentsRequest>,
     ) -> Result<Response<ListAgentsResponse>, Status> {
-        absent()
+        let Some(offer_id) = self.0.talks_by.lock().await.clone() else { return absent() };
+        let slots = vec![AgentSlot { offer_id: offer_id.to_string(), ..Default::default() }];
+        let agents = vec![AgentView { slots, ..Default::default() }];
+        Ok(Response::new(ListAgentsResponse { agents, ..Default::default() }))
     }
     async fn list_leases(
         &self,

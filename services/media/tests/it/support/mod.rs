@@ -66,6 +66,8 @@ pub struct Node {
     pub sip: SocketAddr,
     /// Where it listens for SIP over TLS.
     pub sip_tls: Option<SocketAddr>,
+    /// Where it answers gRPC.
+    pub grpc: String,
     pub rpc: MediaServiceClient<tonic::transport::Channel>,
     pub voicemail: VoicemailServiceClient<tonic::transport::Channel>,
     pub desk: ContactServiceClient<tonic::transport::Channel>,
@@ -136,7 +138,8 @@ impl World {
             endpoints: Endpoints { agent_state: vec![self.address.clone()], ..Endpoints::default() },
         };
         let listener = TcpListener::bind("127.0.0.1:0").unwrap();
-        let rpc = format!("http://{}", listener.local_addr().unwrap());
+        let grpc = listener.local_addr().unwrap().to_string();
+        let rpc = format!("http://{grpc}");
         let shutdown = Shutdown::new();
         let media = Media::start(config, platform).await.unwrap();
         let sip = media.sip_address();
@@ -150,7 +153,20 @@ impl World {
         let (desk, calls) =
             (ContactServiceClient::new(channel.clone()), CallServiceClient::new(channel.clone()));
         let recordings = RecordingServiceClient::new(channel);
-        Node { sip, sip_tls, rpc, voicemail, desk, calls, recordings, shutdown, served, health, telemetry }
+        Node {
+            sip,
+            sip_tls,
+            grpc,
+            rpc,
+            voicemail,
+            desk,
+            calls,
+            recordings,
+            shutdown,
+            served,
+            health,
+            telemetry,
+        }
     }
 
     /// Waits until `wanted` finds what it looks for in the contacts log, and returns all facts so far.

@@ -119,10 +119,10 @@ impl Rtp {
         self.header.timestamp += 800;
     }
 
-    /// Whether the other side hears this one within 2 s. The fact that connects the two may be read a moment before
+    /// Whether the other side comes to hear this one. The fact that connects the two may be read a moment before
     /// the media plane has bridged them, and audio of that moment is lost.
     pub fn reaches(&mut self, other: &Self, code: u8) -> bool {
-        (0..100).any(|_| {
+        (0..PATIENCE.as_millis() / 20).any(|_| {
             self.say(code);
             other.come().any(|payload| payload.iter().all(|heard| *heard == code))
         })
@@ -135,6 +135,12 @@ impl Rtp {
             self.say(code);
             other.come().any(|payload| payload.iter().all(|heard| *heard == code))
         })
+    }
+
+    /// The next key that arrives.
+    pub fn next_key(&self) -> Key {
+        let event = std::iter::repeat_with(|| self.hear()).take(1_000).find(|payload| payload.len() == 4);
+        Key::of_event(event.expect("a key in time")[0]).unwrap()
     }
 
     /// The packets that have arrived and were not read yet.

@@ -1,8 +1,10 @@
 //! A small SIP phone on a real socket or connection. It sends what the test tells it, and nothing by itself.
 
+use std::collections::BTreeSet;
 use std::net::SocketAddr;
 use std::time::Duration;
 
+use md5::{Digest as _, Md5};
 use tokio::io::{AsyncRead, AsyncReadExt, AsyncWrite, AsyncWriteExt};
 use tokio::net::UdpSocket;
 use tokio::sync::Mutex;
@@ -19,6 +21,8 @@ pub struct Ua {
     /// Its own address.
     pub address: SocketAddr,
     branch: u32,
+    /// The requests and final responses that have come. The node repeats them when a busy machine delays the test.
+    seen: Mutex<BTreeSet<Vec<u8>>>,
 }
 
 impl Ua {
@@ -30,7 +34,7 @@ impl Ua {
     pub async fn at(ip: &str, peer: SocketAddr) -> Self {
         let socket = UdpSocket::bind((ip, 0)).await.unwrap();
         let address = socket.local_addr().unwrap();
-        Self { line: Line::Udp(socket), peer, address, branch: 0 }
+        Self { line: Line::Udp(socket), peer, address, branch: 0, seen: Mutex::default() }
     }
 
     /// A phone or carrier on an encrypted connection.
@@ -44,7 +48,7 @@ impl Ua {
             read: Mutex::new((Box::new(read), Vec::new())),
             write: Mutex::new(Box::new(write)),
         };
-        Self { line, peer, address, branch: 0 }
+        Self { line, peer, address, branch: 0, seen: Mutex::default() }
     }
 
     /// Ends the phone's connection, and waits until the node has done the same.
@@ -120,7 +124,41 @@ impl Ua {
 
     /// The next message.
     pub async fn next(&self) -> Message {
-        tokio::time::timeout(PATIENCE, self.line.receive()).await.expect("a message in time")
+        tokio::time::timeout(PATIENCE, self.receive()).await.expect("a message in time")
+    }
+
+    /// The next message that is no repetition.
+    async fn receive(&self) -> Message {
+        let mut seen = self.seen.lock().await;
+        loop {
+            let message = self.line.receive().await;
+            if message.status().is_some_and(|status| status < 200) || seen.insert(message.to_bytes().to_vec())
+            {
+                return message;
+            }
+        }
+    }
+
+    /// Sends a request with the number 1, and again with the password that the node asks for. Returns the second.
+    pub async fn with_password(&mut self, mut request: Message, user: &str, password: &str) -> Message {
+        let (method, uri) = (request.method().unwrap().clone(), request.uri().unwrap().to_owned());
+        self.send(&request).await;
+        let challenged = self.answer(method.clone()).await;
+        assert_eq!(challenged.status(), Some(401), "a phone gives its password");
+        let (_, nonce) = challenged.value("www-authenticate").unwrap().split_once("nonce=\"").unwrap();
+        let (nonce, method) = (nonce.split('"').next().unwrap(), method.as_str());
+        let hash = |text: String| hex::encode(Md5::digest(text));
+        let (ha1, ha2) = (hash(format!("{user}:trunkline:{password}")), hash(format!("{method}:{uri}")));
+        let response = hash(format!("{ha1}:{nonce}:00000001:abc:auth:{ha2}"));
+        let credentials = format!(
+            "Digest username=\"{user}\", realm=\"trunkline\", nonce=\"{nonce}\", uri=\"{uri}\", response=\"{response}\", \
+             algorithm=MD5, cnonce=\"abc\", qop=auth, nc=00000001"
+        );
+        request.set("CSeq", format!("2 {method}"));
+        request.set("Via", self.via());
+        let request = request.with("Authorization", credentials);
+        self.send(&request).await;
+        request
     }
 
     /// The next message for which `wanted` returns true. Skips the others.
@@ -178,7 +216,7 @@ impl Ua {
 
     /// Whether nothing arrives within `time`. Only for messages that must not come: a longer wait proves more.
     pub async fn silent_for(&self, time: Duration) -> bool {
-        tokio::time::timeout(time, self.line.receive()).await.is_err()
+        tokio::time::timeout(time, self.receive()).await.is_err()
     }
 
     /// A whole call into the queue: INVITE, 200, ACK.

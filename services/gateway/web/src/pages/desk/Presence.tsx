@@ -4,6 +4,7 @@ import { desk } from '../../api/desk';
 import type { Agent } from '../../api/operator';
 import { useFormats, useText } from '../../i18n/text';
 import { Action } from '../../parts/Action';
+import { CallCustomer } from './CallCustomer';
 import { Do } from './Do';
 
 const MINUTE_MS = 60_000;
@@ -37,6 +38,7 @@ export function Presence({ agent }: { agent: Agent }): ReactNode {
       <div className="acts">
         {(away || next || agent.lost) && <Do title={t('desk.ready')} act={() => desk.ready(id)} main={away} />}
         {!away && <Break agentId={id} />}
+        <CallCustomer agentId={id} />
         <Do title={t('desk.signOut')} act={() => desk.signOut(id)} />
       </div>
       {next && (

@@ -1,0 +1,1 @@
+export{n as signIn}from"./signIn-SL9gM0dz.js";

@@ -1,0 +1,54 @@
+import { useQuery } from '@tanstack/react-query';
+import { useState, type ReactNode } from 'react';
+
+import { callQueuesQuery, desk } from '../../api/desk';
+import { nameOf } from '../../format/names';
+import { useText } from '../../i18n/text';
+import { Action } from '../../parts/Action';
+
+/** Calls a customer through the agent's phone. It is not there when the operator lets agents call no number. */
+export function CallCustomer({ agentId }: { agentId: string }): ReactNode {
+  const t = useText();
+  const queues = useQuery(callQueuesQuery(agentId)).data?.queueIds ?? [];
+  if (queues.length === 0) return null;
+  const act = (fields: FormData) => {
+    const text = (name: string) => String(fields.get(name) ?? '').trim();
+    const about = { subject: text('subject'), reference: text('reference') };
+    return desk.call(agentId, { toNumber: text('number'), queueId: text('queue'), ...about });
+  };
+  return (
+    <Action title={t('desk.call')} effect={t('desk.callEffect')} act={(_, fields) => act(fields)} signed={false}>
+      <Fields agentId={agentId} queues={queues} />
+    </Action>
+  );
+}
+
+/** They are drawn when the dialog opens, so that a request that is sent again makes one call. */
+function Fields({ agentId, queues }: { agentId: string; queues: string[] }): ReactNode {
+  const t = useText();
+  const [opened] = useState(Date.now);
+  return (
+    <>
+      <input type="hidden" name="reference" value={`${agentId} ${opened}`} />
+      <label>
+        {t('desk.number')}
+        <input name="number" type="tel" required autoComplete="off" />
+      </label>
+      <label>
+        {t('desk.callFor')}
+        <select name="queue" required>
+          {queues.length > 1 && <option value="">–</option>}
+          {queues.map((it) => (
+            <option key={it} value={it}>
+              {nameOf(it)}
+            </option>
+          ))}
+        </select>
+      </label>
+      <label>
+        {t('desk.subject')}
+        <input name="subject" maxLength={100} autoComplete="off" />
+      </label>
+    </>
+  );
+}

@@ -1,0 +1,115 @@
+//! Brings each letter to the part of the contact's task that it is for.
+
+use trunkline_domain::media::Input;
+
+use super::{ContactTask, Fenced, KeySource};
+use crate::legs::ANSWERED_ELSEWHERE;
+use crate::letter::{Called, Letter, OfferReply};
+use crate::plane::SILENCE;
+
+impl ContactTask {
+    pub(super) async fn read(&mut self, letter: Letter) -> Result<(), Fenced> {
+        let now = self.node.now();
+        match letter {
+            Letter::Request(transaction) => self.request(transaction).await,
+            Letter::Invite(signal) => self.invite_signal(signal).await,
+            Letter::Phone { called: Called::Agent(offer_id), signal, at } => {
+                self.agent_signal(offer_id, signal, at).await
+            }
+            Letter::Phone { called: Called::Outside(leg_id), signal, at } => {
+                self.outside_signal(leg_id, signal, at).await
+            }
+            Letter::Phone { called: Called::Side(leg_id), signal, at } => {
+                self.listener_signal(&leg_id, signal, at).await
+            }
+            Letter::Listen { agent_id, heard_by, reply } => {
+                let done = self.listen(now, &agent_id, heard_by).await?;
+                let _ = reply.send(done);
+                Ok(())
+            }
+            Letter::TakeCaller { supervisor_id, reply } => {
+                let done = self.take_caller(now, supervisor_id).await?;
+                let _ = reply.send(done);
+                Ok(())
+            }
+            Letter::Played { played_ms } => {
+                self.caller.play_count = self.caller.play_count.saturating_sub(1);
+                // Another prompt has replaced this one, and the contact has gone on from it.
+                if self.caller.play_count > 0 {
+                    return Ok(());
+                }
+                if self.recording.is_some() {
+                    self.music(SILENCE).await;
+                }
+                self.turn(now, Input::PromptFinished { played_ms }).await
+            }
+            Letter::Key(key) => self.pressed(now, key, KeySource::Audio).await,
+            Letter::Answered { number, answer } => self.turn(now, Input::Answered { number, answer }).await,
+            Letter::VoicemailOver => self.turn(now, Input::VoicemailOver).await,
+            // The next recording may have begun meanwhile.
+            Letter::RecordingCut(number) if !self.records(number) => Ok(()),
+            Letter::RecordingCut(_) => self.turn(now, Input::RecordingCut).await,
+            Letter::Offer { offer, traceparent, reply } => {
+                if !self.agents.contains_key(&offer.offer_id) {
+                    self.trace.offered(&offer, &traceparent);
+                }
+                let closed = self.closed;
+                self.turn(now, Input::Offer(offer)).await?;
+                let _ = reply.send(if closed { OfferReply::Gone } else { OfferReply::Taken });
+                Ok(())
+            }
+            Letter::CancelOffer { offer_id, reply } => {
+                // Routing may hear sooner than this node that another agent has the caller. The phone is told why all the same.
+                if self.accepts_pending > 0 {
+                    self.cancel_agent(&offer_id, Some(ANSWERED_ELSEWHERE));
+                }
+                self.turn(now, Input::CancelOffer { offer_id }).await?;
+                let _ = reply.send(());
+                Ok(())
+            }
+            Letter::Leave { visit, reason, to, reply } => {
+                self.turn(now, Input::Leave { visit, reason, to }).await?;
+                let _ = reply.send(());
+                Ok(())
+            }
+            Letter::Handling { agent_id, handling, reply } => {
+                let done = self.handle_call(now, &agent_id, handling).await?;
+                let _ = reply.send(done);
+                Ok(())
+            }
+            Letter::PhoneCalls { transaction, agent_id, target } => {
+                self.phone_calls(transaction, &agent_id, target).await
+            }
+            Letter::SecondInvite(signal) => self.second_signal(signal).await,
+            Letter::DialledInvite(signal) => self.dialled_signal(signal).await,
+            Letter::Typed { line, command } => self.typed(now, line, command).await,
+            Letter::GivenBack { offer_id } => self.turn(now, Input::GivenBack { offer_id }).await,
+            Letter::Desk { deed, reply } => self.at_desk(now, deed, reply).await,
+            Letter::Accept { offer_id, granted } => {
+                self.accepts_pending -= 1;
+                let decided = offer_id.clone();
+                let input = match granted {
+                    true => Input::AcceptGranted { offer_id },
+                    false => Input::AcceptRefused { offer_id },
+                };
+                // An agent that took the contact at a desk is told the result, so the facts must be durable first.
+                self.go_on(now, input, self.takes.contains_key(&decided)).await?;
+                self.tell_taker(&decided);
+                Ok(())
+            }
+            // A party on hold may send no audio.
+            Letter::MediaTimeout if self.caller_holds() => Ok(()),
+            Letter::MediaTimeout => self.turn(now, Input::MediaTimeout).await,
+            Letter::Regained { line, answer } => self.regained(line, answer).await,
+            Letter::Refreshed { line, answer } => self.refreshed(line, answer).await,
+            Letter::TakenOver => {
+                self.leave_to_other_node().await;
+                Ok(())
+            }
+            Letter::Gone(line) => self.gone(now, line).await,
+            Letter::LateAnswer(ack) => self.late_answer(&ack, now).await,
+            Letter::NodeStops if !self.engine.outlives_its_node() => Ok(()),
+            Letter::NodeStops | Letter::Drain => self.turn(now, Input::Drain).await,
+        }
+    }
+}

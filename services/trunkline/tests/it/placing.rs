@@ -1,0 +1,235 @@
+//! Agents call customers and colleagues, from their phones and from a desktop. Tones prove who hears whom.
+
+use serde_json::{Value, json};
+use tempfile::TempDir;
+use trunkline_media::sip::message::{Message, Method};
+
+use crate::rtp::Rtp;
+use crate::support::cluster::{Cluster, list, text, told, trunkline, verify};
+use crate::support::operator::{DOCUMENT, go_ready, sign_in};
+use crate::support::{hold, until};
+use crate::ua::Ua;
+
+const CUSTOMER: &str = "+4917139200001";
+const FORBIDDEN: &str = "+499001234567";
+/// Dials the customer for Alpha, whose number ends so.
+const FOR_ALPHA: &str = "400*017139200001";
+
+/// A phone or the carrier.
+struct Side {
+    ua: Ua,
+    sound: Rtp,
+    user: &'static str,
+    call_count: u32,
+}
+
+impl Side {
+    async fn new(user: &'static str) -> Self {
+        Self { ua: Ua::new("127.0.0.1:9".parse().unwrap()).await, sound: Rtp::new(), user, call_count: 0 }
+    }
+
+    async fn registered(cluster: &Cluster, user: &'static str) -> Self {
+        let mut side = Self::new(user).await;
+        side.ua.peer = cluster.sip();
+        let register = Message::request(Method::Register, format!("sip:{}", cluster.sip()))
+            .with("Via", side.ua.via())
+            .with("Max-Forwards", "70")
+            .with("From", format!("<sip:{user}@trunkline>;tag=phone"))
+            .with("To", format!("<sip:{user}@trunkline>"))
+            .with("Call-ID", user)
+            .with("CSeq", "1 REGISTER")
+            .with("Contact", format!("<{}>", side.ua.uri(user)));
+        side.ua.with_password(register, user, &format!("test-{user}")).await;
+        assert_eq!(side.ua.answer(Method::Register).await.status(), Some(200));
+        side
+    }
+
+    async fn dials(&mut self, to: &str) -> Message {
+        (self.call_count, self.sound) = (self.call_count + 1, Rtp::new());
+        let mut invite = self.ua.invite(self.user, to, &format!("{}-{}", self.user, self.call_count));
+        invite.body = self.sound.sdp();
+        self.ua.with_password(invite, self.user, &format!("test-{}", self.user)).await
+    }
+
+    async fn status(&self) -> u16 {
+        self.ua.answer(Method::Invite).await.status().unwrap()
+    }
+
+    async fn is_answered(&mut self, invite: &Message) {
+        let ok = self.ua.answer(Method::Invite).await;
+        assert_eq!(ok.status(), Some(200), "{ok:?}");
+        let ack = self.ua.inside(Method::Ack, invite, &ok, 2);
+        self.ua.send(&ack).await;
+        self.sound.to(&ok);
+    }
+
+    async fn answers(&mut self) -> Message {
+        let called = self.ua.request(Method::Invite).await;
+        self.sound = Rtp::new();
+        self.ua.answer_with(&called, self.sound.sdp()).await;
+        self.ua.request(Method::Ack).await;
+        self.sound.to(&called);
+        called
+    }
+
+    /// Both hear each other. Then this side ends the call that it has answered.
+    async fn talks_and_hangs_up(&mut self, called: &Message, other: &mut Self) {
+        assert!(self.sound.reaches(&other.sound, 0x21) && other.sound.reaches(&self.sound, 0x35));
+        let bye = self.ua.inside_called(Method::Bye, called, 1);
+        self.ua.send(&bye).await;
+        let bye = other.ua.request(Method::Bye).await;
+        other.ua.respond(&bye, 200, false).await;
+    }
+
+    /// Dials, and gives up while the other side rings.
+    async fn gives_up(&mut self, to: &str, other: &Self) {
+        let invite = self.dials(to).await;
+        let called = other.ua.request(Method::Invite).await;
+        other.ua.respond(&called, 180, false).await;
+        let mut cancel = Message::request(Method::Cancel, invite.uri().unwrap()).with("CSeq", "2 CANCEL");
+        for name in ["Via", "Max-Forwards", "From", "To", "Call-ID"] {
+            cancel.push(name, invite.value(&name.to_lowercase()).unwrap());
+        }
+        self.ua.send(&cancel).await;
+        assert_eq!(self.status().await, 487);
+        other.ua.request(Method::Cancel).await;
+        other.ua.respond(&called, 487, false).await;
+    }
+
+    async fn finds_busy(&mut self, to: &str, other: &Self) {
+        self.dials(to).await;
+        let called = other.ua.request(Method::Invite).await;
+        other.ua.respond(&called, 486, false).await;
+        assert_eq!(self.status().await, 486);
+    }
+}
+
+/// A cluster whose agents may call German numbers through a carrier.
+async fn cluster(dir: &TempDir) -> (Cluster, Side) {
+    let mut carrier = Side::new("carrier").await;
+    let operator = format!(
+        "operator:\n  trunks: [{{ id: trk_carrier, address: '{}', number_plan: {{ country: 49, national_prefix: '0' }} }}]\n  \
+         agents_may_call: ['+49']\n  agents_may_not_call: ['+49 900']\n",
+        carrier.ua.address
+    );
+    let changed = dir.path().join("changed.yaml");
+    std::fs::write(&changed, std::fs::read_to_string(DOCUMENT).unwrap().replace("operator:\n", &operator))
+        .unwrap();
+    let cluster = Cluster::with_operator(&dir.path().join("data"), &[]);
+    let applied = trunkline(&["apply", "-f", &changed.display().to_string(), "--data", &cluster.data()]);
+    assert_eq!(applied.status.code(), Some(0), "{:?}", told(&applied));
+    until("the rules at the media node", || {
+        let listed = cluster.get("/v1/agents/agt_1/callQueues")?;
+        hold(listed["queueIds"] == json!(["que_alpha", "que_alpha-long", "que_beta"]), listed)
+    });
+    carrier.ua.peer = cluster.sip();
+    (cluster, carrier)
+}
+
+fn comes_to(cluster: &Cluster, activity: &str) {
+    until(activity, || cluster.agents().and_then(|agents| hold(agents["agt_1"] == activity, &agents)));
+}
+
+#[tokio::test]
+async fn an_agents_calls_to_customers_are_billed_and_stay_out_of_the_service_level() {
+    let dir = TempDir::new().unwrap();
+    let (cluster, mut carrier) = cluster(&dir).await;
+    let mut phone = Side::registered(&cluster, "2001").await;
+    let place = |body: Value| cluster.post("/v1/agents/agt_1:call", &body);
+    let for_alpha = json!({"toNumber": CUSTOMER, "queueId": "que_alpha"});
+    assert!(place(for_alpha.clone()).unwrap_err().contains("signed in"));
+    sign_in(&cluster, "agt_1");
+    phone.dials(FOR_ALPHA).await;
+    assert_eq!(phone.status().await, 403, "the agent is not ready");
+    assert!(place(json!({"toNumber": CUSTOMER})).unwrap_err().contains("several companies"));
+    assert!(place(json!({"toNumber": FORBIDDEN, "queueId": "que_alpha"})).unwrap_err().contains("no rule"));
+    let promised =
+        cluster.post("/v1/agents/agt_1/callbacks", &json!({"number": FORBIDDEN, "queueId": "que_alpha"}));
+    assert!(promised.unwrap_err().contains("forbids"));
+
+    // From a desktop, the call waits until the agent is ready.
+    place(for_alpha).unwrap();
+    cluster.post("/v1/agents/agt_1:goReady", &json!({})).unwrap();
+    phone.answers().await;
+    let called = carrier.answers().await;
+    carrier.talks_and_hangs_up(&called, &mut phone).await;
+    comes_to(&cluster, "ready");
+
+    for (to, status) in
+        [(CUSTOMER, 485), ("400*09001234567", 403), ("999*017139200001", 404), ("+493023125400", 403)]
+    {
+        phone.dials(to).await;
+        assert_eq!(phone.status().await, status, "{to}");
+    }
+    let invite = phone.dials(FOR_ALPHA).await;
+    phone.ua.until(|it| it.status() == Some(183)).await;
+    let called = carrier.answers().await;
+    assert!(called.uri().unwrap().starts_with(&format!("sip:{CUSTOMER}@")), "{called:?}");
+    assert!(called.value("from").unwrap().contains("+493023125400"), "the customer sees Alpha: {called:?}");
+    phone.is_answered(&invite).await;
+    comes_to(&cluster, "talking");
+    carrier.talks_and_hangs_up(&called, &mut phone).await;
+    comes_to(&cluster, "ready");
+    phone.finds_busy(FOR_ALPHA, &carrier).await;
+    comes_to(&cluster, "ready");
+    phone.gives_up(FOR_ALPHA, &carrier).await;
+    comes_to(&cluster, "ready");
+
+    until("the ends of four contacts", || {
+        let contacts = cluster.contacts()?;
+        let mut causes: Vec<_> = contacts.iter().map(|it| text(it, "cause")).collect();
+        causes.sort_unstable();
+        hold(causes == ["called_off", "completed", "completed", "not_reached"], &causes)
+    });
+    until("the reports", || {
+        let listed = cluster.get("/v1/companies/cmp_alpha/intervals")?;
+        let sum = |name| {
+            list(&listed, "cells").iter().map(|it| text(it, name).parse::<u64>().unwrap()).sum::<u64>()
+        };
+        hold(["enteredCount", "callbackCount", "callbackAnsweredCount"].map(sum) == [0, 4, 2], &listed)
+    });
+    until("two priced calls", || {
+        let listed = cluster.get("/v1/companies/cmp_alpha/items")?;
+        hold(list(&listed, "items").len() == 2, &listed)
+    });
+    let data = cluster.data.clone();
+    cluster.stop();
+    verify(&data);
+}
+
+#[tokio::test]
+async fn colleagues_call_each_other_and_no_company_gets_a_contact() {
+    let dir = TempDir::new().unwrap();
+    let (cluster, mut carrier) = cluster(&dir).await;
+    let (mut one, mut two) =
+        (Side::registered(&cluster, "2001").await, Side::registered(&cluster, "2002").await);
+    for (to, status) in [("2003", 480), ("2001", 403), ("zoe", 404)] {
+        one.dials(to).await;
+        assert_eq!(one.status().await, status, "{to}");
+    }
+    one.finds_busy("2002", &two).await;
+    one.gives_up("2002", &two).await;
+    let invite = one.dials("2002").await;
+    let called = two.answers().await;
+    assert!(called.value("from").unwrap().starts_with("\"One\" <sip:2001@"), "{called:?}");
+    one.is_answered(&invite).await;
+    let place = || cluster.post("/v1/agents/agt_1:call", &json!({"toAgentId": "agt_2"}));
+    assert!(place().unwrap_err().contains("agt_1 is on a call"));
+    two.talks_and_hangs_up(&called, &mut one).await;
+
+    place().unwrap();
+    let own = one.answers().await;
+    two.answers().await;
+    one.talks_and_hangs_up(&own, &mut two).await;
+    assert_eq!(cluster.contacts().unwrap(), [Value::Null; 0]);
+
+    // A colleague with a customer is not disturbed.
+    sign_in(&cluster, "agt_2");
+    go_ready(&cluster, "agt_2");
+    let invite = two.dials(FOR_ALPHA).await;
+    let called = carrier.answers().await;
+    two.is_answered(&invite).await;
+    assert!(place().unwrap_err().contains("agt_2 is on a call"));
+    carrier.talks_and_hangs_up(&called, &mut two).await;
+    cluster.stop();
+}
