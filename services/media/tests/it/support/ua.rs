@@ -21,7 +21,7 @@ pub struct Ua {
     /// Its own address.
     pub address: SocketAddr,
     branch: u32,
-    /// The requests and final responses that have come. The node repeats them when a busy machine delays the test.
+    /// The requests and final responses that the test has had. The node repeats them when a busy machine delays the test.
     seen: Mutex<BTreeSet<Vec<u8>>>,
 }
 
@@ -124,16 +124,14 @@ impl Ua {
 
     /// The next message.
     pub async fn next(&self) -> Message {
-        tokio::time::timeout(PATIENCE, self.receive()).await.expect("a message in time")
+        self.until(|_| true).await
     }
 
-    /// The next message that is no repetition.
+    /// The next message that the test has not had yet.
     async fn receive(&self) -> Message {
-        let mut seen = self.seen.lock().await;
         loop {
             let message = self.line.receive().await;
-            if message.status().is_some_and(|status| status < 200) || seen.insert(message.to_bytes().to_vec())
-            {
+            if !self.seen.lock().await.contains(&message.to_bytes()[..]) {
                 return message;
             }
         }
@@ -161,11 +159,14 @@ impl Ua {
         request
     }
 
-    /// The next message for which `wanted` returns true. Skips the others.
+    /// The next message for which `wanted` returns true. Skips the others; a request that overtook it comes again.
     pub async fn until(&self, wanted: impl Fn(&Message) -> bool) -> Message {
         loop {
-            let message = self.next().await;
+            let message = tokio::time::timeout(PATIENCE, self.receive()).await.expect("a message in time");
             if wanted(&message) {
+                if message.status().is_none_or(|status| status >= 200) {
+                    self.seen.lock().await.insert(message.to_bytes().to_vec());
+                }
                 return message;
             }
         }
