@@ -134,3 +134,20 @@ fn a_written_contact_is_a_message_and_a_call_is_none() {
         .collect();
     assert_eq!(channels, [Channel::Voice, Channel::Email]);
 }
+
+#[test]
+fn a_call_that_the_customer_did_not_answer_is_no_served_contact() {
+    let (mut pen, mut engagements) = (Pen::default(), Engagements::default());
+    let mut work = Vec::new();
+    for (n, outcome) in [(1, ReleaseOutcome::Completed), (2, ReleaseOutcome::CallerGone)] {
+        let (contact, at) = (call(n), DAY + i64::from(n) * 60_000);
+        for (after, fact) in
+            [(0, contact.reserved()), (2_000, contact.accepted()), (30_000, contact.released(outcome))]
+        {
+            work.extend(engagements.fold(&pen.outcome(at + after, [fact])));
+        }
+    }
+    assert_eq!(work.len(), 2);
+    let terms = paying(vec![Price::new("all", Measure::Contacts, euros("1"))]);
+    assert_eq!(january(&terms, &charge(&terms, work)), [("ctr_aurora/1/all".to_owned(), 1, 100)]);
+}

@@ -12,7 +12,8 @@ use super::surcharge::WHOLE;
 use super::terms::Terms;
 use super::usage::{Usage, UsageKind};
 use crate::facts::{
-    BillingFact, Contract, InvoiceLine, InvoiceLineKind, Measure, PassedCost, Price, Tariff, WorkSpan,
+    Activity, BillingFact, Contract, InvoiceLine, InvoiceLineKind, Measure, PassedCost, Price, Tariff,
+    WorkSpan,
 };
 use crate::vocabulary::{
     AgentId, Channel, CompanyId, ContactId, EventId, Exact, ItemId, Millis, Money, QueueId, SessionId,
@@ -115,6 +116,11 @@ impl MeasuredWork {
         }
     }
 
+    /// Whether a phone rang on behind the agent's answer, and nothing else happened: the customer was not reached.
+    fn only_rang(&self) -> bool {
+        matches!(self.spans[..], [WorkSpan { activity: Activity::Ring, to, .. }] if to > self.began_at)
+    }
+
     pub(super) fn usage(&self) -> Usage {
         Usage {
             name: self.item_id.to_string(),
@@ -125,7 +131,9 @@ impl MeasuredWork {
                     currency: cost.charged_in(),
                 },
                 (None, Some(_), Some(_)) if self.channel != Channel::Voice => UsageKind::Written,
-                (None, Some(_), agent_id) => UsageKind::Contact { served: agent_id.is_some() },
+                (None, Some(_), agent_id) => {
+                    UsageKind::Contact { served: agent_id.is_some() && !self.only_rang() }
+                }
                 (None, None, _) => UsageKind::Session,
             },
             at: self.began_at,

@@ -163,6 +163,10 @@ impl Engagement {
         };
         let lost = self.unconfirmed.as_ref().filter(|_| *outcome == ReleaseOutcome::MediaLost);
         let left = lost.map_or(released.at, |it| it.at);
+        // The agent was on the line for a customer who never answered. A colleague that was consulted has held the line.
+        if *outcome == ReleaseOutcome::CallerGone && self.held.is_empty() && self.wrap_up.is_none() {
+            return vec![WorkSpan::new(Activity::Ring, self.reserved_at, left)];
+        }
         let mut spans = vec![WorkSpan::new(Activity::Ring, self.reserved_at, accepted.at)];
         let mut from = accepted.at;
         for Held { activity, from: held, to } in &self.held {

@@ -9,7 +9,7 @@ use std::fmt::Write as _;
 use expect_test::{Expect, expect};
 use trunkline_domain::agent_state::{Action, Said, Wish};
 use trunkline_domain::billing::{Engagements, Talks, Work};
-use trunkline_domain::facts::{ContactFact, Outcome, WrapUpMode};
+use trunkline_domain::facts::{About, CallFailure, ContactFact, Outcome, WrapUpMode};
 use trunkline_domain::kernel::{Engine, Projection};
 use trunkline_domain::media::*;
 use trunkline_domain::reporting::{Agents, Contacts};
@@ -43,13 +43,6 @@ fn terms() -> QueueTerms {
 impl Centre {
     /// A caller comes at 0 s, and Anna answers at 10 s.
     fn new() -> Self {
-        let mut world = World::new();
-        for name in NAMES {
-            world.ask(world.action(0, name, 0));
-            world.ask(world.action(2, name, 0));
-        }
-        let contact = Contact::default();
-        let mut centre = Self { world, contact, log: Vec::new(), wanted: 0, offers: BTreeMap::new() };
         let service = Service { flow_id: Some(id("flw_main")), ..Service::straight(id("cmp_acme"), terms()) };
         let invited = Invited {
             contact_id: id("ctc_1"),
@@ -62,7 +55,19 @@ impl Centre {
             directory_revision: 1,
             plan: Plan::Serve(Box::new(service)),
         };
-        centre.tell(0, Input::Invited(Box::new(invited)));
+        Self::begun_by(Input::Invited(Box::new(invited)))
+    }
+
+    /// The contact begins at 0 s, and Anna answers at 10 s.
+    fn begun_by(first: Input) -> Self {
+        let mut world = World::new();
+        for name in NAMES {
+            world.ask(world.action(0, name, 0));
+            world.ask(world.action(2, name, 0));
+        }
+        let contact = Contact::default();
+        let mut centre = Self { world, contact, log: Vec::new(), wanted: 0, offers: BTreeMap::new() };
+        centre.tell(0, first);
         centre.answers(10, "anna");
         centre
     }
@@ -400,4 +405,39 @@ fn a_number_outside_that_is_consulted_costs_its_own_time() {
             report: 1 visits, talked agt_anna 100
         "#]],
     );
+}
+
+#[test]
+fn an_agent_that_calls_a_customer_works_while_it_rings_and_talks_from_the_answer() {
+    let bill = |signal| {
+        let (placed, owner) = placed_terms(agent("anna"), Timestamp(0));
+        let (number, time_zone) = (phone("+4930111111"), "UTC".to_owned());
+        let promise = Promise { number, time_zone, terms: placed, due_at: None, owner: Some(owner) };
+        let mut centre = Centre::begun_by(Input::Placed(Box::new(Opened {
+            contact_id: id("ctc_1"),
+            node_id: id("nod_m"),
+            service: Box::new(Service::straight(id("cmp_acme"), terms())),
+            about: About::default(),
+            directory_revision: 1,
+            callback: Some(Box::new(promise)),
+        })));
+        centre.tell(30, Input::Called { leg_id: id("leg_1-1"), signal });
+        centre.tell(90, Input::CallerBye);
+        centre.bill()
+    };
+    expect![[r#"
+        anna: talk 80, ring 2, wrap_up 2
+        ben: 
+        charged WorkTime of agt_anna: 82 {"ring": 2, "talk": 80, "wrap_up": 2}
+        charged TalkTime of agt_anna: 60 {}
+        report: 1 visits, talked agt_anna 60
+    "#]]
+    .assert_eq(&bill(CallSignal::Answered));
+    expect![[r#"
+        anna: talk 20, ring 2
+        ben: 
+        charged WorkTime of agt_anna: 20 {"ring": 22}
+        report: 1 visits, talked 
+    "#]]
+    .assert_eq(&bill(CallSignal::Failed(CallFailure::Unanswered)));
 }
