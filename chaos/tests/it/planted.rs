@@ -212,6 +212,11 @@ fn a_promise_that_is_forgotten_or_overdone_is_found() {
     check_promise(&[], &talks);
     check_promise(broken, &[&talks[..], &busy(130_000, 2)].concat());
     check(broken, |pen| pen.contacts(110_000, vec![callback_begun(4, 1)]));
+    // An agent calls a customer once.
+    let (company_id, agent_id) = ("cmp_aurora".parse().unwrap(), "agt_1".parse().unwrap());
+    let placed = ContactFact::CallPlaced { contact_id: contact(4), company_id, queue_id: queue(), agent_id };
+    check(&[], |pen| pen.contacts(110_000, vec![placed.clone(), callback_begun(4, 1)]));
+    check(broken, |pen| pen.contacts(110_000, vec![placed, callback_begun(4, 1), callback_begun(4, 2)]));
 }
 
 #[test]

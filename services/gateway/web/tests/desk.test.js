@@ -50,6 +50,10 @@ test('an agent takes a task, finishes it, has a break and ends work', async () =
 
 test('an agent calls a customer for one of its queues, and reads why a number is refused', async () => {
   const { page, troubles, context } = await open(browser, { at: '/desk?agent=agt_anna' });
+  // Anna is at work already in a demo whose calls keep coming.
+  const work = page.getByRole('button', { name: /^(Start|End) work$/ });
+  const signedOut = (await work.textContent()) === 'Start work';
+  if (signedOut) await work.click();
   await page.getByRole('button', { name: 'Call a customer' }).click();
   const dialog = page.getByRole('dialog');
   const call = async (number) => {
@@ -63,6 +67,7 @@ test('an agent calls a customer for one of its queues, and reads why a number is
   await call('+49 30 23125 777');
   assert.match((await (await answer).json()).contactId, /^ctc_/);
   await dialog.waitFor({ state: 'hidden' });
+  if (signedOut) await Promise.all([page.waitForResponse(/:signOut$/), work.click()]);
   assert.deepEqual(troubles, []);
   await context.close();
 });
