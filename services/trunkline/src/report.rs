@@ -8,7 +8,7 @@ use trunkline_proto::reporting::v1::reporting_service_client::ReportingServiceCl
 use trunkline_proto::reporting::v1::{
     Figures, GetReportRequest, GetReportResponse, ListTermsRequest, Metric, TermState, TermValue,
 };
-use trunkline_runtime::grpc::{address_error, channel};
+use trunkline_runtime::grpc::{REQUEST_TIME_MAX, address_error, channel_with_deadline};
 
 use crate::endpoints::{Addresses, DATA_DIR};
 use crate::live::span;
@@ -81,7 +81,8 @@ pub(crate) async fn run(args: ReportArgs) -> Result<(), Failure> {
     if let Some(problem) = address_error(&address) {
         return Err(Failure::usage(format!("could not ask reporting: {problem}")));
     }
-    let mut client = ReportingServiceClient::new(channel(&address));
+    // A whole month may take a busy service longer than other requests do.
+    let mut client = ReportingServiceClient::new(channel_with_deadline(&address, REQUEST_TIME_MAX));
     let (step, by) = args.by.asks();
     let request = GetReportRequest {
         company_id: args.company.clone(),

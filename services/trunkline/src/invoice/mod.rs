@@ -13,7 +13,7 @@ use trunkline_proto::billing::v1::{
     GetInvoiceRequest, GetRunningInvoiceRequest, Invoice, InvoiceFormat, InvoiceKind, InvoiceState,
     ListInvoicesRequest,
 };
-use trunkline_runtime::grpc::{address_error, channel};
+use trunkline_runtime::grpc::{REQUEST_TIME_MAX, address_error, channel_with_deadline};
 
 use crate::Failure;
 use crate::endpoints::{Addresses, DATA_DIR};
@@ -159,7 +159,8 @@ impl Billing {
         if let Some(problem) = address_error(&address) {
             return Err(Failure::usage(format!("could not ask billing: {problem}")));
         }
-        let client = BillingServiceClient::new(channel(&address));
+        // A whole month may take a busy service longer than other requests do.
+        let client = BillingServiceClient::new(channel_with_deadline(&address, REQUEST_TIME_MAX));
         Ok(Self { address, client })
     }
 
