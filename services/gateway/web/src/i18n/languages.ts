@@ -4,8 +4,9 @@ import type { MessageFormatElement } from 'react-intl';
 
 import type en from './en.json';
 import type more from './more/en.json';
+import type staff from './staff/en.json';
 
-export type MessageId = keyof typeof en | keyof typeof more;
+export type MessageId = keyof typeof en | keyof typeof more | keyof typeof staff;
 /** Parsed when the portal is built (tools/messages.js), so that no browser has to. */
 export type Messages = Record<MessageId, MessageFormatElement[]>;
 
@@ -16,8 +17,16 @@ const PLACE = 'trunkline-language';
 
 /** What the frame and the first page say comes first, the rest while the reader reads. */
 const loaders = {
-  en: { first: () => import('./en.json'), more: () => import('./more/en.json') },
-  ru: { first: () => import('./ru.json'), more: () => import('./more/ru.json') },
+  en: {
+    first: () => import('./en.json'),
+    more: () => import('./more/en.json'),
+    staff: () => import('./staff/en.json'),
+  },
+  ru: {
+    first: () => import('./ru.json'),
+    more: () => import('./more/ru.json'),
+    staff: () => import('./staff/ru.json'),
+  },
 };
 
 export async function firstMessagesOf(language: Language): Promise<Messages> {
@@ -25,8 +34,8 @@ export async function firstMessagesOf(language: Language): Promise<Messages> {
 }
 
 export async function messagesOf(language: Language): Promise<Messages> {
-  const [first, more] = await Promise.all([firstMessagesOf(language), loaders[language].more()]);
-  return { ...first, ...(more.default as unknown as Messages) };
+  const parts = await Promise.all(Object.values(loaders[language]).map((load) => load()));
+  return Object.assign({}, ...parts.map((part) => part.default)) as Messages;
 }
 
 /** The language of a tag as `ru-RU`, if the portal knows it. */

@@ -5,10 +5,12 @@ import firstEn from './en.json';
 import moreEn from './more/en.json';
 import moreRu from './more/ru.json';
 import firstRu from './ru.json';
+import staffEn from './staff/en.json';
+import staffRu from './staff/ru.json';
 
 const [en, ru] = [
-  { ...firstEn, ...moreEn },
-  { ...firstRu, ...moreRu },
+  { ...firstEn, ...moreEn, ...staffEn },
+  { ...firstRu, ...moreRu, ...staffRu },
 ];
 
 /** The names of the values that a message uses, in plurals too. */
@@ -26,7 +28,8 @@ const named = (message) => [...values(message)].toSorted();
 test('both languages have the same messages', () => {
   expect(Object.keys(firstRu)).toEqual(Object.keys(firstEn));
   expect(Object.keys(moreRu)).toEqual(Object.keys(moreEn));
-  expect(Object.keys(en)).toHaveLength(Object.keys(firstEn).length + Object.keys(moreEn).length);
+  expect(Object.keys(staffRu)).toEqual(Object.keys(staffEn));
+  expect(Object.keys(en)).toEqual([firstEn, moreEn, staffEn].flatMap((part) => Object.keys(part)));
 });
 
 test.each(Object.keys(en))('%s has the same values in both languages', (id) => {
