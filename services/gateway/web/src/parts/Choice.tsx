@@ -1,6 +1,5 @@
 import type { ReactNode } from 'react';
 
-import { nameOf } from '../format/names';
 import { useText } from '../i18n/text';
 
 export interface Named {
@@ -19,7 +18,7 @@ interface Props {
 export function Choice({ title, of, value, pick }: Props): ReactNode {
   const t = useText();
   // What an address names may be gone, or not loaded yet.
-  const all = !value || of.some((it) => it.id === value) ? of : [{ id: value, name: nameOf(value) }, ...of];
+  const all = !value || of.some((it) => it.id === value) ? of : [{ id: value, name: value }, ...of];
   if (all.length === 0) return null;
   return (
     <label>
