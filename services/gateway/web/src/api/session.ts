@@ -57,11 +57,15 @@ export async function signOut(): Promise<void> {
 /** Why an identity provider did not sign the reader in, as a word of the gateway; empty when none was asked. */
 export let providerFailure = '';
 
+/** A key that came in a link to a host other than loopback. It is sent nowhere until the visitor agrees. */
+export let unconfirmedKey: string | null = null;
+
 /** Signs in with what the address carries. A link that is used up leads to the sign-in page. */
 export async function enterByAddress(): Promise<void> {
-  const { key, link, failed } = takenFromAddress();
+  const { key, link, trusted, failed } = takenFromAddress();
   providerFailure = failed ?? '';
-  if (key) session.enter(key);
+  if (key && trusted) session.enter(key);
+  else unconfirmedKey = key;
   if (!link) return;
   const { signIn } = await import('./signIn');
   await signIn({ link }).catch(() => session.leave());

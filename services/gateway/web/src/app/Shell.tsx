@@ -1,8 +1,8 @@
 import { useQuery } from '@tanstack/react-query';
 import { Outlet, useMatches } from '@tanstack/react-router';
-import { lazy, Suspense, useEffect, useSyncExternalStore, type ReactNode } from 'react';
+import { lazy, Suspense, useEffect, useState, useSyncExternalStore, type ReactNode } from 'react';
 
-import { sessionQuery } from '../api/session';
+import { sessionQuery, unconfirmedKey } from '../api/session';
 import { knownZone, ownZone } from '../format/time';
 import { chosenLanguage, languageOf } from '../i18n/languages';
 import { useText } from '../i18n/text';
@@ -14,6 +14,7 @@ import { UsualZone } from './zone';
 
 // Readers who are signed in do without it.
 const SignIn = lazy(() => import('./SignIn').then((it) => ({ default: it.SignIn })));
+const KeyInLink = lazy(() => import('./KeyInLink').then((it) => ({ default: it.KeyInLink })));
 
 /** The frame of every page. Without a session it shows the sign-in instead, under the same address. */
 export function Shell(): ReactNode {
@@ -21,6 +22,8 @@ export function Shell(): ReactNode {
   const { whole } = useLanguage();
   // Who is invited is signed in by that page.
   const invited = useMatches({ select: (matches) => matches.at(-1)?.routeId === '/welcome' });
+  const [offered, setOffered] = useState(unconfirmedKey);
+  if (offered) return <Suspense>{whole && <KeyInLink apiKey={offered} done={() => setOffered(null)} />}</Suspense>;
   if (invited) return <Suspense>{whole && <Outlet />}</Suspense>;
   if (by.by) return <Signed by={by} />;
   return <Suspense>{whole && <SignIn refused={by.refused} />}</Suspense>;

@@ -1,26 +1,27 @@
 import { expect, test, vi } from 'vitest';
 
 vi.stubGlobal('sessionStorage', { getItem: () => null, setItem() {}, removeItem() {} });
-const { keyIn, linkIn, session } = await import('./key');
+const { credentialsIn, session } = await import('./key');
 
 test.each([
-  ['http://127.0.0.1:7400/#key=abc', 'abc'],
-  ['http://localhost/cmp_a/live#key=abc', 'abc'],
-  ['http://[::1]:80/#key=a%2Bb', 'a+b'],
-  // A link from elsewhere does not sign in.
-  ['https://portal.example/#key=abc', null],
-  ['https://127.0.0.1.example/#key=abc', null],
-  // Bookmarks of the earlier page.
-  ['https://portal.example/?key=abc', 'abc'],
-  ['http://127.0.0.1/?key=', null],
-  ['http://127.0.0.1/', null],
-])('the key in %s is %s', (address, key) => expect(keyIn(new URL(address))).toBe(key));
+  ['http://127.0.0.1:7400/#key=abc', 'abc', true],
+  ['http://localhost/cmp_a/live?key=abc', 'abc', true],
+  ['http://[::1]:80/#key=a%2Bb', 'a+b', true],
+  ['https://portal.example/#key=abc', 'abc', false],
+  ['https://portal.example/?key=abc', 'abc', false],
+  ['https://127.0.0.1.example/#key=abc', 'abc', false],
+  ['https://localhost@portal.example/?key=abc', 'abc', false],
+  ['http://127.0.0.1/?key=', null, true],
+  ['http://127.0.0.1/', null, true],
+])('the key in %s is %s, and signs in without a question: %s', (address, key, trusted) => {
+  expect(credentialsIn(new URL(address))).toMatchObject({ key, trusted });
+});
 
 test.each([
   ['http://127.0.0.1:7400/#link=once', 'once'],
   ['https://portal.example/#link=once', null],
   ['http://127.0.0.1/?link=once', null],
-])('the link in %s is %s', (address, link) => expect(linkIn(new URL(address))).toBe(link));
+])('the link in %s is %s', (address, link) => expect(credentialsIn(new URL(address)).link).toBe(link));
 
 test('only what is in use can be refused', () => {
   session.enter('old');

@@ -51,32 +51,31 @@ export const session = {
   },
 };
 
-/**
- * A key that an address carries: `?key=`, as bookmarks of the earlier page have it, and `#key=` on loopback alone, so that
- * no link from elsewhere signs a reader in as another.
- */
-export function keyIn(address: URL): string | null {
-  return inFragment(address, 'key') || address.searchParams.get('key') || null;
-}
-
-/** What signs a person in once: `#link=` on loopback. */
-export const linkIn = (address: URL): string | null => inFragment(address, 'link');
-
-function inFragment(address: URL, name: string): string | null {
-  return LOOPBACK.test(address.hostname) ? new URLSearchParams(address.hash.slice(1)).get(name) || null : null;
-}
-
-interface Taken {
+/** The credentials that an address carries, and whether they may be used without a question. */
+export interface LinkCredentials {
+  /** An API key, from `#key=` or `?key=`. */
   key: string | null;
+  /** A one-time sign-in token, from `#link=`; ignored unless the host is loopback. */
   link: string | null;
-  /** Why an identity provider did not sign the reader in. */
-  failed: string | null;
+  /** Elsewhere than on loopback, a link from a third party could sign the visitor in to that party's account. */
+  trusted: boolean;
 }
 
-/** Takes what is for one visit alone out of the address, so that it is not shared with it. */
-export function takenFromAddress(): Taken {
+export function credentialsIn(address: URL): LinkCredentials {
+  const fragment = new URLSearchParams(address.hash.slice(1));
+  const trusted = LOOPBACK.test(address.hostname);
+  return {
+    key: fragment.get('key') || address.searchParams.get('key') || null,
+    link: (trusted && fragment.get('link')) || null,
+    trusted,
+  };
+}
+
+/** Reads what is valid for one visit only and removes it from the address, so that it is neither shared nor bookmarked. */
+export function takenFromAddress(): LinkCredentials & { failed: string | null } {
   const address = new URL(location.href);
-  const found = { key: keyIn(address), link: linkIn(address), failed: address.searchParams.get('signin') };
+  // `signin` says why an identity provider refused.
+  const found = { ...credentialsIn(address), failed: address.searchParams.get('signin') };
   if (found.key || found.link || found.failed) {
     address.searchParams.delete('key');
     address.searchParams.delete('signin');
