@@ -8,6 +8,7 @@ use trunkline_rig::Failure;
 use trunkline_rig::http::text;
 
 use crate::faults::{Deed, Fault, Whom};
+use crate::repeat::repeatable;
 use crate::scene::Scene;
 use crate::wave::Call;
 
@@ -19,10 +20,6 @@ const SILENCE_OF_SITES_MS_MAX: i64 = 4_000;
 /// How long before the end of a media node its callers may have left without its log telling so, in ms: a fact waits half a
 /// second for the log until it is spooled, and both cores are busy. Until then no service was told that it is written.
 const UNWRITTEN_MS_MAX: i64 = 2_000;
-/// The promise about the time that a standby needs.
-const TAKES_OVER: &str = "the standby takes over within 3 s";
-/// The promise about callers that the fault could not harm.
-const AUDIO: &str = "audio goes on";
 /// How long a cell may be without an owner, in ms.
 const TAKE_OVER_MS_MAX: i64 = 3_000;
 
@@ -56,8 +53,8 @@ pub struct Told {
 }
 
 /// The head of the table: calls placed, calls up when the fault came, the longest silence from then on in a call
-/// that it could not harm.
-pub const HEAD: &str = "round                        seconds  calls     up  silence ms  verdict";
+/// that it could not harm, and how often the round was repeated.
+pub const HEAD: &str = "round                        seconds  calls     up  silence ms repeats  verdict";
 
 /// What is said of a round.
 pub struct Outcome {
@@ -65,6 +62,8 @@ pub struct Outcome {
     seconds: u64,
     /// Promises that did not hold, with what was found.
     failed: Vec<(&'static str, String)>,
+    /// By how much each measured time exceeded its limit; negative where the limit held.
+    overshoots_ms: Vec<i64>,
     figures: Value,
 }
 
@@ -85,24 +84,26 @@ impl Outcome {
         self.failed.is_empty()
     }
 
-    /// Whether promises were broken, and only those that are about some hundred milliseconds.
-    pub fn only_late(&self) -> bool {
-        !self.passed() && self.failed.iter().all(|(promise, _)| [TAKES_OVER, AUDIO].contains(promise))
+    /// The overshoot of a round that may be repeated.
+    pub fn repeatable(&self) -> Option<i64> {
+        repeatable(self.failed.len(), &self.overshoots_ms)
     }
 
-    /// Its row of the table under [`HEAD`].
-    pub fn row(&self) -> String {
-        let failed: Vec<String> =
-            self.failed.iter().map(|(promise, found)| format!("{promise}: {found}")).collect();
-        let verdict = if failed.is_empty() { "ok" } else { "FAILED" };
+    /// Its row of the table under [`HEAD`]. `repeated_ms` are the overshoots of the plays before this one.
+    pub fn row(&self, repeated_ms: &[i64]) -> String {
+        let failed = self.failed.iter().map(|(promise, found)| format!("{promise}: {found}"));
+        let repeated = repeated_ms.iter().map(|ms| format!("repeated after an overshoot of {ms} ms"));
+        let remarks: Vec<String> = failed.chain(repeated).collect();
+        let verdict = if self.passed() { "ok" } else { "FAILED" };
         let (name, calls) = (self.told.fault.name, self.told.calls.len());
         // A JSON value by itself does not keep to a width.
         let gap = self.figures["gap_ms_max"].to_string();
         let row = format!(
-            "{name:<28} {:>7} {calls:>6} {:>6} {gap:>11} {verdict:>8}  {}",
+            "{name:<28} {:>7} {calls:>6} {:>6} {gap:>11} {:>7} {verdict:>8}  {}",
             self.seconds,
             self.told.up_count,
-            failed.join("; ")
+            repeated_ms.len(),
+            remarks.join("; ")
         );
         row.trim_end().to_owned()
     }
@@ -220,7 +221,8 @@ pub async fn judge(scene: &Scene, before: &Before, told: Told, began: Instant) -
     check("every contact ended", open);
     check("contacts ended as their callers did", wrong);
     check("every caller was heard and answered", left);
-    check(AUDIO, silent);
+    let mut overshoots_ms = vec![gap_ms_max - silence_ms_max];
+    check("audio goes on", silent);
     check(
         "callers are served after the fault",
         if served_after > 0 { vec![] } else { vec!["none was".into()] },
@@ -261,7 +263,8 @@ pub async fn judge(scene: &Scene, before: &Before, told: Told, began: Instant) -
             Some(ms) => vec![format!("after {ms} ms, of which the machine stood still for {withheld_ms}")],
             None => vec!["never".to_owned()],
         };
-        check(TAKES_OVER, late);
+        overshoots_ms.extend(take_over_ms.map(|ms| ms - TAKE_OVER_MS_MAX - withheld_ms));
+        check("the standby takes over within 3 s", late);
     }
     let verified = scene.trunkline.run(&["verify", "--json"]).await?;
     if verified.code != 0 {
@@ -278,7 +281,7 @@ pub async fn judge(scene: &Scene, before: &Before, told: Told, began: Instant) -
         "gap_ms_max": gap_ms_max, "talks": talk_count, "refused_503": refused_count,
         "take_over_ms": take_over_ms, "withheld_ms": withheld_ms, "served_there_after_ms": served_there_after_ms,
     });
-    Ok(Outcome { told, seconds: began.elapsed().as_secs(), failed, figures })
+    Ok(Outcome { told, seconds: began.elapsed().as_secs(), failed, overshoots_ms, figures })
 }
 
 /// Talks of one agent that overlap, by the facts' own times.

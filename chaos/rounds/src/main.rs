@@ -9,6 +9,7 @@ mod alive;
 mod faults;
 mod judge;
 mod raft;
+mod repeat;
 mod scene;
 mod taking_over;
 mod wave;
@@ -22,6 +23,7 @@ use serde_json::json;
 use trunkline_rig::{Alone, Failure, SITES, Shape, beside_us, interrupted, tell_sites_apart};
 
 use crate::faults::{FAULTS, Fault, Whom};
+use crate::repeat::REPEAT_COUNT_MAX;
 use crate::scene::Scene;
 
 /// Injects faults into a cluster with calls under way, and checks every promise afterwards.
@@ -34,9 +36,6 @@ enum Command {
     Run(RunArgs),
 }
 
-/// How often a round is played whose only fault is some hundred milliseconds. Another program on the machine causes that once; what
-/// is slow by itself is late each time.
-const PLAYS_MAX: usize = 3;
 /// How often `short` repeats the fault of a round of the voters alone, at most.
 const TIMES_SHORT: usize = 12;
 
@@ -184,9 +183,10 @@ async fn run(args: RunArgs) -> Result<bool, Failure> {
     rows.iter().for_each(|row| println!("{}", row.text));
     let good = rows.iter().filter(|row| row.passed).count();
     let bad = rows.len() - good;
+    let repeats: usize = rows.iter().map(|row| row.repeat_count).sum();
     println!(
         "{}",
-        json!({"chaos": if bad == 0 { "pass" } else { "fail" }, "rounds": rows.len(), "failed": bad, "seed": args.seed})
+        json!({"chaos": if bad == 0 { "pass" } else { "fail" }, "rounds": rows.len(), "failed": bad, "repeats": repeats, "seed": args.seed})
     );
     println!("{good} passed, {bad} failed");
     Ok(bad == 0)
@@ -195,6 +195,7 @@ async fn run(args: RunArgs) -> Result<bool, Failure> {
 /// A row of the table under [`judge::HEAD`].
 struct Row {
     passed: bool,
+    repeat_count: usize,
     text: String,
 }
 
@@ -206,11 +207,12 @@ impl Row {
         let failed: Vec<String> =
             failed.iter().map(|(promise, found)| format!("{promise}: {found}")).collect();
         let text = format!(
-            "{:<28} {seconds:>7} {call_count:>6} {call_count:>6} {silence_ms_max:>11} {verdict:>8}  {}",
+            "{:<28} {seconds:>7} {call_count:>6} {call_count:>6} {silence_ms_max:>11} {:>7} {verdict:>8}  {}",
             taking_over::NAME,
+            0,
             failed.join("; ")
         );
-        Self { passed: failed.is_empty(), text: text.trim_end().to_owned() }
+        Self { passed: failed.is_empty(), repeat_count: 0, text: text.trim_end().to_owned() }
     }
 
     /// Of a round without calls: of what was asked instead.
@@ -218,9 +220,10 @@ impl Row {
         let verdict = if failed.is_empty() { "ok" } else { "FAILED" };
         let (none, failed_text) = ("-", failed.join("; "));
         let text = format!(
-            "{name:<28} {seconds:>7} {asked_count:>6} {none:>6} {none:>11} {verdict:>8}  {failed_text}"
+            "{name:<28} {seconds:>7} {asked_count:>6} {none:>6} {none:>11} {:>7} {verdict:>8}  {failed_text}",
+            0
         );
-        Self { passed: failed.is_empty(), text: text.trim_end().to_owned() }
+        Self { passed: failed.is_empty(), repeat_count: 0, text: text.trim_end().to_owned() }
     }
 }
 
@@ -267,12 +270,13 @@ async fn calls(
                 break 'rounds;
             }
             let mut outcome = play(&mut scene, fault).await?;
-            for _ in 1..PLAYS_MAX {
-                if outcome.only_late() {
-                    outcome = play(&mut scene, fault).await?;
-                }
+            let mut repeated_ms = Vec::new();
+            while let Some(ms) = outcome.repeatable().filter(|_| repeated_ms.len() < REPEAT_COUNT_MAX) {
+                repeated_ms.push(ms);
+                outcome = play(&mut scene, fault).await?;
             }
-            rows.push(Row { passed: outcome.passed(), text: outcome.row() });
+            let (repeat_count, text) = (repeated_ms.len(), outcome.row(&repeated_ms));
+            rows.push(Row { passed: outcome.passed(), repeat_count, text });
         }
         if limit.is_none() {
             break;
