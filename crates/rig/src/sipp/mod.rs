@@ -57,7 +57,7 @@ impl Sipp {
         let mut command = Command::new(words.next().unwrap_or_default());
         command.args(words);
         command.args(["-sf", "scenario.xml", "-i", "127.0.0.1", "-mi", "127.0.0.1", "-nostdin", "-aa"]);
-        command.args(["-p", &port, "-cp", &control, "-mp", &media, "-timer_resol", "1"]);
+        command.args(["-p", &port, "-ci", "127.0.0.1", "-cp", &control, "-mp", &media, "-timer_resol", "1"]);
         command.args(["-trace_err", "-error_file", "errors.txt"]);
         command.args(["-trace_msg", "-message_file", "messages.txt"]);
         command.args(["-trace_shortmsg", "-shortmessage_file", "timeline.txt"]);
