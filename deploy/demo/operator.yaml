@@ -5,6 +5,10 @@ operator:
   id: opr_northwind
   name: Northwind Contact Services
   time_zone: Europe/Berlin
+  not_ready_reasons:
+    - { reason: coffee, limit: 15m }
+    - { reason: lunch, limit: 45m }
+    - { reason: training }
   sellers:
     - id: sel_northwind
       name: Northwind Kundendienst GmbH

@@ -5,9 +5,9 @@ pub mod bench_log;
 pub mod bench_raft;
 pub mod bench_start;
 pub mod checks;
+pub mod demo;
 pub mod facts;
 pub mod floor;
-pub mod links;
 #[cfg(test)]
 mod pair_tests;
 pub mod past;

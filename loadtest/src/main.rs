@@ -4,7 +4,7 @@ use std::path::PathBuf;
 use std::process::ExitCode;
 
 use clap::{Parser, Subcommand};
-use trunkline_loadtest::{bench_call, bench_log, bench_raft, bench_start, run, stage};
+use trunkline_loadtest::{bench_call, bench_log, bench_raft, bench_start, demo, run, stage};
 use trunkline_rig::{Cluster, Failure, Shape, beside_us};
 
 /// How many calls a run has unless told otherwise.
@@ -17,9 +17,9 @@ enum Command {
     /// Runs a bench and prints one line of JSON for each figure.
     #[command(subcommand)]
     Bench(Bench),
-    /// Runs a cluster, lets sipp play callers and agents, shows what came of the first calls, and goes on until Ctrl-C.
+    /// Runs a cluster with weeks of history, prints links to its portal, and lets sipp play callers and agents until Ctrl-C.
     Demo(RunArgs),
-    /// Makes the same run as `demo`, and compares every promise with a recount of sipp's logs. The last line is the
+    /// Places calls on an empty cluster, and compares every promise with a recount of sipp's logs. The last line is the
     /// verdict as JSON.
     Smoke(RunArgs),
     /// Compares the results of two smoke runs with the same seed. Each file ends with a verdict.
@@ -89,7 +89,7 @@ struct RunArgs {
     /// Decides what callers and agents do, and when.
     #[arg(long, default_value_t = 7)]
     seed: u64,
-    /// Exactly so many calls, 1 to 60. Without it the smoke run places 40, and calls keep coming after the first 40 of the demo.
+    /// Exactly so many calls, 1 to 60. Without it the smoke run places 40, and the demo's calls keep coming.
     #[arg(long, value_parser = clap::value_parser!(u16).range(1..=60))]
     calls: Option<u16>,
     /// The `trunkline` program; the one beside this one when absent.
@@ -259,7 +259,7 @@ async fn main() -> ExitCode {
         Command::Demo(args) => {
             let keep_calling = args.calls.is_none();
             ended(match args.options() {
-                Ok(options) => Box::pin(run::demo(options, keep_calling)).await,
+                Ok(options) => Box::pin(demo::run(options, keep_calling)).await,
                 Err(failure) => Err(failure),
             })
         }

@@ -1,4 +1,4 @@
-//! The month before the run, which the demo has from another product: calls as Asterisk's `queue_log` has them. They are imported into a
+//! The month before the run, which the smoke run has from another product: calls as Asterisk's `queue_log` has them. They are imported into a
 //! cluster of their own, so that they do not mix with the run's, and their invoices issued and recounted from the same calls.
 
 use std::fmt::Write as _;
@@ -8,7 +8,7 @@ use jiff::civil::Date;
 use jiff::tz::TimeZone;
 use serde_json::Value;
 use trunkline_rig::http::int;
-use trunkline_rig::{Cluster, Failure, Shape, unix_ms, until};
+use trunkline_rig::{Cluster, Failure, Shape, Trunkline, unix_ms, until};
 
 use crate::checks::Check;
 use crate::plan::Chance;
@@ -196,12 +196,8 @@ impl PastMonth {
 /// An issued invoice, and what its calls should cost.
 #[derive(Debug, Clone)]
 pub struct PastInvoice {
-    /// As `trunkline invoice` prints it.
-    pub text: String,
-    /// Likewise, as JSON.
+    /// As `trunkline invoice --json` prints it.
     pub issued: Value,
-    /// Where its PDF is.
-    pub pdf: String,
     /// What `trunkline margin` says at the end, as JSON.
     pub margin: Value,
     expected_micros: i64,
@@ -229,44 +225,17 @@ pub async fn invoices(options: &Options) -> Result<Vec<PastInvoice>, Failure> {
         trunkline.demand(&["import", &log, "--company", it.company]).await?;
     }
     cluster.up().await?;
-    let day = format!("{month}-28");
-    let (amount, _, rate, _) = CARRIER;
-    let cost = [
-        "--price",
-        "carrier",
-        "--amount",
-        amount,
-        "--rate",
-        rate,
-        "--date",
-        &day,
-        "--what",
-        "Toll-free numbers",
-    ];
-    let cost = [&["costs", "add", "cmp_borealis"][..], &cost].concat();
-    until("the carrier's bill", async || trunkline.demand(&cost).await).await?;
+    pass_on_carrier_bill(&trunkline, &month).await?;
     let mut invoices = Vec::new();
     for it in &months {
-        // Credits for service wait for the figures of the month.
-        until("the figures of the last month", async || {
-            let running = trunkline.demand(&["invoice", it.company, &month, "--json"]).await?;
-            match running.contains("no figures are published yet") {
-                true => Err(Failure::new("reporting has not published them")),
-                false => Ok(()),
-            }
-        })
-        .await?;
-        let issue = ["invoice", "issue", it.company, &month];
-        let text = until("an invoice of the last month", async || trunkline.demand(&issue).await).await?;
+        issue(&trunkline, it.company, &month).await?;
         let issued = trunkline.demand(&["invoice", it.company, &month, "--json"]).await?;
         let out = folder.display().to_string();
-        let pdf = trunkline.demand(&["invoice", it.company, &month, "--pdf", "--out", &out]).await?;
+        trunkline.demand(&["invoice", it.company, &month, "--pdf", "--out", &out]).await?;
         let margin = trunkline.demand(&["margin", it.company, &month, "--json"]).await?;
         let json = |text: &str| serde_json::from_str(text).map_err(Failure::new);
         invoices.push(PastInvoice {
-            text,
             issued: json(&issued)?,
-            pdf: pdf.trim().to_owned(),
             margin: json(margin.lines().last().unwrap_or_default())?,
             expected_micros: it.cost_micros()?,
             paid_micros: it.pay_micros()?,
@@ -274,6 +243,30 @@ pub async fn invoices(options: &Options) -> Result<Vec<PastInvoice>, Failure> {
     }
     cluster.down().await?;
     Ok(invoices)
+}
+
+/// Records what Borealis' carrier charged in a month, `YYYY-MM`.
+pub(crate) async fn pass_on_carrier_bill(trunkline: &Trunkline, month: &str) -> Result<(), Failure> {
+    let day = format!("{month}-28");
+    let (amount, _, rate, _) = CARRIER;
+    let add = ["costs", "add", "cmp_borealis", "--price", "carrier", "--what", "Toll-free numbers"];
+    let add = [&add[..], &["--amount", amount, "--rate", rate, "--date", &day]].concat();
+    until("the carrier's bill", async || trunkline.demand(&add).await).await.map(drop)
+}
+
+/// Issues a company's invoice of a past month, `YYYY-MM`.
+pub(crate) async fn issue(trunkline: &Trunkline, company: &str, month: &str) -> Result<(), Failure> {
+    // Service credits wait for the figures of the month.
+    until("the figures of the last month", async || {
+        let running = trunkline.demand(&["invoice", company, month, "--json"]).await?;
+        match running.contains("no figures are published yet") {
+            true => Err(Failure::new("reporting has not published them")),
+            false => Ok(()),
+        }
+    })
+    .await?;
+    let issue = ["invoice", "issue", company, month];
+    until("an invoice of the last month", async || trunkline.demand(&issue).await).await.map(drop)
 }
 
 /// The invoices before VAT, and what the agents cost, against the same calls counted here.

@@ -1,31 +1,9 @@
-//! The output of the demo: contacts, tables, addresses.
+//! The tables that the smoke run prints.
 
 use serde_json::Value;
 use trunkline_rig::http::{int, list, text};
-use trunkline_rig::{Cluster, Failure, Trunkline};
 
 use crate::checks::{Findings, company_ids};
-use crate::plan::{COMPANIES, OPERATOR_KEY};
-
-/// Prints what came of each call, and the story of the first one that an agent served.
-pub async fn calls(trunkline: &Trunkline, findings: &Findings<'_>) -> Result<(), Failure> {
-    let mut contacts: Vec<_> = findings.history.contacts.values().collect();
-    contacts.sort_by_key(|contact| contact.arrived_at);
-    println!("\nCalls");
-    let rows = contacts.iter().map(|it| {
-        let agent = if it.agent_id.is_empty() { "–" } else { &it.agent_id };
-        let talked = if it.agent_id.is_empty() { String::new() } else { seconds(it.talked_ms) };
-        vec![it.contact_id.clone(), it.company_id.clone(), it.cause.clone(), agent.to_owned(), talked]
-    });
-    table(&["contact", "company", "came to", "served by", "talked s"], &rows.collect::<Vec<_>>());
-    if let Some(served) = contacts.iter().find(|it| !it.agent_id.is_empty()) {
-        println!("\nThe story of {}", served.contact_id);
-        print!("{}", trunkline.demand(&["contact", &served.contact_id]).await?);
-        let (program, data) = (trunkline.program.display(), trunkline.data.display());
-        println!("\nThe others: {program} contact CONTACT --data {data}");
-    }
-    Ok(())
-}
 
 /// Prints the interval report, the timesheets and the three running invoices.
 pub fn tables(findings: &Findings<'_>) {
@@ -89,24 +67,6 @@ pub fn tables(findings: &Findings<'_>) {
     }
 }
 
-/// Prints the link that signs in to the portal with the operator's key.
-pub fn page(cluster: &Cluster) {
-    println!("portal  http://{}/#key={OPERATOR_KEY}", cluster.http());
-}
-
-/// Prints where else to look, and with which key.
-pub fn urls(cluster: &Cluster) {
-    let http = cluster.http();
-    println!();
-    page(cluster);
-    for company in COMPANIES {
-        println!("company    http://{http}/v1/companies/{}/contacts   key {}", company.id, company.key);
-    }
-    cluster.sip().iter().for_each(|sip| println!("sip        sip:{sip} (UDP and TCP)"));
-    cluster.processes.iter().for_each(|it| println!("health     http://{}/readyz", it.ops));
-    println!("logs       {}", cluster.dir.display());
-}
-
 /// `HH:MM` of a Unix time.
 fn clock(ms: i64) -> String {
     let minutes = ms.div_euclid(60_000).rem_euclid(1_440);
@@ -118,7 +78,7 @@ fn seconds(ms: i64) -> String {
 }
 
 /// Micro-units to cents; amounts on invoices are whole cents.
-fn money(micros: i64, currency: &str) -> String {
+pub(crate) fn money(micros: i64, currency: &str) -> String {
     format!("{}.{:02} {currency}", micros / 1_000_000, micros / 10_000 % 100)
 }
 

@@ -1,67 +1,19 @@
-//! `demo` and `smoke`: the same run, with its results shown or judged.
+//! The smoke run: real calls, with every result recounted.
 
 use std::collections::BTreeMap;
 use std::path::Path;
 
 use serde_json::{Value, json};
 use trunkline_rig::http::RestError;
-use trunkline_rig::{Brokers, Failure, Trunkline, interrupted};
+use trunkline_rig::{Brokers, Failure, Trunkline, clear, interrupted};
 
 use crate::checks::{Check, Findings};
 use crate::facts::History;
 use crate::past;
 use crate::plan::COMPANIES;
+use crate::print;
 use crate::sabotage::sabotage;
-use crate::stage::{Evidence, Options, Stage, say};
-use crate::{links, print};
-
-/// Runs, shows everything, and stays up until Ctrl-C; meanwhile calls keep coming, if so wished.
-///
-/// # Errors
-/// When the run could not be carried through.
-pub async fn demo(options: Options, keep_calling: bool) -> Result<(), Failure> {
-    let stage = tokio::select! {
-        biased;
-        () = interrupted() => return Err(Failure::new("interrupted")),
-        stage = shown(&options) => stage?,
-    };
-    say(if keep_calling { "calls keep coming; Ctrl-C ends it" } else { "still up; Ctrl-C ends it" });
-    let calls =
-        async { if keep_calling { stage.keep_calling().await } else { std::future::pending().await } };
-    tokio::select! {
-        biased;
-        () = interrupted() => {}
-        failure = stage.cluster.ended() => return Err(failure),
-        called = calls => called?,
-    }
-    say("stopping");
-    stage.cluster.down().await
-}
-
-async fn shown(options: &Options) -> Result<Stage, Failure> {
-    let mut stage = Stage::open(options.clone(), print::page).await?;
-    links::print(&stage.cluster).await;
-    let evidence = stage.place_calls().await?;
-    stage.close_up().await?;
-    let trunkline = stage.cluster.trunkline();
-    stage.cluster.caught_up(&stage.operator).await?;
-    let history = History::read(&stage.cluster.dir).await?;
-    let plan = stage.plan.clone();
-    let findings = ask_all(&stage, Findings::new(&plan, &evidence, history, &options.prompt_dir)).await?;
-    print::calls(&trunkline, &findings).await?;
-    print::tables(&findings);
-    if options.shape.brokers == 0 {
-        for company in COMPANIES {
-            print!("\n{}", trunkline.demand(&["report", company.id]).await?);
-        }
-        for invoice in past::invoices(options).await? {
-            print!("\n{}printed to {}\n", invoice.text, invoice.pdf);
-        }
-    }
-    print::urls(&stage.cluster);
-    links::print(&stage.cluster).await;
-    Ok(stage)
-}
+use crate::stage::{Evidence, Options, Stage, say, start};
 
 /// Runs, compares every promise with the recount, and prints the verdict as one line of JSON. Gives whether all held.
 pub async fn smoke(options: Options) -> bool {
@@ -129,7 +81,8 @@ async fn judged(
     checks: &mut Vec<Check>,
     outcomes: &mut Vec<String>,
 ) -> Result<(), Failure> {
-    let mut stage = Stage::open(options.clone(), |_| {}).await?;
+    clear(&options.dir)?;
+    let mut stage = Stage::open(options.clone(), start(options).await?).await?;
     let mut evidence: Evidence = stage.place_calls().await?;
     stage.close_up().await?;
     stage.collect(&mut evidence).await?;

@@ -9,7 +9,7 @@ use serde_json::{Value, json};
 use tokio::task::JoinSet;
 use trunkline_rig::http::{Rest, list, text};
 use trunkline_rig::sipp::{self, Caller, Phone, Sipp};
-use trunkline_rig::{Cluster, Ear, Failure, Heard, Held, PATIENCE, Shape, clear, unix_ms, until};
+use trunkline_rig::{Cluster, Ear, Failure, Heard, Held, PATIENCE, Shape, unix_ms, until};
 
 use crate::facts::History;
 use crate::plan::{AGENTS, Intent, OPERATOR_KEY, Plan, PlannedCall, prompt_ms};
@@ -88,40 +88,38 @@ impl Shift {
     }
 }
 
+/// Starts an empty cluster in the options' directory and applies the document.
+///
+/// # Errors
+/// When either fails; the message says what, and where to look.
+pub async fn start(options: &Options) -> Result<Held, Failure> {
+    match options.shape.brokers {
+        0 => say("starting all services in one process"),
+        count => say(&format!("starting {count} of Apache Kafka's brokers, then a process a service")),
+    }
+    let cluster = Cluster::make(&options.dir.join("data"), &options.program, options.shape).await?.hold();
+    cluster.up().await?;
+    let document = options.document.display().to_string();
+    cluster.trunkline().demand(&["apply", "-f", &document, "--author", "demo"]).await?;
+    Ok(cluster)
+}
+
 impl Stage {
-    /// Starts the cluster, applies the document, lets the phones register, and gets the agents ready. `welcome` is told where
-    /// the gateway is as soon as that answers.
+    /// Lets the phones register at a cluster that [`start`] gave, and gets the agents ready.
     ///
     /// # Errors
     /// When any of it fails; the message says what, and where to look.
-    pub async fn open(options: Options, welcome: impl FnOnce(&Cluster)) -> Result<Self, Failure> {
+    pub async fn open(options: Options, cluster: Held) -> Result<Self, Failure> {
         let greeting_ms = |prompt: &str| prompt_ms(&options.prompt_dir, prompt);
         let plan = Plan::new(options.seed, options.call_count, greeting_ms);
-        clear(&options.dir)?;
-        match options.shape.brokers {
-            0 => say("starting all services in one process"),
-            count => say(&format!("starting {count} of Apache Kafka's brokers, then a process a service")),
-        }
-        let cluster = Cluster::make(&options.dir.join("data"), &options.program, options.shape).await?.hold();
         let operator = cluster.rest(OPERATOR_KEY);
-        tokio::try_join!(cluster.up(), async {
-            until("an answer of the gateway", async || operator.ask("GET", "/", None).await).await?;
-            welcome(&cluster);
-            Ok::<_, Failure>(())
-        })?;
-        say(&format!("cluster ready: http {}, sip {}", cluster.http(), cluster.sip().join(" and ")));
-        let document = options.document.display().to_string();
-        let applied = cluster.trunkline().demand(&["apply", "-f", &document, "--author", "demo"]).await?;
-        say(applied.lines().last().unwrap_or_default());
         let (phones, shifts) = (Vec::new(), Vec::new());
         let mut stage = Self { plan, cluster, operator, phones, shifts, options };
-        say(&format!("registering {} phones", AGENTS.len()));
         for agent in 0..AGENTS.len() {
             let (dir, csv) = (stage.options.dir.join("phones"), stage.plan.csv(agent));
             stage.phones.push(phone(&dir, agent, &csv, &stage.cluster.sip_for(agent)).await?);
         }
         stage.shifts = stage.sign_in().await?;
-        say("agents signed in and ready");
         Ok(stage)
     }
 
@@ -217,12 +215,11 @@ impl Stage {
         Ok(())
     }
 
-    /// Signs the agents in again and places one call after the other, for as long as it is let.
+    /// Places one call after the other until the future is dropped.
     ///
     /// # Errors
-    /// When the agents cannot be signed in, or sipp cannot be started.
+    /// When sipp cannot be started.
     pub async fn keep_calling(&self) -> Result<(), Failure> {
-        self.sign_in().await?;
         let (mut plan, mut callers) = (self.plan.clone(), JoinSet::new());
         for count in 1.. {
             // Another plan each time, so that callers do not repeat themselves.

@@ -6,13 +6,13 @@ use trunkline_rig::http::text;
 
 use crate::plan::OPERATOR_KEY;
 
-/// The people of `deploy/demo/operator.yaml`, one of each role.
+/// The people of `deploy/demo/operator.yaml`, one of each role. The client's manager comes first: her overview is the page to begin with.
 const PEOPLE: [(&str, &str); 5] = [
-    ("administrator", "ada"),
-    ("supervisor", "sven"),
-    ("agent", "anna"),
     ("manager", "ines@aurora.example"),
     ("reader", "rolf@aurora.example"),
+    ("supervisor", "sven"),
+    ("agent", "anna"),
+    ("administrator", "ada"),
 ];
 
 /// Prints them. They work in a browser on this machine.
@@ -20,7 +20,9 @@ pub async fn print(cluster: &Cluster) {
     let rest = cluster.rest(OPERATOR_KEY);
     for (role, login) in PEOPLE {
         match rest.post("/session/links", &json!({ "login": login })).await {
-            Ok(made) => println!("{role:<14} http://{}/#link={}", cluster.http(), text(&made, "link")),
+            Ok(made) => {
+                println!("{role:<14} http://{}/#link={}  ({login})", cluster.http(), text(&made, "link"))
+            }
             Err(error) => println!("{role:<14} no link: {error}"),
         }
     }
@@ -32,7 +34,7 @@ mod tests {
 
     #[test]
     fn each_person_is_in_the_document_with_its_role() {
-        let document = include_str!("../../deploy/demo/operator.yaml");
+        let document = include_str!("../../../deploy/demo/operator.yaml");
         for (role, login) in PEOPLE {
             let line = document.lines().find(|line| line.contains(&format!("login: {login},"))).unwrap();
             assert!(line.contains(&format!("role: {role},")), "{line}");

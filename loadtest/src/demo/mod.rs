@@ -1,0 +1,148 @@
+//! The demo: one cluster with weeks of history, issued invoices, disputes, and calls that keep coming.
+
+mod history;
+mod links;
+
+use serde_json::{Value, json};
+use trunkline_rig::http::{Rest, int, list, text};
+use trunkline_rig::{Cluster, Failure, clear, interrupted, unix_ms, until};
+
+use self::history::{CLIENTS, Weeks};
+use crate::past;
+use crate::plan::{AGENTS, OPERATOR_KEY};
+use crate::print::money;
+use crate::stage::{Options, Stage, say, start};
+
+/// The company that the first link shows.
+const AURORA: &str = CLIENTS[0].company;
+
+/// Prints the links and a summary, and stays up until Ctrl-C. Without `keep_calling` it places the options' calls first, and no more.
+///
+/// # Errors
+/// When the cluster or a call cannot be started, or a process ends.
+pub async fn run(options: Options, keep_calling: bool) -> Result<(), Failure> {
+    let stage = tokio::select! {
+        biased;
+        () = interrupted() => return Err(Failure::new("interrupted")),
+        stage = Box::pin(prepare(options, keep_calling)) => stage?,
+    };
+    say(if keep_calling { "calls keep coming; Ctrl-C ends it" } else { "still up; Ctrl-C ends it" });
+    let calls =
+        async { if keep_calling { stage.keep_calling().await } else { std::future::pending().await } };
+    tokio::select! {
+        biased;
+        () = interrupted() => {}
+        failure = stage.cluster.ended() => return Err(failure),
+        called = calls => called?,
+    }
+    say("stopping");
+    stage.cluster.down().await
+}
+
+async fn prepare(mut options: Options, keep_calling: bool) -> Result<Stage, Failure> {
+    let document = history::with_agents(&std::fs::read_to_string(&options.document)?);
+    clear(&options.dir)?;
+    std::fs::create_dir_all(&options.dir)?;
+    options.document = options.dir.join("operator.yaml");
+    std::fs::write(&options.document, document)?;
+    let cluster = start(&options).await?;
+    let mut summary = match options.shape.brokers {
+        0 => add_history(&cluster, &options).await?,
+        _ => vec![("history", "none: calls are imported into an embedded log only".to_owned())],
+    };
+    let document = options.document.display().to_string();
+    let mut stage = Stage::open(options, cluster).await?;
+    if keep_calling {
+        summary.push(("now", format!("{} agents take sipp's calls for three clients", AGENTS.len())));
+    } else {
+        stage.place_calls().await?;
+        stage.close_up().await?;
+    }
+    let cluster = &stage.cluster;
+    summary.extend([
+        ("passwords", "demo-password, for each of the people above".to_owned()),
+        ("REST", format!("http://{}/v1/companies, with the bearer key {OPERATOR_KEY}", cluster.http())),
+        ("SIP", format!("{} (UDP and TCP); Aurora has +493023125100", cluster.sip().join(", "))),
+        ("document", document),
+        ("data", format!("{}, for the commands' --data", cluster.dir.display())),
+    ]);
+    println!();
+    links::print(cluster).await;
+    println!();
+    for (what, line) in summary {
+        println!("{what:<14} {line}");
+    }
+    Ok(stage)
+}
+
+/// Imports the history, issues last month's invoices and opens disputes. Gives the lines of the summary.
+async fn add_history(cluster: &Cluster, options: &Options) -> Result<Vec<(&'static str, String)>, Failure> {
+    let (weeks, trunkline) = (Weeks::until(unix_ms())?, cluster.trunkline());
+    say(&format!("importing sample calls since {}", weeks.first));
+    // An import needs the data directory to itself.
+    cluster.down().await?;
+    let mut call_count = 0;
+    for client in &CLIENTS {
+        let (csv, count) = weeks.csv(client, options.seed)?;
+        let path = options.dir.join(format!("{}.csv", client.company));
+        std::fs::write(&path, csv)?;
+        trunkline.demand(&["import", &path.display().to_string(), "--company", client.company]).await?;
+        call_count += count;
+    }
+    say(&format!("reporting and billing read {call_count} calls"));
+    cluster.up().await?;
+    let (month, operator) = (weeks.last_month(), cluster.rest(OPERATOR_KEY));
+    say(&format!("issuing the invoices of {month}"));
+    past::pass_on_carrier_bill(&trunkline, &month).await?;
+    let mut invoices = Vec::new();
+    for client in &CLIENTS {
+        past::issue(&trunkline, client.company, &month).await?;
+        invoices.push(newest_invoice(&operator, client.company).await?);
+    }
+    let named = |it: &Value| {
+        format!("{} {}", text(it, "number"), money(int(it, "total_micros"), text(it, "currency")))
+    };
+    let issued: Vec<String> = invoices.iter().map(named).collect();
+    dispute(cluster, &invoices[0]).await?;
+    Ok(vec![
+        ("history", format!("{call_count} sample calls since {}", weeks.first)),
+        ("bad day", format!("{}: Aurora's agents started late", weeks.bad_day)),
+        ("invoices", format!("{month}: {}", issued.join(", "))),
+        ("disputes", "Aurora has two: one was credited, one waits for an answer".to_owned()),
+    ])
+}
+
+async fn newest_invoice(operator: &Rest, company: &str) -> Result<Value, Failure> {
+    until("the issued invoice", async || {
+        let all = operator.get(&format!("/v1/companies/{company}/invoices")).await?;
+        let newest = list(&all, "invoices").first().ok_or_else(|| Failure::new("it is not listed"))?;
+        Ok::<_, Failure>(newest.clone())
+    })
+    .await
+}
+
+/// Aurora disputes two calls of its invoice, and the operator credits the first.
+async fn dispute(cluster: &Cluster, invoice: &Value) -> Result<(), Failure> {
+    let (operator, aurora) = (cluster.rest(OPERATOR_KEY), cluster.rest("demo-aurora-key"));
+    let base = format!("/v1/companies/{AURORA}");
+    let items = aurora.get(&format!("{base}/items?month={}&pageSize=200", text(invoice, "month"))).await?;
+    let mut items: Vec<&Value> = list(&items, "items").iter().collect();
+    items.sort_by_key(|item| std::cmp::Reverse(int(item, "billed_ms")));
+    let claims = [
+        ("This was our own test call.", Some("Agreed, we do not charge test calls.")),
+        ("The caller says that she was on hold for most of this call.", None),
+    ];
+    for (item, (claim, answer)) in items.into_iter().zip(claims) {
+        let body = json!({
+            "invoiceId": text(invoice, "invoice_id"), "lineId": text(item, "line_id"),
+            "contactId": text(item, "contact_id"), "claim": claim,
+        });
+        let opened = &aurora.post(&format!("{base}/disputes"), &body).await?["dispute"];
+        if let Some(answer) = answer {
+            let path = format!("/v1/billing/{AURORA}/disputes/{}:answer", text(opened, "dispute_id"));
+            let credited = int(opened, "claimed_micros").to_string();
+            operator.post(&path, &json!({"creditedMicros": credited, "answer": answer})).await?;
+        }
+    }
+    Ok(())
+}
