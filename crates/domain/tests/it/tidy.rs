@@ -233,15 +233,19 @@ fn the_two_lists_of_countries_are_the_same() {
     assert!(list(ours) == list(theirs), "{ours} and {theirs} list other countries: change both");
 }
 
+/// `./dev test` reads the reason: it runs the test where it can meet the need, and counts it as skipped elsewhere.
 #[test]
-fn no_test_is_switched_off() {
+fn an_ignored_test_says_what_it_needs() {
     let mark = concat!("#[", "ignore");
-    let off = named(&["rs"]).into_iter().flat_map(|(name, text)| {
-        let lines: Vec<usize> =
-            code(&text).filter(|(_, line)| line.contains(mark)).map(|(at, _)| at).collect();
-        lines.into_iter().map(move |at| format!("{name}:{at}: a test runs or goes"))
+    let reasons = [" = \"needs ", " = \"runs as the child of another test\"]"];
+    let off = |line: &str| {
+        line.split_once(mark).is_some_and(|(_, rest)| !reasons.iter().any(|it| rest.starts_with(it)))
+    };
+    let found = named(&["rs"]).into_iter().flat_map(|(name, text)| {
+        let lines: Vec<usize> = code(&text).filter(|(_, line)| off(line)).map(|(at, _)| at).collect();
+        lines.into_iter().map(move |at| format!("{name}:{at}: a test runs, says what it needs, or goes"))
     });
-    none(off.collect());
+    none(found.collect());
 }
 
 #[test]

@@ -36,9 +36,10 @@ fn object(port: u16, path: &str) -> Vec<u8> {
 }
 
 #[tokio::test]
+#[ignore = "needs TRUNKLINE_PEERS"]
 async fn a_storage_service_gets_small_and_large_files_under_their_names() {
     let dir = tempfile::tempdir().unwrap();
-    let Some(peer) = Peer::start("storage", dir.path()) else { return };
+    let peer = Peer::start("storage", dir.path());
     let path = dir.path().join("exp_1");
     let parcel = |day: &str| {
         let key = Key::new(["contacts", "company=cmp_a", day, "contacts.parquet"]).unwrap();

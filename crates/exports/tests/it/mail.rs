@@ -35,9 +35,10 @@ async fn send(server: &MailServer, to: &str, parcel: &Parcel) -> Result<(), Deli
 }
 
 #[tokio::test]
+#[ignore = "needs TRUNKLINE_PEERS"]
 async fn a_mail_server_gets_the_file_over_tls_and_a_stranger_none() {
     let dir = tempfile::tempdir().unwrap();
-    let Some(peer) = Peer::start("mail", dir.path()) else { return };
+    let peer = Peer::start("mail", dir.path());
     let parcel = parcel(dir.path(), "name,n\r\nMüller,1\r\n".as_bytes());
     let known = MailServer {
         credentials: Some(("reports".to_owned(), "hush".to_owned())),

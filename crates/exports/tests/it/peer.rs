@@ -12,15 +12,10 @@ pub struct Peer {
 }
 
 impl Peer {
-    /// Starts `tests/peers/NAME.py`; it keeps its files in `dir`. `None`, said loudly, where no peers are installed; the
-    /// continuous build must have them.
-    pub fn start(name: &str, dir: &Path) -> Option<Self> {
-        let Some(python) = std::env::var_os("TRUNKLINE_PEERS").filter(|it| !it.is_empty()) else {
-            let missing = "TRUNKLINE_PEERS is not set: run ./dev test, or crates/exports/tests/peers/ready";
-            assert!(std::env::var("CI").as_deref() != Ok("true"), "{missing}");
-            eprintln!("\n*** NOT TESTED against a real {name} server: {missing}\n");
-            return None;
-        };
+    /// Starts `tests/peers/NAME.py`; it keeps its files in `dir`.
+    pub fn start(name: &str, dir: &Path) -> Self {
+        let python = std::env::var_os("TRUNKLINE_PEERS")
+            .expect("crates/exports/tests/peers/ready prints TRUNKLINE_PEERS");
         let peers = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../crates/exports/tests/peers");
         let script = peers.join(format!("{name}.py"));
         // Servers complain of each client that leaves them; that helps only when they do not start.
@@ -38,7 +33,7 @@ impl Peer {
         let port = line.trim().parse().unwrap_or_else(|_| {
             panic!("{name} did not start: {line:?}\n{}", fs::read_to_string(&log).unwrap())
         });
-        Some(Self { process, port })
+        Self { process, port }
     }
 }
 

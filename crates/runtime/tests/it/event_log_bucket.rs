@@ -27,9 +27,10 @@ fn bucket(name: &str, port: u16) -> Bucket {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "needs TRUNKLINE_PEERS"]
 async fn a_bucket_takes_a_name_once_and_gives_back_what_the_log_deleted() {
     let dir = TempDir::new().unwrap();
-    let Some(peer) = Peer::start("storage", dir.path()) else { return };
+    let peer = Peer::start("storage", dir.path());
     let lake = bucket("lake", peer.port);
     assert_eq!(lake.list("a/b").await, Ok(vec![]));
     assert_eq!(lake.put_new("a/b/c", Bytes::from_static(b"first")).await, Ok(true));

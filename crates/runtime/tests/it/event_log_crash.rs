@@ -17,8 +17,9 @@ const CHILD: &str = "TRUNKLINE_TEST_LOG_CHILD";
 
 /// Not a case of its own: what the killed process does. It appends for ever, 16 in flight, and says what is acknowledged.
 #[tokio::test]
+#[ignore = "runs as the child of another test"]
 async fn the_child_appends_until_it_is_killed() {
-    let Some(dir) = std::env::var_os(CHILD) else { return };
+    let dir = std::env::var_os(CHILD).expect("the parent test names a folder");
     let (log, _) = open(dir.as_ref(), 16 * 1024);
     let mut next = log.end(LOG, CELL).await.unwrap().map_or(0, |end| end.0 + 1);
     let mut out = std::io::stdout();
@@ -39,7 +40,12 @@ async fn everything_acknowledged_survives_a_process_killed_while_it_appends() {
     let mut known = 0;
     for round in 1..=12 {
         let mut child = Command::new(std::env::current_exe().unwrap())
-            .args(["--exact", "event_log_crash::the_child_appends_until_it_is_killed", "--nocapture"])
+            .args([
+                "--exact",
+                "event_log_crash::the_child_appends_until_it_is_killed",
+                "--ignored",
+                "--nocapture",
+            ])
             .env(CHILD, dir.path())
             .stdout(Stdio::piped())
             .spawn()

@@ -74,8 +74,9 @@ async fn fill(writer: &mut FactWriter<Note>, from: u64) -> Vec<String> {
 
 /// Not a case of its own: what is done on the small disk.
 #[tokio::test]
+#[ignore = "runs as the child of another test"]
 async fn the_child_fills_the_disk() {
-    let Some(dir) = std::env::var_os(CHILD) else { return };
+    let dir = std::env::var_os(CHILD).expect("the parent test names a folder");
     let dir = Path::new(&dir);
     let segment_bytes = std::env::var(SEGMENT).unwrap().parse().unwrap();
     let ballast = dir.join("ballast");
@@ -122,6 +123,7 @@ fn child(program: &str, first: &[&str], script: &str, dir: &Path, segment_bytes:
 }
 
 #[test]
+#[ignore = "needs a mount namespace"]
 fn a_full_disk_fails_what_was_under_way_harms_nothing_acknowledged_and_ends_when_there_is_room() {
     const MOUNT: &str = "mount -t tmpfs -o size=1m tmpfs \"$TRUNKLINE_TEST_FULL_DISK\"";
     let unshare = [&["-m"][..], &["-r", "-m"]].into_iter().find(|flags| {
@@ -133,12 +135,9 @@ fn a_full_disk_fails_what_was_under_way_harms_nothing_acknowledged_and_ends_when
             .output()
             .is_ok_and(|output| output.status.success())
     });
-    let Some(flags) = unshare else {
-        eprintln!("NO FILE SYSTEM CAN BE MOUNTED HERE: a limit on the size of a file plays the full disk");
-        return limited_file_size();
-    };
+    let flags = unshare.expect("a file system can be mounted");
     let script = format!(
-        "{MOUNT} && exec \"$TRUNKLINE_TEST_EXE\" --exact event_log_full_disk::the_child_fills_the_disk --nocapture"
+        "{MOUNT} && exec \"$TRUNKLINE_TEST_EXE\" --exact event_log_full_disk::the_child_fills_the_disk --ignored --nocapture"
     );
     // One segment for everything, and segments so small that the disk is full at the birth of one.
     for segment_bytes in [64 << 20, 30_000, 5_000] {
@@ -177,10 +176,11 @@ async fn what_is_queued_behind_a_failed_write_fails_with_it_and_the_lanes_begin_
     assert_eq!(log.append(LOG, CELL, record_of("a", 2, 1, "goes on")).unwrap().await.map(|at| at.0), Ok(4));
 }
 
-/// Where nothing may be mounted: a limit on the size of a file instead. Weaker: no room can be made again.
-fn limited_file_size() {
+/// Weaker than a small disk, because no room can be made again, but it needs no mount.
+#[test]
+fn a_limit_on_the_size_of_a_file_is_a_full_disk_too() {
     let script = "trap '' XFSZ; ulimit -f 600; \
-                  exec \"$TRUNKLINE_TEST_EXE\" --exact event_log_full_disk::the_child_meets_the_limit --nocapture";
+                  exec \"$TRUNKLINE_TEST_EXE\" --exact event_log_full_disk::the_child_meets_the_limit --ignored --nocapture";
     let dir = TempDir::new().unwrap();
     let output = child("env", &[], script, dir.path(), 64 << 20);
     let said = String::from_utf8_lossy(&output.stdout);
@@ -189,8 +189,9 @@ fn limited_file_size() {
 
 /// Not a case of its own: what is done under a limit on the size of a file.
 #[tokio::test]
+#[ignore = "runs as the child of another test"]
 async fn the_child_meets_the_limit() {
-    let Some(dir) = std::env::var_os(CHILD) else { return };
+    let dir = std::env::var_os(CHILD).expect("the parent test names a folder");
     let data = Path::new(&dir).join("log");
     let log: SharedLog = Arc::new(open(&data, 64 << 20).0);
     let (mut writer, _) = FactWriter::<Note>::open(&log, CELL, "a", Epoch(1)).await.unwrap();
@@ -202,9 +203,4 @@ async fn the_child_meets_the_limit() {
     assert_eq!((report.torn().count(), report.quarantined().count()), (0, 0), "{report:?}");
     assert_eq!(notes(&(Arc::new(log) as SharedLog)).await, expected);
     println!("{DONE}");
-}
-
-#[test]
-fn a_limit_on_the_size_of_a_file_is_a_full_disk_too() {
-    limited_file_size();
 }

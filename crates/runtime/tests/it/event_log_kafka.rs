@@ -40,15 +40,11 @@ impl Kafka {
 
 #[async_trait]
 impl LogUnderTest for Kafka {
-    fn absent() -> Option<String> {
-        broker().err()
-    }
-
     async fn fresh(limits: Limits) -> Self {
         let options = KafkaOptions {
             record_bytes_max: limits.record_bytes_max,
             pending_count_max: limits.pending_count_max,
-            ..options(&broker().unwrap(), limits.cells)
+            ..options(&broker(), limits.cells)
         };
         Self { log: Arc::new(open(&options, &ALONE).await), options, remove: true }
     }
@@ -86,7 +82,7 @@ impl Drop for Kafka {
     }
 }
 
-event_log_contract!(Kafka);
+event_log_contract!(Kafka, ignore = "needs TRUNKLINE_KAFKA");
 
 const ONE_SECOND: Duration = Duration::from_secs(1);
 
@@ -136,8 +132,9 @@ async fn refused_for(options: &KafkaOptions, reason: &str) {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "needs TRUNKLINE_KAFKA"]
 async fn a_log_without_topics_is_refused_and_makes_none() {
-    let options = options(&broker_or_return!(), 1);
+    let options = options(&broker(), 1);
     for _ in 0..2 {
         let words = wrong(&options).await;
         for log in LogName::ALL {
@@ -147,8 +144,9 @@ async fn a_log_without_topics_is_refused_and_makes_none() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "needs TRUNKLINE_KAFKA"]
 async fn a_missing_topic_is_named_and_made_again() {
-    let options = options(&broker_or_return!(), 1);
+    let options = options(&broker(), 1);
     drop(open(&options, &ALONE).await);
     let topic = options.topic(LogName::Routing);
     remove(&options, &topic).await;
@@ -160,8 +158,9 @@ async fn a_missing_topic_is_named_and_made_again() {
 
 /// As after an upgrade: the topic of the newest log is not there yet.
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "needs TRUNKLINE_KAFKA"]
 async fn a_log_that_an_older_cluster_lacks_is_empty_until_its_topic_is_made_like_the_others() {
-    let options = options(&broker_or_return!(), 1);
+    let options = options(&broker(), 1);
     drop(open(&options, &ALONE).await);
     let (late, billing) = (LogName::Reports, options.topic(LogName::Billing));
     alter_topic(&options, &billing, "retention.ms", "86400000000").await;
@@ -217,8 +216,9 @@ async fn remove(options: &KafkaOptions, topic: &str) {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "needs TRUNKLINE_KAFKA"]
 async fn a_topic_with_too_few_or_too_many_partitions_is_refused() {
-    let options = options(&broker_or_return!(), 2);
+    let options = options(&broker(), 2);
     drop(open(&options, &ALONE).await);
     let four = KafkaOptions { cells: 4, ..options.clone() };
     let words = wrong(&four).await;
@@ -232,8 +232,9 @@ async fn a_topic_with_too_few_or_too_many_partitions_is_refused() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "needs TRUNKLINE_KAFKA"]
 async fn a_topic_that_would_lose_or_refuse_records_is_refused() {
-    let options = options(&broker_or_return!(), 1);
+    let options = options(&broker(), 1);
     drop(open(&options, &ALONE).await);
     for (name, value, expected) in [
         ("cleanup.policy", "compact", "contacts has cleanup.policy compact"),
@@ -247,8 +248,9 @@ async fn a_topic_that_would_lose_or_refuse_records_is_refused() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "needs TRUNKLINE_KAFKA"]
 async fn a_topic_that_promises_less_than_expected_is_used_and_named() {
-    let options = options(&broker_or_return!(), 1);
+    let options = options(&broker(), 1);
     drop(open(&options, &ALONE).await);
     alter(&options, "retention.ms", "1000000").await;
     // The broker answers before it shows the change.
@@ -274,8 +276,9 @@ async fn a_topic_that_promises_less_than_expected_is_used_and_named() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "needs TRUNKLINE_KAFKA"]
 async fn topics_of_another_cluster_are_refused_by_their_first_record() {
-    let options = options(&broker_or_return!(), 1);
+    let options = options(&broker(), 1);
     drop(open(&options, &ALONE).await);
     let other = KafkaOptions { cluster: "other".to_owned(), ..options.clone() };
     let expected = KafkaOpenError::OtherCluster {
@@ -290,8 +293,9 @@ async fn topics_of_another_cluster_are_refused_by_their_first_record() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "needs TRUNKLINE_KAFKA"]
 async fn of_two_clusters_that_claim_the_same_topics_at_once_one_wins() {
-    let options = options(&broker_or_return!(), 1);
+    let options = options(&broker(), 1);
     let claims = (0..4).map(|nth| {
         let options = KafkaOptions { cluster: format!("cluster-{nth}"), ..options.clone() };
         tokio::spawn(async move { create(&options, &ALONE).await })
@@ -310,8 +314,8 @@ async fn of_two_clusters_that_claim_the_same_topics_at_once_one_wins() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "needs TRUNKLINE_KAFKA"]
 async fn a_broker_that_is_not_there_is_named() {
-    broker_or_return!();
     // Nobody listens behind a socket that was bound and let go.
     let free = std::net::TcpListener::bind("127.0.0.1:0").unwrap().local_addr().unwrap();
     let options = KafkaOptions { answer_deadline: ONE_SECOND, ..options(&free.to_string(), 1) };
@@ -324,8 +328,9 @@ async fn a_broker_that_is_not_there_is_named() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "needs TRUNKLINE_KAFKA"]
 async fn retention_that_ate_what_a_reader_needs_stops_it() {
-    let options = options(&broker_or_return!(), 1);
+    let options = options(&broker(), 1);
     let kafka = Arc::new(open(&options, &ALONE).await);
     let log: SharedLog = kafka.clone();
     // More than a reader holds in hand.
@@ -359,8 +364,9 @@ async fn retention_that_ate_what_a_reader_needs_stops_it() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "needs TRUNKLINE_KAFKA"]
 async fn a_record_that_is_not_ours_stops_the_reader_and_is_not_skipped() {
-    let options = options(&broker_or_return!(), 1);
+    let options = options(&broker(), 1);
     let log: SharedLog = Arc::new(open(&options, &ALONE).await);
     append(&log, record(0, "0")).await;
     let foreign: FutureProducer =
@@ -381,8 +387,9 @@ async fn a_record_that_is_not_ours_stops_the_reader_and_is_not_skipped() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "needs TRUNKLINE_KAFKA"]
 async fn a_record_too_large_for_the_broker_fails_what_is_behind_it_and_leaves_no_gap() {
-    let options = options(&broker_or_return!(), 1);
+    let options = options(&broker(), 1);
     let kafka = Arc::new(open(&options, &ALONE).await);
     let log: SharedLog = kafka.clone();
     // Somebody makes the topic narrower while it is in use. The broker says so before it does so: it is asked until it
@@ -423,8 +430,9 @@ async fn a_record_too_large_for_the_broker_fails_what_is_behind_it_and_leaves_no
 
 /// Operators set the compression of a topic, or have old records compressed again.
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "needs TRUNKLINE_KAFKA"]
 async fn records_can_be_read_however_the_brokers_compress_them() {
-    let options = options(&broker_or_return!(), 1);
+    let options = options(&broker(), 1);
     let log: SharedLog = Arc::new(open(&options, &ALONE).await);
     let topic = options.topic(LOG);
     for (number, compression) in (0..).zip(["gzip", "snappy", "lz4", "zstd"]) {

@@ -96,8 +96,8 @@ async fn survives(log: &SharedLog, fault: impl AsyncFnOnce(&Load)) {
 
 /// One after another on one cluster: to start a broker takes longer than most of these.
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "needs Apache Kafka"]
 async fn what_a_broker_does_to_a_log_on_it_alone() {
-    broker_or_return!();
     let brokers = Brokers::up(1);
     a_broker_killed_and_started_again_under_load_loses_and_doubles_nothing(&brokers).await;
     appends_that_no_broker_took_in_time_fail_together_and_leave_no_gap(&brokers).await;
@@ -106,8 +106,8 @@ async fn what_a_broker_does_to_a_log_on_it_alone() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "needs Apache Kafka"]
 async fn what_one_of_three_brokers_does_to_a_log_on_them() {
-    broker_or_return!();
     let brokers = Brokers::up(3);
     a_leader_of_three_killed_under_load_loses_and_doubles_nothing(&brokers).await;
     a_leader_that_falls_silent_costs_seconds_and_not_a_minute(&brokers).await;

@@ -18,8 +18,8 @@ const PREFIX: &str = "secure.";
 
 /// All on one broker: to start one takes longer than any of these.
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "needs Apache Kafka"]
 async fn a_log_on_brokers_that_know_their_clients() {
-    broker_or_return!();
     let brokers = Brokers::secure();
     let admin = as_admin(&brokers);
     assert_eq!(create(&admin, &ALONE).await.unwrap(), []);

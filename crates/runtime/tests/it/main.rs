@@ -2,7 +2,6 @@
 #![allow(clippy::unwrap_used, reason = "a test that cannot go on fails")]
 
 mod event_log_support;
-#[macro_use]
 mod kafka_support;
 #[path = "../../../exports/tests/it/peer.rs"]
 mod peer;

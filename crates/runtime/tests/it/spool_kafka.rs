@@ -58,8 +58,8 @@ impl Notes {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "needs Apache Kafka"]
 async fn facts_go_on_while_a_broker_stands_still_or_is_killed_and_are_all_there_when_it_is_back() {
-    broker_or_return!();
     let (brokers, dir) = (Brokers::up(1), TempDir::new().unwrap());
     let options = KafkaOptions {
         append_deadline: Duration::from_secs(1),

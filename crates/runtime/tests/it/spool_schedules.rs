@@ -227,8 +227,9 @@ const CHILD: &str = "TRUNKLINE_TEST_SPOOL_CHILD";
 /// Not a case of its own: what the killed process does. It appends for ever into a log that takes nothing, and says what
 /// is acknowledged.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "runs as the child of another test"]
 async fn the_child_spools_until_it_is_killed() {
-    let Some(dir) = std::env::var_os(CHILD) else { return };
+    let dir = std::env::var_os(CHILD).expect("the parent test names a folder");
     let dir = std::path::PathBuf::from(dir);
     let log = Fickle::over(&truth(&dir));
     let options = SpoolOptions { after: AFTER, reel_bytes: 20_000, ..SpoolOptions::new(dir.join("spool")) };
@@ -249,7 +250,12 @@ async fn everything_spooled_by_killed_processes_comes_to_be_in_the_log() {
     let mut acknowledged = Vec::new();
     for epoch in 1..=4_u64 {
         let mut child = Command::new(std::env::current_exe().unwrap())
-            .args(["--exact", "spool_schedules::the_child_spools_until_it_is_killed", "--nocapture"])
+            .args([
+                "--exact",
+                "spool_schedules::the_child_spools_until_it_is_killed",
+                "--ignored",
+                "--nocapture",
+            ])
             .env(CHILD, dir.path())
             .env("TRUNKLINE_TEST_SPOOL_EPOCH", epoch.to_string())
             .stdout(Stdio::piped())

@@ -58,8 +58,9 @@ async fn reason_kept(group: &Group) -> String {
 
 /// Not a case of its own: what is done where one disk is small.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "runs as the child of another test"]
 async fn the_child_fills_the_disk_of_one() {
-    let Some(dir) = std::env::var_os(CHILD) else { return };
+    let dir = std::env::var_os(CHILD).expect("the parent test names a folder");
     let (place, left) = (number(PLACE), number(LEFT));
     let mut group = Group::start(Path::new(&dir), 1_000).await;
     // Who is first in the list forms the cluster and leads it.
@@ -96,8 +97,9 @@ async fn the_child_fills_the_disk_of_one() {
 
 /// Not a case of its own: a write-ahead log where the disk is small.
 #[test]
+#[ignore = "runs as the child of another test"]
 fn the_child_fills_the_disk_of_a_log() {
-    let Some(dir) = std::env::var_os(CHILD) else { return };
+    let dir = std::env::var_os(CHILD).expect("the parent test names a folder");
     let disk = Path::new(&dir).join("replica-0");
     let (log, ballast) = (disk.join("wal"), disk.join("ballast"));
     let wal = Wal::open(&log, 16 << 10).unwrap();
@@ -150,31 +152,29 @@ fn child(flags: &[&str], script: &str, dir: &Path, place: usize, left: usize) ->
         .unwrap_or_else(|error| panic!("could not run unshare: {error}"))
 }
 
-/// The flags with which a file system can be mounted here, if it can.
-fn unshare() -> Option<&'static [&'static str]> {
+/// The flags with which a file system can be mounted here.
+fn unshare() -> &'static [&'static str] {
     let found = [&["-m"][..], &["-r", "-m"]].into_iter().find(|flags| {
         let dir = TempDir::new().unwrap();
         child(flags, MOUNT, dir.path(), 0, 0).status.success()
     });
-    if found.is_none() {
-        eprintln!("NO FILE SYSTEM CAN BE MOUNTED HERE: a full disk under a voter is not tried");
-    }
-    found
+    found.expect("a file system can be mounted")
 }
 
 /// Runs one of the children on a small disk.
 #[track_caller]
 fn harmless(flags: &[&str], test: &str, place: usize, left: usize) {
     let dir = TempDir::new().unwrap();
-    let script = format!("{MOUNT} && exec \"$TRUNKLINE_TEST_EXE\" --exact {test} --nocapture");
+    let script = format!("{MOUNT} && exec \"$TRUNKLINE_TEST_EXE\" --exact {test} --ignored --nocapture");
     let output = child(flags, &script, dir.path(), place, left);
     let said = String::from_utf8_lossy(&output.stdout);
     assert!(output.status.success() && said.contains(DONE), "voter {place}, {left} left: {output:?}");
 }
 
 #[test]
+#[ignore = "needs a mount namespace"]
 fn a_voter_whose_disk_is_full_says_so_and_ends_and_catches_up_when_there_is_room() {
-    let Some(flags) = unshare() else { return };
+    let flags = unshare();
     // The leader and a follower; the write-ahead log is full first, or the state database.
     for (place, left) in [(0, 0), (0, 60_000), (1, 0), (1, 200_000)] {
         harmless(flags, "disk::the_child_fills_the_disk_of_one", place, left);
@@ -183,8 +183,9 @@ fn a_voter_whose_disk_is_full_says_so_and_ends_and_catches_up_when_there_is_room
 
 /// The group forgives one voter that lies, so the log is tried by itself too.
 #[test]
+#[ignore = "needs a mount namespace"]
 fn what_a_full_disk_did_not_take_is_not_acknowledged_by_the_log() {
-    let Some(flags) = unshare() else { return };
+    let flags = unshare();
     for left in [0, 10_000, 50_000] {
         harmless(flags, "disk::the_child_fills_the_disk_of_a_log", 0, left);
     }

@@ -12,22 +12,13 @@ use trunkline_domain::facts::*;
 use trunkline_domain::vocabulary::*;
 use trunkline_media::sip::message::Method;
 
-/// A file of the shared test data. When it does not exist, this prints so and returns `None`. With CI=true the test
-/// fails.
-fn data(name: &str) -> Option<PathBuf> {
+/// A folder of the outside data.
+fn data(name: &str) -> PathBuf {
     let root = std::env::var("TRUNKLINE_DATA")
         .unwrap_or_else(|_| concat!(env!("CARGO_MANIFEST_DIR"), "/../../../shared/data").to_owned());
     let path = Path::new(&root).join(name);
-    if path.is_dir() {
-        return Some(path);
-    }
-    absent(&format!("test data {} is not there: set TRUNKLINE_DATA", path.display()));
-    None
-}
-
-fn absent(what: &str) {
-    assert!(std::env::var("CI").as_deref() != Ok("true"), "{what}");
-    eprintln!("\n!!! NOT TESTED: {what}\n");
+    assert!(path.is_dir(), "{} is not there: set TRUNKLINE_DATA", path.display());
+    path
 }
 
 fn files(dir: &Path, into: &mut Vec<PathBuf>) {
@@ -61,8 +52,9 @@ async fn alive(ua: &mut Ua, what: &str) {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "needs the outside data"]
 async fn whatever_comes_the_node_lives_and_takes_the_next_call() {
-    let Some(data) = data("sip-messages") else { return };
+    let data = data("sip-messages");
     let world = World::new().await;
     let node = world.start(world.config()).await;
     let mut ua = Ua::new(node.sip).await;
@@ -105,8 +97,9 @@ async fn whatever_comes_the_node_lives_and_takes_the_next_call() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "needs the outside data"]
 async fn the_valid_messages_of_rfc_4475_are_answered_and_the_invalid_ones_refused() {
-    let Some(data) = data("sip-messages/rfc4475") else { return };
+    let data = data("sip-messages/rfc4475");
     let world = World::new().await;
     let node = world.start(world.config()).await;
     // The first status that comes back over a TCP connection of its own, or nothing.
@@ -250,10 +243,8 @@ async fn succeeds(mut command: Command) {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "needs sipp"]
 async fn sipp_registers_as_a_phone_and_answers_a_sipp_caller() {
-    if !sipp_is_there().await {
-        return;
-    }
     let world = World::new().await;
     let mut node = world.start(world.config()).await;
     std::fs::write(world.dir.path().join("register.xml"), REGISTER).unwrap();
@@ -307,20 +298,9 @@ fn free_port() -> String {
     socket.local_addr().unwrap().port().to_string()
 }
 
-async fn sipp_is_there() -> bool {
-    let there =
-        Command::new("sipp").arg("-v").stdout(Stdio::null()).stderr(Stdio::null()).status().await.is_ok();
-    if !there {
-        absent("sipp is not installed (package sip-tester)");
-    }
-    there
-}
-
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "needs sipp"]
 async fn sipp_calls_over_udp_and_tcp_reach_the_queue() {
-    if !sipp_is_there().await {
-        return;
-    }
     let world = World::new().await;
     let node = world.start(world.config()).await;
     for (transport, ended) in [("u1", 10), ("t1", 20)] {

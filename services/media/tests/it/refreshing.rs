@@ -12,19 +12,9 @@ use trunkline_media::sip::message::{Message, Method};
 
 const HALF: Duration = Duration::from_secs(40);
 
-fn short() -> bool {
-    let short = std::env::var_os("TRUNKLINE_LONG").is_none();
-    if short {
-        eprintln!("skipped: takes 45 s; TRUNKLINE_LONG=1 runs it");
-    }
-    short
-}
-
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "needs --long: it takes 45 s"]
 async fn a_session_is_refreshed_by_invite_with_a_carrier_that_has_no_update() {
-    if short() {
-        return;
-    }
     let world = World::new().await;
     let node = world.start(world.config()).await;
     let mut caller = Ua::new(node.sip).await;
@@ -84,10 +74,8 @@ async fn a_phone_may_want_a_session_timer_and_may_name_it_again() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "needs --long: it takes 45 s"]
 async fn the_session_of_a_phone_is_refreshed_and_one_that_has_forgotten_the_call_ends_it() {
-    if short() {
-        return;
-    }
     let world = World::new().await;
     let mut node = world.start(world.config()).await;
     let (phone, _) = timed_phone(&world, &mut node).await;

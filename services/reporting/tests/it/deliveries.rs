@@ -87,10 +87,11 @@ fn object(port: u16, path: &str) -> String {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "needs TRUNKLINE_PEERS"]
 async fn a_schedule_mails_its_file_and_puts_it_into_a_bucket_and_tells_what_failed() {
     let dir = tempfile::tempdir().unwrap();
-    let Some(storage) = Peer::start("storage", dir.path()) else { return };
-    let Some(mail) = Peer::start("mail", dir.path()) else { return };
+    let storage = Peer::start("storage", dir.path());
+    let mail = Peer::start("mail", dir.path());
     let log = open_log(dir.path());
     let mut scribes = Scribes::open(&log).await;
     scribes.call(1, 10_000).await;

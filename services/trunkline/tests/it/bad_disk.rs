@@ -211,6 +211,7 @@ fn append(data: &Path, log_name: LogName, change: impl FnOnce(&mut wire::Outcome
 }
 
 #[test]
+#[ignore = "needs a mount namespace"]
 fn a_full_disk_under_the_log_is_spooled_for_then_refuses_new_calls_forgets_nothing_and_passes() {
     const MOUNT: &str = "mount -t tmpfs -o size=4m tmpfs \"$SMALL_DISK\"";
     let dir = TempDir::new().unwrap();
@@ -222,10 +223,7 @@ fn a_full_disk_under_the_log_is_spooled_for_then_refuses_new_calls_forgets_nothi
         let tried = command.args(*flags).args(["sh", "-c", MOUNT]).env("SMALL_DISK", &small_disk).output();
         tried.is_ok_and(|output| output.status.success())
     });
-    let Some(flags) = unshare else {
-        eprintln!("NO FILE SYSTEM CAN BE MOUNTED HERE: A FULL DISK UNDER THE LOG IS NOT TESTED");
-        return;
-    };
+    let flags = unshare.expect("a file system can be mounted");
     let (disk, run) =
         (format!("SMALL_DISK={}", small_disk.display()), format!("{MOUNT} && exec \"$0\" \"$@\""));
     let wrap = [&["env", &disk, "unshare"][..], flags, &["sh", "-c", &run]].concat();

@@ -92,8 +92,8 @@ fn a_key_opens_its_own_company_alone() {
     cluster.stop();
 }
 
-/// The SIP messages of the data directory; `None` when it is not there, which in CI must not be.
-fn messages() -> Option<Vec<PathBuf>> {
+/// The SIP messages of the outside data.
+fn messages() -> Vec<PathBuf> {
     let default = concat!(env!("CARGO_MANIFEST_DIR"), "/../../../shared/data");
     let data = std::env::var_os("TRUNKLINE_DATA").map_or_else(|| PathBuf::from(default), PathBuf::from);
     let dir = data.join("sip-messages");
@@ -101,12 +101,8 @@ fn messages() -> Option<Vec<PathBuf>> {
     for kind in ["rfc4475", "kamailio", "pjsip-seeds"] {
         files(&dir.join(kind), &mut found);
     }
-    if found.len() > 100 {
-        return Some(found);
-    }
-    assert!(std::env::var_os("CI").is_none(), "no SIP messages in {}: set TRUNKLINE_DATA", dir.display());
-    eprintln!("NO SIP MESSAGES IN {}: SET TRUNKLINE_DATA; ONLY NOISE IS SENT", dir.display());
-    None
+    assert!(found.len() > 100, "no SIP messages in {}: set TRUNKLINE_DATA", dir.display());
+    found
 }
 
 fn files(dir: &Path, found: &mut Vec<PathBuf>) {
@@ -128,15 +124,7 @@ fn send_over_tcp(to: SocketAddr, bytes: &[u8]) {
 
 #[test]
 fn garbage_on_the_sip_port_changes_nothing_for_the_next_caller() {
-    let dir = TempDir::new().unwrap();
-    let data = dir.path().join("data");
-    let cluster = Cluster::with_operator(&data, &[]);
-    let mut peer = Peer::new(cluster.sip());
-    assert_eq!(peer.options(), Ok(200));
     let mut garbage: Vec<Vec<u8>> = vec![vec![], vec![0; 2_000], vec![0xff; 65_000], b"\r\n\r\n".to_vec()];
-    for path in messages().unwrap_or_default() {
-        garbage.push(std::fs::read(path).unwrap());
-    }
     // Noise that repeats: every length, every byte, and halves of something real.
     let mut noise = 1_u64;
     for len in 0..200 {
@@ -148,6 +136,22 @@ fn garbage_on_the_sip_port_changes_nothing_for_the_next_caller() {
         let real = b"INVITE sip:+493023125400@127.0.0.1 SIP/2.0\r\nVia: SIP/2.0/UDP 127.0.0.1:9\r\nContent-Length: 99999\r\n\r\n";
         garbage.push(real[..real.len() * len / 200].to_vec());
     }
+    the_next_caller_is_served_after(&garbage);
+}
+
+#[test]
+#[ignore = "needs the outside data"]
+fn torture_messages_on_the_sip_port_change_nothing_for_the_next_caller() {
+    let messages: Vec<_> = messages().iter().map(|path| std::fs::read(path).unwrap()).collect();
+    the_next_caller_is_served_after(&messages);
+}
+
+fn the_next_caller_is_served_after(garbage: &[Vec<u8>]) {
+    let dir = TempDir::new().unwrap();
+    let data = dir.path().join("data");
+    let cluster = Cluster::with_operator(&data, &[]);
+    let mut peer = Peer::new(cluster.sip());
+    assert_eq!(peer.options(), Ok(200));
     for (number, bytes) in garbage.iter().enumerate() {
         peer.send(bytes);
         send_over_tcp(cluster.sip(), bytes);

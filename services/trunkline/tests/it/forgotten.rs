@@ -74,29 +74,23 @@ struct Place {
     brokers: Brokers,
     runtime: tokio::runtime::Runtime,
     dir: TempDir,
-    _storage: Option<Peer>,
+    _storage: Peer,
     data: PathBuf,
     /// Settings of the same log, without its archive.
     bare: PathBuf,
 }
 
 impl Place {
-    /// One broker, and an archive in a bucket; in a folder where there is no storage service.
+    /// One broker, and an archive in a bucket.
     fn new() -> Self {
         let (runtime, dir) = (tokio::runtime::Runtime::new().unwrap(), TempDir::new().unwrap());
         let brokers = runtime.block_on(Brokers::up(&dir.path().join("kafka"), 1)).unwrap();
         let storage = Peer::start("storage", dir.path());
-        let archive = match &storage {
-            Some(peer) => format!(
-                "archive = \"s3://lake/old/logs\"\ns3_endpoint = \"http://127.0.0.1:{}\"\n\
+        let archive = format!(
+            "archive = \"s3://lake/old/logs\"\ns3_endpoint = \"http://127.0.0.1:{}\"\n\
                  s3_access_key_id = \"key\"\ns3_secret_access_key = \"secret\"\n",
-                peer.port
-            ),
-            None => {
-                std::fs::create_dir(dir.path().join("archive")).unwrap();
-                format!("archive = \"file://{}\"\n", dir.path().join("archive").display())
-            }
-        };
+            storage.port
+        );
         let (data, bare) = (dir.path().join("data"), dir.path().join("bare"));
         let log = format!(
             "[log]\nkind = \"kafka\"\ncluster = \"cls_long\"\nbrokers = \"{}\"\n",
@@ -124,6 +118,7 @@ impl Drop for Place {
 }
 
 #[test]
+#[ignore = "needs TRUNKLINE_PEERS"]
 fn on_an_empty_disk_and_a_cut_log_everything_goes_on_from_snapshots_in_a_bucket() {
     let place = Place::new();
     let data = &place.data;

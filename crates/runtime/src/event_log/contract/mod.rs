@@ -26,10 +26,6 @@ use super::{ReadFrom, Record, RecordStream, SharedLog, Stored};
 /// What the cases need of a log besides the port.
 #[async_trait]
 pub trait LogUnderTest: Send + Sync + Sized + 'static {
-    /// Why no case can run here, when what the log needs is not there; every case then says so and passes.
-    fn absent() -> Option<String> {
-        None
-    }
     /// An empty log with these limits.
     async fn fresh(limits: Limits) -> Self;
     /// The log.
@@ -162,11 +158,14 @@ pub async fn poll_once<F: Future + Unpin>(future: &mut F) -> Option<F::Output> {
     }
 }
 
-/// Makes one test of every case for a [`LogUnderTest`].
+/// Makes one test of every case for a [`LogUnderTest`]. Each test gets the attribute behind the type, such as `ignore`.
 #[macro_export]
 macro_rules! event_log_contract {
     ($log:ty) => {
-        $crate::event_log_contract! { $log;
+        $crate::event_log_contract!($log, cfg(test));
+    };
+    ($log:ty, $attribute:meta) => {
+        $crate::event_log_contract! { $log, $attribute;
             order: [
                 records_come_back_in_the_order_of_their_appends
                 positions_of_a_partition_grow
@@ -269,16 +268,14 @@ macro_rules! event_log_contract {
             ]
         }
     };
-    ($log:ty; $($module:ident: [$($case:ident)*])*) => {$(
+    ($log:ty, $attribute:meta; $($module:ident: [$($case:ident)*])*) => {$(
         mod $module {
             use super::*;
             $(
                 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+                #[$attribute]
                 async fn $case() {
-                    use $crate::event_log::contract::{self, LogUnderTest as _};
-                    if let Some(reason) = <$log>::absent() {
-                        return eprintln!("NOT RUN: {reason}");
-                    }
+                    use $crate::event_log::contract;
                     contract::within_a_minute(contract::$module::$case::<$log>()).await;
                 }
             )*

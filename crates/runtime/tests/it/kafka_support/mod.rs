@@ -20,30 +20,9 @@ use trunkline_runtime::event_log::{KafkaLog, KafkaOptions};
 /// One replica each: for a broker alone.
 pub const ALONE: TopicShape = TopicShape { replication_factor: 1, min_insync_replicas: 1, retention: None };
 
-/// The broker of the environment, or why there is none.
-///
-/// # Panics
-/// When the environment says that there has to be one.
-pub fn broker() -> Result<String, String> {
-    let variable = |name: &str| std::env::var(name).unwrap_or_default();
-    match variable("TRUNKLINE_KAFKA") {
-        broker if !broker.is_empty() => Ok(broker),
-        _ if variable("TRUNKLINE_KAFKA_REQUIRED") == "1" => {
-            panic!("TRUNKLINE_KAFKA names no broker, and it is required")
-        }
-        _ => Err("TRUNKLINE_KAFKA names no broker: TRUNKLINE_KAFKA=$(./dev kafka up)".to_owned()),
-    }
-}
-
-/// A broker, or the end of the test, said loudly.
-#[macro_export]
-macro_rules! broker_or_return {
-    () => {
-        match kafka_support::broker() {
-            Ok(broker) => broker,
-            Err(reason) => return eprintln!("NOT RUN: {reason}"),
-        }
-    };
+/// The broker of the environment.
+pub fn broker() -> String {
+    std::env::var("TRUNKLINE_KAFKA").expect("`./dev kafka up` prints TRUNKLINE_KAFKA")
 }
 
 /// Options with topics nobody else has.

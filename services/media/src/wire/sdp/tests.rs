@@ -287,13 +287,13 @@ fn a_hold_is_answered_by_its_mirror_and_the_retrieve_by_both_ways() {
 
 /// Descriptions from real messages. None may cause a panic, and these must be usable.
 #[test]
+#[ignore = "needs the outside data"]
 fn bodies_of_collected_messages_are_read_or_refused() {
     let data = std::env::var("TRUNKLINE_DATA").unwrap_or_else(|_| "../../../shared/data".to_owned());
     let messages = PathBuf::from(data).join("sip-messages");
     let (mut served, mut refused) = (0, 0);
     for directory in ["rfc4475", "kamailio", "pjsip-seeds/fuzz-sdp", "pjsip-seeds/fuzz-sip"] {
-        let Ok(entries) = std::fs::read_dir(messages.join(directory)) else { continue };
-        for entry in entries {
+        for entry in std::fs::read_dir(messages.join(directory)).unwrap() {
             let bytes = std::fs::read(entry.unwrap().path()).unwrap();
             let Some(start) = bytes.windows(4).position(|window| window == b"v=0\r" || window == b"v=0\n")
             else {
@@ -305,9 +305,7 @@ fn bodies_of_collected_messages_are_read_or_refused() {
             }
         }
     }
-    if messages.is_dir() {
-        assert!(served >= 10 && refused >= 3, "{served} served, {refused} refused");
-    }
+    assert!(served >= 10 && refused >= 3, "{served} served, {refused} refused");
 }
 
 proptest! {
