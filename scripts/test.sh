@@ -1,0 +1,253 @@
+# shellcheck shell=bash
+# `./dev test [--long] [STEP…]`: runs the steps and ends with a table. Sourced by ./dev, whose functions it uses.
+
+all_steps=(format build scripts tests schemas portal chart browser smoke chaos install)
+chosen=()
+# Rows of the table, reasons of skipped tests, and the sums of the last line.
+rows=() skips=() passed=0 failed=0 skipped=0
+row_format='%-16s %7s %7s %8s %8s %10s  %s'
+# The folder with each step's output, and its exit code, seconds and processor time.
+results=
+# Arguments for every test program.
+test_arguments=(--include-ignored)
+
+wanted() { ((${#chosen[@]} == 0)) || [[ " ${chosen[*]} " == *" $1 "* ]]; }
+
+# A subshell, so that the processor time is the step's own.
+timed() (
+    name=$1 began=$SECONDS code=0
+    shift
+    "$@" || code=$?
+    read -ra stat <"/proc/$BASHPID/stat"
+    echo "$code $((SECONDS - began)) $(((stat[15] + stat[16]) / $(getconf CLK_TCK)))" >"$results/$name.result"
+)
+
+# step NAME COUNTER COMMAND…
+step() {
+    printf '\n== %s\n' "$1"
+    timed "$1" "${@:3}" 2>&1 | tee "$results/$1"
+    count "$1" "$2"
+}
+
+# Runs a step that mostly waits beside others; `collect` shows its output and counts it.
+beside() { timed "$@" >"$results/$1" 2>&1; }
+collect() {
+    printf '\n== %s\n' "$1"
+    cat "$results/$1"
+    count "$1" "$2"
+}
+
+count() {
+    local good bad left code seconds processor verdict=ok repeats
+    read -r good bad left < <("$2" "$results/$1")
+    read -r code seconds processor <"$results/$1.result"
+    ((code == 0)) || verdict=FAILED
+    # A step that fails without naming a test is one failure.
+    if ((code != 0 && bad == 0)); then
+        bad=1
+        [[ $2 != one_test ]] || good=0
+    fi
+    repeats=$(sed -n 's/^{"chaos":.*"repeats":\([0-9]*\).*/\1/p' "$results/$1")
+    ((${repeats:-0} == 0)) || verdict+=", $repeats repeated"
+    add_row "$1" "$good" "$bad" "$left" "$seconds" "$processor" "$verdict"
+}
+
+add_row() {
+    passed=$((passed + $2)) failed=$((failed + $3)) skipped=$((skipped + $4))
+    # shellcheck disable=SC2059 # The head of the table has the same format.
+    rows+=("$(printf "$row_format" "$@")")
+}
+
+skip_step() {
+    add_row "$1" 0 0 1 - - skipped
+    skips+=("$1: $2")
+}
+
+# Counters: each prints how many tests of a step's output passed, failed and were skipped. Linters have no tests.
+no_tests() { echo 0 0 0; }
+one_test() { echo 1 0 0; }
+rust_tests() {
+    awk -v skipped="$rust_skipped" '/^test result:/ { good += $4; bad += $6 } END { print good + 0, bad + 0, skipped }' "$1"
+}
+closing_line() { awk '/^[0-9]+ passed, [0-9]+ failed$/ { good = $1; bad = $3 } END { print good + 0, bad + 0, 0 }' "$1"; }
+node_tests() { awk 'NF == 3 { sum[$2] += $3 } END { print sum["pass"] + 0, sum["fail"] + sum["cancelled"], sum["skipped"] + 0 }' "$1"; }
+vitest_tests() {
+    awk '$1 == "Tests" { for (i = 3; i <= NF; i++) sum[$i] = $(i - 1) } END { print sum["passed"] + 0, sum["failed"] + 0, sum["skipped"] + 0 }' "$1"
+}
+
+# Prints the reason and the name of each Rust test with `#[ignore = "reason"]`.
+ignored_tests() {
+    # shellcheck disable=SC2016 # The fields are awk's.
+    git ls-files -z '*.rs' | xargs -0 awk -F '"' '/^ *#\[ignore = / { reason = $2 }
+        reason && match($0, /fn [a-z0-9_]+/) { print reason "\t" substr($0, RSTART + 3, RLENGTH - 3); reason = "" }'
+}
+
+can_mount() { unshare "$@" mount -t tmpfs tmpfs "$results" 2>/dev/null; }
+
+# Whether the need that a test names is met. The step installs and starts everything that is not listed here.
+met() {
+    case $1 in
+    'needs the outside data'*) [[ -d $TRUNKLINE_DATA ]] ;;
+    'needs --long'*) [[ -n ${TRUNKLINE_LONG:-} ]] ;;
+    'needs a mount namespace') can_mount -m || can_mount -r -m ;;
+    *) [[ $1 == needs* ]] ;;
+    esac
+}
+
+rust_skipped=0
+choose_tests() {
+    local reason name
+    while IFS=$'\t' read -r reason name; do
+        ! met "$reason" || continue
+        test_arguments+=(--skip "$name")
+        # The body of a child process is no test.
+        [[ $reason == needs* ]] || continue
+        rust_skipped=$((rust_skipped + 1))
+        skips+=("$name: $reason")
+    done < <(ignored_tests)
+}
+
+# Clippy compiles as rustc does: one pass lints and builds. Cargo repeats the warnings of what it need not build again.
+build_all() {
+    cargo build --locked --workspace --all-targets 2>&1 | tee "$results/cargo" || return
+    ! grep -q '^warning' "$results/cargo" || { say "there are warnings" && return 1; }
+}
+
+lint_scripts() { shellcheck scripts/*.sh crates/invoices/tests/validators/ready; }
+lint_schemas() { (cd proto && npm run --silent lint && npm run --silent breaking); }
+
+# Runs all tests as `cargo test` does, but one program more at once than there are processors: they wait more than they compute.
+test_programs() {
+    local list crate program running=0 code=0
+    list=$(cargo test --locked --workspace --no-run --message-format=json-render-diagnostics | test_list) || return
+    while IFS=$'\t' read -r _ crate program; do
+        if ((running > $(nproc))); then
+            wait -n || code=1
+            running=$((running - 1))
+        fi
+        test_program "$crate" "$program" &
+        running=$((running + 1))
+    done <<<"$list"
+    while ((running > 0)); do
+        wait -n || code=1
+        running=$((running - 1))
+    done
+    return "$code"
+}
+
+# Reads what cargo built, and prints the folder of the crate and the path of every test program. The slowest come first.
+test_list() {
+    sed -n 's|.*"manifest_path":"\([^"]*\)/Cargo.toml".*"test":true},"features".*"executable":"\([^"]*\)".*|\1\t\2|p' |
+        awk -F '\t' -v OFS='\t' '{ print ($2 !~ /\/it-/ ? 3 : $1 ~ /services\/trunkline$/ ? 0 : $1 ~ /(runtime|linear)$/ ? 1 : 2), $0 }' | sort
+}
+
+# Runs one test program where cargo would, and prints its output in one piece.
+test_program() {
+    local output=$results/${2##*/} code=0
+    (cd "$1" && CARGO_MANIFEST_DIR=$1 "$2" "${test_arguments[@]}") >"$output" 2>&1 || code=$?
+    {
+        flock 9
+        printf '\n     Running %s\n' "$2"
+        cat "$output"
+    } 9>"$results/printing"
+    return "$code"
+}
+
+# The broker that tests find through TRUNKLINE_KAFKA; tests that break brokers have their own.
+test_broker() { ./dev kafka "$1" --dir "$(target)/test-kafka"; }
+
+run_tests() {
+    python3 -c 'import ensurepip' 2>/dev/null || need_packages python3-venv
+    TRUNKLINE_PEERS=$(crates/exports/tests/peers/ready) || stop "no servers for the tests of deliveries"
+    TRUNKLINE_PROVIDER=$(services/gateway/tests/peers/ready) || stop "no identity provider for the tests"
+    TRUNKLINE_INVOICE_VALIDATORS=$(crates/invoices/tests/validators/ready) || stop "no validators for the tests of invoices"
+    TRUNKLINE_KAFKA=$(test_broker up | tail -n 1) || stop "no broker for the tests"
+    export TRUNKLINE_PEERS TRUNKLINE_PROVIDER TRUNKLINE_INVOICE_VALIDATORS TRUNKLINE_KAFKA
+    choose_tests
+    step 'tests' rust_tests test_programs
+    test_broker down
+}
+
+# One smoke run; its output is kept for the comparison.
+smoke() { "$(target)/debug/trunkline-loadtest" smoke --dir "$(target)/smoke-$1" --log "$@" | tee "$(target)/smoke-$1.out"; }
+compare() { "$(target)/debug/trunkline-loadtest" compare "$(target)/smoke-embedded.out" "$(target)/smoke-kafka.out"; }
+rounds() { "$(target)/debug/trunkline-rounds" run "$@" --dir "$(target)/chaos"; }
+
+run_chaos() {
+    [[ -n ${TRUNKLINE_LONG:-} ]] || { step 'chaos' closing_line rounds short && return; }
+    need_packages faketime iproute2 e2fsprogs nftables
+    step 'chaos' closing_line rounds all
+    # `all` leaves out what needs network namespaces or a small disk of its own.
+    step 'cut off' closing_line rounds raft-partition raft-lose-site raft-fill-disk vanish-broker-leader lose-site cut-off-site cut-off-site-one-way
+    step 'thousand kills' closing_line rounds raft-kill-leader --times 1000
+}
+
+run_steps() {
+    if wanted format; then step 'format' no_tests cargo fmt --all -- --check; fi
+    export RUSTC_WORKSPACE_WRAPPER=clippy-driver
+    if wanted build || wanted tests || wanted chart || wanted browser || wanted smoke || wanted chaos; then
+        need_calls
+        need_kafka
+        step 'build' no_tests build_all
+    fi
+    if wanted scripts; then
+        need_command shellcheck shellcheck
+        step 'scripts' no_tests lint_scripts
+    fi
+    if wanted schemas; then need_buf; fi
+    {
+        if wanted schemas; then beside 'schemas' lint_schemas; fi
+        if wanted portal; then beside 'portal' services/gateway/web/check; fi
+        if wanted chart; then beside 'chart' deploy/chart/check; fi
+    } &
+    if wanted tests; then run_tests; fi
+    wait "$!"
+    if wanted schemas; then collect 'schemas' no_tests; fi
+    if wanted portal; then collect 'portal' vitest_tests; fi
+    if wanted chart; then collect 'chart' one_test; fi
+    # The browser waits for pages, and the smoke runs for the ends of calls. Smoke runs and chaos follow each other, because they
+    # compare times, some of them to milliseconds.
+    if wanted browser; then
+        need_command chromium chromium
+        beside 'browser' services/gateway/web/check --demo "$(target)/debug/trunkline-loadtest" &
+    fi
+    if wanted smoke; then
+        step 'smoke' one_test smoke embedded
+        step 'smoke on kafka' one_test smoke kafka --secure
+        step 'same outcomes' one_test compare
+    fi
+    wait
+    if wanted browser; then collect 'browser' node_tests; fi
+    if wanted chaos; then run_chaos; fi
+    wanted install || return 0
+    if [[ -n ${TRUNKLINE_KUBE:-} ]]; then
+        step 'install' closing_line deploy/chart/check --install short
+    else
+        skip_step 'install' 'needs TRUNKLINE_KUBE, a command that makes a Kubernetes cluster (deploy/chart/cluster.sh)'
+    fi
+}
+
+check_all() {
+    local word
+    for word in "$@"; do
+        if [[ $word == --long ]]; then
+            # The tests read the variables: more seeds, histories, kills and calls, and more cases of each property.
+            export TRUNKLINE_LONG=1 PROPTEST_CASES=4000
+        elif [[ " ${all_steps[*]} " == *" $word "* ]]; then
+            chosen+=("$word")
+        else
+            say "there is no step $word; the steps are: ${all_steps[*]}" && exit 64
+        fi
+    done
+    need_cargo
+    export TRUNKLINE_DATA=${TRUNKLINE_DATA:-$(cd .. && pwd)/shared/data}
+    results=$(mktemp -d)
+    run_steps
+    rm -rf "$results"
+    ((${#skips[@]} == 0)) || { echo && printf 'skipped %s\n' "${skips[@]}"; }
+    # shellcheck disable=SC2059 # The rows have the same format.
+    printf "\n$row_format\n" step passed failed skipped seconds processor verdict
+    printf '%s\n' "${rows[@]}"
+    printf '%d passed, %d failed, %d skipped\n' "$passed" "$failed" "$skipped"
+    ((failed == 0))
+}
