@@ -6,7 +6,14 @@ import { session } from '../session/key';
 import { Problem } from './problem';
 import type { paths } from './schema';
 
-const ANSWER_MS_MAX = 8000;
+/** Time for the gateway's own 504 to arrive, which names the service that was late. */
+const MARGIN_MS = 5000;
+/** The gateway's longest deadline; its default until the session tells. */
+let gatewayMsMax = 30_000;
+
+export function setGatewayDeadline(ms: number): void {
+  gatewayMsMax = ms;
+}
 
 /** Sends a request with the key of this tab, or with the cookie. What the gateway refuses ends the session. */
 export async function fetchSigned(request: Request): Promise<Response> {
@@ -26,7 +33,7 @@ export const api = createClient<paths>({
 });
 
 function bounded(signal: AbortSignal): AbortSignal {
-  return AbortSignal.any([signal, AbortSignal.timeout(ANSWER_MS_MAX)]);
+  return AbortSignal.any([signal, AbortSignal.timeout(gatewayMsMax + MARGIN_MS)]);
 }
 
 interface Answered<T> {

@@ -3,7 +3,7 @@
 import { queryOptions } from '@tanstack/react-query';
 
 import { session, takenFromAddress, type Signed } from '../session/key';
-import { fetchSigned } from './client';
+import { fetchSigned, setGatewayDeadline } from './client';
 import { Problem } from './problem';
 
 export type Role = 'administrator' | 'supervisor' | 'agent' | 'manager' | 'reader';
@@ -25,6 +25,11 @@ export interface Session {
   expiresAtMs?: number;
   /** Whether callers’ numbers come without most digits, and cannot be looked for. */
   callersMasked?: boolean;
+  /** What the gateway lets this session do, as `invoices.read`. */
+  permissions?: string[];
+  /** How long the gateway waits for a service: usually, and for requests that compute a month. */
+  requestMsMax?: number;
+  longRequestMsMax?: number;
 }
 
 export const sessionQuery = (by: Signed) =>
@@ -34,7 +39,10 @@ export const sessionQuery = (by: Signed) =>
       const response = await fetchSigned(new Request('/session', { signal, cache: 'no-store' }));
       if (!response.ok) throw await Problem.of(response);
       session.meet(by);
-      return (await response.json()) as Session;
+      const known = (await response.json()) as Session;
+      const deadlineMs = Math.max(known.requestMsMax ?? 0, known.longRequestMsMax ?? 0);
+      if (deadlineMs > 0) setGatewayDeadline(deadlineMs);
+      return known;
     },
     enabled: by === session.now(),
     staleTime: 60_000,

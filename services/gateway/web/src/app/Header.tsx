@@ -8,9 +8,7 @@ import { Clock } from './Clock';
 import { Languages } from './Preferences';
 import { may, roleOf } from './session';
 
-// The first view does not wait for these.
-const DisputesLink = lazy(() => import('./DisputesLink').then((it) => ({ default: it.DisputesLink })));
-const OperatorLinks = lazy(() => import('./OperatorLinks').then((it) => ({ default: it.OperatorLinks })));
+// The first view does not wait for it.
 const Find = lazy(() => import('./Find').then((it) => ({ default: it.Find })));
 
 /** Which pages there are for the reader, and what all of them share. */
@@ -31,9 +29,15 @@ export function Header({ session }: { session: Session | undefined }): ReactNode
       </div>
       <nav aria-label={t('shell.main')}>
         {/* With a client chosen, its pages have the room. */}
-        {supervises && <Link to="/floor">{t('nav.floor')}</Link>}
-        {session && !known && <OwnPages session={session} supervises={supervises} />}
-        {known && <ClientPages company={known.companyId} />}
+        {session &&
+          staffPages(session)
+            .slice(0, known ? 1 : undefined)
+            .map(([to, name]) => (
+              <Link key={to} to={to} activeOptions={{ includeSearch: false }}>
+                {t(name)}
+              </Link>
+            ))}
+        {session && known && <ClientPages session={session} company={known.companyId} />}
       </nav>
       {known && (
         <Suspense>
@@ -47,54 +51,37 @@ export function Header({ session }: { session: Session | undefined }): ReactNode
   );
 }
 
-/** The pages that are about no single client. */
-function OwnPages({ session, supervises }: { session: Session; supervises: boolean }): ReactNode {
-  const t = useText();
-  return (
-    <>
-      {supervises && (
-        <Link to="/intraday" activeOptions={{ includeSearch: false }}>
-          {t('nav.intraday')}
-        </Link>
-      )}
-      {(supervises || session.agentId) && <Link to="/desk">{t('nav.desk')}</Link>}
-      {may(session, 'configure') && (
-        <>
-          <Link to="/admin/configuration">{t('nav.configuration')}</Link>
-          <Suspense>
-            <OperatorLinks company={session.companies[0]?.companyId ?? ''} />
-          </Suspense>
-        </>
-      )}
-    </>
-  );
-}
-
-const PAGES = [
-  ['/$company/live', 'nav.live'],
-  ['/$company/reports', 'nav.reports'],
-  ['/$company/calls', 'nav.calls'],
-  ['/$company/invoices', 'nav.invoices'],
+/** The pages that are about no single client, with the feature that each needs. */
+const STAFF_PAGES = [
+  ['/floor', 'nav.floor', 'supervise'],
+  ['/intraday', 'nav.intraday', 'plan'],
+  ['/desk', 'nav.desk', 'handle'],
+  ['/admin/configuration', 'nav.configuration', 'configure'],
+  ['/margin', 'nav.margin', 'margins'],
+  ['/admin/keys', 'nav.keys', 'access'],
+  ['/admin/audit', 'nav.audit', 'audit'],
 ] as const;
 
-function ClientPages({ company }: { company: string }): ReactNode {
+const staffPages = (session: Session) => STAFF_PAGES.filter(([, , feature]) => may(session, feature));
+
+const CLIENT_PAGES = [
+  ['/$company', 'nav.overview', 'reports'],
+  ['/$company/live', 'nav.live', 'reports'],
+  ['/$company/reports', 'nav.reports', 'reports'],
+  ['/$company/calls', 'nav.calls', 'contacts'],
+  ['/$company/invoices', 'nav.invoices', 'invoices'],
+  ['/$company/disputes', 'nav.disputes', 'invoices'],
+  ['/$company/agreement', 'nav.agreement', 'invoices'],
+  ['/$company/exports', 'nav.exports', 'exports'],
+] as const;
+
+function ClientPages({ session, company }: { session: Session; company: string }): ReactNode {
   const t = useText();
-  const params = { company };
-  return (
-    <>
-      <Link to="/$company" params={params} activeOptions={{ exact: true, includeSearch: false }}>
-        {t('nav.overview')}
-      </Link>
-      {PAGES.map(([to, name]) => (
-        <Link key={to} to={to} params={params} activeOptions={{ includeSearch: false }}>
-          {t(name)}
-        </Link>
-      ))}
-      <Suspense>
-        <DisputesLink company={company} />
-      </Suspense>
-    </>
-  );
+  return CLIENT_PAGES.filter(([, , feature]) => may(session, feature)).map(([to, name]) => (
+    <Link key={to} to={to} params={{ company }} activeOptions={{ exact: to === '/$company', includeSearch: false }}>
+      {t(name)}
+    </Link>
+  ));
 }
 
 interface Choice {

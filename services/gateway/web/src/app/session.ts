@@ -12,20 +12,35 @@ export function useSession(): Session {
 /** Where the gateway knows keys alone, the operator's may do everything. */
 export const roleOf = ({ role, scope }: Session): Role => role ?? (scope === 'operator' ? 'administrator' : 'reader');
 
-const DEEDS = {
-  supervise: ['administrator', 'supervisor'],
-  configure: ['administrator'],
-  answer: ['administrator'],
-  dispute: ['administrator', 'manager'],
-  export: ['administrator', 'supervisor', 'manager'],
-} satisfies Record<string, Role[]>;
-export type Deed = keyof typeof DEEDS;
+/** The permission that each of the portal's features needs. */
+const PERMISSIONS = {
+  supervise: 'floor.read',
+  handle: 'contacts.handle',
+  plan: 'workforce.read',
+  configure: 'configuration.read',
+  invoice: 'invoices.write',
+  margins: 'margins.read',
+  access: 'access.read',
+  audit: 'audit.read',
+  reports: 'reports.read',
+  contacts: 'contacts.read',
+  invoices: 'invoices.read',
+  exports: 'exports.read',
+  answer: 'disputes.answer',
+  dispute: 'disputes.write',
+  export: 'exports.write',
+  listen: 'recordings.listen',
+} as const;
+export type Feature = keyof typeof PERMISSIONS;
 
-/** Whether the gateway will let the reader do it, so that no page offers what is refused. */
-export function may(who: Session, deed: Deed): boolean {
-  // A company's key reads and asks for its company, as programs do.
-  if (who.scope === 'company' && !who.expiresAtMs) return deed === 'dispute' || deed === 'export';
-  return (DEEDS[deed] as Role[]).includes(roleOf(who));
+/** Whether the session has the permission, so that no page offers what the gateway refuses. */
+export function may(who: Session, feature: Feature): boolean {
+  if (!who.permissions)
+    return (
+      who.scope === 'operator' ||
+      !/^(supervise|handle|plan|configure|invoice|margins|access|audit|answer)$/.test(feature)
+    );
+  return who.permissions.includes(PERMISSIONS[feature]);
 }
 
-export const useMay = (deed: Deed): boolean => may(useSession(), deed);
+export const useMay = (feature: Feature): boolean => may(useSession(), feature);
