@@ -80,6 +80,7 @@ commands!(
     RequestWrapUpRequest,
     FinishWrapUpRequest,
     ExtendWrapUpRequest,
+    SaveWrapUpDraftRequest,
     RegisterDeviceRequest,
     UnregisterDeviceRequest,
     DefineRosterRequest,
@@ -103,7 +104,7 @@ macro_rules! questions {
         }
     )*};
 }
-questions!(ListAgentsRequest, ListLeasesRequest);
+questions!(GetWrapUpDraftRequest, ListAgentsRequest, ListLeasesRequest);
 
 macro_rules! calls {
     ($($(#[$doc:meta])* $method:ident($request:ident) -> $response:ident;)*) => {
@@ -136,6 +137,10 @@ calls! {
     request_wrap_up(RequestWrapUpRequest) -> RequestWrapUpResponse;
     /// Puts the end of after-contact work off.
     extend_wrap_up(ExtendWrapUpRequest) -> ExtendWrapUpResponse;
+    /// Saves the wrap-up code and the note entered so far.
+    save_wrap_up_draft(SaveWrapUpDraftRequest) -> SaveWrapUpDraftResponse;
+    /// The saved wrap-up code and note.
+    get_wrap_up_draft(GetWrapUpDraftRequest) -> GetWrapUpDraftResponse;
     /// Ends after-contact work.
     finish_wrap_up(FinishWrapUpRequest) -> FinishWrapUpResponse;
     /// The agents as the leader sees them.

@@ -78,6 +78,9 @@ pub(super) fn agent(fact: &Fact) -> String {
             format!("{} wraps up longer, until {}", short(agent_id), clock(*ends_at))
         }
         Fact::WrapUpEnded { agent_id, finished_by_agent, wrap_up_code, .. } => match finished_by_agent {
+            false if !wrap_up_code.is_empty() => {
+                format!("wrap-up of {} ended: {wrap_up_code}", short(agent_id))
+            }
             true if wrap_up_code.is_empty() => format!("{} finished wrap-up", short(agent_id)),
             true => format!("{} finished wrap-up: {wrap_up_code}", short(agent_id)),
             false => format!("wrap-up of {} ran out", short(agent_id)),

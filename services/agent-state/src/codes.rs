@@ -5,7 +5,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Arc, PoisonError, RwLock};
 
-use trunkline_domain::agent_state::State;
+use trunkline_domain::agent_state::{Slot, State};
 use trunkline_domain::directory::Directory;
 use trunkline_domain::vocabulary::{AgentId, CompanyId, OfferId, Timestamp};
 
@@ -30,14 +30,18 @@ impl Codes {
         self.0.write().unwrap_or_else(PoisonError::into_inner).clear();
     }
 
-    /// Whether the company of the agent's after-contact work lists codes, and this one is not among them.
+    /// Whether the company of the contact that the agent serves or wraps up lists codes, and this one is not among them.
     pub fn lack(&self, state: &State, agent_id: &str, offer_id: &str, code: &str) -> bool {
         let agent = AgentId::parse(agent_id).ok().and_then(|agent_id| state.agents.get(&agent_id));
         let offer_id = OfferId::parse(offer_id).ok();
-        let mut wrap_ups = agent.into_iter().flat_map(|agent| agent.wrap_ups());
-        let wrap_up = wrap_ups.find(|it| offer_id.as_ref().is_none_or(|offer_id| it.offer_id == *offer_id));
+        // FinishWrapUp without an offer means the wrap-up, also while the agent serves another contact.
+        let offer_id = offer_id.or_else(|| Some(agent?.wrap_ups().next()?.offer_id.clone()));
+        let company_id = agent.and_then(|agent| agent.served_slot(offer_id).ok()).map(|slot| match slot {
+            Slot::Held(held) => &held.wish.company_id,
+            Slot::WrapUp(wrap_up) => &wrap_up.company_id,
+        });
         let codes = self.0.read().unwrap_or_else(PoisonError::into_inner);
-        let listed = wrap_up.and_then(|it| codes.get(&it.company_id));
+        let listed = company_id.and_then(|it| codes.get(it));
         !code.is_empty() && listed.is_some_and(|listed| !listed.contains(code))
     }
 }

@@ -6,7 +6,7 @@ use prost::Message;
 use tonic::Status;
 use trunkline_domain::agent_state::{
     Action, Command, Device, Done, FEATURE_LEVEL, Force, QueuePolicy, Rejection, Roster, Said, Wish,
-    WishAnswer,
+    WishAnswer, WrapUpDraft,
 };
 use trunkline_domain::vocabulary::{
     AgentId, Cell, Channels, ChannelsError, Epoch, IdError, Millis, Timestamp,
@@ -143,6 +143,12 @@ fn read(action: Logged) -> Result<(String, Action), DoorError> {
             let (agent_id, offer_id) = (id(&it.agent_id, "agent_id")?, if_said(&it.offer_id, "offer_id")?);
             let note = required(it.note, "note", NOTE_LEN_MAX)?.trim().to_owned();
             (it.command_id, Action::NoteContact { agent_id, offer_id, note })
+        }
+        Logged::SaveWrapUpDraft(it) => {
+            let (agent_id, offer_id) = (id(&it.agent_id, "agent_id")?, if_said(&it.offer_id, "offer_id")?);
+            let code = text(it.wrap_up_code, "wrap_up_code", CODE_LEN_MAX)?.trim().to_owned();
+            let draft = WrapUpDraft { code, note: text(it.note, "note", NOTE_LEN_MAX)? };
+            (it.command_id, Action::SaveWrapUpDraft { agent_id, offer_id, draft })
         }
         Logged::RegisterDevice(it) => {
             let device = Device {
@@ -338,14 +344,17 @@ pub fn ids<T: std::str::FromStr<Err = IdError> + Ord>(
     texts.iter().map(|text| id(text, field)).collect()
 }
 
-fn if_said<T: std::str::FromStr<Err = IdError>>(
+pub(crate) fn if_said<T: std::str::FromStr<Err = IdError>>(
     text: &str,
     field: &'static str,
 ) -> Result<Option<T>, DoorError> {
     if text.is_empty() { Ok(None) } else { id(text, field).map(Some) }
 }
 
-fn id<T: std::str::FromStr<Err = IdError>>(text: &str, field: &'static str) -> Result<T, DoorError> {
+pub(crate) fn id<T: std::str::FromStr<Err = IdError>>(
+    text: &str,
+    field: &'static str,
+) -> Result<T, DoorError> {
     text.parse().map_err(|source| DoorError::Id { field, source })
 }
 

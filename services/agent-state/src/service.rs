@@ -4,7 +4,8 @@ use futures::StreamExt;
 use futures::stream::BoxStream;
 use tonic::metadata::MetadataValue;
 use tonic::{Request, Response, Status};
-use trunkline_domain::agent_state::Done;
+use trunkline_domain::agent_state::{Done, Rejection};
+use trunkline_domain::vocabulary::AgentId;
 use trunkline_proto::agent_state::v1 as api;
 use trunkline_proto::agent_state::v1::agent_state_service_server::AgentStateService;
 use trunkline_proto::agent_state::v1::logged_command::Action as Logged;
@@ -94,6 +95,16 @@ impl Service {
                 Ok(None)
             }
         }
+    }
+
+    /// Refuses a wrap-up code that the contact's company does not list.
+    fn check_code(&self, agent_id: &str, offer_id: &str, code: &str) -> Result<(), Status> {
+        let code = code.trim();
+        if self.codes.lack(self.consensus.machine().view().machine.state(), agent_id, offer_id, code) {
+            let message = format!("the company does not list the code `{code}`");
+            return Err(status_of(RejectionKind::InvalidArgument, "UNKNOWN_WRAP_UP_CODE", message));
+        }
+        Ok(())
     }
 
     fn minted(&self, command_id: &mut String) {
@@ -217,11 +228,7 @@ impl AgentStateService for Service {
         request: Request<api::FinishWrapUpRequest>,
     ) -> Result<Response<api::FinishWrapUpResponse>, Status> {
         let api::FinishWrapUpRequest { agent_id, offer_id, wrap_up_code, .. } = request.get_ref();
-        let code = wrap_up_code.trim();
-        if self.codes.lack(self.consensus.machine().view().machine.state(), agent_id, offer_id, code) {
-            let message = format!("the company does not list the code `{code}`");
-            return Err(status_of(RejectionKind::InvalidArgument, "UNKNOWN_WRAP_UP_CODE", message));
-        }
+        self.check_code(agent_id, offer_id, wrap_up_code)?;
         command!(self, request, FinishWrapUp, "finish_wrap_up", Done::WrapUpFinished =>
             api::FinishWrapUpResponse {})
     }
@@ -247,6 +254,32 @@ impl AgentStateService for Service {
         request: Request<api::NoteContactRequest>,
     ) -> Result<Response<api::NoteContactResponse>, Status> {
         command!(self, request, NoteContact, "note_contact", Done::ContactNoted => api::NoteContactResponse {})
+    }
+
+    async fn save_wrap_up_draft(
+        &self,
+        request: Request<api::SaveWrapUpDraftRequest>,
+    ) -> Result<Response<api::SaveWrapUpDraftResponse>, Status> {
+        let api::SaveWrapUpDraftRequest { agent_id, offer_id, wrap_up_code, .. } = request.get_ref();
+        self.check_code(agent_id, offer_id, wrap_up_code)?;
+        command!(self, request, SaveWrapUpDraft, "save_wrap_up_draft", Done::DraftSaved =>
+            api::SaveWrapUpDraftResponse {})
+    }
+
+    async fn get_wrap_up_draft(
+        &self,
+        request: Request<api::GetWrapUpDraftRequest>,
+    ) -> Result<Response<api::GetWrapUpDraftResponse>, Status> {
+        let request = request.into_inner();
+        let agent_id: AgentId = door::id(&request.agent_id, "agent_id")?;
+        let offer_id = door::if_said(&request.offer_id, "offer_id")?;
+        self.confirmed(false).await?;
+        let now = self.consensus.clocks().wall();
+        let view = self.consensus.machine().view();
+        let agent = view.machine.state().agents.get(&agent_id).ok_or(Rejection::NotSignedIn);
+        let slot = agent.and_then(|agent| agent.served_slot(offer_id));
+        let draft = slot.map_err(|rejection| door::rejected(&rejection, now))?.draft().clone();
+        Ok(Response::new(api::GetWrapUpDraftResponse { wrap_up_code: draft.code, note: draft.note }))
     }
 
     async fn list_agents(

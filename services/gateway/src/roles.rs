@@ -37,6 +37,7 @@ const TABLE: &[(Method, &str, [Reach; 4])] = &[
     (Method::POST, "/v1/agents/{agent_id}:", [All, Itself, No, No]),
     (Method::POST, "/v1/agents/{agent_id}/callbacks", [All, Itself, No, No]),
     (Method::GET, "/v1/agents/{agent_id}/contacts/", [All, Itself, No, No]),
+    (Method::GET, "/v1/agents/{agent_id}/wrapUpDraft", [All, Itself, No, No]),
     (Method::GET, "/v1/agents/{agent_id}/callQueues", [All, Itself, No, No]),
     (Method::GET, "/v1/agents:watch", [All, Itself, No, No]),
     (Method::GET, "/v1/agents", [All, No, No, No]),

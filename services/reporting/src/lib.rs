@@ -5,6 +5,7 @@
 //! ([`publisher`]).
 
 mod book;
+mod call_state;
 mod catch_up;
 mod config;
 mod copies;

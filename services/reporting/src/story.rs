@@ -9,6 +9,7 @@ use trunkline_proto::reporting::v1::{FactLine, Note};
 use trunkline_runtime::error_chain;
 use trunkline_runtime::event_log::{LogError, ReadFrom, RecordStream, SharedLog};
 
+use crate::call_state::CallState;
 use crate::rows::{Chapter, Story};
 
 /// Records read for one story, at most; a longer story is cut at the end.
@@ -25,6 +26,8 @@ pub struct Told {
     pub notes: Vec<Note>,
     /// What it came to, as the last agent said.
     pub wrap_up_code: String,
+    /// Its recording and consultation after the last fact.
+    pub call: CallState,
 }
 
 /// Reads the facts of a contact in the records `chapters`.
@@ -65,6 +68,7 @@ pub async fn notes(log: &SharedLog, contact_id: &ContactId, story: Story) -> Res
 impl Told {
     fn learn(&mut self, event: &Recorded<AnyFact>) {
         match &event.fact {
+            AnyFact::Contacts(fact) => self.call.fold(fact),
             AnyFact::Agents(AgentFact::ContactNoted { agent_id, note, .. }) => self.notes.push(Note {
                 noted_at_ms: event.meta.occurred_at.0,
                 agent_id: agent_id.to_string(),

@@ -2,8 +2,8 @@
 
 use super::roster::Roster;
 use super::{
-    FEATURE_LEVEL_CHANNELS, FEATURE_LEVEL_CONSULT, FEATURE_LEVEL_GIVE_BACK, FEATURE_LEVEL_HOLD,
-    FEATURE_LEVEL_NOTES, FEATURE_LEVEL_TAKE_OVER,
+    FEATURE_LEVEL_CHANNELS, FEATURE_LEVEL_CONSULT, FEATURE_LEVEL_DRAFTS, FEATURE_LEVEL_GIVE_BACK,
+    FEATURE_LEVEL_HOLD, FEATURE_LEVEL_NOTES, FEATURE_LEVEL_TAKE_OVER, WrapUpDraft,
 };
 use crate::facts::{ForcedPresence, ReleaseOutcome};
 use crate::vocabulary::{
@@ -116,6 +116,15 @@ pub enum Action {
         offer_id: Option<OfferId>,
         /// The note.
         note: String,
+    },
+    /// The agent saves the code and the note that it has entered so far.
+    SaveWrapUpDraft {
+        /// The agent.
+        agent_id: AgentId,
+        /// The offer under which it serves the contact, or served it; any when it does not say.
+        offer_id: Option<OfferId>,
+        /// Replaces the saved draft.
+        draft: WrapUpDraft,
     },
     /// A device can be called.
     RegisterDevice {
@@ -282,6 +291,7 @@ impl Action {
             Self::HoldReservation { .. } => 22,
             Self::TakeOverReservation { .. } => 23,
             Self::NoteContact { .. } => 24,
+            Self::SaveWrapUpDraft { .. } => 25,
         }
     }
 
@@ -301,6 +311,7 @@ impl Action {
             Self::HoldReservation { consulting: true, .. } => FEATURE_LEVEL_CONSULT,
             Self::HoldReservation { .. } => FEATURE_LEVEL_HOLD,
             Self::NoteContact { .. } => FEATURE_LEVEL_NOTES,
+            Self::SaveWrapUpDraft { .. } => FEATURE_LEVEL_DRAFTS,
             Self::TakeOverReservation { .. } => FEATURE_LEVEL_TAKE_OVER,
             Self::ReleaseReservation { outcome: ReleaseOutcome::SessionLost, .. } => FEATURE_LEVEL_GIVE_BACK,
             Self::DefineRoster(roster) => roster.feature_level(),

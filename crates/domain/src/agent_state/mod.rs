@@ -20,7 +20,7 @@ mod tests;
 
 pub use agent::{
     Activity, Agent, Next, PauseLimit, Presence, Reservation, Session, SessionLease, Slot, Stage, Steadiness,
-    WrapUp,
+    WrapUp, WrapUpDraft,
 };
 pub use command::{Action, Command, Device, Force, Said, Wish};
 pub use lease::{Holding, Lease, cell_of_resource};
@@ -34,7 +34,7 @@ use crate::vocabulary::{Millis, RINGS_MAX};
 /// The highest level of rules this program knows. A rule that would decide an old command otherwise than before holds from
 /// a level on, which a command in the log raises: so a log is replayed by the rules it was decided by, and replicas of
 /// two versions never part. Level 0 has the rules of the first version.
-pub const FEATURE_LEVEL: u32 = 5;
+pub const FEATURE_LEVEL: u32 = 6;
 
 /// From this level on an agent without a device that can be called is not reserved.
 pub const FEATURE_LEVEL_REACHABILITY: u32 = 1;
@@ -65,6 +65,9 @@ pub const FEATURE_LEVEL_CONSULT: u32 = 5;
 
 /// From this level on agents write notes on contacts.
 pub const FEATURE_LEVEL_NOTES: u32 = 5;
+
+/// From this level on a wrap-up code and a note can be saved as a draft.
+pub const FEATURE_LEVEL_DRAFTS: u32 = 6;
 
 /// An agent that changed its presence no more for as long is steady.
 pub const STEADY_AFTER: Millis = Millis::from_secs(60);

@@ -43,6 +43,8 @@ pub enum Done {
     },
     /// The note is written.
     ContactNoted,
+    /// The draft is saved.
+    DraftSaved,
     /// The device is known.
     DeviceKnown,
     /// The device is forgotten.

@@ -16,7 +16,7 @@ const TABLE: &[(&str, &[Row])] = &[
     ("trunkline.agent_state.v1.AgentStateService", &[
         (&[Gateway], &[
             "SignIn", "KeepSession", "SignOut", "GoReady", "GoNotReady", "ForcePresence", "RequestWrapUp", "ExtendWrapUp",
-            "FinishWrapUp", "NoteContact", "WatchAgents",
+            "FinishWrapUp", "NoteContact", "SaveWrapUpDraft", "GetWrapUpDraft", "WatchAgents",
         ]),
         // `trunkline apply`, beside directory, asks which of the removed agents are at work. Media asks whether a supervisor is ready.
         (&[Gateway, Directory, Media], &["ListAgents"]),

@@ -10,7 +10,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use trunkline_domain::agent_state::{
     Agent, Answer, Device, Done, Holding, Lease, Next, OutboxFact, OutboxKey, PauseLimit, Presence,
     QueuePolicy, Rejection, Reservation, Roster, Session, SessionLease, Slot, Stage, Steadiness, Wish,
-    WishAnswer, WrapUp,
+    WishAnswer, WrapUp, WrapUpDraft,
 };
 use trunkline_domain::facts::{AgentFact, Outcome, ReleaseOutcome, WrapUpMode};
 use trunkline_domain::vocabulary::{
@@ -20,7 +20,7 @@ use trunkline_domain::vocabulary::{
 use trunkline_proto::convert::WireFact;
 
 /// The version written. A change of any table below raises it, and older bytes stay readable.
-pub const VERSION: u8 = 5;
+pub const VERSION: u8 = 6;
 
 /// Bytes that are not what they should be.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
@@ -388,8 +388,17 @@ impl Wire for Agent {
 /// In version 1 there was always an end.
 impl Wire for WrapUp {
     fn put(&self, out: &mut Vec<u8>) {
-        let Self { offer_id, contact_id, company_id, queue_id, channel, ends_at, extended, traceparent } =
-            self;
+        let Self {
+            offer_id,
+            contact_id,
+            company_id,
+            queue_id,
+            channel,
+            ends_at,
+            extended,
+            traceparent,
+            draft,
+        } = self;
         offer_id.put(out);
         contact_id.put(out);
         company_id.put(out);
@@ -398,6 +407,7 @@ impl Wire for WrapUp {
         traceparent.put(out);
         extended.put(out);
         channel.put(out);
+        draft.put(out);
     }
     fn get(input: &mut Input<'_>) -> Result<Self, CodecError> {
         Ok(Self {
@@ -409,6 +419,7 @@ impl Wire for WrapUp {
             traceparent: Wire::get(input)?,
             extended: input.since(2)?,
             channel: input.since(3)?,
+            draft: input.since(6)?,
         })
     }
 }
@@ -466,8 +477,10 @@ records! {
     SessionLease { ttl, expires_at, lost }
     Steadiness { changed_at, told }
     Reservation {
-        wish, token, cell, routing_epoch, stage, unconfirmed_until, traceparent; 2: wrap_up_requested; 4: taken_over_by
+        wish, token, cell, routing_epoch, stage, unconfirmed_until, traceparent; 2: wrap_up_requested; 4: taken_over_by;
+        6: draft
     }
+    WrapUpDraft { code, note }
     Wish { offer_id, agent_id, contact_id, company_id, queue_id, node_id, expires_at; 2: ring_many; 3: channel; 5: beside }
     Device { contact_uri, node_id, expires_at }
     Lease { holding, renewed_at, previous_renewed_at, sequence }
@@ -518,6 +531,7 @@ choices! {
         22 HoldKnown {}
         23 TakenOver {}
         24 ContactNoted {}
+        25 DraftSaved {}
     }
     Rejection {
         1 UnknownAgent { agent_id }

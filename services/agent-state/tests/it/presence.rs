@@ -240,3 +240,36 @@ async fn a_restart_forgets_nothing_of_a_session_in_the_middle_of_it() {
     refused(client.go_ready(ready).await, Code::FailedPrecondition, "SESSION_LOST");
     replica.stop().await;
 }
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_draft_is_read_back_as_typed_and_supplies_the_required_code() {
+    let dir = tempfile::tempdir().unwrap();
+    let log = open_log(&dir.path().join("log"));
+    let replica = Replica::start(dir.path(), log, Config::default(), 1_000).ready().await;
+    let replica = replica.newest_rules().await;
+    let (media, token) = talking(&replica).await;
+    let client = &replica.client;
+    let save = |note: String| api::SaveWrapUpDraftRequest {
+        agent_id: ANNA.to_owned(),
+        wrap_up_code: "sold".to_owned(),
+        note,
+        ..Default::default()
+    };
+    let get = api::GetWrapUpDraftRequest { agent_id: ANNA.to_owned(), ..Default::default() };
+    client.save_wrap_up_draft(save("Wants a ".to_owned())).await.unwrap();
+    refused(
+        client.save_wrap_up_draft(save("a".repeat(4_001))).await,
+        Code::InvalidArgument,
+        "INVALID_ARGUMENT",
+    );
+    let ask = api::RequestWrapUpRequest { agent_id: ANNA.to_owned(), ..Default::default() };
+    client.request_wrap_up(ask).await.unwrap();
+    let completed = release(ANNA, "one", token, media, api::ReservationOutcome::Completed);
+    client.release_reservation(completed).await.unwrap();
+
+    let draft = client.get_wrap_up_draft(get.clone()).await.unwrap();
+    assert_eq!((draft.wrap_up_code.as_str(), draft.note.as_str()), ("sold", "Wants a "));
+    client.finish_wrap_up(finish("")).await.unwrap();
+    refused(client.get_wrap_up_draft(get).await, Code::FailedPrecondition, "NOT_TALKING");
+    replica.stop().await;
+}

@@ -4,11 +4,12 @@ use std::collections::BTreeMap;
 
 use tonic::{Response, Status};
 use trunkline_domain::facts::AgentFact;
-use trunkline_domain::vocabulary::{AgentId, CompanyId, ContactId, PhoneNumber, QueueId};
+use trunkline_domain::vocabulary::{AgentId, CompanyId, ContactId, LogName, PhoneNumber, QueueId};
 use trunkline_proto::convert::{recording_rule, wrap_up_code};
 use trunkline_proto::reporting::v1::{
     DeskScript, GetDeskContactRequest, GetDeskContactResponse, ListContactsRequest, PastContact,
 };
+use trunkline_runtime::event_log::LogError;
 use trunkline_runtime::grpc::{RejectionKind, status_of};
 
 use super::answers::record_answer;
@@ -55,6 +56,14 @@ fn place(book: &Book, agent_id: &AgentId, contact_id: &ContactId) -> Option<(Com
     Some((record.company_id.clone()?, record.visits.last()?.queue_id.clone()))
 }
 
+/// Nothing when the log cannot be read now, so that the agent sees the rest.
+fn or_empty(contact_id: &ContactId, told: Result<Told, LogError>) -> Told {
+    told.unwrap_or_else(|error| {
+        tracing::warn!(%contact_id, %error, "could not read the facts of a contact");
+        Told::default()
+    })
+}
+
 /// What is known without the logs, and where the stories are.
 struct Desk {
     answer: GetDeskContactResponse,
@@ -72,7 +81,12 @@ impl Reports {
         let wanted = contact_id.clone();
         let Desk { mut answer, story, past } =
             self.blocking(move |it| it.desk(&agent_id, &wanted)).await?.into_inner();
-        answer.notes = self.notes(&contact_id, story).await.notes;
+        let live = story.into_iter().filter(|((log, ..), _)| *log != LogName::Routing);
+        let Told { notes, call, .. } = or_empty(&contact_id, story::tell(&self.log, &contact_id, live).await);
+        answer.notes = notes;
+        answer.set_recording_state(call.recording);
+        answer.set_consultation_state(call.consultation);
+        answer.consulted_agent_id = call.consulted.map(|it| it.to_string()).unwrap_or_default();
         let told =
             past.into_iter().map(|(contact_id, story)| async move { self.notes(&contact_id, story).await });
         let told = futures::future::join_all(told).await;
@@ -82,12 +96,9 @@ impl Reports {
         Ok(Response::new(answer))
     }
 
-    /// What agents wrote about a contact; nothing when the log cannot be read now, so that the agent sees the rest.
+    /// What agents wrote about a contact.
     async fn notes(&self, contact_id: &ContactId, story: Story) -> Told {
-        story::notes(&self.log, contact_id, story).await.unwrap_or_else(|error| {
-            tracing::warn!(%contact_id, %error, "notes cannot be read");
-            Told::default()
-        })
+        or_empty(contact_id, story::notes(&self.log, contact_id, story).await)
     }
 
     fn desk(&self, agent_id: &AgentId, contact_id: &ContactId) -> Result<Desk, Status> {

@@ -199,7 +199,7 @@ impl ReportingService for Reports {
             status_of(RejectionKind::Unavailable, "LOG_UNREADABLE", "the facts cannot be read now")
         })?;
         let contact = Some(record_answer(&record));
-        let Told { lines: facts, notes, wrap_up_code } = told;
+        let Told { lines: facts, notes, wrap_up_code, .. } = told;
         Ok(Response::new(GetContactResponse {
             contact,
             facts,

@@ -92,3 +92,55 @@ async fn a_desk_shows_the_contact_in_hand_with_scripts_codes_and_earlier_notes()
     assert_eq!((story.notes.len(), story.wrap_up_code.as_str()), (2, "sale"));
     running.stop().await;
 }
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_reloaded_desk_learns_that_the_recording_is_paused_and_a_colleague_rings() {
+    use trunkline_domain::facts::ContactFact;
+    use trunkline_domain::vocabulary::{Party, Timestamp};
+    use trunkline_proto::reporting::v1::{ConsultationState, RecordingState};
+
+    let dir = tempfile::tempdir().unwrap();
+    let log = open_log(dir.path());
+    let mut scribes = Scribes::open(&log).await;
+    let (paused, resumed) = (call(1), call(2));
+    for call in [&paused, &resumed] {
+        let (contact_id, recording) = (call.contact_id.clone(), 1);
+        let started = ContactFact::RecordingStarted {
+            contact_id: contact_id.clone(),
+            company_id: company(),
+            queue_id: call.queue_id.clone(),
+            recording,
+            by: Party::System,
+        };
+        let pause = ContactFact::RecordingPaused { contact_id, recording };
+        scribes.contacts.write(1_000, [call.arrived(), call.requested(), started, pause]).await;
+        scribes.agents.write(1_000, [call.reserved(), call.accepted()]).await;
+    }
+    let consults = ContactFact::ConsultationRequested {
+        contact_id: paused.contact_id.clone(),
+        company_id: company(),
+        queue_id: paused.queue_id.clone(),
+        visit: 2,
+        agent_id: paused.agent_id.clone(),
+        colleague_id: id("agt_expert"),
+        enqueued_at: Timestamp(START),
+        node_id: paused.node_id.clone(),
+        taken_over: false,
+    };
+    scribes.contacts.write(2_000, [consults]).await;
+    let resume = ContactFact::RecordingResumed { contact_id: resumed.contact_id.clone(), recording: 1 };
+    scribes.contacts.write(2_000, [resume]).await;
+
+    let running = Running::start(&log, dir.path(), 50).await;
+    let state =
+        |it: GetDeskContactResponse| (it.recording_state(), it.consultation_state(), it.consulted_agent_id);
+    assert_eq!(
+        state(at_desk(&running, &paused).await.unwrap()),
+        (RecordingState::Paused, ConsultationState::Ringing, "agt_expert".to_owned())
+    );
+    assert_eq!(
+        state(at_desk(&running, &resumed).await.unwrap()),
+        (RecordingState::Recording, ConsultationState::Unspecified, String::new())
+    );
+    running.stop().await;
+}

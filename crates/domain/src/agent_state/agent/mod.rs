@@ -8,6 +8,7 @@ use crate::facts::AgentFact;
 use crate::vocabulary::{AgentId, Cell, DeviceId, QueueId, Timestamp};
 
 mod choice;
+mod draft;
 mod presence;
 mod reservation;
 mod session;
@@ -15,6 +16,7 @@ mod slots;
 mod steadiness;
 mod wrap_up;
 
+pub use draft::WrapUpDraft;
 pub use presence::{Next, PauseLimit, Presence};
 pub use reservation::{Reservation, Stage};
 pub use session::{Session, SessionLease};

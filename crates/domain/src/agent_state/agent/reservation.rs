@@ -1,6 +1,6 @@
 //! The reservation of an agent for an offer: reserve, accept, hold, release.
 
-use super::{Agent, Moment, Next, Slot};
+use super::{Agent, Moment, Next, Slot, WrapUpDraft};
 use crate::agent_state::command::Wish;
 use crate::agent_state::reply::Rejection;
 use crate::agent_state::{FEATURE_LEVEL_NOT_REACHED, UNCONFIRMED_GRACE};
@@ -29,6 +29,8 @@ pub struct Reservation {
     pub wrap_up_requested: bool,
     /// The trace of the command that made it.
     pub traceparent: String,
+    /// The code and the note that the agent has entered so far.
+    pub draft: WrapUpDraft,
 }
 
 /// How far a reservation is.
@@ -160,6 +162,7 @@ impl Agent {
             return;
         }
         self.slots.remove(place);
+        self.submit_draft(held, moment);
         if missed {
             self.missed_count = self.missed_count.saturating_add(1);
             if policy.miss_count_max > 0 && self.missed_count >= policy.miss_count_max {

@@ -205,10 +205,13 @@ impl Agent {
         let (over, on): (Vec<Slot>, Vec<Slot>) = std::mem::take(&mut self.slots).into_iter().partition(which);
         self.slots = on;
         for slot in over {
-            moment.tell(match slot {
-                Slot::Held(held) => self.released(&held, outcome),
-                Slot::WrapUp(wrap_up) => self.wrapped_up(wrap_up, by_agent, String::new()),
-            });
+            match slot {
+                Slot::Held(held) => {
+                    moment.tell(self.released(&held, outcome));
+                    self.submit_draft(held, moment);
+                }
+                Slot::WrapUp(wrap_up) => self.close_wrap_up(wrap_up, by_agent, String::new(), moment),
+            }
         }
     }
 }

@@ -1,6 +1,6 @@
 //! After-contact work: whether there is any, when it ends, and whether the agent or its deadline ends it.
 
-use super::{Activity, Agent, Moment, Reservation, Slot};
+use super::{Activity, Agent, Moment, Reservation, Slot, WrapUpDraft};
 use crate::agent_state::command::Wish;
 use crate::agent_state::reply::Rejection;
 use crate::agent_state::roster::QueuePolicy;
@@ -26,6 +26,8 @@ pub struct WrapUp {
     pub extended: Millis,
     /// The trace of the reservation before it.
     pub traceparent: String,
+    /// The code and the note that the agent has entered so far.
+    pub draft: WrapUpDraft,
 }
 
 impl Agent {
@@ -55,7 +57,7 @@ impl Agent {
         if policy.wrap_up_mode == WrapUpMode::TimedForced && wrap_up.ends_at.is_some() {
             return Err(Rejection::WrapUpForced);
         }
-        if policy.wrap_up_code_required && code.trim().is_empty() {
+        if policy.wrap_up_code_required && code.trim().is_empty() && wrap_up.draft.code.is_empty() {
             return Err(Rejection::WrapUpCodeRequired);
         }
         let offer_id = wrap_up.offer_id.clone();
@@ -84,20 +86,18 @@ impl Agent {
         Ok(ends_at)
     }
 
-    /// The agent writes something down about a contact that it talks to or wraps up.
+    /// The agent writes something down about a contact that it talks to or wraps up. The note replaces that of the draft.
     pub(in crate::agent_state) fn note_contact(
         &mut self,
         offer_id: Option<OfferId>,
         note: String,
         moment: &mut Moment<'_>,
     ) -> Result<(), Rejection> {
-        if self.session.is_none() {
-            return Err(Rejection::NotSignedIn);
-        }
-        let served = |slot: &Slot| slot.in_conversation() || slot.wrap_up().is_some();
-        let offer_id = self.meant(offer_id, served, Rejection::NotTalking)?;
-        let slot = self.slots.iter().find(|it| *it.offer_id() == offer_id).ok_or(Rejection::NotTalking)?;
-        let (agent_id, contact_id) = (self.agent_id.clone(), slot.contact_id().clone());
+        let index = self.served_index(offer_id)?;
+        let slot = &mut self.slots[index];
+        slot.draft_mut().note.clear();
+        let (offer_id, contact_id) = (slot.offer_id().clone(), slot.contact_id().clone());
+        let agent_id = self.agent_id.clone();
         moment.tell(AgentFact::ContactNoted { agent_id, offer_id, contact_id, note });
         Ok(())
     }
@@ -135,19 +135,52 @@ impl Agent {
         let ended = |slot: &Slot| slot.wrap_up().is_some_and(|it| it.offer_id == *offer_id);
         let place = self.slots.iter().position(ended);
         if let Some(Slot::WrapUp(wrap_up)) = place.map(|place| self.slots.remove(place)) {
-            moment.tell(self.wrapped_up(wrap_up, finished_by_agent, code));
+            self.close_wrap_up(wrap_up, finished_by_agent, code, moment);
         }
         self.become_next(moment);
     }
 
-    pub(super) fn wrapped_up(&self, wrap_up: WrapUp, finished_by_agent: bool, code: String) -> AgentFact {
-        let WrapUp { offer_id, contact_id, .. } = wrap_up;
-        let (agent_id, wrap_up_code) = (self.agent_id.clone(), code);
-        AgentFact::WrapUpEnded { agent_id, offer_id, contact_id, finished_by_agent, wrap_up_code }
+    /// Writes the facts that end a wrap-up. Without a `code`, that of the draft counts.
+    pub(super) fn close_wrap_up(
+        &self,
+        wrap_up: WrapUp,
+        finished_by_agent: bool,
+        code: String,
+        moment: &mut Moment<'_>,
+    ) {
+        let WrapUp { offer_id, contact_id, draft, .. } = wrap_up;
+        self.submit_note(&offer_id, &contact_id, &draft.note, moment);
+        let (agent_id, wrap_up_code) =
+            (self.agent_id.clone(), if code.is_empty() { draft.code } else { code });
+        moment.tell(AgentFact::WrapUpEnded {
+            agent_id,
+            offer_id,
+            contact_id,
+            finished_by_agent,
+            wrap_up_code,
+        });
+    }
+
+    /// Writes the note of a draft, unless it is blank.
+    pub(super) fn submit_note(
+        &self,
+        offer_id: &OfferId,
+        contact_id: &ContactId,
+        note: &str,
+        moment: &mut Moment<'_>,
+    ) {
+        if !note.trim().is_empty() {
+            moment.tell(AgentFact::ContactNoted {
+                agent_id: self.agent_id.clone(),
+                offer_id: offer_id.clone(),
+                contact_id: contact_id.clone(),
+                note: note.trim().to_owned(),
+            });
+        }
     }
 
     pub(super) fn start_wrap_up(
-        &mut self,
+        &self,
         held: Reservation,
         ends_at: Option<Timestamp>,
         moment: &mut Moment<'_>,
@@ -162,8 +195,8 @@ impl Agent {
             ends_at,
             channel,
         });
-        let (extended, traceparent) = (Millis::ZERO, held.traceparent);
-        WrapUp { offer_id, contact_id, company_id, queue_id, channel, ends_at, extended, traceparent }
+        let (extended, traceparent, draft) = (Millis::ZERO, held.traceparent, held.draft);
+        WrapUp { offer_id, contact_id, company_id, queue_id, channel, ends_at, extended, traceparent, draft }
     }
 }
 

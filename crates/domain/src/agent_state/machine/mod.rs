@@ -194,6 +194,11 @@ impl Machine {
                 self.change(turn, &agent_id, now, |it, moment| it.note_contact(offer_id, note, moment))?;
                 Ok(Done::ContactNoted)
             }
+            Action::SaveWrapUpDraft { agent_id, offer_id, draft } => {
+                self.known(&agent_id)?;
+                self.change(turn, &agent_id, now, |it, moment| it.save_draft(offer_id, draft, moment))?;
+                Ok(Done::DraftSaved)
+            }
             Action::RegisterDevice { agent_id, device_id, device } => {
                 self.register_device(turn, &agent_id, device_id, device)
             }

@@ -1,7 +1,7 @@
 //! Routes the commands for reservations to the agents: reserve, accept, hold, take over, release.
 
 use super::{Machine, Turn};
-use crate::agent_state::agent::{Agent, Moment, Reservation, Stage};
+use crate::agent_state::agent::{Agent, Moment, Reservation, Stage, WrapUpDraft};
 use crate::agent_state::command::Wish;
 use crate::agent_state::lease::{Lease, media_resource, routing_resource};
 use crate::agent_state::reply::{Done, Rejection, Reply, WishAnswer};
@@ -87,6 +87,7 @@ impl Machine {
             unconfirmed_until: None,
             taken_over_by: None,
             wrap_up_requested: false,
+            draft: WrapUpDraft::default(),
             traceparent,
         };
         self.change(turn, &agent_id, now, |agent, moment| agent.reserve(held, moment));

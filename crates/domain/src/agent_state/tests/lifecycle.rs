@@ -41,6 +41,7 @@ fn commands() -> Vec<(&'static str, Action)> {
         ("ExtendWrapUp", extend_wrap_up("anna", 1_000)),
         ("FinishWrapUp", finish_wrap_up("anna")),
         ("NoteContact", note_contact("anna")),
+        ("SaveWrapUpDraft", save_draft("anna", "sold", "Calls again")),
         ("SignOut", sign_out("anna")),
         ("ReserveAgents, the same wish", reserve(&[wish("anna", "c", "main", 20_000)])),
         ("ReserveAgents, another wish", reserve(&[wish("anna", "d", "main", 40_000)])),

@@ -5,6 +5,7 @@ mod complaints;
 mod lifecycle;
 mod properties;
 mod table_channels;
+mod table_drafts;
 mod table_hold;
 mod table_leases;
 mod table_log;
@@ -272,6 +273,11 @@ fn away(duration: i64) -> Force {
 
 fn note_contact(name: &str) -> Action {
     Action::NoteContact { agent_id: agent(name), offer_id: None, note: "Calls again".to_owned() }
+}
+
+fn save_draft(name: &str, code: &str, note: &str) -> Action {
+    let draft = WrapUpDraft { code: code.to_owned(), note: note.to_owned() };
+    Action::SaveWrapUpDraft { agent_id: agent(name), offer_id: None, draft }
 }
 
 fn finish_wrap_up(name: &str) -> Action {

@@ -210,6 +210,8 @@ fake! {
     force_presence ForcePresenceRequest ForcePresenceResponse;
     finish_wrap_up FinishWrapUpRequest FinishWrapUpResponse;
     note_contact NoteContactRequest NoteContactResponse;
+    save_wrap_up_draft SaveWrapUpDraftRequest SaveWrapUpDraftResponse;
+    get_wrap_up_draft GetWrapUpDraftRequest GetWrapUpDraftResponse;
     request_wrap_up RequestWrapUpRequest RequestWrapUpResponse;
     extend_wrap_up ExtendWrapUpRequest ExtendWrapUpResponse;
     list_agents ListAgentsRequest ListAgentsResponse;

@@ -272,6 +272,8 @@ voter! {
         request_wrap_up RequestWrapUpRequest RequestWrapUpResponse;
         extend_wrap_up ExtendWrapUpRequest ExtendWrapUpResponse;
         note_contact NoteContactRequest NoteContactResponse;
+        save_wrap_up_draft SaveWrapUpDraftRequest SaveWrapUpDraftResponse;
+        get_wrap_up_draft GetWrapUpDraftRequest GetWrapUpDraftResponse;
         list_agents ListAgentsRequest ListAgentsResponse;
         list_leases ListLeasesRequest ListLeasesResponse;
     }

@@ -247,6 +247,18 @@ impl AgentStateService for Service {
     ) -> Result<Response<NoteContactResponse>, Status> {
         absent()
     }
+    async fn save_wrap_up_draft(
+        &self,
+        _: Request<SaveWrapUpDraftRequest>,
+    ) -> Result<Response<SaveWrapUpDraftResponse>, Status> {
+        absent()
+    }
+    async fn get_wrap_up_draft(
+        &self,
+        _: Request<GetWrapUpDraftRequest>,
+    ) -> Result<Response<GetWrapUpDraftResponse>, Status> {
+        absent()
+    }
     async fn finish_wrap_up(
         &self,
         _: Request<FinishWrapUpRequest>,
