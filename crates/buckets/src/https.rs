@@ -15,23 +15,20 @@ use object_store::client::{
 };
 use trunkline_https::over_tls;
 
-/// For one request with its part of a file.
-const REQUEST_TIME_MAX: Duration = Duration::from_secs(120);
-
-/// Makes clients that trust the certificates of the system.
+/// Makes clients that trust the certificates of the system and end each request after this time.
 #[derive(Debug)]
-pub(super) struct Connector;
+pub(super) struct Connector(pub Duration);
 
 impl HttpConnector for Connector {
     fn connect(&self, _: &ClientOptions) -> object_store::Result<HttpClient> {
         let https = over_tls(Tcp::new())
             .map_err(|error| object_store::Error::Generic { store: "S3", source: Box::new(error) })?;
-        Ok(HttpClient::new(Https(Client::builder(TokioExecutor::new()).build(https))))
+        Ok(HttpClient::new(Https(Client::builder(TokioExecutor::new()).build(https), self.0)))
     }
 }
 
 #[derive(Debug)]
-struct Https(Client<HttpsConnector<Tcp>, HttpRequestBody>);
+struct Https(Client<HttpsConnector<Tcp>, HttpRequestBody>, Duration);
 
 #[async_trait]
 impl HttpService for Https {
@@ -46,7 +43,7 @@ impl HttpService for Https {
             let body = body.map_err(|error| HttpError::new(HttpErrorKind::Interrupted, error))?;
             Ok(HttpResponse::from_parts(head, body.to_bytes().into()))
         };
-        match tokio::time::timeout(REQUEST_TIME_MAX, answer).await {
+        match tokio::time::timeout(self.1, answer).await {
             Ok(answer) => answer,
             Err(late) => Err(HttpError::new(HttpErrorKind::Timeout, late)),
         }

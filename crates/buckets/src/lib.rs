@@ -11,6 +11,8 @@ use self::https::Connector;
 
 /// For how long a request is repeated before it counts as failed.
 const REPEAT_TIME_MAX: Duration = Duration::from_secs(30);
+/// For one request with its part of a file, from the name lookup to the last byte of the answer.
+const REQUEST_TIME_MAX: Duration = Duration::from_secs(120);
 
 /// What is needed to use a bucket.
 #[derive(Clone, Copy)]
@@ -68,7 +70,7 @@ pub fn connect(settings: BucketSettings<'_>) -> Result<AmazonS3, SettingsError> 
         .with_access_key_id(access_key_id)
         .with_secret_access_key(secret_access_key)
         .with_allow_http(endpoint.starts_with("http://"))
-        .with_http_connector(Connector)
+        .with_http_connector(Connector(REQUEST_TIME_MAX))
         .with_retry(retry);
     if !endpoint.is_empty() {
         builder = builder.with_endpoint(endpoint);

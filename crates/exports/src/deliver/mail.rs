@@ -15,8 +15,12 @@ use super::Parcel;
 
 /// What most servers take, once a third was added by the encoding.
 pub const ATTACHMENT_BYTES_MAX: u64 = 10 * 1024 * 1024;
-/// For each step of the conversation.
-const STEP_TIME_MAX: Duration = Duration::from_secs(60);
+/// For the TCP connection; lettre's asynchronous transport applies its timeout to nothing else.
+const CONNECT_TIME_MAX: Duration = Duration::from_secs(20);
+/// For a whole mail without its attachment, from the name lookup to the server's last reply.
+const SEND_TIME_MAX: Duration = Duration::from_secs(60);
+/// The slowest upload that is waited for: the largest attachment gets 160 s more.
+const BYTES_PER_SECOND_MIN: u64 = 64 * 1024;
 const SUBJECT_LENGTH_MAX: usize = 200;
 
 /// How the connection is protected.
@@ -102,12 +106,15 @@ pub enum MailError {
     /// The server cannot be reached, or refused.
     #[error("the mail server did not take the mail")]
     Server(#[from] lettre::transport::smtp::Error),
+    /// The server went silent. One that expects TLS from the first byte does so when it is asked for STARTTLS.
+    #[error("the mail server did not answer within {} s; check its port and security setting", .0.as_secs())]
+    TimedOut(Duration),
 }
 
 impl MailError {
     pub(super) fn passing(&self) -> bool {
         match self {
-            Self::Io { .. } => true,
+            Self::Io { .. } | Self::TimedOut(_) => true,
             // 5xx: "the SMTP client SHOULD NOT repeat the exact request" (RFC 5321 §4.2.1).
             Self::Server(error) => !error.is_permanent(),
             Self::TooLarge(_) | Self::Sender(_) | Self::Message(_) => false,
@@ -164,8 +171,15 @@ impl MailServer {
     }
 
     pub(super) async fn send(&self, letter: &Letter, parcel: &Parcel) -> Result<(), MailError> {
-        let message = self.message(letter, parcel)?;
-        self.transport()?.send(message).await?;
+        let byte_count = std::fs::metadata(&parcel.path).map_or(0, |it| it.len());
+        let upload = Duration::from_secs(byte_count / BYTES_PER_SECOND_MIN);
+        self.send_within(SEND_TIME_MAX + upload, self.message(letter, parcel)?).await
+    }
+
+    async fn send_within(&self, time_max: Duration, message: Message) -> Result<(), MailError> {
+        let transport = self.transport()?;
+        let sent = tokio::time::timeout(time_max, transport.send(message)).await;
+        sent.map_err(|_| MailError::TimedOut(time_max))??;
         Ok(())
     }
 
@@ -213,7 +227,7 @@ impl MailServer {
             .port(self.port)
             .tls(tls)
             .hello_name(ClientId::Domain(domain))
-            .timeout(Some(STEP_TIME_MAX));
+            .timeout(Some(CONNECT_TIME_MAX));
         if let Some((user, password)) = &self.credentials {
             transport = transport.credentials(Credentials::new(user.clone(), password.clone()));
         }
@@ -275,5 +289,21 @@ mod tests {
             MailServer { from: "me".to_owned(), ..server() }.check(),
             Err(MailError::Sender(_))
         ));
+    }
+
+    #[tokio::test]
+    async fn a_server_that_accepts_and_says_nothing_is_a_passing_failure() {
+        let silent = std::net::TcpListener::bind("127.0.0.1:0").unwrap();
+        let file = tempfile::NamedTempFile::new().unwrap();
+        let key = Key::new(["a.csv"]).unwrap();
+        let parcel = Parcel { path: file.path().to_owned(), key, media_type: "text/csv" };
+        let letter = Letter::new("a@b.example", "", "", "x").unwrap();
+        for security in [Security::None, Security::StartTls, Security::Tls] {
+            let (host, port) = ("127.0.0.1".to_owned(), silent.local_addr().unwrap().port());
+            let server = MailServer { host, port, security, ..server() };
+            let message = server.message(&letter, &parcel).unwrap();
+            let failed = server.send_within(Duration::from_millis(100), message).await.unwrap_err();
+            assert!(matches!(failed, MailError::TimedOut(_)) && failed.passing(), "{security:?}: {failed}");
+        }
     }
 }

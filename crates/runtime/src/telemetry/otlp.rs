@@ -57,7 +57,9 @@ impl Collector {
                 .map_err(|error| refused(format!("could not read the file {path}: {error}"))),
         };
         let tls = if endpoint.starts_with("https://") {
-            let mut tls = ClientTlsConfig::new().with_enabled_roots();
+            // The timeout of a request begins after the handshake, which would otherwise wait for ever.
+            let handshake_max = Duration::from_millis(config.flush_ms_max);
+            let mut tls = ClientTlsConfig::new().with_enabled_roots().timeout(handshake_max);
             if let Some(authority) = file("CERTIFICATE")? {
                 tls = tls.ca_certificate(Certificate::from_pem(authority));
             }

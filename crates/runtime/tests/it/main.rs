@@ -30,6 +30,7 @@ mod host;
 mod lease;
 mod names;
 mod reasons;
+mod silent_servers;
 mod spool;
 #[cfg(feature = "kafka")]
 mod spool_kafka;

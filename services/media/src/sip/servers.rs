@@ -14,6 +14,8 @@ use super::peer::Transport;
 
 /// How long a name server may take. A call waits for it.
 const ANSWERS_IN: Duration = Duration::from_secs(1);
+/// How long all name servers together may take, over UDP and TCP.
+const LOOKUP_TIME_MAX: Duration = Duration::from_secs(3);
 
 /// Asks name servers. Their answers are kept for as long as they allow.
 pub(super) struct Servers(Option<TokioResolver>);
@@ -53,9 +55,13 @@ impl Servers {
             Transport::Tls => "_sips._tcp",
         };
         let name = format!("{service}.{}.", domain.trim_end_matches('.'));
-        let found = match resolver.srv_lookup(name.as_str()).await {
-            Ok(found) => found,
-            Err(error) => {
+        let found = match tokio::time::timeout(LOOKUP_TIME_MAX, resolver.srv_lookup(name.as_str())).await {
+            Ok(Ok(found)) => found,
+            Err(_) => {
+                debug!(name, "SRV lookup timed out");
+                return Vec::new();
+            }
+            Ok(Err(error)) => {
                 if !error.is_no_records_found() {
                     debug!(name, %error, "could not look up SRV records");
                 }
@@ -135,5 +141,17 @@ mod tests {
         // 4 % 5 is in the share of the big one; then 4 % 2 is 0.
         assert_eq!(order(4), "big nil small spare");
         assert!(ordered(Vec::new(), || 0).is_empty());
+    }
+
+    #[tokio::test]
+    async fn silent_name_servers_delay_a_call_by_a_bounded_time() {
+        let silent = [(); 12].map(|()| std::net::UdpSocket::bind("127.0.0.1:0").unwrap());
+        let addresses: Vec<_> = silent.iter().map(|it| it.local_addr().unwrap()).collect();
+        let servers = Servers::new(&addresses);
+        let found = tokio::time::timeout(
+            LOOKUP_TIME_MAX * 2,
+            servers.of("carrier.example.com", Transport::Udp, || 0),
+        );
+        assert_eq!(found.await, Ok(Vec::new()));
     }
 }
