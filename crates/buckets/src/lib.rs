@@ -1,11 +1,13 @@
 //! Connects to buckets of Amazon S3, or of a service with the same interface.
 
 mod https;
+#[cfg(test)]
+mod tests;
 
 use std::time::Duration;
 
 use object_store::RetryConfig;
-use object_store::aws::{AmazonS3, AmazonS3Builder};
+use object_store::aws::{AmazonS3, AmazonS3Builder, AmazonS3ConfigKey};
 
 use self::https::Connector;
 
@@ -13,6 +15,18 @@ use self::https::Connector;
 const REPEAT_TIME_MAX: Duration = Duration::from_secs(30);
 /// For one request with its part of a file, from the name lookup to the last byte of the answer.
 const REQUEST_TIME_MAX: Duration = Duration::from_secs(120);
+
+/// The pairs of variables with which Kubernetes gives a pod a role: a web identity (IRSA), and EKS Pod Identity.
+const ROLE_VARIABLES: [[(&str, AmazonS3ConfigKey); 2]; 2] = [
+    [
+        ("AWS_WEB_IDENTITY_TOKEN_FILE", AmazonS3ConfigKey::WebIdentityTokenFile),
+        ("AWS_ROLE_ARN", AmazonS3ConfigKey::RoleArn),
+    ],
+    [
+        ("AWS_CONTAINER_CREDENTIALS_FULL_URI", AmazonS3ConfigKey::ContainerCredentialsFullUri),
+        ("AWS_CONTAINER_AUTHORIZATION_TOKEN_FILE", AmazonS3ConfigKey::ContainerAuthorizationTokenFile),
+    ],
+];
 
 /// What is needed to use a bucket.
 #[derive(Clone, Copy)]
@@ -25,7 +39,7 @@ pub struct BucketSettings<'a> {
     pub endpoint: &'a str,
     /// Its region.
     pub region: &'a str,
-    /// The name of the key.
+    /// The name of the key. Without a key, the role that the environment names is used.
     pub access_key_id: &'a str,
     /// The key.
     pub secret_access_key: &'a str,
@@ -51,26 +65,44 @@ pub enum SettingsError {
 /// A bucket by its settings; no request is made. The caller puts the folder before its names.
 ///
 /// # Errors
-/// When a setting is missing or wrong. Without keys the library would look for some at addresses of its own.
+/// When a setting is missing or wrong. Without a key or a role the library would ask the instance metadata service.
 pub fn connect(settings: BucketSettings<'_>) -> Result<AmazonS3, SettingsError> {
+    connect_in(settings, |name| std::env::var(name).ok(), REQUEST_TIME_MAX)
+}
+
+fn connect_in(
+    settings: BucketSettings<'_>,
+    variable: impl Fn(&str) -> Option<String>,
+    request_time_max: Duration,
+) -> Result<AmazonS3, SettingsError> {
     let BucketSettings { name, endpoint, region, access_key_id, secret_access_key, .. } = settings;
     if name.is_empty() {
         return Err(SettingsError::Setting("the bucket has no name"));
     }
-    if access_key_id.is_empty() || secret_access_key.is_empty() {
-        return Err(SettingsError::Setting("a bucket needs the name of an access key and its secret"));
-    }
+    let builder = AmazonS3Builder::new();
+    let with_role = |pair: &[(&str, AmazonS3ConfigKey); 2]| {
+        pair.iter().try_fold(builder.clone(), |builder, (name, key)| {
+            Some(builder.with_config(*key, variable(name).filter(|it| !it.is_empty())?))
+        })
+    };
+    let builder = match (access_key_id, secret_access_key) {
+        ("", "") => ROLE_VARIABLES.iter().find_map(with_role),
+        ("", _) | (_, "") => None,
+        _ => Some(builder.with_access_key_id(access_key_id).with_secret_access_key(secret_access_key)),
+    };
+    let builder =
+        builder.ok_or(SettingsError::Setting("a bucket needs the name of an access key and its secret"))?;
     if !(endpoint.is_empty() || endpoint.starts_with("https://") || endpoint.starts_with("http://")) {
         return Err(SettingsError::Setting("the endpoint begins with https:// or http://"));
     }
     let retry = RetryConfig { max_retries: 3, retry_timeout: REPEAT_TIME_MAX, ..RetryConfig::default() };
-    let mut builder = AmazonS3Builder::new()
+    let mut builder = builder
         .with_bucket_name(name)
         .with_region(region)
-        .with_access_key_id(access_key_id)
-        .with_secret_access_key(secret_access_key)
+        // Google Cloud Storage does not implement `POST ?delete`.
+        .with_disable_bulk_delete(true)
         .with_allow_http(endpoint.starts_with("http://"))
-        .with_http_connector(Connector(REQUEST_TIME_MAX))
+        .with_http_connector(Connector(request_time_max))
         .with_retry(retry);
     if !endpoint.is_empty() {
         builder = builder.with_endpoint(endpoint);
