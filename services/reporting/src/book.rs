@@ -280,7 +280,7 @@ impl Book {
         self.watermarks.insert(partition, mark);
     }
 
-    /// What each company keeps of its contacts.
+    /// What each company keeps of its contacts. A removed company keeps its last limits.
     pub fn kept(&self, now: Timestamp) -> Vec<(CompanyId, Kept)> {
         let since = |days: u32| (days > 0).then(|| day_of(now) - i32::try_from(days).unwrap_or(i32::MAX));
         let kept = |company: &Company| {
@@ -288,7 +288,7 @@ impl Book {
                 (since(company.personal_day_count), since(company.contact_day_count));
             (company.company_id.clone(), Kept { callers_since, contacts_since })
         };
-        self.directory.companies(now).map(kept).filter(|(_, kept)| *kept != Kept::default()).collect()
+        self.directory.last_companies(now).map(kept).filter(|(_, kept)| *kept != Kept::default()).collect()
     }
 
     /// Facts folded, of all logs.

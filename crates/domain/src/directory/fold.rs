@@ -549,6 +549,11 @@ impl Directory {
         self.companies.last(company_id.as_str(), at)
     }
 
+    /// Every client company that is or was defined, by id.
+    pub fn last_companies(&self, at: Timestamp) -> impl Iterator<Item = &Company> {
+        self.companies.last_of_all(at)
+    }
+
     /// An agent. A retired one is as it was last.
     pub fn last_agent(&self, agent_id: &AgentId, at: Timestamp) -> Option<&Agent> {
         self.agents.last(agent_id.as_str(), at)

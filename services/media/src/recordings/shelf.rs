@@ -11,6 +11,7 @@ use bytes::Bytes;
 use serde::Deserialize;
 use tokio::sync::Notify;
 use tracing::{info, warn};
+use trunkline_domain::directory::Directory;
 use trunkline_domain::vocabulary::{CompanyId, ContactId, Timestamp};
 use trunkline_runtime::config::Secret;
 use trunkline_runtime::event_log::archive::{Folder, Place, PlaceError};
@@ -27,6 +28,8 @@ use crate::voicemail::on_disk;
 const AGAIN_AFTER: Duration = Duration::from_secs(30);
 /// How often the shelf is searched for recordings that are no longer kept.
 const TIDIED_EVERY: Duration = Duration::from_secs(6 * 3_600);
+/// Names of expired recordings that are held in memory at a time.
+const TIDY_BATCH_LEN: usize = 10_000;
 const DAY_MS: i64 = 86_400_000;
 
 /// Where recordings are kept, and how.
@@ -183,32 +186,46 @@ impl Shelf {
 
     /// Moves every finished recording to its place.
     async fn put_away(&self) -> Result<usize, String> {
-        let (desk, live) = (self.0.desk.clone(), lock(&self.0.live).clone());
-        let finished = on_disk(move || names_in(&desk)).await.map_err(|error| error.to_string())?;
-        let mut count = 0;
-        for name in finished.into_iter().filter(|name| !live.contains(name)) {
+        let desk = self.0.desk.clone();
+        let mut names = on_disk(move || names_in(&desk)).await.map_err(|error| error.to_string())?;
+        // After the listing: a recording is live before its file exists, so a listed one that is not live now is finished.
+        names.retain(|name| !lock(&self.0.live).contains(name));
+        let (mut count, mut conflict) = (0, None);
+        for name in names {
             let path = self.path(&name);
             let from = path.clone();
-            let file = on_disk(move || read(&from)).await.map_err(|error| error.to_string())?;
-            // A file of that name is this one: only its removal here was lost.
-            let put = self.0.place.put_new(&name.to_string(), file.into()).await;
-            put.map_err(|error| error.to_string())?;
+            let file = Bytes::from(on_disk(move || read(&from)).await.map_err(|error| error.to_string())?);
+            if !self.upload(&name, file).await.map_err(|error| error.to_string())? {
+                conflict = Some(format!("the place has other content under the name {name}"));
+                continue;
+            }
             on_disk(move || std::fs::remove_file(path)).await.map_err(|error| error.to_string())?;
             count += 1;
         }
-        Ok(count)
+        conflict.map_or(Ok(count), Err)
+    }
+
+    /// Returns whether the place has exactly this file now, be it from an earlier attempt.
+    async fn upload(&self, name: &Name, file: Bytes) -> Result<bool, PlaceError> {
+        let stored = self.0.place.put_new(&name.to_string(), file.clone()).await?;
+        Ok(stored || self.placed(name).await? == Some(file))
     }
 
     /// Deletes the recordings of a company that came before a day. Returns how many.
     async fn tidy(&self, company_id: &CompanyId, before: &str) -> Result<usize, PlaceError> {
         let mut count = 0;
-        for name in self.0.place.list(company_id.as_str()).await? {
-            if name.split('.').next().is_some_and(|day| !day.is_empty() && day < before) {
+        loop {
+            // Names begin with their day.
+            let expired = "0".to_owned()..before.to_owned();
+            let names = self.0.place.list_range(company_id.as_str(), expired, TIDY_BATCH_LEN).await?;
+            for name in &names {
                 self.0.place.remove(&format!("{company_id}/{name}")).await?;
-                count += 1;
+            }
+            count += names.len();
+            if names.len() < TIDY_BATCH_LEN {
+                return Ok(count);
             }
         }
-        Ok(count)
     }
 }
 
@@ -229,32 +246,44 @@ fn names_in(desk: &Path) -> std::io::Result<Vec<Name>> {
 /// Puts finished recordings away, and deletes those that their companies no longer keep. `component` says what waits.
 pub(crate) async fn keep(node: Arc<Node>, component: Component) {
     component.ready();
-    let mut tidied_at: Option<tokio::time::Instant> = None;
-    loop {
-        match node.recordings.put_away().await {
-            Ok(_) => component.ready(),
-            Err(reason) => component.ready_with(format!("finished recordings wait on this node: {reason}")),
+    let uploads = async {
+        loop {
+            match node.recordings.put_away().await {
+                Ok(_) => component.ready(),
+                Err(reason) => {
+                    component.ready_with(format!("finished recordings wait on this node: {reason}"))
+                }
+            }
+            tokio::select! {
+                () = node.recordings.0.finished.notified() => {}
+                () = tokio::time::sleep(AGAIN_AFTER) => {}
+            }
         }
-        if tidied_at.is_none_or(|at| at.elapsed() >= TIDIED_EVERY) {
-            tidied_at = Some(tokio::time::Instant::now());
+    };
+    // Beside the uploads, which must not wait for a long deletion.
+    let deletions = async {
+        loop {
             tidy(&node).await;
+            tokio::time::sleep(TIDIED_EVERY).await;
         }
-        tokio::select! {
-            () = node.recordings.0.finished.notified() => {}
-            () = tokio::time::sleep(AGAIN_AFTER) => {}
-        }
+    };
+    tokio::select! {
+        () = uploads => {}
+        () = deletions => {}
     }
 }
 
+/// The first day whose recordings are kept, of each company that limits them. A removed company keeps its last limit.
+fn first_kept_days(directory: &Directory, now: Timestamp) -> Vec<(CompanyId, String)> {
+    let limited = directory.last_companies(now).filter(|it| it.recordings_last_days() > 0);
+    let first = |days: u32| day(Timestamp(now.0 - i64::from(days) * DAY_MS));
+    limited.map(|it| (it.company_id.clone(), first(it.recordings_last_days()))).collect()
+}
+
 async fn tidy(node: &Node) {
-    let now = node.now();
-    let companies: Vec<(CompanyId, u32)> = {
-        let directory = node.directory.read().unwrap_or_else(PoisonError::into_inner);
-        let days = |it: &trunkline_domain::facts::Company| (it.company_id.clone(), it.recordings_last_days());
-        directory.companies(now).map(days).filter(|(_, days)| *days > 0).collect()
-    };
-    for (company_id, days) in companies {
-        let before = day(Timestamp(now.0 - i64::from(days) * DAY_MS));
+    let companies =
+        first_kept_days(&node.directory.read().unwrap_or_else(PoisonError::into_inner), node.now());
+    for (company_id, before) in companies {
         match node.recordings.tidy(&company_id, &before).await {
             Ok(0) => {}
             Ok(count) => info!(%company_id, count, before, "deleted recordings that are no longer kept"),
@@ -301,5 +330,67 @@ mod tests {
         let refused = config("file:///srv/recordings").check().unwrap_err();
         assert!(refused.starts_with("key_file: is needed"), "{refused}");
         assert!(config("/srv").check().unwrap_err().starts_with("place: `/srv`: expected a folder"));
+    }
+
+    fn first_recording() -> Name {
+        Name::new(&"cmp_acme".parse().unwrap(), &"ctc_01aryz6s41tsv4rrffq69g5fav".parse().unwrap(), 1)
+    }
+
+    fn record(shelf: &Shelf, name: &Name, audio: &str) -> PathBuf {
+        let path = shelf.begin(name);
+        std::fs::create_dir_all(path.parent().unwrap()).unwrap();
+        std::fs::write(&path, audio).unwrap();
+        path
+    }
+
+    #[test]
+    fn a_recording_that_begins_while_others_are_put_away_stays_on_the_disk() {
+        let dir = tempfile::tempdir().unwrap();
+        let shelf = Shelf::open(&RecordingsConfig::default(), dir.path()).unwrap();
+        // The only thread for the disk is busy, so the listing waits until the recording has begun.
+        let runtime = tokio::runtime::Builder::new_current_thread().max_blocking_threads(1).build().unwrap();
+        let (go_on, wait) = std::sync::mpsc::channel::<()>();
+        runtime.spawn_blocking(move || wait.recv());
+        runtime.block_on(async {
+            let mut round = std::pin::pin!(shelf.put_away());
+            assert!(futures::FutureExt::now_or_never(&mut round).is_none());
+            let path = record(&shelf, &first_recording(), "the first words");
+            drop(go_on);
+            assert_eq!(round.await, Ok(0));
+            assert!(path.exists());
+        });
+    }
+
+    #[tokio::test]
+    async fn the_local_file_is_deleted_only_when_the_place_has_the_same_bytes() {
+        let dir = tempfile::tempdir().unwrap();
+        let (shelf, name) =
+            (Shelf::open(&RecordingsConfig::default(), dir.path()).unwrap(), first_recording());
+        for (audio, moved) in [("half", true), ("half", true), ("half and the rest", false)] {
+            let path = record(&shelf, &name, audio);
+            shelf.end(&name);
+            assert_eq!((shelf.put_away().await.is_ok(), path.exists()), (moved, !moved), "{audio}");
+        }
+    }
+
+    #[test]
+    fn the_recordings_of_a_removed_company_expire() {
+        use trunkline_domain::facts::{Company, DefinitionKind, DirectoryFact};
+        use trunkline_domain::kernel::Projection;
+        use trunkline_domain::samples;
+
+        let company = Company { personal_day_count: 2, ..samples::company("aurora") };
+        let retired =
+            DirectoryFact::DefinitionRetired { kind: DefinitionKind::Company, key: "cmp_aurora".to_owned() };
+        let facts = [
+            samples::revision(1, 0),
+            DirectoryFact::CompanyDefined(company),
+            samples::revision(2, 1),
+            retired,
+        ];
+        let mut directory = Directory::default();
+        samples::record(0, 0, facts).facts.iter().for_each(|it| directory.fold(it));
+        let kept = first_kept_days(&directory, Timestamp(9 * DAY_MS));
+        assert_eq!(kept, [(samples::id("cmp_aurora"), "1970-01-08".to_owned())]);
     }
 }

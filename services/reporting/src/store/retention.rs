@@ -99,3 +99,31 @@ fn forget_contacts(write: &WriteTransaction, key: ChunkKey, whole: bool) -> Resu
     }
     Ok(())
 }
+
+#[cfg(test)]
+mod tests {
+    use trunkline_domain::facts::{Company, DefinitionKind, DirectoryFact};
+    use trunkline_domain::kernel::Projection;
+    use trunkline_domain::samples;
+    use trunkline_domain::vocabulary::Timestamp;
+
+    use super::*;
+    use crate::book::Book;
+
+    #[test]
+    fn the_callers_of_a_removed_company_are_forgotten() {
+        let company = Company { personal_day_count: 2, ..samples::company("aurora") };
+        let retired =
+            DirectoryFact::DefinitionRetired { kind: DefinitionKind::Company, key: "cmp_aurora".to_owned() };
+        let facts = [
+            samples::revision(1, 0),
+            DirectoryFact::CompanyDefined(company),
+            samples::revision(2, 1),
+            retired,
+        ];
+        let mut book = Book::default();
+        samples::record(0, 0, facts).facts.iter().for_each(|it| book.directory.fold(it));
+        let kept = Kept { callers_since: Some(7), contacts_since: None };
+        assert_eq!(book.kept(Timestamp(9 * 86_400_000)), [(samples::id("cmp_aurora"), kept)]);
+    }
+}

@@ -2,6 +2,7 @@
 
 use std::fs::{self, File};
 use std::io::{self, ErrorKind, Write};
+use std::ops::Range;
 use std::path::{Path, PathBuf};
 
 use async_trait::async_trait;
@@ -17,6 +18,25 @@ impl Folder {
     /// The folder at a path.
     pub fn new(root: impl Into<PathBuf>) -> Self {
         Self(root.into())
+    }
+
+    async fn names(
+        &self,
+        folder: &str,
+        wanted: impl Fn(&String) -> bool + Send + 'static,
+        count_max: usize,
+    ) -> Result<Vec<String>, PlaceError> {
+        let (root, folder) = (self.0.clone(), self.0.join(folder));
+        blocking("list", move || {
+            fs::metadata(root)?;
+            let entries = match fs::read_dir(folder) {
+                Err(error) if error.kind() == ErrorKind::NotFound => return Ok(Vec::new()),
+                entries => entries?,
+            };
+            let names = entries.map(|entry| entry.map(|it| it.file_name().to_string_lossy().into_owned()));
+            names.filter(|name| name.as_ref().map_or(true, &wanted)).take(count_max).collect()
+        })
+        .await
     }
 }
 
@@ -38,16 +58,16 @@ async fn blocking<T: Send + 'static>(
 #[async_trait]
 impl Place for Folder {
     async fn list(&self, folder: &str) -> Result<Vec<String>, PlaceError> {
-        let (root, folder) = (self.0.clone(), self.0.join(folder));
-        blocking("list", move || {
-            fs::metadata(root)?;
-            let entries = match fs::read_dir(folder) {
-                Err(error) if error.kind() == ErrorKind::NotFound => return Ok(Vec::new()),
-                entries => entries?,
-            };
-            entries.map(|entry| Ok(entry?.file_name().to_string_lossy().into_owned())).collect()
-        })
-        .await
+        self.names(folder, |_| true, usize::MAX).await
+    }
+
+    async fn list_range(
+        &self,
+        folder: &str,
+        range: Range<String>,
+        count_max: usize,
+    ) -> Result<Vec<String>, PlaceError> {
+        self.names(folder, move |name| range.contains(name), count_max).await
     }
 
     async fn get(&self, path: &str) -> Result<Bytes, PlaceError> {

@@ -17,6 +17,7 @@ mod folder;
 mod piece;
 mod whole;
 
+use std::ops::Range;
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -45,6 +46,19 @@ pub trait Place: Send + Sync + 'static {
     /// # Errors
     /// When the place cannot be read.
     async fn list(&self, folder: &str) -> Result<Vec<String>, PlaceError>;
+
+    /// At most `count_max` of the names in a folder that are within `range`, in no order. For folders too large to list whole.
+    ///
+    /// # Errors
+    /// When the place cannot be read.
+    async fn list_range(
+        &self,
+        folder: &str,
+        range: Range<String>,
+        count_max: usize,
+    ) -> Result<Vec<String>, PlaceError> {
+        Ok(self.list(folder).await?.into_iter().filter(|it| range.contains(it)).take(count_max).collect())
+    }
 
     /// A whole file.
     ///
