@@ -19,6 +19,7 @@ use crate::numbers;
 use crate::sip::dialog::Dialog;
 use crate::sip::fields::{NameAddr, Uri, param};
 use crate::sip::message::Message;
+use crate::sip::privacy::WithheldNumbers;
 use crate::sip::stack::{Peer, ServerTransaction, lock};
 use crate::stream::FactStream;
 use crate::trace::Trace;
@@ -35,6 +36,8 @@ pub(crate) struct Arrival {
     pub caller_number: Option<PhoneNumber>,
     /// Whether the caller does not want its number to be shown (RFC 3325 §7).
     pub withheld: bool,
+    /// What no fact may contain; empty unless the caller withholds its number.
+    pub withheld_numbers: WithheldNumbers,
     pub dialled: Option<PhoneNumber>,
     pub trace: Trace,
     pub at: Timestamp,
@@ -97,8 +100,11 @@ pub(crate) fn arrive(node: &Node, transaction: ServerTransaction) -> Arrival {
     let Found { mut plan, cell, shown_as } = found;
     let to_tag = node.stack.unique();
     let dialog = Dialog::of_caller(&invite, &to_tag, source.clone());
-    let sip_call_id: String = invite.call_id().chars().take(200).collect();
-    trace.note(attribute::SIP_CALL_ID, invite.call_id());
+    let withheld_numbers = if withheld { WithheldNumbers::of(&invite) } else { WithheldNumbers::default() };
+    // Some carriers build the Call-ID from the caller's number.
+    let call_id = Some(invite.call_id()).filter(|it| !withheld_numbers.appear_in(it)).unwrap_or_default();
+    let sip_call_id: String = call_id.chars().take(200).collect();
+    trace.note(attribute::SIP_CALL_ID, call_id);
     let (mut session, mut description) = (None, String::new());
     if let Plan::Serve(service) = &plan {
         let refuse = |cause, status| Plan::Refuse {
@@ -159,6 +165,7 @@ pub(crate) fn arrive(node: &Node, transaction: ServerTransaction) -> Arrival {
         caller,
         caller_number,
         withheld,
+        withheld_numbers,
         dialled,
         trace,
         at,

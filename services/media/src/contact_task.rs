@@ -53,6 +53,7 @@ use crate::plane::LegHandle;
 use crate::reservation::{Reservation, Standing, Word};
 use crate::ringing::next_hop;
 use crate::sip::message::Message;
+use crate::sip::privacy::WithheldNumbers;
 use crate::stream::FactStream;
 use crate::trace::Trace;
 use crate::voicemail::Recording;
@@ -115,6 +116,7 @@ struct ContactTask {
     caller_number: Option<String>,
     /// Whether nobody is shown that number.
     withheld: bool,
+    withheld_numbers: WithheldNumbers,
     dialled: Option<String>,
     shown_as: String,
     /// What the last agent noted about the caller, or the caller's flow found out, for the next agent's phone. Has no control characters.
@@ -177,6 +179,7 @@ async fn run(
         caller: arrival.caller,
         caller_number: revealed(arrival.caller_number),
         withheld: arrival.withheld,
+        withheld_numbers: arrival.withheld_numbers,
         dialled: revealed(arrival.dialled),
         shown_as: arrival.shown_as,
         note: String::new(),

@@ -135,6 +135,7 @@ impl Lost<'_> {
             caller: CallerLeg::reached(dialog, session),
             caller_number,
             withheld,
+            withheld_numbers: Default::default(),
             dialled: self.live.dialled.clone(),
             trace: Trace::begin(&node.platform.telemetry, self.contact_id, &self.live.traceparent),
             at: now,

@@ -128,6 +128,7 @@ impl Node {
                 caller: CallerLeg::away(),
                 caller_number: promise.map(|promise| promise.number),
                 withheld: false,
+                withheld_numbers: Default::default(),
                 dialled: number_of(&directory, company, queue, at),
                 trace: Trace::begin(&self.platform.telemetry, &contact_id, traceparent),
                 at,

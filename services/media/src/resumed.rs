@@ -98,6 +98,7 @@ fn behind(node: &Node, contact_id: &ContactId, live: &LiveContact, at: Timestamp
         caller: CallerLeg::away(),
         caller_number: None,
         withheld: false,
+        withheld_numbers: Default::default(),
         dialled: live.dialled.clone(),
         trace: Trace::begin(&node.platform.telemetry, contact_id, &live.traceparent),
         at,

@@ -61,7 +61,8 @@ impl ContactTask {
             }
             Party::System => return None,
         };
-        Some(session.kept(dialog, withheld))
+        let kept = session.kept(dialog, withheld);
+        if withheld { self.withheld_numbers.redact(kept) } else { Some(kept) }
     }
 
     /// Frees what this node holds for the contact. Nothing is sent to the parties: they talk through the other node.

@@ -14,6 +14,7 @@ pub mod homes;
 pub mod info;
 pub mod message;
 pub mod peer;
+pub mod privacy;
 pub mod refreshing;
 pub mod reliable;
 mod servers;

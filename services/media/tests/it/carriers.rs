@@ -11,6 +11,7 @@ use trunkline_domain::facts::*;
 use trunkline_domain::vocabulary::*;
 use trunkline_media::MediaConfig;
 use trunkline_media::sip::message::{Message, Method};
+use trunkline_runtime::event_log::ReadFrom;
 
 /// A world whose callers reach a number outside with the key 3, through the trunk at `address`.
 async fn world_with_trunk(address: String) -> World {
@@ -229,21 +230,51 @@ async fn a_call_without_an_offer_gets_one_and_is_heard_where_the_acknowledgement
 
 /// The carrier may tell the number to those that it trusts (RFC 3325 §7). Clients read the facts.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn a_withheld_number_is_in_no_fact() {
+async fn a_withheld_number_is_in_no_byte_that_is_stored() {
     let world = World::new().await;
     let node = world.start(world.config()).await;
     let mut caller = Ua::new(node.sip).await;
-    let asserted = "<sip:+4930111111@carrier.test>";
-    let mut invite = caller.invite("anonymous", SALES, "withheld");
-    invite = invite.with("P-Asserted-Identity", asserted).with("Privacy", "id");
-    caller.send(&invite).await;
-    let ok = caller.answer(Method::Invite).await;
-    let ack = caller.inside(Method::Ack, &invite, &ok, 1);
-    caller.send(&ack).await;
-    caller.bye(&invite, &ok).await;
-    let facts = world.ended(1).await;
-    assert!(matches!(&facts[0].fact, ContactFact::ContactArrived { caller: None, .. }), "{:?}", facts[0]);
-    assert!(!format!("{facts:?}").contains("4930111111"));
+    // From and Contact, Call-ID, Privacy, and whether another node could continue the call.
+    let calls = [
+        ("anonymous", "asserted-only", "id", true),
+        ("+4930777888", "in-from", "id", true),
+        ("030777888", "national", "header", true),
+        ("+4930777888", "030777888-1@carrier.test", "id", false),
+        ("+4930555444", "shown", "none", true),
+    ];
+    for (nth, (from, call_id, privacy, continues)) in calls.into_iter().enumerate() {
+        let asserted = if privacy == "none" { from } else { "+4930777888" };
+        let mut invite = caller.invite(from, SALES, call_id);
+        invite = invite
+            .with("P-Asserted-Identity", format!("<sip:{asserted}@carrier.test>"))
+            .with("Privacy", privacy);
+        caller.send(&invite).await;
+        let ok = caller.answer(Method::Invite).await;
+        let ack = caller.inside(Method::Ack, &invite, &ok, 1);
+        caller.send(&ack).await;
+        let answered = |it: &Recorded<ContactFact>| match &it.fact {
+            ContactFact::LegAnswered { dialog, .. } => Some(dialog.is_some()),
+            _ => None,
+        };
+        let facts =
+            world.facts_until("answer", |facts| facts.iter().filter_map(answered).count() > nth).await;
+        assert_eq!(facts.iter().filter_map(answered).nth(nth), Some(continues), "{call_id}");
+        caller.bye(&invite, &ok).await;
+    }
+    world.ended(calls.len()).await;
+    // The records as they are stored, because `Debug` hides personal fields.
+    let end = world.log.end(LogName::Contacts, Cell(0)).await.unwrap();
+    let mut records = world.log.read(LogName::Contacts, Cell(0), ReadFrom::Start).await.unwrap();
+    let mut bytes = String::new();
+    loop {
+        let stored = records.next().await.unwrap();
+        bytes += &String::from_utf8_lossy(&stored.record.payload);
+        if Some(stored.position) == end {
+            break;
+        }
+    }
+    assert!(bytes.contains("sip:+4930555444@"), "the search finds a number that is shown");
+    assert!(!bytes.contains("777888"));
     node.shutdown.begin();
     node.served.await.unwrap().unwrap();
 }

@@ -209,3 +209,24 @@ async fn a_restarted_node_goes_on_with_its_own_calls() {
     assert_eq!(causes(&facts), [ContactEndCause::Completed]);
     check_numbers(&facts);
 }
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_caller_that_withholds_its_number_outlives_its_node_anonymously() {
+    let world = World::new().await;
+    let node = world.start(world.config()).await;
+    let mut caller = (Ua::new(node.sip).await, Rtp::new());
+    let invite = caller.0.invite("4930777888", SALES, "withheld").with("Privacy", "id");
+    caller.0.send(&invite).await;
+    let ok = caller.0.answer(Method::Invite).await;
+    let ack = caller.0.inside(Method::Ack, &invite, &ok, 1);
+    caller.0.send(&ack).await;
+    world.fact("ContactQueueRequested").await;
+    node.served.abort();
+    let next = next_node(&world).await;
+    let again = go_along(&mut caller, &next).await;
+    assert_eq!((again.call_id(), again.to_tag()), (ok.call_id(), ok.from_tag()));
+    assert!(!String::from_utf8_lossy(&again.to_bytes()).contains("777888"));
+    caller.1.hear();
+    caller.0.bye(&invite, &ok).await;
+    assert_eq!(causes(&world.ended(1).await), [ContactEndCause::Abandoned]);
+}
