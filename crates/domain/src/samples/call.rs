@@ -198,6 +198,81 @@ impl Call {
         }
     }
 
+    /// The agent calls the customer.
+    pub fn placed(&self) -> ContactFact {
+        ContactFact::CallPlaced {
+            contact_id: self.contact_id.clone(),
+            company_id: self.company_id.clone(),
+            queue_id: self.queue_id.clone(),
+            agent_id: self.agent_id.clone(),
+        }
+    }
+
+    /// The agent asks for the agent of `colleague`, or that agent takes the caller over.
+    pub fn consults(&self, colleague: &Call, taken_over: bool) -> ContactFact {
+        ContactFact::ConsultationRequested {
+            contact_id: self.contact_id.clone(),
+            company_id: self.company_id.clone(),
+            queue_id: self.queue_id.clone(),
+            visit: colleague.visit,
+            agent_id: self.agent_id.clone(),
+            colleague_id: colleague.agent_id.clone(),
+            enqueued_at: self.enqueued_at,
+            node_id: self.node_id.clone(),
+            taken_over,
+        }
+    }
+
+    /// The agent answered a colleague's consultation.
+    pub fn consultation_began(&self) -> ContactFact {
+        ContactFact::ConsultationBegan {
+            contact_id: self.contact_id.clone(),
+            company_id: self.company_id.clone(),
+            queue_id: self.queue_id.clone(),
+            visit: self.visit,
+            offer_id: self.offer_id.clone(),
+            agent_id: self.agent_id.clone(),
+            leg_id: leg(),
+            rang_ms: Millis::ZERO,
+        }
+    }
+
+    /// The consulted agent left without having talked to the caller.
+    pub fn consultation_ended(&self) -> ContactFact {
+        ContactFact::ConsultationEnded {
+            contact_id: self.contact_id.clone(),
+            visit: self.visit,
+            agent_id: self.agent_id.clone(),
+            talked_ms: Millis::ZERO,
+            by: Party::Agent,
+        }
+    }
+
+    /// The consulted agent hears the caller.
+    pub fn joined(&self) -> ContactFact {
+        ContactFact::ContactJoined {
+            contact_id: self.contact_id.clone(),
+            company_id: self.company_id.clone(),
+            queue_id: self.queue_id.clone(),
+            leg_id: leg(),
+            offer_id: Some(self.offer_id.clone()),
+            agent_id: Some(self.agent_id.clone()),
+        }
+    }
+
+    /// The agent transferred the caller to the agent of `colleague`, or else to `que_support`.
+    pub fn transferred(&self, colleague: Option<&Call>) -> ContactFact {
+        ContactFact::ContactTransferred {
+            contact_id: self.contact_id.clone(),
+            company_id: self.company_id.clone(),
+            queue_id: self.queue_id.clone(),
+            agent_id: self.agent_id.clone(),
+            to_queue_id: colleague.is_none().then(|| id("que_support")),
+            to_agent_id: colleague.map(|it| it.agent_id.clone()),
+            to_number: None,
+        }
+    }
+
     /// It is over.
     pub fn ended(&self, cause: ContactEndCause) -> ContactFact {
         let hung_up = matches!(cause, ContactEndCause::Completed | ContactEndCause::Abandoned);

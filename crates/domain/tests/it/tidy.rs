@@ -69,6 +69,7 @@ const EDGES: &[(&str, &[&str])] = &[
     ("vocabulary", &[]),
     ("facts", &["vocabulary"]),
     ("samples", &["vocabulary", "facts"]),
+    ("contact", &["kernel", "vocabulary", "facts", "samples"]),
     ("directory", &["kernel", "vocabulary", "facts", "samples"]),
     ("agent_state", CORE),
     ("billing", CORE),
@@ -77,7 +78,7 @@ const EDGES: &[(&str, &[&str])] = &[
     ("routing", CORE),
 ];
 /// `samples` is there in tests alone; the compiler sees to that.
-const CORE: &[&str] = &["kernel", "vocabulary", "facts", "directory", "samples"];
+const CORE: &[&str] = &["kernel", "vocabulary", "facts", "contact", "directory", "samples"];
 
 /// What the core never touches; `clippy.toml` bans the calls, this bans the paths.
 const IMPURE: &[&str] = &[
