@@ -5,12 +5,15 @@ use crate::facts::{Rounding, Seconds, Steps};
 use crate::vocabulary::Millis;
 
 impl Steps {
-    /// `measured` as charged: nothing for nothing, else rounded as the contract says.
+    /// `measured` as charged: nothing for nothing, else rounded as the contract says and at least the first increment.
     pub fn charge(&self, measured: Millis) -> Millis {
-        let whole = |up: i64| Millis(measured.0.max(0).saturating_add(up) / 1_000 * 1_000);
+        if measured <= Millis::ZERO {
+            return Millis::ZERO;
+        }
+        let whole = |up: i64| Millis(measured.0.saturating_add(up) / 1_000 * 1_000);
         let measured = match self.seconds {
             Seconds::Kept => measured,
-            Seconds::Down => whole(0),
+            Seconds::Down => whole(0).max(Millis(1)),
             Seconds::Up => whole(999),
         };
         match self.rounding {
@@ -20,18 +23,13 @@ impl Steps {
     }
 }
 
-/// As [`billed`], but to the nearest step, up from the half; and what is nearer to nothing than to the first step is nothing.
+/// As [`billed`] for a positive time, but what exceeds the first increment goes to the nearest step, up from the half.
 fn nearest(measured: Millis, first: Millis, next: Millis) -> Millis {
     let (first, next) = (first.0.max(1), next.0.max(1));
-    let to = |ms: i64, step: i64| {
-        let below = ms - ms % step;
-        if ms - below >= step - step / 2 { below.saturating_add(step) } else { below }
-    };
-    match measured.0 {
-        ..=0 => Millis::ZERO,
-        ms if ms <= first => Millis(to(ms, first)),
-        ms => Millis(first.saturating_add(to(ms - first, next))),
-    }
+    let beyond = (measured.0 - first).max(0);
+    let below = beyond - beyond % next;
+    let rounded = if beyond - below >= next - next / 2 { below.saturating_add(next) } else { below };
+    Millis(first.saturating_add(rounded))
 }
 
 #[cfg(test)]
@@ -39,7 +37,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn time_is_rounded_as_published() {
+    fn time_goes_to_the_nearest_step_and_never_below_the_first() {
         let near = |secs: i64, step: i64| {
             let step = Millis::from_secs(step);
             let steps = Steps { first_ms: step, next_ms: step, rounding: Rounding::Nearest, ..Steps::EXACT };
@@ -47,9 +45,9 @@ mod tests {
         };
         let rows = [
             (0, 0, 0),
-            (1, 0, 0),
-            (7, 6, 0),
-            (29, 30, 0),
+            (1, 6, 60),
+            (7, 6, 60),
+            (29, 30, 60),
             (30, 30, 60),
             (31, 30, 60),
             (59, 60, 60),
@@ -61,7 +59,7 @@ mod tests {
             assert_eq!((near(secs, 6), near(secs, 60)), (by_six, by_minute), "{secs} s");
         }
         let mix = [0, 1, 5, 6, 7, 29, 30, 31, 59, 60, 61, 85, 119, 120, 121, 3600];
-        assert_eq!([6, 60].map(|step| mix.iter().map(|secs| near(*secs, step)).sum::<i64>()), [4332, 4320]);
+        assert_eq!([6, 60].map(|step| mix.iter().map(|secs| near(*secs, step)).sum::<i64>()), [4338, 4620]);
     }
 
     #[test]
@@ -72,5 +70,7 @@ mod tests {
             steps.charge(Millis(60_400)).0 / 1_000
         };
         assert_eq!([Seconds::Down, Seconds::Up, Seconds::Kept].map(charge), [60, 120, 120]);
+        let down = Steps { first_ms: minute, next_ms: minute, seconds: Seconds::Down, ..Steps::EXACT };
+        assert_eq!([0, 400].map(|ms| down.charge(Millis(ms))), [Millis::ZERO, minute]);
     }
 }
