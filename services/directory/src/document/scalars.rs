@@ -115,13 +115,37 @@ fn clock(text: &str) -> Option<u16> {
     (minutes < 60 && hours * 60 + minutes <= 1440).then_some(hours * 60 + minutes)
 }
 
-/// `500.00 EUR`.
+const MINUTE: Millis = Millis(60_000);
+
+/// An amount that is paid as it stands, as `500.00 EUR`. `1.500 EUR` is refused: its point may separate thousands.
 pub(super) fn money(text: &str) -> Result<Money, String> {
+    unambiguous_money(text, |_| true)
+}
+
+/// The price of `per_ms`, or of pieces when that is zero. Unit prices often have three decimals, so `1.125 EUR` is read as
+/// such, and `1.500 EUR` too when it is for a minute. In a currency without decimals both are refused.
+pub(super) fn unit_price(text: &str, per_ms: Millis) -> Result<Money, String> {
+    unambiguous_money(text, |it| it.currency.decimals() == 0 || (per_ms != MINUTE && it.micros % 10_000 == 0))
+}
+
+/// Reads money, and refuses what could have a thousands point if `doubtful` says so of its decimal reading.
+fn unambiguous_money(text: &str, doubtful: impl Fn(Money) -> bool) -> Result<Money, String> {
     let (amount, currency) = text
         .split_once(' ')
         .ok_or_else(|| format!("`{text}` is not an amount of money: expected as 500.00 EUR"))?;
     let currency = Currency::parse(currency.trim()).map_err(|why| why.to_string())?;
-    Money::parse(currency, amount).map_err(|why| why.to_string())
+    let money = Money::parse(currency, amount).map_err(|why| why.to_string())?;
+    let (whole, fraction) = amount.split_once('.').unwrap_or((amount, ""));
+    let digits = whole.trim_start_matches('-');
+    let grouped = digits.len() <= 3 && !digits.starts_with('0') && fraction.len() == 3;
+    if grouped && currency.decimals() < 3 && doubtful(money) {
+        let decimal =
+            if fraction.ends_with('0') { money.to_string() } else { format!("{amount}0 {currency}") };
+        return Err(format!(
+            "`{text}` is ambiguous: write {whole}{fraction} {currency} if the point separates thousands, else {decimal}"
+        ));
+    }
+    Ok(money)
 }
 
 /// `0.12 EUR per minute` or `… per hour`: the price of one of these spans.
@@ -129,11 +153,11 @@ pub(super) fn price(text: &str) -> Result<(Money, Millis), String> {
     let bad = || format!("`{text}` is not a price: expected as 0.12 EUR per minute, or per hour");
     let (amount, span) = text.split_once(" per ").ok_or_else(bad)?;
     let span = match span {
-        "minute" => Millis(60_000),
+        "minute" => MINUTE,
         "hour" => Millis(3_600_000),
         _ => return Err(bad()),
     };
-    Ok((money(amount)?, span))
+    Ok((unit_price(amount, span)?, span))
 }
 
 #[cfg(test)]
