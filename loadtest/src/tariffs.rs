@@ -72,10 +72,9 @@ pub fn aurora(talks: &[Piece], service: Option<(i64, i64)>) -> Result<Charges, F
         |((price, percent), ms): (&(i64, i64), &i64)| amount_micros(*ms, price * percent, MINUTE_MS * 100);
     let talked: i64 = lines.iter().map(sum).sum();
     let credit = service.filter(|(_, entered)| *entered > 0).map_or(0, |(reached, entered)| {
-        let basis_points = (reached * 20_000 + entered) / (entered * 2);
-        // 2 % for a hundred basis points, at most 10 %.
-        let part = ((8_000 - basis_points).max(0) * 2).min(1_000);
-        amount_micros(talked, part, 10_000)
+        // In percent times `entered`, so that the service level is not rounded: 2 for each point, at most 10.
+        let part = ((80 * entered - 100 * reached).max(0) * 2).min(10 * entered);
+        amount_micros(talked, part, 100 * entered)
     });
     Ok(Charges { charged_ms: lines.values().sum(), total_micros: talked - credit })
 }
@@ -143,6 +142,8 @@ mod tests {
         assert_eq!(aurora(&hours, None).unwrap().total_micros, 1_100_460_000);
         // 77.4 % are 2.6 points below: 5.2 %. No caller served in time costs 10 %.
         assert_eq!(aurora(&hours, Some((774, 1_000))).unwrap().total_micros, 1_043_240_000);
+        // Seven of nine are 2.2… points below, not 2.22: 48.91 EUR, not 48.86.
+        assert_eq!(aurora(&hours, Some((7, 9))).unwrap().total_micros, 1_051_550_000);
         assert_eq!(aurora(&hours, Some((0, 10))).unwrap().total_micros, 990_410_000);
     }
 

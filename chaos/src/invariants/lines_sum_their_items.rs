@@ -1,13 +1,14 @@
-//! The sum of an invoice's lines is the sum of its items, rounded once a line.
+//! The sum of an invoice's lines is the sum of its items, rounded once a line. The time of a contact is rounded once, however
+//! many items it has.
 //!
 //! Otherwise a company that adds up the items gets a different amount.
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use trunkline_domain::billing::{Item, Ledger, Month, Terms, running_invoice};
-use trunkline_domain::facts::Recorded;
+use trunkline_domain::billing::{Item, Ledger, Month, Terms, invoiced_items, running_invoice};
+use trunkline_domain::facts::{PricedPer, Recorded};
 use trunkline_domain::kernel::Projection;
-use trunkline_domain::vocabulary::{CompanyId, Exact};
+use trunkline_domain::vocabulary::{CompanyId, Exact, Millis};
 
 use super::{Invariant, Violation};
 use crate::history::History;
@@ -33,16 +34,42 @@ pub fn check(history: &History) -> Vec<Violation> {
     let mut invoices: BTreeSet<(&CompanyId, Option<Month>)> = BTreeSet::new();
     invoices.extend(ledger.items().map(|it| (&it.company_id, Month::of(it.occurred_at, zone))));
     let mut found = Vec::new();
+    let mut invoiced = Vec::new();
     for (company_id, month) in invoices {
-        let Some(month) = month else {
+        let Some((month, (from, to))) = month.and_then(|it| Some((it, it.bounds(zone)?))) else {
             found.push(Violation::of(INVARIANT.name, company_id, format!("`{zone}` is not a time zone")));
             continue;
         };
-        let items = ledger.items().filter(|it| it.company_id == *company_id);
-        let items: Vec<&Item> = items.filter(|it| Month::of(it.occurred_at, zone) == Some(month)).collect();
-        found.extend(one(&terms, company_id, month, &items));
+        let items = invoiced_items(&terms, &[&ledger], company_id, from, to);
+        found.extend(one(&terms, company_id, month, &items.iter().map(|it| &**it).collect::<Vec<_>>()));
+        invoiced.extend(items);
     }
+    found.extend(rounded_once(&terms, invoiced.iter().map(|it| &**it)));
     found
+}
+
+/// Counts the increments of each contact that has several items, over all months.
+fn rounded_once<'a>(terms: &Terms, items: impl Iterator<Item = &'a Item>) -> Vec<Violation> {
+    let contract = |item: &Item| terms.contract(&item.contract_id, item.contract_version);
+    let mut contacts: BTreeMap<_, Vec<&Item>> = BTreeMap::new();
+    for item in items.filter(|it| contract(it).is_some_and(|it| it.priced_per == PricedPer::Contact)) {
+        if let Some(contact_id) = &item.contact_id {
+            contacts.entry((contact_id, &item.contract_id)).or_default().push(item);
+        }
+    }
+    let wrong =
+        contacts.into_iter().filter(|(_, items)| items.len() > 1).filter_map(|((contact_id, _), items)| {
+            let version = contract(items.iter().min_by_key(|it| it.occurred_at - it.measured_ms)?)?;
+            let measured: Millis = items.iter().map(|it| it.measured_ms).sum();
+            let charged: Millis = items.iter().map(|it| it.billed_ms).sum();
+            let (first, next) = (version.first_increment_ms.0, version.increment_ms.0.max(1));
+            let expected = Millis(first + ((measured.0 - first).max(0) + next - 1) / next * next);
+            let message =
+                format!("{measured} in {} items are charged as {charged}, not {expected}", items.len());
+            (measured > Millis::ZERO && charged != expected)
+                .then(|| Violation::of(INVARIANT.name, contact_id, message))
+        });
+    wrong.collect()
 }
 
 fn one(terms: &Terms, company_id: &CompanyId, month: Month, items: &[&Item]) -> Vec<Violation> {

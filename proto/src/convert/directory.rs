@@ -2,8 +2,8 @@
 
 use trunkline_domain::facts::{
     Agent, ApiKey, BlocklistEntry, Calendar, CallRule, Company, Contract, DefinitionKind, DirectoryFact,
-    Flow, NotReadyReason, Number, NumberPlan, NumberZone, OpenDate, OpeningSpan, Operator, Person, Queue,
-    Rewrite, Role, Script, SiteShare, Skill, Trunk, WrapUpCode, WrapUpMode,
+    Flow, NotReadyReason, Number, NumberPlan, NumberZone, OpenDate, OpeningSpan, Operator, Person, PricedPer,
+    Queue, Rewrite, Role, Script, SiteShare, Skill, Tariff, Trunk, WrapUpCode, WrapUpMode,
 };
 use trunkline_domain::vocabulary::{
     Announcement, Channel, ChannelRule, CountedWhen, LEVEL_MAX, Millis, QueuePlan, RecordingRule,
@@ -16,7 +16,7 @@ use super::{DecodeError, Field};
 use crate::directory::v1 as wire;
 
 facts! {
-    DirectoryFact as directory_fact, body Directory, schema version 14 by version_of;
+    DirectoryFact as directory_fact, body Directory, schema version 15 by version_of;
     RevisionApplied { revision, author, source_sha256 | effective_at as effective_at_ms }
     DefinitionRetired { kind, key }
     RevisionWithdrawn { | effective_at as effective_at_ms }
@@ -58,11 +58,16 @@ facts! {
 /// what is to be kept.
 /// Version 13: new calls are divided among sites. A reader before it does not know this fact.
 /// Version 14: flows have steps and surveys. A reader before it would send every caller to the queue.
+/// Version 15: contracts are priced per segment, count free time in bands, or credit the top-up. A reader before it would ignore these terms.
 fn version_of(fact: &DirectoryFact) -> u32 {
     let below = |skill: &SkillLevel| skill.level < LEVEL_MAX;
     let plain_trunk =
         |it: &Trunk| it.number_plan.is_none() && it.user.is_empty() && !it.registers && it.weight == 0;
+    let plain_tariff =
+        |it: &Tariff| !it.credits_include_top_up && !it.prices.iter().any(|it| it.bands_count_free);
     match fact {
+        DirectoryFact::ContractDefined(it) if it.priced_per != PricedPer::Contact => 15,
+        DirectoryFact::ContractDefined(it) if !it.tariff.as_deref().is_none_or(plain_tariff) => 15,
         DirectoryFact::FlowDefined(it) if !it.steps.is_empty() || it.survey_flow_id.is_some() => 14,
         DirectoryFact::TrafficMoved { .. } => 13,
         DirectoryFact::QueueDefined(it) if it.recording != RecordingRule::Never => 12,
@@ -247,7 +252,7 @@ message!(ChannelRule { channel, interrupted_by | capacity as contact_count_max }
 repeated!(ChannelRule);
 message!(Contract {
     contract_id, company_id, version, currency, unit, price, price_per_ms, first_increment_ms, increment_ms,
-    monthly_minimum, tariff | effective_at as effective_at_ms
+    monthly_minimum, tariff, priced_per | effective_at as effective_at_ms
 });
 message!(ApiKey {
     name, key_sha256, company_id, previous_sha256, kept

@@ -2,7 +2,8 @@
 
 use trunkline_domain::facts::{
     Activity, Band, BandRule, Boundary, Combined, Credit, Due, Fee, Measure, Minimum, MinimumPeriod,
-    PaidTime, PayRule, Price, Rounding, Seconds, Simultaneous, Steps, Surcharge, SurchargeHours, Tariff,
+    PaidTime, PayRule, Price, PricedPer, Rounding, Seconds, Simultaneous, Steps, Surcharge, SurchargeHours,
+    Tariff,
 };
 
 use super::{DecodeError, Field};
@@ -17,7 +18,8 @@ message!(Tariff {
     surcharges_combined,
     minimum,
     credits,
-    credit_limit_basis_points
+    credit_limit_basis_points,
+    credits_include_top_up
 });
 message!(Price {
     name,
@@ -38,6 +40,7 @@ message!(Price {
     free_count,
     bands,
     band_rule,
+    bands_count_free,
     boundary,
     passed_basis_points
 });
@@ -72,6 +75,7 @@ values!(Activity as common::Activity [
     Ring, Talk, Hold, Consultation, WrapUp, Outside, Automated, Lost, Idle, Paused
 ]);
 since_ever!(Simultaneous as wire::Simultaneous: Shared, Each);
+since_ever!(PricedPer as wire::PricedPer: Contact, Segment);
 since_ever!(Rounding as wire::Rounding: Up, Nearest);
 since_ever!(Seconds as wire::Seconds: Kept, Down, Up);
 since_ever!(BandRule as wire::BandRule: Graduated, Volume);

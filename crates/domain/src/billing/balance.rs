@@ -8,13 +8,15 @@ use std::collections::BTreeMap;
 
 use super::invoice::InvoiceError;
 use super::ledger::Ledger;
-use super::measured::{Charged, MeasuredWork, charged};
+use super::measured::{Charged, MeasuredWork};
 use super::month::Month;
 use super::quantity::{Charge, Free};
+use super::segments::{invoiced_items, with_margin};
 use super::terms::Terms;
 use super::unpriced::{Count, Unpriced};
-use crate::facts::{WorkFate as Fate, WorkPart};
-use crate::vocabulary::{CompanyId, Millis, Timestamp};
+use super::versions::charged;
+use crate::facts::{PricedPer, WorkFate as Fate, WorkPart};
+use crate::vocabulary::{CompanyId, ContactId, Millis, Timestamp};
 
 /// The time of a month.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
@@ -53,14 +55,14 @@ pub(super) fn balance_of<'a>(
     let zone = terms.time_zone();
     let (from, to) = month.bounds(zone).ok_or_else(|| InvoiceError::UnknownZone(zone.to_owned()))?;
     let mut balance = WorkBalance::default();
-    for item in books.iter().flat_map(|it| it.items_of(company_id, from, to)) {
+    for item in invoiced_items(terms, books, company_id, from, to) {
         balance.add(Fate::Charged, "", item.measured_ms);
         balance.rounding_ms = balance.rounding_ms + (item.billed_ms - item.measured_ms);
     }
     for version in charged {
-        let (from, to) = version.period;
-        let work = books.iter().flat_map(|it| it.measured_in(company_id, from, to));
-        balance.add_version(version, work);
+        let (from, to) = with_margin(version.period);
+        let work: Vec<_> = books.iter().flat_map(|it| it.measured_in(company_id, from, to)).collect();
+        balance.add_version(version, &work);
     }
     for unpriced in unpriced {
         balance.add_all(
@@ -107,19 +109,32 @@ impl WorkBalance {
     }
 
     /// Adds what one version of a tariff made of this work.
-    fn add_version<'a>(&mut self, version: &Charged<'_>, work: impl Iterator<Item = &'a MeasuredWork>) {
+    fn add_version(&mut self, version: &Charged<'_>, work: &[&MeasuredWork]) {
         let mut charges: BTreeMap<&str, Vec<(bool, &Charge)>> = BTreeMap::new();
         for price in &version.tariff.prices {
             for charge in version.bill.charges.get(&price.name).into_iter().flatten() {
                 charges.entry(&charge.usage).or_default().push((price.measure.timed(), charge));
             }
         }
+        let charges_of =
+            |work: &MeasuredWork| charges.get(work.item_id.as_str()).map_or(&[][..], Vec::as_slice);
+        // A price by the piece is on one segment, and pays for all segments of the contact.
+        let mut pieces: BTreeMap<&ContactId, Vec<&Charge>> = BTreeMap::new();
+        for work in work.iter().filter(|_| version.contract.priced_per == PricedPer::Contact) {
+            let by_piece = charges_of(work).iter().filter(|(timed, _)| !timed);
+            for (contact_id, (_, charge)) in by_piece.filter_map(|it| Some((work.contact_id.as_ref()?, it))) {
+                pieces.entry(contact_id).or_default().push(charge);
+            }
+        }
         for work in work {
-            let charges = charges.get(work.item_id.as_str()).map_or(&[][..], Vec::as_slice);
+            let charges = charges_of(work);
             let timed: Vec<Spent> =
                 charges.iter().filter(|(timed, _)| *timed).map(|(_, charge)| Spent::of(charge)).collect();
             if !timed.is_empty() {
                 self.add_timed(&timed);
+                continue;
+            }
+            if work.ended_at < version.period.0 || version.period.1 <= work.began_at {
                 continue;
             }
             // A price whose month is that of the beginning leaves nothing to the next one. Where sessions have no price, the work in
@@ -130,7 +145,8 @@ impl WorkBalance {
                 continue;
             }
             let measured = within(work, version.period);
-            match charges.iter().map(|(_, charge)| charge).max_by_key(|it| it.charged()) {
+            let of_contact = work.contact_id.as_ref().and_then(|it| pieces.get(it)).into_iter().flatten();
+            match charges.iter().map(|(_, charge)| charge).chain(of_contact).max_by_key(|it| it.charged()) {
                 Some(charge) if charge.charged() > 0 => self.add(Fate::Charged, "", measured),
                 Some(charge) => {
                     let why = charge.free.keys().next().copied().unwrap_or(Free::Beyond);

@@ -24,54 +24,68 @@ pub fn steps(price: &Price) -> Vec<Step> {
     std::iter::once(first).filter(|_| !from_nothing).chain(bands).collect()
 }
 
-/// Takes what is free off the first charges, sells whole packages, and says in which band each portion is. Gives the flat amounts
-/// that are due, with their bands.
+/// Takes what is free off the first charges, sells whole packages, and says in which band each portion is. Gives the flat
+/// amounts that are due, with their bands in the last version.
 ///
-/// `charges` are those of one price in one month, in the order in which the work began.
-pub(super) fn apply(price: &Price, charges: &mut [Charge]) -> Vec<(usize, Money)> {
-    let mut free = price.free();
-    for charge in charges.iter_mut() {
-        if free == 0 {
+/// `versions` are the month of one price: each version of it with its charges, in the order in which the work began. A version
+/// has its own allowance and bands, and starts from what the earlier ones used.
+pub(super) fn apply(versions: &mut [(&Price, Vec<Charge>)]) -> Vec<(usize, Money)> {
+    let Some(&(last, _)) = versions.last() else { return Vec::new() };
+    let (mut free_total, mut free_so_far) = (0, Vec::new());
+    for (price, charges) in versions.iter_mut() {
+        free_total += take_free((price.free() - free_total).max(0), charges);
+        free_so_far.push(free_total);
+    }
+    let mut total: i64 = versions.iter().flat_map(|(_, charges)| charges).map(Charge::charged).sum();
+    if !last.measure.timed() && total % last.per() > 0 {
+        let rest = last.per() - total % last.per();
+        let mut charges = versions.iter_mut().flat_map(|(_, charges)| charges);
+        if let Some(charge) = charges.rfind(|it| !it.portions.is_empty()) {
+            charge.added += rest;
+            charge.portions.last_mut().into_iter().for_each(|it| it.quantity += rest);
+            total += rest;
+        }
+    }
+    // A band is reached with the first unit above where it begins; the one from nothing on always.
+    let reached = |price: &Price| {
+        let volume = if price.bands_count_free { total + free_total } else { total };
+        steps(price).iter().filter(|it| it.above == 0 || it.above < volume).count()
+    };
+    let mut charged_before = 0;
+    for ((price, charges), free) in versions.iter_mut().zip(free_so_far) {
+        let (steps, top) = (steps(price), reached(price).saturating_sub(1));
+        let mut used = if price.bands_count_free { charged_before + free } else { charged_before };
+        for charge in charges {
+            charged_before += charge.charged();
+            let portions = std::mem::take(&mut charge.portions).into_iter();
+            charge.portions = match price.band_rule {
+                BandRule::Volume => portions.map(|it| Portion { band: top, ..it }).collect(),
+                BandRule::Graduated => portions.flat_map(|it| cut(&steps, &mut used, it)).collect(),
+            };
+        }
+    }
+    let reached = reached(last);
+    let first_due = if last.band_rule == BandRule::Volume { reached.saturating_sub(1) } else { 0 };
+    let due = steps(last).into_iter().enumerate().take(reached).skip(first_due);
+    due.map(|(band, step)| (band, step.flat)).filter(|(_, flat)| flat.micros != 0).collect()
+}
+
+/// Makes up to `allowance` of the first charges free; gives how much that was.
+fn take_free(allowance: i64, charges: &mut [Charge]) -> i64 {
+    let mut left = allowance;
+    for charge in charges {
+        if left == 0 {
             break;
         }
-        let portions = std::mem::take(&mut charge.portions);
-        for mut portion in portions {
-            let taken = portion.quantity.min(free);
-            free -= taken;
+        for mut portion in std::mem::take(&mut charge.portions) {
+            let taken = portion.quantity.min(left);
+            left -= taken;
             charge.add_free(Free::Allowance, taken);
             portion.quantity -= taken;
             charge.portions.extend(Some(portion).filter(|it| it.quantity > 0));
         }
     }
-    let total = |charges: &[Charge]| charges.iter().map(Charge::charged).sum::<i64>();
-    if !price.measure.timed() && price.per() > 1 {
-        let beyond = total(charges) % price.per();
-        let last = charges.iter_mut().rev().find(|it| !it.portions.is_empty()).filter(|_| beyond > 0);
-        if let Some((last, rest)) = last.map(|it| (it, price.per() - beyond)) {
-            last.added += rest;
-            last.portions.iter_mut().next_back().into_iter().for_each(|it| it.quantity += rest);
-        }
-    }
-    let (steps, total) = (steps(price), total(charges));
-    // A band is reached with the first unit above where it begins; the one from nothing on always.
-    let reached = steps.iter().filter(|it| it.above == 0 || it.above < total).count();
-    let flat = |band: usize| Some((band, steps.get(band)?.flat)).filter(|(_, flat)| flat.micros != 0);
-    match price.band_rule {
-        BandRule::Volume => {
-            let band = reached.saturating_sub(1);
-            let portions = charges.iter_mut().flat_map(|it| &mut it.portions);
-            portions.for_each(|it| it.band = band);
-            flat(band).into_iter().collect()
-        }
-        BandRule::Graduated => {
-            let mut used = 0;
-            for charge in charges {
-                let portions = std::mem::take(&mut charge.portions);
-                charge.portions = portions.into_iter().flat_map(|it| cut(&steps, &mut used, it)).collect();
-            }
-            (0..reached).filter_map(flat).collect()
-        }
-    }
+    allowance - left
 }
 
 /// A portion in as many parts as it has bands, when so much was used before.

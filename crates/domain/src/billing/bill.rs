@@ -2,18 +2,20 @@
 //!
 //! Amounts are exact; each line is rounded once, half-up, to the smallest unit of its currency.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::{BTreeMap, VecDeque};
 
-use super::adjust::{Kept, WHOLE_RISK, fee, part_at_risk, up_to_minimum};
-use super::bands::{apply, steps};
+use super::adjust::{Kept, ServiceBasis, close};
+use super::bands::apply;
 use super::month::Month;
-use super::quantity::{Charge, Free, Portion, charge, counted};
-use super::surcharge::{Surcharges, WHOLE};
-use super::usage::{Usage, UsageKind};
-use crate::facts::{Calendar, Due, Measure, MinimumPeriod, Price, Tariff};
-use crate::vocabulary::{CalendarId, Currency, Exact, MoneyError, Timestamp};
+use super::proration::{Days, VersionSpan};
+use super::quantity::{Charge, Free, charge, counted};
+use super::sheet::Sheet;
+use super::surcharge::Surcharges;
+use super::usage::{Usage, priced_segments};
+use crate::facts::{Calendar, Measure, MinimumPeriod, Price, Tariff};
+use crate::vocabulary::{CalendarId, Currency, Exact, Money, MoneyError, Timestamp};
 
-/// What a bill is made of.
+/// What the bill of one tariff is made of.
 #[derive(Debug, Clone)]
 pub struct Billable<'a> {
     /// The prices.
@@ -30,14 +32,47 @@ pub struct Billable<'a> {
     pub counts: (Timestamp, Timestamp),
     /// From when to when (exclusive) there is a contract, in whatever version.
     pub contract: (Timestamp, Timestamp),
-    /// Whether these prices are the last of the month: fees, the minimum and credits are due with them.
+    /// Whether fees, the minimum and credits are charged too.
     pub closing: bool,
-    /// The work, in any order.
+    /// The work, in any order. Each entry is priced as a contact of its own.
     pub usage: &'a [Usage],
     /// How the agreed terms were kept.
     pub kept: &'a [Kept],
-    /// What was charged before in the period of the minimum: by other versions, and in earlier months of a quarter.
+    /// What was charged before in the period of the minimum, as in earlier months of a quarter.
     pub spent_micros: i64,
+}
+
+/// A month of one contract, with all its versions.
+pub(super) struct ContractMonth<'a> {
+    pub month: Month,
+    /// The zone of the month when a tariff names none.
+    pub time_zone: &'a str,
+    pub calendars: &'a BTreeMap<CalendarId, Calendar>,
+    /// From when to when (exclusive) there is a contract, in whatever version.
+    pub contract: (Timestamp, Timestamp),
+    /// Every version from the beginning of the quarter to the end of the month, in order; also those with one price.
+    pub spans: &'a [VersionSpan],
+    /// The versions with a tariff that are in force in the month, in order.
+    pub versions: &'a [Version<'a>],
+    /// Whether fees, the minimum and credits are charged too.
+    pub closing: bool,
+    /// What versions with one price charge in the month, in micro-units.
+    pub rated_micros: i64,
+    /// What earlier months of the quarter contribute to its minimum, in micro-units.
+    pub earlier_micros: i64,
+}
+
+/// One tariff of a [`ContractMonth`].
+pub(super) struct Version<'a> {
+    pub tariff: &'a Tariff,
+    pub currency: Currency,
+    /// Its index in [`ContractMonth::spans`].
+    pub span: usize,
+    /// From when to when (exclusive) its prices count.
+    pub counts: (Timestamp, Timestamp),
+    /// The work of the whole month. Each entry is priced as one, and has its segments in the order in which they began.
+    pub contacts: &'a [&'a [Usage]],
+    pub kept: &'a [Kept],
 }
 
 /// A month under one tariff.
@@ -74,6 +109,10 @@ pub struct BillLine {
     pub exact: Exact,
     /// The amount, rounded once, in micro-units.
     pub amount_micros: i64,
+    /// The part of the month, when a fee is not charged in full.
+    pub days: Option<Days>,
+    /// How a credit or bonus was computed.
+    pub service: Option<ServiceBasis>,
 }
 
 /// What a line sums.
@@ -122,249 +161,147 @@ pub enum RatingError {
 /// # Errors
 /// When a zone or calendar is unknown, two currencies meet or a sum is out of range.
 pub fn bill(it: &Billable<'_>) -> Result<Bill, RatingError> {
-    let zone = if it.tariff.time_zone.is_empty() { it.time_zone } else { &it.tariff.time_zone };
-    let bounds = |month: Month| month.bounds(zone).ok_or_else(|| RatingError::UnknownZone(zone.to_owned()));
-    let month = bounds(it.month)?;
-    let period = (month.0.max(it.counts.0), month.1.min(it.counts.1));
-    let surcharges = Surcharges::new(it.tariff, zone, it.calendars)?;
     let mut usage: Vec<&Usage> = it.usage.iter().collect();
-    usage.sort_by(|left, right| (left.at, &left.name).cmp(&(right.at, &right.name)));
-    usage.dedup_by(|left, right| left.name == right.name);
-
-    let mut sheet = Sheet { currency: it.currency, lines: Vec::new() };
-    let mut charges = BTreeMap::new();
-    let mut priced = BTreeSet::new();
-    for price in &it.tariff.prices {
-        let fitting: Vec<&Usage> = usage.iter().copied().filter(|it| it.fits(price)).collect();
-        priced.extend(fitting.iter().map(|it| &it.name));
-        let mut charged = charge_all(price, &fitting, period, &surcharges);
-        if price.measure == Measure::Passed {
-            sheet.passed(price, &fitting, &charged)?;
-        } else {
-            let flats = apply(price, &mut charged);
-            sheet.work(price, &charged)?;
-            for (band, flat) in flats.into_iter().filter(|_| it.closing) {
-                let amount = Exact::from_money(flat);
-                sheet.put(&price.name, LineKind::Flat(band), 1, flat.micros, amount)?;
-            }
-        }
-        charges.insert(price.name.clone(), charged);
-    }
-    if it.closing {
-        sheet.close(it, zone, month)?;
-    }
-    let within = |at: Timestamp| period.0 <= at && at < period.1;
-    let unpriced = usage.iter().filter(|it| within(it.at) && !priced.contains(&it.name));
-    let unpriced = unpriced.map(|it| it.name.clone()).collect();
-    let total_micros = sheet.sum(|_| true)?;
-    Ok(Bill { lines: sheet.lines, total_micros, charges, unpriced })
+    usage.sort_by_key(|&it| (it.at, &it.name));
+    usage.dedup_by_key(|it| &it.name);
+    let contacts: Vec<&[Usage]> = usage.into_iter().map(std::slice::from_ref).collect();
+    let (tariff, minimum) = (it.tariff, it.tariff.minimum);
+    let version = Version {
+        tariff,
+        currency: it.currency,
+        span: 0,
+        counts: it.counts,
+        contacts: &contacts,
+        kept: it.kept,
+    };
+    let quarterly = minimum.is_some_and(|it| it.period == MinimumPeriod::Quarter);
+    let month = ContractMonth {
+        month: it.month,
+        time_zone: it.time_zone,
+        calendars: it.calendars,
+        contract: it.contract,
+        spans: &[VersionSpan { from: it.contract.0, to: it.contract.1, minimum }],
+        versions: &[version],
+        closing: it.closing,
+        rated_micros: if quarterly { 0 } else { it.spent_micros },
+        earlier_micros: if quarterly { it.spent_micros } else { 0 },
+    };
+    bill_versions(&month)?.pop().ok_or(RatingError::OutOfRange)
 }
 
-/// What a price charges for each piece of work. The first short ones are free, as many as the contract says.
-fn charge_all(
-    price: &Price,
-    usage: &[&Usage],
-    period: (Timestamp, Timestamp),
-    surcharges: &Surcharges,
-) -> Vec<Charge> {
-    let most = if price.short_count_max == 0 { u32::MAX } else { price.short_count_max };
-    let mut short_count = 0;
-    let charges = usage.iter().filter_map(|usage| {
-        let short = price.short_ms.0 > 0 && counted(price, usage) < price.short_ms && short_count < most;
-        let charge = charge(price, usage, period, surcharges, short)?;
-        short_count += u32::from(short);
-        Some(charge)
+/// Charges a month of a contract: one bill for each of its [`ContractMonth::versions`].
+///
+/// Prices of the same name share one monthly allowance, one count of short contacts and one position in the bands.
+pub(super) fn bill_versions(month: &ContractMonth<'_>) -> Result<Vec<Bill>, RatingError> {
+    let mut meters: BTreeMap<(&str, bool), Meter<'_>> = BTreeMap::new();
+    let mut unpriced = Vec::new();
+    for version in month.versions {
+        let (zone, bounds) = month.bounds(version.tariff)?;
+        let period = (bounds.0.max(version.counts.0), bounds.1.min(version.counts.1));
+        let surcharges = Surcharges::new(version.tariff, zone, month.calendars)?;
+        for price in &version.tariff.prices {
+            meters.entry(Meter::key(price)).or_default().measure(version, price, period, &surcharges);
+        }
+        unpriced.push(unpriced_of(version, period));
+    }
+    for meter in meters.values_mut() {
+        let flats = apply(meter.charges.make_contiguous());
+        meter.flats = if month.closing { flats } else { Vec::new() };
+    }
+    let (mut sheets, mut charges) = (Vec::new(), Vec::new());
+    for version in month.versions {
+        let (mut sheet, mut by_price) = (Sheet::new(version.currency), BTreeMap::new());
+        for price in &version.tariff.prices {
+            let Some(meter) = meters.get_mut(&Meter::key(price)) else { continue };
+            by_price.insert(price.name.clone(), meter.write_next(version, &mut sheet)?);
+        }
+        sheets.push(sheet);
+        charges.push(by_price);
+    }
+    if let Some(last) = month.versions.last().filter(|_| month.closing) {
+        let (zone, bounds) = month.bounds(last.tariff)?;
+        close(month, zone, bounds, &mut sheets)?;
+    }
+    let bills = sheets.into_iter().zip(charges).zip(unpriced).map(|((sheet, charges), unpriced)| {
+        let total = sheet.lines.iter().map(|it| it.amount_micros).try_fold(0_i64, i64::checked_add);
+        Ok(Bill {
+            total_micros: total.ok_or(RatingError::OutOfRange)?,
+            lines: sheet.lines,
+            charges,
+            unpriced,
+        })
     });
-    charges.collect()
+    bills.collect()
 }
 
-/// The lines as they come.
-struct Sheet {
-    currency: Currency,
-    lines: Vec<BillLine>,
+impl<'a> ContractMonth<'a> {
+    /// The zone of a tariff, and the month in it.
+    fn bounds(&self, tariff: &'a Tariff) -> Result<(&'a str, (Timestamp, Timestamp)), RatingError> {
+        let zone = if tariff.time_zone.is_empty() { self.time_zone } else { &tariff.time_zone };
+        Ok((zone, self.month.bounds(zone).ok_or_else(|| RatingError::UnknownZone(zone.to_owned()))?))
+    }
 }
 
-impl Sheet {
-    fn round(&self, exact: Exact) -> Result<i64, RatingError> {
-        exact.round_half_up(self.currency.smallest_micros()).ok_or(RatingError::OutOfRange)
+/// The month of one price, across the versions that have it.
+#[derive(Default)]
+struct Meter<'a> {
+    /// By version, in order.
+    charges: VecDeque<(&'a Price, Vec<Charge>)>,
+    /// Contacts that were free because they were short.
+    short_count: u32,
+    /// The flat amounts of the bands that were reached. They are due with the last version.
+    flats: Vec<(usize, Money)>,
+}
+
+impl<'a> Meter<'a> {
+    /// Milliseconds and pieces do not add up, so a price that changes between them starts anew.
+    fn key(price: &Price) -> (&str, bool) {
+        (&price.name, price.measure.timed())
     }
 
-    fn put(
+    /// Adds what the next version's price charges for each contact. The first short ones are free, as many as it says.
+    fn measure(
         &mut self,
-        name: &str,
-        kind: LineKind,
-        quantity: i64,
-        price_micros: i64,
-        exact: Exact,
-    ) -> Result<(), RatingError> {
-        let amount_micros = self.round(exact)?;
-        self.lines.push(BillLine {
-            name: name.to_owned(),
-            kind,
-            item_count: 0,
-            quantity,
-            per: 1,
-            price_micros,
-            factor: WHOLE,
-            exact,
-            amount_micros,
-        });
-        Ok(())
+        version: &Version<'_>,
+        price: &'a Price,
+        period: (Timestamp, Timestamp),
+        surcharges: &Surcharges,
+    ) {
+        let priced = |contact| Some((contact, priced_segments(version.tariff, price, contact)?));
+        let mut contacts: Vec<_> = version.contacts.iter().copied().filter_map(priced).collect();
+        contacts.sort_by_key(|&(contact, (at, _))| (at, contact.first().map(|it| &it.name)));
+        let most = if price.short_count_max == 0 { u32::MAX } else { price.short_count_max };
+        let mut charges = Vec::new();
+        for (contact, (at, segments)) in contacts {
+            let short =
+                price.short_ms.0 > 0 && counted(price, contact) < price.short_ms && self.short_count < most;
+            let charged = charge(price, at, &segments, period, surcharges, short);
+            self.short_count += u32::from(short && !charged.is_empty());
+            charges.extend(charged);
+        }
+        self.charges.push_back((price, charges));
     }
 
-    /// The lines of a price: one for each band and factor.
-    fn work(&mut self, price: &Price, charges: &[Charge]) -> Result<(), RatingError> {
-        let mut sums: BTreeMap<(usize, i64), (u64, i64)> = BTreeMap::new();
-        for charge in charges {
-            for portion in &charge.portions {
-                let (count, quantity) = sums.entry((portion.band, portion.factor)).or_default();
-                *count += 1;
-                *quantity = quantity.checked_add(portion.quantity).ok_or(RatingError::OutOfRange)?;
-            }
+    /// Writes the lines of the next version, and gives its charges.
+    fn write_next(&mut self, version: &Version<'_>, sheet: &mut Sheet) -> Result<Vec<Charge>, RatingError> {
+        let Some((price, charges)) = self.charges.pop_front() else { return Ok(Vec::new()) };
+        if price.measure == Measure::Passed {
+            sheet.passed(price, version.contacts, &charges)?;
+            return Ok(charges);
         }
-        let steps = steps(price);
-        for ((band, factor), (item_count, quantity)) in sums {
-            let unit = steps.get(band).map_or(price.price, |it| it.price);
-            if unit.currency != self.currency {
-                return Err(MoneyError::Mixed(unit.currency, self.currency).into());
-            }
-            let exact = Portion { quantity, factor, band }.amount(price).ok_or(RatingError::OutOfRange)?;
-            let kind = if price.measure.timed() { LineKind::Time(band) } else { LineKind::Pieces(band) };
-            self.put(&price.name, kind, quantity, unit.micros, exact)?;
-            let line = self.lines.last_mut().ok_or(RatingError::OutOfRange)?;
-            (line.item_count, line.per, line.factor) = (item_count, price.per(), factor);
+        sheet.work(price, &charges)?;
+        for (band, flat) in self.flats.iter().filter(|_| self.charges.is_empty()) {
+            sheet.put(&price.name, LineKind::Flat(*band), 1, flat.micros, Exact::from_money(*flat))?;
         }
-        Ok(())
-    }
-
-    /// The line of the costs that are passed through.
-    fn passed(&mut self, price: &Price, usage: &[&Usage], charges: &[Charge]) -> Result<(), RatingError> {
-        let charged: BTreeSet<&str> = charges.iter().map(|it| it.usage.as_str()).collect();
-        let mut sum = Exact::ZERO;
-        for usage in usage.iter().filter(|it| charged.contains(it.name.as_str())) {
-            let UsageKind::Passed { value, currency, .. } = &usage.kind else { continue };
-            if *currency != self.currency {
-                return Err(MoneyError::Mixed(*currency, self.currency).into());
-            }
-            sum = sum.checked_add(*value).ok_or(RatingError::OutOfRange)?;
-        }
-        if sum == Exact::ZERO {
-            return Ok(());
-        }
-        let factor = i64::from(price.passed_basis_points);
-        let exact = sum.part(factor, WHOLE).ok_or(RatingError::OutOfRange)?;
-        self.put(&price.name, LineKind::Passed, 1, self.round(sum)?, exact)?;
-        let line = self.lines.last_mut().ok_or(RatingError::OutOfRange)?;
-        (line.item_count, line.factor) = (charges.len() as u64, factor);
-        Ok(())
-    }
-
-    fn sum(&self, of: impl Fn(&BillLine) -> bool) -> Result<i64, RatingError> {
-        let amounts = self.lines.iter().filter(|it| of(it)).map(|it| it.amount_micros);
-        amounts.into_iter().try_fold(0_i64, i64::checked_add).ok_or(RatingError::OutOfRange)
-    }
-
-    /// What is due at the end of the month.
-    fn close(
-        &mut self,
-        it: &Billable<'_>,
-        zone: &str,
-        month: (Timestamp, Timestamp),
-    ) -> Result<(), RatingError> {
-        let out_of_range = || RatingError::OutOfRange;
-        let days = |from, to| days(zone, from, to).ok_or_else(out_of_range);
-        let in_force =
-            |(from, to): (Timestamp, Timestamp)| days(from.max(it.contract.0), to.min(it.contract.1));
-        let begins = month.0 <= it.contract.0 && it.contract.0 < month.1;
-        for due in it.tariff.fees.iter().filter(|it| it.due == Due::Monthly || begins) {
-            let exact = fee(due, in_force(month)?, days(month.0, month.1)?).ok_or_else(out_of_range)?;
-            self.put(&due.name, LineKind::Fee, i64::from(due.unit_count), due.price.micros, exact)?;
-        }
-        let credits = self.credits(it)?;
-        let minimum = it.tariff.minimum.as_ref();
-        if minimum.is_some_and(|it| it.after_credits) {
-            self.lines.extend(credits.iter().cloned());
-        }
-        if let Some(minimum) = minimum {
-            let quarter = it.month.quarter();
-            let period = match minimum.period {
-                MinimumPeriod::Month => Some(month),
-                // The rest of a quarter is due when it ends, or when the contract does.
-                MinimumPeriod::Quarter if it.month == quarter.1 || it.contract.1 <= month.1 => {
-                    let bounds = quarter.0.bounds(zone).zip(quarter.1.bounds(zone));
-                    bounds.map(|(first, last)| (first.0, last.1))
-                }
-                MinimumPeriod::Quarter => None,
-            };
-            if let Some(period) = period {
-                let spent = self.sum(|_| true)?.checked_add(it.spent_micros).ok_or_else(out_of_range)?;
-                let spent = Exact::new(i128::from(spent), 1).ok_or_else(out_of_range)?;
-                let (filled, all) = (in_force(period)?, days(period.0, period.1)?);
-                let rest = up_to_minimum(minimum, spent, filled, all).ok_or_else(out_of_range)?;
-                if self.round(rest)? != 0 {
-                    self.put("minimum", LineKind::Minimum, 1, minimum.amount.micros, rest)?;
-                }
-            }
-        }
-        if !minimum.is_some_and(|it| it.after_credits) {
-            self.lines.extend(credits);
-        }
-        Ok(())
-    }
-
-    /// The credits and bonuses of the month, by the lines there are.
-    fn credits(&self, it: &Billable<'_>) -> Result<Vec<BillLine>, RatingError> {
-        let served =
-            |it: &&Usage| matches!(it.kind, UsageKind::Contact { served: true } | UsageKind::Written);
-        let contact_count = it.usage.iter().filter(served).count() as u64;
-        let mut sheet = Sheet { currency: self.currency, lines: Vec::new() };
-        let all = self.sum(|_| true)?;
-        let mut left = match i64::from(it.tariff.credit_limit_basis_points) {
-            0 => i64::MAX,
-            most => self.round(
-                Exact::new(i128::from(all), 1)
-                    .and_then(|it| it.part(most, WHOLE))
-                    .ok_or(RatingError::OutOfRange)?,
-            )?,
-        };
-        for credit in &it.tariff.credits {
-            let most = u64::from(credit.contact_count_max);
-            let Some(kept) = it.kept.iter().find(|it| it.term == credit.term) else { continue };
-            if most > 0 && contact_count > most {
-                continue;
-            }
-            let at_risk = |it: &BillLine| credit.prices.is_empty() || credit.prices.contains(&it.name);
-            let risk = Exact::new(i128::from(self.sum(at_risk)?), 1);
-            let part = part_at_risk(credit, kept)?;
-            let exact = risk.and_then(|it| it.part(part, WHOLE_RISK)).ok_or(RatingError::OutOfRange)?;
-            let amount = self.round(exact)?;
-            if amount <= 0 {
-                continue;
-            }
-            if credit.bonus {
-                sheet.put(&credit.term, LineKind::Bonus, 1, amount, exact)?;
-                continue;
-            }
-            let amount = amount.min(left);
-            left -= amount;
-            if amount > 0 {
-                let exact = Exact::new(-i128::from(amount), 1).ok_or(RatingError::OutOfRange)?;
-                sheet.put(&credit.term, LineKind::Credit, 1, -amount, exact)?;
-            }
-        }
-        Ok(sheet.lines)
+        Ok(charges)
     }
 }
 
-/// How many days of `zone` a span touches.
-fn days(zone: &str, from: Timestamp, to: Timestamp) -> Option<i64> {
-    if to <= from {
-        return Some(0);
-    }
-    let zone = jiff::tz::TimeZone::get(zone).ok()?;
-    let date = |at: Timestamp| Some(zone.to_datetime(jiff::Timestamp::from_millisecond(at.0).ok()?).date());
-    let (first, last) = (date(from)?, date(Timestamp(to.0 - 1))?);
-    Some(i64::from(first.until(last).ok()?.get_days()) + 1)
+/// The work that begins in `period` and whose contact no price of a version is for.
+fn unpriced_of(version: &Version<'_>, period: (Timestamp, Timestamp)) -> Vec<String> {
+    let priced = |usage: &Usage| version.tariff.prices.iter().any(|price| usage.fits(price));
+    let contacts = version.contacts.iter().copied().filter(|contact| !contact.iter().any(priced));
+    contacts.flatten().filter(|it| (period.0..period.1).contains(&it.at)).map(|it| it.name.clone()).collect()
 }
 
 impl Bill {

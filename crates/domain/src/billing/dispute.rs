@@ -8,6 +8,7 @@ use super::issue::{
 };
 use super::ledger::Ledger;
 use super::month::Month;
+use super::segments::invoiced_items;
 use super::terms::Terms;
 use crate::facts::{BillingFact, InvoiceLine, RatedItem, Recorded};
 use crate::kernel::Projection;
@@ -185,7 +186,8 @@ pub fn evidence(
     };
     let Some(month) = Month::parse(month) else { return Ok(Vec::new()) };
     let terms = terms.as_pinned(&says.time_zone, &[]);
-    let items = ledger.items_in(&invoice.company_id, month, &says.time_zone).unwrap_or_default();
+    let (from, to) = month.bounds(&says.time_zone).unwrap_or_default();
+    let items = invoiced_items(&terms, &[ledger], &invoice.company_id, from, to);
     let wanted = |of: &Option<ContactId>| contact_id.is_none() || of.as_ref() == contact_id;
     let priced = items.into_iter().filter(|it| it.line_id() == of_month && wanted(&it.contact_id));
     let priced = priced.map(|it| RatedItem {

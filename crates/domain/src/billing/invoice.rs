@@ -1,6 +1,6 @@
 //! Computes invoice lines from items.
 //!
-//! Durations are rounded per piece of work, and money is exact. The sum of a line is rounded once, half-up, to the smallest
+//! Durations are rounded per contact or session, and money is exact. The sum of a line is rounded once, half-up, to the smallest
 //! unit of its currency. A line therefore differs from its exact sum by at most half a cent, and agrees with quantity times
 //! price.
 
@@ -8,12 +8,15 @@ use std::collections::BTreeMap;
 
 use super::bill::RatingError;
 use super::ledger::{Item, Ledger};
-use super::measured::{Charged, MeasuredItem, charged};
+use super::measured::{Charged, MeasuredItem};
 use super::month::Month;
+use super::proration::{Proration, VersionSpan, top_up};
+use super::segments::invoiced_items;
 use super::terms::Terms;
-use crate::facts::{Contract, InvoiceLine, InvoiceLineKind, UsageUnit};
+use super::versions::charged;
+use crate::facts::{Contract, InvoiceLine, InvoiceLineKind, MinimumPeriod, UsageUnit};
 use crate::kernel::{StateHash, StateHasher};
-use crate::vocabulary::{CompanyId, ContractId, Currency, Exact, Millis, Timestamp};
+use crate::vocabulary::{CompanyId, ContractId, Currency, Exact, Millis, Money, Timestamp};
 
 /// An invoice as it stands.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -58,8 +61,8 @@ pub enum InvoiceError {
 
 /// The invoice of a company for a month, as far as its work is known.
 ///
-/// A contract's monthly minimum is charged once a month in full, by the last version that was in force in the month, also when the
-/// contract ended in it. It counts the lines of all versions of that contract. Signed-in time is an item once the session ended;
+/// The versions of a contract share its monthly minimum by their days. It is due in full also when the contract ended in the
+/// month, and counts the lines of all versions of that contract. Signed-in time is an item once the session ended;
 /// the line says so. [`invoice_of`] also counts what goes on.
 ///
 /// # Errors
@@ -97,8 +100,8 @@ pub(super) fn whole_invoice(
 ) -> Result<Invoice, InvoiceError> {
     let zone = terms.time_zone();
     let (from, to) = month.bounds(zone).ok_or_else(|| InvoiceError::UnknownZone(zone.to_owned()))?;
-    let items = books.iter().flat_map(|it| it.items_of(company_id, from, to));
-    let mut invoice = running_invoice(terms, items, company_id, month)?;
+    let items = invoiced_items(terms, books, company_id, from, to);
+    let mut invoice = running_invoice(terms, items.iter().map(|it| &**it), company_id, month)?;
     if charged.is_empty() {
         return Ok(invoice);
     }
@@ -144,7 +147,7 @@ pub fn measured_items_of<'a>(
 
 /// The part of an [`invoice`] that is priced item by item.
 ///
-/// `items` are the company's items of that month, in any order.
+/// `items` are the company's items of that month, in any order, as [`invoiced_items`] gives them.
 ///
 /// # Errors
 /// As [`invoice`].
@@ -163,26 +166,18 @@ pub fn running_invoice<'a>(
     let contracts = terms.contracts_in(company_id, from, to);
     let currencies = items.iter().map(|it| it.price.currency).chain(contracts.iter().map(|it| it.currency));
     let currency = one_currency(currencies)?;
-    let minimums = contracts.into_iter().filter(|it| it.tariff.is_none());
 
-    let mut groups: BTreeMap<(ContractId, u32, UsageUnit), Vec<&Item>> = BTreeMap::new();
-    for item in &items {
-        let key = (item.contract_id.clone(), item.contract_version, item.unit);
-        groups.entry(key).or_default().push(item);
-    }
     let mut lines: BTreeMap<(ContractId, u32, bool, &str), InvoiceLine> = BTreeMap::new();
-    for ((contract_id, version, unit), group) in groups {
+    for ((contract_id, version, unit), group) in by_line(items.iter().copied()) {
         let line = usage_line(terms, &group)?;
-        lines.insert((contract_id, version, false, unit.as_str()), line);
+        lines.insert((contract_id.clone(), version, false, unit.as_str()), line);
     }
-    for contract in minimums {
+    for contract in contracts {
         let of_contract = lines.iter().filter(|((id, ..), _)| *id == contract.contract_id);
         let used = of_contract.map(|(_, line)| line.amount_micros).try_fold(0_i64, i64::checked_add);
-        let rest = contract.monthly_minimum.micros.checked_sub(used.ok_or(InvoiceError::OutOfRange)?);
-        let rest = rest.ok_or(InvoiceError::OutOfRange)?;
-        if rest > 0 {
-            let key = (contract.contract_id.clone(), u32::MAX, true, "monthly_minimum");
-            lines.insert(key, minimum_line(contract, rest));
+        if let Some(line) = minimum_line(terms, contract, (from, to), used.ok_or(InvoiceError::OutOfRange)?)?
+        {
+            lines.insert((contract.contract_id.clone(), u32::MAX, true, "monthly_minimum"), line);
         }
     }
     let lines: Vec<InvoiceLine> = lines.into_values().collect();
@@ -201,6 +196,26 @@ pub fn running_invoice<'a>(
         lines,
         awaited: Vec::new(),
     })
+}
+
+/// The sum of the lines that these items make, in micro-units.
+pub(super) fn rated_micros<'a>(
+    terms: &Terms,
+    items: impl Iterator<Item = &'a Item>,
+) -> Result<i64, InvoiceError> {
+    by_line(items).values().try_fold(0_i64, |sum, group| {
+        sum.checked_add(usage_line(terms, group)?.amount_micros).ok_or(InvoiceError::OutOfRange)
+    })
+}
+
+type LineKey<'a> = (&'a ContractId, u32, UsageUnit);
+
+fn by_line<'a>(items: impl Iterator<Item = &'a Item>) -> BTreeMap<LineKey<'a>, Vec<&'a Item>> {
+    let mut groups: BTreeMap<LineKey<'a>, Vec<&Item>> = BTreeMap::new();
+    for item in items {
+        groups.entry((&item.contract_id, item.contract_version, item.unit)).or_default().push(item);
+    }
+    groups
 }
 
 fn one_currency(currencies: impl Iterator<Item = Currency>) -> Result<Option<Currency>, InvoiceError> {
@@ -253,10 +268,30 @@ fn description(item: &Item, contract: Option<&Contract>, going_on: usize) -> Str
     format!("{what} at {} per {} s{increments}", item.price, seconds(item.price_per_ms))
 }
 
-fn minimum_line(contract: &Contract, rest_micros: i64) -> InvoiceLine {
+/// The top-up of a contract that has one price throughout the month; `contract` is its last version. In a month with a tariff,
+/// that charges the top-up.
+fn minimum_line(
+    terms: &Terms,
+    contract: &Contract,
+    month: (Timestamp, Timestamp),
+    used_micros: i64,
+) -> Result<Option<InvoiceLine>, InvoiceError> {
+    let versions = terms.versions_in(&contract.contract_id, month.0, month.1);
+    if versions.iter().any(|(.., it)| it.tariff.is_some()) {
+        return Ok(None);
+    }
+    let spans: Vec<VersionSpan> = versions.iter().map(VersionSpan::of).collect();
+    let round = |exact: Exact| exact.round_half_up(contract.currency.smallest_micros());
+    let amounts = Proration::new(terms.time_zone(), month, &spans).and_then(|proration| {
+        let minimum = proration.minimum(&spans, MinimumPeriod::Month)?;
+        round(minimum).zip(round(top_up(minimum, used_micros)?))
+    });
+    let (minimum_micros, rest_micros) = amounts.ok_or(InvoiceError::OutOfRange)?;
+    let minimum = Money { currency: contract.currency, micros: minimum_micros };
     let line_id = format!("{}/{}/monthly_minimum", contract.contract_id, contract.version);
-    let description = format!("up to the monthly minimum of {}", contract.monthly_minimum);
-    InvoiceLine::new(line_id, InvoiceLineKind::Minimum, description, rest_micros)
+    let description = format!("up to the monthly minimum of {minimum}");
+    Ok((rest_micros > 0)
+        .then(|| InvoiceLine::new(line_id, InvoiceLineKind::Minimum, description, rest_micros)))
 }
 
 /// The month that holds `now` in the operator's zone.

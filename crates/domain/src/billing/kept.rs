@@ -58,17 +58,11 @@ impl Reached {
                 Some((above, below)) => service.kept.push(Kept {
                     term: credit.term.clone(),
                     target_basis_points: i64::from(agreed.target_basis_points),
-                    reached_basis_points: basis_points(*above, *below),
+                    reached: (*above, *below),
                     more_is_better: agreed.metric.more_is_better(),
                 }),
             }
         }
         service
     }
-}
-
-/// The part that `above` is of `below`, in hundredths of a percent, rounded half-up.
-fn basis_points(above: u64, below: u64) -> i64 {
-    let (above, below) = (u128::from(above), u128::from(below.max(1)));
-    i64::try_from((above * 20_000 + below) / (below * 2)).unwrap_or(i64::MAX)
 }

@@ -255,6 +255,8 @@ impl Ledger {
     }
 
     /// The items of a company whose work ended in `from..to`, by time, then id.
+    ///
+    /// Each is rounded alone. An invoice rounds once a contact: see [`invoiced_items`](super::invoiced_items).
     pub fn items_of(
         &self,
         company_id: &CompanyId,

@@ -9,6 +9,7 @@ use super::RatingError;
 use super::invoice::{InvoiceError, invoice_of, measured_items_of};
 use super::ledger::Ledger;
 use super::month::Month;
+use super::segments::invoiced_items;
 use super::staff::Pay;
 use super::terms::Terms;
 use crate::vocabulary::{AgentId, CompanyId, Currency, Exact, Millis, Timestamp};
@@ -144,7 +145,7 @@ fn charges(
         let begin = begin.max(from).min(Timestamp(to.0 - 1));
         (begin, end.min(to).max(begin), amount)
     };
-    let priced = books.iter().flat_map(|it| it.items_of(company_id, from, to));
+    let priced = invoiced_items(terms, books, company_id, from, to).into_iter();
     let priced = priced.map(|it| within(it.occurred_at - it.measured_ms, it.occurred_at, it.amount()));
     let measured = measured_items_of(terms, books, company_id, month)?;
     let measured = measured.iter().filter(|it| it.work.cost.is_none());

@@ -2,14 +2,11 @@
 
 use std::fmt;
 
-use super::bill::{Bill, BillLine, Billable, LineKind, bill};
-use super::invoice::InvoiceError;
+use super::bill::{Bill, BillLine, LineKind};
 use super::kept::Service;
 use super::ledger::Ledger;
-use super::month::Month;
 use super::quantity::Portion;
 use super::surcharge::WHOLE;
-use super::terms::Terms;
 use super::usage::{Usage, UsageKind};
 use crate::facts::{
     Activity, BillingFact, Contract, InvoiceLine, InvoiceLineKind, Measure, PassedCost, Price, Tariff,
@@ -117,7 +114,7 @@ impl MeasuredWork {
     }
 
     /// Whether a phone rang on behind the agent's answer, and nothing else happened: the customer was not reached.
-    fn only_rang(&self) -> bool {
+    pub(super) fn only_rang(&self) -> bool {
         matches!(self.spans[..], [WorkSpan { activity: Activity::Ring, to, .. }] if to > self.began_at)
     }
 
@@ -160,87 +157,13 @@ pub struct MeasuredItem<'a> {
 /// What a version of a contract charges for a month.
 #[derive(Debug)]
 pub(super) struct Charged<'a> {
-    contract: &'a Contract,
+    pub contract: &'a Contract,
     pub tariff: &'a Tariff,
     pub bill: Bill,
     /// The part of the month in which it was in force.
     pub period: (Timestamp, Timestamp),
-    /// What decided about credits and bonuses; nothing unless it was the last version of the month.
-    service: Service,
-}
-
-/// The months of a company's contracts with tariffs, by version. The first of the books is the ledger.
-pub(super) fn charged<'a>(
-    terms: &'a Terms,
-    books: &[&Ledger],
-    company_id: &CompanyId,
-    month: Month,
-) -> Result<Vec<Charged<'a>>, InvoiceError> {
-    let zone = terms.time_zone();
-    let bounds = |zone: &str| month.bounds(zone).ok_or_else(|| InvoiceError::UnknownZone(zone.to_owned()));
-    let (from, to) = bounds(zone)?;
-    let mut all = Vec::new();
-    for contract in terms.contracts_in(company_id, from, to) {
-        let Some(tariff) = &contract.tariff else { continue };
-        let own = if tariff.time_zone.is_empty() { zone } else { &tariff.time_zone };
-        let spent = match &tariff.minimum {
-            Some(minimum) if minimum.period == crate::facts::MinimumPeriod::Quarter => {
-                let (mut spent, mut before) = (0_i64, Some(month.quarter().0));
-                while let Some(earlier) = before.filter(|it| *it < month) {
-                    let bills = versions(terms, books, contract, earlier, own, 0, false)?;
-                    spent += bills.iter().map(|it| it.bill.total_micros).sum::<i64>();
-                    before = earlier.next();
-                }
-                spent
-            }
-            _ => 0,
-        };
-        all.extend(versions(terms, books, contract, month, own, spent, true)?);
-    }
-    Ok(all)
-}
-
-/// A month of one contract, by version. Without `minimum` no rest is charged up to it.
-fn versions<'a>(
-    terms: &'a Terms,
-    books: &[&Ledger],
-    contract: &'a Contract,
-    month: Month,
-    zone: &str,
-    mut spent_micros: i64,
-    minimum: bool,
-) -> Result<Vec<Charged<'a>>, InvoiceError> {
-    let (from, to) = month.bounds(zone).ok_or_else(|| InvoiceError::UnknownZone(zone.to_owned()))?;
-    let work = books.iter().flat_map(|it| it.measured_in(&contract.company_id, from, to));
-    let usage: Vec<Usage> = work.map(MeasuredWork::usage).collect();
-    let versions = terms.versions_in(&contract.contract_id, from, to);
-    let count = versions.len();
-    let mut all = Vec::new();
-    for (nth, (begin, end, version)) in versions.into_iter().enumerate() {
-        let Some(tariff) = version.tariff.as_deref() else { continue };
-        let without = Tariff { minimum: None, ..tariff.clone() };
-        let closing = nth + 1 == count;
-        let reached = books.first().filter(|_| closing).map(|it| it.reached());
-        let service = reached.map(|it| it.service(terms, &contract.company_id, tariff, month));
-        let service = service.unwrap_or_default();
-        let billable = Billable {
-            tariff: if minimum { tariff } else { &without },
-            currency: version.currency,
-            time_zone: terms.time_zone(),
-            calendars: terms.calendars(),
-            month,
-            counts: (begin, end),
-            contract: terms.life(&contract.contract_id),
-            closing,
-            usage: &usage,
-            kept: &service.kept,
-            spent_micros,
-        };
-        let bill = bill(&billable)?;
-        spent_micros = spent_micros.checked_add(bill.total_micros).ok_or(InvoiceError::OutOfRange)?;
-        all.push(Charged { contract: version, tariff, bill, period: (begin, end), service });
-    }
-    Ok(all)
+    /// What decided about credits and bonuses; nothing when the next version has the same credits, and carries them.
+    pub service: Service,
 }
 
 impl Charged<'_> {
@@ -314,7 +237,7 @@ impl Charged<'_> {
     fn reached(&self, term: &str) -> String {
         let kept = self.service.kept.iter().find(|it| it.term == term);
         kept.map_or_else(String::new, |it| {
-            format!(": {}, agreed {}", percent(it.reached_basis_points), percent(it.target_basis_points))
+            format!(": {}, agreed {}", percent(it.reached_basis_points()), percent(it.target_basis_points))
         })
     }
 

@@ -2,7 +2,7 @@
 //!
 //! [`Talks`] and [`Engagements`] find the [`Work`] in the facts. [`rate`] turns work into items by the [`Terms`] in
 //! force at its time. The items form the [`Ledger`], and a month of it an [`Invoice`] ([`invoice`]).
-//! Time is rounded per piece of work, money once per line.
+//! Time is rounded per contact (`segments.rs`) or session, money once per line.
 //!
 //! A contract with several prices has a tariff. Its work is measured alone ([`MeasuredWork`]), and [`bill`] charges a month of it.
 
@@ -34,10 +34,15 @@ mod month_tests;
 mod parts;
 #[cfg(test)]
 mod parts_tests;
+mod proration;
 mod quantity;
 mod rating;
 mod release;
 mod saved;
+mod segments;
+#[cfg(test)]
+mod segments_tests;
+mod sheet;
 mod staff;
 mod steps;
 mod surcharge;
@@ -49,11 +54,14 @@ mod terms;
 mod tests;
 mod unpriced;
 mod usage;
+mod versions;
+#[cfg(test)]
+mod versions_tests;
 mod work;
 #[cfg(test)]
 mod work_tests;
 
-pub use adjust::Kept;
+pub use adjust::{Kept, ServiceBasis};
 pub use balance::{WorkBalance, work_balance};
 pub use bill::{Balance, Bill, BillLine, Billable, LineKind, RatingError, bill};
 pub use costs::{CostEntry, CostError, cost_item, name_costs, record_costs};
@@ -64,22 +72,25 @@ pub use invoice::{
     Invoice, InvoiceError, invoice, invoice_of, measured_items, measured_items_of, month_at, running_invoice,
 };
 pub use issue::{
-    Books, Decision, Document, Documents, Draft, LineCredit, Problem, Refused, Settled, cancel, credit,
-    draft, issue, month_again, pinned_terms,
+    Books, Decision, Document, Documents, Draft, LineCredit, Problem, Refused, Settled, cancel,
+    correction_cause, credit, draft, issue, month_again, pinned_terms,
 };
 pub use ledger::{Entry, EntryKind, Item, Ledger, Released, UnratedItem, state_hash_of};
 pub use margin::{AgentTime, Margin, MarginError, MarginHour, margin};
 pub use measured::{MeasuredItem, MeasuredWork};
 pub use month::Month;
+pub use proration::Days;
 pub use quantity::{Charge, Free, Portion};
 pub use rating::{amount, rate};
 pub use release::{Release, Unreleased, release};
+pub use segments::{invoiced_items, round_per_contact};
 pub use staff::Staff;
 pub use surcharge::{Surcharges, WHOLE};
 pub use talks::Talks;
 pub use terms::Terms;
 pub use unpriced::{Count, Unpriced, UnpricedPart, unpriced_parts};
 pub use usage::{Usage, UsageKind};
+pub use versions::contacts_invoiced;
 pub use work::{Contradiction, Engagements, Work};
 
 pub use crate::facts::{InvoiceLine, WorkFate as Fate};

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use super::bands::steps;
 use super::surcharge::{Surcharges, WHOLE};
 use super::usage::{Usage, UsageKind, share};
-use crate::facts::{Boundary, Price, Simultaneous, WorkSpan};
+use crate::facts::{Boundary, Measure, Price, Simultaneous, WorkSpan};
 use crate::vocabulary::{Exact, Millis, Timestamp};
 
 /// What a price makes of one piece of work, as far as it falls into a period.
@@ -15,7 +15,7 @@ use crate::vocabulary::{Exact, Millis, Timestamp};
 pub struct Charge {
     /// The piece of work.
     pub usage: String,
-    /// When it began.
+    /// When its contact began, as far as the price is concerned.
     pub at: Timestamp,
     /// What was measured.
     pub measured: i64,
@@ -83,6 +83,9 @@ pub struct Portion {
 
 /// A part of a counted span within which nothing changes.
 struct Piece {
+    /// The index of its segment.
+    segment: usize,
+    to: Timestamp,
     within: bool,
     factor: i64,
     measured: i64,
@@ -120,9 +123,12 @@ impl Charge {
     }
 }
 
-/// The time of a contact that a price counts, before any rounding.
-pub(super) fn counted(price: &Price, usage: &Usage) -> Millis {
-    let spans = usage.spans.iter().filter(|it| price.activities.contains(&it.activity));
+/// The time of all segments of a contact that decides whether it is short, before any rounding. A price by the piece that
+/// names no activities counts those of contact time.
+pub(super) fn counted(price: &Price, contact: &[Usage]) -> Millis {
+    let usual = Measure::ContactTime.activities();
+    let activities = if price.activities.is_empty() { &usual } else { &price.activities };
+    let spans = contact.iter().flat_map(|it| &it.spans).filter(|it| activities.contains(&it.activity));
     spans.map(|it| Millis(own(price, it, it.to.since(it.from).0.max(0)))).sum()
 }
 
@@ -130,42 +136,46 @@ fn own(price: &Price, span: &WorkSpan, ms: i64) -> i64 {
     if price.simultaneous == Simultaneous::Shared { share(span, ms) } else { ms }
 }
 
-/// What `price` charges for `usage` within `period` (from, and to exclusive); `None` when nothing of it falls in there.
+/// What `price` charges for the segments of one contact within `period` (from, and to exclusive): a charge for each segment
+/// that has a part in there. `at` dates the contact.
 ///
-/// Time is rounded once for the whole piece of work. Where the period cuts it, what rounding adds belongs to the last part.
-/// `short` says that the contact is free because it was short.
+/// Time is rounded and capped once for all segments, and what rounding adds belongs to the part that ends last. `short` says
+/// that the contact is free because it was short.
 pub(super) fn charge(
     price: &Price,
-    usage: &Usage,
+    at: Timestamp,
+    segments: &[&Usage],
     period: (Timestamp, Timestamp),
     surcharges: &Surcharges,
     short: bool,
-) -> Option<Charge> {
+) -> Vec<Charge> {
     let within = |at: Timestamp| period.0 <= at && at < period.1;
-    let mut charge = Charge {
+    let blank = |usage: &&Usage| Charge {
         usage: usage.name.clone(),
-        at: usage.at,
+        at,
         measured: 0,
         added: 0,
         free: BTreeMap::new(),
         portions: Vec::new(),
     };
     if !price.measure.timed() {
-        if !within(usage.at) {
-            return None;
-        }
-        let count = if let UsageKind::Messages { count, .. } = usage.kind { i64::from(count) } else { 1 };
-        charge.measured = count;
-        match short {
-            true => charge.add_free(Free::Short, count),
-            false => charge.add_portion(count, surcharges.factor_at(usage.at)),
-        }
-        return Some(charge);
+        let pieces = segments.iter().filter(|_| within(at)).map(|usage| {
+            let count = if let UsageKind::Messages { count, .. } = usage.kind { i64::from(count) } else { 1 };
+            let mut charge = Charge { measured: count, ..blank(usage) };
+            match short {
+                true => charge.add_free(Free::Short, count),
+                false => charge.add_portion(count, surcharges.factor_at(at)),
+            }
+            charge
+        });
+        return pieces.collect();
     }
-    let at_start =
-        (price.boundary == Boundary::Start).then(|| (within(usage.at), surcharges.factor_at(usage.at)));
+    let at_start = (price.boundary == Boundary::Start).then(|| (within(at), surcharges.factor_at(at)));
+    let mut charges: Vec<Charge> = segments.iter().map(blank).collect();
     let mut pieces = Vec::new();
-    for span in usage.spans.iter().filter(|it| it.from < it.to) {
+    let spans =
+        segments.iter().enumerate().flat_map(|(nth, usage)| usage.spans.iter().map(move |it| (nth, it)));
+    for (segment, span) in spans.filter(|(_, it)| it.from < it.to) {
         let counts = price.activities.contains(&span.activity);
         let mut cuts = match at_start {
             Some(_) => Vec::new(),
@@ -184,20 +194,22 @@ pub(super) fn charge(
             let (within, factor) = at_start
                 .unwrap_or_else(|| (within(from), if counts { surcharges.factor_at(from) } else { WHOLE }));
             if counts {
-                pieces.push(Piece { within, factor, measured, own: own(price, span, measured) });
+                pieces.push(Piece { segment, to, within, factor, measured, own: own(price, span, measured) });
             } else if within {
-                charge.measured += measured;
-                charge.add_free(Free::NotCounted, measured);
+                charges[segment].measured += measured;
+                charges[segment].add_free(Free::NotCounted, measured);
             }
             from = to;
         }
     }
-    spread(price, &pieces, short, &mut charge);
-    (charge.measured != 0 || charge.added != 0).then_some(charge)
+    pieces.sort_by_key(|it| it.to);
+    spread(price, &pieces, short, &mut charges);
+    charges.retain(|it| it.measured != 0 || it.added != 0);
+    charges
 }
 
-/// Spreads what a piece of work is charged over its parts.
-fn spread(price: &Price, pieces: &[Piece], short: bool, charge: &mut Charge) {
+/// Spreads what a contact is charged over its parts; `charges` are by segment.
+fn spread(price: &Price, pieces: &[Piece], short: bool, charges: &mut [Charge]) {
     let total: i64 = pieces.iter().map(|it| it.own).sum();
     let mut before = price.after_ms.0.clamp(0, total);
     let most = if price.length_ms_max.0 > 0 { price.length_ms_max.0 } else { i64::MAX };
@@ -214,6 +226,7 @@ fn spread(price: &Price, pieces: &[Piece], short: bool, charge: &mut Charge) {
         if !piece.within {
             continue;
         }
+        let charge = &mut charges[piece.segment];
         charge.measured += piece.measured;
         charge.added += charged - counts;
         charge.add_free(Free::Shared, piece.measured - piece.own);

@@ -5,6 +5,7 @@ use std::borrow::Cow;
 use std::collections::BTreeMap;
 
 use super::month::Month;
+use super::segments::with_margin;
 use super::staff::Staff;
 use super::work::Work;
 use crate::facts::{
@@ -14,6 +15,11 @@ use crate::kernel::{Projection, StateHash, StateHasher};
 use crate::vocabulary::{
     AgentId, CalendarId, Cell, CompanyId, ContractId, Millis, SellerId, Term, Timestamp,
 };
+
+/// The version of the rules by which a month is added up. Issued invoices pin it, and those of the first rules name none. It
+/// rises with every change that can give the same work another amount: invoiced months are then added up again, and each
+/// difference becomes a correction.
+pub(super) const RULES: &str = "rules/2";
 
 /// Later than anything.
 const FOR_EVER: Timestamp = Timestamp(i64::MAX);
@@ -395,7 +401,7 @@ impl Terms {
     }
 
     /// The instants (the last exclusive) between which facts decide what a company pays for a month. A contract may have a zone of its
-    /// own, and a minimum by the quarter. `None` when a zone is unknown.
+    /// own and a minimum by the quarter, and a contact may have segments in the next or previous month. `None` when a zone is unknown.
     pub fn reach(&self, company_id: &CompanyId, month: Month) -> Option<(Timestamp, Timestamp)> {
         let (mut from, mut to) = month.bounds(self.time_zone())?;
         for tariff in self.contracts_of(company_id).filter_map(|it| it.tariff.as_ref()) {
@@ -405,14 +411,14 @@ impl Terms {
             from = from.min(first.bounds(zone)?.0);
             to = to.max(month.bounds(zone)?.1);
         }
-        Some((from, to))
+        Some(with_margin((from, to)))
     }
 
-    /// The digest of all definitions that decide what the work of a company before `end` costs.
+    /// The digest of the rules and of all definitions that decide what the work of a company before `end` costs.
     pub fn digest_for(&self, company_id: &CompanyId, end: Timestamp) -> StateHash {
         let mut hasher = StateHasher::new();
         let agreed = self.agreed.get(company_id).and_then(|it| it.range(..end).next_back());
-        hasher.text(self.time_zone()).debug(&agreed);
+        hasher.text(RULES).text(self.time_zone()).debug(&agreed);
         let ours = |versions: &&Vec<Dated<Contract>>| {
             versions.iter().filter_map(|it| it.value.as_ref()).any(|it| it.company_id == *company_id)
         };

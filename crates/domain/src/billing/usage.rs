@@ -1,6 +1,6 @@
 //! What is priced: a contact, a shift, messages, a cost; with the seconds that it took.
 
-use crate::facts::{Measure, Price, WorkSpan};
+use crate::facts::{Measure, Price, Tariff, WorkSpan};
 use crate::vocabulary::{Currency, Exact, QueueId, Timestamp};
 
 /// A piece of work as a tariff sees it.
@@ -48,6 +48,35 @@ pub enum UsageKind {
         /// In what.
         currency: Currency,
     },
+}
+
+/// When an agent first served the contact with these segments; `None` when no agent did.
+pub(super) fn served_at(contact: &[Usage]) -> Option<Timestamp> {
+    let served = |it: &&Usage| matches!(it.kind, UsageKind::Contact { served: true } | UsageKind::Written);
+    contact.iter().find(served).map(|it| it.at)
+}
+
+/// The segments of a contact that a price of `tariff` charges, and the instant that dates the charge; `None` without any.
+///
+/// A price by time charges every segment that fits it. A price by the piece charges one segment, dated when the contact was
+/// first served: the last handler's for a result, else the first's. Where such prices differ by queue, a transferred contact
+/// has only those of one queue: the first that has any, and for a result the last.
+pub(super) fn priced_segments<'a>(
+    tariff: &Tariff,
+    price: &Price,
+    contact: &'a [Usage],
+) -> Option<(Timestamp, Vec<&'a Usage>)> {
+    if price.measure.timed() {
+        let segments: Vec<&Usage> = contact.iter().filter(|it| it.fits(price)).collect();
+        return Some((segments.first()?.at, segments));
+    }
+    let by_queue = || tariff.prices.iter().filter(|it| it.measure == price.measure && !it.queues.is_empty());
+    let mut candidates = contact.iter().filter(|usage| {
+        if price.queues.is_empty() { usage.fits(price) } else { by_queue().any(|it| usage.fits(it)) }
+    });
+    let segment = if price.measure == Measure::Results { candidates.next_back() } else { candidates.next() };
+    let segment = segment.filter(|it| it.fits(price))?;
+    Some((served_at(contact).unwrap_or(segment.at), vec![segment]))
 }
 
 /// What part of `ms` of a span belongs to its contact. Over all contacts of the span the parts add up to `ms`.

@@ -5,7 +5,7 @@ mod tariff;
 
 use crate::facts::{
     BlocklistEntry, CallRule, Company, DirectoryFact, NotReadyReason, NumberPlan, NumberZone, OpenDate,
-    Rewrite, Trunk, WrapUpCode,
+    PricedPer, Rewrite, Trunk, WrapUpCode,
 };
 use crate::vocabulary::{
     Ageing, Announcement, ChannelRule, CountedWhen, Destination, Exit, LastAgent, Millis, PhoneNumber,
@@ -176,6 +176,7 @@ pub(super) fn fields(fact: &DirectoryFact) -> Vec<Field> {
                 field("first_increment", span_text(it.first_increment_ms)),
                 field("increment", span_text(it.increment_ms)),
                 field("monthly_minimum", it.monthly_minimum),
+                field("priced_per", if it.priced_per == PricedPer::Segment { "segment" } else { "contact" }),
             ];
             single.into_iter().chain(several).collect()
         }

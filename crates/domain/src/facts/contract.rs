@@ -30,9 +30,31 @@ pub struct Contract {
     pub monthly_minimum: Money,
     /// Several prices, fees and conditions. When there is one, the single price above says nothing.
     pub tariff: Option<Box<Tariff>>,
+    /// What prices by the piece, first increments, short-call rules and caps apply to.
+    pub priced_per: PricedPer,
+}
+
+/// How a contact with several agents is priced.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Default)]
+pub enum PricedPer {
+    /// Once, with the time of all its agents and its final result.
+    #[default]
+    Contact,
+    /// Each agent's segment alone, with that agent's result.
+    Segment,
 }
 
 impl Contract {
+    /// Its minimum, with one price or with a tariff.
+    pub fn minimum(&self) -> Option<Minimum> {
+        if let Some(tariff) = &self.tariff {
+            return tariff.minimum;
+        }
+        let amount = self.monthly_minimum;
+        let minimum = Minimum { amount, period: MinimumPeriod::Month, prorated: false, after_credits: false };
+        (amount.micros > 0).then_some(minimum)
+    }
+
     /// Its tariff. Of a contract with one price, the tariff that charges the same.
     pub fn as_tariff(&self) -> Tariff {
         if let Some(tariff) = &self.tariff {
@@ -52,17 +74,7 @@ impl Contract {
             steps: Steps { first_ms: self.first_increment_ms, next_ms: self.increment_ms, ..Steps::EXACT },
             ..Price::new(self.unit.as_str(), measure, self.price)
         };
-        let minimum = Minimum {
-            amount: self.monthly_minimum,
-            period: MinimumPeriod::Month,
-            prorated: false,
-            after_credits: false,
-        };
-        Tariff {
-            prices: vec![price],
-            minimum: Some(minimum).filter(|it| it.amount.micros > 0),
-            ..Tariff::default()
-        }
+        Tariff { prices: vec![price], minimum: self.minimum(), ..Tariff::default() }
     }
 }
 
@@ -85,6 +97,17 @@ pub struct Tariff {
     pub credits: Vec<Credit>,
     /// All credits together take off at most this part of the fees at risk, in hundredths of a percent; zero for no limit.
     pub credit_limit_basis_points: u32,
+    /// Whether the top-up to the minimum is among the fees at risk.
+    pub credits_include_top_up: bool,
+}
+
+impl Tariff {
+    /// Whether both have the same credits and bonuses, under the same conditions.
+    pub fn same_credits(&self, other: &Self) -> bool {
+        self.credits == other.credits
+            && self.credit_limit_basis_points == other.credit_limit_basis_points
+            && self.credits_include_top_up == other.credits_include_top_up
+    }
 }
 
 /// One price of a tariff.
@@ -126,6 +149,8 @@ pub struct Price {
     pub bands: Vec<Band>,
     /// Whether a band's price is for what is within it, or for everything.
     pub band_rule: BandRule,
+    /// Whether the monthly allowance counts towards the bands; else they count only what is charged.
+    pub bands_count_free: bool,
     /// Where work is cut that goes over a change of price or the end of a month.
     pub boundary: Boundary,
     /// Of costs and values that are passed through: this part, in hundredths of a percent; 11,000 for a mark-up of 10 %.
@@ -470,6 +495,7 @@ impl Price {
             free_count: 0,
             bands: Vec::new(),
             band_rule: BandRule::default(),
+            bands_count_free: false,
             boundary: Boundary::default(),
             passed_basis_points: 10_000,
         }

@@ -2,7 +2,8 @@
 
 use super::{COMPANY, id};
 use crate::facts::{
-    Agent, Company, Contract, DirectoryFact, Flow, Number, Operator, Person, Queue, Role, UsageUnit,
+    Agent, Company, Contract, DirectoryFact, Flow, Number, Operator, Person, PricedPer, Queue, Role,
+    UsageUnit,
 };
 use crate::vocabulary::{Cell, CompanyId, Currency, Millis, Money, PhoneNumber, Share, Timestamp};
 
@@ -138,5 +139,6 @@ pub fn contract(name: &str) -> Contract {
         increment_ms: Millis::from_secs(6),
         monthly_minimum: euros("0"),
         tariff: None,
+        priced_per: PricedPer::Contact,
     }
 }

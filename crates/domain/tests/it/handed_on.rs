@@ -16,6 +16,7 @@ use trunkline_domain::reporting::{Agents, Contacts};
 use trunkline_domain::samples::{Pen, id, phone};
 use trunkline_domain::vocabulary::*;
 
+use crate::priced_as_modelled::priced_as_modelled;
 use crate::work_seconds::{MEDIA, NAMES, ROUTING, World, agent, queue};
 
 /// One caller, and the agents Anna and Ben.
@@ -206,6 +207,7 @@ impl Centre {
             work.extend(talks.fold(&recorded));
             contacts.fold(&recorded);
         }
+        priced_as_modelled(&self.log, &work);
         let mut text = String::new();
         for name in NAMES {
             let booked = sheets.sheets()[&agent(name)].booked_until(Timestamp(self.world.now));

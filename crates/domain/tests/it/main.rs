@@ -3,5 +3,6 @@
 
 mod erlang_reference;
 mod handed_on;
+mod priced_as_modelled;
 mod tidy;
 mod work_seconds;

@@ -12,8 +12,8 @@ use trunkline_domain::vocabulary::{
 };
 
 use super::{
-    NOON, Sample, callback, euros, exit_key, exits, id, leaving_a_message, letters, number, outside, plan,
-    plan_with_last_agent, ringing, tariff, voicemail,
+    NOON, Sample, callback, contract_with_terms, euros, exit_key, exits, id, leaving_a_message, letters,
+    number, outside, plan, plan_with_last_agent, ringing, tariff_contract, voicemail,
 };
 
 pub fn directory() -> Vec<Sample<DirectoryFact>> {
@@ -442,15 +442,8 @@ pub fn directory() -> Vec<Sample<DirectoryFact>> {
             }),
             "contract ctr_aurora version 1 of cmp_aurora defined: talk time at 0.89 EUR per 60 s",
         ),
-        (
-            "tariff",
-            DirectoryFact::ContractDefined(Contract {
-                effective_at: NOON,
-                tariff: Some(Box::new(tariff())),
-                ..samples::contract("aurora")
-            }),
-            "contract ctr_aurora version 1 of cmp_aurora defined: prices for calls, sales and carrier; seats",
-        ),
+        tariff_contract(),
+        contract_with_terms(),
         (
             "",
             DirectoryFact::BlocklistEntryDefined(BlocklistEntry {

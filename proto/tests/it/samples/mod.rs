@@ -29,7 +29,7 @@ pub use audit::audit;
 pub use billing::billing;
 pub use reports::reports;
 pub use routing::routing;
-pub use tariff::tariff;
+pub use tariff::{contract_with_terms, tariff_contract};
 
 /// The facts of the contacts log.
 pub fn contacts() -> Vec<Sample<ContactFact>> {

@@ -1,15 +1,35 @@
 //! A contract with several prices.
 
 use trunkline_domain::facts::{
-    Activity, Band, BandRule, Boundary, Combined, Credit, Due, Fee, Measure, Minimum, MinimumPeriod, Price,
-    Rounding, Seconds, Simultaneous, Steps, Surcharge, SurchargeHours, Tariff,
+    Activity, Band, BandRule, Boundary, Combined, Contract, Credit, DirectoryFact, Due, Fee, Measure,
+    Minimum, MinimumPeriod, Price, PricedPer, Rounding, Seconds, Simultaneous, Steps, Surcharge,
+    SurchargeHours, Tariff,
 };
+use trunkline_domain::samples;
 use trunkline_domain::vocabulary::Millis;
 
-use super::{euros, id};
+use super::{NOON, Sample, euros, id};
+
+const PROSE: &str =
+    "contract ctr_aurora version 1 of cmp_aurora defined: prices for calls, sales and carrier; seats";
+
+fn contract(tariff: Tariff) -> Contract {
+    Contract { effective_at: NOON, tariff: Some(Box::new(tariff)), ..samples::contract("aurora") }
+}
+
+pub fn tariff_contract() -> Sample<DirectoryFact> {
+    ("tariff", DirectoryFact::ContractDefined(contract(tariff())), PROSE)
+}
+
+/// With the terms of schema version 15.
+pub fn contract_with_terms() -> Sample<DirectoryFact> {
+    let prices = tariff().prices.into_iter().map(|it| Price { bands_count_free: true, ..it }).collect();
+    let terms = contract(Tariff { prices, credits_include_top_up: true, ..tariff() });
+    ("terms", DirectoryFact::ContractDefined(Contract { priced_per: PricedPer::Segment, ..terms }), PROSE)
+}
 
 /// A tariff with something in every field.
-pub fn tariff() -> Tariff {
+fn tariff() -> Tariff {
     let queue = id("que_aurora");
     let calls = Price {
         queues: vec![queue],
@@ -80,5 +100,6 @@ pub fn tariff() -> Tariff {
         }),
         credits: vec![credit],
         credit_limit_basis_points: 1_500,
+        credits_include_top_up: false,
     }
 }

@@ -4,7 +4,9 @@ use std::sync::{Arc, Mutex, PoisonError};
 use std::time::{Duration, Instant};
 
 use tonic::Status;
-use trunkline_domain::billing::{InvoiceError, Item, Ledger, MeasuredItem, Month, Terms, measured_items_of};
+use trunkline_domain::billing::{
+    InvoiceError, Item, Ledger, MeasuredItem, Month, Terms, invoiced_items, measured_items_of,
+};
 use trunkline_domain::vocabulary::{CompanyId, ContactId};
 use trunkline_proto::billing::v1::{ListRatedItemsRequest, ListRatedItemsResponse, RatedItem};
 use trunkline_runtime::grpc::{RejectionKind, status_of};
@@ -151,8 +153,8 @@ fn all(
     let wanted = |line: &str, of: &Option<ContactId>| {
         (line_id.is_empty() || line == line_id) && (contact_id.is_none() || of.as_ref() == contact_id)
     };
-    let priced = books.iter().flat_map(|it| it.items_of(company_id, from, to));
-    let priced = priced.filter(|it| wanted(&it.line_id(), &it.contact_id)).map(priced_answer);
+    let priced = invoiced_items(terms, books, company_id, from, to);
+    let priced = priced.iter().filter(|it| wanted(&it.line_id(), &it.contact_id)).map(|it| priced_answer(it));
     let measured = measured_items_of(terms, books, company_id, month).map_err(|error| refused(&error))?;
     let measured = measured.iter().filter(|it| wanted(&it.line_id, &it.work.contact_id));
     let mut items: Vec<RatedItem> = priced.chain(measured.map(measured_answer)).collect();

@@ -163,3 +163,38 @@ async fn a_store_with_a_flaw_answers_until_a_new_one_is_there() {
     shutdown.begin();
     keeper.await.unwrap();
 }
+
+#[tokio::test]
+async fn a_contact_transferred_over_the_end_of_a_month_and_a_restart_is_rounded_once() {
+    // Midnight before 1 February in Berlin.
+    const MONTH_END: i64 = 30 * 86_400_000 + 14 * 3_600_000;
+    let dir = tempfile::tempdir().unwrap();
+    let mut world = World::new(dir.path()).await;
+    world.define(-1_000).await;
+    let store = world.store("kept");
+    let first = Call { company_id: company(UsageUnit::TalkTime), ..call(1) };
+    let second = Call { offer_id: id("ofr_second"), agent_id: id("agt_ben"), visit: 2, ..first.clone() };
+    let owned = world.own_with(1, &store);
+    world.contacts.write(MONTH_END - 20_000, [first.connected()]).await;
+    world.contacts.write(MONTH_END - 13_000, [first.disconnected()]).await;
+    owned.until_items(1).await;
+    owned.kill().await;
+
+    world.contacts.write(MONTH_END + 5_000, [second.connected()]).await;
+    world
+        .contacts
+        .write(MONTH_END + 13_000, [second.disconnected(), second.ended(ContactEndCause::Completed)])
+        .await;
+    let again = world.own_with(2, &store);
+    again.until_items(2).await;
+    let bills = Bills::new(again.view.clone(), world.platform.clock.clone());
+    // 7 s and 8 s are 18 s in steps of 6 s, not 12 s twice.
+    for (month, billed_ms) in [("2026-01", 7_000), ("2026-02", 11_000)] {
+        let invoice = bills.get_running_invoice(ask(&first.company_id, month)).await.unwrap().into_inner();
+        let company_id = first.company_id.to_string();
+        let request = ListRatedItemsRequest { company_id, month: month.into(), ..Default::default() };
+        let items = bills.list_rated_items(Request::new(request)).await.unwrap().into_inner().items;
+        assert_eq!((invoice.lines[0].billed_ms, items[0].billed_ms), (billed_ms, billed_ms), "{month}");
+    }
+    again.kill().await;
+}

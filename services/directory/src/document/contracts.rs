@@ -6,7 +6,7 @@ use serde_saphyr::Location;
 use trunkline_domain::directory::{CalendarError, WantedContract, day_start};
 use trunkline_domain::facts::{
     Activity, Band, BandRule, Boundary, Combined, Contract, Credit, Due, Fee, Measure, Minimum,
-    MinimumPeriod, PaidTime, PayRule, Price, Rounding, Seconds, Simultaneous, Steps, Surcharge,
+    MinimumPeriod, PaidTime, PayRule, Price, PricedPer, Rounding, Seconds, Simultaneous, Steps, Surcharge,
     SurchargeHours, Tariff, UsageUnit,
 };
 use trunkline_domain::vocabulary::{CompanyId, Currency, Millis, Money, Timestamp};
@@ -38,11 +38,11 @@ fn price(text: &str, measure: Measure) -> Result<(Money, Per), String> {
     let bad =
         || format!("`{text}` is not a price of {}: expected as 18.00 EUR each, or per 100", measure.as_str());
     if let Some(money) = text.strip_suffix(" each") {
-        return Ok((scalars::money(money)?, Per { ms: Millis::ZERO, count: 1 }));
+        return Ok((scalars::unit_price(money, Millis::ZERO)?, Per { ms: Millis::ZERO, count: 1 }));
     }
     let (money, count) = text.split_once(" per ").ok_or_else(bad)?;
     let count = u32::from_str(count).ok().filter(|it| *it > 0).ok_or_else(bad)?;
-    Ok((scalars::money(money)?, Per { ms: Millis::ZERO, count }))
+    Ok((scalars::unit_price(money, Millis::ZERO)?, Per { ms: Millis::ZERO, count }))
 }
 
 /// `25%`, `-50%`, `12.5%`, in hundredths of a percent.
@@ -94,6 +94,8 @@ impl Lower {
         contract.contract_id = self.id(at, "id", &node.id);
         contract.company_id = company_id.clone();
         contract.version = self.whole(at, "version", Some(&node.version), "a version: 1, 2, 3, …");
+        let priced_per = [("contact", PricedPer::Contact), ("segment", PricedPer::Segment)];
+        contract.priced_per = self.choice(at, "priced_per", node.priced_per.as_ref(), &priced_per);
         contract.effective_at = effective_at.unwrap_or_default();
         WantedContract { contract, dated: effective_at.is_some() }
     }
@@ -118,6 +120,7 @@ impl Lower {
             ("minimum", node.minimum.is_some()),
             ("credits", !node.credits.is_empty()),
             ("credits_max", node.credits_max.is_some()),
+            ("credits_include_top_up", node.credits_include_top_up),
         ];
         for (key, _) in alone.into_iter().filter(|(_, there)| *there) {
             self.problem(format!("{at}.{key}"), format!("`{key}` goes with a list of `prices`"));
@@ -170,6 +173,7 @@ impl Lower {
                 .map(|node| self.one(format!("{at}.minimum"), node, Self::minimum).wanted),
             credits: unplaced(self.all(&format!("{at}.credits"), &node.credits, Self::credit)),
             credit_limit_basis_points: self.part(at, "credits_max", node.credits_max.as_ref(), 0),
+            credits_include_top_up: node.credits_include_top_up,
         };
         Contract { tariff: Some(Box::new(tariff)), ..blank(currency) }
     }
@@ -203,7 +207,7 @@ impl Lower {
             self.read(format!("{at}.free"), node, (Millis::ZERO, 0), |text| quantity(text, measure))
         });
         let bands = self.all(&format!("{at}.bands"), &node.bands, |it, at, node| {
-            it.band(at, node, measure, money.currency)
+            it.band(at, node, measure, (money.currency, per.ms))
         });
         let activities = node.counts.iter().enumerate().map(|(index, node)| {
             self.read(format!("{at}.counts[{index}]"), node, None, |text| {
@@ -261,6 +265,7 @@ impl Lower {
                 node.band_rule.as_ref(),
                 &[("graduated", BandRule::Graduated), ("volume", BandRule::Volume)],
             ),
+            bands_count_free: node.bands_count_free,
             boundary: self.choice(
                 at,
                 "boundary",
@@ -272,14 +277,21 @@ impl Lower {
         }
     }
 
-    fn band(&mut self, at: &str, node: &schema::Band, measure: Measure, currency: Currency) -> Band {
+    fn band(
+        &mut self,
+        at: &str,
+        node: &schema::Band,
+        measure: Measure,
+        (currency, per_ms): (Currency, Millis),
+    ) -> Band {
         let nothing = Money::zero(currency);
         let (above_ms, above_count) =
             self.read(format!("{at}.above"), &node.above, (Millis::ZERO, 0), |text| quantity(text, measure));
         Band {
             above_ms,
             above_count,
-            price: self.read(format!("{at}.price"), &node.price, nothing, scalars::money),
+            price: self
+                .read(format!("{at}.price"), &node.price, nothing, |text| scalars::unit_price(text, per_ms)),
             flat: node
                 .flat
                 .as_ref()
@@ -406,5 +418,6 @@ fn blank(currency: Currency) -> Contract {
         increment_ms: Millis(1),
         monthly_minimum: Money::zero(currency),
         tariff: None,
+        priced_per: PricedPer::default(),
     }
 }

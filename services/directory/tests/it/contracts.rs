@@ -5,7 +5,7 @@ use common::{GOOD, told};
 use expect_test::{Expect, expect};
 use trunkline_directory::document::{Document, read_contract};
 use trunkline_domain::directory::{Directory, plan};
-use trunkline_domain::facts::{Contract, DirectoryFact};
+use trunkline_domain::facts::{Contract, DirectoryFact, PricedPer};
 use trunkline_domain::vocabulary::Timestamp;
 
 const SINGLE: &str = "        unit: talk_time
@@ -156,4 +156,50 @@ fn no_other_contract_stands_beside_one_with_several_prices() {
     expect![[r#"
         61:9 ctr_aurora and ctr_more would both price work_time of cmp_aurora: one must end before the other begins; see line 37
     "#]].assert_eq(&told(&text));
+}
+
+#[test]
+fn an_amount_whose_point_may_separate_thousands_is_refused() {
+    check(
+        r#"
+prices:
+  - { name: a, measure: contacts, price: 2.500 EUR each }
+  - { name: b, measure: contact_time, price: 1.200 EUR per hour }
+  - { name: c, measure: contact_time, price: 1.125 JPY per minute }
+fees: [{ name: d, price: 12.345 EUR }]
+minimum: { amount: 25.000 EUR }
+"#,
+        expect![[r#"
+            41:50 `2.500 EUR` is ambiguous: write 2500 EUR if the point separates thousands, else 2.50 EUR
+            42:54 `1.200 EUR` is ambiguous: write 1200 EUR if the point separates thousands, else 1.20 EUR
+            43:54 `1.125 JPY` is ambiguous: write 1125 JPY if the point separates thousands, else 1.1250 JPY
+            44:34 `12.345 EUR` is ambiguous: write 12345 EUR if the point separates thousands, else 12.3450 EUR
+            45:28 `25.000 EUR` is ambiguous: write 25000 EUR if the point separates thousands, else 25.00 EUR
+        "#]],
+    );
+    let plain = r#"
+prices:
+  - { name: a, measure: contacts, price: 1.125 EUR each }
+  - { name: b, measure: contact_time, price: 1.250 EUR per minute, bands: [{ above: 9m, price: 1.100 EUR }] }
+fees: [{ name: c, price: 0.500 EUR }, { name: d, price: 1500.000 EUR }, { name: e, price: 12.3450 EUR }]
+"#;
+    assert_eq!(told(&paying(plain)), "");
+    assert_eq!(told(&paying("fees: [{ name: a, price: 1.500 KWD }]")), "");
+}
+
+#[test]
+fn terms_for_segments_bands_and_the_top_up_are_off_unless_a_contract_names_them() {
+    let terms = |text: &str| {
+        let contract = contract(&paying(text));
+        let tariff = contract.as_tariff();
+        (contract.priced_per, tariff.prices[0].bands_count_free, tariff.credits_include_top_up)
+    };
+    assert_eq!(terms(SEVERAL), (PricedPer::Contact, false, false));
+    let named = SEVERAL.replace("    free: 500m\n", "    free: 500m\n    bands_count_free: true\n")
+        + "priced_per: segment\ncredits_include_top_up: true";
+    assert_eq!(terms(&named), (PricedPer::Segment, true, true));
+    let one_price = GOOD.replacen(SINGLE, &format!("{SINGLE}        priced_per: segment\n"), 1);
+    assert_eq!(contract(&one_price).priced_per, PricedPer::Segment);
+    let circular = told(&paying(&named.replace("prorated: true", "after_credits: true")));
+    assert!(circular.contains("the top-up follows from the credits"), "{circular}");
 }

@@ -21,6 +21,9 @@ pub struct Document {
     pub issued_at: Timestamp,
     /// In what.
     pub currency: Currency,
+    /// Whether it is a credit note that cancels its invoice on request. Other credit notes give money back for good, also when
+    /// they leave nothing of the invoice.
+    pub cancellation: bool,
     /// The sum of its lines, in micro-units; on a credit note, what is given back.
     pub net_micros: i64,
     /// How many items are behind it.
@@ -95,9 +98,10 @@ impl Projection for Documents {
                 company_id,
                 number,
                 total,
+                cause,
                 document: Some(says),
-                ..
             } => Document {
+                cancellation: says.request_key.is_empty() && cause.is_none(),
                 net_micros: total.micros.saturating_neg(),
                 ..issued(invoice_id, company_id, Some(corrects), *number, issued_at, says, total.currency)
             },
@@ -123,6 +127,7 @@ fn issued(
         number,
         issued_at,
         currency,
+        cancellation: false,
         net_micros: 0,
         item_count: 0,
         says: Box::new(says.clone()),

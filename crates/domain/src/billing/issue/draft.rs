@@ -12,16 +12,23 @@ use super::{Refused, printed, sum};
 use crate::billing::balance::balance_of;
 use crate::billing::invoice::{Invoice, InvoiceError, invoice, whole_invoice};
 use crate::billing::ledger::Ledger;
-use crate::billing::measured::{Charged, charged};
+use crate::billing::measured::Charged;
 use crate::billing::month::Month;
-use crate::billing::terms::Terms;
+use crate::billing::segments::invoiced_items;
+use crate::billing::terms::{RULES, Terms};
 use crate::billing::unpriced::Unpriced;
+use crate::billing::versions::charged;
 use crate::facts::{
-    BillingFact, ChargedDay, InvoiceLine, Invoicing, IssuedDocument, Seller, VatSum, WorkPart,
+    BillingFact, ChargedDay, InvoiceLine, InvoiceLineKind, Invoicing, IssuedDocument, Seller, VatSum,
+    WorkPart,
 };
 use crate::vocabulary::{
-    CalendarId, CompanyId, ContractId, Currency, Exact, InvoiceId, Money, SellerId, Timestamp,
+    CalendarId, CompanyId, ContractId, Currency, Exact, InvoiceId, Millis, Money, SellerId, Timestamp,
 };
+
+/// How long after its end a month without work for contacts waits for its figures. Reporting publishes a month in which every
+/// caller gave up well within this time, and none of a company that has never had a contact.
+const IDLE_MONTH_WAIT: Millis = Millis::from_secs(3_600);
 
 /// The lines of earlier months by now, or why they cannot be added up.
 pub type Settled = BTreeMap<String, Result<Vec<InvoiceLine>, InvoiceError>>;
@@ -200,7 +207,11 @@ pub fn draft(
     let (mut lines, mut items_hash) = (Vec::new(), String::new());
     let (mut balance, mut days) = (Vec::new(), Vec::new());
     match Whole::of(terms, ledger, company_id, month) {
-        Ok(Whole { charged, invoice }) => {
+        Ok(Whole { charged, mut invoice }) => {
+            if now >= period.1 + IDLE_MONTH_WAIT && !has_contacts(ledger, company_id, period) {
+                invoice.awaited.clear();
+                invoice.lines.retain(|it| it.kind != InvoiceLineKind::Credit || it.amount_micros != 0);
+            }
             if !invoice.awaited.is_empty() && now >= period.1 && !books.without_figures {
                 problems.push(Problem::NoFigures { month, terms: invoice.awaited });
             }
@@ -215,7 +226,7 @@ pub fn draft(
         line.vat_category = invoicing.as_ref().map(|it| it.vat_category.clone()).unwrap_or_default();
         line.vat_rate_milli_percent = invoicing.as_ref().map_or(0, |it| it.vat_rate_milli_percent);
     }
-    match corrections(books, company_id, month, &mut currency) {
+    match corrections(books, company_id, (month, &lines), invoicing.as_ref(), &mut currency) {
         Ok(corrections) => lines.extend(corrections),
         Err(problem) => problems.push(problem),
     }
@@ -306,6 +317,12 @@ impl Draft {
     }
 }
 
+/// Whether the ledger has work for a contact of the company in a period.
+fn has_contacts(ledger: &Ledger, company_id: &CompanyId, (from, to): (Timestamp, Timestamp)) -> bool {
+    ledger.measured_in(company_id, from, to).any(|it| it.contact_id.is_some())
+        || ledger.items_of(company_id, from, to).any(|it| it.contact_id.is_some())
+}
+
 /// The running invoice, with an id of its own for each line.
 pub(super) fn month_lines(
     terms: &Terms,
@@ -347,7 +364,7 @@ fn with_line_ids(mut invoice: Invoice) -> Invoice {
     invoice
 }
 
-/// `ctr_aurora/2`, `cal_holidays/17`, `tzdb/2026b`.
+/// `ctr_aurora/2`, `cal_holidays/17`, `tzdb/2026b`, `rules/2`.
 fn pinned(terms: &Terms, lines: &[InvoiceLine], tzdb: &str) -> Vec<String> {
     let contracts = lines.iter().filter_map(|line| {
         let line_id = line.line_id.strip_prefix(&format!("{}/", line.corrected_month));
@@ -362,7 +379,7 @@ fn pinned(terms: &Terms, lines: &[InvoiceLine], tzdb: &str) -> Vec<String> {
     let calendars =
         calendars.into_iter().filter_map(|id| Some(format!("{id}/{}", terms.calendar_version(id)?)));
     let contracts = contracts.iter().map(|(id, version)| format!("{id}/{version}"));
-    contracts.chain(calendars).chain([format!("tzdb/{tzdb}")]).collect()
+    contracts.chain(calendars).chain([format!("tzdb/{tzdb}"), RULES.to_owned()]).collect()
 }
 
 /// The day of `zone` that holds an instant.
@@ -388,7 +405,8 @@ fn charged_days(
 ) -> Vec<ChargedDay> {
     let Some(currency) = currency else { return Vec::new() };
     let zone = terms.time_zone();
-    let priced = ledger.items_of(company_id, period.0, period.1).map(|it| (it.occurred_at, it.amount()));
+    let priced = invoiced_items(terms, &[ledger], company_id, period.0, period.1);
+    let priced = priced.iter().map(|it| (it.occurred_at, it.amount()));
     let measured = charged.iter().flat_map(|it| it.items(&[ledger]));
     let measured = measured.map(|it| (it.work.began_at, it.amount));
     let mut sums: BTreeMap<Date, Exact> = BTreeMap::new();

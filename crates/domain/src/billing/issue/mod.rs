@@ -5,13 +5,14 @@
 //! the fold of all that was issued. The decisions are pure; the same request finds what it decided before.
 
 mod corrections;
+mod credited;
 mod documents;
 mod draft;
 #[cfg(test)]
 mod tests;
 mod vat;
 
-pub use corrections::{month_again, pinned_terms};
+pub use corrections::{correction_cause, month_again, pinned_terms};
 pub use documents::{Document, Documents};
 pub use draft::{Books, Draft, Problem, Settled, draft};
 

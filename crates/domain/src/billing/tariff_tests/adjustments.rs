@@ -112,11 +112,11 @@ fn credit(per_point: u32, whole_points: bool, most: u32) -> Credit {
     }
 }
 
-fn reached(basis_points: i64) -> Kept {
+fn reached(basis_points: u64) -> Kept {
     Kept {
         term: "service level".into(),
         target_basis_points: 8_000,
-        reached_basis_points: basis_points,
+        reached: (basis_points, 10_000),
         more_is_better: true,
     }
 }

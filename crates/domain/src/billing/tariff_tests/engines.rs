@@ -116,7 +116,7 @@ fn a_whole_month_adds_up() {
     let kept = Kept {
         term: "service level".into(),
         target_basis_points: 8_000,
-        reached_basis_points: 7_900,
+        reached: (79, 100),
         more_is_better: true,
     };
     let bill = billed_in("2026-03", &month, &usage, &[kept], 0);

@@ -46,6 +46,11 @@ impl Check<'_> {
         for (nth, credit) in tariff.credits.iter().enumerate() {
             self.credit(&format!("{path}.credits[{nth}]"), contract, credit, &names);
         }
+        if tariff.credits_include_top_up && tariff.minimum.is_some_and(|it| it.after_credits) {
+            let reason =
+                "with `after_credits` the top-up follows from the credits, so they cannot include it";
+            self.problem(format!("{path}.credits_include_top_up"), reason);
+        }
         if tariff.credit_limit_basis_points > WHOLE {
             self.problem(format!("{path}.credits_max"), "credits take off at most 100% of a month");
         }

@@ -29,6 +29,7 @@ pub(super) fn fields(contract: &Contract) -> Vec<Field> {
         optional("minimum", minimum),
         list("credits", &it.credits.iter().map(credit_text).collect::<Vec<_>>()),
         optional("credits_max", most),
+        field("credits_include_top_up", it.credits_include_top_up),
         field("time_zone", if it.time_zone.is_empty() { "the operator's" } else { &it.time_zone }),
     ]
 }
@@ -70,6 +71,7 @@ fn price_text(it: &Price) -> String {
     let bands: Vec<String> = it.bands.iter().map(|band| band_text(it, band)).collect();
     say(!bands.is_empty(), bands.join(" and "));
     say(it.band_rule == BandRule::Volume, "for the whole volume".to_owned());
+    say(it.bands_count_free, "bands count what is free".to_owned());
     say(it.boundary == Boundary::Start, "priced at its start".to_owned());
     words.join(", ")
 }

@@ -19,12 +19,14 @@ parts! {
         unit: Text = NEEDED, "`talk_time`, `work_time` or `signed_in_time`";
         /// The price, with at most six decimals.
         price: Text = NEEDED, "`0.12 EUR per minute` or `per hour`";
-        /// The least that is charged for one piece of work.
+        /// The least that is charged for one contact or session.
         first_increment: Text = NEEDED, "span, at most 1h";
         /// What is longer is rounded up to whole ones of these.
         increment: Text = NEEDED, "span, at most 1h";
         /// The least that a month costs.
         monthly_minimum: Option<Text> = NOTHING, "`500.00 EUR`";
+        /// How a contact with several agents is priced: once, with its final result, or each agent's segment alone.
+        priced_per: Option<Text> = "contact", "`contact` or `segment`";
         /// The time zone of its months, hours and holidays. Without it, the operator's.
         time_zone: Option<Text> = NOTHING, "IANA name";
         /// Several prices, instead of the one.
@@ -41,6 +43,8 @@ parts! {
         credits: Vec<Spanned<Credit>> = NOTHING, "list";
         /// The most that all credits together take off the month.
         credits_max: Option<Text> = NOTHING, "`10%`";
+        /// Whether the top-up to the minimum is among the fees at risk of every credit and bonus.
+        credits_include_top_up: bool = "false", "`true` or `false`";
     }
 
     /// One of several prices.
@@ -61,11 +65,11 @@ parts! {
         counts: Vec<Text> = NOTHING, "list of `ring`, `talk`, `hold`, `consultation`, `wrap_up`, `outside`, `automated`, `lost`, `idle`, `paused`";
         /// What an agent's second costs that was for several contacts: it is divided among them, or charged to each.
         simultaneous: Option<Text> = "shared", "`shared` or `each`";
-        /// The least that is charged for one piece of work.
+        /// The least that is charged for one contact or session.
         first_increment: Option<Text> = "1s", "span, at most 1h";
         /// What is longer is rounded to whole ones of these.
         increment: Option<Text> = "1s", "span, at most 1h";
-        /// Whether time is rounded up or to the nearest.
+        /// Whether time beyond the first increment is rounded up or to the nearest.
         rounding: Option<Text> = "up", "`up` or `nearest`";
         /// What becomes of parts of a second before that.
         seconds: Option<Text> = "kept", "`kept`, `down` or `up`";
@@ -83,6 +87,8 @@ parts! {
         bands: Vec<Spanned<Band>> = NOTHING, "list";
         /// Whether the price of a band is for what is within it, or for everything when the month ends in it.
         band_rule: Option<Text> = "graduated", "`graduated` or `volume`";
+        /// Whether what is `free` counts towards the bands. Otherwise they count only what is charged.
+        bands_count_free: bool = "false", "`true` or `false`";
         /// Where work is cut that goes over a change of price or the end of a month: there, or nowhere, so that its beginning decides.
         boundary: Option<Text> = "split", "`split` or `start`";
         /// Of passed costs: the part that is charged, as 110% for a mark-up of 10 %.
@@ -109,7 +115,7 @@ parts! {
         count: Option<Whole> = "1", "count";
         /// How often it is due. What is due once is due in the month in which the contract begins.
         due: Option<Text> = "monthly", "`monthly` or `once`";
-        /// Whether a month that the contract does not fill costs its part, by calendar days.
+        /// Whether a month that the contract does not fill costs its part, by calendar days. Versions within a month always share the fee by days.
         prorated: bool = "false", "`true` or `false`";
     }
 
@@ -147,7 +153,7 @@ parts! {
         amount: Text = NEEDED, "`25000.00 EUR`";
         /// For which period. The rest of a quarter is due with its last month.
         period: Option<Text> = "month", "`month` or `quarter`";
-        /// Whether a period that the contract does not fill has its part, by calendar days.
+        /// Whether a period that the contract does not fill has its part, by calendar days. Versions within a period always share the minimum by days.
         prorated: bool = "false", "`true` or `false`";
         /// Whether credits and bonuses are counted in first. Then no credit takes the month below the minimum.
         after_credits: bool = "false", "`true` or `false`";

@@ -96,3 +96,13 @@ fn months_that_were_added_up_before_give_the_same_invoice_without_their_work() {
     desk.ledger.reach("cmp_aurora", 3);
     assert_eq!(of(&desk), whole);
 }
+
+#[test]
+fn a_month_without_contacts_waits_an_hour_for_figures_and_no_longer() {
+    let mut desk = with_credit();
+    assert!(matches!(desk.issue("2026-03", APRIL + HOUR - 1), Err(Refused::Problems(_))));
+    let march = desk.issue("2026-03", APRIL + HOUR).unwrap();
+    assert_eq!((march.net_micros, march.says.lines.len()), (12_000_000, 1));
+    desk.record(APRIL, measured("a", APRIL + DAY, 20));
+    assert!(matches!(desk.issue("2026-04", JUNE), Err(Refused::Problems(_))));
+}

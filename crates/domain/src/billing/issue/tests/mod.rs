@@ -1,3 +1,4 @@
+mod corrected;
 mod figures;
 mod properties;
 
@@ -267,7 +268,7 @@ fn an_issued_invoice_says_everything_and_is_issued_once() {
     "#]],
     );
     let says = &invoice.says;
-    assert_eq!(says.pinned, ["ctr_aurora/1", "tzdb/2026x"]);
+    assert_eq!(says.pinned, ["ctr_aurora/1", "tzdb/2026x", "rules/2"]);
     assert_eq!((invoice.item_count, says.items_sequence, says.time_zone.as_str()), (2, 2, "Europe/Berlin"));
     let days: Vec<_> = says.days.iter().map(|it| (it.date.as_str(), it.amount_micros)).collect();
     assert_eq!(days, [("2026-03-02", 12_000_000), ("2026-03-04", 3_000_000)]);
