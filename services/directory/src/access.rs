@@ -2,7 +2,7 @@
 
 use sha2::{Digest, Sha256};
 use tonic::{Request, Response, Status};
-use trunkline_domain::directory::{AccessChange, AccessRejection};
+use trunkline_domain::directory::{AccessChange, AccessRejection, PROVIDER_AUTHOR};
 use trunkline_domain::facts::{ApiKey, Person};
 use trunkline_domain::vocabulary::{AgentId, CompanyId, IdError, Millis, Timestamp};
 use trunkline_proto::convert::{role, role_number};
@@ -207,7 +207,7 @@ impl AccessService for Access {
         let it = request.into_inner();
         let said = Said { login: &it.login, role: it.role, companies: &it.companies, agent_id: &it.agent_id };
         let person = Person { name: it.name, subject: it.subject.clone(), ..said.person()? };
-        let author = format!("identity provider {}", it.subject.split(':').next().unwrap_or_default());
+        let author = format!("{PROVIDER_AUTHOR}{}", it.subject.split(':').next().unwrap_or_default());
         self.change(Wish::Change { author, change: AccessChange::Admit(person) }, traceparent).await?;
         let login = self.read(move |keys, now| {
             let mut people = keys.directory().people(now);
@@ -341,9 +341,9 @@ impl Refusal for Refused<'_> {
             AccessRejection::PersonExists { .. } | AccessRejection::KeyExists { .. } => {
                 RejectionKind::AlreadyExists
             }
-            AccessRejection::NothingConfigured | AccessRejection::LastAdministrator { .. } => {
-                RejectionKind::FailedPrecondition
-            }
+            AccessRejection::NothingConfigured
+            | AccessRejection::PersonRemoved { .. }
+            | AccessRejection::LastAdministrator { .. } => RejectionKind::FailedPrecondition,
             AccessRejection::Problems(_) => RejectionKind::InvalidArgument,
         }
     }
@@ -353,6 +353,7 @@ impl Refusal for Refused<'_> {
             AccessRejection::NothingConfigured => "NOTHING_CONFIGURED",
             AccessRejection::PersonExists { .. } => "PERSON_EXISTS",
             AccessRejection::PersonUnknown { .. } => "PERSON_UNKNOWN",
+            AccessRejection::PersonRemoved { .. } => "PERSON_REMOVED",
             AccessRejection::LastAdministrator { .. } => "LAST_ADMINISTRATOR",
             AccessRejection::KeyExists { .. } => "KEY_EXISTS",
             AccessRejection::KeyUnknown { .. } => "KEY_UNKNOWN",

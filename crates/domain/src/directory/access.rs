@@ -1,8 +1,9 @@
 //! Changes of people and keys, one at a time, as the portal makes them. Each is a revision that counts at once.
 //!
 //! A document states everything, and would undo them. So what the portal changed last is marked as kept, and
-//! [`Wanted::keep`] takes it over into each document.
+//! [`Wanted::keep`] takes it over into each document. It also leaves out what was revoked.
 
+use super::revocations::Credential;
 use super::{Directory, Placed, Problem, Wanted};
 use crate::facts::{ApiKey, DefinitionKind, DirectoryFact, Person, Role};
 use crate::vocabulary::{Millis, Timestamp};
@@ -56,6 +57,8 @@ pub enum AccessRejection {
     PersonExists { login: String },
     #[error("no person has the login {login}")]
     PersonUnknown { login: String },
+    #[error("{login} was removed: an administrator must add the person again")]
+    PersonRemoved { login: String },
     #[error("{login} is the last administrator: make another person one first")]
     LastAdministrator { login: String },
     #[error("a key has the name {name} already")]
@@ -190,6 +193,9 @@ impl Directory {
             None if self.person(&it.login, now).is_some() => {
                 return Err(AccessRejection::PersonExists { login: it.login });
             }
+            None if self.revocations.find(&it).is_some() => {
+                return Err(AccessRejection::PersonRemoved { login: it.login });
+            }
             None => Person { kept: true, ..it },
         };
         Ok(DirectoryFact::PersonDefined(person))
@@ -216,7 +222,7 @@ impl Directory {
 
 impl Wanted {
     /// Takes over what the portal changed last: people and keys with all that is said of them, and passwords that people
-    /// chose. Says where the document wants something else.
+    /// chose. Leaves out revoked keys and removed people. Says where the document wants something else.
     pub fn keep(&mut self, directory: &Directory, now: Timestamp) -> Vec<Problem> {
         let mut notices = Vec::new();
         let mut notice = |path: &str, what: String| {
@@ -264,6 +270,46 @@ impl Wanted {
                 }
             }
         }
+        notices.extend(self.drop_revoked(directory, now));
+        notices
+    }
+
+    /// Leaves out each key and person with a revoked credential. One that is in force with others stays as it is.
+    fn drop_revoked(&mut self, directory: &Directory, now: Timestamp) -> Vec<Problem> {
+        let mut notices = Vec::new();
+        self.api_keys.retain_mut(|Placed { path, wanted }| {
+            let Some((_, at)) = directory.revocations.find(wanted) else { return true };
+            let reason = format!(
+                "the secret of key {} was revoked on {at} and stays revoked: delete the entry, or give it a new secret",
+                wanted.name
+            );
+            notices.push(Problem { path: path.clone(), reason, other: None });
+            let known = directory.api_keys(now).find(|it| it.name == wanted.name);
+            known.inspect(|known| wanted.clone_from(known)).is_some()
+        });
+        self.people.retain_mut(|Placed { path, wanted }| {
+            let Some((credential, at)) = directory.revocations.find(wanted) else { return true };
+            let known = directory.person(&wanted.login, now);
+            let (what, remedy) = match credential {
+                // An earlier release gave this person the password; the document may go on saying so.
+                Credential::PasswordHash(hash) if known.is_some_and(|it| it.password_hash == *hash) => {
+                    return true;
+                }
+                Credential::Subject(_) => {
+                    (" has the subject of a person who", "add the person in the portal")
+                }
+                Credential::PasswordHash(_) => {
+                    (" has the password of a person who", "give it a new password")
+                }
+                Credential::Login(_) | Credential::KeySha256(_) => ("", "add the person in the portal"),
+            };
+            let reason = format!(
+                "{}{what} was removed on {at} and stays removed: delete the entry, or {remedy}",
+                wanted.login
+            );
+            notices.push(Problem { path: path.clone(), reason, other: None });
+            known.inspect(|known| wanted.clone_from(known)).is_some()
+        });
         notices
     }
 }
@@ -296,7 +342,7 @@ mod tests {
             author: "ada".to_owned(),
             effective_at: None,
             base_revision: directory.revision(),
-            source_sha256: String::new(),
+            source_sha256: "d".repeat(64),
             cell_count: 1,
         };
         directory.decide(NOW, command).unwrap().iter().for_each(|fact| directory.evolve(fact));

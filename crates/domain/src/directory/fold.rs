@@ -1,16 +1,19 @@
 //! The fold of the directory log.
 
+mod hash;
+
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
 
 use super::carry::Carry;
+use super::revocations::Revocations;
 use super::traffic::Traffic;
 use super::versions::{Table, Versions};
 use crate::facts::{
     Agent, ApiKey, BlocklistEntry, Calendar, Company, Contract, DefinitionKind, DirectoryFact, Flow, Number,
     Operator, Person, Queue, Recorded, Script, Skill, Trunk,
 };
-use crate::kernel::{Projection, StateHash, StateHasher};
+use crate::kernel::Projection;
 use crate::vocabulary::{
     AgentId, CalendarId, Cell, CompanyId, ContractId, FlowId, PhoneNumber, QueueId, SkillId, Timestamp,
     TrunkId,
@@ -41,6 +44,7 @@ pub struct Directory {
     scripts: Table<Script>,
     contracts: BTreeMap<ContractId, ContractHistory>,
     traffic: Option<Traffic>,
+    pub(super) revocations: Revocations,
     /// Every agent that ever had this SIP user.
     by_sip_user: BTreeMap<String, BTreeSet<AgentId>>,
 }
@@ -401,38 +405,13 @@ impl Directory {
         }
     }
 
-    /// A digest of everything, equal for equal folds.
-    pub fn state_hash(&self) -> StateHash {
-        let mut hasher = StateHasher::new();
-        hasher.number(i128::from(self.revision)).number(self.revisions.len() as i128);
-        for (number, revision) in &self.revisions {
-            hasher.number(i128::from(*number)).number(i128::from(revision.effective_at.0));
-        }
-        self.operators.hash_into(&mut hasher);
-        self.companies.hash_into(&mut hasher);
-        self.skills.hash_into(&mut hasher);
-        self.calendars.hash_into(&mut hasher);
-        self.queues.hash_into(&mut hasher);
-        self.flows.hash_into(&mut hasher);
-        self.numbers.hash_into(&mut hasher);
-        self.agents.hash_into(&mut hasher);
-        self.api_keys.hash_into(&mut hasher);
-        self.blocklist.hash_into(&mut hasher);
-        self.people.hash_into(&mut hasher);
-        self.scripts.hash_into(&mut hasher);
-        hasher.debug(&self.contracts);
-        if let Some(traffic) = &self.traffic {
-            hasher.debug(traffic);
-        }
-        hasher.finish()
-    }
-
     /// Takes one fact into account.
     pub(super) fn take(&mut self, fact: &DirectoryFact) {
         let since = self.folding;
         let key = fact.subject().map(|(_, key)| key).unwrap_or_default();
         match fact {
-            DirectoryFact::RevisionApplied { revision, effective_at, author, .. } => {
+            DirectoryFact::RevisionApplied { revision, effective_at, author, source_sha256 } => {
+                self.revocations.begin_revision(author, source_sha256);
                 self.folding = (*effective_at, *revision);
                 self.revision = self.revision.max(*revision);
                 let (effective_at, author) = (*effective_at, author.clone());
@@ -463,9 +442,9 @@ impl Directory {
                     *brought = (since.0, it.clone());
                 }
             }
-            DirectoryFact::ApiKeyDefined(it) => self.api_keys.put(key, since, Some(it.clone())),
+            DirectoryFact::ApiKeyDefined(it) => self.revocations.define_key(&mut self.api_keys, since, it),
             DirectoryFact::BlocklistEntryDefined(it) => self.blocklist.put(key, since, Some(it.clone())),
-            DirectoryFact::PersonDefined(it) => self.people.put(key, since, Some(it.clone())),
+            DirectoryFact::PersonDefined(it) => self.revocations.define_person(&mut self.people, since, it),
             DirectoryFact::ScriptDefined(it) => self.scripts.put(key, since, Some(it.clone())),
             // Gateways know passes, and the directory knows people.
             DirectoryFact::PassKeyMinted { .. }
@@ -490,9 +469,9 @@ impl Directory {
             DefinitionKind::Flow => self.flows.put(key, since, None),
             DefinitionKind::Number => self.numbers.put(key, since, None),
             DefinitionKind::Agent => self.agents.put(key, since, None),
-            DefinitionKind::ApiKey => self.api_keys.put(key, since, None),
+            DefinitionKind::ApiKey => self.revocations.retire(&mut self.api_keys, key, since),
             DefinitionKind::BlocklistEntry => self.blocklist.put(key, since, None),
-            DefinitionKind::Person => self.people.put(key, since, None),
+            DefinitionKind::Person => self.revocations.retire(&mut self.people, key, since),
             DefinitionKind::Script => self.scripts.put(key, since, None),
             DefinitionKind::Contract => {
                 // A key that is no id was never defined: there is nothing to retire.

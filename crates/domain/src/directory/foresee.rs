@@ -62,7 +62,7 @@ impl Directory {
             revision: self.revision() + 1,
             author: order.author.clone(),
             effective_at,
-            source_sha256: String::new(),
+            source_sha256: order.source_sha256.clone(),
         });
         if let Some(effective_at) = withdrawn_at {
             let fact = DirectoryFact::RevisionWithdrawn { effective_at };

@@ -26,6 +26,7 @@ mod planned_tests;
 #[cfg(test)]
 mod queue_plan_tests;
 mod revision;
+mod revocations;
 #[cfg(test)]
 mod rule_tests;
 mod sounds;
@@ -45,5 +46,6 @@ pub use foresee::{Foreseen, Planned};
 pub use notices::notices;
 pub use plan::{Change, ChangeKind, Plan, plan};
 pub use revision::{ApplyRevision, Rejection};
+pub use revocations::PROVIDER_AUTHOR;
 pub use sounds::{Sound, sounds};
 pub use traffic::{Traffic, TrafficError, check_traffic, traffic_point};

@@ -23,7 +23,7 @@ fn after(orders: impl IntoIterator<Item = (Timestamp, ApplyRevision)>) -> Direct
 }
 
 fn order(wanted: Option<Wanted>, effective_at: Option<Timestamp>, withdraws: Option<u64>) -> ApplyRevision {
-    let (author, source_sha256) = ("ada".to_owned(), String::new());
+    let (author, source_sha256) = ("ada".to_owned(), "d".repeat(64));
     ApplyRevision { wanted, withdraws, author, effective_at, base_revision: 0, source_sha256, cell_count: 1 }
 }
 

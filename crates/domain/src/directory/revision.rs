@@ -21,7 +21,7 @@ pub struct ApplyRevision {
     pub effective_at: Option<Timestamp>,
     /// The revision that the author's plan was made for.
     pub base_revision: u64,
-    /// SHA-256 of the document it came in, in hex.
+    /// SHA-256 of the document it came in, in hex. Never empty for a document: the fold tells revocations by that.
     pub source_sha256: String,
     /// How many partitions the logs have.
     pub cell_count: u32,

@@ -130,6 +130,33 @@ impl<T: Carry + Debug> Table<T> {
         self.by_key.keys().filter_map(move |key| self.last(key, at))
     }
 
+    /// Every version that counted up to an instant, by key and then oldest first.
+    pub(super) fn history(&self, at: Timestamp) -> impl Iterator<Item = (&str, &T)> {
+        self.by_key.iter().flat_map(move |(key, versions)| {
+            let past = versions.counts.range(..=(at, u64::MAX));
+            past.filter_map(move |(_, definition)| Some((key.as_str(), definition.as_deref()?)))
+        })
+    }
+
+    /// Every version that a revision stated for a key, planned ones included.
+    pub(super) fn stated(&self, key: &str) -> impl Iterator<Item = &T> {
+        let stated = self.by_key.get(key).into_iter().flat_map(|versions| versions.stated.values());
+        stated.filter_map(|(_, definition)| definition.as_deref())
+    }
+
+    /// Turns the matching versions that are planned for after `at` into removals.
+    pub(super) fn cancel_planned(&mut self, at: Timestamp, matches: impl Fn(&str, &T) -> bool) {
+        for (key, versions) in &mut self.by_key {
+            let mut cancelled = false;
+            for (_, planned) in versions.stated.values_mut().filter(|(since, _)| *since > at) {
+                cancelled |= planned.take_if(|it| matches(key, it)).is_some();
+            }
+            if cancelled {
+                versions.count_again();
+            }
+        }
+    }
+
     /// Every definition in force at an instant, by key.
     pub(super) fn all(&self, at: Timestamp) -> impl Iterator<Item = &T> {
         self.by_key.values().filter_map(move |versions| versions.get(at))

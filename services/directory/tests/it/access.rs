@@ -122,8 +122,13 @@ async fn a_document_leaves_alone_what_the_portal_changed_and_the_last_administra
     assert_eq!(grpc::reason_of(&status), Some("LAST_ADMINISTRATOR"));
     access.remove_person(remove("bo@northwind.example")).await.unwrap();
     let plan = process.plan(&renamed).await;
-    let [again] = &told(&plan.changes)[..] else { panic!("{:?}", plan.changes) };
-    assert!(again.starts_with("Added person bo@northwind.example"), "the document counts again: {again}");
+    assert_eq!(told(&plan.changes), Vec::<String>::new());
+    let notice =
+        plan.notices.iter().find(|it| it.reason.starts_with("bo@northwind.example was removed")).unwrap();
+    assert!(
+        renamed.lines().nth(notice.line_number as usize - 1).unwrap().contains("login: bo@"),
+        "{notice:?}"
+    );
     process.stop().await;
 }
 
@@ -181,5 +186,17 @@ async fn a_key_is_made_once_rotated_with_an_overlap_and_revoked() {
         access.revoke_api_key(revoke).await.unwrap();
     }
     assert_eq!(opened(&keys(&process).await, 0), [false, false]);
+    process.stop().await;
+
+    let process = world.start().await;
+    let renamed = GOOD.replace("aurora-portal", "partner");
+    let plan = process.plan(&renamed).await;
+    assert!(
+        plan.notices.iter().any(|it| it.reason.contains("key partner was revoked")),
+        "{:?}",
+        plan.notices
+    );
+    process.apply(&renamed, plan.base_revision).await.unwrap();
+    assert_eq!(keys(&process).await.directory().api_keys(NOW).count(), 0);
     process.stop().await;
 }
