@@ -193,6 +193,14 @@ def check_wrong(chart):
             check(code != 0 and case["says"] in said, f"{case['values']} should be refused with `{case['says']}`; helm said: {said.strip()}")
 
 
+def check_proxies(chart: str) -> None:
+    """An ingress without `proxies` still renders, with a warning."""
+    values = ["-f", Path(chart, "ci", "one-node-values.yaml"), "--set", "gateway.ingress.enabled=true,gateway.ingress.host=a.example"]
+    for more, warned in [([], True), (["--set", "settings.gateway.proxies={10.0.0.0/16}"], False)]:
+        code, rendered, said = helm("template", "trunkline", chart, *values, *more)
+        check(code == 0 and ("Set settings.gateway.proxies" in rendered) == warned, f"the warning about proxies with {more}: {said}")
+
+
 # Settings that the chart makes itself, of its other values or of where a pod runs.
 OWN = """
 log: kind cells segment_bytes archive s3_endpoint s3_region s3_access_key_id s3_secret_access_key brokers cluster topic_prefix client
@@ -250,6 +258,7 @@ def main(chart, program):
         check(code == 0, f"lint with {values.name}: {said}")
         check_topology(chart, values, program)
     check_wrong(chart)
+    check_proxies(chart)
     check_reference(chart)
     check_metrics(chart)
     print(f"{passed} passed, {failed} failed")

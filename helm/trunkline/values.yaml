@@ -121,7 +121,7 @@ gateway:
     min: 2
     max: 10
     cpuPercent: 70
-  ingress:
+  ingress:                 # with it, set settings.gateway.proxies to the network of the ingress controller
     enabled: false
     className: ""
     host: ""

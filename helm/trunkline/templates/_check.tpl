@@ -87,3 +87,10 @@
 {{- fail "networkPolicy.nodeNetworks: name the networks of the machines media runs on, as [10.0.0.0/16]; otherwise media cannot reach the voters" }}
 {{- end }}
 {{- end }}
+
+{{/* A warning and no failure, because releases without the setting must go on upgrading. */}}
+{{- define "trunkline.proxiesWarning" -}}
+{{- if and .Values.gateway.ingress.enabled (not (dig "gateway" "proxies" list .Values.settings)) -}}
+Set settings.gateway.proxies to the network of the ingress controller, as [10.0.0.0/16]. Without it all clients share one address in sign-in limits and in the audit log.
+{{- end }}
+{{- end }}

@@ -46,6 +46,9 @@ spec:
 {{- if .enabled }}
 ---
 apiVersion: networking.k8s.io/v1
+{{- with include "trunkline.proxiesWarning" $ }}
+# WARNING: {{ . }}
+{{- end }}
 kind: Ingress
 metadata:
   {{- include "trunkline.metadata" (list $ "gateway" "-gateway") | nindent 2 }}

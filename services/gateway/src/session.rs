@@ -262,16 +262,14 @@ async fn by_password(
 ) -> Result<String, Problem> {
     let login = login.trim().to_lowercase();
     let now = gateway.platform.clock.now();
-    // A longer one is nobody's, and is not worth remembering.
-    let counted = login.chars().take(100).collect::<String>();
-    let attempts = || gateway.sign_ins.attempts.lock().unwrap_or_else(PoisonError::into_inner);
-    attempts().begin(&counted, address, now).map_err(|wait| {
-        let seconds = (wait.0 + 999) / 1_000;
-        Problem::too_many("SIGN_IN_SLOWED_DOWN", format!("too many attempts: wait {seconds} s"), seconds)
-    })?;
     let hash = gateway.keys.read().directory().person(&login, now).map(|it| it.password_hash.clone());
     let hash = hash.filter(|hash| !hash.is_empty());
     let known = hash.is_some();
+    let attempts = || gateway.sign_ins.attempts.lock().unwrap_or_else(PoisonError::into_inner);
+    attempts().begin(&login, known, address, now).map_err(|wait| {
+        let seconds = (wait.0 + 999) / 1_000;
+        Problem::too_many("SIGN_IN_SLOWED_DOWN", format!("too many attempts: wait {seconds} s"), seconds)
+    })?;
     let _check = gateway.sign_ins.check(gateway).await?;
     let checked = tokio::task::spawn_blocking(move || match &hash {
         Some(hash) => password::matches(hash, &password),
@@ -287,7 +285,7 @@ async fn by_password(
         gateway.audit.action("sign_in_refused", &Actor::person(if known { &login } else { "" }, "", address));
         return Err(refused());
     }
-    attempts().right(&counted, address);
+    attempts().right(&login, address);
     Ok(login)
 }
 

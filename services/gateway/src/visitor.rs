@@ -148,15 +148,24 @@ impl Gateway {
     pub(crate) fn address(&self, extensions: &Extensions, headers: &HeaderMap) -> IpAddr {
         let peer = extensions.get::<Peer>().map_or(IpAddr::from([0, 0, 0, 0]), |Peer(peer)| peer.ip());
         let said = headers.get_all(FORWARDED_FOR).iter().filter_map(|it| it.to_str().ok());
-        let said = said.flat_map(|it| it.split(',')).map(|it| it.trim().parse::<IpAddr>());
+        let said = said.flat_map(|it| it.split(',')).map(forwarded_address);
         // Each proxy adds the address it hears from at the end. What a stranger said stands before.
         let mut address = peer;
         for said in said.collect::<Vec<_>>().into_iter().rev() {
-            let (true, Ok(said)) = (self.proxies.iter().any(|it| it.contains(address)), said) else { break };
+            let (true, Some(said)) = (self.proxies.iter().any(|it| it.contains(address)), said) else {
+                break;
+            };
             address = said;
         }
         address.to_canonical()
     }
+}
+
+/// One entry of `X-Forwarded-For`. Azure's Application Gateway and others add the port: `203.0.113.7:4711`, `[2001:db8::7]:4711`.
+fn forwarded_address(entry: &str) -> Option<IpAddr> {
+    let entry = entry.trim();
+    let bare = entry.strip_prefix('[').and_then(|it| it.strip_suffix(']')).unwrap_or(entry);
+    bare.parse().ok().or_else(|| entry.parse::<SocketAddr>().ok().map(|it| it.ip()))
 }
 
 /// Whether a client sees the last digits of telephone numbers alone.

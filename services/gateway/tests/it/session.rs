@@ -134,6 +134,16 @@ async fn a_wrong_password_and_an_unknown_login_look_the_same_and_are_slowed_down
 }
 
 #[tokio::test]
+async fn corrected_typos_lock_no_one_out() {
+    let scene = Scene::new().await;
+    for _ in 0..60 {
+        assert_eq!(sign_in(&scene, "manager", "correct hrose").await.status, 401);
+        assert_eq!(sign_in(&scene, "manager", PASSWORD).await.status, 200);
+    }
+    assert_eq!(sign_in(&scene, "reader", PASSWORD).await.status, 200);
+}
+
+#[tokio::test]
 async fn each_role_does_its_own_work_and_services_hear_who_it_was() {
     let scene = Scene::new().await;
     let mut cookies = Vec::new();
