@@ -14,7 +14,9 @@ use trunkline_proto::directory::v1::AdmitPersonRequest;
 use crate::Gateway;
 use crate::audit::Actor;
 use crate::problem::Problem;
-use crate::providers::{Begun, Claims, Provider, ProviderError, person, subject};
+use crate::providers::{
+    Begun, Claims, Provider, ProviderError, email_unverified, groups_left_out, person, subject,
+};
 use crate::session;
 use crate::visitor::cookie_named;
 
@@ -48,27 +50,31 @@ pub(crate) struct Back {
     iss: String,
 }
 
-/// Why a person came back in vain. Part of the contract with the sign-in page.
+/// Why a person is not signed in. Part of the contract with the sign-in page.
 #[derive(Debug, Clone, Copy)]
-enum Vain {
+enum SignInError {
     Away,
     Refused,
     Unknown,
     Expired,
+    EmailUnverified,
+    TooManyGroups,
 }
 
-impl Vain {
+impl SignInError {
     const fn reason(self) -> &'static str {
         match self {
             Self::Away => "PROVIDER_AWAY",
             Self::Refused => "PROVIDER_REFUSED",
             Self::Unknown => "PERSON_UNKNOWN",
             Self::Expired => "SIGN_IN_EXPIRED",
+            Self::EmailUnverified => "EMAIL_UNVERIFIED",
+            Self::TooManyGroups => "TOO_MANY_GROUPS",
         }
     }
 }
 
-impl From<ProviderError> for Vain {
+impl From<ProviderError> for SignInError {
     fn from(error: ProviderError) -> Self {
         tracing::warn!(%error, "a sign-in through an identity provider failed");
         match error {
@@ -87,7 +93,7 @@ pub(crate) async fn start(State(gateway): State<Arc<Gateway>>, Query(start): Que
             let text = serde_json::to_vec(&begun).map(hex::encode).unwrap_or_default();
             lead(&gateway, &address, Some((&text, AWAY_MAX)))
         }
-        Err(error) => lead(&gateway, &in_vain(to, error.into()), None),
+        Err(error) => lead(&gateway, &with_error(to, error.into()), None),
     }
 }
 
@@ -104,47 +110,52 @@ pub(crate) async fn back(
     let address = gateway.address(&extensions, &headers);
     let signed_in = match begun {
         Some(begun) => sign_in(&gateway, &begun, &back).await,
-        None => Err(Vain::Expired),
+        None => Err(SignInError::Expired),
     };
     let mut response = match &signed_in {
         Ok(_) => lead(&gateway, &to, Some(("", Millis::ZERO))),
-        Err(vain) => lead(&gateway, &in_vain(&to, *vain), Some(("", Millis::ZERO))),
+        Err(error) => lead(&gateway, &with_error(&to, *error), Some(("", Millis::ZERO))),
     };
-    let entered = signed_in.and_then(|login| {
-        session::enter(&gateway, &headers, &login, address, &mut response).map_err(|_| Vain::Unknown)
+    let entered = signed_in.and_then(|(login, id_token)| {
+        session::keep_id_token(&gateway, &mut response, &id_token);
+        session::enter(&gateway, &headers, &login, address, &mut response).map_err(|_| SignInError::Unknown)
     });
-    if let Err(vain) = entered {
+    if let Err(error) = entered {
         gateway.audit.action("sign_in_refused", &Actor::person("", "", address));
-        let place = HeaderValue::try_from(in_vain(&to, vain)).unwrap_or(HeaderValue::from_static("/"));
+        let place = HeaderValue::try_from(with_error(&to, error)).unwrap_or(HeaderValue::from_static("/"));
         response.headers_mut().insert(LOCATION, place);
     }
     response
 }
 
-/// The login of the person who came back.
-async fn sign_in(gateway: &Gateway, begun: &Begun, back: &Back) -> Result<String, Vain> {
+/// The login of the person who came back, and the ID token.
+async fn sign_in(gateway: &Gateway, begun: &Begun, back: &Back) -> Result<(String, String), SignInError> {
     let now = gateway.platform.clock.now();
     if back.state != begun.state || begun.expires_at_ms <= now.0 {
-        return Err(Vain::Expired);
+        return Err(SignInError::Expired);
     }
     if !back.error.is_empty() || back.code.is_empty() {
         let error: String = back.error.chars().take(100).collect();
         tracing::info!(error, "an identity provider signed nobody in");
-        return Err(Vain::Refused);
+        return Err(SignInError::Refused);
     }
-    let provider = gateway.provider(&begun.provider).ok_or(Vain::Expired)?;
+    let provider = gateway.provider(&begun.provider).ok_or(SignInError::Expired)?;
     if !back.iss.is_empty() && back.iss != provider.config.issuer {
         tracing::warn!("a person came back from another identity provider than was asked");
-        return Err(Vain::Refused);
+        return Err(SignInError::Refused);
     }
-    let claims = provider.finish(begun, &back.code, now).await?;
-    known(gateway, provider, &claims).await
+    let (claims, id_token) = provider.finish(begun, &back.code, now).await?;
+    Ok((known(gateway, provider, &claims).await?, id_token))
 }
 
 /// Finds the person of the claims, or has the directory know it as they say.
-async fn known(gateway: &Gateway, provider: &Provider, claims: &Claims) -> Result<String, Vain> {
+async fn known(gateway: &Gateway, provider: &Provider, claims: &Claims) -> Result<String, SignInError> {
     let config = &provider.config;
-    let subject = subject(config, claims).ok_or(Vain::Refused)?;
+    if email_unverified(config, claims) {
+        tracing::info!(provider = config.id, "sign-in refused: the subject is an unverified e-mail address");
+        return Err(SignInError::EmailUnverified);
+    }
+    let subject = subject(config, claims).ok_or(SignInError::Refused)?;
     let found = || {
         let (keys, now) = (gateway.keys.read(), gateway.platform.clock.now());
         keys.directory().people(now).find(|it| it.subject == subject).cloned()
@@ -154,7 +165,20 @@ async fn known(gateway: &Gateway, provider: &Provider, claims: &Claims) -> Resul
     if let Some(known) = known.as_ref().filter(|it| config.role_claim.is_empty() || !it.kept) {
         return Ok(known.login.clone());
     }
-    let described = person(config, claims).filter(|_| !config.role_claim.is_empty()).ok_or(Vain::Unknown)?;
+    let Some(described) = person(config, claims) else {
+        if groups_left_out(config, claims) {
+            tracing::warn!(
+                provider = config.id,
+                "sign-in refused: the person has more groups than fit in a token; use app roles"
+            );
+            return Err(SignInError::TooManyGroups);
+        }
+        tracing::info!(
+            provider = config.id,
+            "sign-in refused: the subject is not configured, and the claims give no role"
+        );
+        return Err(SignInError::Unknown);
+    };
     if let Some(known) = known.filter(|it| same(it, &described)) {
         return Ok(known.login);
     }
@@ -162,10 +186,10 @@ async fn known(gateway: &Gateway, provider: &Provider, claims: &Claims) -> Resul
         let (keys, now) = (gateway.keys.read(), gateway.platform.clock.now());
         keys.vouch(gateway.platform.mint.name(), now)
     };
-    let word = word.and_then(|word| HeaderValue::try_from(word).ok()).ok_or(Vain::Unknown)?;
+    let word = word.and_then(|word| HeaderValue::try_from(word).ok()).ok_or(SignInError::Unknown)?;
     let login = gateway.upstreams.admit(&described, &word).await.map_err(|status| {
         tracing::warn!(code = ?status.code(), reason = status.message(), "the directory did not admit a person");
-        Vain::Unknown
+        SignInError::Unknown
     })?;
     // It is in the log: this gateway hears of it in a moment.
     let heard = async {
@@ -192,9 +216,9 @@ fn view(to: &str) -> &str {
     if own { to } else { "/" }
 }
 
-fn in_vain(to: &str, vain: Vain) -> String {
+fn with_error(to: &str, error: SignInError) -> String {
     let sign = if to.contains('?') { '&' } else { '?' };
-    format!("{to}{sign}signin={}", vain.reason())
+    format!("{to}{sign}signin={}", error.reason())
 }
 
 /// Leads the browser to an address, with a cookie for the way and for how long it lasts.
@@ -235,6 +259,6 @@ mod tests {
         ] {
             assert_eq!(view(to), led);
         }
-        assert_eq!(in_vain("/floor?a=b", Vain::Away), "/floor?a=b&signin=PROVIDER_AWAY");
+        assert_eq!(with_error("/floor?a=b", SignInError::Away), "/floor?a=b&signin=PROVIDER_AWAY");
     }
 }

@@ -26,13 +26,18 @@ use crate::audit::Actor;
 use crate::problem::Problem;
 use crate::providers::Provider;
 use crate::rest::{fresh_json, receive};
-use crate::visitor::{COOKIE_NAME, Peer, cookie, from_portal, masked};
+use crate::visitor::{COOKIE_NAME, Peer, cookie, cookie_named, from_portal, masked};
 
 /// Passwords checked at a time: each takes a core and 19 MiB or more.
 const CHECKS_MAX: usize = 2;
 /// How often and how long the gateway looks whether it has heard of a pass that it has ended.
 const HEARD_EVERY: Duration = Duration::from_millis(5);
 const HEARD_WITHIN: Duration = Duration::from_secs(2);
+
+/// The cookie with the ID token of the sign-in at a provider. Okta ends its own session only when it gets the token back.
+const ID_TOKEN_COOKIE: &str = "trunkline_id_token";
+/// A longer token is not kept: nginx refuses a response with more than 4 kB of headers.
+const ID_TOKEN_BYTES_MAX: usize = 2_800;
 
 /// What a person typed, or the link that the person followed.
 #[derive(Deserialize)]
@@ -127,15 +132,19 @@ pub(crate) async fn delete(
         let address = gateway.address(&extensions, &headers);
         gateway.audit.action("signed_out", &Actor::person(&person.login, person.role.as_str(), address));
     }
-    let there = person.and_then(|it| {
-        let provider = gateway.provider(it.subject.split(':').next()?)?;
-        provider.sign_out_at(&gateway.public_address)
-    });
+    let id_token = cookie_named(&headers, ID_TOKEN_COOKIE);
+    let there = match person.and_then(|it| gateway.provider(it.subject.split(':').next()?)) {
+        Some(provider) => provider.sign_out_at(&gateway.public_address, id_token).await,
+        None => None,
+    };
     let mut response = match (ended, there) {
         (Ok(()), Some(there)) => fresh_json(json!({ "signOutAt": there }).to_string()),
         (Ok(()), None) => StatusCode::NO_CONTENT.into_response(),
         (Err(problem), _) => problem.into_response(),
     };
+    if id_token.is_some() {
+        keep_id_token(&gateway, &mut response, "");
+    }
     // Also when a copy of the pass stays valid: this browser forgets it.
     set_cookie(&mut response, &headers, "", Millis::ZERO);
     response
@@ -361,6 +370,19 @@ fn set_cookie(response: &mut Response, headers: &HeaderMap, text: &str, lasts: M
     let seconds = lasts.0 / 1_000;
     let cookie =
         format!("{COOKIE_NAME}={text}; Max-Age={seconds}; HttpOnly; SameSite=Strict; Path=/{secure}");
+    if let Ok(cookie) = HeaderValue::try_from(cookie) {
+        response.headers_mut().append(SET_COOKIE, cookie);
+    }
+}
+
+/// Has the browser keep an ID token until the sign-out; an empty one deletes the cookie.
+pub(crate) fn keep_id_token(gateway: &Gateway, response: &mut Response, id_token: &str) {
+    let id_token = if id_token.len() <= ID_TOKEN_BYTES_MAX { id_token } else { "" };
+    let seconds = if id_token.is_empty() { 0 } else { gateway.session_lasts.0 / 1_000 };
+    let secure = if gateway.public_address.starts_with("https:") { "; Secure" } else { "" };
+    let cookie = format!(
+        "{ID_TOKEN_COOKIE}={id_token}; Max-Age={seconds}; HttpOnly; SameSite=Strict; Path=/session{secure}"
+    );
     if let Ok(cookie) = HeaderValue::try_from(cookie) {
         response.headers_mut().append(SET_COOKIE, cookie);
     }

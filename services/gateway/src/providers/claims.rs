@@ -17,9 +17,31 @@ const LOGIN_LEN_MAX: usize = 100;
 /// What a provider said of a person.
 pub(crate) type Claims = Map<String, Value>;
 
+/// Adds the user information to the claims of the ID token, which take precedence.
+pub(super) fn merge(claims: &mut Claims, mut user_info: Claims) {
+    if claims.get("email").is_some_and(|email| user_info.get("email") != Some(email)) {
+        // It is about another address.
+        user_info.remove("email_verified");
+    }
+    for (claim, value) in user_info {
+        claims.entry(claim).or_insert(value);
+    }
+}
+
+/// Whether the subject would be an e-mail address that the provider has not verified.
+pub(crate) fn email_unverified(config: &ProviderConfig, claims: &Claims) -> bool {
+    subject(config, claims).is_none() && !texts(claims, &config.subject_claim).is_empty()
+}
+
+/// Whether the provider has replaced the claim of roles or companies by a reference, as Entra ID does above 200 groups.
+pub(crate) fn groups_left_out(config: &ProviderConfig, claims: &Claims) -> bool {
+    let referred = |claim: &str| claims.get("_claim_names").is_some_and(|names| names.get(claim).is_some());
+    [&config.role_claim, &config.company_claim].into_iter().any(|it| !claims.contains_key(it) && referred(it))
+}
+
 /// The person at the provider, as `corp:00u1a2b3`.
 pub(crate) fn subject(config: &ProviderConfig, claims: &Claims) -> Option<String> {
-    let subject = texts(claims, &config.subject_claim).into_iter().next()?;
+    let subject = trusted(claims, &config.subject_claim).into_iter().next()?;
     Some(format!("{}:{subject}", config.id))
 }
 
@@ -27,10 +49,10 @@ pub(crate) fn subject(config: &ProviderConfig, claims: &Claims) -> Option<String
 pub(crate) fn person(config: &ProviderConfig, claims: &Claims) -> Option<AdmitPersonRequest> {
     let meant = |word: &String| role_of(said(&config.roles, word)?);
     // Of several roles the one that may most.
-    let role = texts(claims, &config.role_claim).iter().filter_map(meant).min()?;
+    let role = trusted(claims, &config.role_claim).iter().filter_map(meant).min()?;
     let mut companies: Vec<String> = Vec::new();
     if role.of_client() {
-        for word in texts(claims, &config.company_claim) {
+        for word in trusted(claims, &config.company_claim) {
             let company = said(&config.companies, &word).filter(|it| CompanyId::parse(it).is_ok());
             if let Some(company) = company.filter(|it| !companies.contains(it)) {
                 companies.push(company.clone());
@@ -62,9 +84,33 @@ fn said<'a>(meanings: &'a BTreeMap<String, String>, word: &'a String) -> Option<
 fn login(claims: &Claims, subject: &str) -> String {
     let plain = |it: char| it.is_alphanumeric() || matches!(it, '.' | '_' | '-' | '+' | '@');
     let names = ["email", "preferred_username"].into_iter().flat_map(|claim| texts(claims, claim));
+    let names = names.filter(|it| !disowned(claims, it));
     let names = names.chain([subject.replace(|it| !plain(it), "-")]).map(|it| it.to_lowercase());
     let mut fit = names.filter(|it| !it.is_empty() && it.len() <= LOGIN_LEN_MAX && it.chars().all(plain));
     fit.next().unwrap_or_default()
+}
+
+/// The texts of a claim that may decide who a person is and what the person may do. Users choose their e-mail address at
+/// many providers, so it counts only when verified (OpenID Connect Core §5.7), also where another claim repeats it.
+fn trusted(claims: &Claims, claim: &str) -> Vec<String> {
+    let mut texts = texts(claims, claim);
+    match claim {
+        "sub" => {}
+        "email" if email_verified(claims) != Some(true) => texts.clear(),
+        _ => texts.retain(|it| !disowned(claims, it)),
+    }
+    texts
+}
+
+/// Whether a text is the e-mail address, and the provider says that it is not verified.
+fn disowned(claims: &Claims, text: &str) -> bool {
+    let email = claims.get("email").and_then(Value::as_str);
+    email_verified(claims) == Some(false) && email.is_some_and(|it| it.eq_ignore_ascii_case(text))
+}
+
+/// Entra ID has the optional claim `xms_edov` in place of `email_verified`.
+fn email_verified(claims: &Claims) -> Option<bool> {
+    ["email_verified", "xms_edov"].into_iter().find_map(|it| claims.get(it)?.as_bool())
 }
 
 /// The texts of a claim, which may be one or a list, and lie deeper: `realm_access.roles`.

@@ -35,6 +35,8 @@ pub struct ProviderConfig {
     pub companies: BTreeMap<String, String>,
     /// The claim with the agent that the person is, as `agt_anna`.
     pub agent_claim: String,
+    /// The query parameter in which the provider's logout endpoint takes the address to return to: `logout_uri` for Cognito.
+    pub logout_parameter: String,
 }
 
 impl Default for ProviderConfig {
@@ -52,6 +54,7 @@ impl Default for ProviderConfig {
             company_claim: String::new(),
             companies: BTreeMap::new(),
             agent_claim: String::new(),
+            logout_parameter: "post_logout_redirect_uri".to_owned(),
         }
     }
 }
@@ -70,6 +73,9 @@ impl ProviderConfig {
         }
         if self.client_id.is_empty() || self.name.is_empty() {
             return wrong("client_id or name is missing");
+        }
+        if self.logout_parameter.is_empty() {
+            return wrong("logout_parameter is empty");
         }
         if let Some(role) = self.roles.values().find(|it| role_of(it).is_none()) {
             return wrong(&format!("`{role}` is not a role"));

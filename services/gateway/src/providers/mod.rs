@@ -24,7 +24,7 @@ use serde_json::{Map, Value};
 use trunkline_domain::vocabulary::{Millis, Timestamp};
 use trunkline_runtime::error_chain;
 
-pub(crate) use self::claims::{Claims, person, subject};
+pub(crate) use self::claims::{Claims, email_unverified, groups_left_out, person, subject};
 pub use self::config::ProviderConfig;
 use self::https::Https;
 
@@ -136,7 +136,7 @@ impl Provider {
         Ok((address.to_string(), begun))
     }
 
-    /// What the provider says of the person who came back with a code.
+    /// What the provider says of the person who came back with a code, and the ID token.
     ///
     /// # Errors
     /// When it does not answer, or says something that is not for this gateway and this person now.
@@ -145,7 +145,7 @@ impl Provider {
         begun: &Begun,
         code: &str,
         now: Timestamp,
-    ) -> Result<Claims, ProviderError> {
+    ) -> Result<(Claims, String), ProviderError> {
         let party = self.party(self.metadata().await?);
         let refused = |error: &dyn std::error::Error| ProviderError::Refused(error_chain(error));
         let asked = party.exchange_code(AuthorizationCode::new(code.to_owned()));
@@ -161,6 +161,8 @@ impl Provider {
         let nonce = Nonce::new(begun.nonce.clone());
         let read = |party: &Party| {
             let verifier = party.id_token_verifier().set_time_fn(move || clock(now));
+            // Other audiences are checked below, together with `azp`.
+            let verifier = verifier.set_other_audience_verifier_fn(|_| true);
             token.claims(&verifier, &nonce).cloned()
         };
         let claims = match read(&party) {
@@ -171,31 +173,46 @@ impl Provider {
             read => read,
         };
         let claims = claims.map_err(|error| refused(&error))?;
-        // Many providers tell groups and addresses there alone.
-        let more = match party.user_info(told.access_token().clone(), Some(claims.subject().clone())) {
-            Ok(asked) => {
-                let asked: Result<UserInfoClaims<Others, CoreGenderClaim>, _> =
-                    asked.request_async(&send).await;
-                object(&asked.map_err(|error| refused(&error))?)
-            }
-            // It has no such address.
-            Err(_) => Map::new(),
+        // OpenID Connect Core §3.1.3.7: a token with several audiences names the party that it was issued to.
+        let ours = |party: &str| party == self.config.client_id;
+        let issued_to_us = match claims.authorized_party() {
+            Some(party) => ours(party.as_str()),
+            None => claims.audiences().iter().all(|it| ours(it.as_str())),
         };
+        if !issued_to_us {
+            return Err(ProviderError::Refused("the ID token was issued to another client".to_owned()));
+        }
         let mut all = object(&claims);
-        more.into_iter().for_each(|(claim, value)| {
-            all.entry(claim).or_insert(value);
-        });
-        Ok(all)
+        // Many providers have groups and addresses only in the user information, and some have no such endpoint.
+        if let Ok(asked) = party.user_info(told.access_token().clone(), Some(claims.subject().clone())) {
+            let asked: Result<UserInfoClaims<Others, CoreGenderClaim>, _> = asked.request_async(&send).await;
+            match asked {
+                Ok(user_info) => claims::merge(&mut all, object(&user_info)),
+                Err(error) => {
+                    let (provider, error) = (&self.config.id, error_chain(&error));
+                    tracing::warn!(
+                        provider,
+                        error,
+                        "no user information; only the ID token's claims are used"
+                    );
+                }
+            }
+        }
+        Ok((all, token.to_string()))
     }
 
     /// Where a person ends the session at the provider too, if it says so; the person comes back to `address`.
-    pub(crate) fn sign_out_at(&self, address: &str) -> Option<String> {
-        let metadata = self.metadata.lock().unwrap_or_else(PoisonError::into_inner);
-        let end = metadata.as_ref()?.additional_metadata().end_session_endpoint.as_ref()?;
-        let mut url = end.url().clone();
+    pub(crate) async fn sign_out_at(&self, address: &str, id_token: Option<&str>) -> Option<String> {
+        // The sign-in may have gone through another gateway, so that this one has yet to ask.
+        let metadata = self
+            .metadata()
+            .await
+            .inspect_err(|error| tracing::warn!(%error, "no sign-out at the identity provider"));
+        let mut url = metadata.ok()?.additional_metadata().end_session_endpoint.as_ref()?.url().clone();
         url.query_pairs_mut()
             .append_pair("client_id", &self.config.client_id)
-            .append_pair("post_logout_redirect_uri", &format!("{address}/"));
+            .append_pair(&self.config.logout_parameter, &format!("{address}/"))
+            .extend_pairs(id_token.map(|it| ("id_token_hint", it)));
         Some(url.to_string())
     }
 

@@ -16,24 +16,39 @@ use ring::signature::{ECDSA_P256_SHA256_FIXED_SIGNING, EcdsaKeyPair, KeyPair};
 use serde_json::{Value, json};
 use sha2::{Digest, Sha256};
 use support::{Answer, Scene};
+use trunkline_domain::facts::{Person, Role};
+use trunkline_domain::samples::person;
 use trunkline_gateway::GatewayConfig;
 
-use crate::session::{PASSWORD, head, sign_in};
+use crate::session::{PASSWORD, head, portal, sign_in};
 
 /// The portal as people see it. Browsers go there; the tests know better.
 const PORTAL: &str = "http://portal.test";
 
 fn config(issuer: &str) -> GatewayConfig {
-    let provider = json!({
+    config_with(issuer, &json!({}))
+}
+
+/// With these settings of the provider in place of the usual ones.
+fn config_with(issuer: &str, settings: &Value) -> GatewayConfig {
+    let mut provider = json!({
         "id": "corp", "name": "Corporate login", "issuer": issuer, "client_id": "trunkline", "client_secret": "hush",
         "role_claim": "groups", "roles": {"clients": "manager"},
         "company_claim": "groups", "companies": {"aurora-staff": "cmp_aurora"},
     });
+    overlay(&mut provider, settings);
     GatewayConfig {
         public_address: PORTAL.to_owned(),
         providers: vec![serde_json::from_value(provider).unwrap()],
         ..GatewayConfig::default()
     }
+}
+
+/// Sets the members of `changes` in `object`; null deletes one.
+fn overlay(object: &mut Value, changes: &Value) {
+    let object = object.as_object_mut().unwrap();
+    object.extend(changes.as_object().unwrap().clone());
+    object.retain(|_, value| !value.is_null());
 }
 
 fn cookies(answer: &Answer) -> String {
@@ -65,14 +80,10 @@ struct Real {
 }
 
 impl Real {
-    fn start() -> Option<Self> {
-        let Some(modules) = std::env::var_os("TRUNKLINE_PROVIDER").filter(|it| !it.is_empty()) else {
-            let missing =
-                "TRUNKLINE_PROVIDER is not set: run ./dev test, or services/gateway/tests/peers/ready";
-            assert!(std::env::var("CI").as_deref() != Ok("true"), "{missing}");
-            eprintln!("\n*** NOT TESTED against a real identity provider: {missing}\n");
-            return None;
-        };
+    fn start() -> Self {
+        let modules = std::env::var_os("TRUNKLINE_PROVIDER").filter(|it| !it.is_empty());
+        let modules = modules
+            .expect("TRUNKLINE_PROVIDER is not set: run ./dev test, or services/gateway/tests/peers/ready");
         let script = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/peers/provider.js");
         let mut command = Command::new("node");
         command.arg(script).arg(modules).arg(format!("{PORTAL}/session/callback"));
@@ -81,7 +92,7 @@ impl Real {
         let mut said = BufReader::new(process.stdout.take().unwrap());
         said.read_line(&mut line).unwrap();
         let port: u16 = line.trim().parse().expect("the provider prints its port");
-        Some(Self { process, address: format!("127.0.0.1:{port}"), _said: said })
+        Self { process, address: format!("127.0.0.1:{port}"), _said: said }
     }
 }
 
@@ -93,8 +104,9 @@ impl Drop for Real {
 }
 
 #[tokio::test]
+#[ignore = "needs TRUNKLINE_PROVIDER"]
 async fn a_person_signs_in_at_a_real_provider_with_role_and_company_by_groups() {
-    let Some(real) = Real::start() else { return };
+    let real = Real::start();
     let issuer = format!("http://{}", real.address);
     let scene = Scene::with(config(&issuer)).await;
     let ways = scene.get("", "/session/ways").await.json();
@@ -152,6 +164,12 @@ struct Says {
     claims: fn(&mut Value),
     /// Changes the head of a good token.
     head: fn(&mut Value),
+    /// Overlays the claims of a good token.
+    more_claims: Value,
+    /// Status and body of the user information.
+    user_info: (u16, Value),
+    /// Whether the token endpoint never answers.
+    silent: bool,
     signed: bool,
     /// The number of the key that signs, which is also the only one that is published.
     key: u32,
@@ -185,6 +203,9 @@ impl StandIn {
             issuer,
             claims: |_| {},
             head: |_| {},
+            more_claims: json!({}),
+            user_info: (200, json!({"sub": "00u7"})),
+            silent: false,
             signed: true,
             key: 1,
             nonce: String::new(),
@@ -203,6 +224,7 @@ impl StandIn {
             axum::Json(json!({
                 "issuer": issuer, "authorization_endpoint": format!("{issuer}/authorize"),
                 "token_endpoint": format!("{issuer}/token"), "jwks_uri": format!("{issuer}/keys"),
+                "userinfo_endpoint": format!("{issuer}/userinfo"), "end_session_endpoint": format!("{issuer}/logout"),
                 "response_types_supported": ["code"], "subject_types_supported": ["public"],
                 "id_token_signing_alg_values_supported": ["ES256"],
             }))
@@ -219,6 +241,9 @@ impl StandIn {
         };
         let token = |State((says, pair)): Shared, body: String| async move {
             let says = says.lock().unwrap().clone();
+            if says.silent {
+                std::future::pending::<()>().await;
+            }
             let sent: BTreeMap<String, String> =
                 form_urlencoded::parse(body.as_bytes()).into_owned().collect();
             let proof = base64(&Sha256::digest(&sent["code_verifier"]));
@@ -229,6 +254,7 @@ impl StandIn {
                 "email": "mia@corp.example", "name": "Mia", "groups": ["clients", "aurora-staff"],
             });
             (says.claims)(&mut claims);
+            overlay(&mut claims, &says.more_claims);
             let mut head = json!({"alg": "ES256", "typ": "JWT", "kid": says.key.to_string()});
             (says.head)(&mut head);
             let text =
@@ -239,7 +265,12 @@ impl StandIn {
                 json!({"access_token": "a", "token_type": "Bearer", "id_token": format!("{text}.{signature}")}),
             )
         };
+        let user_info = |State((says, _)): Shared| async move {
+            let (status, body) = says.lock().unwrap().user_info.clone();
+            (http::StatusCode::from_u16(status).unwrap(), axum::Json(body))
+        };
         let router = Router::new()
+            .route("/userinfo", get(user_info))
             .route("/.well-known/openid-configuration", get(about))
             .route("/keys", get(keys))
             .route("/token", post(token))
@@ -254,6 +285,23 @@ impl StandIn {
 
     /// Signs a person in who comes back with what `change` makes of the answers; says where the gateway leads then.
     async fn signs_in(&self, scene: &Scene, change: impl FnOnce(&mut Says)) -> String {
+        self.returns(scene, change).await.0
+    }
+
+    /// Signs a person in with these claims and this user information; says the name and role of the session, or the error.
+    async fn session(&self, scene: &Scene, claims: Value, user_info: (u16, Value)) -> String {
+        let (to, jar) =
+            self.returns(scene, |says| (says.more_claims, says.user_info) = (claims, user_info)).await;
+        if let Some((_, error)) = to.split_once("?signin=") {
+            assert!(!jar.contains("trunkline_session"), "{jar}");
+            return error.to_owned();
+        }
+        let session = scene.raw(&head("GET", "/session", &jar, "")).await.json();
+        format!("{}, {}", session["name"].as_str().unwrap(), session["role"].as_str().unwrap())
+    }
+
+    /// As [`StandIn::signs_in`], with the header of the cookies that the browser has then.
+    async fn returns(&self, scene: &Scene, change: impl FnOnce(&mut Says)) -> (String, String) {
         let (address, way) = start(scene).await;
         let asked = parameters(&address);
         assert_eq!(
@@ -269,9 +317,10 @@ impl StandIn {
             change(&mut says);
         }
         let back = format!("/session/callback?code=c&state={}", asked["state"]);
-        let answer = scene.raw(&head("GET", &back, &way, "")).await;
+        let (answer, set) = raw_with_cookies(&scene.address, &head("GET", &back, &way, "")).await;
         assert_eq!(answer.status, 302, "{answer:?}");
-        answer.headers["location"].clone()
+        let jar: Vec<_> = set.iter().map(|(name, value)| format!("{name}={value}")).collect();
+        (answer.headers["location"].clone(), format!("cookie: {}\r\n", jar.join("; ")))
     }
 }
 
@@ -284,10 +333,11 @@ async fn a_token_that_is_not_for_this_gateway_and_person_now_signs_nobody_in() {
     let scene = Scene::with(config(&provider.issuer())).await;
     assert_eq!(provider.signs_in(&scene, |_| {}).await, "/floor");
     let refused = "/floor?signin=PROVIDER_REFUSED";
-    let wrong: [(&str, Change); 9] = [
+    let wrong: [(&str, Change); 10] = [
         ("issuer", |says| says.claims = |it| it["iss"] = json!("https://evil.example")),
         ("audience", |says| says.claims = |it| it["aud"] = json!("another-client")),
         ("audiences", |says| says.claims = |it| it["aud"] = json!(["trunkline", "another-client"])),
+        ("party", |says| says.claims = |it| it["azp"] = json!("another-client")),
         ("nonce", |says| says.claims = |it| it["nonce"] = json!("of another sign-in")),
         ("no nonce", |says| says.claims = |it| drop(it.as_object_mut().unwrap().remove("nonce"))),
         ("expired", |says| says.claims = |it| it["exp"] = json!(it["iat"].as_u64().unwrap() - 120)),
@@ -328,4 +378,138 @@ async fn a_new_key_of_the_provider_is_fetched_and_one_that_is_away_leaves_the_pa
     assert_eq!(nowhere.status, 404);
     let forged = away.raw(&head("GET", "/session/callback?code=c&state=s", "", "")).await;
     assert_eq!(forged.headers["location"], "/?signin=SIGN_IN_EXPIRED", "it was never begun here");
+}
+
+/// A mock provider, and a gateway with these settings for it.
+async fn provider_with(settings: Value) -> (StandIn, Scene) {
+    let provider = StandIn::start().await;
+    let scene = Scene::with(config_with(&provider.issuer(), &settings)).await;
+    (provider, scene)
+}
+
+/// The parameters of the address at which the session ends at the provider.
+async fn sign_out(gateway: &str, jar: &str) -> BTreeMap<String, String> {
+    let (answer, set) = raw_with_cookies(gateway, &head("DELETE", "/session", &portal(jar), "")).await;
+    assert!(set.len() == 2 && set.values().all(String::is_empty), "{set:?}");
+    parameters(answer.json()["signOutAt"].as_str().unwrap())
+}
+
+#[tokio::test]
+async fn auth0_signs_in_with_a_date_as_text_namespaced_roles_and_a_second_audience() {
+    let roles = "https://portal.example/roles";
+    let (provider, scene) =
+        provider_with(json!({"role_claim": roles, "roles": {"Leads": "supervisor"}})).await;
+    let profile = json!({
+        "sub": "auth0|65a1", "nickname": "mia", "name": "Mia", "picture": "https://cdn.example/mia.png",
+        "updated_at": "2026-03-01T09:30:12.345Z", "email": "mia@corp.example", "email_verified": true, roles: ["Leads"],
+    });
+    let mut claims =
+        json!({"aud": ["trunkline", "https://api.example"], "azp": "trunkline", "sid": "s1", "groups": null});
+    claims.as_object_mut().unwrap().extend(profile.as_object().unwrap().clone());
+    assert_eq!(provider.session(&scene, claims, (200, profile)).await, "Mia, supervisor");
+}
+
+#[tokio::test]
+async fn cognito_signs_in_with_booleans_as_text_and_signs_out_by_logout_uri() {
+    let settings = json!({"role_claim": "cognito:groups", "company_claim": "cognito:groups", "logout_parameter": "logout_uri"});
+    let (provider, scene) = provider_with(settings).await;
+    let claims = json!({
+        "cognito:groups": ["clients", "aurora-staff"], "cognito:username": "mia", "token_use": "id", "auth_time": 1_772_357_412,
+        "email_verified": true, "groups": null, "name": null,
+    });
+    let user_info = json!({
+        "sub": "00u7", "email": "mia@corp.example", "email_verified": "true", "phone_number_verified": "false",
+        "username": "mia", "name": "Mia Lang",
+    });
+    assert_eq!(provider.session(&scene, claims, (200, user_info)).await, "Mia Lang, manager");
+    let (_, jar) = provider.returns(&scene, |_| {}).await;
+    let logout = sign_out(&scene.address, &jar).await;
+    assert_eq!(
+        (logout["client_id"].as_str(), logout["logout_uri"].as_str()),
+        ("trunkline", "http://portal.test/")
+    );
+}
+
+#[tokio::test]
+async fn okta_has_groups_in_the_user_information_and_gets_its_token_back_at_any_gateway() {
+    let (provider, scene) = provider_with(json!({})).await;
+    let claims = json!({"ver": 1, "amr": ["pwd"], "idp": "00o1", "preferred_username": "mia@corp.example", "groups": null});
+    let user_info = json!({
+        "sub": "00u7", "locale": "en_US", "zoneinfo": "Europe/Berlin", "updated_at": 1_772_357_412,
+        "groups": ["Everyone", "clients", "aurora-staff"],
+    });
+    assert_eq!(provider.session(&scene, claims, (200, user_info)).await, "Mia, manager");
+    let (_, jar) = provider.returns(&scene, |_| {}).await;
+    let logout = sign_out(&scene.second().await, &jar).await;
+    let hint = &logout["id_token_hint"];
+    assert!(hint.split('.').count() == 3 && jar.contains(&format!("trunkline_id_token={hint}")), "{hint}");
+    assert_eq!(logout["post_logout_redirect_uri"], "http://portal.test/");
+}
+
+#[tokio::test]
+async fn entra_id_signs_in_by_app_roles_and_says_when_groups_were_left_out() {
+    let claims = json!({
+        "oid": "5c3e", "tid": "9f1a", "ver": "2.0", "preferred_username": "mia@corp.example", "roles": ["supervisor"],
+        "groups": null, "_claim_names": {"groups": "src1"},
+        "_claim_sources": {"src1": {"endpoint": "https://graph.example/users/5c3e/getMemberObjects"}},
+    });
+    let unauthorized = (401, json!({"error": {"code": "InvalidAuthenticationToken"}}));
+    let (provider, scene) =
+        provider_with(json!({"subject_claim": "oid", "role_claim": "roles", "roles": {}})).await;
+    assert_eq!(provider.session(&scene, claims.clone(), unauthorized.clone()).await, "Mia, supervisor");
+    let (provider, scene) = provider_with(json!({"subject_claim": "oid"})).await;
+    assert_eq!(provider.session(&scene, claims, unauthorized).await, "TOO_MANY_GROUPS");
+}
+
+#[tokio::test]
+async fn user_information_about_another_subject_is_not_used() {
+    let (provider, scene) = provider_with(json!({})).await;
+    let other = json!({"sub": "00u8", "groups": ["clients", "aurora-staff"]});
+    assert_eq!(provider.session(&scene, json!({"groups": null}), (200, other)).await, "PERSON_UNKNOWN");
+}
+
+#[tokio::test]
+async fn an_unverified_email_address_is_no_identity() {
+    let (ada, refused) = ("The ada, administrator", "EMAIL_UNVERIFIED");
+    let email = "ada@corp.example";
+    for (subject_claim, claims, user_info, expected) in [
+        ("email", json!({"email_verified": true}), json!({}), ada),
+        ("email", json!({"xms_edov": true}), json!({}), ada),
+        ("email", json!({}), json!({"email": email, "email_verified": "true"}), ada),
+        ("email", json!({}), json!({}), refused),
+        ("email", json!({"email_verified": false}), json!({}), refused),
+        ("email", json!({"email_verified": "false"}), json!({}), refused),
+        ("email", json!({}), json!({"email": "eve@corp.example", "email_verified": true}), refused),
+        (
+            "preferred_username",
+            json!({"preferred_username": email, "email_verified": false}),
+            json!({}),
+            refused,
+        ),
+        // The person comes in by `sub`, but not under the address as a login.
+        ("sub", json!({"email_verified": false, "name": null}), json!({}), "corp-00u7, manager"),
+    ] {
+        let (provider, scene) = provider_with(json!({"subject_claim": subject_claim})).await;
+        let subject = format!("corp:{email}");
+        scene
+            .directory
+            .as_ref()
+            .unwrap()
+            .define(2, Person { subject, ..person("ada", Role::Administrator) })
+            .await;
+        let known = async {
+            while scene.post(support::OPERATOR, "/session/links", r#"{"login":"ada"}"#).await.status != 200 {}
+        };
+        tokio::time::timeout(support::PATIENCE, known).await.unwrap();
+        let (mut claims, mut user_info) = (claims, user_info);
+        (claims["email"], user_info["sub"]) = (json!(email), json!("00u7"));
+        assert_eq!(provider.session(&scene, claims.clone(), (200, user_info)).await, expected, "{claims}");
+    }
+}
+
+#[tokio::test]
+async fn a_silent_provider_is_given_up() {
+    let (provider, scene) = provider_with(json!({})).await;
+    let led = tokio::time::timeout(support::PATIENCE, provider.signs_in(&scene, |says| says.silent = true));
+    assert_eq!(led.await.unwrap(), "/floor?signin=PROVIDER_AWAY");
 }
