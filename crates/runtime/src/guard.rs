@@ -23,6 +23,7 @@ use prost::Message;
 use tonic::Status;
 use tonic::service::Routes;
 use tonic::transport::server::TcpConnectInfo;
+use trunkline_domain::directory::{Grant, Permission};
 use trunkline_domain::vocabulary::LogName;
 
 use crate::clock::Clock;
@@ -269,28 +270,40 @@ impl Secured {
 
 /// Every RPC of ours, by path.
 pub(crate) fn schemas() -> BTreeMap<String, Kind> {
+    let kind = |Options { http, permission, .. }| {
+        let Some(Http { put, post, delete, patch }) = http else { return Kind::Internal };
+        let granted = Permission::parse(&permission).is_some_and(|it| Grant::COMPANY_KEY.allows(it));
+        match [put, post, delete, patch].into_iter().find(|it| !it.is_empty()) {
+            None => Kind::Question,
+            Some(path) if granted && path.starts_with(COMPANY_SCOPE) => Kind::Change(Needs::Company),
+            Some(_) => Kind::Change(Needs::Operator),
+        }
+    };
+    let mut kinds: BTreeMap<_, _> =
+        rpc_options().into_iter().map(|(path, options)| (path, kind(options))).collect();
+    kinds.insert(ADMIT_PERSON.to_owned(), Kind::Change(Needs::Operator));
+    kinds
+}
+
+/// The audit action of each audited RPC that changes something, by path.
+pub(crate) fn audited_changes() -> BTreeMap<String, String> {
+    let changes = |it: &Options| it.http.as_ref().is_some_and(|http| *http != Http::default());
+    let audited = rpc_options().into_iter().filter(|(_, it)| changes(it) && !it.audited.is_empty());
+    audited.map(|(path, options)| (path, options.audited)).collect()
+}
+
+fn rpc_options() -> Vec<(String, Options)> {
     let schemas = Schemas::decode(trunkline_proto::DESCRIPTOR)
         .expect("the build has written the descriptors: a test reads them");
-    let mut kinds = BTreeMap::new();
+    let mut all = Vec::new();
     for File { package, services } in schemas.files {
         for Service { name: service, rpcs } in services {
             for Rpc { name, options } in rpcs {
-                let kind = match options.and_then(|it| it.http) {
-                    None => Kind::Internal,
-                    Some(Http { put, post, delete, patch }) => {
-                        match [put, post, delete, patch].into_iter().find(|it| !it.is_empty()) {
-                            None => Kind::Question,
-                            Some(path) if path.starts_with(COMPANY_SCOPE) => Kind::Change(Needs::Company),
-                            Some(_) => Kind::Change(Needs::Operator),
-                        }
-                    }
-                };
-                kinds.insert(format!("/{package}.{service}/{name}"), kind);
+                all.push((format!("/{package}.{service}/{name}"), options.unwrap_or_default()));
             }
         }
     }
-    kinds.insert(ADMIT_PERSON.to_owned(), Kind::Change(Needs::Operator));
-    kinds
+    all
 }
 
 /// The part of `google.protobuf.FileDescriptorSet` that is read here.
@@ -329,6 +342,12 @@ struct Options {
     /// The extension `google.api.http`.
     #[prost(message, optional, tag = "72295728")]
     http: Option<Http>,
+    /// The extension `trunkline.common.v1.audited`.
+    #[prost(string, tag = "50002")]
+    audited: String,
+    /// The extension `trunkline.common.v1.permission`.
+    #[prost(string, tag = "50003")]
+    permission: String,
 }
 
 /// Of `google.api.HttpRule` the paths by method, of which there is one.

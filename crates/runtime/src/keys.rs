@@ -6,7 +6,7 @@ use std::sync::Arc;
 use http::HeaderMap;
 use http::header::AUTHORIZATION;
 use sha2::{Digest, Sha256};
-use trunkline_domain::directory::{AgentNumbers, Directory};
+use trunkline_domain::directory::{AgentNumbers, Directory, Grant};
 use trunkline_domain::facts::{DirectoryFact, Person, Recorded, Role};
 use trunkline_domain::kernel::{Decider, Projection};
 use trunkline_domain::vocabulary::{CompanyId, Millis, Timestamp};
@@ -31,6 +31,15 @@ pub enum Caller {
 }
 
 impl Caller {
+    /// Its permissions, and where they apply.
+    pub fn grant(&self) -> Grant {
+        match self {
+            Caller::Operator => Grant::OPERATOR_KEY,
+            Caller::Company(_) => Grant::COMPANY_KEY,
+            Caller::Person(person) => Grant::of(person.role),
+        }
+    }
+
     /// Whether it may see this company.
     pub fn sees(&self, company_id: &str) -> bool {
         match self {

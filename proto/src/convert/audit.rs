@@ -9,7 +9,13 @@ use crate::audit::v1::audit_fact::Fact;
 use crate::envelope::v1::fact::Body;
 
 impl FactBody for AuditFact {
-    const SCHEMA_VERSION: u32 = 1;
+    const SCHEMA_VERSION: u32 = 2;
+
+    /// An older reader would drop the detail, and then find that the digest does not fit.
+    fn schema_version(&self) -> u32 {
+        let Self::ActionAudited(it) = self;
+        if it.entry.detail.is_empty() { 1 } else { 2 }
+    }
 
     fn to_body(&self) -> Body {
         let fact = match self {
@@ -32,7 +38,7 @@ impl FactBody for AuditFact {
 
 message!(ActionAudited { number, entry, digest });
 message!(AuditEntry {
-    source, note_number, action, actor_kind, actor, role, address, company_id, subject | at as at_ms
+    source, note_number, action, actor_kind, actor, role, address, company_id, subject, detail | at as at_ms
 });
 
 /// An entry as a message, for answers.

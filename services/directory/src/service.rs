@@ -19,7 +19,7 @@ use trunkline_runtime::grpc::{self, RejectionKind};
 use trunkline_runtime::keys::Keys;
 use trunkline_runtime::platform::Platform;
 use trunkline_runtime::shutdown::Shutdown;
-use trunkline_runtime::trail::{AUDITED, AuditTrail};
+use trunkline_runtime::trail::{AUDITED, AuditTrail, describe_changes};
 use trunkline_runtime::{lease, telemetry};
 
 use crate::access::{Access, Wish};
@@ -249,13 +249,14 @@ struct Came {
 
 impl Api {
     /// Notes a change that no gateway has asked for, and so has not noted.
-    fn note(&self, audited: bool, action: &str, author: &str, revision: u64) {
+    fn note(&self, audited: bool, action: &str, author: &str, revision: u64, changes: &[pb::Change]) {
         if !audited {
             self.trail.note(AuditEntry {
                 action: action.to_owned(),
                 actor_kind: "command".to_owned(),
                 actor: author.trim().to_owned(),
                 subject: format!("revision {revision}"),
+                detail: describe_changes(changes),
                 ..AuditEntry::default()
             });
         }
@@ -352,7 +353,7 @@ impl DirectoryService for Api {
         let came = self.order(sent, |order, answer| Ask::Apply { order, answer }).await?;
         let Came { revision, changes, problems, notices } = came;
         if problems.is_empty() && revision != base_revision {
-            self.note(audited, "configuration_applied", &author, revision);
+            self.note(audited, "configuration_applied", &author, revision, &changes);
         }
         Ok(Response::new(pb::ApplyDirectoryResponse { revision, changes, problems, notices }))
     }
@@ -395,7 +396,7 @@ impl DirectoryService for Api {
         let (changes, problems) = told(planned.result, "");
         let revision = planned.revision;
         if problems.is_empty() && !it.dry_run {
-            self.note(audited, "configuration_withdrawn", &it.author, revision);
+            self.note(audited, "configuration_withdrawn", &it.author, revision, &changes);
         }
         Ok(Response::new(pb::WithdrawRevisionResponse { revision, changes, problems }))
     }

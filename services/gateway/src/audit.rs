@@ -4,18 +4,15 @@ use std::collections::HashMap;
 use std::net::IpAddr;
 use std::sync::{Mutex, PoisonError};
 
-use prost_reflect::{DynamicMessage, Value};
+use prost_reflect::DynamicMessage;
 use trunkline_domain::facts::AuditEntry;
 use trunkline_domain::vocabulary::{Millis, Timestamp};
-use trunkline_runtime::trail::AuditTrail;
+use trunkline_runtime::trail::{AuditTrail, describe_call};
 
 use crate::surface::Route;
 
 /// The use of a key is noted this often.
 const KEY_NOTED_EVERY: Millis = Millis(3_600_000);
-/// What a call was about: the first of these fields that its request has, besides the company.
-const SUBJECTS: [&str; 7] =
-    ["contact_id", "export_id", "invoice_id", "login", "name", "dispute_id", "agent_id"];
 
 /// The client behind an action.
 #[derive(Debug, Clone, Default)]
@@ -88,62 +85,14 @@ impl Audit {
         &self,
         actor: &Actor,
         route: &Route,
-        subject: Subject,
+        request: &DynamicMessage,
         answer: Option<&DynamicMessage>,
     ) {
         let Some(action) = &route.audited else { return };
-        let Some(subject) = subject.after(answer) else { return };
-        let entry =
-            AuditEntry { company_id: subject.company_id, subject: subject.name, ..actor.entry(action) };
-        self.trail.note(entry);
-    }
-}
-
-/// What a request is about, as far as an auditor asks.
-#[derive(Debug, Clone, Default, PartialEq, Eq)]
-pub(crate) struct Subject {
-    company_id: String,
-    name: String,
-    /// The revision that a configuration was planned for.
-    base_revision: u64,
-    dry_run: bool,
-}
-
-impl Subject {
-    pub(crate) fn of(request: &DynamicMessage) -> Self {
-        let text = |field: &str| {
-            let value = request.get_field_by_name(field)?;
-            value.as_str().filter(|text| !text.is_empty()).map(str::to_owned)
+        let Some(AuditEntry { company_id, subject, detail, .. }) = describe_call(request, answer) else {
+            return;
         };
-        Self {
-            company_id: text("company_id").unwrap_or_default(),
-            name: SUBJECTS.into_iter().find_map(text).unwrap_or_default(),
-            base_revision: number(request, "base_revision").unwrap_or_default(),
-            dry_run: request.get_field_by_name("dry_run").is_some_and(|it| *it == Value::Bool(true)),
-        }
-    }
-
-    /// With what the answer says of it; nothing when the answer says that nothing was done.
-    fn after(self, answer: Option<&DynamicMessage>) -> Option<Self> {
-        let Some(answer) = answer else { return Some(self) };
-        let problems = answer.get_field_by_name("problems");
-        let refused = problems.is_some_and(|it| it.as_list().is_some_and(|it| !it.is_empty()));
-        let revision = number(answer, "revision");
-        let same = revision.is_some_and(|it| it == self.base_revision);
-        if refused || same || self.dry_run {
-            return None;
-        }
-        Some(match revision {
-            Some(revision) => Self { name: format!("revision {revision}"), ..self },
-            None => self,
-        })
-    }
-}
-
-fn number(message: &DynamicMessage, field: &str) -> Option<u64> {
-    match *message.get_field_by_name(field)? {
-        Value::U64(number) => Some(number),
-        _ => None,
+        self.trail.note(AuditEntry { company_id, subject, detail, ..actor.entry(action) });
     }
 }
 
@@ -160,8 +109,9 @@ mod tests {
         let route = surface.rpc(&format!("/trunkline.{rpc}")).unwrap();
         let request = DynamicMessage::deserialize(route.rpc.input(), request).unwrap();
         let answer = DynamicMessage::deserialize(route.rpc.output(), answer).unwrap();
-        let subject = Subject::of(&request).after(Some(&answer))?;
-        route.audited.clone().map(|action| (action, format!("{} {}", subject.company_id, subject.name)))
+        let it = describe_call(&request, Some(&answer))?;
+        let about = format!("{} {} {}", it.company_id, it.subject, it.detail);
+        route.audited.clone().map(|action| (action, about.trim_end().to_owned()))
     }
 
     #[test]
@@ -181,12 +131,64 @@ mod tests {
         assert_eq!(apply(json!({"revision": "5", "problems": [{"reason": "no"}]})), None);
     }
 
-    /// Also of routes that come later: what changes people, keys and the configuration leaves a trace.
+    #[test]
+    fn money_and_forced_states_are_noted_with_company_amount_and_reason() {
+        let document = json!({
+            "invoiceId": "inv_2", "number": "NW-2", "month": "2026-11", "currency": "EUR",
+            "netMicros": "100000000", "totalMicros": "119000000",
+        });
+        let dispute = |answer: &str, credited: i64| {
+            json!({"dispute": {
+                "disputeId": "dsp_1", "invoiceId": "inv_1", "claimedMicros": "2500000", "answer": answer,
+                "creditedMicros": credited, "creditNoteId": "inv_2",
+            }})
+        };
+        let correction = json!({"companyId": "cmp_a", "invoiceId": "inv_1", "reason": "wrong address"});
+        let answer = json!({"companyId": "cmp_a", "disputeId": "dsp_1", "answer": "checked"});
+        let claim =
+            json!({"companyId": "cmp_a", "invoiceId": "inv_1", "contactId": "ctc_1", "claim": "too long"});
+        let billing = [
+            ("IssueInvoice", json!({"companyId": "cmp_a"}), json!({"invoice": document})),
+            ("CancelInvoice", correction.clone(), json!({"creditNote": document})),
+            ("CreditInvoice", correction, json!({"creditNote": document})),
+            ("OpenDispute", claim, dispute("", 0)),
+            ("AnswerDispute", answer.clone(), dispute("checked", 1_930_000)),
+            ("AnswerDispute", answer, dispute("checked", 0)),
+            ("WithdrawDispute", json!({"companyId": "cmp_a", "disputeId": "dsp_1"}), dispute("", 0)),
+        ];
+        let billing = billing.map(|(rpc, request, answer)| {
+            noted(&format!("billing.v1.BillingService/{rpc}"), request, answer)
+        });
+        let force = json!({"agentId": "agt_anna", "presence": "PRESENCE_WANTED_NOT_READY", "notReadyReason": "lunch", "reason": "left"});
+        let forced = noted("agent_state.v1.AgentStateService/ForcePresence", force, json!({}));
+        let lines: Vec<_> = billing
+            .into_iter()
+            .chain([forced])
+            .flatten()
+            .map(|(action, about)| format!("{action}: {}", about.trim()))
+            .collect();
+        assert_eq!(
+            lines,
+            [
+                "invoice_issued: cmp_a inv_2 NW-2 for 2026-11: 100.00 EUR net, 119.00 EUR with VAT",
+                "invoice_cancelled: cmp_a inv_1 credit note NW-2 for 2026-11: 100.00 EUR net, 119.00 EUR with VAT; reason: wrong address",
+                "invoice_credited: cmp_a inv_1 credit note NW-2 for 2026-11: 100.00 EUR net, 119.00 EUR with VAT; reason: wrong address",
+                "dispute_opened: cmp_a dsp_1 invoice inv_1: 2.50 net claimed; reason: too long",
+                "dispute_answered: cmp_a dsp_1 invoice inv_1: 2.50 net claimed, 1.93 credited by inv_2; reason: checked",
+                "dispute_answered: cmp_a dsp_1 invoice inv_1: 2.50 net claimed, refused; reason: checked",
+                "dispute_withdrawn: cmp_a dsp_1 invoice inv_1: 2.50 net claimed",
+                "agent_forced: agt_anna not ready (lunch); reason: left",
+            ]
+        );
+    }
+
+    /// Also of routes that come later: what changes people, keys, money and the configuration leaves a trace.
     #[test]
     fn every_change_that_administrators_alone_may_make_is_noted() {
         for route in &Surface::of_schemas().unwrap().routes {
-            let grave =
-                ["/v1/directory", "/v1/people", "/v1/keys"].iter().any(|it| route.template.starts_with(it));
+            let grave = ["/v1/directory", "/v1/people", "/v1/keys", "/v1/billing"]
+                .iter()
+                .any(|it| route.template.starts_with(it));
             let reads = route.method == http::Method::GET || route.template.ends_with(":plan");
             if grave && !reads {
                 assert!(route.audited.is_some(), "{} {}", route.method, route.template);

@@ -32,7 +32,8 @@ pub(crate) async fn response(
     mut messages: Streaming<DynamicMessage>,
 ) -> Result<Response, Problem> {
     let service = route.service.name();
-    let first = tokio::time::timeout(gateway.upstreams.time_max(), messages.message()).await;
+    let first =
+        tokio::time::timeout(gateway.upstreams.time_max(route.long_running), messages.message()).await;
     let first = first.unwrap_or_else(|_| Err(Status::deadline_exceeded("no answer in time")));
     let first = first.map_err(|status| Problem::of(service, &status))?.ok_or_else(|| {
         Problem::new(StatusCode::BAD_GATEWAY, "INTERNAL", format!("{service} sent no file"))

@@ -1,14 +1,15 @@
 //! The edge: REST/JSON from the annotations of the schemas, gRPC passthrough, API keys, people and their roles, the portal.
 //!
-//! What it serves is read from the schemas when it starts ([`surface`]): an RPC with a `google.api.http` annotation can be
-//! called, every other one cannot. It holds no state but a fold of the directory, for keys and people.
+//! What it serves is read from the schemas when it starts ([`surface`]): an RPC with a `google.api.http` annotation and a
+//! permission can be called, every other one cannot. It holds no state but a fold of the directory, for keys and people.
 //!
 //! A key of one company sees `/v1/companies/{its company}/…` and nothing else; whatever else it asks for, there or not,
-//! is the same 404. What people see, their roles say ([`roles`]).
+//! is the same 404. Each role and key has a set of permissions ([`roles`]).
 
 mod attempts;
 mod audit;
 mod codec;
+mod display_names;
 mod edge;
 mod etag;
 mod events;
@@ -44,7 +45,9 @@ use axum::response::Response;
 use axum::routing::{get, post};
 use bytes::Bytes;
 use http::{HeaderValue, Request};
+use prost_reflect::DynamicMessage;
 use serde::Deserialize;
+use tonic::Status;
 use trunkline_domain::vocabulary::{LogName, Millis};
 use trunkline_runtime::config::within;
 use trunkline_runtime::health::Component;
@@ -61,10 +64,13 @@ pub use providers::ProviderConfig;
 pub use surface::{Surface, SurfaceError};
 
 use audit::Audit;
+use display_names::ServingAgents;
 use providers::Provider;
 use rates::Rates;
 use session::SignIns;
+use surface::{Route, Service};
 use upstream::Upstreams;
+use visitor::Visitor;
 
 /// The largest request body taken, in bytes.
 pub const BODY_BYTES_MAX: usize = 1024 * 1024;
@@ -75,7 +81,8 @@ pub const BODY_BYTES_MAX: usize = 1024 * 1024;
 pub struct GatewayConfig {
     /// Where REST, gRPC and the page are served.
     pub http_listen: SocketAddr,
-    /// How long a service may take to answer before the client hears 504, in ms, 100 to 60,000.
+    /// How long a service may take to answer before the client hears 504, in ms, 100 to 60,000. Invoices, margins and
+    /// reports get at least 30,000.
     pub request_ms_max: u64,
     /// How long a client may take to send its request's head, and then its body, in ms, 100 to 60,000.
     pub receive_ms_max: u64,
@@ -174,6 +181,7 @@ struct Gateway {
     receive_time_max: Duration,
     sign_ins: SignIns,
     audit: Audit,
+    serving_agents: ServingAgents,
     session_lasts: Millis,
     proxies: Vec<Network>,
     public_address: String,
@@ -188,6 +196,24 @@ impl Gateway {
     /// The identity provider of that id.
     fn provider(&self, id: &str) -> Option<&Provider> {
         self.providers.iter().find(|it| it.config.id == id)
+    }
+
+    /// Answers an admitted unary request of any protocol: calls the service, audits, and hides what the client may not see.
+    async fn call(
+        &self,
+        visitor: &Visitor,
+        route: &Route,
+        request: DynamicMessage,
+        traceparent: &str,
+    ) -> Result<DynamicMessage, Status> {
+        if route.service == Service::Gateway {
+            return display_names::answer(self, visitor, route, &request).await;
+        }
+        let mut answer =
+            self.upstreams.call(route, &request, traceparent, visitor.credential.as_ref()).await?;
+        self.audit.call(&visitor.actor, route, &request, Some(&answer));
+        self.cover(&visitor.caller, &mut answer);
+        Ok(answer)
     }
 }
 
@@ -236,6 +262,7 @@ pub async fn run(
         receive_time_max: Duration::from_millis(config.receive_ms_max),
         sign_ins: SignIns::default(),
         audit: Audit::new(trail),
+        serving_agents: ServingAgents::default(),
         session_lasts: Millis(config.session_ms_max),
         proxies: config.networks().map_err(refused)?,
         public_address: config.public_address.clone(),

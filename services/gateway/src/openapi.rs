@@ -4,6 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use prost_reflect::{EnumDescriptor, FieldDescriptor, Kind, MessageDescriptor};
 use serde_json::{Map, Value, json};
+use trunkline_domain::directory::Grant;
 
 use crate::surface::{Body, Route, Surface};
 
@@ -139,7 +140,8 @@ impl Writer {
                 "default": problem,
             },
             "x-trunkline-rpc": rpc.full_name(),
-            "x-trunkline-keys": if route.company_scoped() { "company, operator" } else { "operator" },
+            "x-trunkline-permission": route.permission.as_str(),
+            "x-trunkline-keys": if route.company_scoped() && Grant::COMPANY_KEY.allows(route.permission) { "company, operator" } else { "operator" },
         });
         let body = match &route.body {
             Body::None => None,

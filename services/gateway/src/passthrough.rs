@@ -17,7 +17,6 @@ use trunkline_runtime::grpc::{RejectionKind, status_of};
 use trunkline_runtime::telemetry::Span;
 use trunkline_runtime::telemetry::names::attribute;
 
-use crate::audit::Subject;
 use crate::codec::DynamicCodec;
 use crate::listening::Heard;
 use crate::problem::Problem;
@@ -61,17 +60,13 @@ pub(crate) async fn handle(gateway: &Arc<Gateway>, request: Request<Body>, span:
             let call = tower::service_fn(|request: tonic::Request<DynamicMessage>| async {
                 let mut message = request.into_inner();
                 may_ask(gateway, &visitor, route, &mut message)?;
-                let (key, subject) = (visitor.credential.as_ref(), Subject::of(&message));
-                let answer = gateway.upstreams.call(route, message, &span.traceparent(), key).await;
-                let mut answer = answer.map_err(|status| outward(route, status))?;
-                gateway.audit.call(&visitor.actor, route, subject, Some(&answer));
-                gateway.cover(&visitor.caller, &mut answer);
-                Ok(tonic::Response::new(answer))
+                let answer = gateway.call(&visitor, route, message, &span.traceparent()).await;
+                answer.map(tonic::Response::new).map_err(|status| outward(route, status))
             });
             let mut server = Grpc::new(DynamicCodec::decoding(route.rpc.input()))
                 .max_decoding_message_size(BODY_BYTES_MAX);
             // The deadline of the upstream bounds the call; this one bounds a client that sends its message slowly.
-            let time_max = gateway.receive_time_max + gateway.upstreams.time_max();
+            let time_max = gateway.receive_time_max + gateway.upstreams.time_max(route.long_running);
             match tokio::time::timeout(time_max, server.unary(call, request)).await {
                 Ok(response) => response,
                 Err(_) => Status::deadline_exceeded("the message did not arrive in time").into_http(),
@@ -94,10 +89,10 @@ async fn stream(
     let call = tower::service_fn(|request: tonic::Request<DynamicMessage>| async {
         let mut message = request.into_inner();
         may_ask(gateway, &visitor, route, &mut message)?;
-        let (key, subject) = (visitor.credential.as_ref(), Subject::of(&message));
-        let opened = gateway.upstreams.open(route, message, &span.traceparent(), key).await;
+        let key = visitor.credential.as_ref();
+        let opened = gateway.upstreams.open(route, &message, &span.traceparent(), key).await;
         let messages = opened.map_err(|status| outward(route, status))?;
-        gateway.audit.call(&visitor.actor, route, subject, None);
+        gateway.audit.call(&visitor.actor, route, &message, None);
         let state = (Arc::clone(gateway), Arc::clone(&visitor), Some(messages));
         Ok(tonic::Response::new(unfold(state, |(gateway, visitor, messages)| async move {
             let mut messages = messages?;
@@ -112,7 +107,7 @@ async fn stream(
     });
     let mut server =
         Grpc::new(DynamicCodec::decoding(route.rpc.input())).max_decoding_message_size(BODY_BYTES_MAX);
-    let time_max = gateway.receive_time_max + gateway.upstreams.time_max();
+    let time_max = gateway.receive_time_max + gateway.upstreams.time_max(route.long_running);
     match tokio::time::timeout(time_max, server.server_streaming(call, request)).await {
         Ok(response) => response,
         Err(_) => Status::deadline_exceeded("the message did not arrive in time").into_http(),

@@ -13,7 +13,6 @@ use trunkline_runtime::keys::Caller;
 use trunkline_runtime::telemetry::names::{self, attribute, span};
 use trunkline_runtime::telemetry::{Span, TRACEPARENT, Traceparent};
 
-use crate::audit::Subject;
 use crate::problem::Problem;
 use crate::roles::{Access, access};
 use crate::surface::{Body as BodyRule, Bound, Found, Route};
@@ -83,23 +82,20 @@ async fn rest(gateway: &Arc<Gateway>, request: Request<Body>, span: &Span) -> Re
     };
     let mut message = transcode::request(route, &bound, head.uri.query().unwrap_or_default(), &body)?;
     gateway.admit(&visitor, route, &mut message)?;
-    let subject = Subject::of(&message);
     let (service, key) = (route.service.name(), visitor.credential.as_ref());
     if route.streams() {
         events::resume(&mut message, &head.headers)?;
-        let opened = gateway.upstreams.open(route, message, &span.traceparent(), key).await;
+        let opened = gateway.upstreams.open(route, &message, &span.traceparent(), key).await;
         let messages = opened.map_err(|status| Problem::of(service, &status))?;
         let Some(content) = &route.content else {
             return Ok(events::response(gateway, route, visitor, messages));
         };
         let file = files::response(gateway, route, content, messages).await?;
-        gateway.audit.call(&visitor.actor, route, subject, None);
+        gateway.audit.call(&visitor.actor, route, &message, None);
         return Ok(file);
     }
-    let answer = gateway.upstreams.call(route, message, &span.traceparent(), key).await;
-    let mut answer = answer.map_err(|status| Problem::of(service, &status))?;
-    gateway.audit.call(&visitor.actor, route, subject, Some(&answer));
-    gateway.cover(caller, &mut answer);
+    let answer = gateway.call(&visitor, route, message, &span.traceparent()).await;
+    let answer = answer.map_err(|status| Problem::of(service, &status))?;
     let text = transcode::json(&answer).map_err(|error| {
         tracing::error!(service, %error, "could not put an answer into JSON");
         Problem::new(

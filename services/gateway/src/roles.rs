@@ -1,7 +1,7 @@
-//! What each role may use: one table over the annotated routes. What the table does not name is for administrators.
+//! Decides whether a client may use a route: by the route's permission, and by the scope of the client's grant.
 
-use http::Method;
 use prost_reflect::{DynamicMessage, ReflectMessage, Value};
+use trunkline_domain::directory::GrantScope;
 use trunkline_domain::facts::{Person, Role};
 use trunkline_runtime::keys::Caller;
 
@@ -22,65 +22,16 @@ pub(crate) enum Reach {
 
 use Reach::{All, Companies as Own, Itself, Nothing as No};
 
-/// Method and beginning of the template; then supervisor, agent, manager, reader. The first row that fits counts.
-const TABLE: &[(Method, &str, [Reach; 4])] = &[
-    (Method::GET, "/v1/companies/{company_id}/contacts/{contact_id}/recording", [All, No, Own, No]),
-    (Method::GET, "/v1/companies/{company_id}/", [All, No, Own, Own]),
-    (Method::POST, "/v1/companies/{company_id}/disputes", [No, No, Own, No]),
-    (Method::POST, "/v1/companies/{company_id}/exports", [All, No, Own, No]),
-    (Method::DELETE, "/v1/companies/{company_id}/exports", [All, No, Own, No]),
-    (Method::POST, "/v1/companies/{company_id}/schedules", [All, No, Own, No]),
-    (Method::DELETE, "/v1/companies/{company_id}/schedules", [All, No, Own, No]),
-    (Method::POST, "/v1/companies/{company_id}/contacts", [All, No, No, No]),
-    (Method::POST, "/v1/companies/{company_id}/callbacks", [All, No, No, No]),
-    (Method::POST, "/v1/agents/{agent_id}:force", [All, No, No, No]),
-    (Method::POST, "/v1/agents/{agent_id}:", [All, Itself, No, No]),
-    (Method::POST, "/v1/agents/{agent_id}/callbacks", [All, Itself, No, No]),
-    (Method::GET, "/v1/agents/{agent_id}/contacts/", [All, Itself, No, No]),
-    (Method::GET, "/v1/agents/{agent_id}/wrapUpDraft", [All, Itself, No, No]),
-    (Method::GET, "/v1/agents/{agent_id}/callQueues", [All, Itself, No, No]),
-    (Method::GET, "/v1/agents:watch", [All, Itself, No, No]),
-    (Method::GET, "/v1/agents", [All, No, No, No]),
-    (Method::POST, "/v1/contacts/{contact_id}:takeOver", [All, No, No, No]),
-    (Method::POST, "/v1/contacts/{contact_id}:take", [All, Itself, No, No]),
-    (Method::POST, "/v1/contacts/{contact_id}:decline", [All, Itself, No, No]),
-    (Method::POST, "/v1/contacts/{contact_id}:complete", [All, Itself, No, No]),
-    (Method::POST, "/v1/contacts/{contact_id}:transfer", [All, Itself, No, No]),
-    (Method::POST, "/v1/contacts/{contact_id}:consult", [All, Itself, No, No]),
-    (Method::POST, "/v1/contacts/{contact_id}:join", [All, Itself, No, No]),
-    (Method::POST, "/v1/contacts/{contact_id}:handOver", [All, Itself, No, No]),
-    (Method::POST, "/v1/contacts/{contact_id}:resume", [All, Itself, No, No]),
-    (Method::POST, "/v1/contacts/{contact_id}:record", [All, Itself, No, No]),
-    (Method::POST, "/v1/contacts/{contact_id}:", [All, No, No, No]),
-    (Method::GET, "/v1/contacts/", [All, No, No, No]),
-    (Method::GET, "/v1/queues", [All, No, No, No]),
-    (Method::POST, "/v1/queues/", [All, No, No, No]),
-    (Method::GET, "/v1/staffing", [All, No, No, No]),
-    (Method::GET, "/v1/timesheets", [All, No, No, No]),
-    (Method::GET, "/v1/reporting/", [All, No, No, No]),
-    (Method::GET, "/v1/billing/", [All, No, No, No]),
-];
-
-/// How far a client reaches on a route.
+/// How far a client reaches on a route. A limited grant reaches only routes whose requests can be held to its scope.
 pub(crate) fn reach(caller: &Caller, route: &Route) -> Reach {
-    match caller {
-        Caller::Operator => All,
-        Caller::Company(_) if route.company_scoped() => Own,
-        Caller::Company(_) => No,
-        Caller::Person(person) => of_role(person.role, &route.method, &route.template),
+    let grant = caller.grant();
+    match grant.scope {
+        _ if !grant.allows(route.permission) => No,
+        GrantScope::Everything => All,
+        GrantScope::OwnCompanies if route.company_scoped() => Own,
+        GrantScope::OwnAgent if route.agent_scoped() => Itself,
+        GrantScope::OwnCompanies | GrantScope::OwnAgent => No,
     }
-}
-
-fn of_role(role: Role, method: &Method, template: &str) -> Reach {
-    let column = match role {
-        Role::Administrator => return All,
-        Role::Supervisor => 0,
-        Role::Agent => 1,
-        Role::Manager => 2,
-        Role::Reader => 3,
-    };
-    let row = TABLE.iter().find(|(of, path, _)| of == method && template.starts_with(path));
-    row.map_or(No, |(_, _, reach)| reach[column])
 }
 
 /// Whether a client may use a route, as far as its path says.
@@ -127,6 +78,7 @@ pub(crate) fn keep_to_itself(person: &Person, message: &mut DynamicMessage) -> b
 mod tests {
     use std::sync::Arc;
 
+    use http::Method;
     use trunkline_domain::samples;
 
     use super::*;
@@ -169,28 +121,37 @@ mod tests {
     }
 
     #[test]
-    fn each_role_reaches_as_far_as_its_work() {
-        for (method, template, reaches) in [
-            (Method::GET, "/v1/companies/{company_id}/invoices", [All, No, Own, Own]),
-            (Method::POST, "/v1/companies/{company_id}/disputes/{dispute_id}:withdraw", [No, No, Own, No]),
-            (Method::DELETE, "/v1/companies/{company_id}/schedules/{schedule_id}", [All, No, Own, No]),
-            (Method::POST, "/v1/companies/{company_id}/contacts/{contact_id}:close", [All, No, No, No]),
-            (Method::POST, "/v1/companies/{company_id}/whatever", [No; 4]),
-            (Method::POST, "/v1/agents/{agent_id}:goReady", [All, Itself, No, No]),
-            (Method::POST, "/v1/agents/{agent_id}:force", [All, No, No, No]),
-            (Method::POST, "/v1/directory:apply", [No; 4]),
-            (Method::GET, "/v1/directory/planned", [No; 4]),
-            (Method::GET, "/v1/margin/{company_id}", [No; 4]),
-        ] {
-            let roles = [Role::Supervisor, Role::Agent, Role::Manager, Role::Reader];
-            assert_eq!(roles.map(|role| of_role(role, &method, template)), reaches, "{method} {template}");
-            assert_eq!(of_role(Role::Administrator, &method, template), All);
-        }
-        // Each row is about a route.
+    fn each_role_and_key_reaches_as_far_as_its_work() {
         let surface = Surface::of_schemas().unwrap();
-        for (method, path, _) in TABLE {
-            let there = surface.routes.iter().any(|it| it.method == *method && it.template.starts_with(path));
-            assert!(there, "{method} {path}");
+        let roles = [Role::Supervisor, Role::Agent, Role::Manager, Role::Reader];
+        let callers: Vec<_> =
+            roles.map(caller).into_iter().chain([Caller::Company(samples::id("cmp_aurora"))]).collect();
+        for (rpcs, expected) in [
+            (
+                "GetReport ListContacts ListVoicemails GetInvoice GetExportFile ListCompanyNames",
+                [All, No, Own, Own, Own],
+            ),
+            ("GetRecording GetVoicemail CreateExport DeleteSchedule", [All, No, Own, No, Own]),
+            ("OpenDispute WithdrawDispute", [No, No, Own, No, Own]),
+            ("OpenContact CloseContact ScheduleCallback", [All, No, No, No, Own]),
+            (
+                "GoReady PlaceCall TransferCall GetDeskContact WatchAgents ListNames",
+                [All, Itself, No, No, No],
+            ),
+            (
+                "ForcePresence ListenToCall TakeOverCall PullContact ListAgents ListTimesheets GetBillingState",
+                [All, No, No, No, No],
+            ),
+            (
+                "IssueInvoice AnswerDispute GetMargin ApplyDirectory ListPeople ListAuditEntries AddVoter",
+                [No; 5],
+            ),
+        ] {
+            for rpc in rpcs.split(' ') {
+                let route = surface.routes.iter().find(|it| it.rpc.name() == rpc).unwrap();
+                assert_eq!(callers.iter().map(|it| reach(it, route)).collect::<Vec<_>>(), expected, "{rpc}");
+                assert_eq!(reach(&Caller::Operator, route), All, "{rpc}");
+            }
         }
     }
 

@@ -1,4 +1,4 @@
-//! The routes of the REST interface: every RPC with a `google.api.http` annotation, read from the schemas.
+//! The routes of the REST interface: every RPC with a `google.api.http` annotation and a permission, read from the schemas.
 
 use std::collections::BTreeMap;
 
@@ -7,7 +7,9 @@ use http_path_template::{Grammar, PathTemplate, Segment};
 use percent_encoding::percent_decode_str;
 use prost_reflect::{
     Cardinality, DescriptorPool, DynamicMessage, FieldDescriptor, Kind, MessageDescriptor, MethodDescriptor,
+    Value,
 };
+use trunkline_domain::directory::Permission;
 
 /// The paths a company's key may use begin with this, and then its own company.
 const COMPANY_SCOPE: &str = "/v1/companies/{company_id}/";
@@ -34,14 +36,18 @@ pub(crate) enum Service {
     AgentState,
     Billing,
     Directory,
+    /// The gateway itself.
+    Gateway,
     Media,
     Reporting,
     Routing,
 }
 
 impl Service {
-    fn of_package(package: &str) -> Option<Self> {
-        match package {
+    fn of(rpc: &MethodDescriptor) -> Option<Self> {
+        let service = rpc.parent_service();
+        match service.package_name() {
+            "trunkline.directory.v1" if service.name() == "NameService" => Some(Service::Gateway),
             "trunkline.agent_state.v1" => Some(Service::AgentState),
             // The process that owns the directory owns the audit log too.
             "trunkline.audit.v1" => Some(Service::Directory),
@@ -59,6 +65,7 @@ impl Service {
             Service::AgentState => "agent-state",
             Service::Billing => "billing",
             Service::Directory => "directory",
+            Service::Gateway => "gateway",
             Service::Media => "media",
             Service::Reporting => "reporting",
             Service::Routing => "routing",
@@ -87,6 +94,9 @@ pub(crate) struct Route {
     pub(crate) content: Option<FieldDescriptor>,
     /// What the audit log says of a call; absent when it says nothing.
     pub(crate) audited: Option<String>,
+    pub(crate) permission: Permission,
+    /// Whether it may compute a whole month, and so has the longer deadline.
+    pub(crate) long_running: bool,
     parts: Vec<Part>,
     verb: Option<String>,
 }
@@ -128,19 +138,21 @@ impl Surface {
     pub(crate) fn of(pool: &DescriptorPool) -> Result<Self, SurfaceError> {
         let mut surface = Self { routes: Vec::new(), by_rpc: BTreeMap::new() };
         let Some(http) = pool.get_extension_by_name("google.api.http") else { return Ok(surface) };
-        let audited = pool.get_extension_by_name("trunkline.common.v1.audited");
         for rpc in pool.services().flat_map(|service| service.methods().collect::<Vec<_>>()) {
             let options = rpc.options();
             if !options.has_extension(&http) {
                 continue;
             }
+            let permission = option(&rpc, "permission").and_then(|it| Permission::parse(it.as_str()?));
+            let Some(permission) = permission else {
+                tracing::error!(rpc = rpc.full_name(), "not served, because it declares no known permission");
+                continue;
+            };
             let refuse =
                 |reason: String| SurfaceError::Annotation { rpc: rpc.full_name().to_owned(), reason };
             let rule = options.get_extension(&http);
             let rule = rule.as_message().ok_or_else(|| refuse("the annotation is no message".to_owned()))?;
-            let mut route = Route::of(&rpc, rule).map_err(refuse)?;
-            let action = audited.as_ref().filter(|it| options.has_extension(it));
-            route.audited = action.and_then(|it| options.get_extension(it).as_str().map(str::to_owned));
+            let route = Route::of(&rpc, rule, permission).map_err(refuse)?;
             let path = format!("/{}/{}", rpc.parent_service().full_name(), rpc.name());
             surface.by_rpc.insert(path, surface.routes.len());
             surface.routes.push(route);
@@ -184,7 +196,7 @@ impl Surface {
 }
 
 impl Route {
-    fn of(rpc: &MethodDescriptor, rule: &DynamicMessage) -> Result<Self, String> {
+    fn of(rpc: &MethodDescriptor, rule: &DynamicMessage, permission: Permission) -> Result<Self, String> {
         let text = |field: &str| {
             rule.get_field_by_name(field)
                 .and_then(|value| value.as_str().map(str::to_owned))
@@ -213,8 +225,7 @@ impl Route {
             }
         }
         let package = rpc.parent_service().package_name().to_owned();
-        let service =
-            Service::of_package(&package).ok_or_else(|| format!("no service answers package {package}"))?;
+        let service = Service::of(rpc).ok_or_else(|| format!("no service answers package {package}"))?;
         let template = text(field);
         let input = rpc.input();
         let parsed = PathTemplate::parse(&template, Grammar::default())
@@ -241,8 +252,21 @@ impl Route {
             "" => None,
             name => Some(file_content(rpc, name)?),
         };
-        let audited = None;
-        Ok(Self { method, rpc: rpc.clone(), service, body, content, audited, parts, verb, template })
+        let audited = option(rpc, "audited").and_then(|it| it.as_str().map(str::to_owned));
+        let long_running = option(rpc, "long_running") == Some(Value::Bool(true));
+        Ok(Self {
+            method,
+            rpc: rpc.clone(),
+            service,
+            body,
+            content,
+            audited,
+            permission,
+            long_running,
+            parts,
+            verb,
+            template,
+        })
     }
 
     /// Whether it answers with a stream: server-sent events over REST.
@@ -250,7 +274,14 @@ impl Route {
         self.rpc.is_server_streaming()
     }
 
-    /// Whether a company's key may use it, for its own company.
+    /// Whether its request names the agents that it is about, and no company.
+    pub(crate) fn agent_scoped(&self) -> bool {
+        let input = self.rpc.input();
+        !self.company_scoped()
+            && ["agent_id", "agent_ids"].iter().any(|it| input.get_field_by_name(it).is_some())
+    }
+
+    /// Whether its path names the one company that it is about.
     pub(crate) fn company_scoped(&self) -> bool {
         self.template.starts_with(COMPANY_SCOPE)
     }
@@ -288,6 +319,13 @@ impl Route {
         }
         Some(bound)
     }
+}
+
+/// An option of `trunkline.common.v1`, if the RPC sets it.
+fn option(rpc: &MethodDescriptor, name: &str) -> Option<Value> {
+    let extension = rpc.parent_pool().get_extension_by_name(&format!("trunkline.common.v1.{name}"))?;
+    let options = rpc.options();
+    options.has_extension(&extension).then(|| options.get_extension(&extension).into_owned())
 }
 
 /// The field that `response_body` names.
@@ -372,6 +410,45 @@ mod tests {
         for route in streams {
             assert!(!names_agents(&route.rpc.output(), 0), "{}", route.rpc.full_name());
         }
+    }
+
+    /// The RPCs that are neither public with a known permission, nor internal without one.
+    fn undeclared(pool: &DescriptorPool) -> Vec<String> {
+        let http = pool.get_extension_by_name("google.api.http").unwrap();
+        let declared = |rpc: &MethodDescriptor| match (option(rpc, "permission"), option(rpc, "internal")) {
+            (Some(name), None) => {
+                rpc.options().has_extension(&http) && name.as_str().and_then(Permission::parse).is_some()
+            }
+            (None, Some(Value::Bool(true))) => !rpc.options().has_extension(&http),
+            _ => false,
+        };
+        let rpcs = pool.services().flat_map(|service| service.methods().collect::<Vec<_>>());
+        rpcs.filter(|rpc| !declared(rpc)).map(|rpc| rpc.name().to_owned()).collect()
+    }
+
+    #[test]
+    fn every_rpc_declares_its_permission_or_that_it_is_internal() {
+        let pool = DescriptorPool::decode(trunkline_proto::DESCRIPTOR).unwrap();
+        assert_eq!(undeclared(&pool), [""; 0], "see \"Adding an RPC\" in proto/README.md");
+        let surface = Surface::of(&pool).unwrap();
+        for permission in Permission::ALL {
+            assert!(
+                surface.routes.iter().any(|it| it.permission == *permission),
+                "no RPC needs {permission:?}"
+            );
+        }
+    }
+
+    #[test]
+    fn an_rpc_without_a_known_permission_is_found_and_not_served() {
+        let mut schemas = trunkline_proto::DESCRIPTOR.to_vec();
+        let at = schemas.windows(12).position(|it| it == b"margins.read").unwrap();
+        schemas[at] = b'x';
+        let pool = DescriptorPool::decode(schemas.as_slice()).unwrap();
+        assert_eq!(undeclared(&pool), ["GetMargin"]);
+        let surface = Surface::of(&pool).unwrap();
+        assert!(surface.rpc("/trunkline.billing.v1.BillingService/GetMargin").is_none());
+        assert!(matches!(surface.find(&Method::GET, "/v1/margin/cmp_a"), Found::Nothing));
     }
 
     #[test]

@@ -15,8 +15,10 @@ use tonic::{Code, Request, Response, Status, Streaming};
 use trunkline_proto::directory::v1::access_service_client::AccessServiceClient;
 use trunkline_proto::directory::v1::directory_service_client::DirectoryServiceClient;
 use trunkline_proto::directory::v1::{AdmitPersonRequest, EndPassRequest, SetPasswordRequest};
+use trunkline_proto::reporting::v1::reporting_service_client::ReportingServiceClient;
+use trunkline_proto::reporting::v1::{GetReportRequest, GetReportResponse};
 use trunkline_runtime::agent_state_client::AgentStateClient;
-use trunkline_runtime::grpc::{self, MESSAGE_BYTES_MAX};
+use trunkline_runtime::grpc::{self, MESSAGE_BYTES_MAX, REQUEST_TIME_MAX};
 use trunkline_runtime::mint::Mint;
 use trunkline_runtime::pass::Pass;
 use trunkline_runtime::platform::Platform;
@@ -85,7 +87,7 @@ impl Upstreams {
             (Service::Routing, Identity::Routing, endpoints.routing.as_slice()),
         ];
         // Our own deadline comes first, so that it is one answer whichever side notices.
-        let deadline = time_max + Duration::from_secs(1);
+        let deadline = time_max.max(REQUEST_TIME_MAX) + Duration::from_secs(1);
         let replicas = |identity, addresses: &[String]| Replicas {
             channels: addresses.iter().map(|it| grpc::channel_to(identity, it, deadline)).collect(),
             last: AtomicUsize::new(0),
@@ -110,10 +112,11 @@ impl Upstreams {
     pub(crate) async fn call(
         &self,
         route: &Route,
-        mut message: DynamicMessage,
+        message: &DynamicMessage,
         traceparent: &str,
         key: Option<&HeaderValue>,
     ) -> Result<DynamicMessage, Status> {
+        let (mut message, time_max) = (message.clone(), self.time_max(route.long_running));
         self.name_command(&mut message);
         let path = format!("/{}/{}", route.rpc.parent_service().full_name(), route.rpc.name());
         let path = PathAndQuery::try_from(path).map_err(|error| Status::internal(error.to_string()))?;
@@ -130,13 +133,13 @@ impl Upstreams {
         let call = async {
             match self.services.get(&route.service) {
                 _ if route.service == Service::Media => {
-                    self.media.ask(&subject(&message), attempt, self.time_max).await
+                    self.media.ask(&subject(&message), attempt, time_max).await
                 }
-                Some(replicas) => replicas.ask(attempt, self.time_max).await,
+                Some(replicas) => replicas.ask(attempt, time_max).await,
                 None => self.agent_state.follow(attempt).await,
             }
         };
-        match tokio::time::timeout(self.time_max, call).await {
+        match tokio::time::timeout(time_max, call).await {
             Ok(answer) => answer,
             Err(_) => Err(Status::deadline_exceeded("no answer in time")),
         }
@@ -149,10 +152,11 @@ impl Upstreams {
     pub(crate) async fn open(
         &self,
         route: &Route,
-        message: DynamicMessage,
+        message: &DynamicMessage,
         traceparent: &str,
         key: Option<&HeaderValue>,
     ) -> Result<Streaming<DynamicMessage>, Status> {
+        let time_max = self.time_max(route.long_running);
         let path = format!("/{}/{}", route.rpc.parent_service().full_name(), route.rpc.name());
         let path = PathAndQuery::try_from(path).map_err(|error| Status::internal(error.to_string()))?;
         let attempt = |channel: Channel, _: Duration| {
@@ -164,13 +168,13 @@ impl Upstreams {
         let opened = async {
             match self.services.get(&route.service) {
                 _ if route.service == Service::Media => {
-                    self.media.ask(&subject(&message), attempt, self.time_max).await
+                    self.media.ask(&subject(message), attempt, time_max).await
                 }
-                Some(replicas) => replicas.ask(attempt, self.time_max).await,
+                Some(replicas) => replicas.ask(attempt, time_max).await,
                 None => self.agent_state.follow(attempt).await,
             }
         };
-        match tokio::time::timeout(self.time_max, opened).await {
+        match tokio::time::timeout(time_max, opened).await {
             Ok(answer) => answer,
             Err(_) => Err(Status::deadline_exceeded("no answer in time")),
         }
@@ -234,9 +238,34 @@ impl Upstreams {
         asked.unwrap_or_else(|_| Err(Status::deadline_exceeded("no answer in time")))
     }
 
-    /// How long a call may take.
-    pub(crate) fn time_max(&self) -> Duration {
-        self.time_max
+    /// Asks reporting for a report on behalf of a client.
+    ///
+    /// # Errors
+    /// As of [`Upstreams::call`].
+    pub(crate) async fn report(
+        &self,
+        report: &GetReportRequest,
+        key: Option<&HeaderValue>,
+    ) -> Result<GetReportResponse, Status> {
+        let Some(reporting) = self.services.get(&Service::Reporting) else {
+            return Err(Status::unavailable("no address of reporting is known"));
+        };
+        let ask = |channel: Channel, time_max: Duration| {
+            let mut request = Request::new(report.clone());
+            request.set_timeout(time_max);
+            show(&mut request, key);
+            let mut client =
+                ReportingServiceClient::new(channel).max_decoding_message_size(4 * MESSAGE_BYTES_MAX);
+            async move { client.get_report(request).await }
+        };
+        let time_max = self.time_max(true);
+        let asked = tokio::time::timeout(time_max, reporting.ask(ask, time_max)).await;
+        asked.unwrap_or_else(|_| Err(Status::deadline_exceeded("no answer in time")))
+    }
+
+    /// How long a call may take. A long-running one gets as long as a service works on any request.
+    pub(crate) fn time_max(&self, long_running: bool) -> Duration {
+        if long_running { self.time_max.max(REQUEST_TIME_MAX) } else { self.time_max }
     }
 
     /// A command without an id gets one here, so that the attempts of this request are one command.

@@ -1,6 +1,7 @@
 //! The fold of the directory log.
 
 mod hash;
+pub(super) mod names;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;

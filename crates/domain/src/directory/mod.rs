@@ -18,6 +18,7 @@ mod foresee;
 mod notices;
 #[cfg(test)]
 mod outside_tests;
+mod permission;
 mod plan;
 #[cfg(test)]
 mod plan_tests;
@@ -42,8 +43,10 @@ pub use check::problems;
 pub use describe::{percent_text, span_text};
 pub use document::{Placed, Problem, Wanted, WantedContract};
 pub use fold::Directory;
+pub use fold::names::{DisplayName, Names, WrapUpCodeName};
 pub use foresee::{Foreseen, Planned};
 pub use notices::notices;
+pub use permission::{Grant, GrantScope, Permission};
 pub use plan::{Change, ChangeKind, Plan, plan};
 pub use revision::{ApplyRevision, Rejection};
 pub use revocations::PROVIDER_AUTHOR;

@@ -40,6 +40,7 @@ pub struct AuditEntry {
     pub address: String,
     pub company_id: String,
     pub subject: String,
+    pub detail: String,
 }
 
 impl AuditEntry {
@@ -47,8 +48,19 @@ impl AuditEntry {
     ///
     /// What is hashed never changes: auditors compare digests that they noted years ago.
     pub fn digest(&self, before: &str, number: u64) -> String {
-        let Self { source, note_number, at, action, actor_kind, actor, role, address, company_id, subject } =
-            self;
+        let Self {
+            source,
+            note_number,
+            at,
+            action,
+            actor_kind,
+            actor,
+            role,
+            address,
+            company_id,
+            subject,
+            detail,
+        } = self;
         let mut hasher = Sha256::new();
         let texts = [before, source, action, actor_kind, actor, role, address, company_id, subject];
         for text in texts {
@@ -57,6 +69,11 @@ impl AuditEntry {
         }
         for number in [number, *note_number, at.0.cast_unsigned()] {
             hasher.update(number.to_be_bytes());
+        }
+        // Only when present, so that entries of schema version 1 keep their digests.
+        if !detail.is_empty() {
+            hasher.update((detail.len() as u64).to_be_bytes());
+            hasher.update(detail.as_bytes());
         }
         hasher.finalize().iter().map(|byte| format!("{byte:02x}")).collect()
     }
@@ -142,6 +159,7 @@ mod tests {
             broken(&log)
         };
         assert_eq!(changed(|log| log[1].entry.actor = "ada".to_owned()), Some(2));
+        assert_eq!(changed(|log| log[1].entry.detail = "1.00 EUR".to_owned()), Some(2));
         assert_eq!(changed(|log| log[1].digest = log[0].digest.clone()), Some(2));
         assert_eq!(changed(|log| drop(log.remove(2))), Some(3));
         assert_eq!(changed(|log| log.swap(0, 1)), Some(1));

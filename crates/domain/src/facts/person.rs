@@ -55,7 +55,7 @@ impl ApiKey {
     }
 }
 
-/// What a person may do. The gateway has the table of roles and routes.
+/// What a person may do. `directory::Grant` has the permissions of each role.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Role {
     /// Everything.

@@ -38,8 +38,8 @@ const TABLE: &[(&str, &[Row])] = &[
     ]),
     ("trunkline.audit.v1.AuditService", &[
         (&[Gateway], &["ListAuditEntries", "GetAuditState"]),
-        // Directory notes what no gateway asked it for.
-        (&[Gateway, Directory], &["WriteAuditEntries"]),
+        // Services record the audited changes that reach them without a gateway.
+        (&[Gateway, Directory, Billing, AgentState], &["WriteAuditEntries"]),
     ]),
     ("trunkline.billing.v1.BillingService", &[
         (&[Gateway], &[
@@ -56,6 +56,10 @@ const TABLE: &[(&str, &[Row])] = &[
     ]),
     ("trunkline.directory.v1.DirectoryService", &[
         (&[Gateway], &["PlanDirectory", "ApplyDirectory", "ListPlannedRevisions", "WithdrawRevision", "EndPass"]),
+    ]),
+    ("trunkline.directory.v1.NameService", &[
+        // The gateway answers these itself.
+        (&[], &["ListNames", "ListCompanyNames"]),
     ]),
     ("trunkline.directory.v1.TrafficService", &[
         (&[Gateway], &["GetTraffic", "MoveTraffic"]),

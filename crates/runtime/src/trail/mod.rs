@@ -3,6 +3,8 @@
 //! A request waits for no log: a note is one write into a file, which outlives the process. Notes are sent in order until
 //! directory has them, again after a restart, and directory passes over what it has already (docs/adr/0026).
 
+mod direct;
+mod entry;
 mod notes;
 
 use std::path::Path;
@@ -17,6 +19,7 @@ use trunkline_proto::audit::v1::WriteAuditEntriesRequest;
 use trunkline_proto::audit::v1::audit_service_client::AuditServiceClient;
 use trunkline_proto::convert::audit_entry;
 
+pub use self::entry::{describe_call, describe_changes};
 use self::notes::Notes;
 use crate::clock::Clock;
 use crate::error_chain;
@@ -28,10 +31,14 @@ use crate::tls::Identity;
 
 /// The metadata key of a request whose gateway notes it. The service then does not.
 pub const AUDITED: &str = "trunkline-audited";
+/// The metadata key with which a command names its user, for requests that have no field `author`. UTF-8.
+pub const AUTHOR: &str = "trunkline-author-bin";
 /// Notes sent at a time.
 const BATCH: usize = 200;
 /// The longest text of a note, in characters. What is longer was typed by a client, and is cut.
 const TEXT_LEN_MAX: usize = 200;
+/// The longest detail, in characters.
+const DETAIL_LEN_MAX: usize = 1_000;
 /// The pause after directory did not take notes.
 const AGAIN_AFTER: Duration = Duration::from_secs(1);
 /// So many failures in a row are worth a word. While directory starts or changes its place, a few are usual.
@@ -82,6 +89,7 @@ impl AuditTrail {
             actor: cut(entry.actor),
             company_id: cut(entry.company_id),
             subject: cut(entry.subject),
+            detail: entry.detail.chars().take(DETAIL_LEN_MAX).collect(),
             ..entry
         };
         self.with_notes(|notes| {

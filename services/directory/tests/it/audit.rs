@@ -25,6 +25,7 @@ fn entry(note_number: u64, action: &str, actor: &str) -> pb::AuditEntry {
         address: "10.1.2.3".to_owned(),
         company_id: "cmp_aurora".to_owned(),
         subject: format!("ctc_{note_number}"),
+        detail: String::new(),
     }
 }
 

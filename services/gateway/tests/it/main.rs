@@ -8,6 +8,7 @@ mod audit;
 mod edge;
 mod files;
 mod grpc;
+mod permissions;
 mod providers;
 mod rest;
 mod session;

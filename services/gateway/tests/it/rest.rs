@@ -256,6 +256,8 @@ async fn what_goes_wrong_behind_the_gateway_is_said_without_its_inside() {
     let page = |token: &str| format!("/v1/companies/cmp_aurora/contacts?page_token={token}");
     let slow = scene.get(AURORA, &page("slow")).await;
     assert_eq!(slow.problem(), problem(504, "DEADLINE_EXCEEDED"));
+    let month = scene.get(AURORA, "/v1/companies/cmp_aurora/report?period=slow").await;
+    assert_eq!(month.status, 200, "a report has longer: {month:?}");
     let broken = scene.get(AURORA, &page("broken")).await;
     assert_eq!(broken.problem(), problem(500, "INTERNAL"));
     assert!(!broken.body.contains("secret"), "{broken:?}");

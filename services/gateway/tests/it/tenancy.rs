@@ -40,7 +40,7 @@ async fn no_client_gets_anything_of_another_company_over_rest() {
             let body =
                 if ["POST", "PUT"].contains(&method.as_str()) { r#"{"agentId":"agt_bert"}"# } else { "" };
             // It tells an agent of itself.
-            if client == "agent" && template == "/v1/agents:watch" {
+            if client == "agent" && ["/v1/agents:watch", "/v1/names"].contains(&template.as_str()) {
                 continue;
             }
             let answer = scene.raw(&head(method, &target, &headers, body)).await;

@@ -44,6 +44,9 @@ pub const BOREAL: &str = "key-of-boreal";
 /// A stream of agents from this index on is silent, and does not end.
 pub const QUIET: u64 = 1_000;
 
+/// How long the report of the period `slow` takes.
+const SLOW_REPORT: Duration = Duration::from_millis(1_500);
+
 /// What the services behind the gateway were asked.
 #[derive(Clone, Default)]
 pub struct Asked(pub Arc<Mutex<Vec<String>>>);
@@ -85,8 +88,16 @@ impl ReportingService for Reporting {
         &self,
         request: Request<GetReportRequest>,
     ) -> Result<Response<GetReportResponse>, Status> {
-        let GetReportRequest { company_id, .. } = request.into_inner();
-        Ok(Response::new(GetReportResponse { company_id, ..Default::default() }))
+        let GetReportRequest { company_id, period, .. } = request.into_inner();
+        if period == "slow" {
+            tokio::time::sleep(SLOW_REPORT).await;
+        }
+        // Anna served Aurora long ago.
+        let served = company_id == "cmp_aurora" && period.starts_with("1970");
+        let rows = Vec::from_iter(
+            served.then(|| ReportRow { agent_id: "agt_anna".to_owned(), ..Default::default() }),
+        );
+        Ok(Response::new(GetReportResponse { company_id, rows, ..Default::default() }))
     }
 
     async fn list_terms(&self, _: Request<ListTermsRequest>) -> Result<Response<ListTermsResponse>, Status> {

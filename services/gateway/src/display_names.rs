@@ -1,0 +1,126 @@
+//! Answers `NameService` from the gateway's copy of the directory.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::{Mutex, PoisonError};
+
+use prost::Message;
+use prost_reflect::DynamicMessage;
+use tonic::Status;
+use trunkline_domain::directory::Names;
+use trunkline_domain::vocabulary::{AgentId, CompanyId, Millis, Timestamp};
+use trunkline_proto::common::v1::Channel;
+use trunkline_proto::directory::v1 as pb;
+use trunkline_proto::reporting::v1::GetReportRequest;
+use trunkline_runtime::grpc::{RejectionKind, status_of};
+
+use crate::Gateway;
+use crate::problem::Problem;
+use crate::surface::Route;
+use crate::visitor::Visitor;
+
+/// A company's whole history is scanned this seldom. It changes only by imports and retention.
+const HISTORY_CACHED_FOR: Millis = Millis(3_600_000);
+/// Every request scans the contacts that are at most this old. A digital contact may wait for days before its answer.
+const RECENT: Millis = Millis(7 * 24 * 3_600_000);
+
+/// The agents that have served each company, and when its history was scanned.
+#[derive(Default)]
+pub(crate) struct ServingAgents(Mutex<BTreeMap<CompanyId, (Timestamp, BTreeSet<AgentId>)>>);
+
+/// Answers an admitted request.
+///
+/// # Errors
+/// NOT_FOUND for an unknown company, or the status of reporting when a client's agents cannot be listed.
+pub(crate) async fn answer(
+    gateway: &Gateway,
+    visitor: &Visitor,
+    route: &Route,
+    request: &DynamicMessage,
+) -> Result<DynamicMessage, Status> {
+    let internal = |error: prost::DecodeError| Status::internal(error.to_string());
+    let answer = if route.company_scoped() {
+        of_company(gateway, visitor, request.transcode_to().map_err(internal)?).await?.encode_to_vec()
+    } else {
+        of_operator(gateway, &request.transcode_to().map_err(internal)?)?.encode_to_vec()
+    };
+    DynamicMessage::decode(route.rpc.output(), answer.as_slice()).map_err(internal)
+}
+
+fn of_operator(gateway: &Gateway, request: &pb::ListNamesRequest) -> Result<pb::ListNamesResponse, Status> {
+    let (keys, now) = (gateway.keys.read(), gateway.platform.clock.now());
+    let directory = keys.directory();
+    let (names, wrap_up_codes) = to_wire(match request.agent_id.as_str() {
+        "" => directory.all_names(now),
+        agent_id => directory.names_for_agent(&AgentId::parse(agent_id).map_err(|_| not_found())?, now),
+    });
+    let reasons = directory.operator(now).into_iter().flat_map(|it| &it.not_ready_reasons);
+    let reasons =
+        reasons.map(|it| pb::NotReadyReasonName { reason: it.reason.clone(), limit_ms: it.limit_ms.0 });
+    Ok(pb::ListNamesResponse { names, wrap_up_codes, not_ready_reasons: reasons.collect() })
+}
+
+async fn of_company(
+    gateway: &Gateway,
+    visitor: &Visitor,
+    request: pb::ListCompanyNamesRequest,
+) -> Result<pb::ListCompanyNamesResponse, Status> {
+    let now = gateway.platform.clock.now();
+    let company_id = CompanyId::parse(&request.company_id).map_err(|_| not_found())?;
+    if gateway.keys.read().directory().last_company(&company_id, now).is_none() {
+        return Err(not_found());
+    }
+    let (names, wrap_up_codes) = to_wire(if visitor.caller.of_client() {
+        let served = gateway.serving_agents.of(gateway, visitor, &company_id, now).await?;
+        gateway.keys.read().directory().names_for_client(&company_id, &served, now)
+    } else {
+        gateway.keys.read().directory().names_about_company(&company_id, now)
+    });
+    Ok(pb::ListCompanyNamesResponse { names, wrap_up_codes })
+}
+
+impl ServingAgents {
+    /// The agents in the company's report by agent, over all time. Skills would not do: they include agents that the
+    /// company has never seen, and miss those that took a transfer.
+    async fn of(
+        &self,
+        gateway: &Gateway,
+        visitor: &Visitor,
+        company_id: &CompanyId,
+        now: Timestamp,
+    ) -> Result<BTreeSet<AgentId>, Status> {
+        let cache = || self.0.lock().unwrap_or_else(PoisonError::into_inner);
+        let cached = cache().get(company_id).filter(|(at, _)| now.since(*at) < HISTORY_CACHED_FOR).cloned();
+        let from = if cached.is_some() { (now - RECENT).max(Timestamp(0)) } else { Timestamp(0) }.to_string();
+        let request = GetReportRequest {
+            company_id: company_id.to_string(),
+            period: format!("{}..2999", from.split('T').next().unwrap_or_default()),
+            time_zone: "UTC".to_owned(),
+            by: "agent".to_owned(),
+            ..GetReportRequest::default()
+        };
+        let report = gateway.upstreams.report(&request, visitor.credential.as_ref()).await?;
+        let (scanned_at, mut agents) = cached.unwrap_or((now, BTreeSet::new()));
+        agents.extend(report.rows.iter().filter_map(|row| AgentId::parse(&row.agent_id).ok()));
+        cache().insert(company_id.clone(), (scanned_at, agents.clone()));
+        Ok(agents)
+    }
+}
+
+fn to_wire(Names { names, wrap_up_codes }: Names) -> (Vec<pb::DisplayName>, Vec<pb::WrapUpCodeName>) {
+    let names = names.into_iter().map(|it| {
+        let (company_id, channel) =
+            it.queue.map(|(id, channel)| (id.to_string(), Channel::from(channel))).unwrap_or_default();
+        pb::DisplayName { id: it.id, name: it.name, removed: it.removed, company_id, channel: channel.into() }
+    });
+    let codes = wrap_up_codes.into_iter().map(|it| pb::WrapUpCodeName {
+        company_id: it.company_id.to_string(),
+        code: it.code,
+        meaning: it.meaning,
+        removed: it.removed,
+    });
+    (names.collect(), codes.collect())
+}
+
+fn not_found() -> Status {
+    status_of(RejectionKind::NotFound, "NOT_FOUND", Problem::nothing().detail)
+}
