@@ -37,7 +37,7 @@ pub fn recover(disk: &dyn Disk, dir: &Path) -> Result<Option<Recovered>, WalErro
     let numbers = segment_numbers(disk, dir)?;
     let Some(newest) = numbers.last().copied() else { return Ok(None) };
     let mut memory: Option<Memory> = None;
-    let mut segments = Vec::new();
+    let mut segments: Vec<(u64, _)> = Vec::new();
     let mut begins_at = 0;
     let (mut len, mut torn, mut unsure) = (0, 0, Vec::new());
     for number in numbers {
