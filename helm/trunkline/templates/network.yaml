@@ -1,7 +1,7 @@
 {{- if .Values.networkPolicy.enabled }}
 {{- $grpc := dict
   "agent-state" (list "agent-state" "directory" "routing" "billing" "reporting" "media" "gateway")
-  "directory" (list "gateway")
+  "directory" (list "gateway" "billing" "agent-state")
   "routing" (list "gateway")
   "billing" (list "gateway")
   "reporting" (list "gateway")

@@ -137,6 +137,7 @@ pub async fn run_by(
     let routes = Routes::new(service)
         .add_service(consensus.server(&closing).into_service())
         .add_service(consensus.admin().into_service());
+    let routes = platform.audit_direct_calls("agent-state", routes, &shutdown);
     let ended = tokio::select! {
         biased;
         served = platform.serve(listener, routes, &closing) => served.map_err(Into::into),

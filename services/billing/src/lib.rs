@@ -104,6 +104,7 @@ pub async fn run(
     });
     let bills = Bills::new(view, platform.clock.clone()).beside(&platform);
     let routes = Routes::new(BillingServiceServer::new(bills));
+    let routes = platform.audit_direct_calls("billing", routes, &shutdown);
     platform.serve(listener, routes, &shutdown).await?;
     Ok(())
 }

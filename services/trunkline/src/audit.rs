@@ -88,23 +88,35 @@ pub(crate) async fn run(args: AuditArgs) -> Result<(), Failure> {
         return Ok(());
     }
     let row = |it: &ActionAudited| {
-        let AuditEntry { at, action, actor_kind, actor, role, address, company_id, subject, .. } = &it.entry;
+        let AuditEntry { at, action, actor_kind, actor, role, address, company_id, subject, detail, .. } =
+            &it.entry;
         let actor = format!("{} {actor}", if role.is_empty() { actor_kind } else { role });
+        // A reason is a client's text, and must not steer the terminal.
+        let detail = detail.replace(char::is_control, " ");
         let about = format!("{company_id} {subject}").trim().to_owned();
-        vec![it.number.to_string(), at.to_string(), actor, action.replace('_', " "), about, address.clone()]
+        vec![
+            it.number.to_string(),
+            at.to_string(),
+            actor,
+            action.replace('_', " "),
+            about,
+            address.clone(),
+            detail,
+        ]
     };
     let rows: Vec<_> = last.iter().map(row).collect();
-    print!("{}", table::render(&["number", "time", "by", "action", "about", "from"], &rows));
+    print!("{}", table::render(&["number", "time", "by", "action", "about", "from", "detail"], &rows));
     Ok(())
 }
 
 fn as_json(it: &ActionAudited) -> serde_json::Value {
-    let AuditEntry { source, at, action, actor_kind, actor, role, address, company_id, subject, .. } =
-        &it.entry;
+    let AuditEntry {
+        source, at, action, actor_kind, actor, role, address, company_id, subject, detail, ..
+    } = &it.entry;
     json!({
         "number": it.number, "digest": it.digest, "at_ms": at.0, "action": action, "actor_kind": actor_kind,
         "actor": actor, "role": role, "address": address, "company_id": company_id, "subject": subject,
-        "source": source,
+        "source": source, "detail": detail,
     })
 }
 

@@ -7,6 +7,9 @@ mod show;
 use std::path::PathBuf;
 
 use clap::{Args, Subcommand};
+use tonic::metadata::MetadataValue;
+use tonic::service::Interceptor;
+use tonic::service::interceptor::InterceptedService;
 use tonic::transport::Channel;
 use trunkline_proto::billing::v1::billing_service_client::BillingServiceClient;
 use trunkline_proto::billing::v1::{
@@ -14,6 +17,7 @@ use trunkline_proto::billing::v1::{
     ListInvoicesRequest,
 };
 use trunkline_runtime::grpc::{REQUEST_TIME_MAX, address_error, channel_with_deadline};
+use trunkline_runtime::trail::AUTHOR;
 
 use crate::Failure;
 use crate::endpoints::{Addresses, DATA_DIR};
@@ -147,7 +151,19 @@ pub(crate) async fn run(args: InvoiceArgs) -> Result<(), Failure> {
 /// Billing, which answers.
 pub(crate) struct Billing {
     address: String,
-    pub client: BillingServiceClient<Channel>,
+    pub client: BillingServiceClient<InterceptedService<Channel, LoginName>>,
+}
+
+/// Names the user of the command in each request, for the audit log.
+#[derive(Clone)]
+pub(crate) struct LoginName;
+
+impl Interceptor for LoginName {
+    fn call(&mut self, mut request: tonic::Request<()>) -> Result<tonic::Request<()>, tonic::Status> {
+        let author = crate::apply::author(None);
+        request.metadata_mut().insert_bin(AUTHOR, MetadataValue::from_bytes(author.as_bytes()));
+        Ok(request)
+    }
 }
 
 impl Billing {
@@ -160,7 +176,10 @@ impl Billing {
             return Err(Failure::usage(format!("could not ask billing: {problem}")));
         }
         // A whole month may take a busy service longer than other requests do.
-        let client = BillingServiceClient::new(channel_with_deadline(&address, REQUEST_TIME_MAX));
+        let client = BillingServiceClient::with_interceptor(
+            channel_with_deadline(&address, REQUEST_TIME_MAX),
+            LoginName,
+        );
         Ok(Self { address, client })
     }
 

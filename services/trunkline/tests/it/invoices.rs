@@ -100,5 +100,22 @@ fn a_month_is_issued_and_written_as_pdf_and_xml() {
     done(&cluster, &["invoice", "cancel", "cmp_aurora", &month, "--reason", "Wrong address"]);
     let listed = String::from_utf8(done(&cluster, &["invoice", "list", "cmp_aurora"])).unwrap();
     assert!(listed.contains("NW-000002") && listed.contains("cancelled"), "{listed}");
+
+    // The commands went straight to billing, and are in the audit log all the same.
+    let entries = until("both commands in the audit log", || {
+        let lines = done(&cluster, &["audit", "--json", "--company", "cmp_aurora"]);
+        let entries: Vec<Value> =
+            serde_json::Deserializer::from_slice(&lines).into_iter().map(Result::unwrap).collect();
+        <[Value; 2]>::try_from(entries).map_err(|entries| format!("{entries:?}"))
+    });
+    let amounts = format!("for {month}: 100.00 EUR net, 119.00 EUR with VAT");
+    let expected = [
+        ("invoice_issued", format!("NW-000001 {amounts}")),
+        ("invoice_cancelled", format!("credit note NW-000002 {amounts}; reason: Wrong address")),
+    ];
+    for (entry, (action, detail)) in entries.iter().zip(expected) {
+        assert_eq!([&entry["action"], &entry["actor_kind"], &entry["detail"]], [action, "command", &detail]);
+        assert_ne!(entry["actor"], "");
+    }
     cluster.stop();
 }

@@ -7,8 +7,11 @@ use std::time::SystemTime;
 use serde_json::{Value, json};
 use support::cluster::{Cluster, ask, field, list, text, told, trunkline, verify};
 use support::operator::{ALPHA_KEY, DOCUMENT, go_ready, sign_in};
-use support::{hold, until};
+use support::{hold, now, until};
 use tempfile::TempDir;
+use trunkline_proto::agent_state::v1::agent_state_service_client::AgentStateServiceClient;
+use trunkline_proto::agent_state::v1::{ForcePresenceRequest, PresenceWanted};
+use trunkline_runtime::grpc;
 
 /// A queue of letters with work behind them, a script, and what letters can come to.
 fn operate(cluster: &Cluster, dir: &Path) {
@@ -34,6 +37,26 @@ fn operate(cluster: &Cluster, dir: &Path) {
         let mut channels = agent.into_iter().flat_map(|it| list(it, "channels"));
         hold(channels.any(|it| text(it, "channel") == "CHANNEL_EMAIL"), &listed)
     });
+}
+
+/// Forces `agt_1` to be not ready, without the gateway.
+fn force_directly(data: &Path) {
+    let endpoints: Value =
+        serde_json::from_slice(&std::fs::read(data.join("endpoints.json")).unwrap()).unwrap();
+    let address = endpoints["grpc"]["agent-state"].as_str().unwrap();
+    let request = ForcePresenceRequest {
+        command_id: "cmd_force".to_owned(),
+        agent_id: "agt_1".to_owned(),
+        presence: PresenceWanted::NotReady.into(),
+        author: "sven".to_owned(),
+        reason: "course".to_owned(),
+        not_ready_reason: "training".to_owned(),
+        duration_ms: 0,
+    };
+    now(async move || {
+        AgentStateServiceClient::new(grpc::channel(address)).force_presence(request).await.map(drop)
+    })
+    .unwrap();
 }
 
 /// What `trunkline audit` tells, as `actor action subject`.
@@ -118,6 +141,11 @@ fn who_changed_people_and_keys_and_looked_at_contacts_stands_in_a_log_that_canno
         Ok(answer)
     });
     assert_eq!(text(&signed_in, "name"), "Ines");
+    sign_in(&cluster, "agt_1");
+    // Once straight at agent-state, once through the gateway: each is audited once.
+    force_directly(&data);
+    let force = json!({ "presence": "PRESENCE_WANTED_SIGNED_OUT", "author": "sven", "reason": "went home" });
+    cluster.post("/v1/agents/agt_1:force", &force).unwrap();
     // The process dies at once: what it noted is not lost.
     cluster.kill();
     let cluster = Cluster::start(&data, &[]);
@@ -128,6 +156,22 @@ fn who_changed_people_and_keys_and_looked_at_contacts_stands_in_a_log_that_canno
         let also = ["reports key_used ", "ines password_set ", "ines signed_in "];
         hold(done && also.iter().all(|it| told.iter().any(|line| line == it)), told)
     });
+    let forced = until("the forced state", || {
+        let page = cluster.get("/v1/audit?action=agent_forced")?;
+        let entries = list(&page, "entries").iter().map(|it| field(it, "entry"));
+        let lines = entries
+            .map(|it| ["actor_kind", "actor", "subject", "detail"].map(|name| text(it, name)).join(" "));
+        let mut lines: Vec<String> = lines.collect();
+        lines.sort();
+        hold(lines.len() >= 2, &page).map(|()| lines)
+    });
+    assert_eq!(
+        forced,
+        [
+            "command sven agt_1 not ready (training); reason: course",
+            "key operator agt_1 signed out; reason: went home"
+        ]
+    );
     let keys = cluster.get("/v1/keys").unwrap();
     let key = list(&keys, "keys").iter().find(|it| text(it, "name") == "reports").unwrap();
     assert_eq!(text(key, "last_address"), "127.0.0.1", "{key}");
