@@ -3,25 +3,18 @@
 import { queryOptions, useQuery } from '@tanstack/react-query';
 import { useMemo } from 'react';
 
-import { fetchSigned } from './client';
-import { Problem } from './problem';
+import { api, body } from './client';
 
 const STALE_MS = 60_000;
-
-interface Names {
-  names: { id: string; name: string }[];
-}
 
 /** The names that one company may see; the operator's when `company` is empty. */
 export const namesQuery = (company = '') =>
   queryOptions({
     queryKey: ['names', company],
-    queryFn: async ({ signal }): Promise<Names> => {
-      const path = company ? `/v1/companies/${encodeURIComponent(company)}/names` : '/v1/names';
-      const response = await fetchSigned(new Request(path, { signal, cache: 'no-store' }));
-      if (!response.ok) throw await Problem.of(response);
-      return (await response.json()) as Names;
-    },
+    queryFn: ({ signal }) =>
+      company
+        ? body(api.GET('/v1/companies/{company_id}/names', { params: { path: { company_id: company } }, signal }))
+        : body(api.GET('/v1/names', { signal })),
     staleTime: STALE_MS,
     refetchInterval: STALE_MS,
   });

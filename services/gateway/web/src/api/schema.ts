@@ -1,8871 +1,9107 @@
 // Made by tools/api.js from the gateway’s OpenAPI document.
 
 export interface paths {
-  '/v1/agents': {
-    parameters: {
-      query?: never;
-      header?: never;
-      path?: never;
-      cookie?: never;
-    };
-    /**
-     * Lists the agents at one Raft index.
-     * @description Lists the agents at one Raft index.
-     *     The leader answers, after a majority has confirmed its state, unless the request accepts a stale answer.
-     */
-    get: operations['ListAgents'];
-    put?: never;
-    post?: never;
-    delete?: never;
-    options?: never;
-    head?: never;
-    patch?: never;
-    trace?: never;
-  };
-  '/v1/agents:watch': {
-    parameters: {
-      query?: never;
-      header?: never;
-      path?: never;
-      cookie?: never;
-    };
-    /**
-     * Streams all agents and then every change, until the client disconnects.
-     * @description Streams all agents and then every change, until the client disconnects.
-     *     Desktops and boards use it. A client that was disconnected asks again with the last index that it received, and
-     *     gets what it missed.
-     */
-    get: operations['WatchAgents'];
-    put?: never;
-    post?: never;
-    delete?: never;
-    options?: never;
-    head?: never;
-    patch?: never;
-    trace?: never;
-  };
-  '/v1/agents/{agent_id}:call': {
-    parameters: {
-      query?: never;
-      header?: never;
-      path?: never;
-      cookie?: never;
-    };
-    get?: never;
-    put?: never;
-    /**
-     * An agent calls a customer or a colleague. The agent's own phone rings first. Any media node takes this request.
-     * @description An agent calls a customer or a colleague. The agent's own phone rings first. Any media node takes this request.
-     *
-     *     A call to a customer is the agent's next contact, and is given up unless the agent is ready within a minute. It is
-     *     tried once. A call to a colleague is no contact.
-     */
-    post: operations['PlaceCall'];
-    delete?: never;
-    options?: never;
-    head?: never;
-    patch?: never;
-    trace?: never;
-  };
-  '/v1/agents/{agent_id}:extendWrapUp': {
-    parameters: {
-      query?: never;
-      header?: never;
-      path?: never;
-      cookie?: never;
-    };
-    get?: never;
-    put?: never;
-    /**
-     * Extends after-contact work, as far as the queue allows.
-     * @description Extends after-contact work, as far as the queue allows.
-     */
-    post: operations['ExtendWrapUp'];
-    delete?: never;
-    options?: never;
-    head?: never;
-    patch?: never;
-    trace?: never;
-  };
-  '/v1/agents/{agent_id}:finishWrapUp': {
-    parameters: {
-      query?: never;
-      header?: never;
-      path?: never;
-      cookie?: never;
-    };
-    get?: never;
-    put?: never;
-    /**
-     * Ends after-contact work before its deadline.
-     * @description Ends after-contact work before its deadline.
-     */
-    post: operations['FinishWrapUp'];
-    delete?: never;
-    options?: never;
-    head?: never;
-    patch?: never;
-    trace?: never;
-  };
-  '/v1/agents/{agent_id}:force': {
-    parameters: {
-      query?: never;
-      header?: never;
-      path?: never;
-      cookie?: never;
-    };
-    get?: never;
-    put?: never;
-    /**
-     * A supervisor decides about the agent.
-     * @description A supervisor decides about the agent.
-     *     This never cuts off a live contact: a change that would end it takes effect after the contact.
-     */
-    post: operations['ForcePresence'];
-    delete?: never;
-    options?: never;
-    head?: never;
-    patch?: never;
-    trace?: never;
-  };
-  '/v1/agents/{agent_id}:goNotReady': {
-    parameters: {
-      query?: never;
-      header?: never;
-      path?: never;
-      cookie?: never;
-    };
-    get?: never;
-    put?: never;
-    /**
-     * Makes an agent not ready, for a reason.
-     * @description Makes an agent not ready, for a reason.
-     */
-    post: operations['GoNotReady'];
-    delete?: never;
-    options?: never;
-    head?: never;
-    patch?: never;
-    trace?: never;
-  };
-  '/v1/agents/{agent_id}:goReady': {
-    parameters: {
-      query?: never;
-      header?: never;
-      path?: never;
-      cookie?: never;
-    };
-    get?: never;
-    put?: never;
-    /**
-     * Makes an agent ready to take contacts.
-     * @description Makes an agent ready to take contacts.
-     */
-    post: operations['GoReady'];
-    delete?: never;
-    options?: never;
-    head?: never;
-    patch?: never;
-    trace?: never;
-  };
-  '/v1/agents/{agent_id}:keepSession': {
-    parameters: {
-      query?: never;
-      header?: never;
-      path?: never;
-      cookie?: never;
-    };
-    get?: never;
-    put?: never;
-    /**
-     * Reports that the desktop of the session is alive.
-     * @description Reports that the desktop of the session is alive.
-     *     Repeat it well before the session's lease ends.
-     */
-    post: operations['KeepSession'];
-    delete?: never;
-    options?: never;
-    head?: never;
-    patch?: never;
-    trace?: never;
-  };
-  '/v1/agents/{agent_id}:noteContact': {
-    parameters: {
-      query?: never;
-      header?: never;
-      path?: never;
-      cookie?: never;
-    };
-    get?: never;
-    put?: never;
-    /**
-     * The agent writes a note on the contact that it serves, or whose after-contact work it does.
-     * @description The agent writes a note on the contact that it serves, or whose after-contact work it does.
-     */
-    post: operations['NoteContact'];
-    delete?: never;
-    options?: never;
-    head?: never;
-    patch?: never;
-    trace?: never;
-  };
-  '/v1/agents/{agent_id}:requestWrapUp': {
-    parameters: {
-      query?: never;
-      header?: never;
-      path?: never;
-      cookie?: never;
-    };
-    get?: never;
-    put?: never;
-    /**
-     * The agent requests wrap-up after the present contact.
-     * @description The agent requests wrap-up after the present contact.
-     *     This has an effect only in queues with wrap-up on request.
-     */
-    post: operations['RequestWrapUp'];
-    delete?: never;
-    options?: never;
-    head?: never;
-    patch?: never;
-    trace?: never;
-  };
-  '/v1/agents/{agent_id}:signIn': {
-    parameters: {
-      query?: never;
-      header?: never;
-      path?: never;
-      cookie?: never;
-    };
-    get?: never;
-    put?: never;
-    /**
-     * Begins a session.
-     * @description Begins a session.
-     *     Afterwards the agent is not ready.
-     */
-    post: operations['SignIn'];
-    delete?: never;
-    options?: never;
-    head?: never;
-    patch?: never;
-    trace?: never;
-  };
-  '/v1/agents/{agent_id}:signOut': {
-    parameters: {
-      query?: never;
-      header?: never;
-      path?: never;
-      cookie?: never;
-    };
-    get?: never;
-    put?: never;
-    /**
-     * Ends a session and first releases its live reservations.
-     * @description Ends a session and first releases its live reservations.
-     */
-    post: operations['SignOut'];
-    delete?: never;
-    options?: never;
-    head?: never;
-    patch?: never;
-    trace?: never;
-  };
-  '/v1/agents/{agent_id}/callbacks': {
-    parameters: {
-      query?: never;
-      header?: never;
-      path?: never;
-      cookie?: never;
-    };
-    get?: never;
-    put?: never;
-    /**
-     * An agent promises a customer to be called back, in a queue that the agent serves.
-     * @description An agent promises a customer to be called back, in a queue that the agent serves.
-     */
-    post: operations['PromiseCallback'];
-    delete?: never;
-    options?: never;
-    head?: never;
-    patch?: never;
-    trace?: never;
-  };
-  '/v1/agents/{agent_id}/callQueues': {
-    parameters: {
-      query?: never;
-      header?: never;
-      path?: never;
-      cookie?: never;
-    };
-    /**
-     * Lists the queues for which an agent can call customers.
-     * @description Lists the queues for which an agent can call customers.
-     */
-    get: operations['ListCallQueues'];
-    put?: never;
-    post?: never;
-    delete?: never;
-    options?: never;
-    head?: never;
-    patch?: never;
-    trace?: never;
-  };
-  '/v1/agents/{agent_id}/contacts/{contact_id}': {
-    parameters: {
-      query?: never;
-      header?: never;
-      path?: never;
-      cookie?: never;
-    };
-    /**
-     * Returns what an agent needs to know of a contact that it is offered or serves: the customer's last contacts, the
-     * @description Returns what an agent needs to know of a contact that it is offered or serves: the customer's last contacts, the
-     *     client's script and its wrap-up codes.
-     */
-    get: operations['GetDeskContact'];
-    put?: never;
-    post?: never;
-    delete?: never;
-    options?: never;
-    head?: never;
-    patch?: never;
-    trace?: never;
-  };
-  '/v1/audit': {
-    parameters: {
-      query?: never;
-      header?: never;
-      path?: never;
-      cookie?: never;
-    };
-    /**
-     * Lists audited actions, newest first.
-     * @description Lists audited actions, newest first.
-     */
-    get: operations['ListAuditEntries'];
-    put?: never;
-    post?: never;
-    delete?: never;
-    options?: never;
-    head?: never;
-    patch?: never;
-    trace?: never;
-  };
-  '/v1/audit/state': {
-    parameters: {
-      query?: never;
-      header?: never;
-      path?: never;
-      cookie?: never;
-    };
-    /**
-     * Says how far the audit log goes, and whether its chain of digests is whole.
-     * @description Says how far the audit log goes, and whether its chain of digests is whole.
-     */
-    get: operations['GetAuditState'];
-    put?: never;
-    post?: never;
-    delete?: never;
-    options?: never;
-    head?: never;
-    patch?: never;
-    trace?: never;
-  };
-  '/v1/billing/{company_id}/costs': {
-    parameters: {
-      query?: never;
-      header?: never;
-      path?: never;
-      cookie?: never;
-    };
-    get?: never;
-    put?: never;
-    /**
-     * Records costs that the company's contract passes on, such as a carrier's bill. Costs that were recorded before change nothing.
-     * @description Records costs that the company's contract passes on, such as a carrier's bill. Costs that were recorded before change nothing.
-     */
-    post: operations['RecordCosts'];
-    delete?: never;
-    options?: never;
-    head?: never;
-    patch?: never;
-    trace?: never;
-  };
-  '/v1/billing/{company_id}/disputes/{dispute_id}:answer': {
-    parameters: {
-      query?: never;
-      header?: never;
-      path?: never;
-      cookie?: never;
-    };
-    get?: never;
-    put?: never;
-    /**
-     * Answers a dispute, with a credit note when the operator gives something back.
-     * @description Answers a dispute, with a credit note when the operator gives something back.
-     */
-    post: operations['AnswerDispute'];
-    delete?: never;
-    options?: never;
-    head?: never;
-    patch?: never;
-    trace?: never;
-  };
-  '/v1/billing/{company_id}/invoices': {
-    parameters: {
-      query?: never;
-      header?: never;
-      path?: never;
-      cookie?: never;
-    };
-    get?: never;
-    put?: never;
-    /**
-     * Issues the invoice of a month. It gets the next number of its seller.
-     * @description Issues the invoice of a month. It gets the next number of its seller.
-     */
-    post: operations['IssueInvoice'];
-    delete?: never;
-    options?: never;
-    head?: never;
-    patch?: never;
-    trace?: never;
-  };
-  '/v1/billing/{company_id}/invoices/{invoice_id}:cancel': {
-    parameters: {
-      query?: never;
-      header?: never;
-      path?: never;
-      cookie?: never;
-    };
-    get?: never;
-    put?: never;
-    /**
-     * Takes an issued invoice back, with a credit note for all of it.
-     * @description Takes an issued invoice back, with a credit note for all of it.
-     */
-    post: operations['CancelInvoice'];
-    delete?: never;
-    options?: never;
-    head?: never;
-    patch?: never;
-    trace?: never;
-  };
-  '/v1/billing/{company_id}/invoices/{invoice_id}:credit': {
-    parameters: {
-      query?: never;
-      header?: never;
-      path?: never;
-      cookie?: never;
-    };
-    get?: never;
-    put?: never;
-    /**
-     * Gives a part of an issued invoice back, with a credit note.
-     * @description Gives a part of an issued invoice back, with a credit note.
-     */
-    post: operations['CreditInvoice'];
-    delete?: never;
-    options?: never;
-    head?: never;
-    patch?: never;
-    trace?: never;
-  };
-  '/v1/billing/{company_id}/suspended/{item_id}:release': {
-    parameters: {
-      query?: never;
-      header?: never;
-      path?: never;
-      cookie?: never;
-    };
-    get?: never;
-    put?: never;
-    /**
-     * Releases a suspended piece of work: it is charged for the time that the operator says, or free.
-     * @description Releases a suspended piece of work: it is charged for the time that the operator says, or free.
-     */
-    post: operations['ReleaseWork'];
-    delete?: never;
-    options?: never;
-    head?: never;
-    patch?: never;
-    trace?: never;
-  };
-  '/v1/billing/state': {
-    parameters: {
-      query?: never;
-      header?: never;
-      path?: never;
-      cookie?: never;
-    };
-    /**
-     * Returns the digest of the ledger and its counts.
-     * @description Returns the digest of the ledger and its counts.
-     */
-    get: operations['GetBillingState'];
-    put?: never;
-    post?: never;
-    delete?: never;
-    options?: never;
-    head?: never;
-    patch?: never;
-    trace?: never;
-  };
-  '/v1/billing/unpriced': {
-    parameters: {
-      query?: never;
-      header?: never;
-      path?: never;
-      cookie?: never;
-    };
-    /**
-     * Lists work that costs nothing because its company had no contract.
-     * @description Lists work that costs nothing because its company had no contract.
-     */
-    get: operations['ListUnpricedWork'];
-    put?: never;
-    post?: never;
-    delete?: never;
-    options?: never;
-    head?: never;
-    patch?: never;
-    trace?: never;
-  };
-  '/v1/companies/{company_id}/balance': {
-    parameters: {
-      query?: never;
-      header?: never;
-      path?: never;
-      cookie?: never;
-    };
-    /**
-     * Returns where the time of a month went: charged, free by rule, or suspended.
-     * @description Returns where the time of a month went: charged, free by rule, or suspended.
-     */
-    get: operations['GetWorkBalance'];
-    put?: never;
-    post?: never;
-    delete?: never;
-    options?: never;
-    head?: never;
-    patch?: never;
-    trace?: never;
-  };
-  '/v1/companies/{company_id}/callbacks': {
-    parameters: {
-      query?: never;
-      header?: never;
-      path?: never;
-      cookie?: never;
-    };
-    /**
-     * Lists the open callbacks that callers of a company were promised, the next due first; at most 1,000.
-     * @description Lists the open callbacks that callers of a company were promised, the next due first; at most 1,000.
-     */
-    get: operations['ListCallbacks'];
-    put?: never;
-    /**
-     * Arranges a callback at a certain time, by one agent or by any free agent.
-     * @description Arranges a callback at a certain time, by one agent or by any free agent.
-     */
-    post: operations['ScheduleCallback'];
-    delete?: never;
-    options?: never;
-    head?: never;
-    patch?: never;
-    trace?: never;
-  };
-  '/v1/companies/{company_id}/contacts': {
-    parameters: {
-      query?: never;
-      header?: never;
-      path?: never;
-      cookie?: never;
-    };
-    /**
-     * Lists the contact records of a company, newest first.
-     * @description Lists the contact records of a company, newest first.
-     */
-    get: operations['ListContacts'];
-    put?: never;
-    /**
-     * Opens a written contact: a chat, an e-mail or a task, by the channel of its queue.
-     * @description Opens a written contact: a chat, an e-mail or a task, by the channel of its queue.
-     */
-    post: operations['OpenContact'];
-    delete?: never;
-    options?: never;
-    head?: never;
-    patch?: never;
-    trace?: never;
-  };
-  '/v1/companies/{company_id}/contacts/{contact_id}': {
-    parameters: {
-      query?: never;
-      header?: never;
-      path?: never;
-      cookie?: never;
-    };
-    /**
-     * Returns one contact record with its facts.
-     * @description Returns one contact record with its facts.
-     */
-    get: operations['GetContact'];
-    put?: never;
-    post?: never;
-    delete?: never;
-    options?: never;
-    head?: never;
-    patch?: never;
-    trace?: never;
-  };
-  '/v1/companies/{company_id}/contacts/{contact_id}:close': {
-    parameters: {
-      query?: never;
-      header?: never;
-      path?: never;
-      cookie?: never;
-    };
-    get?: never;
-    put?: never;
-    /**
-     * Ends a written contact, or cancels a promised callback.
-     * @description Ends a written contact, or cancels a promised callback.
-     *     It does not end calls: their callers hang up.
-     */
-    post: operations['CloseContact'];
-    delete?: never;
-    options?: never;
-    head?: never;
-    patch?: never;
-    trace?: never;
-  };
-  '/v1/companies/{company_id}/contacts/{contact_id}/recording': {
-    parameters: {
-      query?: never;
-      header?: never;
-      path?: never;
-      cookie?: never;
-    };
-    /**
-     * Returns the audio of one recording. One that is under way ends a few seconds ago.
-     * @description Returns the audio of one recording. One that is under way ends a few seconds ago.
-     *     NOT_FOUND when there is none for the company and contact, or when it was deleted.
-     */
-    get: operations['GetRecording'];
-    put?: never;
-    post?: never;
-    delete?: never;
-    options?: never;
-    head?: never;
-    patch?: never;
-    trace?: never;
-  };
-  '/v1/companies/{company_id}/costs': {
-    parameters: {
-      query?: never;
-      header?: never;
-      path?: never;
-      cookie?: never;
-    };
-    /**
-     * Lists the recorded costs of a month.
-     * @description Lists the recorded costs of a month.
-     */
-    get: operations['ListCosts'];
-    put?: never;
-    post?: never;
-    delete?: never;
-    options?: never;
-    head?: never;
-    patch?: never;
-    trace?: never;
-  };
-  '/v1/companies/{company_id}/disputes': {
-    parameters: {
-      query?: never;
-      header?: never;
-      path?: never;
-      cookie?: never;
-    };
-    /**
-     * Lists the disputes of a company.
-     * @description Lists the disputes of a company.
-     */
-    get: operations['ListDisputes'];
-    put?: never;
-    /**
-     * Opens a dispute about an issued invoice.
-     * @description Opens a dispute about an issued invoice.
-     */
-    post: operations['OpenDispute'];
-    delete?: never;
-    options?: never;
-    head?: never;
-    patch?: never;
-    trace?: never;
-  };
-  '/v1/companies/{company_id}/disputes/{dispute_id}': {
-    parameters: {
-      query?: never;
-      header?: never;
-      path?: never;
-      cookie?: never;
-    };
-    /**
-     * Returns a dispute with its evidence.
-     * @description Returns a dispute with its evidence.
-     */
-    get: operations['GetDispute'];
-    put?: never;
-    post?: never;
-    delete?: never;
-    options?: never;
-    head?: never;
-    patch?: never;
-    trace?: never;
-  };
-  '/v1/companies/{company_id}/disputes/{dispute_id}:withdraw': {
-    parameters: {
-      query?: never;
-      header?: never;
-      path?: never;
-      cookie?: never;
-    };
-    get?: never;
-    put?: never;
-    /**
-     * Takes a dispute back.
-     * @description Takes a dispute back.
-     */
-    post: operations['WithdrawDispute'];
-    delete?: never;
-    options?: never;
-    head?: never;
-    patch?: never;
-    trace?: never;
-  };
-  '/v1/companies/{company_id}/exports': {
-    parameters: {
-      query?: never;
-      header?: never;
-      path?: never;
-      cookie?: never;
-    };
-    /**
-     * Lists the exports of a company that are kept, newest first.
-     * @description Lists the exports of a company that are kept, newest first.
-     */
-    get: operations['ListExports'];
-    put?: never;
-    /**
-     * Begins to write an export.
-     * @description Begins to write an export.
-     *     The answer comes at once; ListExports shows the progress.
-     */
-    post: operations['CreateExport'];
-    delete?: never;
-    options?: never;
-    head?: never;
-    patch?: never;
-    trace?: never;
-  };
-  '/v1/companies/{company_id}/exports/{export_id}': {
-    parameters: {
-      query?: never;
-      header?: never;
-      path?: never;
-      cookie?: never;
-    };
-    get?: never;
-    put?: never;
-    post?: never;
-    /**
-     * Deletes an export and its file.
-     * @description Deletes an export and its file.
-     *     One that is being written, or delivered, stops.
-     */
-    delete: operations['DeleteExport'];
-    options?: never;
-    head?: never;
-    patch?: never;
-    trace?: never;
-  };
-  '/v1/companies/{company_id}/exports/{export_id}/file': {
-    parameters: {
-      query?: never;
-      header?: never;
-      path?: never;
-      cookie?: never;
-    };
-    /**
-     * Returns the file of an export.
-     * @description Returns the file of an export.
-     */
-    get: operations['GetExportFile'];
-    put?: never;
-    post?: never;
-    delete?: never;
-    options?: never;
-    head?: never;
-    patch?: never;
-    trace?: never;
-  };
-  '/v1/companies/{company_id}/intervals': {
-    parameters: {
-      query?: never;
-      header?: never;
-      path?: never;
-      cookie?: never;
-    };
-    /**
-     * Lists the 15-minute cells (UTC) of a company's queues.
-     * @description Lists the 15-minute cells (UTC) of a company's queues.
-     */
-    get: operations['ListIntervals'];
-    put?: never;
-    post?: never;
-    delete?: never;
-    options?: never;
-    head?: never;
-    patch?: never;
-    trace?: never;
-  };
-  '/v1/companies/{company_id}/invoices': {
-    parameters: {
-      query?: never;
-      header?: never;
-      path?: never;
-      cookie?: never;
-    };
-    /**
-     * Lists issued invoices and credit notes.
-     * @description Lists issued invoices and credit notes.
-     */
-    get: operations['ListInvoices'];
-    put?: never;
-    post?: never;
-    delete?: never;
-    options?: never;
-    head?: never;
-    patch?: never;
-    trace?: never;
-  };
-  '/v1/companies/{company_id}/invoices/{invoice_id}': {
-    parameters: {
-      query?: never;
-      header?: never;
-      path?: never;
-      cookie?: never;
-    };
-    /**
-     * Returns an issued invoice or credit note.
-     * @description Returns an issued invoice or credit note.
-     */
-    get: operations['GetInvoice'];
-    put?: never;
-    post?: never;
-    delete?: never;
-    options?: never;
-    head?: never;
-    patch?: never;
-    trace?: never;
-  };
-  '/v1/companies/{company_id}/invoices/{invoice_id}/file': {
-    parameters: {
-      query?: never;
-      header?: never;
-      path?: never;
-      cookie?: never;
-    };
-    /**
-     * Returns an issued invoice or credit note as a file.
-     * @description Returns an issued invoice or credit note as a file.
-     */
-    get: operations['DownloadInvoice'];
-    put?: never;
-    post?: never;
-    delete?: never;
-    options?: never;
-    head?: never;
-    patch?: never;
-    trace?: never;
-  };
-  '/v1/companies/{company_id}/invoices/preview': {
-    parameters: {
-      query?: never;
-      header?: never;
-      path?: never;
-      cookie?: never;
-    };
-    /**
-     * Returns what the invoice of a month would be.
-     * @description Returns what the invoice of a month would be.
-     */
-    get: operations['PreviewInvoice'];
-    put?: never;
-    post?: never;
-    delete?: never;
-    options?: never;
-    head?: never;
-    patch?: never;
-    trace?: never;
-  };
-  '/v1/companies/{company_id}/invoices/running': {
-    parameters: {
-      query?: never;
-      header?: never;
-      path?: never;
-      cookie?: never;
-    };
-    /**
-     * Returns the running invoice of a month.
-     * @description Returns the running invoice of a month.
-     */
-    get: operations['GetRunningInvoice'];
-    put?: never;
-    post?: never;
-    delete?: never;
-    options?: never;
-    head?: never;
-    patch?: never;
-    trace?: never;
-  };
-  '/v1/companies/{company_id}/items': {
-    parameters: {
-      query?: never;
-      header?: never;
-      path?: never;
-      cookie?: never;
-    };
-    /**
-     * Lists the rated items behind an invoice line.
-     * @description Lists the rated items behind an invoice line.
-     */
-    get: operations['ListRatedItems'];
-    put?: never;
-    post?: never;
-    delete?: never;
-    options?: never;
-    head?: never;
-    patch?: never;
-    trace?: never;
-  };
-  '/v1/companies/{company_id}/live': {
-    parameters: {
-      query?: never;
-      header?: never;
-      path?: never;
-      cookie?: never;
-    };
-    /**
-     * Returns the live counts of a company.
-     * @description Returns the live counts of a company.
-     */
-    get: operations['GetLiveBoard'];
-    put?: never;
-    post?: never;
-    delete?: never;
-    options?: never;
-    head?: never;
-    patch?: never;
-    trace?: never;
-  };
-  '/v1/companies/{company_id}/live:watch': {
-    parameters: {
-      query?: never;
-      header?: never;
-      path?: never;
-      cookie?: never;
-    };
-    /**
-     * Streams the live counts of a company: at once, whenever they change, and every 10 seconds.
-     * @description Streams the live counts of a company: at once, whenever they change, and every 10 seconds.
-     */
-    get: operations['WatchLive'];
-    put?: never;
-    post?: never;
-    delete?: never;
-    options?: never;
-    head?: never;
-    patch?: never;
-    trace?: never;
-  };
-  '/v1/companies/{company_id}/report': {
-    parameters: {
-      query?: never;
-      header?: never;
-      path?: never;
-      cookie?: never;
-    };
-    /**
-     * Reports a company's service over any period, step by step.
-     * @description Reports a company's service over any period, step by step.
-     */
-    get: operations['GetReport'];
-    put?: never;
-    post?: never;
-    delete?: never;
-    options?: never;
-    head?: never;
-    patch?: never;
-    trace?: never;
-  };
-  '/v1/companies/{company_id}/schedules': {
-    parameters: {
-      query?: never;
-      header?: never;
-      path?: never;
-      cookie?: never;
-    };
-    /**
-     * Lists the regular exports of a company.
-     * @description Lists the regular exports of a company.
-     */
-    get: operations['ListSchedules'];
-    put?: never;
-    /**
-     * Defines a regular export.
-     * @description Defines a regular export.
-     */
-    post: operations['CreateSchedule'];
-    delete?: never;
-    options?: never;
-    head?: never;
-    patch?: never;
-    trace?: never;
-  };
-  '/v1/companies/{company_id}/schedules/{schedule_id}': {
-    parameters: {
-      query?: never;
-      header?: never;
-      path?: never;
-      cookie?: never;
-    };
-    get?: never;
-    put?: never;
-    post?: never;
-    /**
-     * Ends a regular export.
-     * @description Ends a regular export.
-     *     What it has written is kept as long as any export.
-     */
-    delete: operations['DeleteSchedule'];
-    options?: never;
-    head?: never;
-    patch?: never;
-    trace?: never;
-  };
-  '/v1/companies/{company_id}/suspended': {
-    parameters: {
-      query?: never;
-      header?: never;
-      path?: never;
-      cookie?: never;
-    };
-    /**
-     * Lists work that is suspended: no contract is for it, or its facts contradict each other.
-     * @description Lists work that is suspended: no contract is for it, or its facts contradict each other.
-     */
-    get: operations['ListSuspendedWork'];
-    put?: never;
-    post?: never;
-    delete?: never;
-    options?: never;
-    head?: never;
-    patch?: never;
-    trace?: never;
-  };
-  '/v1/companies/{company_id}/terms': {
-    parameters: {
-      query?: never;
-      header?: never;
-      path?: never;
-      cookie?: never;
-    };
-    /**
-     * Compares the terms that a company agreed on with what happened.
-     * @description Compares the terms that a company agreed on with what happened.
-     */
-    get: operations['ListTerms'];
-    put?: never;
-    post?: never;
-    delete?: never;
-    options?: never;
-    head?: never;
-    patch?: never;
-    trace?: never;
-  };
-  '/v1/companies/{company_id}/voicemails': {
-    parameters: {
-      query?: never;
-      header?: never;
-      path?: never;
-      cookie?: never;
-    };
-    /**
-     * Lists the messages that callers left for a company, newest first.
-     * @description Lists the messages that callers left for a company, newest first.
-     *     VoicemailService has the audio.
-     */
-    get: operations['ListVoicemails'];
-    put?: never;
-    post?: never;
-    delete?: never;
-    options?: never;
-    head?: never;
-    patch?: never;
-    trace?: never;
-  };
-  '/v1/companies/{company_id}/voicemails/{contact_id}': {
-    parameters: {
-      query?: never;
-      header?: never;
-      path?: never;
-      cookie?: never;
-    };
-    /**
-     * Returns the audio of one message.
-     * @description Returns the audio of one message.
-     *     NOT_FOUND when this node has no message for the company and contact.
-     */
-    get: operations['GetVoicemail'];
-    put?: never;
-    post?: never;
-    delete?: never;
-    options?: never;
-    head?: never;
-    patch?: never;
-    trace?: never;
-  };
-  '/v1/contacts/{contact_id}:complete': {
-    parameters: {
-      query?: never;
-      header?: never;
-      path?: never;
-      cookie?: never;
-    };
-    get?: never;
-    put?: never;
-    /**
-     * An agent completes a written contact.
-     * @description An agent completes a written contact.
-     */
-    post: operations['CompleteContact'];
-    delete?: never;
-    options?: never;
-    head?: never;
-    patch?: never;
-    trace?: never;
-  };
-  '/v1/contacts/{contact_id}:consult': {
-    parameters: {
-      query?: never;
-      header?: never;
-      path?: never;
-      cookie?: never;
-    };
-    get?: never;
-    put?: never;
-    /**
-     * Calls a colleague or an outside number while the caller waits with music.
-     * @description Calls a colleague or an outside number while the caller waits with music.
-     */
-    post: operations['ConsultCall'];
-    delete?: never;
-    options?: never;
-    head?: never;
-    patch?: never;
-    trace?: never;
-  };
-  '/v1/contacts/{contact_id}:decline': {
-    parameters: {
-      query?: never;
-      header?: never;
-      path?: never;
-      cookie?: never;
-    };
-    get?: never;
-    put?: never;
-    /**
-     * An agent declines an offered written contact.
-     * @description An agent declines an offered written contact.
-     */
-    post: operations['DeclineContact'];
-    delete?: never;
-    options?: never;
-    head?: never;
-    patch?: never;
-    trace?: never;
-  };
-  '/v1/contacts/{contact_id}:handOver': {
-    parameters: {
-      query?: never;
-      header?: never;
-      path?: never;
-      cookie?: never;
-    };
-    get?: never;
-    put?: never;
-    /**
-     * Leaves the caller to the called person. The agent's call ends.
-     * @description Leaves the caller to the called person. The agent's call ends.
-     */
-    post: operations['HandOverCall'];
-    delete?: never;
-    options?: never;
-    head?: never;
-    patch?: never;
-    trace?: never;
-  };
-  '/v1/contacts/{contact_id}:join': {
-    parameters: {
-      query?: never;
-      header?: never;
-      path?: never;
-      cookie?: never;
-    };
-    get?: never;
-    put?: never;
-    /**
-     * Brings the caller, the agent and the called person together.
-     * @description Brings the caller, the agent and the called person together.
-     */
-    post: operations['JoinCall'];
-    delete?: never;
-    options?: never;
-    head?: never;
-    patch?: never;
-    trace?: never;
-  };
-  '/v1/contacts/{contact_id}:listen': {
-    parameters: {
-      query?: never;
-      header?: never;
-      path?: never;
-      cookie?: never;
-    };
-    get?: never;
-    put?: never;
-    /**
-     * A supervisor listens to a conversation: its own phone is called. Asked again, it changes the sides that hear the
-     * @description A supervisor listens to a conversation: its own phone is called. Asked again, it changes the sides that hear the
-     *     supervisor. Hanging up the phone ends it.
-     */
-    post: operations['ListenToCall'];
-    delete?: never;
-    options?: never;
-    head?: never;
-    patch?: never;
-    trace?: never;
-  };
-  '/v1/contacts/{contact_id}:move': {
-    parameters: {
-      query?: never;
-      header?: never;
-      path?: never;
-      cookie?: never;
-    };
-    get?: never;
-    put?: never;
-    /**
-     * Moves a waiting contact to another queue, with the time that it has waited.
-     * @description Moves a waiting contact to another queue, with the time that it has waited.
-     *     Refused when that queue is full or drained.
-     */
-    post: operations['MoveContact'];
-    delete?: never;
-    options?: never;
-    head?: never;
-    patch?: never;
-    trace?: never;
-  };
-  '/v1/contacts/{contact_id}:pull': {
-    parameters: {
-      query?: never;
-      header?: never;
-      path?: never;
-      cookie?: never;
-    };
-    get?: never;
-    put?: never;
-    /**
-     * An agent takes a waiting contact out of turn, where its queue is `pullable`.
-     * @description An agent takes a waiting contact out of turn, where its queue is `pullable`.
-     */
-    post: operations['PullContact'];
-    delete?: never;
-    options?: never;
-    head?: never;
-    patch?: never;
-    trace?: never;
-  };
-  '/v1/contacts/{contact_id}:push': {
-    parameters: {
-      query?: never;
-      header?: never;
-      path?: never;
-      cookie?: never;
-    };
-    get?: never;
-    put?: never;
-    /**
-     * Makes a waiting contact the next one of an agent, before all other contacts, and even if the agent lacks a skill.
-     * @description Makes a waiting contact the next one of an agent, before all other contacts, and even if the agent lacks a skill.
-     */
-    post: operations['PushContact'];
-    delete?: never;
-    options?: never;
-    head?: never;
-    patch?: never;
-    trace?: never;
-  };
-  '/v1/contacts/{contact_id}:record': {
-    parameters: {
-      query?: never;
-      header?: never;
-      path?: never;
-      cookie?: never;
-    };
-    get?: never;
-    put?: never;
-    /**
-     * Begins, pauses or ends the recording of the conversation, as far as the queue's rule allows it.
-     * @description Begins, pauses or ends the recording of the conversation, as far as the queue's rule allows it.
-     */
-    post: operations['RecordCall'];
-    delete?: never;
-    options?: never;
-    head?: never;
-    patch?: never;
-    trace?: never;
-  };
-  '/v1/contacts/{contact_id}:reprioritise': {
-    parameters: {
-      query?: never;
-      header?: never;
-      path?: never;
-      cookie?: never;
-    };
-    get?: never;
-    put?: never;
-    /**
-     * Gives a waiting contact another priority.
-     * @description Gives a waiting contact another priority.
-     */
-    post: operations['ReprioritiseContact'];
-    delete?: never;
-    options?: never;
-    head?: never;
-    patch?: never;
-    trace?: never;
-  };
-  '/v1/contacts/{contact_id}:resume': {
-    parameters: {
-      query?: never;
-      header?: never;
-      path?: never;
-      cookie?: never;
-    };
-    get?: never;
-    put?: never;
-    /**
-     * Hangs up on the called person. The agent talks to the caller again.
-     * @description Hangs up on the called person. The agent talks to the caller again.
-     */
-    post: operations['ResumeCall'];
-    delete?: never;
-    options?: never;
-    head?: never;
-    patch?: never;
-    trace?: never;
-  };
-  '/v1/contacts/{contact_id}:take': {
-    parameters: {
-      query?: never;
-      header?: never;
-      path?: never;
-      cookie?: never;
-    };
-    get?: never;
-    put?: never;
-    /**
-     * An agent accepts an offered written contact.
-     * @description An agent accepts an offered written contact.
-     *     The call returns when this agent or another one has the contact.
-     */
-    post: operations['TakeContact'];
-    delete?: never;
-    options?: never;
-    head?: never;
-    patch?: never;
-    trace?: never;
-  };
-  '/v1/contacts/{contact_id}:takeOver': {
-    parameters: {
-      query?: never;
-      header?: never;
-      path?: never;
-      cookie?: never;
-    };
-    get?: never;
-    put?: never;
-    /**
-     * A supervisor takes the caller over from the agent. The two go on talking until the supervisor has answered; the phone of a
-     * @description A supervisor takes the caller over from the agent. The two go on talking until the supervisor has answered; the phone of a
-     *     supervisor that listens does not ring again. Refused unless the supervisor is ready for calls.
-     */
-    post: operations['TakeOverCall'];
-    delete?: never;
-    options?: never;
-    head?: never;
-    patch?: never;
-    trace?: never;
-  };
-  '/v1/contacts/{contact_id}:transfer': {
-    parameters: {
-      query?: never;
-      header?: never;
-      path?: never;
-      cookie?: never;
-    };
-    get?: never;
-    put?: never;
-    /**
-     * Hands the caller on. The agent's call ends, and after-contact work may follow.
-     * @description Hands the caller on. The agent's call ends, and after-contact work may follow.
-     *
-     *     A queue gives the caller to any agent who can serve it. A colleague is offered the caller before all others for one
-     *     minute. When an outside number does not answer, the caller waits in the queue that it came from. A transferred caller
-     *     keeps the time it has waited.
-     */
-    post: operations['TransferCall'];
-    delete?: never;
-    options?: never;
-    head?: never;
-    patch?: never;
-    trace?: never;
-  };
-  '/v1/contacts/{contact_id}:want': {
-    parameters: {
-      query?: never;
-      header?: never;
-      path?: never;
-      cookie?: never;
-    };
-    get?: never;
-    put?: never;
-    /**
-     * Names the agent who gets a waiting contact before all others, for a limited time.
-     * @description Names the agent who gets a waiting contact before all others, for a limited time.
-     */
-    post: operations['WantAgent'];
-    delete?: never;
-    options?: never;
-    head?: never;
-    patch?: never;
-    trace?: never;
-  };
-  '/v1/contacts/{contact_id}/explain': {
-    parameters: {
-      query?: never;
-      header?: never;
-      path?: never;
-      cookie?: never;
-    };
-    /**
-     * Explains why a contact still waits, and what would end its wait.
-     * @description Explains why a contact still waits, and what would end its wait.
-     */
-    get: operations['ExplainContact'];
-    put?: never;
-    post?: never;
-    delete?: never;
-    options?: never;
-    head?: never;
-    patch?: never;
-    trace?: never;
-  };
-  '/v1/directory:apply': {
-    parameters: {
-      query?: never;
-      header?: never;
-      path?: never;
-      cookie?: never;
-    };
-    get?: never;
-    put?: never;
-    /**
-     * Applies a document as one revision, completely or not at all.
-     * @description Applies a document as one revision, completely or not at all.
-     */
-    post: operations['ApplyDirectory'];
-    delete?: never;
-    options?: never;
-    head?: never;
-    patch?: never;
-    trace?: never;
-  };
-  '/v1/directory:plan': {
-    parameters: {
-      query?: never;
-      header?: never;
-      path?: never;
-      cookie?: never;
-    };
-    get?: never;
-    put?: never;
-    /**
-     * Reads a document and returns the changes that it would make, or every problem in it.
-     * @description Reads a document and returns the changes that it would make, or every problem in it.
-     *     Changes nothing.
-     */
-    post: operations['PlanDirectory'];
-    delete?: never;
-    options?: never;
-    head?: never;
-    patch?: never;
-    trace?: never;
-  };
-  '/v1/directory:withdraw': {
-    parameters: {
-      query?: never;
-      header?: never;
-      path?: never;
-      cookie?: never;
-    };
-    get?: never;
-    put?: never;
-    /**
-     * Withdraws a planned revision, with all others of its date.
-     * @description Withdraws a planned revision, with all others of its date.
-     */
-    post: operations['WithdrawRevision'];
-    delete?: never;
-    options?: never;
-    head?: never;
-    patch?: never;
-    trace?: never;
-  };
-  '/v1/directory/planned': {
-    parameters: {
-      query?: never;
-      header?: never;
-      path?: never;
-      cookie?: never;
-    };
-    /**
-     * Says which revisions are planned for later, and what they change.
-     * @description Says which revisions are planned for later, and what they change.
-     */
-    get: operations['ListPlannedRevisions'];
-    put?: never;
-    post?: never;
-    delete?: never;
-    options?: never;
-    head?: never;
-    patch?: never;
-    trace?: never;
-  };
-  '/v1/keys': {
-    parameters: {
-      query?: never;
-      header?: never;
-      path?: never;
-      cookie?: never;
-    };
-    /**
-     * Lists the keys of the REST interface, by name.
-     * @description Lists the keys of the REST interface, by name.
-     */
-    get: operations['ListApiKeys'];
-    put?: never;
-    /**
-     * Makes a key. The answer alone has the key itself.
-     * @description Makes a key. The answer alone has the key itself.
-     */
-    post: operations['AddApiKey'];
-    delete?: never;
-    options?: never;
-    head?: never;
-    patch?: never;
-    trace?: never;
-  };
-  '/v1/keys/{name}': {
-    parameters: {
-      query?: never;
-      header?: never;
-      path?: never;
-      cookie?: never;
-    };
-    get?: never;
-    put?: never;
-    post?: never;
-    /**
-     * Makes a key void at once.
-     * @description Makes a key void at once.
-     */
-    delete: operations['RevokeApiKey'];
-    options?: never;
-    head?: never;
-    patch?: never;
-    trace?: never;
-  };
-  '/v1/keys/{name}:rotate': {
-    parameters: {
-      query?: never;
-      header?: never;
-      path?: never;
-      cookie?: never;
-    };
-    get?: never;
-    put?: never;
-    /**
-     * Replaces a key by a new one of the same name. The answer alone has the new key itself.
-     * @description Replaces a key by a new one of the same name. The answer alone has the new key itself.
-     */
-    post: operations['RotateApiKey'];
-    delete?: never;
-    options?: never;
-    head?: never;
-    patch?: never;
-    trace?: never;
-  };
-  '/v1/leases': {
-    parameters: {
-      query?: never;
-      header?: never;
-      path?: never;
-      cookie?: never;
-    };
-    /**
-     * Lists the leases that are held, with their holders, at one Raft index.
-     * @description Lists the leases that are held, with their holders, at one Raft index.
-     */
-    get: operations['ListLeases'];
-    put?: never;
-    post?: never;
-    delete?: never;
-    options?: never;
-    head?: never;
-    patch?: never;
-    trace?: never;
-  };
-  '/v1/margin/{company_id}': {
-    parameters: {
-      query?: never;
-      header?: never;
-      path?: never;
-      cookie?: never;
-    };
-    /**
-     * Returns the charges of a month beside the pay of the agents, hour by hour. For the operator alone.
-     * @description Returns the charges of a month beside the pay of the agents, hour by hour. For the operator alone.
-     */
-    get: operations['GetMargin'];
-    put?: never;
-    post?: never;
-    delete?: never;
-    options?: never;
-    head?: never;
-    patch?: never;
-    trace?: never;
-  };
-  '/v1/people': {
-    parameters: {
-      query?: never;
-      header?: never;
-      path?: never;
-      cookie?: never;
-    };
-    /**
-     * Lists the people, by login.
-     * @description Lists the people, by login.
-     */
-    get: operations['ListPeople'];
-    put?: never;
-    /**
-     * Adds a person, who cannot sign in before choosing a password: see InvitePerson.
-     * @description Adds a person, who cannot sign in before choosing a password: see InvitePerson.
-     */
-    post: operations['AddPerson'];
-    delete?: never;
-    options?: never;
-    head?: never;
-    patch?: never;
-    trace?: never;
-  };
-  '/v1/people/{login}': {
-    parameters: {
-      query?: never;
-      header?: never;
-      path?: never;
-      cookie?: never;
-    };
-    get?: never;
-    /**
-     * Changes all that is said of a person except the login and the password.
-     * @description Changes all that is said of a person except the login and the password.
-     */
-    put: operations['ChangePerson'];
-    post?: never;
-    /**
-     * Removes a person, and ends the sessions of the person.
-     * @description Removes a person, and ends the sessions of the person.
-     */
-    delete: operations['RemovePerson'];
-    options?: never;
-    head?: never;
-    patch?: never;
-    trace?: never;
-  };
-  '/v1/people/{login}:invite': {
-    parameters: {
-      query?: never;
-      header?: never;
-      path?: never;
-      cookie?: never;
-    };
-    get?: never;
-    put?: never;
-    /**
-     * Makes a link with which the person chooses a password, once. The present password counts until then.
-     * @description Makes a link with which the person chooses a password, once. The present password counts until then.
-     */
-    post: operations['InvitePerson'];
-    delete?: never;
-    options?: never;
-    head?: never;
-    patch?: never;
-    trace?: never;
-  };
-  '/v1/people/{login}:signOut': {
-    parameters: {
-      query?: never;
-      header?: never;
-      path?: never;
-      cookie?: never;
-    };
-    get?: never;
-    put?: never;
-    /**
-     * Ends all sessions of a person, at every gateway.
-     * @description Ends all sessions of a person, at every gateway.
-     */
-    post: operations['SignPersonOut'];
-    delete?: never;
-    options?: never;
-    head?: never;
-    patch?: never;
-    trace?: never;
-  };
-  '/v1/queues': {
-    parameters: {
-      query?: never;
-      header?: never;
-      path?: never;
-      cookie?: never;
-    };
-    /**
-     * Lists the queues, as the owners of their cells see them.
-     * @description Lists the queues, as the owners of their cells see them.
-     */
-    get: operations['ListQueues'];
-    put?: never;
-    post?: never;
-    delete?: never;
-    options?: never;
-    head?: never;
-    patch?: never;
-    trace?: never;
-  };
-  '/v1/queues:watch': {
-    parameters: {
-      query?: never;
-      header?: never;
-      path?: never;
-      cookie?: never;
-    };
-    /**
-     * Streams all queues and then each that changes, until the client disconnects.
-     * @description Streams all queues and then each that changes, until the client disconnects.
-     *     There are at most four messages a second, each with the present state.
-     */
-    get: operations['WatchQueues'];
-    put?: never;
-    post?: never;
-    delete?: never;
-    options?: never;
-    head?: never;
-    patch?: never;
-    trace?: never;
-  };
-  '/v1/queues/{queue_id}:drain': {
-    parameters: {
-      query?: never;
-      header?: never;
-      path?: never;
-      cookie?: never;
-    };
-    get?: never;
-    put?: never;
-    /**
-     * Drains a queue until it is resumed.
-     * @description Drains a queue until it is resumed.
-     *     Waiting contacts are served, and new ones are turned away.
-     */
-    post: operations['DrainQueue'];
-    delete?: never;
-    options?: never;
-    head?: never;
-    patch?: never;
-    trace?: never;
-  };
-  '/v1/queues/{queue_id}:pause': {
-    parameters: {
-      query?: never;
-      header?: never;
-      path?: never;
-      cookie?: never;
-    };
-    get?: never;
-    put?: never;
-    /**
-     * Pauses a queue until it is resumed.
-     * @description Pauses a queue until it is resumed.
-     *     Waiting contacts keep their places and are not offered, new contacts may join, and ringing offers go on.
-     */
-    post: operations['PauseQueue'];
-    delete?: never;
-    options?: never;
-    head?: never;
-    patch?: never;
-    trace?: never;
-  };
-  '/v1/queues/{queue_id}:replan': {
-    parameters: {
-      query?: never;
-      header?: never;
-      path?: never;
-      cookie?: never;
-    };
-    get?: never;
-    put?: never;
-    /**
-     * Applies the present definition of a queue to all contacts that wait in it.
-     * @description Applies the present definition of a queue to all contacts that wait in it.
-     */
-    post: operations['ReplanQueue'];
-    delete?: never;
-    options?: never;
-    head?: never;
-    patch?: never;
-    trace?: never;
-  };
-  '/v1/queues/{queue_id}:resume': {
-    parameters: {
-      query?: never;
-      header?: never;
-      path?: never;
-      cookie?: never;
-    };
-    get?: never;
-    put?: never;
-    /**
-     * Resumes a paused or drained queue.
-     * @description Resumes a paused or drained queue.
-     */
-    post: operations['ResumeQueue'];
-    delete?: never;
-    options?: never;
-    head?: never;
-    patch?: never;
-    trace?: never;
-  };
-  '/v1/raft': {
-    parameters: {
-      query?: never;
-      header?: never;
-      path?: never;
-      cookie?: never;
-    };
-    /**
-     * Returns the members of the cluster, with the present status that each reports.
-     * @description Returns the members of the cluster, with the present status that each reports.
-     */
-    get: operations['GetRaftStatus'];
-    put?: never;
-    post?: never;
-    delete?: never;
-    options?: never;
-    head?: never;
-    patch?: never;
-    trace?: never;
-  };
-  '/v1/raft:addLearner': {
-    parameters: {
-      query?: never;
-      header?: never;
-      path?: never;
-      cookie?: never;
-    };
-    get?: never;
-    put?: never;
-    /**
-     * Makes the replica at an address a learner: it receives the log and has no vote.
-     * @description Makes the replica at an address a learner: it receives the log and has no vote.
-     *     AddVoter gives it a vote later.
-     */
-    post: operations['AddLearner'];
-    delete?: never;
-    options?: never;
-    head?: never;
-    patch?: never;
-    trace?: never;
-  };
-  '/v1/raft:addVoter': {
-    parameters: {
-      query?: never;
-      header?: never;
-      path?: never;
-      cookie?: never;
-    };
-    get?: never;
-    put?: never;
-    /**
-     * Makes the replica at an address a voter.
-     * @description Makes the replica at an address a voter.
-     *     The replica first receives the log as a learner, and votes once it has nearly all of it. The call answers after
-     *     about a second; repeat it until the replica votes.
-     */
-    post: operations['AddVoter'];
-    delete?: never;
-    options?: never;
-    head?: never;
-    patch?: never;
-    trace?: never;
-  };
-  '/v1/raft:removeVoter': {
-    parameters: {
-      query?: never;
-      header?: never;
-      path?: never;
-      cookie?: never;
-    };
-    get?: never;
-    put?: never;
-    /**
-     * Takes the vote from a voter, whether it runs or not.
-     * @description Takes the vote from a voter, whether it runs or not.
-     *     FAILED_PRECONDITION when too few of the others answer to go on without it. A leader that is removed hands the
-     *     leadership over first.
-     */
-    post: operations['RemoveVoter'];
-    delete?: never;
-    options?: never;
-    head?: never;
-    patch?: never;
-    trace?: never;
-  };
-  '/v1/raft:transferLeadership': {
-    parameters: {
-      query?: never;
-      header?: never;
-      path?: never;
-      cookie?: never;
-    };
-    get?: never;
-    put?: never;
-    /**
-     * Makes another voter the leader, without the pause of an election.
-     * @description Makes another voter the leader, without the pause of an election.
-     */
-    post: operations['TransferLeadership'];
-    delete?: never;
-    options?: never;
-    head?: never;
-    patch?: never;
-    trace?: never;
-  };
-  '/v1/reporting/state': {
-    parameters: {
-      query?: never;
-      header?: never;
-      path?: never;
-      cookie?: never;
-    };
-    /**
-     * Returns the digest of the reports, and the position that they have reached in each log.
-     * @description Returns the digest of the reports, and the position that they have reached in each log.
-     */
-    get: operations['GetReportingState'];
-    put?: never;
-    post?: never;
-    delete?: never;
-    options?: never;
-    head?: never;
-    patch?: never;
-    trace?: never;
-  };
-  '/v1/staffing': {
-    parameters: {
-      query?: never;
-      header?: never;
-      path?: never;
-      cookie?: never;
-    };
-    /**
-     * Computes how many agents a load needs, or what callers meet with a given number.
-     * @description Computes how many agents a load needs, or what callers meet with a given number.
-     */
-    get: operations['GetStaffing'];
-    put?: never;
-    post?: never;
-    delete?: never;
-    options?: never;
-    head?: never;
-    patch?: never;
-    trace?: never;
-  };
-  '/v1/timesheets': {
-    parameters: {
-      query?: never;
-      header?: never;
-      path?: never;
-      cookie?: never;
-    };
-    /**
-     * Lists the agents' timesheets.
-     * @description Lists the agents' timesheets.
-     *     Every second of a session belongs to exactly one activity.
-     */
-    get: operations['ListTimesheets'];
-    put?: never;
-    post?: never;
-    delete?: never;
-    options?: never;
-    head?: never;
-    patch?: never;
-    trace?: never;
-  };
-  '/v1/traffic': {
-    parameters: {
-      query?: never;
-      header?: never;
-      path?: never;
-      cookie?: never;
-    };
-    /**
-     * Says how new calls and agents' phones are divided among sites.
-     * @description Says how new calls and agents' phones are divided among sites.
-     */
-    get: operations['GetTraffic'];
-    put?: never;
-    post?: never;
-    delete?: never;
-    options?: never;
-    head?: never;
-    patch?: never;
-    trace?: never;
-  };
-  '/v1/traffic:move': {
-    parameters: {
-      query?: never;
-      header?: never;
-      path?: never;
-      cookie?: never;
-    };
-    get?: never;
-    put?: never;
-    /**
-     * Gives sites other shares of new calls and agents' phones.
-     * @description Gives sites other shares of new calls and agents' phones.
-     */
-    post: operations['MoveTraffic'];
-    delete?: never;
-    options?: never;
-    head?: never;
-    patch?: never;
-    trace?: never;
-  };
+    "/v1/agents": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Lists the agents at one Raft index.
+         * @description Lists the agents at one Raft index.
+         *     The leader answers, after a majority has confirmed its state, unless the request accepts a stale answer.
+         */
+        get: operations["ListAgents"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/agents:watch": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Streams all agents and then every change, until the client disconnects.
+         * @description Streams all agents and then every change, until the client disconnects.
+         *     Desktops and boards use it. A client that was disconnected asks again with the last index that it received, and
+         *     gets what it missed.
+         */
+        get: operations["WatchAgents"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/agents/{agent_id}:call": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * An agent calls a customer or a colleague. The agent's own phone rings first. Any media node takes this request.
+         * @description An agent calls a customer or a colleague. The agent's own phone rings first. Any media node takes this request.
+         *
+         *     A call to a customer is the agent's next contact, and is given up unless the agent is ready within a minute. It is
+         *     tried once. A call to a colleague is no contact.
+         */
+        post: operations["PlaceCall"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/agents/{agent_id}:extendWrapUp": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Extends after-contact work, as far as the queue allows.
+         * @description Extends after-contact work, as far as the queue allows.
+         */
+        post: operations["ExtendWrapUp"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/agents/{agent_id}:finishWrapUp": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Ends after-contact work before its deadline.
+         * @description Ends after-contact work before its deadline.
+         */
+        post: operations["FinishWrapUp"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/agents/{agent_id}:force": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * A supervisor decides about the agent.
+         * @description A supervisor decides about the agent.
+         *     This never cuts off a live contact: a change that would end it takes effect after the contact.
+         */
+        post: operations["ForcePresence"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/agents/{agent_id}:goNotReady": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Makes an agent not ready, for a reason.
+         * @description Makes an agent not ready, for a reason.
+         */
+        post: operations["GoNotReady"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/agents/{agent_id}:goReady": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Makes an agent ready to take contacts.
+         * @description Makes an agent ready to take contacts.
+         */
+        post: operations["GoReady"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/agents/{agent_id}:keepSession": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Reports that the desktop of the session is alive.
+         * @description Reports that the desktop of the session is alive.
+         *     Repeat it well before the session's lease ends.
+         */
+        post: operations["KeepSession"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/agents/{agent_id}:noteContact": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * The agent writes a note on the contact that it serves, or whose after-contact work it does.
+         * @description The agent writes a note on the contact that it serves, or whose after-contact work it does.
+         */
+        post: operations["NoteContact"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/agents/{agent_id}:requestWrapUp": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * The agent requests wrap-up after the present contact.
+         * @description The agent requests wrap-up after the present contact.
+         *     This has an effect only in queues with wrap-up on request.
+         */
+        post: operations["RequestWrapUp"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/agents/{agent_id}:saveWrapUpDraft": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Saves the wrap-up code and the note that the agent has entered so far, from the answer to the end of after-contact work.
+         * @description Saves the wrap-up code and the note that the agent has entered so far, from the answer to the end of after-contact work.
+         *     When that work ends, in whatever way, the draft becomes the contact's result and a note. From feature level 6 on.
+         */
+        post: operations["SaveWrapUpDraft"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/agents/{agent_id}:signIn": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Begins a session.
+         * @description Begins a session.
+         *     Afterwards the agent is not ready.
+         */
+        post: operations["SignIn"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/agents/{agent_id}:signOut": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Ends a session and first releases its live reservations.
+         * @description Ends a session and first releases its live reservations.
+         */
+        post: operations["SignOut"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/agents/{agent_id}/callbacks": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * An agent promises a customer to be called back, in a queue that the agent serves.
+         * @description An agent promises a customer to be called back, in a queue that the agent serves.
+         */
+        post: operations["PromiseCallback"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/agents/{agent_id}/callQueues": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Lists the queues for which an agent can call customers.
+         * @description Lists the queues for which an agent can call customers.
+         */
+        get: operations["ListCallQueues"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/agents/{agent_id}/contacts/{contact_id}": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Returns what an agent needs to know of a contact that it is offered or serves: the customer's last contacts, the
+         * @description Returns what an agent needs to know of a contact that it is offered or serves: the customer's last contacts, the
+         *     client's script and its wrap-up codes.
+         */
+        get: operations["GetDeskContact"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/agents/{agent_id}/wrapUpDraft": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Returns the saved draft, as the leader has it.
+         * @description Returns the saved draft, as the leader has it.
+         */
+        get: operations["GetWrapUpDraft"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/audit": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Lists audited actions, newest first.
+         * @description Lists audited actions, newest first.
+         */
+        get: operations["ListAuditEntries"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/audit/state": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Says how far the audit log goes, and whether its chain of digests is whole.
+         * @description Says how far the audit log goes, and whether its chain of digests is whole.
+         */
+        get: operations["GetAuditState"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/billing/{company_id}/costs": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Records costs that the company's contract passes on, such as a carrier's bill. Costs that were recorded before change nothing.
+         * @description Records costs that the company's contract passes on, such as a carrier's bill. Costs that were recorded before change nothing.
+         */
+        post: operations["RecordCosts"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/billing/{company_id}/disputes/{dispute_id}:answer": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Answers a dispute, with a credit note when the operator gives something back.
+         * @description Answers a dispute, with a credit note when the operator gives something back.
+         */
+        post: operations["AnswerDispute"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/billing/{company_id}/invoices": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Issues the invoice of a month. It gets the next number of its seller.
+         * @description Issues the invoice of a month. It gets the next number of its seller.
+         */
+        post: operations["IssueInvoice"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/billing/{company_id}/invoices/{invoice_id}:cancel": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Takes an issued invoice back, with a credit note for all of it.
+         * @description Takes an issued invoice back, with a credit note for all of it.
+         */
+        post: operations["CancelInvoice"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/billing/{company_id}/invoices/{invoice_id}:credit": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Gives a part of an issued invoice back, with a credit note.
+         * @description Gives a part of an issued invoice back, with a credit note.
+         */
+        post: operations["CreditInvoice"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/billing/{company_id}/suspended/{item_id}:release": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Releases a suspended piece of work: it is charged for the time that the operator says, or free.
+         * @description Releases a suspended piece of work: it is charged for the time that the operator says, or free.
+         */
+        post: operations["ReleaseWork"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/billing/state": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Returns the digest of the ledger and its counts.
+         * @description Returns the digest of the ledger and its counts.
+         */
+        get: operations["GetBillingState"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/billing/unpriced": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Lists work that costs nothing because its company had no contract.
+         * @description Lists work that costs nothing because its company had no contract.
+         */
+        get: operations["ListUnpricedWork"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/companies/{company_id}/balance": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Returns where the time of a month went: charged, free by rule, or suspended.
+         * @description Returns where the time of a month went: charged, free by rule, or suspended.
+         */
+        get: operations["GetWorkBalance"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/companies/{company_id}/callbacks": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Lists the open callbacks that callers of a company were promised, the next due first; at most 1,000.
+         * @description Lists the open callbacks that callers of a company were promised, the next due first; at most 1,000.
+         */
+        get: operations["ListCallbacks"];
+        put?: never;
+        /**
+         * Arranges a callback at a certain time, by one agent or by any free agent.
+         * @description Arranges a callback at a certain time, by one agent or by any free agent.
+         */
+        post: operations["ScheduleCallback"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/companies/{company_id}/contacts": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Lists the contact records of a company, newest first.
+         * @description Lists the contact records of a company, newest first.
+         */
+        get: operations["ListContacts"];
+        put?: never;
+        /**
+         * Opens a written contact: a chat, an e-mail or a task, by the channel of its queue.
+         * @description Opens a written contact: a chat, an e-mail or a task, by the channel of its queue.
+         */
+        post: operations["OpenContact"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/companies/{company_id}/contacts/{contact_id}": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Returns one contact record with its facts.
+         * @description Returns one contact record with its facts.
+         */
+        get: operations["GetContact"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/companies/{company_id}/contacts/{contact_id}:close": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Ends a written contact, or cancels a promised callback.
+         * @description Ends a written contact, or cancels a promised callback.
+         *     It does not end calls: their callers hang up.
+         */
+        post: operations["CloseContact"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/companies/{company_id}/contacts/{contact_id}/recording": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Returns the audio of one recording. One that is under way ends a few seconds ago.
+         * @description Returns the audio of one recording. One that is under way ends a few seconds ago.
+         *     NOT_FOUND when there is none for the company and contact, or when it was deleted.
+         */
+        get: operations["GetRecording"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/companies/{company_id}/costs": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Lists the recorded costs of a month.
+         * @description Lists the recorded costs of a month.
+         */
+        get: operations["ListCosts"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/companies/{company_id}/disputes": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Lists the disputes of a company.
+         * @description Lists the disputes of a company.
+         */
+        get: operations["ListDisputes"];
+        put?: never;
+        /**
+         * Opens a dispute about an issued invoice.
+         * @description Opens a dispute about an issued invoice.
+         */
+        post: operations["OpenDispute"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/companies/{company_id}/disputes/{dispute_id}": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Returns a dispute with its evidence.
+         * @description Returns a dispute with its evidence.
+         */
+        get: operations["GetDispute"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/companies/{company_id}/disputes/{dispute_id}:withdraw": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Takes a dispute back.
+         * @description Takes a dispute back.
+         */
+        post: operations["WithdrawDispute"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/companies/{company_id}/exports": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Lists the exports of a company that are kept, newest first.
+         * @description Lists the exports of a company that are kept, newest first.
+         */
+        get: operations["ListExports"];
+        put?: never;
+        /**
+         * Begins to write an export.
+         * @description Begins to write an export.
+         *     The answer comes at once; ListExports shows the progress.
+         */
+        post: operations["CreateExport"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/companies/{company_id}/exports/{export_id}": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        post?: never;
+        /**
+         * Deletes an export and its file.
+         * @description Deletes an export and its file.
+         *     One that is being written, or delivered, stops.
+         */
+        delete: operations["DeleteExport"];
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/companies/{company_id}/exports/{export_id}/file": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Returns the file of an export.
+         * @description Returns the file of an export.
+         */
+        get: operations["GetExportFile"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/companies/{company_id}/intervals": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Lists the 15-minute cells (UTC) of a company's queues.
+         * @description Lists the 15-minute cells (UTC) of a company's queues.
+         */
+        get: operations["ListIntervals"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/companies/{company_id}/invoices": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Lists issued invoices and credit notes.
+         * @description Lists issued invoices and credit notes.
+         */
+        get: operations["ListInvoices"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/companies/{company_id}/invoices/{invoice_id}": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Returns an issued invoice or credit note.
+         * @description Returns an issued invoice or credit note.
+         */
+        get: operations["GetInvoice"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/companies/{company_id}/invoices/{invoice_id}/file": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Returns an issued invoice or credit note as a file.
+         * @description Returns an issued invoice or credit note as a file.
+         */
+        get: operations["DownloadInvoice"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/companies/{company_id}/invoices/preview": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Returns what the invoice of a month would be.
+         * @description Returns what the invoice of a month would be.
+         */
+        get: operations["PreviewInvoice"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/companies/{company_id}/invoices/running": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Returns the running invoice of a month.
+         * @description Returns the running invoice of a month.
+         */
+        get: operations["GetRunningInvoice"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/companies/{company_id}/items": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Lists the rated items behind an invoice line.
+         * @description Lists the rated items behind an invoice line.
+         */
+        get: operations["ListRatedItems"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/companies/{company_id}/live": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Returns the live counts of a company.
+         * @description Returns the live counts of a company.
+         */
+        get: operations["GetLiveBoard"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/companies/{company_id}/live:watch": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Streams the live counts of a company: at once, whenever they change, and every 10 seconds.
+         * @description Streams the live counts of a company: at once, whenever they change, and every 10 seconds.
+         */
+        get: operations["WatchLive"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/companies/{company_id}/names": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Lists the names that appear in one company's reports, contacts and invoices, including removed ones.
+         * @description Lists the names that appear in one company's reports, contacts and invoices, including removed ones.
+         *     A client of the company gets the agents that served it or belong to its team, unless the operator hides their names.
+         */
+        get: operations["ListCompanyNames"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/companies/{company_id}/report": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Reports a company's service over any period, step by step.
+         * @description Reports a company's service over any period, step by step.
+         */
+        get: operations["GetReport"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/companies/{company_id}/schedules": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Lists the regular exports of a company.
+         * @description Lists the regular exports of a company.
+         */
+        get: operations["ListSchedules"];
+        put?: never;
+        /**
+         * Defines a regular export.
+         * @description Defines a regular export.
+         */
+        post: operations["CreateSchedule"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/companies/{company_id}/schedules/{schedule_id}": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        post?: never;
+        /**
+         * Ends a regular export.
+         * @description Ends a regular export.
+         *     What it has written is kept as long as any export.
+         */
+        delete: operations["DeleteSchedule"];
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/companies/{company_id}/suspended": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Lists work that is suspended: no contract is for it, or its facts contradict each other.
+         * @description Lists work that is suspended: no contract is for it, or its facts contradict each other.
+         */
+        get: operations["ListSuspendedWork"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/companies/{company_id}/terms": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Compares the terms that a company agreed on with what happened.
+         * @description Compares the terms that a company agreed on with what happened.
+         */
+        get: operations["ListTerms"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/companies/{company_id}/voicemails": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Lists the messages that callers left for a company, newest first.
+         * @description Lists the messages that callers left for a company, newest first.
+         *     VoicemailService has the audio.
+         */
+        get: operations["ListVoicemails"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/companies/{company_id}/voicemails/{contact_id}": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Returns the audio of one message.
+         * @description Returns the audio of one message.
+         *     NOT_FOUND when this node has no message for the company and contact.
+         */
+        get: operations["GetVoicemail"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/contacts/{contact_id}:complete": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * An agent completes a written contact.
+         * @description An agent completes a written contact.
+         */
+        post: operations["CompleteContact"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/contacts/{contact_id}:consult": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Calls a colleague or an outside number while the caller waits with music.
+         * @description Calls a colleague or an outside number while the caller waits with music.
+         */
+        post: operations["ConsultCall"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/contacts/{contact_id}:decline": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * An agent declines an offered written contact.
+         * @description An agent declines an offered written contact.
+         */
+        post: operations["DeclineContact"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/contacts/{contact_id}:handOver": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Leaves the caller to the called person. The agent's call ends.
+         * @description Leaves the caller to the called person. The agent's call ends.
+         */
+        post: operations["HandOverCall"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/contacts/{contact_id}:join": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Brings the caller, the agent and the called person together.
+         * @description Brings the caller, the agent and the called person together.
+         */
+        post: operations["JoinCall"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/contacts/{contact_id}:listen": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * A supervisor listens to a conversation: its own phone is called. Asked again, it changes the sides that hear the
+         * @description A supervisor listens to a conversation: its own phone is called. Asked again, it changes the sides that hear the
+         *     supervisor. Hanging up the phone ends it.
+         */
+        post: operations["ListenToCall"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/contacts/{contact_id}:move": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Moves a waiting contact to another queue, with the time that it has waited.
+         * @description Moves a waiting contact to another queue, with the time that it has waited.
+         *     Refused when that queue is full or drained.
+         */
+        post: operations["MoveContact"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/contacts/{contact_id}:pull": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * An agent takes a waiting contact out of turn, where its queue is `pullable`.
+         * @description An agent takes a waiting contact out of turn, where its queue is `pullable`.
+         */
+        post: operations["PullContact"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/contacts/{contact_id}:push": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Makes a waiting contact the next one of an agent, before all other contacts, and even if the agent lacks a skill.
+         * @description Makes a waiting contact the next one of an agent, before all other contacts, and even if the agent lacks a skill.
+         */
+        post: operations["PushContact"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/contacts/{contact_id}:record": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Begins, pauses or ends the recording of the conversation, as far as the queue's rule allows it.
+         * @description Begins, pauses or ends the recording of the conversation, as far as the queue's rule allows it.
+         */
+        post: operations["RecordCall"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/contacts/{contact_id}:reprioritise": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Gives a waiting contact another priority.
+         * @description Gives a waiting contact another priority.
+         */
+        post: operations["ReprioritiseContact"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/contacts/{contact_id}:resume": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Hangs up on the called person. The agent talks to the caller again.
+         * @description Hangs up on the called person. The agent talks to the caller again.
+         */
+        post: operations["ResumeCall"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/contacts/{contact_id}:take": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * An agent accepts an offered written contact.
+         * @description An agent accepts an offered written contact.
+         *     The call returns when this agent or another one has the contact.
+         */
+        post: operations["TakeContact"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/contacts/{contact_id}:takeOver": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * A supervisor takes the caller over from the agent. The two go on talking until the supervisor has answered; the phone of a
+         * @description A supervisor takes the caller over from the agent. The two go on talking until the supervisor has answered; the phone of a
+         *     supervisor that listens does not ring again. Refused unless the supervisor is ready for calls.
+         */
+        post: operations["TakeOverCall"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/contacts/{contact_id}:transfer": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Hands the caller on. The agent's call ends, and after-contact work may follow.
+         * @description Hands the caller on. The agent's call ends, and after-contact work may follow.
+         *
+         *     A queue gives the caller to any agent who can serve it. A colleague is offered the caller before all others for one
+         *     minute. When an outside number does not answer, the caller waits in the queue that it came from. A transferred caller
+         *     keeps the time it has waited.
+         */
+        post: operations["TransferCall"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/contacts/{contact_id}:want": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Names the agent who gets a waiting contact before all others, for a limited time.
+         * @description Names the agent who gets a waiting contact before all others, for a limited time.
+         */
+        post: operations["WantAgent"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/contacts/{contact_id}/explain": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Explains why a contact still waits, and what would end its wait.
+         * @description Explains why a contact still waits, and what would end its wait.
+         */
+        get: operations["ExplainContact"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/directory:apply": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Applies a document as one revision, completely or not at all.
+         * @description Applies a document as one revision, completely or not at all.
+         */
+        post: operations["ApplyDirectory"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/directory:plan": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Reads a document and returns the changes that it would make, or every problem in it.
+         * @description Reads a document and returns the changes that it would make, or every problem in it.
+         *     Changes nothing.
+         */
+        post: operations["PlanDirectory"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/directory:withdraw": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Withdraws a planned revision, with all others of its date.
+         * @description Withdraws a planned revision, with all others of its date.
+         */
+        post: operations["WithdrawRevision"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/directory/planned": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Says which revisions are planned for later, and what they change.
+         * @description Says which revisions are planned for later, and what they change.
+         */
+        get: operations["ListPlannedRevisions"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/keys": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Lists the keys of the REST interface, by name.
+         * @description Lists the keys of the REST interface, by name.
+         */
+        get: operations["ListApiKeys"];
+        put?: never;
+        /**
+         * Makes a key. The answer alone has the key itself.
+         * @description Makes a key. The answer alone has the key itself.
+         */
+        post: operations["AddApiKey"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/keys/{name}": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        post?: never;
+        /**
+         * Makes a key void at once.
+         * @description Makes a key void at once.
+         */
+        delete: operations["RevokeApiKey"];
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/keys/{name}:rotate": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Replaces a key by a new one of the same name. The answer alone has the new key itself.
+         * @description Replaces a key by a new one of the same name. The answer alone has the new key itself.
+         */
+        post: operations["RotateApiKey"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/leases": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Lists the leases that are held, with their holders, at one Raft index.
+         * @description Lists the leases that are held, with their holders, at one Raft index.
+         */
+        get: operations["ListLeases"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/margin/{company_id}": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Returns the charges of a month beside the pay of the agents, hour by hour. For the operator alone.
+         * @description Returns the charges of a month beside the pay of the agents, hour by hour. For the operator alone.
+         */
+        get: operations["GetMargin"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/names": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Lists the names of the operator's companies, queues, skills, agents and wrap-up codes, including removed ones.
+         * @description Lists the names of the operator's companies, queues, skills, agents and wrap-up codes, including removed ones.
+         */
+        get: operations["ListNames"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/people": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Lists the people, by login.
+         * @description Lists the people, by login.
+         */
+        get: operations["ListPeople"];
+        put?: never;
+        /**
+         * Adds a person, who cannot sign in before choosing a password: see InvitePerson.
+         * @description Adds a person, who cannot sign in before choosing a password: see InvitePerson.
+         */
+        post: operations["AddPerson"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/people/{login}": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        /**
+         * Changes all that is said of a person except the login and the password.
+         * @description Changes all that is said of a person except the login and the password.
+         */
+        put: operations["ChangePerson"];
+        post?: never;
+        /**
+         * Removes a person, and ends the sessions of the person.
+         * @description Removes a person, and ends the sessions of the person.
+         */
+        delete: operations["RemovePerson"];
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/people/{login}:invite": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Makes a link with which the person chooses a password, once. The present password counts until then.
+         * @description Makes a link with which the person chooses a password, once. The present password counts until then.
+         */
+        post: operations["InvitePerson"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/people/{login}:signOut": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Ends all sessions of a person, at every gateway.
+         * @description Ends all sessions of a person, at every gateway.
+         */
+        post: operations["SignPersonOut"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/queues": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Lists the queues, as the owners of their cells see them.
+         * @description Lists the queues, as the owners of their cells see them.
+         */
+        get: operations["ListQueues"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/queues:watch": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Streams all queues and then each that changes, until the client disconnects.
+         * @description Streams all queues and then each that changes, until the client disconnects.
+         *     There are at most four messages a second, each with the present state.
+         */
+        get: operations["WatchQueues"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/queues/{queue_id}:drain": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Drains a queue until it is resumed.
+         * @description Drains a queue until it is resumed.
+         *     Waiting contacts are served, and new ones are turned away.
+         */
+        post: operations["DrainQueue"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/queues/{queue_id}:pause": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Pauses a queue until it is resumed.
+         * @description Pauses a queue until it is resumed.
+         *     Waiting contacts keep their places and are not offered, new contacts may join, and ringing offers go on.
+         */
+        post: operations["PauseQueue"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/queues/{queue_id}:replan": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Applies the present definition of a queue to all contacts that wait in it.
+         * @description Applies the present definition of a queue to all contacts that wait in it.
+         */
+        post: operations["ReplanQueue"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/queues/{queue_id}:resume": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Resumes a paused or drained queue.
+         * @description Resumes a paused or drained queue.
+         */
+        post: operations["ResumeQueue"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/raft": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Returns the members of the cluster, with the present status that each reports.
+         * @description Returns the members of the cluster, with the present status that each reports.
+         */
+        get: operations["GetRaftStatus"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/raft:addLearner": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Makes the replica at an address a learner: it receives the log and has no vote.
+         * @description Makes the replica at an address a learner: it receives the log and has no vote.
+         *     AddVoter gives it a vote later.
+         */
+        post: operations["AddLearner"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/raft:addVoter": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Makes the replica at an address a voter.
+         * @description Makes the replica at an address a voter.
+         *     The replica first receives the log as a learner, and votes once it has nearly all of it. The call answers after
+         *     about a second; repeat it until the replica votes.
+         */
+        post: operations["AddVoter"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/raft:removeVoter": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Takes the vote from a voter, whether it runs or not.
+         * @description Takes the vote from a voter, whether it runs or not.
+         *     FAILED_PRECONDITION when too few of the others answer to go on without it. A leader that is removed hands the
+         *     leadership over first.
+         */
+        post: operations["RemoveVoter"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/raft:transferLeadership": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Makes another voter the leader, without the pause of an election.
+         * @description Makes another voter the leader, without the pause of an election.
+         */
+        post: operations["TransferLeadership"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/reporting/state": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Returns the digest of the reports, and the position that they have reached in each log.
+         * @description Returns the digest of the reports, and the position that they have reached in each log.
+         */
+        get: operations["GetReportingState"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/staffing": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Computes how many agents a load needs, or what callers meet with a given number.
+         * @description Computes how many agents a load needs, or what callers meet with a given number.
+         */
+        get: operations["GetStaffing"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/timesheets": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Lists the agents' timesheets.
+         * @description Lists the agents' timesheets.
+         *     Every second of a session belongs to exactly one activity.
+         */
+        get: operations["ListTimesheets"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/traffic": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Says how new calls and agents' phones are divided among sites.
+         * @description Says how new calls and agents' phones are divided among sites.
+         */
+        get: operations["GetTraffic"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/traffic:move": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Gives sites other shares of new calls and agents' phones.
+         * @description Gives sites other shares of new calls and agents' phones.
+         */
+        post: operations["MoveTraffic"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
 }
 export type webhooks = Record<string, never>;
 export interface components {
-  schemas: {
-    /** @description What went wrong (RFC 9457). */
-    Problem: {
-      /** @description One sentence for a person. */
-      detail: string;
-      /** @description For machines, as `OFFER_EXPIRED`; never changes. */
-      reason: string;
-      status: number;
-      title: string;
-      /** Format: uri-reference */
-      type: string;
-    };
-    /** @description Names the replica to add. */
-    'trunkline.agent_state.v1.AddLearnerRequest': {
-      /** @description The address of the replica, as `10.0.0.7:7401`. */
-      address?: string;
-      /** @description The cluster, as in the configuration; empty for the cluster of the replica that answers. */
-      cluster?: string;
-    };
-    /** @description The replica is a learner and stays one. */
-    'trunkline.agent_state.v1.AddLearnerResponse': {
-      /**
-       * Format: uint64
-       * @description The number of log entries that it lacks.
-       */
-      behindCount: string;
-      /**
-       * Format: uint64
-       * @description The id of the replica at the address.
-       */
-      nodeId: string;
-    };
-    /** @description Names the replica to add. */
-    'trunkline.agent_state.v1.AddVoterRequest': {
-      /** @description The address of the replica, as `10.0.0.7:7401`. */
-      address?: string;
-      /** @description The cluster, as in the configuration; empty for the cluster of the replica that answers. */
-      cluster?: string;
-      /**
-       * Format: uint64
-       * @description The voter that it replaces in the same step, for example one that lost its disk. Zero for none.
-       */
-      replacedNodeId?: string;
-    };
-    /** @description The progress of the new voter. */
-    'trunkline.agent_state.v1.AddVoterResponse': {
-      /**
-       * Format: uint64
-       * @description The number of log entries that it lacks.
-       */
-      behindCount: string;
-      /**
-       * Format: uint64
-       * @description The id of the replica at the address.
-       */
-      nodeId: string;
-      /** @description The number of voters now. */
-      voterCount: number;
-      /** @description Whether it votes. Until then it is a learner, and the call may be repeated. */
-      voting: boolean;
-    };
-    /** @description One contact of an agent. */
-    'trunkline.agent_state.v1.AgentSlot': {
-      /**
-       * @description RESERVED, TALKING, ON_HOLD or WRAP_UP.
-       * @enum {string}
-       */
-      activity:
-        | 'AGENT_ACTIVITY_UNSPECIFIED'
-        | 'AGENT_ACTIVITY_SIGNED_OUT'
-        | 'AGENT_ACTIVITY_NOT_READY'
-        | 'AGENT_ACTIVITY_READY'
-        | 'AGENT_ACTIVITY_RESERVED'
-        | 'AGENT_ACTIVITY_TALKING'
-        | 'AGENT_ACTIVITY_WRAP_UP'
-        | 'AGENT_ACTIVITY_ON_HOLD';
-      /**
-       * @description The channel of the contact.
-       * @enum {string}
-       */
-      channel: 'CHANNEL_UNSPECIFIED' | 'CHANNEL_CHAT' | 'CHANNEL_EMAIL' | 'CHANNEL_TASK';
-      /** @description The company, `cmp_…`. */
-      companyId: string;
-      /** @description The contact, `ctc_…`. */
-      contactId: string;
-      /**
-       * Format: int64
-       * @description Unix time at which this activity ends by itself; zero when it does not.
-       */
-      endsAtMs: string;
-      /** @description The offer, `ofr_…`. */
-      offerId: string;
-      /** @description The queue, `que_…`. */
-      queueId: string;
-      /** @description Whether the media node has lost its lease since, so that it is unknown whether the contact is still live. */
-      unconfirmed: boolean;
-    };
-    /** @description One agent, as clients see it. */
-    'trunkline.agent_state.v1.AgentView': {
-      /**
-       * @description The present activity.
-       * @enum {string}
-       */
-      activity:
-        | 'AGENT_ACTIVITY_UNSPECIFIED'
-        | 'AGENT_ACTIVITY_SIGNED_OUT'
-        | 'AGENT_ACTIVITY_NOT_READY'
-        | 'AGENT_ACTIVITY_READY'
-        | 'AGENT_ACTIVITY_RESERVED'
-        | 'AGENT_ACTIVITY_TALKING'
-        | 'AGENT_ACTIVITY_WRAP_UP'
-        | 'AGENT_ACTIVITY_ON_HOLD';
-      /** @description The agent, `agt_…`. */
-      agentId: string;
-      /** @description The channels that the agent serves. */
-      channels: components['schemas']['trunkline.directory.v1.ChannelRule'][];
-      /** @description The agent's main contact, `ctc_…`; empty when there is none. `slots` has all contacts. */
-      contactId: string;
-      /** @description The SIP URI of the agent's phone; empty when there is none. */
-      deviceUri: string;
-      /** @description Whether the desktop is silent. The agent then takes no more contacts, and keeps a present one. */
-      lost: boolean;
-      /** @description The presence after the present contact and its wrap-up; absent for ready. */
-      next?: components['schemas']['trunkline.agent_state.v1.NextPresence'];
-      /** @description Whether the agent has a phone that can be called. */
-      reachable: boolean;
-      /** @description The reason for not ready; empty otherwise. */
-      reason: string;
-      /** @description The session, `ses_…`; empty when signed out. */
-      sessionId: string;
-      /**
-       * Format: int64
-       * @description Unix time of the start of that activity.
-       */
-      sinceMs: string;
-      /** @description The site of the session, `sit_…`; empty when none was given, or when signed out. */
-      siteId: string;
-      /** @description The contacts of the agent, from reservation to wrap-up, in the order of the reservations. */
-      slots: components['schemas']['trunkline.agent_state.v1.AgentSlot'][];
-      /**
-       * Format: int64
-       * @description Unix time at which the agent becomes ready again by itself; zero when there is no such time.
-       */
-      untilMs: string;
-      /**
-       * Format: int64
-       * @description Unix time at which the wrap-up ends by itself; zero when there is no wrap-up, or none with an end.
-       */
-      wrapUpEndsAtMs: string;
-    };
-    /** @description Extends after-contact work. */
-    'trunkline.agent_state.v1.ExtendWrapUpRequest': {
-      /** @description The agent, `agt_…`. */
-      agentId?: string;
-      /**
-       * Format: int64
-       * @description The extension in milliseconds; more than zero.
-       */
-      byMs?: string;
-      /** @description Idempotency key, `cmd_…`. */
-      commandId?: string;
-      /**
-       * @description The offer whose conversation ended, `ofr_…`; an offer other than that of the wrap-up is refused with WRONG_OFFER.
-       *     Empty for the present one.
-       */
-      offerId?: string;
-    };
-    /** @description After-contact work ends later. */
-    'trunkline.agent_state.v1.ExtendWrapUpResponse': {
-      /**
-       * Format: int64
-       * @description Unix time at which after-contact work now ends by itself.
-       */
-      endsAtMs: string;
-    };
-    /** @description Ends after-contact work. */
-    'trunkline.agent_state.v1.FinishWrapUpRequest': {
-      /** @description The agent, `agt_…`. */
-      agentId?: string;
-      /** @description Idempotency key, `cmd_…`. */
-      commandId?: string;
-      /**
-       * @description The offer whose conversation ended, `ofr_…`; an offer other than that of the wrap-up is refused with WRONG_OFFER.
-       *     Empty for the present one.
-       */
-      offerId?: string;
-      /**
-       * @description The result of the contact, a word from the queue's list, at most 64 bytes. Some queues require it; a text of
-       *     spaces counts as empty.
-       */
-      wrapUpCode?: string;
-    };
-    /** @description After-contact work ended. */
-    'trunkline.agent_state.v1.FinishWrapUpResponse': Record<string, never>;
-    /** @description A supervisor's decision about an agent. */
-    'trunkline.agent_state.v1.ForcePresenceRequest': {
-      /** @description The agent, `agt_…`. */
-      agentId?: string;
-      /** @description The author of the decision. Required, at most 128 bytes. */
-      author?: string;
-      /** @description Idempotency key, `cmd_…`. */
-      commandId?: string;
-      /**
-       * Format: int64
-       * @description With NOT_READY: after how many milliseconds the agent becomes ready again by itself; zero for never.
-       */
-      durationMs?: string;
-      /**
-       * @description With NOT_READY: the reason for not ready, a word from the operator's list. Required with NOT_READY, empty
-       *     otherwise.
-       */
-      notReadyReason?: string;
-      /**
-       * @description The new presence of the agent.
-       * @enum {string}
-       */
-      presence?:
-        | 'PRESENCE_WANTED_UNSPECIFIED'
-        | 'PRESENCE_WANTED_READY'
-        | 'PRESENCE_WANTED_NOT_READY'
-        | 'PRESENCE_WANTED_SIGNED_OUT';
-      /** @description The reason. Required, at most 200 bytes. For a sign-out it is also the reason for the end of the session. */
-      reason?: string;
-    };
-    /** @description The agent has the new presence, or gets it when the contact ends. */
-    'trunkline.agent_state.v1.ForcePresenceResponse': Record<string, never>;
-    /** @description The members of the cluster. */
-    'trunkline.agent_state.v1.GetRaftStatusResponse': {
-      /** @description The cluster, as in the configuration. */
-      cluster: string;
-      /**
-       * Format: uint64
-       * @description The voter that leads, as far as the answering replica knows. Zero when there is none, or when no majority answers
-       *     it.
-       */
-      leaderNodeId: string;
-      /** @description The members, by id. */
-      members: components['schemas']['trunkline.agent_state.v1.RaftMemberView'][];
-    };
-    /** @description Makes an agent not ready. */
-    'trunkline.agent_state.v1.GoNotReadyRequest': {
-      /** @description The agent, `agt_…`. */
-      agentId?: string;
-      /**
-       * Format: uint64
-       * @description The client's count of its requests in this session, from 1; zero when it does not count. A number below the last
-       *     one is refused with OUT_OF_ORDER, and so is the last one with another choice. The same choice with the same
-       *     number succeeds and changes nothing.
-       */
-      clientSequence?: string;
-      /** @description Idempotency key, `cmd_…`. */
-      commandId?: string;
-      /**
-       * Format: int64
-       * @description After how many milliseconds the agent becomes ready again by itself; zero for never.
-       */
-      durationMs?: string;
-      /** @description The reason, a word from the operator's list such as `lunch`. Required, at most 200 bytes. */
-      reason?: string;
-      /**
-       * @description The session of the request, `ses_…`; another one is refused with WRONG_SESSION. Empty for the live session.
-       *     Required with a client sequence.
-       */
-      sessionId?: string;
-    };
-    /** @description The agent is not ready, or becomes so when the contact ends. */
-    'trunkline.agent_state.v1.GoNotReadyResponse': Record<string, never>;
-    /** @description Makes an agent ready. */
-    'trunkline.agent_state.v1.GoReadyRequest': {
-      /** @description The agent, `agt_…`. */
-      agentId?: string;
-      /**
-       * Format: uint64
-       * @description The client's count of its requests in this session, from 1; zero when it does not count. A number below the last
-       *     one is refused with OUT_OF_ORDER, and so is the last one with another choice. The same choice with the same
-       *     number succeeds and changes nothing.
-       */
-      clientSequence?: string;
-      /** @description Idempotency key, `cmd_…`. */
-      commandId?: string;
-      /**
-       * @description The session of the request, `ses_…`; another one is refused with WRONG_SESSION. Empty for the live session.
-       *     Required with a client sequence.
-       */
-      sessionId?: string;
-    };
-    /** @description The agent is ready, or becomes ready when the wrap-up ends. */
-    'trunkline.agent_state.v1.GoReadyResponse': Record<string, never>;
-    /** @description Reports that the desktop is alive. */
-    'trunkline.agent_state.v1.KeepSessionRequest': {
-      /** @description The agent, `agt_…`. */
-      agentId?: string;
-      /** @description Idempotency key, `cmd_…`. */
-      commandId?: string;
-      /** @description The session, `ses_…`. */
-      sessionId?: string;
-    };
-    /** @description The session goes on. An agent whose session was lost is ready again only after GoReady. */
-    'trunkline.agent_state.v1.KeepSessionResponse': {
-      /**
-       * Format: int64
-       * @description Unix time at which the session is lost unless the desktop reports again; zero when the session has no lease.
-       */
-      expiresAtMs: string;
-    };
-    /** @description One lease that is held. */
-    'trunkline.agent_state.v1.LeaseView': {
-      /** @description The holder's gRPC address; empty when it serves nothing. */
-      address: string;
-      /**
-       * Format: uint64
-       * @description The epoch of the lease: the Raft index of its grant.
-       */
-      epoch: string;
-      /**
-       * Format: int64
-       * @description Unix time at which the lease lapses unless it is renewed.
-       */
-      expiresAtMs: string;
-      /** @description The holder, `nod_…`. */
-      holder: string;
-      /** @description The resource, as `routing/0`. */
-      resource: string;
-    };
-    /** @description All agents at one Raft index. */
-    'trunkline.agent_state.v1.ListAgentsResponse': {
-      /** @description The agents, by id. */
-      agents: components['schemas']['trunkline.agent_state.v1.AgentView'][];
-      /** @description The feature level at that index. From level 1 on, agents that are not reachable are not reserved. */
-      featureLevel: number;
-      /**
-       * Format: int64
-       * @description Unix time at which the last command of this state was proposed.
-       */
-      knownAtMs: string;
-      /**
-       * Format: uint64
-       * @description The Raft index of this state.
-       */
-      raftIndex: string;
-      /** @description Whether the answer may be outdated, because no majority confirmed it. */
-      stale: boolean;
-    };
-    /** @description The leases that are held at one Raft index. */
-    'trunkline.agent_state.v1.ListLeasesResponse': {
-      /**
-       * Format: int64
-       * @description Unix time at which the last command of this state was proposed.
-       */
-      knownAtMs: string;
-      /** @description The leases, by resource. */
-      leases: components['schemas']['trunkline.agent_state.v1.LeaseView'][];
-      /**
-       * Format: uint64
-       * @description The Raft index of this state.
-       */
-      raftIndex: string;
-      /** @description Whether the answer may be outdated, because no majority confirmed it. */
-      stale: boolean;
-    };
-    /** @description The presence of an agent after the present contact and its wrap-up. */
-    'trunkline.agent_state.v1.NextPresence': {
-      /**
-       * Format: int64
-       * @description With NOT_READY: after how many milliseconds from then the agent becomes ready again by itself; zero for never.
-       */
-      durationMs: string;
-      /**
-       * @description NOT_READY or SIGNED_OUT.
-       * @enum {string}
-       */
-      presence:
-        | 'PRESENCE_WANTED_UNSPECIFIED'
-        | 'PRESENCE_WANTED_READY'
-        | 'PRESENCE_WANTED_NOT_READY'
-        | 'PRESENCE_WANTED_SIGNED_OUT';
-      /** @description The reason. */
-      reason: string;
-    };
-    /** @description A note on a contact. */
-    'trunkline.agent_state.v1.NoteContactRequest': {
-      /** @description The agent, `agt_…`. */
-      agentId?: string;
-      /** @description Idempotency key, `cmd_…`. */
-      commandId?: string;
-      /** @description The note, 1 to 4,000 bytes. */
-      note?: string;
-      /**
-       * @description The offer under which the agent serves the contact, `ofr_…`; another one is refused with WRONG_OFFER. Empty for the
-       *     present one.
-       */
-      offerId?: string;
-    };
-    /** @description The note is written. */
-    'trunkline.agent_state.v1.NoteContactResponse': Record<string, never>;
-    /** @description One member of the cluster, with the status that it reports. */
-    'trunkline.agent_state.v1.RaftMemberView': {
-      /** @description Its address. */
-      address: string;
-      /**
-       * Format: uint64
-       * @description The last Raft index it has applied.
-       */
-      appliedIndex: string;
-      /**
-       * Format: int64
-       * @description How far its clock is ahead of the clock of the answering replica; negative when it is behind.
-       */
-      clockOffsetMs: string;
-      /** @description The highest feature level that it supports. */
-      featureLevel: number;
-      /**
-       * Format: uint64
-       * @description The id of the member.
-       */
-      nodeId: string;
-      /**
-       * @description Its role in its term.
-       * @enum {string}
-       */
-      role:
-        | 'RAFT_ROLE_UNSPECIFIED'
-        | 'RAFT_ROLE_FOLLOWER'
-        | 'RAFT_ROLE_CANDIDATE'
-        | 'RAFT_ROLE_LEADER'
-        | 'RAFT_ROLE_LEARNER';
-      /** @description The configured site at which it runs; empty when none is configured. */
-      site: string;
-      /**
-       * Format: uint64
-       * @description Its Raft term.
-       */
-      term: string;
-      /** @description Why the member does not answer; the fields below are then unset. Empty when it answers. */
-      unreachableReason: string;
-      /** @description Whether it votes; a learner does not. */
-      voting: boolean;
-    };
-    /** @description Names the voter to remove. */
-    'trunkline.agent_state.v1.RemoveVoterRequest': {
-      /** @description The cluster, as in the configuration; empty for the cluster of the replica that answers. */
-      cluster?: string;
-      /**
-       * Format: uint64
-       * @description The id of the voter or learner.
-       */
-      nodeId?: string;
-    };
-    /** @description The replica has no vote. */
-    'trunkline.agent_state.v1.RemoveVoterResponse': {
-      /** @description Whether this call removed it; false when it was not a member. */
-      removed: boolean;
-      /** @description The number of voters now. */
-      voterCount: number;
-    };
-    /** @description Asks for after-contact work. */
-    'trunkline.agent_state.v1.RequestWrapUpRequest': {
-      /** @description The agent, `agt_…`. */
-      agentId?: string;
-      /** @description Idempotency key, `cmd_…`. */
-      commandId?: string;
-      /**
-       * @description The offer of the present conversation, `ofr_…`; another one is refused with WRONG_OFFER. Empty for the present
-       *     one.
-       */
-      offerId?: string;
-    };
-    /** @description Wrap-up follows the contact, in queues with wrap-up on request. */
-    'trunkline.agent_state.v1.RequestWrapUpResponse': Record<string, never>;
-    /** @description Begins a session. */
-    'trunkline.agent_state.v1.SignInRequest': {
-      /** @description The agent, `agt_…`. */
-      agentId?: string;
-      /** @description Idempotency key, `cmd_…`. */
-      commandId?: string;
-      /**
-       * Format: int64
-       * @description How long the desktop may be silent before the session is lost: one second to one hour. Zero when the desktop
-       *     sends no signs of life. Half an hour after the loss, the session gives its written contacts back and ends, unless
-       *     it still has a call. A lost session without contacts ends as soon as the agent begins another one.
-       */
-      leaseMs?: string;
-      /** @description The new session, `ses_…`; created when empty. */
-      sessionId?: string;
-      /** @description The agent's site, `sit_…`; may be empty. */
-      siteId?: string;
-    };
-    /** @description A session began. */
-    'trunkline.agent_state.v1.SignInResponse': {
-      /**
-       * Format: uint64
-       * @description The highest client sequence in the session so far: zero in a new session. A reloaded desktop continues from it.
-       */
-      clientSequence: string;
-      /** @description The session, `ses_…`. */
-      sessionId: string;
-    };
-    /** @description Ends a session. */
-    'trunkline.agent_state.v1.SignOutRequest': {
-      /** @description The agent, `agt_…`. */
-      agentId?: string;
-      /**
-       * Format: uint64
-       * @description The client's count of its requests in this session, from 1; zero when it does not count. A number below the last
-       *     one is refused with OUT_OF_ORDER. So is the last one again, because a sign-out with this number would have ended
-       *     the session.
-       */
-      clientSequence?: string;
-      /** @description Idempotency key, `cmd_…`. */
-      commandId?: string;
-      /** @description The reason, for the timesheet. */
-      reason?: string;
-      /**
-       * @description The session that ends, `ses_…`; another one is refused with WRONG_SESSION. Empty for the live session. Required
-       *     with a client sequence.
-       */
-      sessionId?: string;
-    };
-    /** @description A session ended. */
-    'trunkline.agent_state.v1.SignOutResponse': {
-      /** @description The session that ended, `ses_…`. */
-      sessionId: string;
-    };
-    /** @description Names the voter that becomes the leader. */
-    'trunkline.agent_state.v1.TransferLeadershipRequest': {
-      /** @description The cluster, as in the configuration; empty for the cluster of the replica that answers. */
-      cluster?: string;
-      /**
-       * Format: uint64
-       * @description The voter; zero for the one that has most of the log.
-       */
-      nodeId?: string;
-    };
-    /** @description The voter leads. */
-    'trunkline.agent_state.v1.TransferLeadershipResponse': {
-      /** @description Its address. */
-      address: string;
-      /**
-       * Format: uint64
-       * @description The voter that leads now.
-       */
-      nodeId: string;
-      /**
-       * Format: int64
-       * @description For how long the voters took no commands, in milliseconds.
-       */
-      pausedMs: string;
-      /** @description Whether this call made it the leader; false when it led before. */
-      transferred: boolean;
-    };
-    /** @description Agents at one Raft index. */
-    'trunkline.agent_state.v1.WatchAgentsResponse': {
-      /** @description The agents, by id. Empty when nothing has changed for a while; the message shows that the stream is alive. */
-      agents: components['schemas']['trunkline.agent_state.v1.AgentView'][];
-      /** @description The present feature level. From level 1 on, agents that are not reachable are not reserved. */
-      featureLevel: number;
-      /**
-       * Format: int64
-       * @description Unix time at which the last command of this state was proposed.
-       */
-      knownAtMs: string;
-      /**
-       * Format: uint64
-       * @description The Raft index of this state, which never falls within a stream. Zero while more messages of the same index
-       *     follow. They count together: a client that is disconnected in between must discard them.
-       */
-      raftIndex: string;
-      /** @description Whether the answering voter does not lead, so that the state may be behind. */
-      stale: boolean;
-      /** @description Whether a complete list begins here: the client forgets all earlier agents. Otherwise these are changes. */
-      whole: boolean;
-    };
-    'trunkline.audit.v1.ActionAudited': {
-      digest: string;
-      entry?: components['schemas']['trunkline.audit.v1.AuditEntry'];
-      /** Format: uint64 */
-      number: string;
-    };
-    'trunkline.audit.v1.AuditEntry': {
-      action: string;
-      actor: string;
-      actorKind: string;
-      address: string;
-      /** Format: int64 */
-      atMs: string;
-      companyId: string;
-      /** Format: uint64 */
-      noteNumber: string;
-      role: string;
-      source: string;
-      subject: string;
-    };
-    /** @description The state of the audit log. */
-    'trunkline.audit.v1.GetAuditStateResponse': {
-      /**
-       * Format: uint64
-       * @description The first entry whose digest does not fit; zero when the chain is whole.
-       */
-      brokenNumber: string;
-      /** @description The digest of the last entry. Kept elsewhere, it proves later that nothing before it was changed. */
-      digest: string;
-      /**
-       * Format: uint64
-       * @description The number of entries.
-       */
-      entryCount: string;
-      /**
-       * Format: int64
-       * @description Unix time of the last entry; zero when there is none.
-       */
-      lastAtMs: string;
-    };
-    /** @description Audited actions. */
-    'trunkline.audit.v1.ListAuditEntriesResponse': {
-      /** @description The actions, newest first. */
-      entries: components['schemas']['trunkline.audit.v1.ActionAudited'][];
-      /**
-       * @description The token for the next page; empty at the end. A page of a search may have few entries, or none, and a token: the
-       *     search goes on there.
-       */
-      nextPageToken: string;
-    };
-    'trunkline.billing.v1.AnswerDisputeRequest': {
-      answer?: string;
-      companyId?: string;
-      /** Format: int64 */
-      creditedMicros?: string;
-      disputeId?: string;
-    };
-    'trunkline.billing.v1.AnswerDisputeResponse': {
-      dispute?: components['schemas']['trunkline.billing.v1.Dispute'];
-    };
-    'trunkline.billing.v1.CancelInvoiceRequest': {
-      companyId?: string;
-      invoiceId?: string;
-      reason?: string;
-    };
-    'trunkline.billing.v1.CancelInvoiceResponse': {
-      creditNote?: components['schemas']['trunkline.billing.v1.Invoice'];
-    };
-    'trunkline.billing.v1.CostEntry': {
-      amount?: components['schemas']['trunkline.common.v1.Money'];
-      date?: string;
-      description?: string;
-      priceName?: string;
-      /** Format: int64 */
-      rateBillionths?: string;
-      rateDate?: string;
-      reference?: string;
-    };
-    'trunkline.billing.v1.CostRecorded': {
-      companyId: string;
-      cost?: components['schemas']['trunkline.billing.v1.PassedCost'];
-      itemId: string;
-      /** Format: int64 */
-      occurredAtMs: string;
-    };
-    'trunkline.billing.v1.CreditInvoiceRequest': {
-      companyId?: string;
-      credits?: components['schemas']['trunkline.billing.v1.LineCredit'][];
-      invoiceId?: string;
-      reason?: string;
-      requestKey?: string;
-    };
-    'trunkline.billing.v1.CreditInvoiceResponse': {
-      creditNote?: components['schemas']['trunkline.billing.v1.Invoice'];
-    };
-    'trunkline.billing.v1.Dispute': {
-      answer: string;
-      claim: string;
-      /** Format: int64 */
-      claimedMicros: string;
-      /** Format: int64 */
-      closedAtMs: string;
-      companyId: string;
-      contactId: string;
-      /** Format: int64 */
-      creditedMicros: string;
-      creditNoteId: string;
-      disputeId: string;
-      evidence: components['schemas']['trunkline.billing.v1.RatedItem'][];
-      /** Format: uint64 */
-      evidenceCount: string;
-      invoiceId: string;
-      lineId: string;
-      /** Format: int64 */
-      openedAtMs: string;
-      /** @enum {string} */
-      state:
-        | 'DISPUTE_STATE_UNSPECIFIED'
-        | 'DISPUTE_STATE_OPEN'
-        | 'DISPUTE_STATE_ACCEPTED'
-        | 'DISPUTE_STATE_PARTLY_ACCEPTED'
-        | 'DISPUTE_STATE_REFUSED'
-        | 'DISPUTE_STATE_WITHDRAWN';
-    };
-    'trunkline.billing.v1.ExchangeRate': {
-      /** Format: int64 */
-      billionths: string;
-      currency: string;
-      date: string;
-    };
-    /** @description The digest of the ledger. */
-    'trunkline.billing.v1.GetBillingStateResponse': {
-      /**
-       * Format: uint64
-       * @description The number of rated items.
-       */
-      itemCount: string;
-      /** @description SHA-256 of the ledger, hex. */
-      stateHash: string;
-      /**
-       * Format: uint64
-       * @description The number of facts that could not be priced.
-       */
-      unratedCount: string;
-    };
-    'trunkline.billing.v1.GetDisputeResponse': {
-      dispute?: components['schemas']['trunkline.billing.v1.Dispute'];
-    };
-    'trunkline.billing.v1.GetInvoiceResponse': {
-      invoice?: components['schemas']['trunkline.billing.v1.Invoice'];
-    };
-    'trunkline.billing.v1.GetMarginResponse': {
-      companyId: string;
-      /** Format: int64 */
-      costMicros: string;
-      currency: string;
-      hours: components['schemas']['trunkline.billing.v1.MarginHour'][];
-      /** Format: int64 */
-      idleCostMicros: string;
-      month: string;
-      /** Format: int64 */
-      monthlyMicros: string;
-      /** Format: int64 */
-      revenueMicros: string;
-      timeZone: string;
-    };
-    /** @description A running invoice. */
-    'trunkline.billing.v1.GetRunningInvoiceResponse': {
-      /** @description The company, `cmp_…`. */
-      companyId: string;
-      /** @description Its name. */
-      companyName: string;
-      /** @description ISO 4217. */
-      currency: string;
-      /** @description The digest of the items, hex. */
-      itemsHash: string;
-      /** @description The lines. */
-      lines: components['schemas']['trunkline.billing.v1.InvoiceLine'][];
-      /** @description The month, `YYYY-MM`. */
-      month: string;
-      /**
-       * Format: int64
-       * @description Sum of the lines, in micro-units.
-       */
-      totalMicros: string;
-    };
-    'trunkline.billing.v1.GetWorkBalanceResponse': {
-      companyId: string;
-      month: string;
-      parts: components['schemas']['trunkline.billing.v1.WorkPart'][];
-      /** Format: int64 */
-      roundingMs: string;
-    };
-    'trunkline.billing.v1.Invoice': {
-      balance: components['schemas']['trunkline.billing.v1.WorkPart'][];
-      buyerName: string;
-      companyId: string;
-      correctsInvoiceId: string;
-      /** Format: int64 */
-      creditedMicros: string;
-      currency: string;
-      dueOn: string;
-      invoiceId: string;
-      issuedOn: string;
-      itemsHash: string;
-      /** @enum {string} */
-      kind: 'INVOICE_KIND_UNSPECIFIED' | 'INVOICE_KIND_INVOICE' | 'INVOICE_KIND_CREDIT_NOTE';
-      lines: components['schemas']['trunkline.billing.v1.InvoiceLine'][];
-      month: string;
-      /** Format: int64 */
-      netMicros: string;
-      number: string;
-      pinned: string[];
-      reason: string;
-      sellerId: string;
-      sellerName: string;
-      /** @enum {string} */
-      state:
-        | 'INVOICE_STATE_UNSPECIFIED'
-        | 'INVOICE_STATE_ISSUED'
-        | 'INVOICE_STATE_PARTLY_CREDITED'
-        | 'INVOICE_STATE_CANCELLED';
-      /** Format: int64 */
-      taxMicros: string;
-      /** Format: int64 */
-      totalMicros: string;
-      vat: components['schemas']['trunkline.billing.v1.VatSum'][];
-    };
-    'trunkline.billing.v1.InvoiceLine': {
-      /** Format: int64 */
-      amountMicros: string;
-      /** Format: int64 */
-      billedMs: string;
-      correctedMonth: string;
-      description: string;
-      factorBasisPoints: number;
-      /** Format: uint64 */
-      itemCount: string;
-      /** @enum {string} */
-      kind:
-        | 'INVOICE_LINE_KIND_UNSPECIFIED'
-        | 'INVOICE_LINE_KIND_TIME'
-        | 'INVOICE_LINE_KIND_PIECES'
-        | 'INVOICE_LINE_KIND_PASSED'
-        | 'INVOICE_LINE_KIND_FLAT'
-        | 'INVOICE_LINE_KIND_FEE'
-        | 'INVOICE_LINE_KIND_MINIMUM'
-        | 'INVOICE_LINE_KIND_CREDIT'
-        | 'INVOICE_LINE_KIND_BONUS';
-      lineId: string;
-      /** Format: int64 */
-      measuredMs: string;
-      /** Format: uint64 */
-      pieceCount: string;
-      /** Format: int64 */
-      priceMicros: string;
-      /** Format: uint64 */
-      pricePerCount: string;
-      /** Format: int64 */
-      pricePerMs: string;
-      vatCategory: string;
-      vatRateMilliPercent: number;
-    };
-    'trunkline.billing.v1.IssueInvoiceRequest': {
-      companyId?: string;
-      month?: string;
-      withoutFigures?: boolean;
-    };
-    'trunkline.billing.v1.IssueInvoiceResponse': {
-      invoice?: components['schemas']['trunkline.billing.v1.Invoice'];
-    };
-    'trunkline.billing.v1.LineCredit': {
-      /** Format: int64 */
-      amountMicros?: string;
-      lineId?: string;
-    };
-    'trunkline.billing.v1.ListCostsResponse': {
-      costs: components['schemas']['trunkline.billing.v1.CostRecorded'][];
-      nextPageToken: string;
-    };
-    'trunkline.billing.v1.ListDisputesResponse': {
-      disputes: components['schemas']['trunkline.billing.v1.Dispute'][];
-    };
-    'trunkline.billing.v1.ListInvoicesResponse': {
-      invoices: components['schemas']['trunkline.billing.v1.Invoice'][];
-      nextPageToken: string;
-    };
-    /** @description Rated items. */
-    'trunkline.billing.v1.ListRatedItemsResponse': {
-      /** @description The items, by time, then by id. */
-      items: components['schemas']['trunkline.billing.v1.RatedItem'][];
-      /** @description The token for the next page; empty at the end. */
-      nextPageToken: string;
-      /**
-       * Format: uint64
-       * @description The number of items on all pages.
-       */
-      totalCount: string;
-    };
-    'trunkline.billing.v1.ListSuspendedWorkResponse': {
-      nextPageToken: string;
-      work: components['schemas']['trunkline.billing.v1.SuspendedWork'][];
-    };
-    /** @description Work without a price. */
-    'trunkline.billing.v1.ListUnpricedWorkResponse': {
-      /** @description By company, month and unit. */
-      work: components['schemas']['trunkline.billing.v1.UnpricedWork'][];
-    };
-    'trunkline.billing.v1.MarginHour': {
-      /** Format: int64 */
-      costMicros: string;
-      /** Format: int64 */
-      fromMs: string;
-      /** Format: int64 */
-      revenueMicros: string;
-      /** Format: int64 */
-      workedMs: string;
-    };
-    'trunkline.billing.v1.OpenDisputeRequest': {
-      claim?: string;
-      /** Format: int64 */
-      claimedMicros?: string;
-      companyId?: string;
-      contactId?: string;
-      invoiceId?: string;
-      lineId?: string;
-    };
-    'trunkline.billing.v1.OpenDisputeResponse': {
-      dispute?: components['schemas']['trunkline.billing.v1.Dispute'];
-    };
-    'trunkline.billing.v1.PassedCost': {
-      amount?: components['schemas']['trunkline.common.v1.Money'];
-      description: string;
-      exchange?: components['schemas']['trunkline.billing.v1.ExchangeRate'];
-      priceName: string;
-      reference: string;
-    };
-    'trunkline.billing.v1.PreviewInvoiceResponse': {
-      invoice?: components['schemas']['trunkline.billing.v1.Invoice'];
-      problems: string[];
-    };
-    'trunkline.billing.v1.RatedItem': {
-      agentId: string;
-      /** Format: int64 */
-      billedMs: string;
-      causeEventIds: string[];
-      contactId: string;
-      exactAmount: string;
-      itemId: string;
-      lineId: string;
-      /** Format: int64 */
-      measuredMs: string;
-      /** Format: int64 */
-      occurredAtMs: string;
-    };
-    'trunkline.billing.v1.RecordCostsRequest': {
-      companyId?: string;
-      costs?: components['schemas']['trunkline.billing.v1.CostEntry'][];
-    };
-    'trunkline.billing.v1.RecordCostsResponse': {
-      knownCount: number;
-      recordedCount: number;
-    };
-    'trunkline.billing.v1.ReleaseWorkRequest': {
-      /** Format: int64 */
-      beganAtMs?: string;
-      companyId?: string;
-      /** Format: int64 */
-      endedAtMs?: string;
-      free?: boolean;
-      itemId?: string;
-      reason?: string;
-    };
-    'trunkline.billing.v1.ReleaseWorkResponse': {
-      charged: boolean;
-      /** Format: int64 */
-      measuredMs: string;
-      reason: string;
-    };
-    'trunkline.billing.v1.SuspendedWork': {
-      agentId: string;
-      causeEventIds: string[];
-      contactId: string;
-      contradictory: boolean;
-      /** Format: int64 */
-      endedAtMs: string;
-      itemId: string;
-      /** Format: int64 */
-      measuredMs: string;
-      reason: string;
-      sessionId: string;
-      unit: string;
-    };
-    /** @description The work of a company in a month, as far as no contract was for its time. */
-    'trunkline.billing.v1.UnpricedWork': {
-      /** @description The company, `cmp_…`. */
-      companyId: string;
-      /**
-       * Format: int64
-       * @description How long they took, in milliseconds.
-       */
-      measuredMs: string;
-      /** @description The month, `YYYY-MM` in the operator's zone. */
-      month: string;
-      /** @description The unit that a contract would charge: `talk_time`, `work_time` or `signed_in_time`. */
-      unit: string;
-      /**
-       * Format: uint64
-       * @description The number of pieces of work.
-       */
-      workCount: string;
-    };
-    'trunkline.billing.v1.VatSum': {
-      category: string;
-      rateMilliPercent: number;
-      reason: string;
-      /** Format: int64 */
-      taxableMicros: string;
-      /** Format: int64 */
-      taxMicros: string;
-    };
-    'trunkline.billing.v1.WithdrawDisputeRequest': {
-      companyId?: string;
-      disputeId?: string;
-    };
-    'trunkline.billing.v1.WithdrawDisputeResponse': {
-      dispute?: components['schemas']['trunkline.billing.v1.Dispute'];
-    };
-    'trunkline.billing.v1.WorkPart': {
-      /** @enum {string} */
-      fate: 'WORK_FATE_UNSPECIFIED' | 'WORK_FATE_CHARGED' | 'WORK_FATE_FREE' | 'WORK_FATE_SUSPENDED';
-      /** Format: int64 */
-      measuredMs: string;
-      reason: string;
-      /** Format: uint64 */
-      workCount: string;
-    };
-    'trunkline.common.v1.Money': {
-      /** Format: int64 */
-      amountMicros: string;
-      currency: string;
-    };
-    'trunkline.contacts.v1.About': {
-      author: string;
-      /** @enum {string} */
-      channel: 'CHANNEL_UNSPECIFIED' | 'CHANNEL_CHAT' | 'CHANNEL_EMAIL' | 'CHANNEL_TASK';
-      link: string;
-      reference: string;
-      subject: string;
-    };
-    /** @description A key to make. */
-    'trunkline.directory.v1.AddApiKeyRequest': {
-      /** @description As in AddPersonRequest. */
-      author?: string;
-      /** @description The only company that the key may see, `cmp_…`; empty for a key of the operator. */
-      companyId?: string;
-      /**
-       * Format: int64
-       * @description Unix time at which the key ends; zero for never.
-       */
-      expiresAtMs?: string;
-      /** @description The operator's name for it, at most 100 bytes. */
-      name?: string;
-    };
-    /** @description The key is there. */
-    'trunkline.directory.v1.AddApiKeyResponse': {
-      /** @description What is known of it. */
-      key?: components['schemas']['trunkline.directory.v1.ApiKeyView'];
-      /** @description The key itself. Only its digest is stored. */
-      secret: string;
-    };
-    /** @description A person to add. */
-    'trunkline.directory.v1.AddPersonRequest': {
-      /** @description The agent that the person is, `agt_…`. Needed for the role of an agent. */
-      agentId?: string;
-      /** @description The author of the change; the person who asks, or the name of the key, when empty. */
-      author?: string;
-      /** @description What a manager or a reader sees, `cmp_…`. Needed for these roles, and empty for all others. */
-      companies?: string[];
-      /** @description The language of the portal, as `de`; empty for that of the browser. */
-      language?: string;
-      /** @description What the person types to sign in: an e-mail address or a word. Capital letters count as small ones. */
-      login?: string;
-      /** @description The displayed name. */
-      name?: string;
-      /**
-       * @description What the person may do.
-       * @enum {string}
-       */
-      role?:
-        'ROLE_UNSPECIFIED' | 'ROLE_ADMINISTRATOR' | 'ROLE_SUPERVISOR' | 'ROLE_AGENT' | 'ROLE_MANAGER' | 'ROLE_READER';
-      /** @description The person at an identity provider, as `corp:00u1a2b3`; empty for none. */
-      subject?: string;
-    };
-    /** @description The person is there. */
-    'trunkline.directory.v1.AddPersonResponse': {
-      /** @description As it is now. */
-      person?: components['schemas']['trunkline.directory.v1.PersonView'];
-    };
-    /** @description A key of the REST interface. */
-    'trunkline.directory.v1.ApiKeyView': {
-      /** @description The only company that the key may see, `cmp_…`; empty for a key of the operator. */
-      companyId: string;
-      /**
-       * Format: int64
-       * @description Unix time at which the key ends; zero for never.
-       */
-      expiresAtMs: string;
-      /** @description Whether documents leave the key alone, because the last change was made here. */
-      kept: boolean;
-      /** @description The address from which it was used then. */
-      lastAddress: string;
-      /**
-       * Format: int64
-       * @description Unix time of the last use, to the hour; zero when none is known.
-       */
-      lastUsedAtMs: string;
-      /** @description The operator's name for the key. */
-      name: string;
-      /**
-       * Format: int64
-       * @description Unix time until which the key before the last rotation counts too; zero when it does not.
-       */
-      previousUntilMs: string;
-    };
-    /** @description A document to apply. */
-    'trunkline.directory.v1.ApplyDirectoryRequest': {
-      /** @description The author of the change. */
-      author?: string;
-      /**
-       * Format: uint64
-       * @description The revision with which the plan was compared. The request is refused when another revision was applied since.
-       */
-      baseRevision?: string;
-      /** @description The document in YAML. */
-      document?: string;
-      /**
-       * Format: int64
-       * @description Unix time from which the revision applies; zero for now. It may not be in the past.
-       */
-      effectiveAtMs?: string;
-      /** @description The name of the document, for the places of problems. */
-      fileName?: string;
-      /**
-       * Format: uint64
-       * @description A planned revision whose place it takes, with all others of its date; zero for none.
-       */
-      withdrawsRevision?: string;
-    };
-    /** @description The result. */
-    'trunkline.directory.v1.ApplyDirectoryResponse': {
-      /** @description The changes. */
-      changes: components['schemas']['trunkline.directory.v1.Change'][];
-      /** @description Possible mistakes that do not prevent the document from being applied. */
-      notices: components['schemas']['trunkline.directory.v1.Problem'][];
-      /** @description The reasons why the document was not applied; empty when it was. */
-      problems: components['schemas']['trunkline.directory.v1.Problem'][];
-      /**
-       * Format: uint64
-       * @description The new revision; the base revision when nothing changed.
-       */
-      revision: string;
-    };
-    /** @description One difference between the present configuration and the document. */
-    'trunkline.directory.v1.Change': {
-      /** @description The difference in words: `offer_timeout 15 s → 20 s`. */
-      detail: string;
-      /** @description Whether a person should be asked before: it removes a company, a contract, or all API keys there were. */
-      grave: boolean;
-      /**
-       * @description What happens to the definition.
-       * @enum {string}
-       */
-      kind: 'CHANGE_KIND_UNSPECIFIED' | 'CHANGE_KIND_ADDED' | 'CHANGE_KIND_CHANGED' | 'CHANGE_KIND_RETIRED';
-      /** @description The id of the definition, as `que_aurora`. */
-      subjectKey: string;
-      /** @description The kind of the definition, as `queue`. */
-      subjectKind: string;
-    };
-    /** @description What a person is to be. */
-    'trunkline.directory.v1.ChangePersonRequest': {
-      /** @description As in AddPersonRequest. */
-      agentId?: string;
-      /** @description As in AddPersonRequest. */
-      author?: string;
-      /** @description As in AddPersonRequest. */
-      companies?: string[];
-      /** @description As in AddPersonRequest. */
-      language?: string;
-      /** @description The login of the person. It never changes. */
-      login?: string;
-      /** @description The displayed name. */
-      name?: string;
-      /**
-       * @description What the person may do.
-       * @enum {string}
-       */
-      role?:
-        'ROLE_UNSPECIFIED' | 'ROLE_ADMINISTRATOR' | 'ROLE_SUPERVISOR' | 'ROLE_AGENT' | 'ROLE_MANAGER' | 'ROLE_READER';
-      /** @description As in AddPersonRequest. */
-      subject?: string;
-    };
-    /** @description The person is changed. */
-    'trunkline.directory.v1.ChangePersonResponse': {
-      /** @description As it is now. */
-      person?: components['schemas']['trunkline.directory.v1.PersonView'];
-    };
-    'trunkline.directory.v1.ChannelRule': {
-      /** @enum {string} */
-      channel: 'CHANNEL_UNSPECIFIED' | 'CHANNEL_CHAT' | 'CHANNEL_EMAIL' | 'CHANNEL_TASK';
-      contactCountMax: number;
-      interruptedBy: ('CHANNEL_UNSPECIFIED' | 'CHANNEL_CHAT' | 'CHANNEL_EMAIL' | 'CHANNEL_TASK')[];
-    };
-    /** @description The division. Without shares, every site takes what it gets. */
-    'trunkline.directory.v1.GetTrafficResponse': {
-      /** @description By how many percents shares change in a minute. */
-      percentPerMinute: number;
-      /** @description The shares at this moment. */
-      shares: components['schemas']['trunkline.directory.v1.SiteShare'][];
-      /** @description The shares that are wanted in the end. */
-      wanted: components['schemas']['trunkline.directory.v1.SiteShare'][];
-    };
-    /** @description A person who is to choose a password. */
-    'trunkline.directory.v1.InvitePersonRequest': {
-      /** @description The login of the person. */
-      login?: string;
-      /**
-       * Format: int64
-       * @description For how many milliseconds the link counts, at most 7 days; zero for 3 days.
-       */
-      validMs?: string;
-    };
-    /** @description A link to hand to the person. */
-    'trunkline.directory.v1.InvitePersonResponse': {
-      /**
-       * Format: int64
-       * @description Unix time at which the link ends.
-       */
-      expiresAtMs: string;
-      /** @description What follows the address of the portal, as `/welcome#pass-…`. It works once: a new password makes it void. */
-      path: string;
-    };
-    /** @description The keys. */
-    'trunkline.directory.v1.ListApiKeysResponse': {
-      /** @description All of them, by name. */
-      keys: components['schemas']['trunkline.directory.v1.ApiKeyView'][];
-    };
-    /** @description The people. */
-    'trunkline.directory.v1.ListPeopleResponse': {
-      /** @description All of them, by login. */
-      people: components['schemas']['trunkline.directory.v1.PersonView'][];
-    };
-    /** @description What is planned, by date. */
-    'trunkline.directory.v1.ListPlannedRevisionsResponse': {
-      /** @description One for each date. */
-      revisions: components['schemas']['trunkline.directory.v1.PlannedRevision'][];
-    };
-    /** @description Other shares. */
-    'trunkline.directory.v1.MoveTrafficRequest': {
-      /** @description Whether the new shares count at once, as when a site must be left. */
-      atOnce?: boolean;
-      /** @description The author of the change. */
-      author?: string;
-      /** @description By how many percents shares change in a minute, from 1 to 100; zero for 10. */
-      percentPerMinute?: number;
-      /** @description All sites with a share. The shares add up to 100 %. */
-      shares?: components['schemas']['trunkline.directory.v1.SiteShare'][];
-    };
-    /** @description The shares move, or have moved. */
-    'trunkline.directory.v1.MoveTrafficResponse': Record<string, never>;
-    /** @description A person who may sign in. */
-    'trunkline.directory.v1.PersonView': {
-      /** @description The agent that the person is, `agt_…`; empty for a person who serves no contacts. */
-      agentId: string;
-      /** @description The companies that a manager or a reader sees, `cmp_…`. */
-      companies: string[];
-      /** @description Whether documents leave the person alone, because the last change was made here. */
-      kept: boolean;
-      /** @description The language of the portal, as `de`; empty for that of the browser. */
-      language: string;
-      /**
-       * Format: int64
-       * @description Unix time of the last sign-in; zero when none is known.
-       */
-      lastSignedInAtMs: string;
-      /** @description What the person types to sign in, in lower case. */
-      login: string;
-      /** @description The displayed name. */
-      name: string;
-      /** @description Whether the person has a password. */
-      protected: boolean;
-      /**
-       * @description What the person may do.
-       * @enum {string}
-       */
-      role:
-        'ROLE_UNSPECIFIED' | 'ROLE_ADMINISTRATOR' | 'ROLE_SUPERVISOR' | 'ROLE_AGENT' | 'ROLE_MANAGER' | 'ROLE_READER';
-      /** @description The person at an identity provider, as `corp:00u1a2b3`; empty for a person who uses none. */
-      subject: string;
-    };
-    /** @description A document to check. */
-    'trunkline.directory.v1.PlanDirectoryRequest': {
-      /** @description The document in YAML. */
-      document?: string;
-      /**
-       * Format: int64
-       * @description Unix time from which it would count; zero for now, or for the date of the revision it would withdraw.
-       */
-      effectiveAtMs?: string;
-      /** @description The name of the document, for the places of problems. */
-      fileName?: string;
-      /**
-       * Format: uint64
-       * @description A planned revision whose place it would take; zero for none.
-       */
-      withdrawsRevision?: string;
-    };
-    /** @description The result of the check. */
-    'trunkline.directory.v1.PlanDirectoryResponse': {
-      /**
-       * Format: uint64
-       * @description The revision with which the document was compared.
-       */
-      baseRevision: string;
-      /** @description The changes that the document would make; empty when there are none, or when there are problems. */
-      changes: components['schemas']['trunkline.directory.v1.Change'][];
-      /** @description Possible mistakes that do not prevent the document from being applied. */
-      notices: components['schemas']['trunkline.directory.v1.Problem'][];
-      /** @description The reasons why the document cannot be applied; empty when it can. */
-      problems: components['schemas']['trunkline.directory.v1.Problem'][];
-    };
-    /** @description What is planned for one date. */
-    'trunkline.directory.v1.PlannedRevision': {
-      /** @description The author of that revision. */
-      author: string;
-      /** @description What changes then. */
-      changes: components['schemas']['trunkline.directory.v1.Change'][];
-      /**
-       * Format: int64
-       * @description Unix time from which it counts.
-       */
-      effectiveAtMs: string;
-      /**
-       * Format: uint64
-       * @description The last revision of that date.
-       */
-      revision: string;
-    };
-    /** @description One reason why a document cannot be applied. */
-    'trunkline.directory.v1.Problem': {
-      /** @description The column, from 1; zero when unknown. */
-      columnNumber: number;
-      /** @description The document's name. */
-      fileName: string;
-      /** @description The line, from 1. */
-      lineNumber: number;
-      /** @description The problem in words. */
-      reason: string;
-    };
-    /** @description The person is removed. */
-    'trunkline.directory.v1.RemovePersonResponse': Record<string, never>;
-    /** @description The key is void. */
-    'trunkline.directory.v1.RevokeApiKeyResponse': Record<string, never>;
-    /** @description A key to replace. */
-    'trunkline.directory.v1.RotateApiKeyRequest': {
-      /** @description As in AddPersonRequest. */
-      author?: string;
-      /** @description The name of the key. */
-      name?: string;
-      /**
-       * Format: int64
-       * @description For how many milliseconds the old key counts too, at most 31 days; zero for not at all.
-       */
-      overlapMs?: string;
-    };
-    /** @description The new key is there. */
-    'trunkline.directory.v1.RotateApiKeyResponse': {
-      /** @description What is known of it. */
-      key?: components['schemas']['trunkline.directory.v1.ApiKeyView'];
-      /** @description The key itself. Only its digest is stored. */
-      secret: string;
-    };
-    /** @description A person whose sessions are to end. */
-    'trunkline.directory.v1.SignPersonOutRequest': {
-      /** @description The login of the person. */
-      login?: string;
-    };
-    /** @description The sessions have ended. */
-    'trunkline.directory.v1.SignPersonOutResponse': Record<string, never>;
-    'trunkline.directory.v1.SiteShare': {
-      percent: number;
-      site: string;
-    };
-    /** @description A planned revision to withdraw. */
-    'trunkline.directory.v1.WithdrawRevisionRequest': {
-      /** @description The author of the withdrawal. */
-      author?: string;
-      /** @description Whether only to say what would not happen then. */
-      dryRun?: boolean;
-      /**
-       * Format: uint64
-       * @description Which.
-       */
-      revision?: string;
-    };
-    /** @description What was withdrawn. */
-    'trunkline.directory.v1.WithdrawRevisionResponse': {
-      /** @description What differs at the date of the withdrawn revision from what was planned. */
-      changes: components['schemas']['trunkline.directory.v1.Change'][];
-      /** @description Why it was not withdrawn; empty when it was. */
-      problems: components['schemas']['trunkline.directory.v1.Problem'][];
-      /**
-       * Format: uint64
-       * @description The revision that says so; when nothing was withdrawn, the last one there is.
-       */
-      revision: string;
-    };
-    'trunkline.directory.v1.WrapUpCode': {
-      code: string;
-      meaning: string;
-    };
-    /** @description Ends a written contact or cancels a callback. */
-    'trunkline.media.v1.CloseContactRequest': {
-      /** @description The company, `cmp_…`. */
-      companyId?: string;
-      /** @description The contact, `ctc_…`. */
-      contactId?: string;
-    };
-    /** @description The contact has ended. */
-    'trunkline.media.v1.CloseContactResponse': Record<string, never>;
-    /** @description Completes a written contact. */
-    'trunkline.media.v1.CompleteContactRequest': {
-      /** @description The agent, `agt_…`. */
-      agentId?: string;
-      /** @description The contact, `ctc_…`. */
-      contactId?: string;
-    };
-    /** @description The contact has ended. The agent's after-contact work may follow. */
-    'trunkline.media.v1.CompleteContactResponse': Record<string, never>;
-    /** @description Calls another person. Names one of the two. */
-    'trunkline.media.v1.ConsultCallRequest': {
-      /** @description The agent that talks to the caller, `agt_…`. */
-      agentId?: string;
-      /** @description The contact, `ctc_…`. */
-      contactId?: string;
-      /** @description A colleague, `agt_…`. */
-      toAgentId?: string;
-      /** @description An outside number, E.164, that a rule of `operator.agents_may_call` allows. */
-      toNumber?: string;
-    };
-    /** @description The person is being called. */
-    'trunkline.media.v1.ConsultCallResponse': Record<string, never>;
-    /** @description Declines an offered contact. */
-    'trunkline.media.v1.DeclineContactRequest': {
-      /** @description The agent, `agt_…`. */
-      agentId?: string;
-      /** @description The contact, `ctc_…`. */
-      contactId?: string;
-    };
-    /** @description Routing offers the contact to another agent. */
-    'trunkline.media.v1.DeclineContactResponse': Record<string, never>;
-    /** @description A message. */
-    'trunkline.media.v1.GetVoicemailResponse': {
-      /** @description The complete file. */
-      audio: string;
-      /**
-       * Format: uint64
-       * @description The size of the file in bytes.
-       */
-      byteCount: string;
-      /** @description The type of the file: `audio/wav`, mono, 8,000 Hz, µ-law. */
-      contentType: string;
-      /**
-       * Format: int64
-       * @description The length of the message in milliseconds.
-       */
-      recordedMs: string;
-      /** @description SHA-256 of the file, hex, as in VoicemailLeft. */
-      sha256: string;
-    };
-    /** @description Leaves the caller to the called person. */
-    'trunkline.media.v1.HandOverCallRequest': {
-      /** @description The agent that talks to the caller, `agt_…`. */
-      agentId?: string;
-      /** @description The contact, `ctc_…`. */
-      contactId?: string;
-    };
-    /** @description The agent's call has ended. */
-    'trunkline.media.v1.HandOverCallResponse': Record<string, never>;
-    /** @description Brings the three together. */
-    'trunkline.media.v1.JoinCallRequest': {
-      /** @description The agent that talks to the caller, `agt_…`. */
-      agentId?: string;
-      /** @description The contact, `ctc_…`. */
-      contactId?: string;
-    };
-    /** @description All three hear each other. */
-    'trunkline.media.v1.JoinCallResponse': Record<string, never>;
-    /** @description The queues for calls whose skills the agent has. */
-    'trunkline.media.v1.ListCallQueuesResponse': {
-      /** @description The queues, `que_…`; none when the operator lets agents call no number. */
-      queueIds: string[];
-    };
-    /** @description Listens to a conversation. */
-    'trunkline.media.v1.ListenToCallRequest': {
-      /** @description The agent that the supervisor is, `agt_…`, with a registered phone. */
-      agentId?: string;
-      /** @description The contact, `ctc_…`. */
-      contactId?: string;
-      /**
-       * @description The sides that hear the supervisor; without it neither.
-       * @enum {string}
-       */
-      heardBy?: 'LISTENING_UNSPECIFIED' | 'LISTENING_SILENT' | 'LISTENING_TO_AGENT' | 'LISTENING_TO_BOTH';
-    };
-    /** @description The supervisor's phone rings, or the supervisor is heard as wanted. */
-    'trunkline.media.v1.ListenToCallResponse': Record<string, never>;
-    /** @description Opens a written contact. */
-    'trunkline.media.v1.OpenContactRequest': {
-      /** @description The author of the request. Required, at most 128 bytes. */
-      author?: string;
-      /** @description The company, `cmp_…`. */
-      companyId?: string;
-      /** @description The address at which the agent works on the contact, at most 500 bytes. */
-      link?: string;
-      /** @description The queue, `que_…`, of the channel chat, email or task. */
-      queueId?: string;
-      /**
-       * @description The name of the contact in the other system, such as a ticket number, at most 100 bytes. While a contact with
-       *     this name is live, another request with it opens nothing. May be empty.
-       */
-      reference?: string;
-      /** @description The text that an agent reads before accepting the contact, at most 200 bytes. */
-      subject?: string;
-    };
-    /** @description The contact is in the log. */
-    'trunkline.media.v1.OpenContactResponse': {
-      /** @description The contact, `ctc_…`. */
-      contactId: string;
-      /** @description Whether a live contact already had the reference; `contact_id` is then its id. */
-      known: boolean;
-    };
-    /** @description Calls a customer or a colleague. Names one of the two. */
-    'trunkline.media.v1.PlaceCallRequest': {
-      /** @description The agent that calls, `agt_…`, with a registered phone. */
-      agentId?: string;
-      /** @description The queue for which the customer is called, `que_…`. May be empty when the agent works for one company. */
-      queueId?: string;
-      /** @description At most 100 bytes. While a contact with this reference is live, another request with it calls no customer. */
-      reference?: string;
-      /** @description What the call to a customer is about, at most 200 bytes. */
-      subject?: string;
-      /** @description A colleague, `agt_…`. */
-      toAgentId?: string;
-      /** @description A customer's number, E.164, that a rule of `operator.agents_may_call` allows. */
-      toNumber?: string;
-    };
-    /** @description The agent's phone will ring. */
-    'trunkline.media.v1.PlaceCallResponse': {
-      /** @description The contact, `ctc_…`; empty for a call to a colleague. */
-      contactId: string;
-    };
-    /** @description A callback that an agent promises. */
-    'trunkline.media.v1.PromiseCallbackRequest': {
-      /** @description The agent who promises it, `agt_…`. */
-      agentId?: string;
-      /**
-       * Format: int64
-       * @description Unix time from which the number is called; zero for at once. At most 31 days from now.
-       */
-      dueAtMs?: string;
-      /** @description The number to call, E.164. */
-      number?: string;
-      /** @description Whether the agent who promises it calls; otherwise any free agent does. */
-      own?: boolean;
-      /** @description The queue whose agents call, `que_…`, of the channel voice. The agent must have its skills. */
-      queueId?: string;
-      /** @description As in OpenContactRequest. A promise that is sent again with the same one is made once. */
-      reference?: string;
-      /** @description What it is about, at most 200 bytes. */
-      subject?: string;
-    };
-    /** @description The callback is in the log. */
-    'trunkline.media.v1.PromiseCallbackResponse': {
-      /** @description The contact, `ctc_…`. */
-      contactId: string;
-      /** @description Whether a live contact already had the reference; `contact_id` is then its id. */
-      known: boolean;
-    };
-    /** @description Begins, pauses or ends a recording. */
-    'trunkline.media.v1.RecordCallRequest': {
-      /**
-       * @description What to do.
-       * @enum {string}
-       */
-      action?:
-        | 'RECORDING_ACTION_UNSPECIFIED'
-        | 'RECORDING_ACTION_BEGIN'
-        | 'RECORDING_ACTION_PAUSE'
-        | 'RECORDING_ACTION_RESUME'
-        | 'RECORDING_ACTION_END';
-      /** @description The agent that talks to the caller, `agt_…`. */
-      agentId?: string;
-      /** @description The contact, `ctc_…`. */
-      contactId?: string;
-    };
-    /** @description It is done. */
-    'trunkline.media.v1.RecordCallResponse': Record<string, never>;
-    /** @description Hangs up on the called person. */
-    'trunkline.media.v1.ResumeCallRequest': {
-      /** @description The agent that talks to the caller, `agt_…`. */
-      agentId?: string;
-      /** @description The contact, `ctc_…`. */
-      contactId?: string;
-    };
-    /** @description Agent and caller hear each other. */
-    'trunkline.media.v1.ResumeCallResponse': Record<string, never>;
-    /** @description Arranges a callback. */
-    'trunkline.media.v1.ScheduleCallbackRequest': {
-      /**
-       * @description The agent who calls, `agt_…`; empty for any free agent. The callback waits for this agent even while the agent is
-       *     away.
-       */
-      agentId?: string;
-      /** @description How often the number is called at most, 1 to 10; zero for three times. */
-      attemptCountMax?: number;
-      /** @description The author of the request. Required, at most 128 bytes. */
-      author?: string;
-      /** @description The company, `cmp_…`. */
-      companyId?: string;
-      /**
-       * Format: int64
-       * @description Unix time from which the number is called; zero for at once. At most 31 days from now.
-       */
-      dueAtMs?: string;
-      /** @description The address at which the agent finds more, at most 500 bytes. */
-      link?: string;
-      /** @description The called number, E.164. */
-      number?: string;
-      /**
-       * Format: int64
-       * @description For how many milliseconds after that time no other agent may call; zero for the whole time of the callback.
-       */
-      ownedForMs?: string;
-      /** @description The queue whose agents call, `que_…`, of the channel voice. */
-      queueId?: string;
-      /** @description As in OpenContactRequest. */
-      reference?: string;
-      /**
-       * Format: int64
-       * @description The time from one attempt to the next, in milliseconds: one minute to one day; zero for five minutes.
-       */
-      retryMs?: string;
-      /** @description The subject of the call, at most 200 bytes. */
-      subject?: string;
-      /**
-       * Format: int64
-       * @description For how many milliseconds after that time the number is tried: one minute to one week; zero for a day.
-       */
-      withinMs?: string;
-    };
-    /** @description The callback is in the log. */
-    'trunkline.media.v1.ScheduleCallbackResponse': {
-      /** @description The contact, `ctc_…`. */
-      contactId: string;
-      /** @description Whether a live contact already had the reference; `contact_id` is then its id. */
-      known: boolean;
-    };
-    /** @description Accepts an offered contact. */
-    'trunkline.media.v1.TakeContactRequest': {
-      /** @description The agent, `agt_…`. */
-      agentId?: string;
-      /** @description The contact, `ctc_…`. */
-      contactId?: string;
-    };
-    /** @description The agent has the contact. */
-    'trunkline.media.v1.TakeContactResponse': Record<string, never>;
-    /** @description Takes a caller over from its agent. */
-    'trunkline.media.v1.TakeOverCallRequest': {
-      /** @description The agent that the supervisor is, `agt_…`, with a registered phone. */
-      agentId?: string;
-      /** @description The contact, `ctc_…`. */
-      contactId?: string;
-    };
-    /** @description Agent-state reserves the supervisor, who then has the caller. */
-    'trunkline.media.v1.TakeOverCallResponse': Record<string, never>;
-    /** @description Hands the caller on. Names one of the three targets. */
-    'trunkline.media.v1.TransferCallRequest': {
-      /** @description The agent that talks to the caller, `agt_…`. */
-      agentId?: string;
-      /** @description The contact, `ctc_…`. */
-      contactId?: string;
-      /** @description What the next agent reads before answering, at most 200 bytes. */
-      note?: string;
-      /** @description A colleague, `agt_…`. */
-      toAgentId?: string;
-      /** @description An outside number, E.164, that a rule of `operator.agents_may_call` allows. */
-      toNumber?: string;
-      /** @description A queue of the same company, `que_…`. */
-      toQueueId?: string;
-    };
-    /** @description The agent's call has ended. */
-    'trunkline.media.v1.TransferCallResponse': Record<string, never>;
-    /** @description An open callback. */
-    'trunkline.reporting.v1.Callback': {
-      /** @description The agent who calls, `agt_…`; empty for any free agent. */
-      agentId: string;
-      /** @description The number of attempts so far. */
-      attemptCount: number;
-      /** @description The contact whose caller is called. */
-      contact?: components['schemas']['trunkline.reporting.v1.ContactRecord'];
-      /**
-       * Format: int64
-       * @description Unix time from which the caller is called.
-       */
-      dueAtMs: string;
-    };
-    /** @description The record of one contact. */
-    'trunkline.reporting.v1.ContactRecord': {
-      /** @description The description of a contact without an incoming call; absent for others. */
-      about?: components['schemas']['trunkline.contacts.v1.About'];
-      /** @description The last agent who served it, `agt_…`. */
-      agentId: string;
-      /**
-       * Format: int64
-       * @description Unix time of arrival.
-       */
-      arrivedAtMs: string;
-      /** @description The caller's number, E.164. */
-      caller: string;
-      /** @description The cause of the end, as `completed`; empty while live. */
-      cause: string;
-      /** @description The company, `cmp_…`; empty when no company has the dialled number. */
-      companyId: string;
-      /**
-       * Format: int64
-       * @description Unix time at which caller and agent first heard each other; zero when they never did.
-       */
-      connectedAtMs: string;
-      /** @description The contact, `ctc_…`. */
-      contactId: string;
-      /** @description The dialled number, E.164. */
-      dialled: string;
-      /**
-       * Format: int64
-       * @description Unix time of the end; zero while live.
-       */
-      endedAtMs: string;
-      /** @description The party that ended it: caller, agent or system. */
-      endedBy: string;
-      /** @description Why it left its last queue without an agent, as `nobody_signed_in`; empty when it did not. */
-      flowOutReason: string;
-      /** @description The number of offers, including those that failed. */
-      offerCount: number;
-      /** @description The last queue in which it waited, `que_…`. */
-      queueId: string;
-      /** @description The SIP Call-ID of the caller's leg. */
-      sipCallId: string;
-      /** @description The final SIP status when the INVITE was never answered; zero otherwise. */
-      sipStatus: number;
-      /**
-       * Format: int64
-       * @description The talk time of all conversations.
-       */
-      talkedMs: string;
-      /**
-       * Format: int64
-       * @description The waiting time of all visits.
-       */
-      waitedMs: string;
-    };
-    /** @description Asks for an export. */
-    'trunkline.reporting.v1.CreateExportRequest': {
-      /** @description The name of this request, `cmd_…`. A repeated request gets the same export. */
-      commandId?: string;
-      /** @description The company, `cmp_…`. */
-      companyId?: string;
-      /** @description `csv`, `csv_spreadsheet`, `xlsx` or `parquet`; `csv` when empty. */
-      format?: string;
-      /** @description `2026`, `2026-Q4`, `2026-12`, `2026-W51`, `2026-12-24`, or two of these with `..` between; the current month when empty. */
-      period?: string;
-      /** @description The time zone of the period and of times in the file, an IANA name; the operator's when empty. */
-      timeZone?: string;
-      /** @description The table: `contacts`, `intervals`, `timesheets` or `terms`. */
-      what?: string;
-    };
-    /** @description The export. */
-    'trunkline.reporting.v1.CreateExportResponse': {
-      /** @description As ListExports shows it. */
-      export?: components['schemas']['trunkline.reporting.v1.Export'];
-    };
-    /** @description Defines a regular export. */
-    'trunkline.reporting.v1.CreateScheduleRequest': {
-      /** @description The local time from which it is due, as `06:00`, which it is when empty. Contacts that last beyond midnight are complete by then. */
-      at?: string;
-      /** @description The name of this request, `cmd_…`. A repeated request gets the same schedule. */
-      commandId?: string;
-      /** @description The company, `cmp_…`. */
-      companyId?: string;
-      /** @description `day`, `week` or `month`: how often, and the whole one before that the file covers. */
-      every?: string;
-      /** @description `csv`, `csv_spreadsheet`, `xlsx` or `parquet`; `csv` when empty. */
-      format?: string;
-      /**
-       * @description The day on which it is due: of the week from 1 for Monday to 7, or of the month from 1 to 31. Shorter months have it on
-       *     their last day. 1 when zero; not for `day`.
-       */
-      onDay?: number;
-      /** @description The mail addresses that get the file, at most 20. */
-      recipients?: string[];
-      /** @description The name of a folder or bucket in the settings of reporting; empty for none. Parquet goes there in one file a day. */
-      target?: string;
-      /** @description The time zone, an IANA name; the operator's when empty. */
-      timeZone?: string;
-      /** @description The table: `contacts`, `intervals`, `timesheets` or `terms`. */
-      what?: string;
-    };
-    /** @description The regular export. */
-    'trunkline.reporting.v1.CreateScheduleResponse': {
-      /** @description As ListSchedules shows it. */
-      schedule?: components['schemas']['trunkline.reporting.v1.Schedule'];
-    };
-    /** @description The export is gone. */
-    'trunkline.reporting.v1.DeleteExportResponse': Record<string, never>;
-    /** @description The schedule is gone. */
-    'trunkline.reporting.v1.DeleteScheduleResponse': Record<string, never>;
-    /** @description What agents say and ask. */
-    'trunkline.reporting.v1.DeskScript': {
-      /** @description The text: plain, or with headings, lists, emphasis and links as in Markdown. */
-      text: string;
-      /** @description The title. */
-      title: string;
-    };
-    /** @description A value that is expected. */
-    'trunkline.reporting.v1.ExpectedValue': {
-      /** @description The upper end of the interval. */
-      high?: components['schemas']['trunkline.reporting.v1.TermValue'];
-      /** @description The lower end of the interval. */
-      low?: components['schemas']['trunkline.reporting.v1.TermValue'];
-      /** @description The most probable value. */
-      middle?: components['schemas']['trunkline.reporting.v1.TermValue'];
-    };
-    /** @description One export. */
-    'trunkline.reporting.v1.Export': {
-      /**
-       * Format: uint64
-       * @description The size of the file in bytes; zero until it is ready.
-       */
-      byteCount: string;
-      /**
-       * Format: int64
-       * @description Unix time of the request.
-       */
-      createdAtMs: string;
-      /** @description Days of the period. */
-      dayCount: number;
-      /** @description Where the file goes, and what became of it. */
-      deliveries: components['schemas']['trunkline.reporting.v1.ExportDelivery'][];
-      /** @description Why it failed, in one sentence; empty when it did not. */
-      error: string;
-      /** @description Its id, `exp_…`. */
-      exportId: string;
-      /** @description The name of the file. */
-      fileName: string;
-      /**
-       * Format: int64
-       * @description Unix time at which it became ready or failed; zero before.
-       */
-      finishedAtMs: string;
-      /** @description The format. */
-      format: string;
-      /**
-       * Format: int64
-       * @description Unix time from which the file may be deleted; zero until it is ready.
-       */
-      keptUntilMs: string;
-      /** @description The period. */
-      period: string;
-      /**
-       * Format: uint64
-       * @description Rows written so far.
-       */
-      rowCount: string;
-      /** @description The schedule that asked for it, `sch_…`; empty when a request did. */
-      scheduleId: string;
-      /** @description `waiting`, `running`, `ready` or `failed`. */
-      state: string;
-      /** @description The time zone of the period and of times in the file. */
-      timeZone: string;
-      /** @description The table. */
-      what: string;
-      /** @description Days of the period that are written. */
-      writtenDayCount: number;
-    };
-    /** @description The delivery of one file to one place. */
-    'trunkline.reporting.v1.ExportDelivery': {
-      /** @description Attempts so far. */
-      attemptCount: number;
-      /** @description Why the last attempt failed; empty when it did not. */
-      error: string;
-      /**
-       * Format: int64
-       * @description Unix time of the last attempt; zero before the first.
-       */
-      lastAttemptAtMs: string;
-      /**
-       * Format: int64
-       * @description Unix time of the next attempt; zero when there is none.
-       */
-      nextAttemptAtMs: string;
-      /** @description `waiting`, `delivered`, `retrying` or `failed`. */
-      state: string;
-      /** @description A mail address, or the name of a target. */
-      to: string;
-    };
-    /** @description One fact in plain text. */
-    'trunkline.reporting.v1.FactLine': {
-      /** @description The cell. */
-      cell: number;
-      /** @description Its id, `evt_…`. */
-      eventId: string;
-      /** @description The log of the fact. */
-      log: string;
-      /** @description The name of the fact, as `ContactArrived`. */
-      name: string;
-      /**
-       * Format: int64
-       * @description Unix time at which the fact happened.
-       */
-      occurredAtMs: string;
-      /**
-       * Format: uint64
-       * @description The position of the record.
-       */
-      position: string;
-      /** @description The fact as one line of text; phone numbers are redacted. */
-      text: string;
-    };
-    /** @description Counts and sums of visits that began in a period: `entered = answered + abandoned + left + waiting`. */
-    'trunkline.reporting.v1.Figures': {
-      /**
-       * Format: uint64
-       * @description Of these, those whose caller gave up.
-       */
-      abandonedCount: string;
-      /**
-       * Format: int64
-       * @description The sum of the waits of abandoned visits.
-       */
-      abandonedWaitMs: string;
-      /**
-       * Format: uint64
-       * @description Of these, those that an agent answered.
-       */
-      answeredCount: string;
-      /**
-       * Format: int64
-       * @description The sum of the waits of answered visits.
-       */
-      answeredWaitMs: string;
-      /**
-       * Format: uint64
-       * @description Of these, those that reached the caller and an agent.
-       */
-      callbackAnsweredCount: string;
-      /**
-       * Format: uint64
-       * @description Visits of callers who were to be called back; they are in none of the numbers above.
-       */
-      callbackCount: string;
-      /**
-       * Format: uint64
-       * @description Visits.
-       */
-      enteredCount: string;
-      /**
-       * Format: int64
-       * @description Time on hold.
-       */
-      holdMs: string;
-      /** @description Of these, those that left the queue without an agent, by reason. */
-      left: components['schemas']['trunkline.reporting.v1.LeftCount'][];
-      /** @description Every metric in each of its usual definitions. */
-      metrics: components['schemas']['trunkline.reporting.v1.Metric'][];
-      /** @description Waits of answered visits that 50, 80, 90, 95 and 99 percent of them did not exceed, by nearest rank. */
-      percentiles: components['schemas']['trunkline.reporting.v1.WaitPercentile'][];
-      /**
-       * Format: int64
-       * @description Conversations without hold, callbacks included.
-       */
-      talkMs: string;
-      /**
-       * Format: uint64
-       * @description Of these, those that have not ended.
-       */
-      waitingCount: string;
-      /**
-       * Format: int64
-       * @description The longest wait of all visits that ended.
-       */
-      waitMsMax: string;
-      /** @description Answered and abandoned visits by the length of their wait. */
-      waits: components['schemas']['trunkline.reporting.v1.WaitBucket'][];
-      /**
-       * Format: int64
-       * @description After-contact work.
-       */
-      wrapUpMs: string;
-    };
-    /** @description One contact with its facts. */
-    'trunkline.reporting.v1.GetContactResponse': {
-      /** @description The record. */
-      contact?: components['schemas']['trunkline.reporting.v1.ContactRecord'];
-      /** @description All facts of the contact from all logs, in order of time. */
-      facts: components['schemas']['trunkline.reporting.v1.FactLine'][];
-      /**
-       * Format: int64
-       * @description Unix time of the report interval of its first visit; zero when it entered no queue.
-       */
-      intervalFromMs: string;
-      /** @description The notes that agents wrote on it, in the order of time. */
-      notes: components['schemas']['trunkline.reporting.v1.Note'][];
-      /** @description What it came to, as the last agent said; empty when none did. */
-      wrapUpCode: string;
-    };
-    /** @description A contact at an agent's desk. */
-    'trunkline.reporting.v1.GetDeskContactResponse': {
-      /** @description The name of the company. */
-      companyName: string;
-      /** @description The contact. */
-      contact?: components['schemas']['trunkline.reporting.v1.ContactRecord'];
-      /** @description The notes on it, in the order of time. */
-      notes: components['schemas']['trunkline.reporting.v1.Note'][];
-      /** @description The earlier contacts of the same customer with this company, newest first; at most 10. */
-      pastContacts: components['schemas']['trunkline.reporting.v1.PastContact'][];
-      /** @description The name of the queue. */
-      queueName: string;
-      /**
-       * @description Whether conversations of the queue are recorded.
-       * @enum {string}
-       */
-      recording: 'RECORDING_RULE_UNSPECIFIED' | 'RECORDING_RULE_ON_REQUEST' | 'RECORDING_RULE_ALWAYS';
-      /** @description The scripts for the queue, in the order of the configuration. */
-      scripts: components['schemas']['trunkline.reporting.v1.DeskScript'][];
-      /** @description Whether the agent must say what the contact came to before after-contact work ends. */
-      wrapUpCodeRequired: boolean;
-      /** @description What the contact can come to; any word is allowed when the list is empty. */
-      wrapUpCodes: components['schemas']['trunkline.directory.v1.WrapUpCode'][];
-    };
-    /** @description Live counts. */
-    'trunkline.reporting.v1.GetLiveBoardResponse': {
-      /** @description Contacts that have not ended. */
-      liveContactCount: number;
-      /**
-       * Format: int64
-       * @description Unix time since which the longest waiting contact waits; zero when none waits.
-       */
-      longestWaitingSinceMs: string;
-      /** @description Agents who can serve the company, are ready and have a phone that can be called. */
-      readyAgentCount: number;
-      /** @description Agents who can serve the company and are signed in. */
-      signedInAgentCount: number;
-      /** @description Of these, contacts that talk to an agent. */
-      talkingCount: number;
-      /** @description Of these, contacts that wait in a queue. */
-      waitingCount: number;
-    };
-    /** @description The digest. */
-    'trunkline.reporting.v1.GetReportingStateResponse': {
-      /**
-       * Format: uint64
-       * @description The number of facts that were read.
-       */
-      factCount: string;
-      /** @description SHA-256 of the folded state, hex. */
-      stateHash: string;
-      /** @description The position that reporting has reached in each log. */
-      watermarks: components['schemas']['trunkline.reporting.v1.Watermark'][];
-    };
-    /** @description A report. */
-    'trunkline.reporting.v1.GetReportResponse': {
-      /** @description The company, `cmp_…`. */
-      companyId: string;
-      /** @description Its name. */
-      companyName: string;
-      /**
-       * Format: int64
-       * @description Unix time of the beginning of the period.
-       */
-      fromMs: string;
-      /** @description What was published of the period, with its corrections; absent for periods other than complete days and months. */
-      published?: components['schemas']['trunkline.reports.v1.FiguresPublished'];
-      /** @description The rows, by time, then queue or agent. Steps without a visit are left out. */
-      rows: components['schemas']['trunkline.reporting.v1.ReportRow'][];
-      /** @description The IANA time zone of days and steps. */
-      timeZone: string;
-      /**
-       * Format: int64
-       * @description Unix time of its end, exclusive.
-       */
-      toMs: string;
-      /** @description The figures of the whole period. */
-      total?: components['schemas']['trunkline.reporting.v1.Figures'];
-      /** @description The position that reporting has reached in the contacts log. */
-      watermarks: components['schemas']['trunkline.reporting.v1.Watermark'][];
-    };
-    /** @description The agents that a load needs, and what callers then meet. */
-    'trunkline.reporting.v1.GetStaffingResponse': {
-      /** @description Contacts whose callers give up. */
-      abandonedBasisPoints: number;
-      /** @description The agents who have to be there. */
-      agentCount: number;
-      /**
-       * Format: int64
-       * @description The work that comes in each second: 29,167 are 29.167 erlangs.
-       */
-      loadMs: string;
-      /**
-       * Format: int64
-       * @description The mean wait of all contacts; absent when the queue grows without end.
-       */
-      meanWaitMs: string;
-      /** @description The part of their time that agents are taken. */
-      occupancyBasisPoints: number;
-      /** @description The agents to be scheduled so that so many are there; zero when the request gave their number. */
-      scheduledCount: number;
-      /** @description Contacts answered in time, of all. */
-      serviceLevelBasisPoints: number;
-      /** @description Contacts that have to wait. */
-      waitingBasisPoints: number;
-    };
-    /**
-     * @description One queue in one 15-minute interval: numerators and denominators, never percentages. A visit counts in the interval
-     *     in which it began.
-     */
-    'trunkline.reporting.v1.IntervalCell': {
-      /**
-       * Format: uint64
-       * @description Of these, those whose caller left.
-       */
-      abandonedCount: string;
-      /**
-       * Format: int64
-       * @description The sum of the waits of abandoned visits.
-       */
-      abandonedWaitMs: string;
-      /**
-       * Format: uint64
-       * @description Abandoned visits that waited no longer than the service-level threshold.
-       */
-      abandonedWithinThresholdCount: string;
-      /**
-       * Format: uint64
-       * @description Of these, those that an agent answered.
-       */
-      answeredCount: string;
-      /**
-       * Format: int64
-       * @description The sum of the waits of answered visits.
-       */
-      answeredWaitMs: string;
-      /**
-       * Format: uint64
-       * @description Answered visits that waited no longer than the service-level threshold.
-       */
-      answeredWithinThresholdCount: string;
-      /**
-       * Format: uint64
-       * @description Of these, those that reached the caller and an agent.
-       */
-      callbackAnsweredCount: string;
-      /**
-       * Format: uint64
-       * @description Visits of callers who were to be called back. They are in none of the numbers above.
-       */
-      callbackCount: string;
-      /**
-       * Format: int64
-       * @description The sum of their talk times.
-       */
-      callbackTalkMs: string;
-      /**
-       * Format: int64
-       * @description The sum of the wrap-up times after them.
-       */
-      callbackWrapUpMs: string;
-      /** @description The company, `cmp_…`. */
-      companyId: string;
-      /**
-       * Format: uint64
-       * @description Visits that began in this interval.
-       */
-      enteredCount: string;
-      /**
-       * Format: uint64
-       * @description Of these, those that left the queue otherwise, without an agent.
-       */
-      flowedOutCount: string;
-      /**
-       * Format: int64
-       * @description Unix time of the start, in milliseconds, a multiple of 900,000.
-       */
-      fromMs: string;
-      /** @description The queue, `que_…`. */
-      queueId: string;
-      /**
-       * Format: int64
-       * @description The sum of the talk times of answered visits.
-       */
-      talkMs: string;
-      /**
-       * Format: uint64
-       * @description Of these, those that have not ended.
-       */
-      waitingCount: string;
-      /**
-       * Format: int64
-       * @description The longest wait of all visits that ended.
-       */
-      waitMsMax: string;
-      /**
-       * Format: int64
-       * @description The sum of the wrap-up times after answered visits.
-       */
-      wrapUpMs: string;
-    };
-    /** @description Visits that left a queue without an agent. */
-    'trunkline.reporting.v1.LeftCount': {
-      /** @description The reason, as `waited_too_long`. */
-      reason: string;
-      /**
-       * Format: uint64
-       * @description The number of visits.
-       */
-      visitCount: string;
-    };
-    /** @description Open callbacks. */
-    'trunkline.reporting.v1.ListCallbacksResponse': {
-      /** @description The callbacks, by the time from which they are due. */
-      callbacks: components['schemas']['trunkline.reporting.v1.Callback'][];
-    };
-    /** @description Contact records. */
-    'trunkline.reporting.v1.ListContactsResponse': {
-      /** @description The records, newest first. */
-      contacts: components['schemas']['trunkline.reporting.v1.ContactRecord'][];
-      /** @description The token for the next page; empty at the end. */
-      nextPageToken: string;
-      /**
-       * Format: uint64
-       * @description The number of contacts on all pages.
-       */
-      totalCount: string;
-    };
-    /** @description The exports. */
-    'trunkline.reporting.v1.ListExportsResponse': {
-      /** @description The exports, newest first. */
-      exports: components['schemas']['trunkline.reporting.v1.Export'][];
-    };
-    /** @description Interval cells. */
-    'trunkline.reporting.v1.ListIntervalsResponse': {
-      /** @description The cells, by start, then by queue. */
-      cells: components['schemas']['trunkline.reporting.v1.IntervalCell'][];
-      /** @description The position that reporting has reached in the contacts log. */
-      watermarks: components['schemas']['trunkline.reporting.v1.Watermark'][];
-    };
-    /** @description The regular exports. */
-    'trunkline.reporting.v1.ListSchedulesResponse': {
-      /** @description The schedules, oldest first. */
-      schedules: components['schemas']['trunkline.reporting.v1.Schedule'][];
-    };
-    /** @description The agreed terms. */
-    'trunkline.reporting.v1.ListTermsResponse': {
-      /** @description The terms in force, in the order of the agreement. */
-      terms: components['schemas']['trunkline.reporting.v1.TermState'][];
-      /** @description The IANA time zone of their periods. */
-      timeZone: string;
-    };
-    /** @description Timesheets. */
-    'trunkline.reporting.v1.ListTimesheetsResponse': {
-      /** @description The lines, by agent, then activity, then channel, then company. */
-      lines: components['schemas']['trunkline.reporting.v1.TimesheetLine'][];
-    };
-    /** @description Messages. */
-    'trunkline.reporting.v1.ListVoicemailsResponse': {
-      /** @description The token for the next page; empty at the end. */
-      nextPageToken: string;
-      /** @description The messages, newest first. */
-      voicemails: components['schemas']['trunkline.reporting.v1.Voicemail'][];
-    };
-    /** @description The live counts of a queue. */
-    'trunkline.reporting.v1.LiveQueue': {
-      /**
-       * Format: int64
-       * @description How long a contact that comes now will probably wait, from the handling times and agents of today; zero for no wait.
-       */
-      expectedWaitMs: string;
-      /**
-       * Format: int64
-       * @description Unix time since which the longest waiting contact waits; zero when none waits.
-       */
-      longestWaitingSinceMs: string;
-      /** @description The queue, `que_…`. */
-      queueId: string;
-      /** @description Its name. */
-      queueName: string;
-      /** @description Agents who can serve it, are ready and have a phone that can be called. */
-      readyAgentCount: number;
-      /** @description Contacts that talk to an agent. */
-      talkingCount: number;
-      /** @description Contacts that wait. */
-      waitingCount: number;
-    };
-    /** @description A contact that waits. */
-    'trunkline.reporting.v1.LiveWait': {
-      /** @description The contact, `ctc_…`. */
-      contactId: string;
-      /** @description The queue, `que_…`. */
-      queueId: string;
-      /**
-       * Format: int64
-       * @description Unix time since which it waits.
-       */
-      sinceMs: string;
-    };
-    /** @description A metric that is to be divided for display. */
-    'trunkline.reporting.v1.Metric': {
-      /**
-       * Format: uint64
-       * @description Below the line; zero when there was nothing to measure.
-       */
-      denominator: string;
-      /** @description The metric, as `service_level`. */
-      metric: string;
-      /**
-       * Format: uint64
-       * @description Above the line.
-       */
-      numerator: string;
-      /** @description `share`, or `ms` for a mean time. */
-      unit: string;
-      /** @description Which of its usual definitions, as `genesys`. */
-      variant: string;
-    };
-    /** @description A note that an agent wrote on a contact. */
-    'trunkline.reporting.v1.Note': {
-      /** @description The agent, `agt_…`. */
-      agentId: string;
-      /**
-       * Format: int64
-       * @description Unix time at which it was written.
-       */
-      notedAtMs: string;
-      /** @description The note, as typed. */
-      text: string;
-    };
-    /** @description An earlier contact of a customer. */
-    'trunkline.reporting.v1.PastContact': {
-      /** @description The contact. */
-      contact?: components['schemas']['trunkline.reporting.v1.ContactRecord'];
-      /** @description The notes on it, in the order of time. */
-      notes: components['schemas']['trunkline.reporting.v1.Note'][];
-      /** @description What it came to, as the last agent said; empty when none did. */
-      wrapUpCode: string;
-    };
-    /** @description The figures of one step of a report. */
-    'trunkline.reporting.v1.ReportRow': {
-      /** @description The agent, `agt_…`, when there is a row for each. */
-      agentId: string;
-      /** @description The figures. */
-      figures?: components['schemas']['trunkline.reporting.v1.Figures'];
-      /**
-       * Format: int64
-       * @description Unix time of its beginning.
-       */
-      fromMs: string;
-      /** @description Its beginning in local time, as `2026-12-24`, or `2026-10-25 02:00+02:00`. */
-      label: string;
-      /** @description The queue, `que_…`, when there is a row for each. */
-      queueId: string;
-      /**
-       * Format: int64
-       * @description Unix time of its end, exclusive.
-       */
-      toMs: string;
-    };
-    /** @description A regular export. */
-    'trunkline.reporting.v1.Schedule': {
-      /** @description The local time. */
-      at: string;
-      /** @description `day`, `week` or `month`. */
-      every: string;
-      /** @description The format. */
-      format: string;
-      /** @description Why it failed; empty when it did not. */
-      lastError: string;
-      /** @description The last export, `exp_…`; empty before the first. */
-      lastExportId: string;
-      /** @description What became of the last export: empty before the first, otherwise `running`, `delivered`, `retrying` or `failed`. */
-      lastState: string;
-      /**
-       * Format: int64
-       * @description Unix time from which the next export is due.
-       */
-      nextAtMs: string;
-      /** @description The period that the next export covers. */
-      nextPeriod: string;
-      /** @description The day of the week or month; zero for `day`. */
-      onDay: number;
-      /** @description The mail addresses that get the file. */
-      recipients: string[];
-      /** @description Its id, `sch_…`. */
-      scheduleId: string;
-      /** @description The folder or bucket that gets the file; empty for none. */
-      target: string;
-      /** @description The time zone. */
-      timeZone: string;
-      /** @description The table. */
-      what: string;
-    };
-    /** @description A term, and how it stands. */
-    'trunkline.reporting.v1.TermState': {
-      /** @description The agreed value. */
-      agreed?: components['schemas']['trunkline.reporting.v1.TermValue'];
-      /** @description The definition of service level, as `genesys`; `own` for one of the agreement's own; empty for metrics without one. */
-      definition: string;
-      /**
-       * @description The value that is expected at the end of the period, and the interval that it will probably be in. Absent with fewer
-       *     than 14 days of calls.
-       */
-      expected?: components['schemas']['trunkline.reporting.v1.ExpectedValue'];
-      /**
-       * Format: int64
-       * @description Unix time of the beginning of the running period.
-       */
-      fromMs: string;
-      /** @description What is measured, as `service_level`. */
-      metric: string;
-      /** @description Whether the value has to be at least the agreed one; otherwise at most. */
-      moreIsBetter: boolean;
-      /** @description The length of the period: `day`, `week`, `month` or `quarter`. */
-      period: string;
-      /** @description The value of the period before. */
-      previous?: components['schemas']['trunkline.reporting.v1.TermValue'];
-      /** @description The queues, `que_…`; empty for all queues of the company. */
-      queueIds: string[];
-      /**
-       * Format: int64
-       * @description Unix time from which this version counts.
-       */
-      sinceMs: string;
-      /** @description The value of the running period up to now. */
-      soFar?: components['schemas']['trunkline.reporting.v1.TermValue'];
-      /** @description Its name in the agreement. */
-      term: string;
-      /**
-       * Format: int64
-       * @description The longest wait that is in time; zero for the threshold of each queue.
-       */
-      thresholdMs: string;
-      /** @description The value of today; absent when there was nothing to measure. */
-      today?: components['schemas']['trunkline.reporting.v1.TermValue'];
-      /**
-       * Format: int64
-       * @description Unix time of its end, exclusive.
-       */
-      toMs: string;
-      /** @description `share` for values in hundredths of a percent, `ms` for times. */
-      unit: string;
-      /** @description `kept`, `missed`, or `open` when there was nothing to measure. */
-      verdict: string;
-      /** @description The version of the term, from 1. */
-      version: number;
-    };
-    /** @description A measured or agreed value. */
-    'trunkline.reporting.v1.TermValue': {
-      /** @description Hundredths of a percent, for a share. */
-      basisPoints: number;
-      /**
-       * Format: uint64
-       * @description Below the line; zero for an agreed value.
-       */
-      denominator: string;
-      /**
-       * Format: uint64
-       * @description Above the line; zero for an agreed value.
-       */
-      numerator: string;
-      /**
-       * Format: int64
-       * @description Milliseconds, for a time.
-       */
-      valueMs: string;
-    };
-    /** @description The time of one agent in one activity for one company. */
-    'trunkline.reporting.v1.TimesheetLine': {
-      /** @description The activity: talk, hold, written (work on chats, e-mails and tasks), ring, wrap_up, paused or idle. */
-      activity: string;
-      /** @description The agent, `agt_…`. */
-      agentId: string;
-      /** @description The channel of the contacts: voice, chat, email or task; empty for paused and idle. */
-      channel: string;
-      /** @description The company, `cmp_…`; empty for paused and idle. */
-      companyId: string;
-      /**
-       * Format: int64
-       * @description The sum of the times that each contact took by itself: three contacts at once take three times the wall clock.
-       *     Zero for paused and idle.
-       */
-      contactTimeMs: string;
-      /**
-       * Format: int64
-       * @description The total time. Over all lines of an agent, it adds up to the wall clock of the sessions.
-       */
-      durationMs: string;
-      /**
-       * Format: int64
-       * @description Unix time at which the quarter-hour began, when each has lines of its own; otherwise zero.
-       */
-      fromMs: string;
-      /** @description The reason of a pause; otherwise empty. */
-      reason: string;
-    };
-    /** @description A message that a caller left. */
-    'trunkline.reporting.v1.Voicemail': {
-      /**
-       * Format: uint64
-       * @description The size of the file in bytes.
-       */
-      byteCount: string;
-      /** @description The caller's number, E.164. */
-      caller: string;
-      /** @description The contact, `ctc_…`. */
-      contactId: string;
-      /** @description The dialled number, E.164. */
-      dialled: string;
-      /**
-       * Format: int64
-       * @description Unix time at which the message ended.
-       */
-      leftAtMs: string;
-      /** @description The media node that keeps the message, `nod_…`. */
-      nodeId: string;
-      /** @description The queue that the contact left, `que_…`; empty when it entered none. */
-      queueId: string;
-      /**
-       * Format: int64
-       * @description The length of the message in milliseconds.
-       */
-      recordedMs: string;
-      /** @description SHA-256 of the file, hex. */
-      sha256: string;
-    };
-    /** @description Visits with waits of similar length. */
-    'trunkline.reporting.v1.WaitBucket': {
-      /**
-       * Format: uint64
-       * @description Abandoned visits.
-       */
-      abandonedCount: string;
-      /**
-       * Format: uint64
-       * @description Answered visits.
-       */
-      answeredCount: string;
-      /**
-       * Format: int64
-       * @description The longest wait in it; zero when there is no longest.
-       */
-      waitMsMax: string;
-    };
-    /** @description A percentile of waits. */
-    'trunkline.reporting.v1.WaitPercentile': {
-      /** @description The percentile. */
-      percent: number;
-      /**
-       * Format: int64
-       * @description The wait.
-       */
-      waitMs: string;
-    };
-    /** @description The live counts at one moment. */
-    'trunkline.reporting.v1.WatchLiveResponse': {
-      /**
-       * Format: int64
-       * @description Unix time at which they were counted.
-       */
-      atMs: string;
-      /** @description The counts of the company. */
-      board?: components['schemas']['trunkline.reporting.v1.GetLiveBoardResponse'];
-      /**
-       * Format: int64
-       * @description Unix time of the newest fact in them.
-       */
-      occurredAtMs: string;
-      /** @description Its queues, by id. */
-      queues: components['schemas']['trunkline.reporting.v1.LiveQueue'][];
-      /** @description The figures of today, in the operator's time zone. */
-      today?: components['schemas']['trunkline.reporting.v1.Figures'];
-      /** @description The contacts that wait, the longest first; at most 100. */
-      waits: components['schemas']['trunkline.reporting.v1.LiveWait'][];
-    };
-    /** @description The position that reporting has reached in one log. */
-    'trunkline.reporting.v1.Watermark': {
-      /** @description The cell. */
-      cell: number;
-      /** @description The log. */
-      log: string;
-      /**
-       * Format: int64
-       * @description Unix time of the newest fact that was read.
-       */
-      occurredAtMs: string;
-      /**
-       * Format: uint64
-       * @description The position of the last record that was read.
-       */
-      position: string;
-    };
-    'trunkline.reports.v1.Correction': {
-      name: string;
-      /** Format: uint64 */
-      newDenominator: string;
-      /** Format: uint64 */
-      newNumerator: string;
-      /** Format: uint64 */
-      oldDenominator: string;
-      /** Format: uint64 */
-      oldNumerator: string;
-      queueId: string;
-    };
-    'trunkline.reports.v1.Figure': {
-      definitionVersion: number;
-      /** Format: uint64 */
-      denominator: string;
-      name: string;
-      /** Format: uint64 */
-      numerator: string;
-      queueId: string;
-    };
-    'trunkline.reports.v1.FiguresPublished': {
-      cause: string;
-      companyId: string;
-      corrections: components['schemas']['trunkline.reports.v1.Correction'][];
-      figures: components['schemas']['trunkline.reports.v1.Figure'][];
-      /** Format: int64 */
-      fromMs: string;
-      period: string;
-      revision: number;
-      timeZone: string;
-      /** Format: int64 */
-      toMs: string;
-    };
-    /** @description An agent who is not offered the contact. */
-    'trunkline.routing.v1.Candidate': {
-      /** @description The agent, `agt_…`. */
-      agentId: string;
-      /** @description The reason, as a sentence. */
-      reason: string;
-    };
-    /** @description Drains a queue. */
-    'trunkline.routing.v1.DrainQueueRequest': {
-      /** @description The author of the decision. Required, at most 128 bytes. */
-      author?: string;
-      /** @description The queue, `que_…`. */
-      queueId?: string;
-      /** @description The reason. Required, at most 200 bytes. */
-      reason?: string;
-    };
-    /** @description The decision is in the log, or was there already. */
-    'trunkline.routing.v1.DrainQueueResponse': Record<string, never>;
-    /** @description The distribution of an expected wait. */
-    'trunkline.routing.v1.ExpectedWait': {
-      /**
-       * Format: int64
-       * @description 50 % of such waits are shorter.
-       */
-      p50Ms: string;
-      /**
-       * Format: int64
-       * @description 80 % of such waits are shorter.
-       */
-      p80Ms: string;
-      /**
-       * Format: int64
-       * @description 95 % of such waits are shorter.
-       */
-      p95Ms: string;
-    };
-    /** @description A waiting contact, as the owner of its cell sees it. */
-    'trunkline.routing.v1.ExplainContactResponse': {
-      /**
-       * @description The agents who come closest to serving the contact, each with the reason why it is not offered to them; at most
-       *     five.
-       */
-      candidates: components['schemas']['trunkline.routing.v1.Candidate'][];
-      /** @description The company, `cmp_…`. */
-      companyId: string;
-      /** @description The contact, `ctc_…`. */
-      contactId: string;
-      /**
-       * Format: int64
-       * @description Unix time from which the wait counts for ranking.
-       */
-      enqueuedAtMs: string;
-      /** @description The expected remaining wait in the queue; absent when it cannot be estimated. */
-      expectedWait?: components['schemas']['trunkline.routing.v1.ExpectedWait'];
-      /** @description Required skills that no agent has at any level, `skl_…`. */
-      nobodyHas: string[];
-      /** @description The place in the queue, from 1. */
-      place: number;
-      /**
-       * Format: int32
-       * @description The present priority, after the steps that have begun; the smallest is served first.
-       */
-      priority: number;
-      /**
-       * Format: int64
-       * @description Unix time at which the contact came to this queue.
-       */
-      queuedAtMs: string;
-      /** @description The queue, `que_…`. */
-      queueId: string;
-      /**
-       * @description Why the contact waits: `offered`, `asked`, `leaves`, `queue_paused`, `node_lost`, `kept_back`, `hard_quota`,
-       *     `waits_for_agent`, `nobody_can`, `nobody_signed_in`, `nobody_ready`, `all_busy`, `no_device` or `missed`.
-       */
-      reason: string;
-      /** @description The events that would end the wait, one sentence each. */
-      releases: string[];
-      /** @description The present requirements, one clause each, after the steps that have begun. */
-      requiredSkills: string[];
-      /** @description The number of rounds of offers so far in this visit. */
-      roundCount: number;
-      /** @description How the shares of companies affect the contact's turn, as a sentence; empty when they do not. */
-      share: string;
-      /** @description The number of agents who can serve the contact. */
-      staffing?: components['schemas']['trunkline.routing.v1.Staffing'];
-      /** @description The number of steps of the plan that have begun. */
-      step: number;
-      /** @description The strategy that selects an agent: `longest_idle`, `fewest_contacts` and so on. */
-      strategy: string;
-      /** @description The operator's decision that paused or drained the queue; absent while the queue is open. */
-      switched?: components['schemas']['trunkline.routing.v1.QueueSwitch'];
-      /** @description The number of the visit within the contact, from 1. */
-      visit: number;
-      /** @description The only agent to whom the contact is offered now; absent when any agent who can serve it may get it. */
-      wanted?: components['schemas']['trunkline.routing.v1.WantedAgent'];
-    };
-    /** @description The queues. */
-    'trunkline.routing.v1.ListQueuesResponse': {
-      /** @description The queues, by id. */
-      queues: components['schemas']['trunkline.routing.v1.QueueView'][];
-    };
-    /** @description Moves a contact to another queue. */
-    'trunkline.routing.v1.MoveContactRequest': {
-      /** @description The author of the decision. Required, at most 128 bytes. */
-      author?: string;
-      /** @description The contact, `ctc_…`. */
-      contactId?: string;
-      /** @description The new queue, `que_…`, in the same cell. */
-      queueId?: string;
-      /** @description The reason. Required, at most 200 bytes. */
-      reason?: string;
-    };
-    /** @description The decision is in the log. A ringing offer goes on to its end first. */
-    'trunkline.routing.v1.MoveContactResponse': Record<string, never>;
-    /** @description Pauses a queue. */
-    'trunkline.routing.v1.PauseQueueRequest': {
-      /** @description The author of the decision. Required, at most 128 bytes. */
-      author?: string;
-      /** @description The queue, `que_…`. */
-      queueId?: string;
-      /** @description The reason. Required, at most 200 bytes. */
-      reason?: string;
-    };
-    /** @description The decision is in the log, or was there already. */
-    'trunkline.routing.v1.PauseQueueResponse': Record<string, never>;
-    /** @description Takes a contact out of turn. */
-    'trunkline.routing.v1.PullContactRequest': {
-      /**
-       * @description The agent who pulls the contact, `agt_…`, and who must be able to serve it. The contact waits for this agent for
-       *     30 seconds.
-       */
-      agentId?: string;
-      /** @description The author of the decision. Required, at most 128 bytes. */
-      author?: string;
-      /** @description The contact, `ctc_…`. */
-      contactId?: string;
-      /** @description The reason. Required, at most 200 bytes. */
-      reason?: string;
-    };
-    /** @description The decision is in the log. A ringing offer goes on to its end first. */
-    'trunkline.routing.v1.PullContactResponse': Record<string, never>;
-    /** @description Pushes a contact to an agent. */
-    'trunkline.routing.v1.PushContactRequest': {
-      /** @description The agent, `agt_…`. An agent who is busy or not ready gets this contact next. */
-      agentId?: string;
-      /** @description The author of the decision. Required, at most 128 bytes. */
-      author?: string;
-      /** @description The contact, `ctc_…`. */
-      contactId?: string;
-      /**
-       * Format: int64
-       * @description For how many milliseconds the contact waits for that agent: one second to one hour; zero for one minute. After
-       *     that any agent who can serve it may get it.
-       */
-      forMs?: string;
-      /** @description The reason. Required, at most 200 bytes. */
-      reason?: string;
-    };
-    /** @description The decision is in the log. A ringing offer goes on to its end first. */
-    'trunkline.routing.v1.PushContactResponse': Record<string, never>;
-    /** @description An operator's decision about a queue. */
-    'trunkline.routing.v1.QueueSwitch': {
-      /** @description The author of the decision. */
-      author: string;
-      /**
-       * @description PAUSED or DRAINED.
-       * @enum {string}
-       */
-      mode: 'QUEUE_MODE_UNSPECIFIED' | 'QUEUE_MODE_OPEN' | 'QUEUE_MODE_PAUSED' | 'QUEUE_MODE_DRAINED';
-      /** @description The reason. */
-      reason: string;
-      /**
-       * Format: int64
-       * @description Unix time of the decision.
-       */
-      sinceMs: string;
-    };
-    /** @description The present state of a queue. */
-    'trunkline.routing.v1.QueueView': {
-      /** @description The company, `cmp_…`. */
-      companyId: string;
-      /** @description The expected wait of a new contact; absent when it cannot be estimated. */
-      expectedWait?: components['schemas']['trunkline.routing.v1.ExpectedWait'];
-      /**
-       * Format: int64
-       * @description Unix time since which the longest waiting contact waits; zero when none waits.
-       */
-      longestWaitingSinceMs: string;
-      /** @description Its name. */
-      name: string;
-      /** @description The number of contacts for which an agent's phone rings. */
-      offeredCount: number;
-      /** @description The queue, `que_…`. */
-      queueId: string;
-      /** @description The number of agents who could be offered one of its contacts now. */
-      readyAgentCount: number;
-      /** @description The operator's decision that paused or drained the queue; absent while the queue is open. */
-      switched?: components['schemas']['trunkline.routing.v1.QueueSwitch'];
-      /** @description The waiting contacts, in order of service; at most 100. */
-      waiting: components['schemas']['trunkline.routing.v1.WaitingContact'][];
-      /** @description The number of waiting contacts, including offered ones. */
-      waitingCount: number;
-    };
-    /** @description Applies the present definition of a queue. */
-    'trunkline.routing.v1.ReplanQueueRequest': {
-      /** @description The author of the decision. Required, at most 128 bytes. */
-      author?: string;
-      /** @description The queue, `que_…`. */
-      queueId?: string;
-      /** @description The reason. Required, at most 200 bytes. */
-      reason?: string;
-    };
-    /** @description The decision is in the log. */
-    'trunkline.routing.v1.ReplanQueueResponse': {
-      /** @description The number of contacts that wait in the queue. */
-      contactCount: number;
-    };
-    /** @description Gives a contact another priority. */
-    'trunkline.routing.v1.ReprioritiseContactRequest': {
-      /** @description The author of the decision. Required, at most 128 bytes. */
-      author?: string;
-      /** @description The contact, `ctc_…`. */
-      contactId?: string;
-      /**
-       * Format: int32
-       * @description The new priority, -1000 to 1000, from which steps and ageing continue; the smallest is served first.
-       */
-      priority?: number;
-      /** @description The reason. Required, at most 200 bytes. */
-      reason?: string;
-    };
-    /** @description The decision is in the log. */
-    'trunkline.routing.v1.ReprioritiseContactResponse': Record<string, never>;
-    /** @description Resumes a queue. */
-    'trunkline.routing.v1.ResumeQueueRequest': {
-      /** @description The author of the decision. Required, at most 128 bytes. */
-      author?: string;
-      /** @description The queue, `que_…`. */
-      queueId?: string;
-      /** @description The reason. Required, at most 200 bytes. */
-      reason?: string;
-    };
-    /** @description The decision is in the log, or was there already. */
-    'trunkline.routing.v1.ResumeQueueResponse': Record<string, never>;
-    /** @description The number of agents who can serve a contact. */
-    'trunkline.routing.v1.Staffing': {
-      /** @description Agents who can serve it, signed in or not. */
-      ableCount: number;
-      /** @description Agents who could be offered it now. */
-      availableCount: number;
-      /** @description Agents with a contact, an offer, or after-contact work. */
-      busyCount: number;
-      /** @description Agents who are free but have no phone that can be called. */
-      noDeviceCount: number;
-      /** @description Agents who are signed in and not ready. */
-      notReadyCount: number;
-    };
-    /** @description One waiting contact. */
-    'trunkline.routing.v1.WaitingContact': {
-      /** @description The contact, `ctc_…`. */
-      contactId: string;
-      /**
-       * Format: int64
-       * @description Unix time from which the wait counts.
-       */
-      enqueuedAtMs: string;
-      /** @description The live offer, `ofr_…`, or the first of several; empty for none. */
-      offerId: string;
-      /** @description The number of agents' phones that ring for the contact. */
-      ringingCount: number;
-      /** @description The number of rounds of offers so far in this visit. */
-      roundCount: number;
-    };
-    /** @description Names the agent who gets a contact first. */
-    'trunkline.routing.v1.WantAgentRequest': {
-      /** @description The agent, `agt_…`, who must be able to serve the contact and be available for the wait. */
-      agentId?: string;
-      /** @description The author of the decision. Required, at most 128 bytes. */
-      author?: string;
-      /** @description The contact, `ctc_…`. */
-      contactId?: string;
-      /**
-       * Format: int64
-       * @description For how many milliseconds no other agent gets it: one second to one hour; zero for one minute.
-       */
-      forMs?: string;
-      /** @description The reason. Required, at most 200 bytes. */
-      reason?: string;
-      /** @description Whether it waits while the agent has another contact. */
-      waitIfBusy?: boolean;
-    };
-    /** @description The decision is in the log. A ringing offer goes on to its end first. */
-    'trunkline.routing.v1.WantAgentResponse': Record<string, never>;
-    'trunkline.routing.v1.WantedAgent': {
-      agentId: string;
-      /** @enum {string} */
-      because:
-        | 'WANTED_BECAUSE_UNSPECIFIED'
-        | 'WANTED_BECAUSE_LAST_AGENT'
-        | 'WANTED_BECAUSE_OWNER'
-        | 'WANTED_BECAUSE_PUSHED'
-        | 'WANTED_BECAUSE_PULLED'
-        | 'WANTED_BECAUSE_PROMISED'
-        | 'WANTED_BECAUSE_CONSULTED';
-      /** Format: int64 */
-      untilMs: string;
-      waitIfBusy: boolean;
-    };
-    /** @description Queues at one instant, without their waiting contacts. */
-    'trunkline.routing.v1.WatchQueuesResponse': {
-      /** @description Queues that no longer exist, `que_…`. */
-      goneQueueIds: string[];
-      /** @description The position of this state, for `after_position`. Empty while more messages of the same instant follow. */
-      position: string;
-      /** @description The queues, by id. Empty when nothing has changed for a while; the message shows that the stream is alive. */
-      queues: components['schemas']['trunkline.routing.v1.QueueView'][];
-      /** @description Whether a complete list begins here: the client forgets all earlier queues. Otherwise these are changes. */
-      whole: boolean;
-    };
-  };
-  responses: never;
-  parameters: never;
-  requestBodies: never;
-  headers: never;
-  pathItems: never;
+    schemas: {
+        /** @description What went wrong (RFC 9457). */
+        Problem: {
+            /** @description One sentence for a person. */
+            detail: string;
+            /** @description For machines, as `OFFER_EXPIRED`; never changes. */
+            reason: string;
+            status: number;
+            title: string;
+            /** Format: uri-reference */
+            type: string;
+        };
+        /** @description Names the replica to add. */
+        "trunkline.agent_state.v1.AddLearnerRequest": {
+            /** @description The address of the replica, as `10.0.0.7:7401`. */
+            address?: string;
+            /** @description The cluster, as in the configuration; empty for the cluster of the replica that answers. */
+            cluster?: string;
+        };
+        /** @description The replica is a learner and stays one. */
+        "trunkline.agent_state.v1.AddLearnerResponse": {
+            /**
+             * Format: uint64
+             * @description The number of log entries that it lacks.
+             */
+            behindCount: string;
+            /**
+             * Format: uint64
+             * @description The id of the replica at the address.
+             */
+            nodeId: string;
+        };
+        /** @description Names the replica to add. */
+        "trunkline.agent_state.v1.AddVoterRequest": {
+            /** @description The address of the replica, as `10.0.0.7:7401`. */
+            address?: string;
+            /** @description The cluster, as in the configuration; empty for the cluster of the replica that answers. */
+            cluster?: string;
+            /**
+             * Format: uint64
+             * @description The voter that it replaces in the same step, for example one that lost its disk. Zero for none.
+             */
+            replacedNodeId?: string;
+        };
+        /** @description The progress of the new voter. */
+        "trunkline.agent_state.v1.AddVoterResponse": {
+            /**
+             * Format: uint64
+             * @description The number of log entries that it lacks.
+             */
+            behindCount: string;
+            /**
+             * Format: uint64
+             * @description The id of the replica at the address.
+             */
+            nodeId: string;
+            /** @description The number of voters now. */
+            voterCount: number;
+            /** @description Whether it votes. Until then it is a learner, and the call may be repeated. */
+            voting: boolean;
+        };
+        /** @description One contact of an agent. */
+        "trunkline.agent_state.v1.AgentSlot": {
+            /**
+             * @description RESERVED, TALKING, ON_HOLD or WRAP_UP.
+             * @enum {string}
+             */
+            activity: "AGENT_ACTIVITY_UNSPECIFIED" | "AGENT_ACTIVITY_SIGNED_OUT" | "AGENT_ACTIVITY_NOT_READY" | "AGENT_ACTIVITY_READY" | "AGENT_ACTIVITY_RESERVED" | "AGENT_ACTIVITY_TALKING" | "AGENT_ACTIVITY_WRAP_UP" | "AGENT_ACTIVITY_ON_HOLD";
+            /**
+             * @description The channel of the contact.
+             * @enum {string}
+             */
+            channel: "CHANNEL_UNSPECIFIED" | "CHANNEL_CHAT" | "CHANNEL_EMAIL" | "CHANNEL_TASK";
+            /** @description The company, `cmp_…`. */
+            companyId: string;
+            /** @description The contact, `ctc_…`. */
+            contactId: string;
+            /**
+             * Format: int64
+             * @description Unix time at which this activity ends by itself; zero when it does not.
+             */
+            endsAtMs: string;
+            /** @description The offer, `ofr_…`. */
+            offerId: string;
+            /** @description The queue, `que_…`. */
+            queueId: string;
+            /** @description Whether the media node has lost its lease since, so that it is unknown whether the contact is still live. */
+            unconfirmed: boolean;
+        };
+        /** @description One agent, as clients see it. */
+        "trunkline.agent_state.v1.AgentView": {
+            /**
+             * @description The present activity.
+             * @enum {string}
+             */
+            activity: "AGENT_ACTIVITY_UNSPECIFIED" | "AGENT_ACTIVITY_SIGNED_OUT" | "AGENT_ACTIVITY_NOT_READY" | "AGENT_ACTIVITY_READY" | "AGENT_ACTIVITY_RESERVED" | "AGENT_ACTIVITY_TALKING" | "AGENT_ACTIVITY_WRAP_UP" | "AGENT_ACTIVITY_ON_HOLD";
+            /** @description The agent, `agt_…`. */
+            agentId: string;
+            /** @description The channels that the agent serves. */
+            channels: components["schemas"]["trunkline.directory.v1.ChannelRule"][];
+            /** @description The agent's main contact, `ctc_…`; empty when there is none. `slots` has all contacts. */
+            contactId: string;
+            /** @description The SIP URI of the agent's phone; empty when there is none. */
+            deviceUri: string;
+            /** @description Whether the desktop is silent. The agent then takes no more contacts, and keeps a present one. */
+            lost: boolean;
+            /** @description The presence after the present contact and its wrap-up; absent for ready. */
+            next?: components["schemas"]["trunkline.agent_state.v1.NextPresence"];
+            /** @description Whether the agent has a phone that can be called. */
+            reachable: boolean;
+            /** @description The reason for not ready; empty otherwise. */
+            reason: string;
+            /** @description The session, `ses_…`; empty when signed out. */
+            sessionId: string;
+            /**
+             * Format: int64
+             * @description Unix time of the start of that activity.
+             */
+            sinceMs: string;
+            /** @description The site of the session, `sit_…`; empty when none was given, or when signed out. */
+            siteId: string;
+            /** @description The contacts of the agent, from reservation to wrap-up, in the order of the reservations. */
+            slots: components["schemas"]["trunkline.agent_state.v1.AgentSlot"][];
+            /**
+             * Format: int64
+             * @description Unix time at which the agent becomes ready again by itself; zero when there is no such time.
+             */
+            untilMs: string;
+            /**
+             * Format: int64
+             * @description Unix time at which the wrap-up ends by itself; zero when there is no wrap-up, or none with an end.
+             */
+            wrapUpEndsAtMs: string;
+        };
+        /** @description Extends after-contact work. */
+        "trunkline.agent_state.v1.ExtendWrapUpRequest": {
+            /** @description The agent, `agt_…`. */
+            agentId?: string;
+            /**
+             * Format: int64
+             * @description The extension in milliseconds; more than zero.
+             */
+            byMs?: string;
+            /** @description Idempotency key, `cmd_…`. */
+            commandId?: string;
+            /**
+             * @description The offer whose conversation ended, `ofr_…`; an offer other than that of the wrap-up is refused with WRONG_OFFER.
+             *     Empty for the present one.
+             */
+            offerId?: string;
+        };
+        /** @description After-contact work ends later. */
+        "trunkline.agent_state.v1.ExtendWrapUpResponse": {
+            /**
+             * Format: int64
+             * @description Unix time at which after-contact work now ends by itself.
+             */
+            endsAtMs: string;
+        };
+        /** @description Ends after-contact work. */
+        "trunkline.agent_state.v1.FinishWrapUpRequest": {
+            /** @description The agent, `agt_…`. */
+            agentId?: string;
+            /** @description Idempotency key, `cmd_…`. */
+            commandId?: string;
+            /**
+             * @description The offer whose conversation ended, `ofr_…`; an offer other than that of the wrap-up is refused with WRONG_OFFER.
+             *     Empty for the present one.
+             */
+            offerId?: string;
+            /**
+             * @description The result of the contact, a word from the queue's list, at most 64 bytes. Some queues require it; a text of
+             *     spaces counts as empty. When empty, the code of the saved draft counts.
+             */
+            wrapUpCode?: string;
+        };
+        /** @description After-contact work ended. */
+        "trunkline.agent_state.v1.FinishWrapUpResponse": Record<string, never>;
+        /** @description A supervisor's decision about an agent. */
+        "trunkline.agent_state.v1.ForcePresenceRequest": {
+            /** @description The agent, `agt_…`. */
+            agentId?: string;
+            /** @description The author of the decision. Required, at most 128 bytes. */
+            author?: string;
+            /** @description Idempotency key, `cmd_…`. */
+            commandId?: string;
+            /**
+             * Format: int64
+             * @description With NOT_READY: after how many milliseconds the agent becomes ready again by itself; zero for never.
+             */
+            durationMs?: string;
+            /**
+             * @description With NOT_READY: the reason for not ready, a word from the operator's list. Required with NOT_READY, empty
+             *     otherwise.
+             */
+            notReadyReason?: string;
+            /**
+             * @description The new presence of the agent.
+             * @enum {string}
+             */
+            presence?: "PRESENCE_WANTED_UNSPECIFIED" | "PRESENCE_WANTED_READY" | "PRESENCE_WANTED_NOT_READY" | "PRESENCE_WANTED_SIGNED_OUT";
+            /** @description The reason. Required, at most 200 bytes. For a sign-out it is also the reason for the end of the session. */
+            reason?: string;
+        };
+        /** @description The agent has the new presence, or gets it when the contact ends. */
+        "trunkline.agent_state.v1.ForcePresenceResponse": Record<string, never>;
+        /** @description The members of the cluster. */
+        "trunkline.agent_state.v1.GetRaftStatusResponse": {
+            /** @description The cluster, as in the configuration. */
+            cluster: string;
+            /**
+             * Format: uint64
+             * @description The voter that leads, as far as the answering replica knows. Zero when there is none, or when no majority answers
+             *     it.
+             */
+            leaderNodeId: string;
+            /** @description The members, by id. */
+            members: components["schemas"]["trunkline.agent_state.v1.RaftMemberView"][];
+        };
+        /** @description A draft. */
+        "trunkline.agent_state.v1.GetWrapUpDraftResponse": {
+            /** @description The saved note; empty for none. */
+            note: string;
+            /** @description The saved wrap-up code; empty for none. */
+            wrapUpCode: string;
+        };
+        /** @description Makes an agent not ready. */
+        "trunkline.agent_state.v1.GoNotReadyRequest": {
+            /** @description The agent, `agt_…`. */
+            agentId?: string;
+            /**
+             * Format: uint64
+             * @description The client's count of its requests in this session, from 1; zero when it does not count. A number below the last
+             *     one is refused with OUT_OF_ORDER, and so is the last one with another choice. The same choice with the same
+             *     number succeeds and changes nothing.
+             */
+            clientSequence?: string;
+            /** @description Idempotency key, `cmd_…`. */
+            commandId?: string;
+            /**
+             * Format: int64
+             * @description After how many milliseconds the agent becomes ready again by itself; zero for never.
+             */
+            durationMs?: string;
+            /** @description The reason, a word from the operator's list such as `lunch`. Required, at most 200 bytes. */
+            reason?: string;
+            /**
+             * @description The session of the request, `ses_…`; another one is refused with WRONG_SESSION. Empty for the live session.
+             *     Required with a client sequence.
+             */
+            sessionId?: string;
+        };
+        /** @description The agent is not ready, or becomes so when the contact ends. */
+        "trunkline.agent_state.v1.GoNotReadyResponse": Record<string, never>;
+        /** @description Makes an agent ready. */
+        "trunkline.agent_state.v1.GoReadyRequest": {
+            /** @description The agent, `agt_…`. */
+            agentId?: string;
+            /**
+             * Format: uint64
+             * @description The client's count of its requests in this session, from 1; zero when it does not count. A number below the last
+             *     one is refused with OUT_OF_ORDER, and so is the last one with another choice. The same choice with the same
+             *     number succeeds and changes nothing.
+             */
+            clientSequence?: string;
+            /** @description Idempotency key, `cmd_…`. */
+            commandId?: string;
+            /**
+             * @description The session of the request, `ses_…`; another one is refused with WRONG_SESSION. Empty for the live session.
+             *     Required with a client sequence.
+             */
+            sessionId?: string;
+        };
+        /** @description The agent is ready, or becomes ready when the wrap-up ends. */
+        "trunkline.agent_state.v1.GoReadyResponse": Record<string, never>;
+        /** @description Reports that the desktop is alive. */
+        "trunkline.agent_state.v1.KeepSessionRequest": {
+            /** @description The agent, `agt_…`. */
+            agentId?: string;
+            /** @description Idempotency key, `cmd_…`. */
+            commandId?: string;
+            /** @description The session, `ses_…`. */
+            sessionId?: string;
+        };
+        /** @description The session goes on. An agent whose session was lost is ready again only after GoReady. */
+        "trunkline.agent_state.v1.KeepSessionResponse": {
+            /**
+             * Format: int64
+             * @description Unix time at which the session is lost unless the desktop reports again; zero when the session has no lease.
+             */
+            expiresAtMs: string;
+        };
+        /** @description One lease that is held. */
+        "trunkline.agent_state.v1.LeaseView": {
+            /** @description The holder's gRPC address; empty when it serves nothing. */
+            address: string;
+            /**
+             * Format: uint64
+             * @description The epoch of the lease: the Raft index of its grant.
+             */
+            epoch: string;
+            /**
+             * Format: int64
+             * @description Unix time at which the lease lapses unless it is renewed.
+             */
+            expiresAtMs: string;
+            /** @description The holder, `nod_…`. */
+            holder: string;
+            /** @description The resource, as `routing/0`. */
+            resource: string;
+        };
+        /** @description All agents at one Raft index. */
+        "trunkline.agent_state.v1.ListAgentsResponse": {
+            /** @description The agents, by id. */
+            agents: components["schemas"]["trunkline.agent_state.v1.AgentView"][];
+            /** @description The feature level at that index. From level 1 on, agents that are not reachable are not reserved. */
+            featureLevel: number;
+            /**
+             * Format: int64
+             * @description Unix time at which the last command of this state was proposed.
+             */
+            knownAtMs: string;
+            /**
+             * Format: uint64
+             * @description The Raft index of this state.
+             */
+            raftIndex: string;
+            /** @description Whether the answer may be outdated, because no majority confirmed it. */
+            stale: boolean;
+        };
+        /** @description The leases that are held at one Raft index. */
+        "trunkline.agent_state.v1.ListLeasesResponse": {
+            /**
+             * Format: int64
+             * @description Unix time at which the last command of this state was proposed.
+             */
+            knownAtMs: string;
+            /** @description The leases, by resource. */
+            leases: components["schemas"]["trunkline.agent_state.v1.LeaseView"][];
+            /**
+             * Format: uint64
+             * @description The Raft index of this state.
+             */
+            raftIndex: string;
+            /** @description Whether the answer may be outdated, because no majority confirmed it. */
+            stale: boolean;
+        };
+        /** @description The presence of an agent after the present contact and its wrap-up. */
+        "trunkline.agent_state.v1.NextPresence": {
+            /**
+             * Format: int64
+             * @description With NOT_READY: after how many milliseconds from then the agent becomes ready again by itself; zero for never.
+             */
+            durationMs: string;
+            /**
+             * @description NOT_READY or SIGNED_OUT.
+             * @enum {string}
+             */
+            presence: "PRESENCE_WANTED_UNSPECIFIED" | "PRESENCE_WANTED_READY" | "PRESENCE_WANTED_NOT_READY" | "PRESENCE_WANTED_SIGNED_OUT";
+            /** @description The reason. */
+            reason: string;
+        };
+        /** @description A note on a contact. */
+        "trunkline.agent_state.v1.NoteContactRequest": {
+            /** @description The agent, `agt_…`. */
+            agentId?: string;
+            /** @description Idempotency key, `cmd_…`. */
+            commandId?: string;
+            /** @description The note, 1 to 4,000 bytes. */
+            note?: string;
+            /**
+             * @description The offer under which the agent serves the contact, `ofr_…`; another one is refused with WRONG_OFFER. Empty for the
+             *     present one.
+             */
+            offerId?: string;
+        };
+        /** @description The note is written. */
+        "trunkline.agent_state.v1.NoteContactResponse": Record<string, never>;
+        /** @description One member of the cluster, with the status that it reports. */
+        "trunkline.agent_state.v1.RaftMemberView": {
+            /** @description Its address. */
+            address: string;
+            /**
+             * Format: uint64
+             * @description The last Raft index it has applied.
+             */
+            appliedIndex: string;
+            /**
+             * Format: int64
+             * @description How far its clock is ahead of the clock of the answering replica; negative when it is behind.
+             */
+            clockOffsetMs: string;
+            /** @description The highest feature level that it supports. */
+            featureLevel: number;
+            /**
+             * Format: uint64
+             * @description The id of the member.
+             */
+            nodeId: string;
+            /**
+             * @description Its role in its term.
+             * @enum {string}
+             */
+            role: "RAFT_ROLE_UNSPECIFIED" | "RAFT_ROLE_FOLLOWER" | "RAFT_ROLE_CANDIDATE" | "RAFT_ROLE_LEADER" | "RAFT_ROLE_LEARNER";
+            /** @description The configured site at which it runs; empty when none is configured. */
+            site: string;
+            /**
+             * Format: uint64
+             * @description Its Raft term.
+             */
+            term: string;
+            /** @description Why the member does not answer; the fields below are then unset. Empty when it answers. */
+            unreachableReason: string;
+            /** @description Whether it votes; a learner does not. */
+            voting: boolean;
+        };
+        /** @description Names the voter to remove. */
+        "trunkline.agent_state.v1.RemoveVoterRequest": {
+            /** @description The cluster, as in the configuration; empty for the cluster of the replica that answers. */
+            cluster?: string;
+            /**
+             * Format: uint64
+             * @description The id of the voter or learner.
+             */
+            nodeId?: string;
+        };
+        /** @description The replica has no vote. */
+        "trunkline.agent_state.v1.RemoveVoterResponse": {
+            /** @description Whether this call removed it; false when it was not a member. */
+            removed: boolean;
+            /** @description The number of voters now. */
+            voterCount: number;
+        };
+        /** @description Asks for after-contact work. */
+        "trunkline.agent_state.v1.RequestWrapUpRequest": {
+            /** @description The agent, `agt_…`. */
+            agentId?: string;
+            /** @description Idempotency key, `cmd_…`. */
+            commandId?: string;
+            /**
+             * @description The offer of the present conversation, `ofr_…`; another one is refused with WRONG_OFFER. Empty for the present
+             *     one.
+             */
+            offerId?: string;
+        };
+        /** @description Wrap-up follows the contact, in queues with wrap-up on request. */
+        "trunkline.agent_state.v1.RequestWrapUpResponse": Record<string, never>;
+        /** @description Replaces both values of the draft. */
+        "trunkline.agent_state.v1.SaveWrapUpDraftRequest": {
+            /** @description The agent, `agt_…`. */
+            agentId?: string;
+            /** @description Idempotency key, `cmd_…`. */
+            commandId?: string;
+            /** @description The note as typed, at most 4,000 bytes; empty for none. NoteContact empties it. */
+            note?: string;
+            /** @description As in NoteContactRequest. */
+            offerId?: string;
+            /** @description As in FinishWrapUpRequest; empty for none. */
+            wrapUpCode?: string;
+        };
+        /** @description The draft is saved. */
+        "trunkline.agent_state.v1.SaveWrapUpDraftResponse": Record<string, never>;
+        /** @description Begins a session. */
+        "trunkline.agent_state.v1.SignInRequest": {
+            /** @description The agent, `agt_…`. */
+            agentId?: string;
+            /** @description Idempotency key, `cmd_…`. */
+            commandId?: string;
+            /**
+             * Format: int64
+             * @description How long the desktop may be silent before the session is lost: one second to one hour. Zero when the desktop
+             *     sends no signs of life. Half an hour after the loss, the session gives its written contacts back and ends, unless
+             *     it still has a call. A lost session without contacts ends as soon as the agent begins another one.
+             */
+            leaseMs?: string;
+            /** @description The new session, `ses_…`; created when empty. */
+            sessionId?: string;
+            /** @description The agent's site, `sit_…`; may be empty. */
+            siteId?: string;
+        };
+        /** @description A session began. */
+        "trunkline.agent_state.v1.SignInResponse": {
+            /**
+             * Format: uint64
+             * @description The highest client sequence in the session so far: zero in a new session. A reloaded desktop continues from it.
+             */
+            clientSequence: string;
+            /** @description The session, `ses_…`. */
+            sessionId: string;
+        };
+        /** @description Ends a session. */
+        "trunkline.agent_state.v1.SignOutRequest": {
+            /** @description The agent, `agt_…`. */
+            agentId?: string;
+            /**
+             * Format: uint64
+             * @description The client's count of its requests in this session, from 1; zero when it does not count. A number below the last
+             *     one is refused with OUT_OF_ORDER. So is the last one again, because a sign-out with this number would have ended
+             *     the session.
+             */
+            clientSequence?: string;
+            /** @description Idempotency key, `cmd_…`. */
+            commandId?: string;
+            /** @description The reason, for the timesheet. */
+            reason?: string;
+            /**
+             * @description The session that ends, `ses_…`; another one is refused with WRONG_SESSION. Empty for the live session. Required
+             *     with a client sequence.
+             */
+            sessionId?: string;
+        };
+        /** @description A session ended. */
+        "trunkline.agent_state.v1.SignOutResponse": {
+            /** @description The session that ended, `ses_…`. */
+            sessionId: string;
+        };
+        /** @description Names the voter that becomes the leader. */
+        "trunkline.agent_state.v1.TransferLeadershipRequest": {
+            /** @description The cluster, as in the configuration; empty for the cluster of the replica that answers. */
+            cluster?: string;
+            /**
+             * Format: uint64
+             * @description The voter; zero for the one that has most of the log.
+             */
+            nodeId?: string;
+        };
+        /** @description The voter leads. */
+        "trunkline.agent_state.v1.TransferLeadershipResponse": {
+            /** @description Its address. */
+            address: string;
+            /**
+             * Format: uint64
+             * @description The voter that leads now.
+             */
+            nodeId: string;
+            /**
+             * Format: int64
+             * @description For how long the voters took no commands, in milliseconds.
+             */
+            pausedMs: string;
+            /** @description Whether this call made it the leader; false when it led before. */
+            transferred: boolean;
+        };
+        /** @description Agents at one Raft index. */
+        "trunkline.agent_state.v1.WatchAgentsResponse": {
+            /** @description The agents, by id. Empty when nothing has changed for a while; the message shows that the stream is alive. */
+            agents: components["schemas"]["trunkline.agent_state.v1.AgentView"][];
+            /** @description The present feature level. From level 1 on, agents that are not reachable are not reserved. */
+            featureLevel: number;
+            /**
+             * Format: int64
+             * @description Unix time at which the last command of this state was proposed.
+             */
+            knownAtMs: string;
+            /**
+             * Format: uint64
+             * @description The Raft index of this state, which never falls within a stream. Zero while more messages of the same index
+             *     follow. They count together: a client that is disconnected in between must discard them.
+             */
+            raftIndex: string;
+            /** @description Whether the answering voter does not lead, so that the state may be behind. */
+            stale: boolean;
+            /** @description Whether a complete list begins here: the client forgets all earlier agents. Otherwise these are changes. */
+            whole: boolean;
+        };
+        "trunkline.audit.v1.ActionAudited": {
+            digest: string;
+            entry?: components["schemas"]["trunkline.audit.v1.AuditEntry"];
+            /** Format: uint64 */
+            number: string;
+        };
+        "trunkline.audit.v1.AuditEntry": {
+            action: string;
+            actor: string;
+            actorKind: string;
+            address: string;
+            /** Format: int64 */
+            atMs: string;
+            companyId: string;
+            detail: string;
+            /** Format: uint64 */
+            noteNumber: string;
+            role: string;
+            source: string;
+            subject: string;
+        };
+        /** @description The state of the audit log. */
+        "trunkline.audit.v1.GetAuditStateResponse": {
+            /**
+             * Format: uint64
+             * @description The first entry whose digest does not fit; zero when the chain is whole.
+             */
+            brokenNumber: string;
+            /** @description The digest of the last entry. Kept elsewhere, it proves later that nothing before it was changed. */
+            digest: string;
+            /**
+             * Format: uint64
+             * @description The number of entries.
+             */
+            entryCount: string;
+            /**
+             * Format: int64
+             * @description Unix time of the last entry; zero when there is none.
+             */
+            lastAtMs: string;
+        };
+        /** @description Audited actions. */
+        "trunkline.audit.v1.ListAuditEntriesResponse": {
+            /** @description The actions, newest first. */
+            entries: components["schemas"]["trunkline.audit.v1.ActionAudited"][];
+            /**
+             * @description The token for the next page; empty at the end. A page of a search may have few entries, or none, and a token: the
+             *     search goes on there.
+             */
+            nextPageToken: string;
+        };
+        "trunkline.billing.v1.AnswerDisputeRequest": {
+            answer?: string;
+            companyId?: string;
+            /** Format: int64 */
+            creditedMicros?: string;
+            disputeId?: string;
+        };
+        "trunkline.billing.v1.AnswerDisputeResponse": {
+            dispute?: components["schemas"]["trunkline.billing.v1.Dispute"];
+        };
+        "trunkline.billing.v1.CancelInvoiceRequest": {
+            companyId?: string;
+            invoiceId?: string;
+            reason?: string;
+        };
+        "trunkline.billing.v1.CancelInvoiceResponse": {
+            creditNote?: components["schemas"]["trunkline.billing.v1.Invoice"];
+        };
+        "trunkline.billing.v1.CostEntry": {
+            amount?: components["schemas"]["trunkline.common.v1.Money"];
+            date?: string;
+            description?: string;
+            priceName?: string;
+            /** Format: int64 */
+            rateBillionths?: string;
+            rateDate?: string;
+            reference?: string;
+        };
+        "trunkline.billing.v1.CostRecorded": {
+            companyId: string;
+            cost?: components["schemas"]["trunkline.billing.v1.PassedCost"];
+            itemId: string;
+            /** Format: int64 */
+            occurredAtMs: string;
+        };
+        "trunkline.billing.v1.CreditInvoiceRequest": {
+            companyId?: string;
+            credits?: components["schemas"]["trunkline.billing.v1.LineCredit"][];
+            invoiceId?: string;
+            reason?: string;
+            requestKey?: string;
+        };
+        "trunkline.billing.v1.CreditInvoiceResponse": {
+            creditNote?: components["schemas"]["trunkline.billing.v1.Invoice"];
+        };
+        "trunkline.billing.v1.Dispute": {
+            answer: string;
+            claim: string;
+            /** Format: int64 */
+            claimedMicros: string;
+            /** Format: int64 */
+            closedAtMs: string;
+            companyId: string;
+            contactId: string;
+            /** Format: int64 */
+            creditedMicros: string;
+            creditNoteId: string;
+            disputeId: string;
+            evidence: components["schemas"]["trunkline.billing.v1.RatedItem"][];
+            /** Format: uint64 */
+            evidenceCount: string;
+            invoiceId: string;
+            lineId: string;
+            /** Format: int64 */
+            openedAtMs: string;
+            /** @enum {string} */
+            state: "DISPUTE_STATE_UNSPECIFIED" | "DISPUTE_STATE_OPEN" | "DISPUTE_STATE_ACCEPTED" | "DISPUTE_STATE_PARTLY_ACCEPTED" | "DISPUTE_STATE_REFUSED" | "DISPUTE_STATE_WITHDRAWN";
+        };
+        "trunkline.billing.v1.ExchangeRate": {
+            /** Format: int64 */
+            billionths: string;
+            currency: string;
+            date: string;
+        };
+        /** @description The digest of the ledger. */
+        "trunkline.billing.v1.GetBillingStateResponse": {
+            /**
+             * Format: uint64
+             * @description The number of rated items.
+             */
+            itemCount: string;
+            /** @description SHA-256 of the ledger, hex. */
+            stateHash: string;
+            /**
+             * Format: uint64
+             * @description The number of facts that could not be priced.
+             */
+            unratedCount: string;
+        };
+        "trunkline.billing.v1.GetDisputeResponse": {
+            dispute?: components["schemas"]["trunkline.billing.v1.Dispute"];
+        };
+        "trunkline.billing.v1.GetInvoiceResponse": {
+            invoice?: components["schemas"]["trunkline.billing.v1.Invoice"];
+        };
+        "trunkline.billing.v1.GetMarginResponse": {
+            companyId: string;
+            /** Format: int64 */
+            costMicros: string;
+            currency: string;
+            hours: components["schemas"]["trunkline.billing.v1.MarginHour"][];
+            /** Format: int64 */
+            idleCostMicros: string;
+            month: string;
+            /** Format: int64 */
+            monthlyMicros: string;
+            /** Format: int64 */
+            revenueMicros: string;
+            timeZone: string;
+        };
+        /** @description A running invoice. */
+        "trunkline.billing.v1.GetRunningInvoiceResponse": {
+            /** @description The company, `cmp_…`. */
+            companyId: string;
+            /** @description Its name. */
+            companyName: string;
+            /** @description ISO 4217. */
+            currency: string;
+            /** @description The digest of the items, hex. */
+            itemsHash: string;
+            /** @description The lines. */
+            lines: components["schemas"]["trunkline.billing.v1.InvoiceLine"][];
+            /** @description The month, `YYYY-MM`. */
+            month: string;
+            /**
+             * Format: int64
+             * @description Sum of the lines, in micro-units.
+             */
+            totalMicros: string;
+        };
+        "trunkline.billing.v1.GetWorkBalanceResponse": {
+            companyId: string;
+            month: string;
+            parts: components["schemas"]["trunkline.billing.v1.WorkPart"][];
+            /** Format: int64 */
+            roundingMs: string;
+        };
+        "trunkline.billing.v1.Invoice": {
+            balance: components["schemas"]["trunkline.billing.v1.WorkPart"][];
+            buyerName: string;
+            companyId: string;
+            correctsInvoiceId: string;
+            /** Format: int64 */
+            creditedMicros: string;
+            currency: string;
+            dueOn: string;
+            invoiceId: string;
+            issuedOn: string;
+            itemsHash: string;
+            /** @enum {string} */
+            kind: "INVOICE_KIND_UNSPECIFIED" | "INVOICE_KIND_INVOICE" | "INVOICE_KIND_CREDIT_NOTE";
+            lines: components["schemas"]["trunkline.billing.v1.InvoiceLine"][];
+            month: string;
+            /** Format: int64 */
+            netMicros: string;
+            number: string;
+            pinned: string[];
+            reason: string;
+            sellerId: string;
+            sellerName: string;
+            /** @enum {string} */
+            state: "INVOICE_STATE_UNSPECIFIED" | "INVOICE_STATE_ISSUED" | "INVOICE_STATE_PARTLY_CREDITED" | "INVOICE_STATE_CANCELLED";
+            /** Format: int64 */
+            taxMicros: string;
+            /** Format: int64 */
+            totalMicros: string;
+            vat: components["schemas"]["trunkline.billing.v1.VatSum"][];
+        };
+        "trunkline.billing.v1.InvoiceLine": {
+            /** Format: int64 */
+            amountMicros: string;
+            /** Format: int64 */
+            billedMs: string;
+            correctedMonth: string;
+            description: string;
+            factorBasisPoints: number;
+            /** Format: uint64 */
+            itemCount: string;
+            /** @enum {string} */
+            kind: "INVOICE_LINE_KIND_UNSPECIFIED" | "INVOICE_LINE_KIND_TIME" | "INVOICE_LINE_KIND_PIECES" | "INVOICE_LINE_KIND_PASSED" | "INVOICE_LINE_KIND_FLAT" | "INVOICE_LINE_KIND_FEE" | "INVOICE_LINE_KIND_MINIMUM" | "INVOICE_LINE_KIND_CREDIT" | "INVOICE_LINE_KIND_BONUS";
+            lineId: string;
+            /** Format: int64 */
+            measuredMs: string;
+            /** Format: uint64 */
+            pieceCount: string;
+            /** Format: int64 */
+            priceMicros: string;
+            /** Format: uint64 */
+            pricePerCount: string;
+            /** Format: int64 */
+            pricePerMs: string;
+            vatCategory: string;
+            vatRateMilliPercent: number;
+        };
+        "trunkline.billing.v1.IssueInvoiceRequest": {
+            companyId?: string;
+            month?: string;
+            withoutFigures?: boolean;
+        };
+        "trunkline.billing.v1.IssueInvoiceResponse": {
+            invoice?: components["schemas"]["trunkline.billing.v1.Invoice"];
+        };
+        "trunkline.billing.v1.LineCredit": {
+            /** Format: int64 */
+            amountMicros?: string;
+            lineId?: string;
+        };
+        "trunkline.billing.v1.ListCostsResponse": {
+            costs: components["schemas"]["trunkline.billing.v1.CostRecorded"][];
+            nextPageToken: string;
+        };
+        "trunkline.billing.v1.ListDisputesResponse": {
+            disputes: components["schemas"]["trunkline.billing.v1.Dispute"][];
+        };
+        "trunkline.billing.v1.ListInvoicesResponse": {
+            invoices: components["schemas"]["trunkline.billing.v1.Invoice"][];
+            nextPageToken: string;
+        };
+        /** @description Rated items. */
+        "trunkline.billing.v1.ListRatedItemsResponse": {
+            /** @description The items, by time, then by id. */
+            items: components["schemas"]["trunkline.billing.v1.RatedItem"][];
+            /** @description The token for the next page; empty at the end. */
+            nextPageToken: string;
+            /**
+             * Format: uint64
+             * @description The number of items on all pages.
+             */
+            totalCount: string;
+        };
+        "trunkline.billing.v1.ListSuspendedWorkResponse": {
+            nextPageToken: string;
+            work: components["schemas"]["trunkline.billing.v1.SuspendedWork"][];
+        };
+        /** @description Work without a price. */
+        "trunkline.billing.v1.ListUnpricedWorkResponse": {
+            /** @description By company, month and unit. */
+            work: components["schemas"]["trunkline.billing.v1.UnpricedWork"][];
+        };
+        "trunkline.billing.v1.MarginHour": {
+            /** Format: int64 */
+            costMicros: string;
+            /** Format: int64 */
+            fromMs: string;
+            /** Format: int64 */
+            revenueMicros: string;
+            /** Format: int64 */
+            workedMs: string;
+        };
+        "trunkline.billing.v1.OpenDisputeRequest": {
+            claim?: string;
+            /** Format: int64 */
+            claimedMicros?: string;
+            companyId?: string;
+            contactId?: string;
+            invoiceId?: string;
+            lineId?: string;
+        };
+        "trunkline.billing.v1.OpenDisputeResponse": {
+            dispute?: components["schemas"]["trunkline.billing.v1.Dispute"];
+        };
+        "trunkline.billing.v1.PassedCost": {
+            amount?: components["schemas"]["trunkline.common.v1.Money"];
+            description: string;
+            exchange?: components["schemas"]["trunkline.billing.v1.ExchangeRate"];
+            priceName: string;
+            reference: string;
+        };
+        "trunkline.billing.v1.PreviewInvoiceResponse": {
+            invoice?: components["schemas"]["trunkline.billing.v1.Invoice"];
+            problems: string[];
+        };
+        "trunkline.billing.v1.RatedItem": {
+            agentId: string;
+            /** Format: int64 */
+            billedMs: string;
+            causeEventIds: string[];
+            contactId: string;
+            exactAmount: string;
+            itemId: string;
+            lineId: string;
+            /** Format: int64 */
+            measuredMs: string;
+            /** Format: int64 */
+            occurredAtMs: string;
+        };
+        "trunkline.billing.v1.RecordCostsRequest": {
+            companyId?: string;
+            costs?: components["schemas"]["trunkline.billing.v1.CostEntry"][];
+        };
+        "trunkline.billing.v1.RecordCostsResponse": {
+            knownCount: number;
+            recordedCount: number;
+        };
+        "trunkline.billing.v1.ReleaseWorkRequest": {
+            /** Format: int64 */
+            beganAtMs?: string;
+            companyId?: string;
+            /** Format: int64 */
+            endedAtMs?: string;
+            free?: boolean;
+            itemId?: string;
+            reason?: string;
+        };
+        "trunkline.billing.v1.ReleaseWorkResponse": {
+            charged: boolean;
+            /** Format: int64 */
+            measuredMs: string;
+            reason: string;
+        };
+        "trunkline.billing.v1.SuspendedWork": {
+            agentId: string;
+            causeEventIds: string[];
+            contactId: string;
+            contradictory: boolean;
+            /** Format: int64 */
+            endedAtMs: string;
+            itemId: string;
+            /** Format: int64 */
+            measuredMs: string;
+            reason: string;
+            sessionId: string;
+            unit: string;
+        };
+        /** @description The work of a company in a month, as far as no contract was for its time. */
+        "trunkline.billing.v1.UnpricedWork": {
+            /** @description The company, `cmp_…`. */
+            companyId: string;
+            /**
+             * Format: int64
+             * @description How long they took, in milliseconds.
+             */
+            measuredMs: string;
+            /** @description The month, `YYYY-MM` in the operator's zone. */
+            month: string;
+            /** @description The unit that a contract would charge: `talk_time`, `work_time` or `signed_in_time`. */
+            unit: string;
+            /**
+             * Format: uint64
+             * @description The number of pieces of work.
+             */
+            workCount: string;
+        };
+        "trunkline.billing.v1.VatSum": {
+            category: string;
+            rateMilliPercent: number;
+            reason: string;
+            /** Format: int64 */
+            taxableMicros: string;
+            /** Format: int64 */
+            taxMicros: string;
+        };
+        "trunkline.billing.v1.WithdrawDisputeRequest": {
+            companyId?: string;
+            disputeId?: string;
+        };
+        "trunkline.billing.v1.WithdrawDisputeResponse": {
+            dispute?: components["schemas"]["trunkline.billing.v1.Dispute"];
+        };
+        "trunkline.billing.v1.WorkPart": {
+            /** @enum {string} */
+            fate: "WORK_FATE_UNSPECIFIED" | "WORK_FATE_CHARGED" | "WORK_FATE_FREE" | "WORK_FATE_SUSPENDED";
+            /** Format: int64 */
+            measuredMs: string;
+            reason: string;
+            /** Format: uint64 */
+            workCount: string;
+        };
+        "trunkline.common.v1.Money": {
+            /** Format: int64 */
+            amountMicros: string;
+            currency: string;
+        };
+        "trunkline.contacts.v1.About": {
+            author: string;
+            /** @enum {string} */
+            channel: "CHANNEL_UNSPECIFIED" | "CHANNEL_CHAT" | "CHANNEL_EMAIL" | "CHANNEL_TASK";
+            link: string;
+            reference: string;
+            subject: string;
+        };
+        /** @description A key to make. */
+        "trunkline.directory.v1.AddApiKeyRequest": {
+            /** @description As in AddPersonRequest. */
+            author?: string;
+            /** @description The only company that the key may see, `cmp_…`; empty for a key of the operator. */
+            companyId?: string;
+            /**
+             * Format: int64
+             * @description Unix time at which the key ends; zero for never.
+             */
+            expiresAtMs?: string;
+            /** @description The operator's name for it, at most 100 bytes. */
+            name?: string;
+        };
+        /** @description The key is there. */
+        "trunkline.directory.v1.AddApiKeyResponse": {
+            /** @description What is known of it. */
+            key?: components["schemas"]["trunkline.directory.v1.ApiKeyView"];
+            /** @description The key itself. Only its digest is stored. */
+            secret: string;
+        };
+        /** @description A person to add. */
+        "trunkline.directory.v1.AddPersonRequest": {
+            /** @description The agent that the person is, `agt_…`. Needed for the role of an agent. */
+            agentId?: string;
+            /** @description The author of the change; the person who asks, or the name of the key, when empty. */
+            author?: string;
+            /** @description What a manager or a reader sees, `cmp_…`. Needed for these roles, and empty for all others. */
+            companies?: string[];
+            /** @description The language of the portal, as `de`; empty for that of the browser. */
+            language?: string;
+            /** @description What the person types to sign in: an e-mail address or a word. Capital letters count as small ones. */
+            login?: string;
+            /** @description The displayed name. */
+            name?: string;
+            /**
+             * @description What the person may do.
+             * @enum {string}
+             */
+            role?: "ROLE_UNSPECIFIED" | "ROLE_ADMINISTRATOR" | "ROLE_SUPERVISOR" | "ROLE_AGENT" | "ROLE_MANAGER" | "ROLE_READER";
+            /** @description The person at an identity provider, as `corp:00u1a2b3`; empty for none. */
+            subject?: string;
+        };
+        /** @description The person is there. */
+        "trunkline.directory.v1.AddPersonResponse": {
+            /** @description As it is now. */
+            person?: components["schemas"]["trunkline.directory.v1.PersonView"];
+        };
+        /** @description A key of the REST interface. */
+        "trunkline.directory.v1.ApiKeyView": {
+            /** @description The only company that the key may see, `cmp_…`; empty for a key of the operator. */
+            companyId: string;
+            /**
+             * Format: int64
+             * @description Unix time at which the key ends; zero for never.
+             */
+            expiresAtMs: string;
+            /** @description Whether documents leave the key alone, because the last change was made here. */
+            kept: boolean;
+            /** @description The address from which it was used then. */
+            lastAddress: string;
+            /**
+             * Format: int64
+             * @description Unix time of the last use, to the hour; zero when none is known.
+             */
+            lastUsedAtMs: string;
+            /** @description The operator's name for the key. */
+            name: string;
+            /**
+             * Format: int64
+             * @description Unix time until which the key before the last rotation counts too; zero when it does not.
+             */
+            previousUntilMs: string;
+        };
+        /** @description A document to apply. */
+        "trunkline.directory.v1.ApplyDirectoryRequest": {
+            /** @description The author of the change. */
+            author?: string;
+            /**
+             * Format: uint64
+             * @description The revision with which the plan was compared. The request is refused when another revision was applied since.
+             */
+            baseRevision?: string;
+            /** @description The document in YAML. */
+            document?: string;
+            /**
+             * Format: int64
+             * @description Unix time from which the revision applies; zero for now. It may not be in the past.
+             */
+            effectiveAtMs?: string;
+            /** @description The name of the document, for the places of problems. */
+            fileName?: string;
+            /**
+             * Format: uint64
+             * @description A planned revision whose place it takes, with all others of its date; zero for none.
+             */
+            withdrawsRevision?: string;
+        };
+        /** @description The result. */
+        "trunkline.directory.v1.ApplyDirectoryResponse": {
+            /** @description The changes. */
+            changes: components["schemas"]["trunkline.directory.v1.Change"][];
+            /** @description Possible mistakes that do not prevent the document from being applied. */
+            notices: components["schemas"]["trunkline.directory.v1.Problem"][];
+            /** @description The reasons why the document was not applied; empty when it was. */
+            problems: components["schemas"]["trunkline.directory.v1.Problem"][];
+            /**
+             * Format: uint64
+             * @description The new revision; the base revision when nothing changed.
+             */
+            revision: string;
+        };
+        /** @description One difference between the present configuration and the document. */
+        "trunkline.directory.v1.Change": {
+            /** @description The difference in words: `offer_timeout 15 s → 20 s`. */
+            detail: string;
+            /** @description Whether a person should be asked before: it removes a company, a contract, or all API keys there were. */
+            grave: boolean;
+            /**
+             * @description What happens to the definition.
+             * @enum {string}
+             */
+            kind: "CHANGE_KIND_UNSPECIFIED" | "CHANGE_KIND_ADDED" | "CHANGE_KIND_CHANGED" | "CHANGE_KIND_RETIRED";
+            /** @description The id of the definition, as `que_aurora`. */
+            subjectKey: string;
+            /** @description The kind of the definition, as `queue`. */
+            subjectKind: string;
+        };
+        /** @description What a person is to be. */
+        "trunkline.directory.v1.ChangePersonRequest": {
+            /** @description As in AddPersonRequest. */
+            agentId?: string;
+            /** @description As in AddPersonRequest. */
+            author?: string;
+            /** @description As in AddPersonRequest. */
+            companies?: string[];
+            /** @description As in AddPersonRequest. */
+            language?: string;
+            /** @description The login of the person. It never changes. */
+            login?: string;
+            /** @description The displayed name. */
+            name?: string;
+            /**
+             * @description What the person may do.
+             * @enum {string}
+             */
+            role?: "ROLE_UNSPECIFIED" | "ROLE_ADMINISTRATOR" | "ROLE_SUPERVISOR" | "ROLE_AGENT" | "ROLE_MANAGER" | "ROLE_READER";
+            /** @description As in AddPersonRequest. */
+            subject?: string;
+        };
+        /** @description The person is changed. */
+        "trunkline.directory.v1.ChangePersonResponse": {
+            /** @description As it is now. */
+            person?: components["schemas"]["trunkline.directory.v1.PersonView"];
+        };
+        "trunkline.directory.v1.ChannelRule": {
+            /** @enum {string} */
+            channel: "CHANNEL_UNSPECIFIED" | "CHANNEL_CHAT" | "CHANNEL_EMAIL" | "CHANNEL_TASK";
+            contactCountMax: number;
+            interruptedBy: ("CHANNEL_UNSPECIFIED" | "CHANNEL_CHAT" | "CHANNEL_EMAIL" | "CHANNEL_TASK")[];
+        };
+        /** @description The name of a company, queue, skill or agent. */
+        "trunkline.directory.v1.DisplayName": {
+            /**
+             * @description The channel of a queue.
+             * @enum {string}
+             */
+            channel: "CHANNEL_UNSPECIFIED" | "CHANNEL_CHAT" | "CHANNEL_EMAIL" | "CHANNEL_TASK";
+            /** @description The company of a queue, `cmp_…`; empty for the other kinds. */
+            companyId: string;
+            /** @description The id, as `que_aurora`. */
+            id: string;
+            /** @description The current name, or the last one. */
+            name: string;
+            /** @description Whether the configuration no longer has it. */
+            removed: boolean;
+        };
+        /** @description The division. Without shares, every site takes what it gets. */
+        "trunkline.directory.v1.GetTrafficResponse": {
+            /** @description By how many percents shares change in a minute. */
+            percentPerMinute: number;
+            /** @description The shares at this moment. */
+            shares: components["schemas"]["trunkline.directory.v1.SiteShare"][];
+            /** @description The shares that are wanted in the end. */
+            wanted: components["schemas"]["trunkline.directory.v1.SiteShare"][];
+        };
+        /** @description A person who is to choose a password. */
+        "trunkline.directory.v1.InvitePersonRequest": {
+            /** @description The login of the person. */
+            login?: string;
+            /**
+             * Format: int64
+             * @description For how many milliseconds the link counts, at most 7 days; zero for 3 days.
+             */
+            validMs?: string;
+        };
+        /** @description A link to hand to the person. */
+        "trunkline.directory.v1.InvitePersonResponse": {
+            /**
+             * Format: int64
+             * @description Unix time at which the link ends.
+             */
+            expiresAtMs: string;
+            /** @description What follows the address of the portal, as `/welcome#pass-…`. It works once: a new password makes it void. */
+            path: string;
+        };
+        /** @description The keys. */
+        "trunkline.directory.v1.ListApiKeysResponse": {
+            /** @description All of them, by name. */
+            keys: components["schemas"]["trunkline.directory.v1.ApiKeyView"][];
+        };
+        /** @description One company's names. */
+        "trunkline.directory.v1.ListCompanyNamesResponse": {
+            /** @description The company, its queues, the skills that they require, and agents, each kind by id. */
+            names: components["schemas"]["trunkline.directory.v1.DisplayName"][];
+            /** @description Its wrap-up codes. */
+            wrapUpCodes: components["schemas"]["trunkline.directory.v1.WrapUpCodeName"][];
+        };
+        /** @description The operator's names. */
+        "trunkline.directory.v1.ListNamesResponse": {
+            /** @description Companies, queues, skills and agents, each kind by id. */
+            names: components["schemas"]["trunkline.directory.v1.DisplayName"][];
+            /** @description The reasons that an agent can give for being not ready; any reason is allowed when the list is empty. */
+            notReadyReasons: components["schemas"]["trunkline.directory.v1.NotReadyReasonName"][];
+            /** @description The wrap-up codes of these companies. */
+            wrapUpCodes: components["schemas"]["trunkline.directory.v1.WrapUpCodeName"][];
+        };
+        /** @description The people. */
+        "trunkline.directory.v1.ListPeopleResponse": {
+            /** @description All of them, by login. */
+            people: components["schemas"]["trunkline.directory.v1.PersonView"][];
+        };
+        /** @description What is planned, by date. */
+        "trunkline.directory.v1.ListPlannedRevisionsResponse": {
+            /** @description One for each date. */
+            revisions: components["schemas"]["trunkline.directory.v1.PlannedRevision"][];
+        };
+        /** @description Other shares. */
+        "trunkline.directory.v1.MoveTrafficRequest": {
+            /** @description Whether the new shares count at once, as when a site must be left. */
+            atOnce?: boolean;
+            /** @description The author of the change. */
+            author?: string;
+            /** @description By how many percents shares change in a minute, from 1 to 100; zero for 10. */
+            percentPerMinute?: number;
+            /** @description All sites with a share. The shares add up to 100 %. */
+            shares?: components["schemas"]["trunkline.directory.v1.SiteShare"][];
+        };
+        /** @description The shares move, or have moved. */
+        "trunkline.directory.v1.MoveTrafficResponse": Record<string, never>;
+        /** @description A reason for being not ready. */
+        "trunkline.directory.v1.NotReadyReasonName": {
+            /**
+             * Format: int64
+             * @description How long it may last; zero for no limit.
+             */
+            limitMs: string;
+            /** @description The reason, as `lunch`. */
+            reason: string;
+        };
+        /** @description A person who may sign in. */
+        "trunkline.directory.v1.PersonView": {
+            /** @description The agent that the person is, `agt_…`; empty for a person who serves no contacts. */
+            agentId: string;
+            /** @description The companies that a manager or a reader sees, `cmp_…`. */
+            companies: string[];
+            /** @description Whether documents leave the person alone, because the last change was made here. */
+            kept: boolean;
+            /** @description The language of the portal, as `de`; empty for that of the browser. */
+            language: string;
+            /**
+             * Format: int64
+             * @description Unix time of the last sign-in; zero when none is known.
+             */
+            lastSignedInAtMs: string;
+            /** @description What the person types to sign in, in lower case. */
+            login: string;
+            /** @description The displayed name. */
+            name: string;
+            /** @description Whether the person has a password. */
+            protected: boolean;
+            /**
+             * @description What the person may do.
+             * @enum {string}
+             */
+            role: "ROLE_UNSPECIFIED" | "ROLE_ADMINISTRATOR" | "ROLE_SUPERVISOR" | "ROLE_AGENT" | "ROLE_MANAGER" | "ROLE_READER";
+            /** @description The person at an identity provider, as `corp:00u1a2b3`; empty for a person who uses none. */
+            subject: string;
+        };
+        /** @description A document to check. */
+        "trunkline.directory.v1.PlanDirectoryRequest": {
+            /** @description The document in YAML. */
+            document?: string;
+            /**
+             * Format: int64
+             * @description Unix time from which it would count; zero for now, or for the date of the revision it would withdraw.
+             */
+            effectiveAtMs?: string;
+            /** @description The name of the document, for the places of problems. */
+            fileName?: string;
+            /**
+             * Format: uint64
+             * @description A planned revision whose place it would take; zero for none.
+             */
+            withdrawsRevision?: string;
+        };
+        /** @description The result of the check. */
+        "trunkline.directory.v1.PlanDirectoryResponse": {
+            /**
+             * Format: uint64
+             * @description The revision with which the document was compared.
+             */
+            baseRevision: string;
+            /** @description The changes that the document would make; empty when there are none, or when there are problems. */
+            changes: components["schemas"]["trunkline.directory.v1.Change"][];
+            /** @description Possible mistakes that do not prevent the document from being applied. */
+            notices: components["schemas"]["trunkline.directory.v1.Problem"][];
+            /** @description The reasons why the document cannot be applied; empty when it can. */
+            problems: components["schemas"]["trunkline.directory.v1.Problem"][];
+        };
+        /** @description What is planned for one date. */
+        "trunkline.directory.v1.PlannedRevision": {
+            /** @description The author of that revision. */
+            author: string;
+            /** @description What changes then. */
+            changes: components["schemas"]["trunkline.directory.v1.Change"][];
+            /**
+             * Format: int64
+             * @description Unix time from which it counts.
+             */
+            effectiveAtMs: string;
+            /**
+             * Format: uint64
+             * @description The last revision of that date.
+             */
+            revision: string;
+        };
+        /** @description One reason why a document cannot be applied. */
+        "trunkline.directory.v1.Problem": {
+            /** @description The column, from 1; zero when unknown. */
+            columnNumber: number;
+            /** @description The document's name. */
+            fileName: string;
+            /** @description The line, from 1. */
+            lineNumber: number;
+            /** @description The problem in words. */
+            reason: string;
+        };
+        /** @description The person is removed. */
+        "trunkline.directory.v1.RemovePersonResponse": Record<string, never>;
+        /** @description The key is void. */
+        "trunkline.directory.v1.RevokeApiKeyResponse": Record<string, never>;
+        /** @description A key to replace. */
+        "trunkline.directory.v1.RotateApiKeyRequest": {
+            /** @description As in AddPersonRequest. */
+            author?: string;
+            /** @description The name of the key. */
+            name?: string;
+            /**
+             * Format: int64
+             * @description For how many milliseconds the old key counts too, at most 31 days; zero for not at all.
+             */
+            overlapMs?: string;
+        };
+        /** @description The new key is there. */
+        "trunkline.directory.v1.RotateApiKeyResponse": {
+            /** @description What is known of it. */
+            key?: components["schemas"]["trunkline.directory.v1.ApiKeyView"];
+            /** @description The key itself. Only its digest is stored. */
+            secret: string;
+        };
+        /** @description A person whose sessions are to end. */
+        "trunkline.directory.v1.SignPersonOutRequest": {
+            /** @description The login of the person. */
+            login?: string;
+        };
+        /** @description The sessions have ended. */
+        "trunkline.directory.v1.SignPersonOutResponse": Record<string, never>;
+        "trunkline.directory.v1.SiteShare": {
+            percent: number;
+            site: string;
+        };
+        /** @description A planned revision to withdraw. */
+        "trunkline.directory.v1.WithdrawRevisionRequest": {
+            /** @description The author of the withdrawal. */
+            author?: string;
+            /** @description Whether only to say what would not happen then. */
+            dryRun?: boolean;
+            /**
+             * Format: uint64
+             * @description Which.
+             */
+            revision?: string;
+        };
+        /** @description What was withdrawn. */
+        "trunkline.directory.v1.WithdrawRevisionResponse": {
+            /** @description What differs at the date of the withdrawn revision from what was planned. */
+            changes: components["schemas"]["trunkline.directory.v1.Change"][];
+            /** @description Why it was not withdrawn; empty when it was. */
+            problems: components["schemas"]["trunkline.directory.v1.Problem"][];
+            /**
+             * Format: uint64
+             * @description The revision that says so; when nothing was withdrawn, the last one there is.
+             */
+            revision: string;
+        };
+        "trunkline.directory.v1.WrapUpCode": {
+            code: string;
+            meaning: string;
+        };
+        /** @description The meaning of a wrap-up code. */
+        "trunkline.directory.v1.WrapUpCodeName": {
+            /** @description The stored code. */
+            code: string;
+            /** @description The company that defines it, `cmp_…`. */
+            companyId: string;
+            /** @description The current meaning, or the last one; empty when the code speaks for itself. */
+            meaning: string;
+            /** @description Whether the configuration no longer has it. */
+            removed: boolean;
+        };
+        /** @description Ends a written contact or cancels a callback. */
+        "trunkline.media.v1.CloseContactRequest": {
+            /** @description The company, `cmp_…`. */
+            companyId?: string;
+            /** @description The contact, `ctc_…`. */
+            contactId?: string;
+        };
+        /** @description The contact has ended. */
+        "trunkline.media.v1.CloseContactResponse": Record<string, never>;
+        /** @description Completes a written contact. */
+        "trunkline.media.v1.CompleteContactRequest": {
+            /** @description The agent, `agt_…`. */
+            agentId?: string;
+            /** @description The contact, `ctc_…`. */
+            contactId?: string;
+        };
+        /** @description The contact has ended. The agent's after-contact work may follow. */
+        "trunkline.media.v1.CompleteContactResponse": Record<string, never>;
+        /** @description Calls another person. Names one of the two. */
+        "trunkline.media.v1.ConsultCallRequest": {
+            /** @description The agent that talks to the caller, `agt_…`. */
+            agentId?: string;
+            /** @description The contact, `ctc_…`. */
+            contactId?: string;
+            /** @description A colleague, `agt_…`. */
+            toAgentId?: string;
+            /** @description An outside number, E.164, that a rule of `operator.agents_may_call` allows. */
+            toNumber?: string;
+        };
+        /** @description The person is being called. */
+        "trunkline.media.v1.ConsultCallResponse": Record<string, never>;
+        /** @description Declines an offered contact. */
+        "trunkline.media.v1.DeclineContactRequest": {
+            /** @description The agent, `agt_…`. */
+            agentId?: string;
+            /** @description The contact, `ctc_…`. */
+            contactId?: string;
+        };
+        /** @description Routing offers the contact to another agent. */
+        "trunkline.media.v1.DeclineContactResponse": Record<string, never>;
+        /** @description A message. */
+        "trunkline.media.v1.GetVoicemailResponse": {
+            /** @description The complete file. */
+            audio: string;
+            /**
+             * Format: uint64
+             * @description The size of the file in bytes.
+             */
+            byteCount: string;
+            /** @description The type of the file: `audio/wav`, mono, 8,000 Hz, µ-law. */
+            contentType: string;
+            /**
+             * Format: int64
+             * @description The length of the message in milliseconds.
+             */
+            recordedMs: string;
+            /** @description SHA-256 of the file, hex, as in VoicemailLeft. */
+            sha256: string;
+        };
+        /** @description Leaves the caller to the called person. */
+        "trunkline.media.v1.HandOverCallRequest": {
+            /** @description The agent that talks to the caller, `agt_…`. */
+            agentId?: string;
+            /** @description The contact, `ctc_…`. */
+            contactId?: string;
+        };
+        /** @description The agent's call has ended. */
+        "trunkline.media.v1.HandOverCallResponse": Record<string, never>;
+        /** @description Brings the three together. */
+        "trunkline.media.v1.JoinCallRequest": {
+            /** @description The agent that talks to the caller, `agt_…`. */
+            agentId?: string;
+            /** @description The contact, `ctc_…`. */
+            contactId?: string;
+        };
+        /** @description All three hear each other. */
+        "trunkline.media.v1.JoinCallResponse": Record<string, never>;
+        /** @description The queues for calls whose skills the agent has. */
+        "trunkline.media.v1.ListCallQueuesResponse": {
+            /** @description The queues, `que_…`; none when the operator lets agents call no number. */
+            queueIds: string[];
+        };
+        /** @description Listens to a conversation. */
+        "trunkline.media.v1.ListenToCallRequest": {
+            /** @description The agent that the supervisor is, `agt_…`, with a registered phone. */
+            agentId?: string;
+            /** @description The contact, `ctc_…`. */
+            contactId?: string;
+            /**
+             * @description The sides that hear the supervisor; without it neither.
+             * @enum {string}
+             */
+            heardBy?: "LISTENING_UNSPECIFIED" | "LISTENING_SILENT" | "LISTENING_TO_AGENT" | "LISTENING_TO_BOTH";
+        };
+        /** @description The supervisor's phone rings, or the supervisor is heard as wanted. */
+        "trunkline.media.v1.ListenToCallResponse": Record<string, never>;
+        /** @description Opens a written contact. */
+        "trunkline.media.v1.OpenContactRequest": {
+            /** @description The author of the request. Required, at most 128 bytes. */
+            author?: string;
+            /** @description The company, `cmp_…`. */
+            companyId?: string;
+            /** @description The address at which the agent works on the contact, at most 500 bytes. */
+            link?: string;
+            /** @description The queue, `que_…`, of the channel chat, email or task. */
+            queueId?: string;
+            /**
+             * @description The name of the contact in the other system, such as a ticket number, at most 100 bytes. While a contact with
+             *     this name is live, another request with it opens nothing. May be empty.
+             */
+            reference?: string;
+            /** @description The text that an agent reads before accepting the contact, at most 200 bytes. */
+            subject?: string;
+        };
+        /** @description The contact is in the log. */
+        "trunkline.media.v1.OpenContactResponse": {
+            /** @description The contact, `ctc_…`. */
+            contactId: string;
+            /** @description Whether a live contact already had the reference; `contact_id` is then its id. */
+            known: boolean;
+        };
+        /** @description Calls a customer or a colleague. Names one of the two. */
+        "trunkline.media.v1.PlaceCallRequest": {
+            /** @description The agent that calls, `agt_…`, with a registered phone. */
+            agentId?: string;
+            /** @description The queue for which the customer is called, `que_…`. May be empty when the agent works for one company. */
+            queueId?: string;
+            /** @description At most 100 bytes. While a contact with this reference is live, another request with it calls no customer. */
+            reference?: string;
+            /** @description What the call to a customer is about, at most 200 bytes. */
+            subject?: string;
+            /** @description A colleague, `agt_…`. */
+            toAgentId?: string;
+            /** @description A customer's number, E.164, that a rule of `operator.agents_may_call` allows. */
+            toNumber?: string;
+        };
+        /** @description The agent's phone will ring. */
+        "trunkline.media.v1.PlaceCallResponse": {
+            /** @description The contact, `ctc_…`; empty for a call to a colleague. */
+            contactId: string;
+        };
+        /** @description A callback that an agent promises. */
+        "trunkline.media.v1.PromiseCallbackRequest": {
+            /** @description The agent who promises it, `agt_…`. */
+            agentId?: string;
+            /**
+             * Format: int64
+             * @description Unix time from which the number is called; zero for at once. At most 31 days from now.
+             */
+            dueAtMs?: string;
+            /** @description The number to call, E.164. */
+            number?: string;
+            /** @description Whether the agent who promises it calls; otherwise any free agent does. */
+            own?: boolean;
+            /** @description The queue whose agents call, `que_…`, of the channel voice. The agent must have its skills. */
+            queueId?: string;
+            /** @description As in OpenContactRequest. A promise that is sent again with the same one is made once. */
+            reference?: string;
+            /** @description What it is about, at most 200 bytes. */
+            subject?: string;
+        };
+        /** @description The callback is in the log. */
+        "trunkline.media.v1.PromiseCallbackResponse": {
+            /** @description The contact, `ctc_…`. */
+            contactId: string;
+            /** @description Whether a live contact already had the reference; `contact_id` is then its id. */
+            known: boolean;
+        };
+        /** @description Begins, pauses or ends a recording. */
+        "trunkline.media.v1.RecordCallRequest": {
+            /**
+             * @description What to do.
+             * @enum {string}
+             */
+            action?: "RECORDING_ACTION_UNSPECIFIED" | "RECORDING_ACTION_BEGIN" | "RECORDING_ACTION_PAUSE" | "RECORDING_ACTION_RESUME" | "RECORDING_ACTION_END";
+            /** @description The agent that talks to the caller, `agt_…`. */
+            agentId?: string;
+            /** @description The contact, `ctc_…`. */
+            contactId?: string;
+        };
+        /** @description It is done. */
+        "trunkline.media.v1.RecordCallResponse": Record<string, never>;
+        /** @description Hangs up on the called person. */
+        "trunkline.media.v1.ResumeCallRequest": {
+            /** @description The agent that talks to the caller, `agt_…`. */
+            agentId?: string;
+            /** @description The contact, `ctc_…`. */
+            contactId?: string;
+        };
+        /** @description Agent and caller hear each other. */
+        "trunkline.media.v1.ResumeCallResponse": Record<string, never>;
+        /** @description Arranges a callback. */
+        "trunkline.media.v1.ScheduleCallbackRequest": {
+            /**
+             * @description The agent who calls, `agt_…`; empty for any free agent. The callback waits for this agent even while the agent is
+             *     away.
+             */
+            agentId?: string;
+            /** @description How often the number is called at most, 1 to 10; zero for three times. */
+            attemptCountMax?: number;
+            /** @description The author of the request. Required, at most 128 bytes. */
+            author?: string;
+            /** @description The company, `cmp_…`. */
+            companyId?: string;
+            /**
+             * Format: int64
+             * @description Unix time from which the number is called; zero for at once. At most 31 days from now.
+             */
+            dueAtMs?: string;
+            /** @description The address at which the agent finds more, at most 500 bytes. */
+            link?: string;
+            /** @description The called number, E.164. */
+            number?: string;
+            /**
+             * Format: int64
+             * @description For how many milliseconds after that time no other agent may call; zero for the whole time of the callback.
+             */
+            ownedForMs?: string;
+            /** @description The queue whose agents call, `que_…`, of the channel voice. */
+            queueId?: string;
+            /** @description As in OpenContactRequest. */
+            reference?: string;
+            /**
+             * Format: int64
+             * @description The time from one attempt to the next, in milliseconds: one minute to one day; zero for five minutes.
+             */
+            retryMs?: string;
+            /** @description The subject of the call, at most 200 bytes. */
+            subject?: string;
+            /**
+             * Format: int64
+             * @description For how many milliseconds after that time the number is tried: one minute to one week; zero for a day.
+             */
+            withinMs?: string;
+        };
+        /** @description The callback is in the log. */
+        "trunkline.media.v1.ScheduleCallbackResponse": {
+            /** @description The contact, `ctc_…`. */
+            contactId: string;
+            /** @description Whether a live contact already had the reference; `contact_id` is then its id. */
+            known: boolean;
+        };
+        /** @description Accepts an offered contact. */
+        "trunkline.media.v1.TakeContactRequest": {
+            /** @description The agent, `agt_…`. */
+            agentId?: string;
+            /** @description The contact, `ctc_…`. */
+            contactId?: string;
+        };
+        /** @description The agent has the contact. */
+        "trunkline.media.v1.TakeContactResponse": Record<string, never>;
+        /** @description Takes a caller over from its agent. */
+        "trunkline.media.v1.TakeOverCallRequest": {
+            /** @description The agent that the supervisor is, `agt_…`, with a registered phone. */
+            agentId?: string;
+            /** @description The contact, `ctc_…`. */
+            contactId?: string;
+        };
+        /** @description Agent-state reserves the supervisor, who then has the caller. */
+        "trunkline.media.v1.TakeOverCallResponse": Record<string, never>;
+        /** @description Hands the caller on. Names one of the three targets. */
+        "trunkline.media.v1.TransferCallRequest": {
+            /** @description The agent that talks to the caller, `agt_…`. */
+            agentId?: string;
+            /** @description The contact, `ctc_…`. */
+            contactId?: string;
+            /** @description What the next agent reads before answering, at most 200 bytes. */
+            note?: string;
+            /** @description A colleague, `agt_…`. */
+            toAgentId?: string;
+            /** @description An outside number, E.164, that a rule of `operator.agents_may_call` allows. */
+            toNumber?: string;
+            /** @description A queue of the same company, `que_…`. */
+            toQueueId?: string;
+        };
+        /** @description The agent's call has ended. */
+        "trunkline.media.v1.TransferCallResponse": Record<string, never>;
+        /** @description An open callback. */
+        "trunkline.reporting.v1.Callback": {
+            /** @description The agent who calls, `agt_…`; empty for any free agent. */
+            agentId: string;
+            /** @description The number of attempts so far. */
+            attemptCount: number;
+            /** @description The contact whose caller is called. */
+            contact?: components["schemas"]["trunkline.reporting.v1.ContactRecord"];
+            /**
+             * Format: int64
+             * @description Unix time from which the caller is called.
+             */
+            dueAtMs: string;
+        };
+        /** @description The record of one contact. */
+        "trunkline.reporting.v1.ContactRecord": {
+            /** @description The description of a contact without an incoming call; absent for others. */
+            about?: components["schemas"]["trunkline.contacts.v1.About"];
+            /** @description The last agent who served it, `agt_…`. */
+            agentId: string;
+            /**
+             * Format: int64
+             * @description Unix time of arrival.
+             */
+            arrivedAtMs: string;
+            /** @description The caller's number, E.164. */
+            caller: string;
+            /** @description The cause of the end, as `completed`; empty while live. */
+            cause: string;
+            /** @description The company, `cmp_…`; empty when no company has the dialled number. */
+            companyId: string;
+            /**
+             * Format: int64
+             * @description Unix time at which caller and agent first heard each other; zero when they never did.
+             */
+            connectedAtMs: string;
+            /** @description The contact, `ctc_…`. */
+            contactId: string;
+            /** @description The dialled number, E.164. */
+            dialled: string;
+            /**
+             * Format: int64
+             * @description Unix time of the end; zero while live.
+             */
+            endedAtMs: string;
+            /** @description The party that ended it: caller, agent or system. */
+            endedBy: string;
+            /** @description Why it left its last queue without an agent, as `nobody_signed_in`; empty when it did not. */
+            flowOutReason: string;
+            /** @description The number of offers, including those that failed. */
+            offerCount: number;
+            /** @description The last queue in which it waited, `que_…`. */
+            queueId: string;
+            /** @description The SIP Call-ID of the caller's leg. */
+            sipCallId: string;
+            /** @description The final SIP status when the INVITE was never answered; zero otherwise. */
+            sipStatus: number;
+            /**
+             * Format: int64
+             * @description The talk time of all conversations.
+             */
+            talkedMs: string;
+            /**
+             * Format: int64
+             * @description The waiting time of all visits.
+             */
+            waitedMs: string;
+        };
+        /** @description Asks for an export. */
+        "trunkline.reporting.v1.CreateExportRequest": {
+            /** @description The name of this request, `cmd_…`. A repeated request gets the same export. */
+            commandId?: string;
+            /** @description The company, `cmp_…`. */
+            companyId?: string;
+            /** @description `csv`, `csv_spreadsheet`, `xlsx` or `parquet`; `csv` when empty. */
+            format?: string;
+            /** @description `2026`, `2026-Q4`, `2026-12`, `2026-W51`, `2026-12-24`, or two of these with `..` between; the current month when empty. */
+            period?: string;
+            /** @description The time zone of the period and of times in the file, an IANA name; the operator's when empty. */
+            timeZone?: string;
+            /** @description The table: `contacts`, `intervals`, `timesheets` or `terms`. */
+            what?: string;
+        };
+        /** @description The export. */
+        "trunkline.reporting.v1.CreateExportResponse": {
+            /** @description As ListExports shows it. */
+            export?: components["schemas"]["trunkline.reporting.v1.Export"];
+        };
+        /** @description Defines a regular export. */
+        "trunkline.reporting.v1.CreateScheduleRequest": {
+            /** @description The local time from which it is due, as `06:00`, which it is when empty. Contacts that last beyond midnight are complete by then. */
+            at?: string;
+            /** @description The name of this request, `cmd_…`. A repeated request gets the same schedule. */
+            commandId?: string;
+            /** @description The company, `cmp_…`. */
+            companyId?: string;
+            /** @description `day`, `week` or `month`: how often, and the whole one before that the file covers. */
+            every?: string;
+            /** @description `csv`, `csv_spreadsheet`, `xlsx` or `parquet`; `csv` when empty. */
+            format?: string;
+            /**
+             * @description The day on which it is due: of the week from 1 for Monday to 7, or of the month from 1 to 31. Shorter months have it on
+             *     their last day. 1 when zero; not for `day`.
+             */
+            onDay?: number;
+            /** @description The mail addresses that get the file, at most 20. */
+            recipients?: string[];
+            /** @description The name of a folder or bucket in the settings of reporting; empty for none. Parquet goes there in one file a day. */
+            target?: string;
+            /** @description The time zone, an IANA name; the operator's when empty. */
+            timeZone?: string;
+            /** @description The table: `contacts`, `intervals`, `timesheets` or `terms`. */
+            what?: string;
+        };
+        /** @description The regular export. */
+        "trunkline.reporting.v1.CreateScheduleResponse": {
+            /** @description As ListSchedules shows it. */
+            schedule?: components["schemas"]["trunkline.reporting.v1.Schedule"];
+        };
+        /** @description The export is gone. */
+        "trunkline.reporting.v1.DeleteExportResponse": Record<string, never>;
+        /** @description The schedule is gone. */
+        "trunkline.reporting.v1.DeleteScheduleResponse": Record<string, never>;
+        /** @description What agents say and ask. */
+        "trunkline.reporting.v1.DeskScript": {
+            /** @description The text: plain, or with headings, lists, emphasis and links as in Markdown. */
+            text: string;
+            /** @description The title. */
+            title: string;
+        };
+        /** @description A value that is expected. */
+        "trunkline.reporting.v1.ExpectedValue": {
+            /** @description The upper end of the interval. */
+            high?: components["schemas"]["trunkline.reporting.v1.TermValue"];
+            /** @description The lower end of the interval. */
+            low?: components["schemas"]["trunkline.reporting.v1.TermValue"];
+            /** @description The most probable value. */
+            middle?: components["schemas"]["trunkline.reporting.v1.TermValue"];
+        };
+        /** @description One export. */
+        "trunkline.reporting.v1.Export": {
+            /**
+             * Format: uint64
+             * @description The size of the file in bytes; zero until it is ready.
+             */
+            byteCount: string;
+            /**
+             * Format: int64
+             * @description Unix time of the request.
+             */
+            createdAtMs: string;
+            /** @description Days of the period. */
+            dayCount: number;
+            /** @description Where the file goes, and what became of it. */
+            deliveries: components["schemas"]["trunkline.reporting.v1.ExportDelivery"][];
+            /** @description Why it failed, in one sentence; empty when it did not. */
+            error: string;
+            /** @description Its id, `exp_…`. */
+            exportId: string;
+            /** @description The name of the file. */
+            fileName: string;
+            /**
+             * Format: int64
+             * @description Unix time at which it became ready or failed; zero before.
+             */
+            finishedAtMs: string;
+            /** @description The format. */
+            format: string;
+            /**
+             * Format: int64
+             * @description Unix time from which the file may be deleted; zero until it is ready.
+             */
+            keptUntilMs: string;
+            /** @description The period. */
+            period: string;
+            /**
+             * Format: uint64
+             * @description Rows written so far.
+             */
+            rowCount: string;
+            /** @description The schedule that asked for it, `sch_…`; empty when a request did. */
+            scheduleId: string;
+            /** @description `waiting`, `running`, `ready` or `failed`. */
+            state: string;
+            /** @description The time zone of the period and of times in the file. */
+            timeZone: string;
+            /** @description The table. */
+            what: string;
+            /** @description Days of the period that are written. */
+            writtenDayCount: number;
+        };
+        /** @description The delivery of one file to one place. */
+        "trunkline.reporting.v1.ExportDelivery": {
+            /** @description Attempts so far. */
+            attemptCount: number;
+            /** @description Why the last attempt failed; empty when it did not. */
+            error: string;
+            /**
+             * Format: int64
+             * @description Unix time of the last attempt; zero before the first.
+             */
+            lastAttemptAtMs: string;
+            /**
+             * Format: int64
+             * @description Unix time of the next attempt; zero when there is none.
+             */
+            nextAttemptAtMs: string;
+            /** @description `waiting`, `delivered`, `retrying` or `failed`. */
+            state: string;
+            /** @description A mail address, or the name of a target. */
+            to: string;
+        };
+        /** @description One fact in plain text. */
+        "trunkline.reporting.v1.FactLine": {
+            /** @description The cell. */
+            cell: number;
+            /** @description Its id, `evt_…`. */
+            eventId: string;
+            /** @description The log of the fact. */
+            log: string;
+            /** @description The name of the fact, as `ContactArrived`. */
+            name: string;
+            /**
+             * Format: int64
+             * @description Unix time at which the fact happened.
+             */
+            occurredAtMs: string;
+            /**
+             * Format: uint64
+             * @description The position of the record.
+             */
+            position: string;
+            /** @description The fact as one line of text; phone numbers are redacted. */
+            text: string;
+        };
+        /** @description Counts and sums of visits that began in a period: `entered = answered + abandoned + left + waiting`. */
+        "trunkline.reporting.v1.Figures": {
+            /**
+             * Format: uint64
+             * @description Of these, those whose caller gave up.
+             */
+            abandonedCount: string;
+            /**
+             * Format: int64
+             * @description The sum of the waits of abandoned visits.
+             */
+            abandonedWaitMs: string;
+            /**
+             * Format: uint64
+             * @description Of these, those that an agent answered.
+             */
+            answeredCount: string;
+            /**
+             * Format: int64
+             * @description The sum of the waits of answered visits.
+             */
+            answeredWaitMs: string;
+            /**
+             * Format: uint64
+             * @description Of these, those that reached the caller and an agent.
+             */
+            callbackAnsweredCount: string;
+            /**
+             * Format: uint64
+             * @description Visits of callers who were to be called back; they are in none of the numbers above.
+             */
+            callbackCount: string;
+            /**
+             * Format: uint64
+             * @description Visits.
+             */
+            enteredCount: string;
+            /**
+             * Format: int64
+             * @description Time on hold.
+             */
+            holdMs: string;
+            /** @description Of these, those that left the queue without an agent, by reason. */
+            left: components["schemas"]["trunkline.reporting.v1.LeftCount"][];
+            /** @description Every metric in each of its usual definitions. */
+            metrics: components["schemas"]["trunkline.reporting.v1.Metric"][];
+            /** @description Waits of answered visits that 50, 80, 90, 95 and 99 percent of them did not exceed, by nearest rank. */
+            percentiles: components["schemas"]["trunkline.reporting.v1.WaitPercentile"][];
+            /**
+             * Format: int64
+             * @description Conversations without hold, callbacks included.
+             */
+            talkMs: string;
+            /**
+             * Format: uint64
+             * @description Of these, those that have not ended.
+             */
+            waitingCount: string;
+            /**
+             * Format: int64
+             * @description The longest wait of all visits that ended.
+             */
+            waitMsMax: string;
+            /** @description Answered and abandoned visits by the length of their wait. */
+            waits: components["schemas"]["trunkline.reporting.v1.WaitBucket"][];
+            /**
+             * Format: int64
+             * @description After-contact work.
+             */
+            wrapUpMs: string;
+        };
+        /** @description One contact with its facts. */
+        "trunkline.reporting.v1.GetContactResponse": {
+            /** @description The record. */
+            contact?: components["schemas"]["trunkline.reporting.v1.ContactRecord"];
+            /** @description All facts of the contact from all logs, in order of time. */
+            facts: components["schemas"]["trunkline.reporting.v1.FactLine"][];
+            /**
+             * Format: int64
+             * @description Unix time of the report interval of its first visit; zero when it entered no queue.
+             */
+            intervalFromMs: string;
+            /** @description The notes that agents wrote on it, in the order of time. */
+            notes: components["schemas"]["trunkline.reporting.v1.Note"][];
+            /** @description What it came to, as the last agent said; empty when none did. */
+            wrapUpCode: string;
+        };
+        /** @description A contact at an agent's desk. */
+        "trunkline.reporting.v1.GetDeskContactResponse": {
+            /** @description The name of the company. */
+            companyName: string;
+            /**
+             * @description How far a consultation is.
+             * @enum {string}
+             */
+            consultationState: "CONSULTATION_STATE_UNSPECIFIED" | "CONSULTATION_STATE_RINGING" | "CONSULTATION_STATE_TALKING" | "CONSULTATION_STATE_CONFERENCE";
+            /** @description The consulted colleague, `agt_…`; empty for an external number and without a consultation. */
+            consultedAgentId: string;
+            /** @description The contact. */
+            contact?: components["schemas"]["trunkline.reporting.v1.ContactRecord"];
+            /** @description The notes on it, in the order of time. */
+            notes: components["schemas"]["trunkline.reporting.v1.Note"][];
+            /** @description The earlier contacts of the same customer with this company, newest first; at most 10. */
+            pastContacts: components["schemas"]["trunkline.reporting.v1.PastContact"][];
+            /** @description The name of the queue. */
+            queueName: string;
+            /**
+             * @description Whether conversations of the queue are recorded.
+             * @enum {string}
+             */
+            recording: "RECORDING_RULE_UNSPECIFIED" | "RECORDING_RULE_ON_REQUEST" | "RECORDING_RULE_ALWAYS";
+            /**
+             * @description Whether the conversation is being recorded.
+             * @enum {string}
+             */
+            recordingState: "RECORDING_STATE_UNSPECIFIED" | "RECORDING_STATE_RECORDING" | "RECORDING_STATE_PAUSED";
+            /** @description The scripts for the queue, in the order of the configuration. */
+            scripts: components["schemas"]["trunkline.reporting.v1.DeskScript"][];
+            /** @description Whether the agent must say what the contact came to before after-contact work ends. */
+            wrapUpCodeRequired: boolean;
+            /** @description What the contact can come to; any word is allowed when the list is empty. */
+            wrapUpCodes: components["schemas"]["trunkline.directory.v1.WrapUpCode"][];
+        };
+        /** @description Live counts. */
+        "trunkline.reporting.v1.GetLiveBoardResponse": {
+            /** @description Contacts that have not ended. */
+            liveContactCount: number;
+            /**
+             * Format: int64
+             * @description Unix time since which the longest waiting contact waits; zero when none waits.
+             */
+            longestWaitingSinceMs: string;
+            /** @description Agents who can serve the company, are ready and have a phone that can be called. */
+            readyAgentCount: number;
+            /** @description Agents who can serve the company and are signed in. */
+            signedInAgentCount: number;
+            /** @description Of these, contacts that talk to an agent. */
+            talkingCount: number;
+            /** @description Of these, contacts that wait in a queue. */
+            waitingCount: number;
+        };
+        /** @description The digest. */
+        "trunkline.reporting.v1.GetReportingStateResponse": {
+            /**
+             * Format: uint64
+             * @description The number of facts that were read.
+             */
+            factCount: string;
+            /** @description SHA-256 of the folded state, hex. */
+            stateHash: string;
+            /** @description The position that reporting has reached in each log. */
+            watermarks: components["schemas"]["trunkline.reporting.v1.Watermark"][];
+        };
+        /** @description A report. */
+        "trunkline.reporting.v1.GetReportResponse": {
+            /** @description The company, `cmp_…`. */
+            companyId: string;
+            /** @description Its name. */
+            companyName: string;
+            /**
+             * Format: int64
+             * @description Unix time of the beginning of the period.
+             */
+            fromMs: string;
+            /** @description What was published of the period, with its corrections; absent for periods other than complete days and months. */
+            published?: components["schemas"]["trunkline.reports.v1.FiguresPublished"];
+            /** @description The rows, by time, then queue or agent. Steps without a visit are left out. */
+            rows: components["schemas"]["trunkline.reporting.v1.ReportRow"][];
+            /** @description The IANA time zone of days and steps. */
+            timeZone: string;
+            /**
+             * Format: int64
+             * @description Unix time of its end, exclusive.
+             */
+            toMs: string;
+            /** @description The figures of the whole period. */
+            total?: components["schemas"]["trunkline.reporting.v1.Figures"];
+            /** @description The position that reporting has reached in the contacts log. */
+            watermarks: components["schemas"]["trunkline.reporting.v1.Watermark"][];
+        };
+        /** @description The agents that a load needs, and what callers then meet. */
+        "trunkline.reporting.v1.GetStaffingResponse": {
+            /** @description Contacts whose callers give up. */
+            abandonedBasisPoints: number;
+            /** @description The agents who have to be there. */
+            agentCount: number;
+            /**
+             * Format: int64
+             * @description The work that comes in each second: 29,167 are 29.167 erlangs.
+             */
+            loadMs: string;
+            /**
+             * Format: int64
+             * @description The mean wait of all contacts; absent when the queue grows without end.
+             */
+            meanWaitMs: string;
+            /** @description The part of their time that agents are taken. */
+            occupancyBasisPoints: number;
+            /** @description The agents to be scheduled so that so many are there; zero when the request gave their number. */
+            scheduledCount: number;
+            /** @description Contacts answered in time, of all. */
+            serviceLevelBasisPoints: number;
+            /** @description Contacts that have to wait. */
+            waitingBasisPoints: number;
+        };
+        /**
+         * @description One queue in one 15-minute interval: numerators and denominators, never percentages. A visit counts in the interval
+         *     in which it began.
+         */
+        "trunkline.reporting.v1.IntervalCell": {
+            /**
+             * Format: uint64
+             * @description Of these, those whose caller left.
+             */
+            abandonedCount: string;
+            /**
+             * Format: int64
+             * @description The sum of the waits of abandoned visits.
+             */
+            abandonedWaitMs: string;
+            /**
+             * Format: uint64
+             * @description Abandoned visits that waited no longer than the service-level threshold.
+             */
+            abandonedWithinThresholdCount: string;
+            /**
+             * Format: uint64
+             * @description Of these, those that an agent answered.
+             */
+            answeredCount: string;
+            /**
+             * Format: int64
+             * @description The sum of the waits of answered visits.
+             */
+            answeredWaitMs: string;
+            /**
+             * Format: uint64
+             * @description Answered visits that waited no longer than the service-level threshold.
+             */
+            answeredWithinThresholdCount: string;
+            /**
+             * Format: uint64
+             * @description Of these, those that reached the caller and an agent.
+             */
+            callbackAnsweredCount: string;
+            /**
+             * Format: uint64
+             * @description Visits of callers who were to be called back. They are in none of the numbers above.
+             */
+            callbackCount: string;
+            /**
+             * Format: int64
+             * @description The sum of their talk times.
+             */
+            callbackTalkMs: string;
+            /**
+             * Format: int64
+             * @description The sum of the wrap-up times after them.
+             */
+            callbackWrapUpMs: string;
+            /** @description The company, `cmp_…`. */
+            companyId: string;
+            /**
+             * Format: uint64
+             * @description Visits that began in this interval.
+             */
+            enteredCount: string;
+            /**
+             * Format: uint64
+             * @description Of these, those that left the queue otherwise, without an agent.
+             */
+            flowedOutCount: string;
+            /**
+             * Format: int64
+             * @description Unix time of the start, in milliseconds, a multiple of 900,000.
+             */
+            fromMs: string;
+            /** @description The queue, `que_…`. */
+            queueId: string;
+            /**
+             * Format: int64
+             * @description The sum of the talk times of answered visits.
+             */
+            talkMs: string;
+            /**
+             * Format: uint64
+             * @description Of these, those that have not ended.
+             */
+            waitingCount: string;
+            /**
+             * Format: int64
+             * @description The longest wait of all visits that ended.
+             */
+            waitMsMax: string;
+            /**
+             * Format: int64
+             * @description The sum of the wrap-up times after answered visits.
+             */
+            wrapUpMs: string;
+        };
+        /** @description Visits that left a queue without an agent. */
+        "trunkline.reporting.v1.LeftCount": {
+            /** @description The reason, as `waited_too_long`. */
+            reason: string;
+            /**
+             * Format: uint64
+             * @description The number of visits.
+             */
+            visitCount: string;
+        };
+        /** @description Open callbacks. */
+        "trunkline.reporting.v1.ListCallbacksResponse": {
+            /** @description The callbacks, by the time from which they are due. */
+            callbacks: components["schemas"]["trunkline.reporting.v1.Callback"][];
+        };
+        /** @description Contact records. */
+        "trunkline.reporting.v1.ListContactsResponse": {
+            /** @description The records, newest first. */
+            contacts: components["schemas"]["trunkline.reporting.v1.ContactRecord"][];
+            /** @description The token for the next page; empty at the end. */
+            nextPageToken: string;
+            /**
+             * Format: uint64
+             * @description The number of contacts on all pages.
+             */
+            totalCount: string;
+        };
+        /** @description The exports. */
+        "trunkline.reporting.v1.ListExportsResponse": {
+            /** @description The exports, newest first. */
+            exports: components["schemas"]["trunkline.reporting.v1.Export"][];
+        };
+        /** @description Interval cells. */
+        "trunkline.reporting.v1.ListIntervalsResponse": {
+            /** @description The cells, by start, then by queue. */
+            cells: components["schemas"]["trunkline.reporting.v1.IntervalCell"][];
+            /** @description The position that reporting has reached in the contacts log. */
+            watermarks: components["schemas"]["trunkline.reporting.v1.Watermark"][];
+        };
+        /** @description The regular exports. */
+        "trunkline.reporting.v1.ListSchedulesResponse": {
+            /** @description The schedules, oldest first. */
+            schedules: components["schemas"]["trunkline.reporting.v1.Schedule"][];
+        };
+        /** @description The agreed terms. */
+        "trunkline.reporting.v1.ListTermsResponse": {
+            /** @description The terms in force, in the order of the agreement. */
+            terms: components["schemas"]["trunkline.reporting.v1.TermState"][];
+            /** @description The IANA time zone of their periods. */
+            timeZone: string;
+        };
+        /** @description Timesheets. */
+        "trunkline.reporting.v1.ListTimesheetsResponse": {
+            /** @description The lines, by agent, then activity, then channel, then company. */
+            lines: components["schemas"]["trunkline.reporting.v1.TimesheetLine"][];
+        };
+        /** @description Messages. */
+        "trunkline.reporting.v1.ListVoicemailsResponse": {
+            /** @description The token for the next page; empty at the end. */
+            nextPageToken: string;
+            /** @description The messages, newest first. */
+            voicemails: components["schemas"]["trunkline.reporting.v1.Voicemail"][];
+        };
+        /** @description The live counts of a queue. */
+        "trunkline.reporting.v1.LiveQueue": {
+            /**
+             * Format: int64
+             * @description How long a contact that comes now will probably wait, from the handling times and agents of today; zero for no wait.
+             */
+            expectedWaitMs: string;
+            /**
+             * Format: int64
+             * @description Unix time since which the longest waiting contact waits; zero when none waits.
+             */
+            longestWaitingSinceMs: string;
+            /** @description The queue, `que_…`. */
+            queueId: string;
+            /** @description Its name. */
+            queueName: string;
+            /** @description Agents who can serve it, are ready and have a phone that can be called. */
+            readyAgentCount: number;
+            /** @description Contacts that talk to an agent. */
+            talkingCount: number;
+            /** @description Contacts that wait. */
+            waitingCount: number;
+        };
+        /** @description A contact that waits. */
+        "trunkline.reporting.v1.LiveWait": {
+            /** @description The contact, `ctc_…`. */
+            contactId: string;
+            /** @description The queue, `que_…`. */
+            queueId: string;
+            /**
+             * Format: int64
+             * @description Unix time since which it waits.
+             */
+            sinceMs: string;
+        };
+        /** @description A metric that is to be divided for display. */
+        "trunkline.reporting.v1.Metric": {
+            /**
+             * Format: uint64
+             * @description Below the line; zero when there was nothing to measure.
+             */
+            denominator: string;
+            /** @description The metric, as `service_level`. */
+            metric: string;
+            /**
+             * Format: uint64
+             * @description Above the line.
+             */
+            numerator: string;
+            /** @description `share`, or `ms` for a mean time. */
+            unit: string;
+            /** @description Which of its usual definitions, as `genesys`. */
+            variant: string;
+        };
+        /** @description A note that an agent wrote on a contact. */
+        "trunkline.reporting.v1.Note": {
+            /** @description The agent, `agt_…`. */
+            agentId: string;
+            /**
+             * Format: int64
+             * @description Unix time at which it was written.
+             */
+            notedAtMs: string;
+            /** @description The note, as typed. */
+            text: string;
+        };
+        /** @description An earlier contact of a customer. */
+        "trunkline.reporting.v1.PastContact": {
+            /** @description The contact. */
+            contact?: components["schemas"]["trunkline.reporting.v1.ContactRecord"];
+            /** @description The notes on it, in the order of time. */
+            notes: components["schemas"]["trunkline.reporting.v1.Note"][];
+            /** @description What it came to, as the last agent said; empty when none did. */
+            wrapUpCode: string;
+        };
+        /** @description The figures of one step of a report. */
+        "trunkline.reporting.v1.ReportRow": {
+            /** @description The agent, `agt_…`, when there is a row for each. */
+            agentId: string;
+            /** @description The figures. */
+            figures?: components["schemas"]["trunkline.reporting.v1.Figures"];
+            /**
+             * Format: int64
+             * @description Unix time of its beginning.
+             */
+            fromMs: string;
+            /** @description Its beginning in local time, as `2026-12-24`, or `2026-10-25 02:00+02:00`. */
+            label: string;
+            /** @description The queue, `que_…`, when there is a row for each. */
+            queueId: string;
+            /**
+             * Format: int64
+             * @description Unix time of its end, exclusive.
+             */
+            toMs: string;
+        };
+        /** @description A regular export. */
+        "trunkline.reporting.v1.Schedule": {
+            /** @description The local time. */
+            at: string;
+            /** @description `day`, `week` or `month`. */
+            every: string;
+            /** @description The format. */
+            format: string;
+            /** @description Why it failed; empty when it did not. */
+            lastError: string;
+            /** @description The last export, `exp_…`; empty before the first. */
+            lastExportId: string;
+            /** @description What became of the last export: empty before the first, otherwise `running`, `delivered`, `retrying` or `failed`. */
+            lastState: string;
+            /**
+             * Format: int64
+             * @description Unix time from which the next export is due.
+             */
+            nextAtMs: string;
+            /** @description The period that the next export covers. */
+            nextPeriod: string;
+            /** @description The day of the week or month; zero for `day`. */
+            onDay: number;
+            /** @description The mail addresses that get the file. */
+            recipients: string[];
+            /** @description Its id, `sch_…`. */
+            scheduleId: string;
+            /** @description The folder or bucket that gets the file; empty for none. */
+            target: string;
+            /** @description The time zone. */
+            timeZone: string;
+            /** @description The table. */
+            what: string;
+        };
+        /** @description A term, and how it stands. */
+        "trunkline.reporting.v1.TermState": {
+            /** @description The agreed value. */
+            agreed?: components["schemas"]["trunkline.reporting.v1.TermValue"];
+            /** @description The definition of service level, as `genesys`; `own` for one of the agreement's own; empty for metrics without one. */
+            definition: string;
+            /**
+             * @description The value that is expected at the end of the period, and the interval that it will probably be in. Absent with fewer
+             *     than 14 days of calls.
+             */
+            expected?: components["schemas"]["trunkline.reporting.v1.ExpectedValue"];
+            /**
+             * Format: int64
+             * @description Unix time of the beginning of the running period.
+             */
+            fromMs: string;
+            /** @description What is measured, as `service_level`. */
+            metric: string;
+            /** @description Whether the value has to be at least the agreed one; otherwise at most. */
+            moreIsBetter: boolean;
+            /** @description The length of the period: `day`, `week`, `month` or `quarter`. */
+            period: string;
+            /** @description The value of the period before. */
+            previous?: components["schemas"]["trunkline.reporting.v1.TermValue"];
+            /** @description The queues, `que_…`; empty for all queues of the company. */
+            queueIds: string[];
+            /**
+             * Format: int64
+             * @description Unix time from which this version counts.
+             */
+            sinceMs: string;
+            /** @description The value of the running period up to now. */
+            soFar?: components["schemas"]["trunkline.reporting.v1.TermValue"];
+            /** @description Its name in the agreement. */
+            term: string;
+            /**
+             * Format: int64
+             * @description The longest wait that is in time; zero for the threshold of each queue.
+             */
+            thresholdMs: string;
+            /** @description The value of today; absent when there was nothing to measure. */
+            today?: components["schemas"]["trunkline.reporting.v1.TermValue"];
+            /**
+             * Format: int64
+             * @description Unix time of its end, exclusive.
+             */
+            toMs: string;
+            /** @description `share` for values in hundredths of a percent, `ms` for times. */
+            unit: string;
+            /** @description `kept`, `missed`, or `open` when there was nothing to measure. */
+            verdict: string;
+            /** @description The version of the term, from 1. */
+            version: number;
+        };
+        /** @description A measured or agreed value. */
+        "trunkline.reporting.v1.TermValue": {
+            /** @description Hundredths of a percent, for a share. */
+            basisPoints: number;
+            /**
+             * Format: uint64
+             * @description Below the line; zero for an agreed value.
+             */
+            denominator: string;
+            /**
+             * Format: uint64
+             * @description Above the line; zero for an agreed value.
+             */
+            numerator: string;
+            /**
+             * Format: int64
+             * @description Milliseconds, for a time.
+             */
+            valueMs: string;
+        };
+        /** @description The time of one agent in one activity for one company. */
+        "trunkline.reporting.v1.TimesheetLine": {
+            /** @description The activity: talk, hold, written (work on chats, e-mails and tasks), ring, wrap_up, paused or idle. */
+            activity: string;
+            /** @description The agent, `agt_…`. */
+            agentId: string;
+            /** @description The channel of the contacts: voice, chat, email or task; empty for paused and idle. */
+            channel: string;
+            /** @description The company, `cmp_…`; empty for paused and idle. */
+            companyId: string;
+            /**
+             * Format: int64
+             * @description The sum of the times that each contact took by itself: three contacts at once take three times the wall clock.
+             *     Zero for paused and idle.
+             */
+            contactTimeMs: string;
+            /**
+             * Format: int64
+             * @description The total time. Over all lines of an agent, it adds up to the wall clock of the sessions.
+             */
+            durationMs: string;
+            /**
+             * Format: int64
+             * @description Unix time at which the quarter-hour began, when each has lines of its own; otherwise zero.
+             */
+            fromMs: string;
+            /** @description The reason of a pause; otherwise empty. */
+            reason: string;
+        };
+        /** @description A message that a caller left. */
+        "trunkline.reporting.v1.Voicemail": {
+            /**
+             * Format: uint64
+             * @description The size of the file in bytes.
+             */
+            byteCount: string;
+            /** @description The caller's number, E.164. */
+            caller: string;
+            /** @description The contact, `ctc_…`. */
+            contactId: string;
+            /** @description The dialled number, E.164. */
+            dialled: string;
+            /**
+             * Format: int64
+             * @description Unix time at which the message ended.
+             */
+            leftAtMs: string;
+            /** @description The media node that keeps the message, `nod_…`. */
+            nodeId: string;
+            /** @description The queue that the contact left, `que_…`; empty when it entered none. */
+            queueId: string;
+            /**
+             * Format: int64
+             * @description The length of the message in milliseconds.
+             */
+            recordedMs: string;
+            /** @description SHA-256 of the file, hex. */
+            sha256: string;
+        };
+        /** @description Visits with waits of similar length. */
+        "trunkline.reporting.v1.WaitBucket": {
+            /**
+             * Format: uint64
+             * @description Abandoned visits.
+             */
+            abandonedCount: string;
+            /**
+             * Format: uint64
+             * @description Answered visits.
+             */
+            answeredCount: string;
+            /**
+             * Format: int64
+             * @description The longest wait in it; zero when there is no longest.
+             */
+            waitMsMax: string;
+        };
+        /** @description A percentile of waits. */
+        "trunkline.reporting.v1.WaitPercentile": {
+            /** @description The percentile. */
+            percent: number;
+            /**
+             * Format: int64
+             * @description The wait.
+             */
+            waitMs: string;
+        };
+        /** @description The live counts at one moment. */
+        "trunkline.reporting.v1.WatchLiveResponse": {
+            /**
+             * Format: int64
+             * @description Unix time at which they were counted.
+             */
+            atMs: string;
+            /** @description The counts of the company. */
+            board?: components["schemas"]["trunkline.reporting.v1.GetLiveBoardResponse"];
+            /**
+             * Format: int64
+             * @description Unix time of the newest fact in them.
+             */
+            occurredAtMs: string;
+            /** @description Its queues, by id. */
+            queues: components["schemas"]["trunkline.reporting.v1.LiveQueue"][];
+            /** @description The figures of today, in the operator's time zone. */
+            today?: components["schemas"]["trunkline.reporting.v1.Figures"];
+            /** @description The contacts that wait, the longest first; at most 100. */
+            waits: components["schemas"]["trunkline.reporting.v1.LiveWait"][];
+        };
+        /** @description The position that reporting has reached in one log. */
+        "trunkline.reporting.v1.Watermark": {
+            /** @description The cell. */
+            cell: number;
+            /** @description The log. */
+            log: string;
+            /**
+             * Format: int64
+             * @description Unix time of the newest fact that was read.
+             */
+            occurredAtMs: string;
+            /**
+             * Format: uint64
+             * @description The position of the last record that was read.
+             */
+            position: string;
+        };
+        "trunkline.reports.v1.Correction": {
+            name: string;
+            /** Format: uint64 */
+            newDenominator: string;
+            /** Format: uint64 */
+            newNumerator: string;
+            /** Format: uint64 */
+            oldDenominator: string;
+            /** Format: uint64 */
+            oldNumerator: string;
+            queueId: string;
+        };
+        "trunkline.reports.v1.Figure": {
+            definitionVersion: number;
+            /** Format: uint64 */
+            denominator: string;
+            name: string;
+            /** Format: uint64 */
+            numerator: string;
+            queueId: string;
+        };
+        "trunkline.reports.v1.FiguresPublished": {
+            cause: string;
+            companyId: string;
+            corrections: components["schemas"]["trunkline.reports.v1.Correction"][];
+            figures: components["schemas"]["trunkline.reports.v1.Figure"][];
+            /** Format: int64 */
+            fromMs: string;
+            period: string;
+            revision: number;
+            timeZone: string;
+            /** Format: int64 */
+            toMs: string;
+        };
+        /** @description An agent who is not offered the contact. */
+        "trunkline.routing.v1.Candidate": {
+            /** @description The agent, `agt_…`. */
+            agentId: string;
+            /** @description The reason, as a sentence. */
+            reason: string;
+        };
+        /** @description Drains a queue. */
+        "trunkline.routing.v1.DrainQueueRequest": {
+            /** @description The author of the decision. Required, at most 128 bytes. */
+            author?: string;
+            /** @description The queue, `que_…`. */
+            queueId?: string;
+            /** @description The reason. Required, at most 200 bytes. */
+            reason?: string;
+        };
+        /** @description The decision is in the log, or was there already. */
+        "trunkline.routing.v1.DrainQueueResponse": Record<string, never>;
+        /** @description The distribution of an expected wait. */
+        "trunkline.routing.v1.ExpectedWait": {
+            /**
+             * Format: int64
+             * @description 50 % of such waits are shorter.
+             */
+            p50Ms: string;
+            /**
+             * Format: int64
+             * @description 80 % of such waits are shorter.
+             */
+            p80Ms: string;
+            /**
+             * Format: int64
+             * @description 95 % of such waits are shorter.
+             */
+            p95Ms: string;
+        };
+        /** @description A waiting contact, as the owner of its cell sees it. */
+        "trunkline.routing.v1.ExplainContactResponse": {
+            /**
+             * @description The agents who come closest to serving the contact, each with the reason why it is not offered to them; at most
+             *     five.
+             */
+            candidates: components["schemas"]["trunkline.routing.v1.Candidate"][];
+            /** @description The company, `cmp_…`. */
+            companyId: string;
+            /** @description The contact, `ctc_…`. */
+            contactId: string;
+            /**
+             * Format: int64
+             * @description Unix time from which the wait counts for ranking.
+             */
+            enqueuedAtMs: string;
+            /** @description The expected remaining wait in the queue; absent when it cannot be estimated. */
+            expectedWait?: components["schemas"]["trunkline.routing.v1.ExpectedWait"];
+            /** @description Required skills that no agent has at any level, `skl_…`. */
+            nobodyHas: string[];
+            /** @description The place in the queue, from 1. */
+            place: number;
+            /**
+             * Format: int32
+             * @description The present priority, after the steps that have begun; the smallest is served first.
+             */
+            priority: number;
+            /**
+             * Format: int64
+             * @description Unix time at which the contact came to this queue.
+             */
+            queuedAtMs: string;
+            /** @description The queue, `que_…`. */
+            queueId: string;
+            /**
+             * @description Why the contact waits: `offered`, `asked`, `leaves`, `queue_paused`, `node_lost`, `kept_back`, `hard_quota`,
+             *     `waits_for_agent`, `nobody_can`, `nobody_signed_in`, `nobody_ready`, `all_busy`, `no_device` or `missed`.
+             */
+            reason: string;
+            /** @description The events that would end the wait, one sentence each. */
+            releases: string[];
+            /** @description The present requirements, one clause each, after the steps that have begun. */
+            requiredSkills: string[];
+            /** @description The number of rounds of offers so far in this visit. */
+            roundCount: number;
+            /** @description How the shares of companies affect the contact's turn, as a sentence; empty when they do not. */
+            share: string;
+            /** @description The number of agents who can serve the contact. */
+            staffing?: components["schemas"]["trunkline.routing.v1.Staffing"];
+            /** @description The number of steps of the plan that have begun. */
+            step: number;
+            /** @description The strategy that selects an agent: `longest_idle`, `fewest_contacts` and so on. */
+            strategy: string;
+            /** @description The operator's decision that paused or drained the queue; absent while the queue is open. */
+            switched?: components["schemas"]["trunkline.routing.v1.QueueSwitch"];
+            /** @description The number of the visit within the contact, from 1. */
+            visit: number;
+            /** @description The only agent to whom the contact is offered now; absent when any agent who can serve it may get it. */
+            wanted?: components["schemas"]["trunkline.routing.v1.WantedAgent"];
+        };
+        /** @description The queues. */
+        "trunkline.routing.v1.ListQueuesResponse": {
+            /** @description The queues, by id. */
+            queues: components["schemas"]["trunkline.routing.v1.QueueView"][];
+        };
+        /** @description Moves a contact to another queue. */
+        "trunkline.routing.v1.MoveContactRequest": {
+            /** @description The author of the decision. Required, at most 128 bytes. */
+            author?: string;
+            /** @description The contact, `ctc_…`. */
+            contactId?: string;
+            /** @description The new queue, `que_…`, in the same cell. */
+            queueId?: string;
+            /** @description The reason. Required, at most 200 bytes. */
+            reason?: string;
+        };
+        /** @description The decision is in the log. A ringing offer goes on to its end first. */
+        "trunkline.routing.v1.MoveContactResponse": Record<string, never>;
+        /** @description Pauses a queue. */
+        "trunkline.routing.v1.PauseQueueRequest": {
+            /** @description The author of the decision. Required, at most 128 bytes. */
+            author?: string;
+            /** @description The queue, `que_…`. */
+            queueId?: string;
+            /** @description The reason. Required, at most 200 bytes. */
+            reason?: string;
+        };
+        /** @description The decision is in the log, or was there already. */
+        "trunkline.routing.v1.PauseQueueResponse": Record<string, never>;
+        /** @description Takes a contact out of turn. */
+        "trunkline.routing.v1.PullContactRequest": {
+            /**
+             * @description The agent who pulls the contact, `agt_…`, and who must be able to serve it. The contact waits for this agent for
+             *     30 seconds.
+             */
+            agentId?: string;
+            /** @description The author of the decision. Required, at most 128 bytes. */
+            author?: string;
+            /** @description The contact, `ctc_…`. */
+            contactId?: string;
+            /** @description The reason. Required, at most 200 bytes. */
+            reason?: string;
+        };
+        /** @description The decision is in the log. A ringing offer goes on to its end first. */
+        "trunkline.routing.v1.PullContactResponse": Record<string, never>;
+        /** @description Pushes a contact to an agent. */
+        "trunkline.routing.v1.PushContactRequest": {
+            /** @description The agent, `agt_…`. An agent who is busy or not ready gets this contact next. */
+            agentId?: string;
+            /** @description The author of the decision. Required, at most 128 bytes. */
+            author?: string;
+            /** @description The contact, `ctc_…`. */
+            contactId?: string;
+            /**
+             * Format: int64
+             * @description For how many milliseconds the contact waits for that agent: one second to one hour; zero for one minute. After
+             *     that any agent who can serve it may get it.
+             */
+            forMs?: string;
+            /** @description The reason. Required, at most 200 bytes. */
+            reason?: string;
+        };
+        /** @description The decision is in the log. A ringing offer goes on to its end first. */
+        "trunkline.routing.v1.PushContactResponse": Record<string, never>;
+        /** @description An operator's decision about a queue. */
+        "trunkline.routing.v1.QueueSwitch": {
+            /** @description The author of the decision. */
+            author: string;
+            /**
+             * @description PAUSED or DRAINED.
+             * @enum {string}
+             */
+            mode: "QUEUE_MODE_UNSPECIFIED" | "QUEUE_MODE_OPEN" | "QUEUE_MODE_PAUSED" | "QUEUE_MODE_DRAINED";
+            /** @description The reason. */
+            reason: string;
+            /**
+             * Format: int64
+             * @description Unix time of the decision.
+             */
+            sinceMs: string;
+        };
+        /** @description The present state of a queue. */
+        "trunkline.routing.v1.QueueView": {
+            /** @description The company, `cmp_…`. */
+            companyId: string;
+            /** @description The expected wait of a new contact; absent when it cannot be estimated. */
+            expectedWait?: components["schemas"]["trunkline.routing.v1.ExpectedWait"];
+            /**
+             * Format: int64
+             * @description Unix time since which the longest waiting contact waits; zero when none waits.
+             */
+            longestWaitingSinceMs: string;
+            /** @description Its name. */
+            name: string;
+            /** @description The number of contacts for which an agent's phone rings. */
+            offeredCount: number;
+            /** @description The queue, `que_…`. */
+            queueId: string;
+            /** @description The number of agents who could be offered one of its contacts now. */
+            readyAgentCount: number;
+            /** @description The operator's decision that paused or drained the queue; absent while the queue is open. */
+            switched?: components["schemas"]["trunkline.routing.v1.QueueSwitch"];
+            /** @description The waiting contacts, in order of service; at most 100. */
+            waiting: components["schemas"]["trunkline.routing.v1.WaitingContact"][];
+            /** @description The number of waiting contacts, including offered ones. */
+            waitingCount: number;
+        };
+        /** @description Applies the present definition of a queue. */
+        "trunkline.routing.v1.ReplanQueueRequest": {
+            /** @description The author of the decision. Required, at most 128 bytes. */
+            author?: string;
+            /** @description The queue, `que_…`. */
+            queueId?: string;
+            /** @description The reason. Required, at most 200 bytes. */
+            reason?: string;
+        };
+        /** @description The decision is in the log. */
+        "trunkline.routing.v1.ReplanQueueResponse": {
+            /** @description The number of contacts that wait in the queue. */
+            contactCount: number;
+        };
+        /** @description Gives a contact another priority. */
+        "trunkline.routing.v1.ReprioritiseContactRequest": {
+            /** @description The author of the decision. Required, at most 128 bytes. */
+            author?: string;
+            /** @description The contact, `ctc_…`. */
+            contactId?: string;
+            /**
+             * Format: int32
+             * @description The new priority, -1000 to 1000, from which steps and ageing continue; the smallest is served first.
+             */
+            priority?: number;
+            /** @description The reason. Required, at most 200 bytes. */
+            reason?: string;
+        };
+        /** @description The decision is in the log. */
+        "trunkline.routing.v1.ReprioritiseContactResponse": Record<string, never>;
+        /** @description Resumes a queue. */
+        "trunkline.routing.v1.ResumeQueueRequest": {
+            /** @description The author of the decision. Required, at most 128 bytes. */
+            author?: string;
+            /** @description The queue, `que_…`. */
+            queueId?: string;
+            /** @description The reason. Required, at most 200 bytes. */
+            reason?: string;
+        };
+        /** @description The decision is in the log, or was there already. */
+        "trunkline.routing.v1.ResumeQueueResponse": Record<string, never>;
+        /** @description The number of agents who can serve a contact. */
+        "trunkline.routing.v1.Staffing": {
+            /** @description Agents who can serve it, signed in or not. */
+            ableCount: number;
+            /** @description Agents who could be offered it now. */
+            availableCount: number;
+            /** @description Agents with a contact, an offer, or after-contact work. */
+            busyCount: number;
+            /** @description Agents who are free but have no phone that can be called. */
+            noDeviceCount: number;
+            /** @description Agents who are signed in and not ready. */
+            notReadyCount: number;
+        };
+        /** @description One waiting contact. */
+        "trunkline.routing.v1.WaitingContact": {
+            /** @description The contact, `ctc_…`. */
+            contactId: string;
+            /**
+             * Format: int64
+             * @description Unix time from which the wait counts.
+             */
+            enqueuedAtMs: string;
+            /** @description The live offer, `ofr_…`, or the first of several; empty for none. */
+            offerId: string;
+            /** @description The number of agents' phones that ring for the contact. */
+            ringingCount: number;
+            /** @description The number of rounds of offers so far in this visit. */
+            roundCount: number;
+        };
+        /** @description Names the agent who gets a contact first. */
+        "trunkline.routing.v1.WantAgentRequest": {
+            /** @description The agent, `agt_…`, who must be able to serve the contact and be available for the wait. */
+            agentId?: string;
+            /** @description The author of the decision. Required, at most 128 bytes. */
+            author?: string;
+            /** @description The contact, `ctc_…`. */
+            contactId?: string;
+            /**
+             * Format: int64
+             * @description For how many milliseconds no other agent gets it: one second to one hour; zero for one minute.
+             */
+            forMs?: string;
+            /** @description The reason. Required, at most 200 bytes. */
+            reason?: string;
+            /** @description Whether it waits while the agent has another contact. */
+            waitIfBusy?: boolean;
+        };
+        /** @description The decision is in the log. A ringing offer goes on to its end first. */
+        "trunkline.routing.v1.WantAgentResponse": Record<string, never>;
+        "trunkline.routing.v1.WantedAgent": {
+            agentId: string;
+            /** @enum {string} */
+            because: "WANTED_BECAUSE_UNSPECIFIED" | "WANTED_BECAUSE_LAST_AGENT" | "WANTED_BECAUSE_OWNER" | "WANTED_BECAUSE_PUSHED" | "WANTED_BECAUSE_PULLED" | "WANTED_BECAUSE_PROMISED" | "WANTED_BECAUSE_CONSULTED";
+            /** Format: int64 */
+            untilMs: string;
+            waitIfBusy: boolean;
+        };
+        /** @description Queues at one instant, without their waiting contacts. */
+        "trunkline.routing.v1.WatchQueuesResponse": {
+            /** @description Queues that no longer exist, `que_…`. */
+            goneQueueIds: string[];
+            /** @description The position of this state, for `after_position`. Empty while more messages of the same instant follow. */
+            position: string;
+            /** @description The queues, by id. Empty when nothing has changed for a while; the message shows that the stream is alive. */
+            queues: components["schemas"]["trunkline.routing.v1.QueueView"][];
+            /** @description Whether a complete list begins here: the client forgets all earlier queues. Otherwise these are changes. */
+            whole: boolean;
+        };
+    };
+    responses: never;
+    parameters: never;
+    requestBodies: never;
+    headers: never;
+    pathItems: never;
 }
 export type $defs = Record<string, never>;
 export interface operations {
-  ListAgents: {
-    parameters: {
-      query?: {
-        /** @description Only these agents, `agt_…`. Empty for all. */
-        agentIds?: string[];
-        /**
-         * @description Whether any voter may answer from its own state without asking the others. Dashboards use it, so that they go on
-         *     without a leader. Base no decision on such an answer.
-         */
-        staleOk?: boolean;
-      };
-      header?: never;
-      path?: never;
-      cookie?: never;
-    };
-    requestBody?: never;
-    responses: {
-      /** @description All agents at one Raft index. */
-      200: {
-        headers: {
-          [name: string]: unknown;
-        };
-        content: {
-          'application/json': components['schemas']['trunkline.agent_state.v1.ListAgentsResponse'];
-        };
-      };
-      /** @description What went wrong. */
-      default: {
-        headers: {
-          [name: string]: unknown;
-        };
-        content: {
-          'application/problem+json': components['schemas']['Problem'];
-        };
-      };
-    };
-  };
-  WatchAgents: {
-    parameters: {
-      query?: {
-        /**
-         * @description The Raft index of the last message that the client received; zero for none. The stream continues with the changes
-         *     since then, or with all agents when the changes are no longer known.
-         */
-        afterIndex?: string;
-        /** @description The agents to watch, `agt_…`: a desktop names its own agent. All agents when empty. */
-        agentIds?: string[];
-        /** @description Whether a voter that does not lead may answer, with a short delay. Otherwise it names the leader. */
-        staleOk?: boolean;
-      };
-      header?: never;
-      path?: never;
-      cookie?: never;
-    };
-    requestBody?: never;
-    responses: {
-      /** @description Agents at one Raft index. */
-      200: {
-        headers: {
-          [name: string]: unknown;
-        };
-        content: {
-          'text/event-stream': components['schemas']['trunkline.agent_state.v1.WatchAgentsResponse'];
-        };
-      };
-      /** @description What went wrong. */
-      default: {
-        headers: {
-          [name: string]: unknown;
-        };
-        content: {
-          'application/problem+json': components['schemas']['Problem'];
-        };
-      };
-    };
-  };
-  PlaceCall: {
-    parameters: {
-      query?: never;
-      header?: never;
-      path: {
-        /** @description The agent that calls, `agt_…`, with a registered phone. */
-        agent_id: string;
-      };
-      cookie?: never;
-    };
-    requestBody?: {
-      content: {
-        'application/json': components['schemas']['trunkline.media.v1.PlaceCallRequest'];
-      };
-    };
-    responses: {
-      /** @description The agent's phone will ring. */
-      200: {
-        headers: {
-          [name: string]: unknown;
-        };
-        content: {
-          'application/json': components['schemas']['trunkline.media.v1.PlaceCallResponse'];
-        };
-      };
-      /** @description What went wrong. */
-      default: {
-        headers: {
-          [name: string]: unknown;
-        };
-        content: {
-          'application/problem+json': components['schemas']['Problem'];
-        };
-      };
-    };
-  };
-  ExtendWrapUp: {
-    parameters: {
-      query?: never;
-      header?: never;
-      path: {
-        /** @description The agent, `agt_…`. */
-        agent_id: string;
-      };
-      cookie?: never;
-    };
-    requestBody?: {
-      content: {
-        'application/json': components['schemas']['trunkline.agent_state.v1.ExtendWrapUpRequest'];
-      };
-    };
-    responses: {
-      /** @description After-contact work ends later. */
-      200: {
-        headers: {
-          [name: string]: unknown;
-        };
-        content: {
-          'application/json': components['schemas']['trunkline.agent_state.v1.ExtendWrapUpResponse'];
-        };
-      };
-      /** @description What went wrong. */
-      default: {
-        headers: {
-          [name: string]: unknown;
-        };
-        content: {
-          'application/problem+json': components['schemas']['Problem'];
-        };
-      };
-    };
-  };
-  FinishWrapUp: {
-    parameters: {
-      query?: never;
-      header?: never;
-      path: {
-        /** @description The agent, `agt_…`. */
-        agent_id: string;
-      };
-      cookie?: never;
-    };
-    requestBody?: {
-      content: {
-        'application/json': components['schemas']['trunkline.agent_state.v1.FinishWrapUpRequest'];
-      };
-    };
-    responses: {
-      /** @description After-contact work ended. */
-      200: {
-        headers: {
-          [name: string]: unknown;
-        };
-        content: {
-          'application/json': components['schemas']['trunkline.agent_state.v1.FinishWrapUpResponse'];
-        };
-      };
-      /** @description What went wrong. */
-      default: {
-        headers: {
-          [name: string]: unknown;
-        };
-        content: {
-          'application/problem+json': components['schemas']['Problem'];
-        };
-      };
-    };
-  };
-  ForcePresence: {
-    parameters: {
-      query?: never;
-      header?: never;
-      path: {
-        /** @description The agent, `agt_…`. */
-        agent_id: string;
-      };
-      cookie?: never;
-    };
-    requestBody?: {
-      content: {
-        'application/json': components['schemas']['trunkline.agent_state.v1.ForcePresenceRequest'];
-      };
-    };
-    responses: {
-      /** @description The agent has the new presence, or gets it when the contact ends. */
-      200: {
-        headers: {
-          [name: string]: unknown;
-        };
-        content: {
-          'application/json': components['schemas']['trunkline.agent_state.v1.ForcePresenceResponse'];
-        };
-      };
-      /** @description What went wrong. */
-      default: {
-        headers: {
-          [name: string]: unknown;
-        };
-        content: {
-          'application/problem+json': components['schemas']['Problem'];
-        };
-      };
-    };
-  };
-  GoNotReady: {
-    parameters: {
-      query?: never;
-      header?: never;
-      path: {
-        /** @description The agent, `agt_…`. */
-        agent_id: string;
-      };
-      cookie?: never;
-    };
-    requestBody?: {
-      content: {
-        'application/json': components['schemas']['trunkline.agent_state.v1.GoNotReadyRequest'];
-      };
-    };
-    responses: {
-      /** @description The agent is not ready, or becomes so when the contact ends. */
-      200: {
-        headers: {
-          [name: string]: unknown;
-        };
-        content: {
-          'application/json': components['schemas']['trunkline.agent_state.v1.GoNotReadyResponse'];
-        };
-      };
-      /** @description What went wrong. */
-      default: {
-        headers: {
-          [name: string]: unknown;
-        };
-        content: {
-          'application/problem+json': components['schemas']['Problem'];
-        };
-      };
-    };
-  };
-  GoReady: {
-    parameters: {
-      query?: never;
-      header?: never;
-      path: {
-        /** @description The agent, `agt_…`. */
-        agent_id: string;
-      };
-      cookie?: never;
-    };
-    requestBody?: {
-      content: {
-        'application/json': components['schemas']['trunkline.agent_state.v1.GoReadyRequest'];
-      };
-    };
-    responses: {
-      /** @description The agent is ready, or becomes ready when the wrap-up ends. */
-      200: {
-        headers: {
-          [name: string]: unknown;
-        };
-        content: {
-          'application/json': components['schemas']['trunkline.agent_state.v1.GoReadyResponse'];
-        };
-      };
-      /** @description What went wrong. */
-      default: {
-        headers: {
-          [name: string]: unknown;
-        };
-        content: {
-          'application/problem+json': components['schemas']['Problem'];
-        };
-      };
-    };
-  };
-  KeepSession: {
-    parameters: {
-      query?: never;
-      header?: never;
-      path: {
-        /** @description The agent, `agt_…`. */
-        agent_id: string;
-      };
-      cookie?: never;
-    };
-    requestBody?: {
-      content: {
-        'application/json': components['schemas']['trunkline.agent_state.v1.KeepSessionRequest'];
-      };
-    };
-    responses: {
-      /** @description The session goes on. An agent whose session was lost is ready again only after GoReady. */
-      200: {
-        headers: {
-          [name: string]: unknown;
-        };
-        content: {
-          'application/json': components['schemas']['trunkline.agent_state.v1.KeepSessionResponse'];
-        };
-      };
-      /** @description What went wrong. */
-      default: {
-        headers: {
-          [name: string]: unknown;
-        };
-        content: {
-          'application/problem+json': components['schemas']['Problem'];
-        };
-      };
-    };
-  };
-  NoteContact: {
-    parameters: {
-      query?: never;
-      header?: never;
-      path: {
-        /** @description The agent, `agt_…`. */
-        agent_id: string;
-      };
-      cookie?: never;
-    };
-    requestBody?: {
-      content: {
-        'application/json': components['schemas']['trunkline.agent_state.v1.NoteContactRequest'];
-      };
-    };
-    responses: {
-      /** @description The note is written. */
-      200: {
-        headers: {
-          [name: string]: unknown;
-        };
-        content: {
-          'application/json': components['schemas']['trunkline.agent_state.v1.NoteContactResponse'];
-        };
-      };
-      /** @description What went wrong. */
-      default: {
-        headers: {
-          [name: string]: unknown;
-        };
-        content: {
-          'application/problem+json': components['schemas']['Problem'];
-        };
-      };
-    };
-  };
-  RequestWrapUp: {
-    parameters: {
-      query?: never;
-      header?: never;
-      path: {
-        /** @description The agent, `agt_…`. */
-        agent_id: string;
-      };
-      cookie?: never;
-    };
-    requestBody?: {
-      content: {
-        'application/json': components['schemas']['trunkline.agent_state.v1.RequestWrapUpRequest'];
-      };
-    };
-    responses: {
-      /** @description Wrap-up follows the contact, in queues with wrap-up on request. */
-      200: {
-        headers: {
-          [name: string]: unknown;
-        };
-        content: {
-          'application/json': components['schemas']['trunkline.agent_state.v1.RequestWrapUpResponse'];
-        };
-      };
-      /** @description What went wrong. */
-      default: {
-        headers: {
-          [name: string]: unknown;
-        };
-        content: {
-          'application/problem+json': components['schemas']['Problem'];
-        };
-      };
-    };
-  };
-  SignIn: {
-    parameters: {
-      query?: never;
-      header?: never;
-      path: {
-        /** @description The agent, `agt_…`. */
-        agent_id: string;
-      };
-      cookie?: never;
-    };
-    requestBody?: {
-      content: {
-        'application/json': components['schemas']['trunkline.agent_state.v1.SignInRequest'];
-      };
-    };
-    responses: {
-      /** @description A session began. */
-      200: {
-        headers: {
-          [name: string]: unknown;
-        };
-        content: {
-          'application/json': components['schemas']['trunkline.agent_state.v1.SignInResponse'];
-        };
-      };
-      /** @description What went wrong. */
-      default: {
-        headers: {
-          [name: string]: unknown;
-        };
-        content: {
-          'application/problem+json': components['schemas']['Problem'];
-        };
-      };
-    };
-  };
-  SignOut: {
-    parameters: {
-      query?: never;
-      header?: never;
-      path: {
-        /** @description The agent, `agt_…`. */
-        agent_id: string;
-      };
-      cookie?: never;
-    };
-    requestBody?: {
-      content: {
-        'application/json': components['schemas']['trunkline.agent_state.v1.SignOutRequest'];
-      };
-    };
-    responses: {
-      /** @description A session ended. */
-      200: {
-        headers: {
-          [name: string]: unknown;
-        };
-        content: {
-          'application/json': components['schemas']['trunkline.agent_state.v1.SignOutResponse'];
-        };
-      };
-      /** @description What went wrong. */
-      default: {
-        headers: {
-          [name: string]: unknown;
-        };
-        content: {
-          'application/problem+json': components['schemas']['Problem'];
-        };
-      };
-    };
-  };
-  PromiseCallback: {
-    parameters: {
-      query?: never;
-      header?: never;
-      path: {
-        /** @description The agent who promises it, `agt_…`. */
-        agent_id: string;
-      };
-      cookie?: never;
-    };
-    requestBody?: {
-      content: {
-        'application/json': components['schemas']['trunkline.media.v1.PromiseCallbackRequest'];
-      };
-    };
-    responses: {
-      /** @description The callback is in the log. */
-      200: {
-        headers: {
-          [name: string]: unknown;
-        };
-        content: {
-          'application/json': components['schemas']['trunkline.media.v1.PromiseCallbackResponse'];
-        };
-      };
-      /** @description What went wrong. */
-      default: {
-        headers: {
-          [name: string]: unknown;
-        };
-        content: {
-          'application/problem+json': components['schemas']['Problem'];
-        };
-      };
-    };
-  };
-  ListCallQueues: {
-    parameters: {
-      query?: never;
-      header?: never;
-      path: {
-        /** @description The agent, `agt_…`. */
-        agent_id: string;
-      };
-      cookie?: never;
-    };
-    requestBody?: never;
-    responses: {
-      /** @description The queues for calls whose skills the agent has. */
-      200: {
-        headers: {
-          [name: string]: unknown;
-        };
-        content: {
-          'application/json': components['schemas']['trunkline.media.v1.ListCallQueuesResponse'];
-        };
-      };
-      /** @description What went wrong. */
-      default: {
-        headers: {
-          [name: string]: unknown;
-        };
-        content: {
-          'application/problem+json': components['schemas']['Problem'];
-        };
-      };
-    };
-  };
-  GetDeskContact: {
-    parameters: {
-      query?: never;
-      header?: never;
-      path: {
-        /** @description The agent, `agt_…`. */
-        agent_id: string;
-        /** @description The contact, `ctc_…`. The agent must be offered it, serve it, or do its after-contact work. */
-        contact_id: string;
-      };
-      cookie?: never;
-    };
-    requestBody?: never;
-    responses: {
-      /** @description A contact at an agent's desk. */
-      200: {
-        headers: {
-          [name: string]: unknown;
-        };
-        content: {
-          'application/json': components['schemas']['trunkline.reporting.v1.GetDeskContactResponse'];
-        };
-      };
-      /** @description What went wrong. */
-      default: {
-        headers: {
-          [name: string]: unknown;
-        };
-        content: {
-          'application/problem+json': components['schemas']['Problem'];
-        };
-      };
-    };
-  };
-  ListAuditEntries: {
-    parameters: {
-      query?: {
-        /** @description Only this action, as `contact_viewed`. */
-        action?: string;
-        /** @description Only actions of this person, key or author. */
-        actor?: string;
-        /** @description Only actions about this company, `cmp_…`. */
-        companyId?: string;
-        /** @description Only actions at or after this Unix time. */
-        fromMs?: string;
-        /** @description The greatest number of entries; zero for 100, at most 1,000. */
-        pageSize?: number;
-        /** @description `next_page_token` of the previous page; empty for the first page. */
-        pageToken?: string;
-        /** @description Only actions about this contact, file, person, key or revision. */
-        subject?: string;
-        /** @description Only actions before this Unix time; zero for all. */
-        toMs?: string;
-      };
-      header?: never;
-      path?: never;
-      cookie?: never;
-    };
-    requestBody?: never;
-    responses: {
-      /** @description Audited actions. */
-      200: {
-        headers: {
-          [name: string]: unknown;
-        };
-        content: {
-          'application/json': components['schemas']['trunkline.audit.v1.ListAuditEntriesResponse'];
-        };
-      };
-      /** @description What went wrong. */
-      default: {
-        headers: {
-          [name: string]: unknown;
-        };
-        content: {
-          'application/problem+json': components['schemas']['Problem'];
-        };
-      };
-    };
-  };
-  GetAuditState: {
-    parameters: {
-      query?: never;
-      header?: never;
-      path?: never;
-      cookie?: never;
-    };
-    requestBody?: never;
-    responses: {
-      /** @description The state of the audit log. */
-      200: {
-        headers: {
-          [name: string]: unknown;
-        };
-        content: {
-          'application/json': components['schemas']['trunkline.audit.v1.GetAuditStateResponse'];
-        };
-      };
-      /** @description What went wrong. */
-      default: {
-        headers: {
-          [name: string]: unknown;
-        };
-        content: {
-          'application/problem+json': components['schemas']['Problem'];
-        };
-      };
-    };
-  };
-  RecordCosts: {
-    parameters: {
-      query?: never;
-      header?: never;
-      path: {
-        company_id: string;
-      };
-      cookie?: never;
-    };
-    requestBody?: {
-      content: {
-        'application/json': components['schemas']['trunkline.billing.v1.RecordCostsRequest'];
-      };
-    };
-    responses: {
-      200: {
-        headers: {
-          [name: string]: unknown;
-        };
-        content: {
-          'application/json': components['schemas']['trunkline.billing.v1.RecordCostsResponse'];
-        };
-      };
-      /** @description What went wrong. */
-      default: {
-        headers: {
-          [name: string]: unknown;
-        };
-        content: {
-          'application/problem+json': components['schemas']['Problem'];
-        };
-      };
-    };
-  };
-  AnswerDispute: {
-    parameters: {
-      query?: never;
-      header?: never;
-      path: {
-        company_id: string;
-        dispute_id: string;
-      };
-      cookie?: never;
-    };
-    requestBody?: {
-      content: {
-        'application/json': components['schemas']['trunkline.billing.v1.AnswerDisputeRequest'];
-      };
-    };
-    responses: {
-      200: {
-        headers: {
-          [name: string]: unknown;
-        };
-        content: {
-          'application/json': components['schemas']['trunkline.billing.v1.AnswerDisputeResponse'];
-        };
-      };
-      /** @description What went wrong. */
-      default: {
-        headers: {
-          [name: string]: unknown;
-        };
-        content: {
-          'application/problem+json': components['schemas']['Problem'];
-        };
-      };
-    };
-  };
-  IssueInvoice: {
-    parameters: {
-      query?: never;
-      header?: never;
-      path: {
-        company_id: string;
-      };
-      cookie?: never;
-    };
-    requestBody?: {
-      content: {
-        'application/json': components['schemas']['trunkline.billing.v1.IssueInvoiceRequest'];
-      };
-    };
-    responses: {
-      200: {
-        headers: {
-          [name: string]: unknown;
-        };
-        content: {
-          'application/json': components['schemas']['trunkline.billing.v1.IssueInvoiceResponse'];
-        };
-      };
-      /** @description What went wrong. */
-      default: {
-        headers: {
-          [name: string]: unknown;
-        };
-        content: {
-          'application/problem+json': components['schemas']['Problem'];
-        };
-      };
-    };
-  };
-  CancelInvoice: {
-    parameters: {
-      query?: never;
-      header?: never;
-      path: {
-        company_id: string;
-        invoice_id: string;
-      };
-      cookie?: never;
-    };
-    requestBody?: {
-      content: {
-        'application/json': components['schemas']['trunkline.billing.v1.CancelInvoiceRequest'];
-      };
-    };
-    responses: {
-      200: {
-        headers: {
-          [name: string]: unknown;
-        };
-        content: {
-          'application/json': components['schemas']['trunkline.billing.v1.CancelInvoiceResponse'];
-        };
-      };
-      /** @description What went wrong. */
-      default: {
-        headers: {
-          [name: string]: unknown;
-        };
-        content: {
-          'application/problem+json': components['schemas']['Problem'];
-        };
-      };
-    };
-  };
-  CreditInvoice: {
-    parameters: {
-      query?: never;
-      header?: never;
-      path: {
-        company_id: string;
-        invoice_id: string;
-      };
-      cookie?: never;
-    };
-    requestBody?: {
-      content: {
-        'application/json': components['schemas']['trunkline.billing.v1.CreditInvoiceRequest'];
-      };
-    };
-    responses: {
-      200: {
-        headers: {
-          [name: string]: unknown;
-        };
-        content: {
-          'application/json': components['schemas']['trunkline.billing.v1.CreditInvoiceResponse'];
-        };
-      };
-      /** @description What went wrong. */
-      default: {
-        headers: {
-          [name: string]: unknown;
-        };
-        content: {
-          'application/problem+json': components['schemas']['Problem'];
-        };
-      };
-    };
-  };
-  ReleaseWork: {
-    parameters: {
-      query?: never;
-      header?: never;
-      path: {
-        company_id: string;
-        item_id: string;
-      };
-      cookie?: never;
-    };
-    requestBody?: {
-      content: {
-        'application/json': components['schemas']['trunkline.billing.v1.ReleaseWorkRequest'];
-      };
-    };
-    responses: {
-      200: {
-        headers: {
-          [name: string]: unknown;
-        };
-        content: {
-          'application/json': components['schemas']['trunkline.billing.v1.ReleaseWorkResponse'];
-        };
-      };
-      /** @description What went wrong. */
-      default: {
-        headers: {
-          [name: string]: unknown;
-        };
-        content: {
-          'application/problem+json': components['schemas']['Problem'];
-        };
-      };
-    };
-  };
-  GetBillingState: {
-    parameters: {
-      query?: never;
-      header?: never;
-      path?: never;
-      cookie?: never;
-    };
-    requestBody?: never;
-    responses: {
-      /** @description The digest of the ledger. */
-      200: {
-        headers: {
-          [name: string]: unknown;
-        };
-        content: {
-          'application/json': components['schemas']['trunkline.billing.v1.GetBillingStateResponse'];
-        };
-      };
-      /** @description What went wrong. */
-      default: {
-        headers: {
-          [name: string]: unknown;
-        };
-        content: {
-          'application/problem+json': components['schemas']['Problem'];
-        };
-      };
-    };
-  };
-  ListUnpricedWork: {
-    parameters: {
-      query?: never;
-      header?: never;
-      path?: never;
-      cookie?: never;
-    };
-    requestBody?: never;
-    responses: {
-      /** @description Work without a price. */
-      200: {
-        headers: {
-          [name: string]: unknown;
-        };
-        content: {
-          'application/json': components['schemas']['trunkline.billing.v1.ListUnpricedWorkResponse'];
-        };
-      };
-      /** @description What went wrong. */
-      default: {
-        headers: {
-          [name: string]: unknown;
-        };
-        content: {
-          'application/problem+json': components['schemas']['Problem'];
-        };
-      };
-    };
-  };
-  GetWorkBalance: {
-    parameters: {
-      query?: {
-        month?: string;
-      };
-      header?: never;
-      path: {
-        company_id: string;
-      };
-      cookie?: never;
-    };
-    requestBody?: never;
-    responses: {
-      200: {
-        headers: {
-          [name: string]: unknown;
-        };
-        content: {
-          'application/json': components['schemas']['trunkline.billing.v1.GetWorkBalanceResponse'];
-        };
-      };
-      /** @description What went wrong. */
-      default: {
-        headers: {
-          [name: string]: unknown;
-        };
-        content: {
-          'application/problem+json': components['schemas']['Problem'];
-        };
-      };
-    };
-  };
-  ListCallbacks: {
-    parameters: {
-      query?: {
-        /** @description Only callbacks for which this agent calls, `agt_…`; all when empty. */
-        agentId?: string;
-      };
-      header?: never;
-      path: {
-        /** @description The company, `cmp_…`. */
-        company_id: string;
-      };
-      cookie?: never;
-    };
-    requestBody?: never;
-    responses: {
-      /** @description Open callbacks. */
-      200: {
-        headers: {
-          [name: string]: unknown;
-        };
-        content: {
-          'application/json': components['schemas']['trunkline.reporting.v1.ListCallbacksResponse'];
-        };
-      };
-      /** @description What went wrong. */
-      default: {
-        headers: {
-          [name: string]: unknown;
-        };
-        content: {
-          'application/problem+json': components['schemas']['Problem'];
-        };
-      };
-    };
-  };
-  ScheduleCallback: {
-    parameters: {
-      query?: never;
-      header?: never;
-      path: {
-        /** @description The company, `cmp_…`. */
-        company_id: string;
-      };
-      cookie?: never;
-    };
-    requestBody?: {
-      content: {
-        'application/json': components['schemas']['trunkline.media.v1.ScheduleCallbackRequest'];
-      };
-    };
-    responses: {
-      /** @description The callback is in the log. */
-      200: {
-        headers: {
-          [name: string]: unknown;
-        };
-        content: {
-          'application/json': components['schemas']['trunkline.media.v1.ScheduleCallbackResponse'];
-        };
-      };
-      /** @description What went wrong. */
-      default: {
-        headers: {
-          [name: string]: unknown;
-        };
-        content: {
-          'application/problem+json': components['schemas']['Problem'];
-        };
-      };
-    };
-  };
-  ListContacts: {
-    parameters: {
-      query?: {
-        /** @description Only contacts that this agent served last, `agt_…`. */
-        agentId?: string;
-        /** @description Only contacts whose caller's number contains these digits. */
-        caller?: string;
-        /** @description Only contacts that arrived at or after this Unix time; zero for all. */
-        fromMs?: string;
-        /** @description Only contacts with this outcome: `answered`, `abandoned`, `left`, `live`, or a cause such as `completed`. */
-        outcome?: string;
-        /** @description The greatest number of entries; zero for 100, at most 1,000. */
-        pageSize?: number;
-        /** @description `next_page_token` of the previous page; empty for the first page. */
-        pageToken?: string;
-        /** @description Only contacts that waited last in this queue, `que_…`. */
-        queueId?: string;
-        /** @description Only contacts that arrived before this Unix time; zero for all. */
-        toMs?: string;
-        /** @description Only contacts that waited at most so long; zero for any wait. */
-        waitedMsMax?: string;
-        /** @description Only contacts that waited at least so long. */
-        waitedMsMin?: string;
-      };
-      header?: never;
-      path: {
-        /** @description The company, `cmp_…`. */
-        company_id: string;
-      };
-      cookie?: never;
-    };
-    requestBody?: never;
-    responses: {
-      /** @description Contact records. */
-      200: {
-        headers: {
-          [name: string]: unknown;
-        };
-        content: {
-          'application/json': components['schemas']['trunkline.reporting.v1.ListContactsResponse'];
-        };
-      };
-      /** @description What went wrong. */
-      default: {
-        headers: {
-          [name: string]: unknown;
-        };
-        content: {
-          'application/problem+json': components['schemas']['Problem'];
-        };
-      };
-    };
-  };
-  OpenContact: {
-    parameters: {
-      query?: never;
-      header?: never;
-      path: {
-        /** @description The company, `cmp_…`. */
-        company_id: string;
-      };
-      cookie?: never;
-    };
-    requestBody?: {
-      content: {
-        'application/json': components['schemas']['trunkline.media.v1.OpenContactRequest'];
-      };
-    };
-    responses: {
-      /** @description The contact is in the log. */
-      200: {
-        headers: {
-          [name: string]: unknown;
-        };
-        content: {
-          'application/json': components['schemas']['trunkline.media.v1.OpenContactResponse'];
-        };
-      };
-      /** @description What went wrong. */
-      default: {
-        headers: {
-          [name: string]: unknown;
-        };
-        content: {
-          'application/problem+json': components['schemas']['Problem'];
-        };
-      };
-    };
-  };
-  GetContact: {
-    parameters: {
-      query?: never;
-      header?: never;
-      path: {
-        /** @description The company, `cmp_…`. */
-        company_id: string;
-        /** @description The contact, `ctc_…`. */
-        contact_id: string;
-      };
-      cookie?: never;
-    };
-    requestBody?: never;
-    responses: {
-      /** @description One contact with its facts. */
-      200: {
-        headers: {
-          [name: string]: unknown;
-        };
-        content: {
-          'application/json': components['schemas']['trunkline.reporting.v1.GetContactResponse'];
-        };
-      };
-      /** @description What went wrong. */
-      default: {
-        headers: {
-          [name: string]: unknown;
-        };
-        content: {
-          'application/problem+json': components['schemas']['Problem'];
-        };
-      };
-    };
-  };
-  CloseContact: {
-    parameters: {
-      query?: never;
-      header?: never;
-      path: {
-        /** @description The company, `cmp_…`. */
-        company_id: string;
-        /** @description The contact, `ctc_…`. */
-        contact_id: string;
-      };
-      cookie?: never;
-    };
-    requestBody?: {
-      content: {
-        'application/json': components['schemas']['trunkline.media.v1.CloseContactRequest'];
-      };
-    };
-    responses: {
-      /** @description The contact has ended. */
-      200: {
-        headers: {
-          [name: string]: unknown;
-        };
-        content: {
-          'application/json': components['schemas']['trunkline.media.v1.CloseContactResponse'];
-        };
-      };
-      /** @description What went wrong. */
-      default: {
-        headers: {
-          [name: string]: unknown;
-        };
-        content: {
-          'application/problem+json': components['schemas']['Problem'];
-        };
-      };
-    };
-  };
-  GetRecording: {
-    parameters: {
-      query?: {
-        /** @description The number of the recording within the contact, from 1; zero for the first. */
-        recording?: number;
-      };
-      header?: never;
-      path: {
-        /** @description The company, `cmp_…`. */
-        company_id: string;
-        /** @description The contact, `ctc_…`. */
-        contact_id: string;
-      };
-      cookie?: never;
-    };
-    requestBody?: never;
-    responses: {
-      /** @description A part of a file. Over REST, the parts are the body of the answer. */
-      200: {
-        headers: {
-          [name: string]: unknown;
-        };
-        content: {
-          'application/octet-stream': string;
-        };
-      };
-      /** @description What went wrong. */
-      default: {
-        headers: {
-          [name: string]: unknown;
-        };
-        content: {
-          'application/problem+json': components['schemas']['Problem'];
-        };
-      };
-    };
-  };
-  ListCosts: {
-    parameters: {
-      query?: {
-        month?: string;
-        pageSize?: number;
-        pageToken?: string;
-      };
-      header?: never;
-      path: {
-        company_id: string;
-      };
-      cookie?: never;
-    };
-    requestBody?: never;
-    responses: {
-      200: {
-        headers: {
-          [name: string]: unknown;
-        };
-        content: {
-          'application/json': components['schemas']['trunkline.billing.v1.ListCostsResponse'];
-        };
-      };
-      /** @description What went wrong. */
-      default: {
-        headers: {
-          [name: string]: unknown;
-        };
-        content: {
-          'application/problem+json': components['schemas']['Problem'];
-        };
-      };
-    };
-  };
-  ListDisputes: {
-    parameters: {
-      query?: {
-        invoiceId?: string;
-      };
-      header?: never;
-      path: {
-        company_id: string;
-      };
-      cookie?: never;
-    };
-    requestBody?: never;
-    responses: {
-      200: {
-        headers: {
-          [name: string]: unknown;
-        };
-        content: {
-          'application/json': components['schemas']['trunkline.billing.v1.ListDisputesResponse'];
-        };
-      };
-      /** @description What went wrong. */
-      default: {
-        headers: {
-          [name: string]: unknown;
-        };
-        content: {
-          'application/problem+json': components['schemas']['Problem'];
-        };
-      };
-    };
-  };
-  OpenDispute: {
-    parameters: {
-      query?: never;
-      header?: never;
-      path: {
-        company_id: string;
-      };
-      cookie?: never;
-    };
-    requestBody?: {
-      content: {
-        'application/json': components['schemas']['trunkline.billing.v1.OpenDisputeRequest'];
-      };
-    };
-    responses: {
-      200: {
-        headers: {
-          [name: string]: unknown;
-        };
-        content: {
-          'application/json': components['schemas']['trunkline.billing.v1.OpenDisputeResponse'];
-        };
-      };
-      /** @description What went wrong. */
-      default: {
-        headers: {
-          [name: string]: unknown;
-        };
-        content: {
-          'application/problem+json': components['schemas']['Problem'];
-        };
-      };
-    };
-  };
-  GetDispute: {
-    parameters: {
-      query?: never;
-      header?: never;
-      path: {
-        company_id: string;
-        dispute_id: string;
-      };
-      cookie?: never;
-    };
-    requestBody?: never;
-    responses: {
-      200: {
-        headers: {
-          [name: string]: unknown;
-        };
-        content: {
-          'application/json': components['schemas']['trunkline.billing.v1.GetDisputeResponse'];
-        };
-      };
-      /** @description What went wrong. */
-      default: {
-        headers: {
-          [name: string]: unknown;
-        };
-        content: {
-          'application/problem+json': components['schemas']['Problem'];
-        };
-      };
-    };
-  };
-  WithdrawDispute: {
-    parameters: {
-      query?: never;
-      header?: never;
-      path: {
-        company_id: string;
-        dispute_id: string;
-      };
-      cookie?: never;
-    };
-    requestBody?: {
-      content: {
-        'application/json': components['schemas']['trunkline.billing.v1.WithdrawDisputeRequest'];
-      };
-    };
-    responses: {
-      200: {
-        headers: {
-          [name: string]: unknown;
-        };
-        content: {
-          'application/json': components['schemas']['trunkline.billing.v1.WithdrawDisputeResponse'];
-        };
-      };
-      /** @description What went wrong. */
-      default: {
-        headers: {
-          [name: string]: unknown;
-        };
-        content: {
-          'application/problem+json': components['schemas']['Problem'];
-        };
-      };
-    };
-  };
-  ListExports: {
-    parameters: {
-      query?: never;
-      header?: never;
-      path: {
-        /** @description The company, `cmp_…`. */
-        company_id: string;
-      };
-      cookie?: never;
-    };
-    requestBody?: never;
-    responses: {
-      /** @description The exports. */
-      200: {
-        headers: {
-          [name: string]: unknown;
-        };
-        content: {
-          'application/json': components['schemas']['trunkline.reporting.v1.ListExportsResponse'];
-        };
-      };
-      /** @description What went wrong. */
-      default: {
-        headers: {
-          [name: string]: unknown;
-        };
-        content: {
-          'application/problem+json': components['schemas']['Problem'];
-        };
-      };
-    };
-  };
-  CreateExport: {
-    parameters: {
-      query?: never;
-      header?: never;
-      path: {
-        /** @description The company, `cmp_…`. */
-        company_id: string;
-      };
-      cookie?: never;
-    };
-    requestBody?: {
-      content: {
-        'application/json': components['schemas']['trunkline.reporting.v1.CreateExportRequest'];
-      };
-    };
-    responses: {
-      /** @description The export. */
-      200: {
-        headers: {
-          [name: string]: unknown;
-        };
-        content: {
-          'application/json': components['schemas']['trunkline.reporting.v1.CreateExportResponse'];
-        };
-      };
-      /** @description What went wrong. */
-      default: {
-        headers: {
-          [name: string]: unknown;
-        };
-        content: {
-          'application/problem+json': components['schemas']['Problem'];
-        };
-      };
-    };
-  };
-  DeleteExport: {
-    parameters: {
-      query?: never;
-      header?: never;
-      path: {
-        /** @description The company, `cmp_…`. */
-        company_id: string;
-        /** @description The export, `exp_…`. */
-        export_id: string;
-      };
-      cookie?: never;
-    };
-    requestBody?: never;
-    responses: {
-      /** @description The export is gone. */
-      200: {
-        headers: {
-          [name: string]: unknown;
-        };
-        content: {
-          'application/json': components['schemas']['trunkline.reporting.v1.DeleteExportResponse'];
-        };
-      };
-      /** @description What went wrong. */
-      default: {
-        headers: {
-          [name: string]: unknown;
-        };
-        content: {
-          'application/problem+json': components['schemas']['Problem'];
-        };
-      };
-    };
-  };
-  GetExportFile: {
-    parameters: {
-      query?: never;
-      header?: never;
-      path: {
-        /** @description The company, `cmp_…`. */
-        company_id: string;
-        /** @description The export, `exp_…`. */
-        export_id: string;
-      };
-      cookie?: never;
-    };
-    requestBody?: never;
-    responses: {
-      /** @description A part of a file. Over REST, the parts are the body of the answer. */
-      200: {
-        headers: {
-          [name: string]: unknown;
-        };
-        content: {
-          'application/octet-stream': string;
-        };
-      };
-      /** @description What went wrong. */
-      default: {
-        headers: {
-          [name: string]: unknown;
-        };
-        content: {
-          'application/problem+json': components['schemas']['Problem'];
-        };
-      };
-    };
-  };
-  ListIntervals: {
-    parameters: {
-      query?: {
-        /** @description Unix time, inclusive; zero for the first. */
-        fromMs?: string;
-        /** @description Unix time, exclusive; zero for no end. */
-        toMs?: string;
-      };
-      header?: never;
-      path: {
-        /** @description The company, `cmp_…`. */
-        company_id: string;
-      };
-      cookie?: never;
-    };
-    requestBody?: never;
-    responses: {
-      /** @description Interval cells. */
-      200: {
-        headers: {
-          [name: string]: unknown;
-        };
-        content: {
-          'application/json': components['schemas']['trunkline.reporting.v1.ListIntervalsResponse'];
-        };
-      };
-      /** @description What went wrong. */
-      default: {
-        headers: {
-          [name: string]: unknown;
-        };
-        content: {
-          'application/problem+json': components['schemas']['Problem'];
-        };
-      };
-    };
-  };
-  ListInvoices: {
-    parameters: {
-      query?: {
-        pageSize?: number;
-        pageToken?: string;
-      };
-      header?: never;
-      path: {
-        company_id: string;
-      };
-      cookie?: never;
-    };
-    requestBody?: never;
-    responses: {
-      200: {
-        headers: {
-          [name: string]: unknown;
-        };
-        content: {
-          'application/json': components['schemas']['trunkline.billing.v1.ListInvoicesResponse'];
-        };
-      };
-      /** @description What went wrong. */
-      default: {
-        headers: {
-          [name: string]: unknown;
-        };
-        content: {
-          'application/problem+json': components['schemas']['Problem'];
-        };
-      };
-    };
-  };
-  GetInvoice: {
-    parameters: {
-      query?: never;
-      header?: never;
-      path: {
-        company_id: string;
-        invoice_id: string;
-      };
-      cookie?: never;
-    };
-    requestBody?: never;
-    responses: {
-      200: {
-        headers: {
-          [name: string]: unknown;
-        };
-        content: {
-          'application/json': components['schemas']['trunkline.billing.v1.GetInvoiceResponse'];
-        };
-      };
-      /** @description What went wrong. */
-      default: {
-        headers: {
-          [name: string]: unknown;
-        };
-        content: {
-          'application/problem+json': components['schemas']['Problem'];
-        };
-      };
-    };
-  };
-  DownloadInvoice: {
-    parameters: {
-      query?: {
-        format?:
-          | 'INVOICE_FORMAT_UNSPECIFIED'
-          | 'INVOICE_FORMAT_PDF'
-          | 'INVOICE_FORMAT_UBL'
-          | 'INVOICE_FORMAT_CSV'
-          | 'INVOICE_FORMAT_ITEMS'
-          | 'INVOICE_FORMAT_ITEMS_XLSX';
-        language?: string;
-        month?: string;
-      };
-      header?: never;
-      path: {
-        company_id: string;
-        invoice_id: string;
-      };
-      cookie?: never;
-    };
-    requestBody?: never;
-    responses: {
-      200: {
-        headers: {
-          [name: string]: unknown;
-        };
-        content: {
-          'application/octet-stream': string;
-        };
-      };
-      /** @description What went wrong. */
-      default: {
-        headers: {
-          [name: string]: unknown;
-        };
-        content: {
-          'application/problem+json': components['schemas']['Problem'];
-        };
-      };
-    };
-  };
-  PreviewInvoice: {
-    parameters: {
-      query?: {
-        month?: string;
-      };
-      header?: never;
-      path: {
-        company_id: string;
-      };
-      cookie?: never;
-    };
-    requestBody?: never;
-    responses: {
-      200: {
-        headers: {
-          [name: string]: unknown;
-        };
-        content: {
-          'application/json': components['schemas']['trunkline.billing.v1.PreviewInvoiceResponse'];
-        };
-      };
-      /** @description What went wrong. */
-      default: {
-        headers: {
-          [name: string]: unknown;
-        };
-        content: {
-          'application/problem+json': components['schemas']['Problem'];
-        };
-      };
-    };
-  };
-  GetRunningInvoice: {
-    parameters: {
-      query?: {
-        /** @description The month, `YYYY-MM` in the operator's zone; the current one when empty. */
-        month?: string;
-      };
-      header?: never;
-      path: {
-        /** @description The company, `cmp_…`. */
-        company_id: string;
-      };
-      cookie?: never;
-    };
-    requestBody?: never;
-    responses: {
-      /** @description A running invoice. */
-      200: {
-        headers: {
-          [name: string]: unknown;
-        };
-        content: {
-          'application/json': components['schemas']['trunkline.billing.v1.GetRunningInvoiceResponse'];
-        };
-      };
-      /** @description What went wrong. */
-      default: {
-        headers: {
-          [name: string]: unknown;
-        };
-        content: {
-          'application/problem+json': components['schemas']['Problem'];
-        };
-      };
-    };
-  };
-  ListRatedItems: {
-    parameters: {
-      query?: {
-        /** @description Only the items of this contact, `ctc_…`; all when empty. */
-        contactId?: string;
-        /** @description Only the items of this line; all when empty. */
-        lineId?: string;
-        /** @description The month, `YYYY-MM` in the operator's zone; the current one when empty. */
-        month?: string;
-        /** @description The greatest number of items in an answer, at most 10,000; zero for all of them, which is refused when there are more. */
-        pageSize?: number;
-        /** @description `next_page_token` of the previous page; empty for the first page. */
-        pageToken?: string;
-      };
-      header?: never;
-      path: {
-        /** @description The company, `cmp_…`. */
-        company_id: string;
-      };
-      cookie?: never;
-    };
-    requestBody?: never;
-    responses: {
-      /** @description Rated items. */
-      200: {
-        headers: {
-          [name: string]: unknown;
-        };
-        content: {
-          'application/json': components['schemas']['trunkline.billing.v1.ListRatedItemsResponse'];
-        };
-      };
-      /** @description What went wrong. */
-      default: {
-        headers: {
-          [name: string]: unknown;
-        };
-        content: {
-          'application/problem+json': components['schemas']['Problem'];
-        };
-      };
-    };
-  };
-  GetLiveBoard: {
-    parameters: {
-      query?: never;
-      header?: never;
-      path: {
-        /** @description The company, `cmp_…`. */
-        company_id: string;
-      };
-      cookie?: never;
-    };
-    requestBody?: never;
-    responses: {
-      /** @description Live counts. */
-      200: {
-        headers: {
-          [name: string]: unknown;
-        };
-        content: {
-          'application/json': components['schemas']['trunkline.reporting.v1.GetLiveBoardResponse'];
-        };
-      };
-      /** @description What went wrong. */
-      default: {
-        headers: {
-          [name: string]: unknown;
-        };
-        content: {
-          'application/problem+json': components['schemas']['Problem'];
-        };
-      };
-    };
-  };
-  WatchLive: {
-    parameters: {
-      query?: never;
-      header?: never;
-      path: {
-        /** @description The company, `cmp_…`. */
-        company_id: string;
-      };
-      cookie?: never;
-    };
-    requestBody?: never;
-    responses: {
-      /** @description The live counts at one moment. */
-      200: {
-        headers: {
-          [name: string]: unknown;
-        };
-        content: {
-          'text/event-stream': components['schemas']['trunkline.reporting.v1.WatchLiveResponse'];
-        };
-      };
-      /** @description What went wrong. */
-      default: {
-        headers: {
-          [name: string]: unknown;
-        };
-        content: {
-          'application/problem+json': components['schemas']['Problem'];
-        };
-      };
-    };
-  };
-  GetReport: {
-    parameters: {
-      query?: {
-        /** @description Only visits that this agent answered, `agt_…`. */
-        agentId?: string;
-        /** @description Only what had been published of the period at this Unix time, as it was then; zero for the visits as they are known now. */
-        asOfMs?: string;
-        /** @description `queue` or `agent` for a row for each of them; empty for one row a step. */
-        by?: string;
-        /** @description `2026`, `2026-12`, `2026-W51`, `2026-12-24`, or two of these with `..` between; the current month when empty. */
-        period?: string;
-        /** @description Only this queue, `que_…`. */
-        queueId?: string;
-        /**
-         * @description The length of a row: `quarter_hour`, `half_hour`, `hour`, `day`, `week` or `month`; one row for the whole period when
-         *     empty.
-         */
-        step?: string;
-        /** @description The IANA time zone of days and steps; the operator's when empty. */
-        timeZone?: string;
-      };
-      header?: never;
-      path: {
-        /** @description The company, `cmp_…`. */
-        company_id: string;
-      };
-      cookie?: never;
-    };
-    requestBody?: never;
-    responses: {
-      /** @description A report. */
-      200: {
-        headers: {
-          [name: string]: unknown;
-        };
-        content: {
-          'application/json': components['schemas']['trunkline.reporting.v1.GetReportResponse'];
-        };
-      };
-      /** @description What went wrong. */
-      default: {
-        headers: {
-          [name: string]: unknown;
-        };
-        content: {
-          'application/problem+json': components['schemas']['Problem'];
-        };
-      };
-    };
-  };
-  ListSchedules: {
-    parameters: {
-      query?: never;
-      header?: never;
-      path: {
-        /** @description The company, `cmp_…`. */
-        company_id: string;
-      };
-      cookie?: never;
-    };
-    requestBody?: never;
-    responses: {
-      /** @description The regular exports. */
-      200: {
-        headers: {
-          [name: string]: unknown;
-        };
-        content: {
-          'application/json': components['schemas']['trunkline.reporting.v1.ListSchedulesResponse'];
-        };
-      };
-      /** @description What went wrong. */
-      default: {
-        headers: {
-          [name: string]: unknown;
-        };
-        content: {
-          'application/problem+json': components['schemas']['Problem'];
-        };
-      };
-    };
-  };
-  CreateSchedule: {
-    parameters: {
-      query?: never;
-      header?: never;
-      path: {
-        /** @description The company, `cmp_…`. */
-        company_id: string;
-      };
-      cookie?: never;
-    };
-    requestBody?: {
-      content: {
-        'application/json': components['schemas']['trunkline.reporting.v1.CreateScheduleRequest'];
-      };
-    };
-    responses: {
-      /** @description The regular export. */
-      200: {
-        headers: {
-          [name: string]: unknown;
-        };
-        content: {
-          'application/json': components['schemas']['trunkline.reporting.v1.CreateScheduleResponse'];
-        };
-      };
-      /** @description What went wrong. */
-      default: {
-        headers: {
-          [name: string]: unknown;
-        };
-        content: {
-          'application/problem+json': components['schemas']['Problem'];
-        };
-      };
-    };
-  };
-  DeleteSchedule: {
-    parameters: {
-      query?: never;
-      header?: never;
-      path: {
-        /** @description The company, `cmp_…`. */
-        company_id: string;
-        /** @description The schedule, `sch_…`. */
-        schedule_id: string;
-      };
-      cookie?: never;
-    };
-    requestBody?: never;
-    responses: {
-      /** @description The schedule is gone. */
-      200: {
-        headers: {
-          [name: string]: unknown;
-        };
-        content: {
-          'application/json': components['schemas']['trunkline.reporting.v1.DeleteScheduleResponse'];
-        };
-      };
-      /** @description What went wrong. */
-      default: {
-        headers: {
-          [name: string]: unknown;
-        };
-        content: {
-          'application/problem+json': components['schemas']['Problem'];
-        };
-      };
-    };
-  };
-  ListSuspendedWork: {
-    parameters: {
-      query?: {
-        month?: string;
-        pageSize?: number;
-        pageToken?: string;
-      };
-      header?: never;
-      path: {
-        company_id: string;
-      };
-      cookie?: never;
-    };
-    requestBody?: never;
-    responses: {
-      200: {
-        headers: {
-          [name: string]: unknown;
-        };
-        content: {
-          'application/json': components['schemas']['trunkline.billing.v1.ListSuspendedWorkResponse'];
-        };
-      };
-      /** @description What went wrong. */
-      default: {
-        headers: {
-          [name: string]: unknown;
-        };
-        content: {
-          'application/problem+json': components['schemas']['Problem'];
-        };
-      };
-    };
-  };
-  ListTerms: {
-    parameters: {
-      query?: {
-        /** @description Unix time at which they are looked at; zero for now. */
-        atMs?: string;
-      };
-      header?: never;
-      path: {
-        /** @description The company, `cmp_…`. */
-        company_id: string;
-      };
-      cookie?: never;
-    };
-    requestBody?: never;
-    responses: {
-      /** @description The agreed terms. */
-      200: {
-        headers: {
-          [name: string]: unknown;
-        };
-        content: {
-          'application/json': components['schemas']['trunkline.reporting.v1.ListTermsResponse'];
-        };
-      };
-      /** @description What went wrong. */
-      default: {
-        headers: {
-          [name: string]: unknown;
-        };
-        content: {
-          'application/problem+json': components['schemas']['Problem'];
-        };
-      };
-    };
-  };
-  ListVoicemails: {
-    parameters: {
-      query?: {
-        /** @description The greatest number of entries; zero for 100, at most 1,000. */
-        pageSize?: number;
-        /** @description `next_page_token` of the previous page; empty for the first page. */
-        pageToken?: string;
-      };
-      header?: never;
-      path: {
-        /** @description The company, `cmp_…`. */
-        company_id: string;
-      };
-      cookie?: never;
-    };
-    requestBody?: never;
-    responses: {
-      /** @description Messages. */
-      200: {
-        headers: {
-          [name: string]: unknown;
-        };
-        content: {
-          'application/json': components['schemas']['trunkline.reporting.v1.ListVoicemailsResponse'];
-        };
-      };
-      /** @description What went wrong. */
-      default: {
-        headers: {
-          [name: string]: unknown;
-        };
-        content: {
-          'application/problem+json': components['schemas']['Problem'];
-        };
-      };
-    };
-  };
-  GetVoicemail: {
-    parameters: {
-      query?: never;
-      header?: never;
-      path: {
-        /** @description The company, `cmp_…`. */
-        company_id: string;
-        /** @description The contact whose caller left the message, `ctc_…`. */
-        contact_id: string;
-      };
-      cookie?: never;
-    };
-    requestBody?: never;
-    responses: {
-      /** @description A message. */
-      200: {
-        headers: {
-          [name: string]: unknown;
-        };
-        content: {
-          'application/json': components['schemas']['trunkline.media.v1.GetVoicemailResponse'];
-        };
-      };
-      /** @description What went wrong. */
-      default: {
-        headers: {
-          [name: string]: unknown;
-        };
-        content: {
-          'application/problem+json': components['schemas']['Problem'];
-        };
-      };
-    };
-  };
-  CompleteContact: {
-    parameters: {
-      query?: never;
-      header?: never;
-      path: {
-        /** @description The contact, `ctc_…`. */
-        contact_id: string;
-      };
-      cookie?: never;
-    };
-    requestBody?: {
-      content: {
-        'application/json': components['schemas']['trunkline.media.v1.CompleteContactRequest'];
-      };
-    };
-    responses: {
-      /** @description The contact has ended. The agent's after-contact work may follow. */
-      200: {
-        headers: {
-          [name: string]: unknown;
-        };
-        content: {
-          'application/json': components['schemas']['trunkline.media.v1.CompleteContactResponse'];
-        };
-      };
-      /** @description What went wrong. */
-      default: {
-        headers: {
-          [name: string]: unknown;
-        };
-        content: {
-          'application/problem+json': components['schemas']['Problem'];
-        };
-      };
-    };
-  };
-  ConsultCall: {
-    parameters: {
-      query?: never;
-      header?: never;
-      path: {
-        /** @description The contact, `ctc_…`. */
-        contact_id: string;
-      };
-      cookie?: never;
-    };
-    requestBody?: {
-      content: {
-        'application/json': components['schemas']['trunkline.media.v1.ConsultCallRequest'];
-      };
-    };
-    responses: {
-      /** @description The person is being called. */
-      200: {
-        headers: {
-          [name: string]: unknown;
-        };
-        content: {
-          'application/json': components['schemas']['trunkline.media.v1.ConsultCallResponse'];
-        };
-      };
-      /** @description What went wrong. */
-      default: {
-        headers: {
-          [name: string]: unknown;
-        };
-        content: {
-          'application/problem+json': components['schemas']['Problem'];
-        };
-      };
-    };
-  };
-  DeclineContact: {
-    parameters: {
-      query?: never;
-      header?: never;
-      path: {
-        /** @description The contact, `ctc_…`. */
-        contact_id: string;
-      };
-      cookie?: never;
-    };
-    requestBody?: {
-      content: {
-        'application/json': components['schemas']['trunkline.media.v1.DeclineContactRequest'];
-      };
-    };
-    responses: {
-      /** @description Routing offers the contact to another agent. */
-      200: {
-        headers: {
-          [name: string]: unknown;
-        };
-        content: {
-          'application/json': components['schemas']['trunkline.media.v1.DeclineContactResponse'];
-        };
-      };
-      /** @description What went wrong. */
-      default: {
-        headers: {
-          [name: string]: unknown;
-        };
-        content: {
-          'application/problem+json': components['schemas']['Problem'];
-        };
-      };
-    };
-  };
-  HandOverCall: {
-    parameters: {
-      query?: never;
-      header?: never;
-      path: {
-        /** @description The contact, `ctc_…`. */
-        contact_id: string;
-      };
-      cookie?: never;
-    };
-    requestBody?: {
-      content: {
-        'application/json': components['schemas']['trunkline.media.v1.HandOverCallRequest'];
-      };
-    };
-    responses: {
-      /** @description The agent's call has ended. */
-      200: {
-        headers: {
-          [name: string]: unknown;
-        };
-        content: {
-          'application/json': components['schemas']['trunkline.media.v1.HandOverCallResponse'];
-        };
-      };
-      /** @description What went wrong. */
-      default: {
-        headers: {
-          [name: string]: unknown;
-        };
-        content: {
-          'application/problem+json': components['schemas']['Problem'];
-        };
-      };
-    };
-  };
-  JoinCall: {
-    parameters: {
-      query?: never;
-      header?: never;
-      path: {
-        /** @description The contact, `ctc_…`. */
-        contact_id: string;
-      };
-      cookie?: never;
-    };
-    requestBody?: {
-      content: {
-        'application/json': components['schemas']['trunkline.media.v1.JoinCallRequest'];
-      };
-    };
-    responses: {
-      /** @description All three hear each other. */
-      200: {
-        headers: {
-          [name: string]: unknown;
-        };
-        content: {
-          'application/json': components['schemas']['trunkline.media.v1.JoinCallResponse'];
-        };
-      };
-      /** @description What went wrong. */
-      default: {
-        headers: {
-          [name: string]: unknown;
-        };
-        content: {
-          'application/problem+json': components['schemas']['Problem'];
-        };
-      };
-    };
-  };
-  ListenToCall: {
-    parameters: {
-      query?: never;
-      header?: never;
-      path: {
-        /** @description The contact, `ctc_…`. */
-        contact_id: string;
-      };
-      cookie?: never;
-    };
-    requestBody?: {
-      content: {
-        'application/json': components['schemas']['trunkline.media.v1.ListenToCallRequest'];
-      };
-    };
-    responses: {
-      /** @description The supervisor's phone rings, or the supervisor is heard as wanted. */
-      200: {
-        headers: {
-          [name: string]: unknown;
-        };
-        content: {
-          'application/json': components['schemas']['trunkline.media.v1.ListenToCallResponse'];
-        };
-      };
-      /** @description What went wrong. */
-      default: {
-        headers: {
-          [name: string]: unknown;
-        };
-        content: {
-          'application/problem+json': components['schemas']['Problem'];
-        };
-      };
-    };
-  };
-  MoveContact: {
-    parameters: {
-      query?: never;
-      header?: never;
-      path: {
-        /** @description The contact, `ctc_…`. */
-        contact_id: string;
-      };
-      cookie?: never;
-    };
-    requestBody?: {
-      content: {
-        'application/json': components['schemas']['trunkline.routing.v1.MoveContactRequest'];
-      };
-    };
-    responses: {
-      /** @description The decision is in the log. A ringing offer goes on to its end first. */
-      200: {
-        headers: {
-          [name: string]: unknown;
-        };
-        content: {
-          'application/json': components['schemas']['trunkline.routing.v1.MoveContactResponse'];
-        };
-      };
-      /** @description What went wrong. */
-      default: {
-        headers: {
-          [name: string]: unknown;
-        };
-        content: {
-          'application/problem+json': components['schemas']['Problem'];
-        };
-      };
-    };
-  };
-  PullContact: {
-    parameters: {
-      query?: never;
-      header?: never;
-      path: {
-        /** @description The contact, `ctc_…`. */
-        contact_id: string;
-      };
-      cookie?: never;
-    };
-    requestBody?: {
-      content: {
-        'application/json': components['schemas']['trunkline.routing.v1.PullContactRequest'];
-      };
-    };
-    responses: {
-      /** @description The decision is in the log. A ringing offer goes on to its end first. */
-      200: {
-        headers: {
-          [name: string]: unknown;
-        };
-        content: {
-          'application/json': components['schemas']['trunkline.routing.v1.PullContactResponse'];
-        };
-      };
-      /** @description What went wrong. */
-      default: {
-        headers: {
-          [name: string]: unknown;
-        };
-        content: {
-          'application/problem+json': components['schemas']['Problem'];
-        };
-      };
-    };
-  };
-  PushContact: {
-    parameters: {
-      query?: never;
-      header?: never;
-      path: {
-        /** @description The contact, `ctc_…`. */
-        contact_id: string;
-      };
-      cookie?: never;
-    };
-    requestBody?: {
-      content: {
-        'application/json': components['schemas']['trunkline.routing.v1.PushContactRequest'];
-      };
-    };
-    responses: {
-      /** @description The decision is in the log. A ringing offer goes on to its end first. */
-      200: {
-        headers: {
-          [name: string]: unknown;
-        };
-        content: {
-          'application/json': components['schemas']['trunkline.routing.v1.PushContactResponse'];
-        };
-      };
-      /** @description What went wrong. */
-      default: {
-        headers: {
-          [name: string]: unknown;
-        };
-        content: {
-          'application/problem+json': components['schemas']['Problem'];
-        };
-      };
-    };
-  };
-  RecordCall: {
-    parameters: {
-      query?: never;
-      header?: never;
-      path: {
-        /** @description The contact, `ctc_…`. */
-        contact_id: string;
-      };
-      cookie?: never;
-    };
-    requestBody?: {
-      content: {
-        'application/json': components['schemas']['trunkline.media.v1.RecordCallRequest'];
-      };
-    };
-    responses: {
-      /** @description It is done. */
-      200: {
-        headers: {
-          [name: string]: unknown;
-        };
-        content: {
-          'application/json': components['schemas']['trunkline.media.v1.RecordCallResponse'];
-        };
-      };
-      /** @description What went wrong. */
-      default: {
-        headers: {
-          [name: string]: unknown;
-        };
-        content: {
-          'application/problem+json': components['schemas']['Problem'];
-        };
-      };
-    };
-  };
-  ReprioritiseContact: {
-    parameters: {
-      query?: never;
-      header?: never;
-      path: {
-        /** @description The contact, `ctc_…`. */
-        contact_id: string;
-      };
-      cookie?: never;
-    };
-    requestBody?: {
-      content: {
-        'application/json': components['schemas']['trunkline.routing.v1.ReprioritiseContactRequest'];
-      };
-    };
-    responses: {
-      /** @description The decision is in the log. */
-      200: {
-        headers: {
-          [name: string]: unknown;
-        };
-        content: {
-          'application/json': components['schemas']['trunkline.routing.v1.ReprioritiseContactResponse'];
-        };
-      };
-      /** @description What went wrong. */
-      default: {
-        headers: {
-          [name: string]: unknown;
-        };
-        content: {
-          'application/problem+json': components['schemas']['Problem'];
-        };
-      };
-    };
-  };
-  ResumeCall: {
-    parameters: {
-      query?: never;
-      header?: never;
-      path: {
-        /** @description The contact, `ctc_…`. */
-        contact_id: string;
-      };
-      cookie?: never;
-    };
-    requestBody?: {
-      content: {
-        'application/json': components['schemas']['trunkline.media.v1.ResumeCallRequest'];
-      };
-    };
-    responses: {
-      /** @description Agent and caller hear each other. */
-      200: {
-        headers: {
-          [name: string]: unknown;
-        };
-        content: {
-          'application/json': components['schemas']['trunkline.media.v1.ResumeCallResponse'];
-        };
-      };
-      /** @description What went wrong. */
-      default: {
-        headers: {
-          [name: string]: unknown;
-        };
-        content: {
-          'application/problem+json': components['schemas']['Problem'];
-        };
-      };
-    };
-  };
-  TakeContact: {
-    parameters: {
-      query?: never;
-      header?: never;
-      path: {
-        /** @description The contact, `ctc_…`. */
-        contact_id: string;
-      };
-      cookie?: never;
-    };
-    requestBody?: {
-      content: {
-        'application/json': components['schemas']['trunkline.media.v1.TakeContactRequest'];
-      };
-    };
-    responses: {
-      /** @description The agent has the contact. */
-      200: {
-        headers: {
-          [name: string]: unknown;
-        };
-        content: {
-          'application/json': components['schemas']['trunkline.media.v1.TakeContactResponse'];
-        };
-      };
-      /** @description What went wrong. */
-      default: {
-        headers: {
-          [name: string]: unknown;
-        };
-        content: {
-          'application/problem+json': components['schemas']['Problem'];
-        };
-      };
-    };
-  };
-  TakeOverCall: {
-    parameters: {
-      query?: never;
-      header?: never;
-      path: {
-        /** @description The contact, `ctc_…`. */
-        contact_id: string;
-      };
-      cookie?: never;
-    };
-    requestBody?: {
-      content: {
-        'application/json': components['schemas']['trunkline.media.v1.TakeOverCallRequest'];
-      };
-    };
-    responses: {
-      /** @description Agent-state reserves the supervisor, who then has the caller. */
-      200: {
-        headers: {
-          [name: string]: unknown;
-        };
-        content: {
-          'application/json': components['schemas']['trunkline.media.v1.TakeOverCallResponse'];
-        };
-      };
-      /** @description What went wrong. */
-      default: {
-        headers: {
-          [name: string]: unknown;
-        };
-        content: {
-          'application/problem+json': components['schemas']['Problem'];
-        };
-      };
-    };
-  };
-  TransferCall: {
-    parameters: {
-      query?: never;
-      header?: never;
-      path: {
-        /** @description The contact, `ctc_…`. */
-        contact_id: string;
-      };
-      cookie?: never;
-    };
-    requestBody?: {
-      content: {
-        'application/json': components['schemas']['trunkline.media.v1.TransferCallRequest'];
-      };
-    };
-    responses: {
-      /** @description The agent's call has ended. */
-      200: {
-        headers: {
-          [name: string]: unknown;
-        };
-        content: {
-          'application/json': components['schemas']['trunkline.media.v1.TransferCallResponse'];
-        };
-      };
-      /** @description What went wrong. */
-      default: {
-        headers: {
-          [name: string]: unknown;
-        };
-        content: {
-          'application/problem+json': components['schemas']['Problem'];
-        };
-      };
-    };
-  };
-  WantAgent: {
-    parameters: {
-      query?: never;
-      header?: never;
-      path: {
-        /** @description The contact, `ctc_…`. */
-        contact_id: string;
-      };
-      cookie?: never;
-    };
-    requestBody?: {
-      content: {
-        'application/json': components['schemas']['trunkline.routing.v1.WantAgentRequest'];
-      };
-    };
-    responses: {
-      /** @description The decision is in the log. A ringing offer goes on to its end first. */
-      200: {
-        headers: {
-          [name: string]: unknown;
-        };
-        content: {
-          'application/json': components['schemas']['trunkline.routing.v1.WantAgentResponse'];
-        };
-      };
-      /** @description What went wrong. */
-      default: {
-        headers: {
-          [name: string]: unknown;
-        };
-        content: {
-          'application/problem+json': components['schemas']['Problem'];
-        };
-      };
-    };
-  };
-  ExplainContact: {
-    parameters: {
-      query?: never;
-      header?: never;
-      path: {
-        /** @description The contact, `ctc_…`. */
-        contact_id: string;
-      };
-      cookie?: never;
-    };
-    requestBody?: never;
-    responses: {
-      /** @description A waiting contact, as the owner of its cell sees it. */
-      200: {
-        headers: {
-          [name: string]: unknown;
-        };
-        content: {
-          'application/json': components['schemas']['trunkline.routing.v1.ExplainContactResponse'];
-        };
-      };
-      /** @description What went wrong. */
-      default: {
-        headers: {
-          [name: string]: unknown;
-        };
-        content: {
-          'application/problem+json': components['schemas']['Problem'];
-        };
-      };
-    };
-  };
-  ApplyDirectory: {
-    parameters: {
-      query?: never;
-      header?: never;
-      path?: never;
-      cookie?: never;
-    };
-    requestBody?: {
-      content: {
-        'application/json': components['schemas']['trunkline.directory.v1.ApplyDirectoryRequest'];
-      };
-    };
-    responses: {
-      /** @description The result. */
-      200: {
-        headers: {
-          [name: string]: unknown;
-        };
-        content: {
-          'application/json': components['schemas']['trunkline.directory.v1.ApplyDirectoryResponse'];
-        };
-      };
-      /** @description What went wrong. */
-      default: {
-        headers: {
-          [name: string]: unknown;
-        };
-        content: {
-          'application/problem+json': components['schemas']['Problem'];
-        };
-      };
-    };
-  };
-  PlanDirectory: {
-    parameters: {
-      query?: never;
-      header?: never;
-      path?: never;
-      cookie?: never;
-    };
-    requestBody?: {
-      content: {
-        'application/json': components['schemas']['trunkline.directory.v1.PlanDirectoryRequest'];
-      };
-    };
-    responses: {
-      /** @description The result of the check. */
-      200: {
-        headers: {
-          [name: string]: unknown;
-        };
-        content: {
-          'application/json': components['schemas']['trunkline.directory.v1.PlanDirectoryResponse'];
-        };
-      };
-      /** @description What went wrong. */
-      default: {
-        headers: {
-          [name: string]: unknown;
-        };
-        content: {
-          'application/problem+json': components['schemas']['Problem'];
-        };
-      };
-    };
-  };
-  WithdrawRevision: {
-    parameters: {
-      query?: never;
-      header?: never;
-      path?: never;
-      cookie?: never;
-    };
-    requestBody?: {
-      content: {
-        'application/json': components['schemas']['trunkline.directory.v1.WithdrawRevisionRequest'];
-      };
-    };
-    responses: {
-      /** @description What was withdrawn. */
-      200: {
-        headers: {
-          [name: string]: unknown;
-        };
-        content: {
-          'application/json': components['schemas']['trunkline.directory.v1.WithdrawRevisionResponse'];
-        };
-      };
-      /** @description What went wrong. */
-      default: {
-        headers: {
-          [name: string]: unknown;
-        };
-        content: {
-          'application/problem+json': components['schemas']['Problem'];
-        };
-      };
-    };
-  };
-  ListPlannedRevisions: {
-    parameters: {
-      query?: never;
-      header?: never;
-      path?: never;
-      cookie?: never;
-    };
-    requestBody?: never;
-    responses: {
-      /** @description What is planned, by date. */
-      200: {
-        headers: {
-          [name: string]: unknown;
-        };
-        content: {
-          'application/json': components['schemas']['trunkline.directory.v1.ListPlannedRevisionsResponse'];
-        };
-      };
-      /** @description What went wrong. */
-      default: {
-        headers: {
-          [name: string]: unknown;
-        };
-        content: {
-          'application/problem+json': components['schemas']['Problem'];
-        };
-      };
-    };
-  };
-  ListApiKeys: {
-    parameters: {
-      query?: never;
-      header?: never;
-      path?: never;
-      cookie?: never;
-    };
-    requestBody?: never;
-    responses: {
-      /** @description The keys. */
-      200: {
-        headers: {
-          [name: string]: unknown;
-        };
-        content: {
-          'application/json': components['schemas']['trunkline.directory.v1.ListApiKeysResponse'];
-        };
-      };
-      /** @description What went wrong. */
-      default: {
-        headers: {
-          [name: string]: unknown;
-        };
-        content: {
-          'application/problem+json': components['schemas']['Problem'];
-        };
-      };
-    };
-  };
-  AddApiKey: {
-    parameters: {
-      query?: never;
-      header?: never;
-      path?: never;
-      cookie?: never;
-    };
-    requestBody?: {
-      content: {
-        'application/json': components['schemas']['trunkline.directory.v1.AddApiKeyRequest'];
-      };
-    };
-    responses: {
-      /** @description The key is there. */
-      200: {
-        headers: {
-          [name: string]: unknown;
-        };
-        content: {
-          'application/json': components['schemas']['trunkline.directory.v1.AddApiKeyResponse'];
-        };
-      };
-      /** @description What went wrong. */
-      default: {
-        headers: {
-          [name: string]: unknown;
-        };
-        content: {
-          'application/problem+json': components['schemas']['Problem'];
-        };
-      };
-    };
-  };
-  RevokeApiKey: {
-    parameters: {
-      query?: {
-        /** @description As in AddPersonRequest. */
-        author?: string;
-      };
-      header?: never;
-      path: {
-        /** @description The name of the key. */
-        name: string;
-      };
-      cookie?: never;
-    };
-    requestBody?: never;
-    responses: {
-      /** @description The key is void. */
-      200: {
-        headers: {
-          [name: string]: unknown;
-        };
-        content: {
-          'application/json': components['schemas']['trunkline.directory.v1.RevokeApiKeyResponse'];
-        };
-      };
-      /** @description What went wrong. */
-      default: {
-        headers: {
-          [name: string]: unknown;
-        };
-        content: {
-          'application/problem+json': components['schemas']['Problem'];
-        };
-      };
-    };
-  };
-  RotateApiKey: {
-    parameters: {
-      query?: never;
-      header?: never;
-      path: {
-        /** @description The name of the key. */
-        name: string;
-      };
-      cookie?: never;
-    };
-    requestBody?: {
-      content: {
-        'application/json': components['schemas']['trunkline.directory.v1.RotateApiKeyRequest'];
-      };
-    };
-    responses: {
-      /** @description The new key is there. */
-      200: {
-        headers: {
-          [name: string]: unknown;
-        };
-        content: {
-          'application/json': components['schemas']['trunkline.directory.v1.RotateApiKeyResponse'];
-        };
-      };
-      /** @description What went wrong. */
-      default: {
-        headers: {
-          [name: string]: unknown;
-        };
-        content: {
-          'application/problem+json': components['schemas']['Problem'];
-        };
-      };
-    };
-  };
-  ListLeases: {
-    parameters: {
-      query?: {
-        /** @description Whether any voter may answer from its own state without asking the others. Base no decision on such an answer. */
-        staleOk?: boolean;
-      };
-      header?: never;
-      path?: never;
-      cookie?: never;
-    };
-    requestBody?: never;
-    responses: {
-      /** @description The leases that are held at one Raft index. */
-      200: {
-        headers: {
-          [name: string]: unknown;
-        };
-        content: {
-          'application/json': components['schemas']['trunkline.agent_state.v1.ListLeasesResponse'];
-        };
-      };
-      /** @description What went wrong. */
-      default: {
-        headers: {
-          [name: string]: unknown;
-        };
-        content: {
-          'application/problem+json': components['schemas']['Problem'];
-        };
-      };
-    };
-  };
-  GetMargin: {
-    parameters: {
-      query?: {
-        month?: string;
-      };
-      header?: never;
-      path: {
-        company_id: string;
-      };
-      cookie?: never;
-    };
-    requestBody?: never;
-    responses: {
-      200: {
-        headers: {
-          [name: string]: unknown;
-        };
-        content: {
-          'application/json': components['schemas']['trunkline.billing.v1.GetMarginResponse'];
-        };
-      };
-      /** @description What went wrong. */
-      default: {
-        headers: {
-          [name: string]: unknown;
-        };
-        content: {
-          'application/problem+json': components['schemas']['Problem'];
-        };
-      };
-    };
-  };
-  ListPeople: {
-    parameters: {
-      query?: never;
-      header?: never;
-      path?: never;
-      cookie?: never;
-    };
-    requestBody?: never;
-    responses: {
-      /** @description The people. */
-      200: {
-        headers: {
-          [name: string]: unknown;
-        };
-        content: {
-          'application/json': components['schemas']['trunkline.directory.v1.ListPeopleResponse'];
-        };
-      };
-      /** @description What went wrong. */
-      default: {
-        headers: {
-          [name: string]: unknown;
-        };
-        content: {
-          'application/problem+json': components['schemas']['Problem'];
-        };
-      };
-    };
-  };
-  AddPerson: {
-    parameters: {
-      query?: never;
-      header?: never;
-      path?: never;
-      cookie?: never;
-    };
-    requestBody?: {
-      content: {
-        'application/json': components['schemas']['trunkline.directory.v1.AddPersonRequest'];
-      };
-    };
-    responses: {
-      /** @description The person is there. */
-      200: {
-        headers: {
-          [name: string]: unknown;
-        };
-        content: {
-          'application/json': components['schemas']['trunkline.directory.v1.AddPersonResponse'];
-        };
-      };
-      /** @description What went wrong. */
-      default: {
-        headers: {
-          [name: string]: unknown;
-        };
-        content: {
-          'application/problem+json': components['schemas']['Problem'];
-        };
-      };
-    };
-  };
-  ChangePerson: {
-    parameters: {
-      query?: never;
-      header?: never;
-      path: {
-        /** @description The login of the person. It never changes. */
-        login: string;
-      };
-      cookie?: never;
-    };
-    requestBody?: {
-      content: {
-        'application/json': components['schemas']['trunkline.directory.v1.ChangePersonRequest'];
-      };
-    };
-    responses: {
-      /** @description The person is changed. */
-      200: {
-        headers: {
-          [name: string]: unknown;
-        };
-        content: {
-          'application/json': components['schemas']['trunkline.directory.v1.ChangePersonResponse'];
-        };
-      };
-      /** @description What went wrong. */
-      default: {
-        headers: {
-          [name: string]: unknown;
-        };
-        content: {
-          'application/problem+json': components['schemas']['Problem'];
-        };
-      };
-    };
-  };
-  RemovePerson: {
-    parameters: {
-      query?: {
-        /** @description As in AddPersonRequest. */
-        author?: string;
-      };
-      header?: never;
-      path: {
-        /** @description The login of the person. */
-        login: string;
-      };
-      cookie?: never;
-    };
-    requestBody?: never;
-    responses: {
-      /** @description The person is removed. */
-      200: {
-        headers: {
-          [name: string]: unknown;
-        };
-        content: {
-          'application/json': components['schemas']['trunkline.directory.v1.RemovePersonResponse'];
-        };
-      };
-      /** @description What went wrong. */
-      default: {
-        headers: {
-          [name: string]: unknown;
-        };
-        content: {
-          'application/problem+json': components['schemas']['Problem'];
-        };
-      };
-    };
-  };
-  InvitePerson: {
-    parameters: {
-      query?: never;
-      header?: never;
-      path: {
-        /** @description The login of the person. */
-        login: string;
-      };
-      cookie?: never;
-    };
-    requestBody?: {
-      content: {
-        'application/json': components['schemas']['trunkline.directory.v1.InvitePersonRequest'];
-      };
-    };
-    responses: {
-      /** @description A link to hand to the person. */
-      200: {
-        headers: {
-          [name: string]: unknown;
-        };
-        content: {
-          'application/json': components['schemas']['trunkline.directory.v1.InvitePersonResponse'];
-        };
-      };
-      /** @description What went wrong. */
-      default: {
-        headers: {
-          [name: string]: unknown;
-        };
-        content: {
-          'application/problem+json': components['schemas']['Problem'];
-        };
-      };
-    };
-  };
-  SignPersonOut: {
-    parameters: {
-      query?: never;
-      header?: never;
-      path: {
-        /** @description The login of the person. */
-        login: string;
-      };
-      cookie?: never;
-    };
-    requestBody?: {
-      content: {
-        'application/json': components['schemas']['trunkline.directory.v1.SignPersonOutRequest'];
-      };
-    };
-    responses: {
-      /** @description The sessions have ended. */
-      200: {
-        headers: {
-          [name: string]: unknown;
-        };
-        content: {
-          'application/json': components['schemas']['trunkline.directory.v1.SignPersonOutResponse'];
-        };
-      };
-      /** @description What went wrong. */
-      default: {
-        headers: {
-          [name: string]: unknown;
-        };
-        content: {
-          'application/problem+json': components['schemas']['Problem'];
-        };
-      };
-    };
-  };
-  ListQueues: {
-    parameters: {
-      query?: {
-        /** @description Only the queues of this company, `cmp_…`; all when empty. */
-        companyId?: string;
-      };
-      header?: never;
-      path?: never;
-      cookie?: never;
-    };
-    requestBody?: never;
-    responses: {
-      /** @description The queues. */
-      200: {
-        headers: {
-          [name: string]: unknown;
-        };
-        content: {
-          'application/json': components['schemas']['trunkline.routing.v1.ListQueuesResponse'];
-        };
-      };
-      /** @description What went wrong. */
-      default: {
-        headers: {
-          [name: string]: unknown;
-        };
-        content: {
-          'application/problem+json': components['schemas']['Problem'];
-        };
-      };
-    };
-  };
-  WatchQueues: {
-    parameters: {
-      query?: {
-        /**
-         * @description The position of the last message that the client received; empty for none. The stream continues with the changes
-         *     since then, or with all queues when the changes are no longer known.
-         */
-        afterPosition?: string;
-        /** @description Only the queues of this company, `cmp_…`; all when empty. */
-        companyId?: string;
-      };
-      header?: never;
-      path?: never;
-      cookie?: never;
-    };
-    requestBody?: never;
-    responses: {
-      /** @description Queues at one instant, without their waiting contacts. */
-      200: {
-        headers: {
-          [name: string]: unknown;
-        };
-        content: {
-          'text/event-stream': components['schemas']['trunkline.routing.v1.WatchQueuesResponse'];
-        };
-      };
-      /** @description What went wrong. */
-      default: {
-        headers: {
-          [name: string]: unknown;
-        };
-        content: {
-          'application/problem+json': components['schemas']['Problem'];
-        };
-      };
-    };
-  };
-  DrainQueue: {
-    parameters: {
-      query?: never;
-      header?: never;
-      path: {
-        /** @description The queue, `que_…`. */
-        queue_id: string;
-      };
-      cookie?: never;
-    };
-    requestBody?: {
-      content: {
-        'application/json': components['schemas']['trunkline.routing.v1.DrainQueueRequest'];
-      };
-    };
-    responses: {
-      /** @description The decision is in the log, or was there already. */
-      200: {
-        headers: {
-          [name: string]: unknown;
-        };
-        content: {
-          'application/json': components['schemas']['trunkline.routing.v1.DrainQueueResponse'];
-        };
-      };
-      /** @description What went wrong. */
-      default: {
-        headers: {
-          [name: string]: unknown;
-        };
-        content: {
-          'application/problem+json': components['schemas']['Problem'];
-        };
-      };
-    };
-  };
-  PauseQueue: {
-    parameters: {
-      query?: never;
-      header?: never;
-      path: {
-        /** @description The queue, `que_…`. */
-        queue_id: string;
-      };
-      cookie?: never;
-    };
-    requestBody?: {
-      content: {
-        'application/json': components['schemas']['trunkline.routing.v1.PauseQueueRequest'];
-      };
-    };
-    responses: {
-      /** @description The decision is in the log, or was there already. */
-      200: {
-        headers: {
-          [name: string]: unknown;
-        };
-        content: {
-          'application/json': components['schemas']['trunkline.routing.v1.PauseQueueResponse'];
-        };
-      };
-      /** @description What went wrong. */
-      default: {
-        headers: {
-          [name: string]: unknown;
-        };
-        content: {
-          'application/problem+json': components['schemas']['Problem'];
-        };
-      };
-    };
-  };
-  ReplanQueue: {
-    parameters: {
-      query?: never;
-      header?: never;
-      path: {
-        /** @description The queue, `que_…`. */
-        queue_id: string;
-      };
-      cookie?: never;
-    };
-    requestBody?: {
-      content: {
-        'application/json': components['schemas']['trunkline.routing.v1.ReplanQueueRequest'];
-      };
-    };
-    responses: {
-      /** @description The decision is in the log. */
-      200: {
-        headers: {
-          [name: string]: unknown;
-        };
-        content: {
-          'application/json': components['schemas']['trunkline.routing.v1.ReplanQueueResponse'];
-        };
-      };
-      /** @description What went wrong. */
-      default: {
-        headers: {
-          [name: string]: unknown;
-        };
-        content: {
-          'application/problem+json': components['schemas']['Problem'];
-        };
-      };
-    };
-  };
-  ResumeQueue: {
-    parameters: {
-      query?: never;
-      header?: never;
-      path: {
-        /** @description The queue, `que_…`. */
-        queue_id: string;
-      };
-      cookie?: never;
-    };
-    requestBody?: {
-      content: {
-        'application/json': components['schemas']['trunkline.routing.v1.ResumeQueueRequest'];
-      };
-    };
-    responses: {
-      /** @description The decision is in the log, or was there already. */
-      200: {
-        headers: {
-          [name: string]: unknown;
-        };
-        content: {
-          'application/json': components['schemas']['trunkline.routing.v1.ResumeQueueResponse'];
-        };
-      };
-      /** @description What went wrong. */
-      default: {
-        headers: {
-          [name: string]: unknown;
-        };
-        content: {
-          'application/problem+json': components['schemas']['Problem'];
-        };
-      };
-    };
-  };
-  GetRaftStatus: {
-    parameters: {
-      query?: {
-        /** @description The cluster, as in the configuration; empty for the cluster of the replica that answers. */
-        cluster?: string;
-      };
-      header?: never;
-      path?: never;
-      cookie?: never;
-    };
-    requestBody?: never;
-    responses: {
-      /** @description The members of the cluster. */
-      200: {
-        headers: {
-          [name: string]: unknown;
-        };
-        content: {
-          'application/json': components['schemas']['trunkline.agent_state.v1.GetRaftStatusResponse'];
-        };
-      };
-      /** @description What went wrong. */
-      default: {
-        headers: {
-          [name: string]: unknown;
-        };
-        content: {
-          'application/problem+json': components['schemas']['Problem'];
-        };
-      };
-    };
-  };
-  AddLearner: {
-    parameters: {
-      query?: never;
-      header?: never;
-      path?: never;
-      cookie?: never;
-    };
-    requestBody?: {
-      content: {
-        'application/json': components['schemas']['trunkline.agent_state.v1.AddLearnerRequest'];
-      };
-    };
-    responses: {
-      /** @description The replica is a learner and stays one. */
-      200: {
-        headers: {
-          [name: string]: unknown;
-        };
-        content: {
-          'application/json': components['schemas']['trunkline.agent_state.v1.AddLearnerResponse'];
-        };
-      };
-      /** @description What went wrong. */
-      default: {
-        headers: {
-          [name: string]: unknown;
-        };
-        content: {
-          'application/problem+json': components['schemas']['Problem'];
-        };
-      };
-    };
-  };
-  AddVoter: {
-    parameters: {
-      query?: never;
-      header?: never;
-      path?: never;
-      cookie?: never;
-    };
-    requestBody?: {
-      content: {
-        'application/json': components['schemas']['trunkline.agent_state.v1.AddVoterRequest'];
-      };
-    };
-    responses: {
-      /** @description The progress of the new voter. */
-      200: {
-        headers: {
-          [name: string]: unknown;
-        };
-        content: {
-          'application/json': components['schemas']['trunkline.agent_state.v1.AddVoterResponse'];
-        };
-      };
-      /** @description What went wrong. */
-      default: {
-        headers: {
-          [name: string]: unknown;
-        };
-        content: {
-          'application/problem+json': components['schemas']['Problem'];
-        };
-      };
-    };
-  };
-  RemoveVoter: {
-    parameters: {
-      query?: never;
-      header?: never;
-      path?: never;
-      cookie?: never;
-    };
-    requestBody?: {
-      content: {
-        'application/json': components['schemas']['trunkline.agent_state.v1.RemoveVoterRequest'];
-      };
-    };
-    responses: {
-      /** @description The replica has no vote. */
-      200: {
-        headers: {
-          [name: string]: unknown;
-        };
-        content: {
-          'application/json': components['schemas']['trunkline.agent_state.v1.RemoveVoterResponse'];
-        };
-      };
-      /** @description What went wrong. */
-      default: {
-        headers: {
-          [name: string]: unknown;
-        };
-        content: {
-          'application/problem+json': components['schemas']['Problem'];
-        };
-      };
-    };
-  };
-  TransferLeadership: {
-    parameters: {
-      query?: never;
-      header?: never;
-      path?: never;
-      cookie?: never;
-    };
-    requestBody?: {
-      content: {
-        'application/json': components['schemas']['trunkline.agent_state.v1.TransferLeadershipRequest'];
-      };
-    };
-    responses: {
-      /** @description The voter leads. */
-      200: {
-        headers: {
-          [name: string]: unknown;
-        };
-        content: {
-          'application/json': components['schemas']['trunkline.agent_state.v1.TransferLeadershipResponse'];
-        };
-      };
-      /** @description What went wrong. */
-      default: {
-        headers: {
-          [name: string]: unknown;
-        };
-        content: {
-          'application/problem+json': components['schemas']['Problem'];
-        };
-      };
-    };
-  };
-  GetReportingState: {
-    parameters: {
-      query?: never;
-      header?: never;
-      path?: never;
-      cookie?: never;
-    };
-    requestBody?: never;
-    responses: {
-      /** @description The digest. */
-      200: {
-        headers: {
-          [name: string]: unknown;
-        };
-        content: {
-          'application/json': components['schemas']['trunkline.reporting.v1.GetReportingStateResponse'];
-        };
-      };
-      /** @description What went wrong. */
-      default: {
-        headers: {
-          [name: string]: unknown;
-        };
-        content: {
-          'application/problem+json': components['schemas']['Problem'];
-        };
-      };
-    };
-  };
-  GetStaffing: {
-    parameters: {
-      query?: {
-        /** @description Tells what so many agents give instead; zero for the fewest that reach the target. */
-        agentCount?: number;
-        /** @description How many contacts come. */
-        contactCount?: number;
-        /** @description How long each takes an agent on average, wrap-up included. */
-        handleMs?: string;
-        /** @description The most of their time that agents may be taken; zero for no limit. */
-        occupancyMaxBasisPoints?: number;
-        /**
-         * @description How long callers are patient: the wait of all callers added up, divided by the number of those who gave up. Zero when
-         *     callers never give up.
-         */
-        patienceMs?: string;
-        /** @description The time in which they come; zero for half an hour. */
-        perMs?: string;
-        /** @description The part of their paid time in which agents are not there: breaks, training, leave. */
-        shrinkageBasisPoints?: number;
-        /** @description The share of contacts to be answered in time; zero for 80 %. */
-        targetBasisPoints?: number;
-        /** @description The longest wait that is in time; zero for 20 seconds. */
-        thresholdMs?: string;
-      };
-      header?: never;
-      path?: never;
-      cookie?: never;
-    };
-    requestBody?: never;
-    responses: {
-      /** @description The agents that a load needs, and what callers then meet. */
-      200: {
-        headers: {
-          [name: string]: unknown;
-        };
-        content: {
-          'application/json': components['schemas']['trunkline.reporting.v1.GetStaffingResponse'];
-        };
-      };
-      /** @description What went wrong. */
-      default: {
-        headers: {
-          [name: string]: unknown;
-        };
-        content: {
-          'application/problem+json': components['schemas']['Problem'];
-        };
-      };
-    };
-  };
-  ListTimesheets: {
-    parameters: {
-      query?: {
-        /** @description Only this agent, `agt_…`. */
-        agentId?: string;
-        /** @description Whether each quarter-hour has lines of its own. Then `from_ms` is needed, and the period is at most a day. */
-        byQuarter?: boolean;
-        /**
-         * @description Unix time from which activities count, a multiple of a quarter-hour, as `until_ms` then is; zero for all time since the
-         *     beginning.
-         */
-        fromMs?: string;
-        /** @description Unix time up to which open activities count; zero for the newest fact. */
-        untilMs?: string;
-      };
-      header?: never;
-      path?: never;
-      cookie?: never;
-    };
-    requestBody?: never;
-    responses: {
-      /** @description Timesheets. */
-      200: {
-        headers: {
-          [name: string]: unknown;
-        };
-        content: {
-          'application/json': components['schemas']['trunkline.reporting.v1.ListTimesheetsResponse'];
-        };
-      };
-      /** @description What went wrong. */
-      default: {
-        headers: {
-          [name: string]: unknown;
-        };
-        content: {
-          'application/problem+json': components['schemas']['Problem'];
-        };
-      };
-    };
-  };
-  GetTraffic: {
-    parameters: {
-      query?: never;
-      header?: never;
-      path?: never;
-      cookie?: never;
-    };
-    requestBody?: never;
-    responses: {
-      /** @description The division. Without shares, every site takes what it gets. */
-      200: {
-        headers: {
-          [name: string]: unknown;
-        };
-        content: {
-          'application/json': components['schemas']['trunkline.directory.v1.GetTrafficResponse'];
-        };
-      };
-      /** @description What went wrong. */
-      default: {
-        headers: {
-          [name: string]: unknown;
-        };
-        content: {
-          'application/problem+json': components['schemas']['Problem'];
-        };
-      };
-    };
-  };
-  MoveTraffic: {
-    parameters: {
-      query?: never;
-      header?: never;
-      path?: never;
-      cookie?: never;
-    };
-    requestBody?: {
-      content: {
-        'application/json': components['schemas']['trunkline.directory.v1.MoveTrafficRequest'];
-      };
-    };
-    responses: {
-      /** @description The shares move, or have moved. */
-      200: {
-        headers: {
-          [name: string]: unknown;
-        };
-        content: {
-          'application/json': components['schemas']['trunkline.directory.v1.MoveTrafficResponse'];
-        };
-      };
-      /** @description What went wrong. */
-      default: {
-        headers: {
-          [name: string]: unknown;
-        };
-        content: {
-          'application/problem+json': components['schemas']['Problem'];
-        };
-      };
-    };
-  };
+    ListAgents: {
+        parameters: {
+            query?: {
+                /** @description Only these agents, `agt_…`. Empty for all. */
+                agentIds?: string[];
+                /**
+                 * @description Whether any voter may answer from its own state without asking the others. Dashboards use it, so that they go on
+                 *     without a leader. Base no decision on such an answer.
+                 */
+                staleOk?: boolean;
+            };
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description All agents at one Raft index. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.agent_state.v1.ListAgentsResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    WatchAgents: {
+        parameters: {
+            query?: {
+                /**
+                 * @description The Raft index of the last message that the client received; zero for none. The stream continues with the changes
+                 *     since then, or with all agents when the changes are no longer known.
+                 */
+                afterIndex?: string;
+                /** @description The agents to watch, `agt_…`: a desktop names its own agent. All agents when empty. */
+                agentIds?: string[];
+                /** @description Whether a voter that does not lead may answer, with a short delay. Otherwise it names the leader. */
+                staleOk?: boolean;
+            };
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description Agents at one Raft index. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "text/event-stream": components["schemas"]["trunkline.agent_state.v1.WatchAgentsResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    PlaceCall: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description The agent that calls, `agt_…`, with a registered phone. */
+                agent_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: {
+            content: {
+                "application/json": components["schemas"]["trunkline.media.v1.PlaceCallRequest"];
+            };
+        };
+        responses: {
+            /** @description The agent's phone will ring. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.media.v1.PlaceCallResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    ExtendWrapUp: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description The agent, `agt_…`. */
+                agent_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: {
+            content: {
+                "application/json": components["schemas"]["trunkline.agent_state.v1.ExtendWrapUpRequest"];
+            };
+        };
+        responses: {
+            /** @description After-contact work ends later. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.agent_state.v1.ExtendWrapUpResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    FinishWrapUp: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description The agent, `agt_…`. */
+                agent_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: {
+            content: {
+                "application/json": components["schemas"]["trunkline.agent_state.v1.FinishWrapUpRequest"];
+            };
+        };
+        responses: {
+            /** @description After-contact work ended. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.agent_state.v1.FinishWrapUpResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    ForcePresence: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description The agent, `agt_…`. */
+                agent_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: {
+            content: {
+                "application/json": components["schemas"]["trunkline.agent_state.v1.ForcePresenceRequest"];
+            };
+        };
+        responses: {
+            /** @description The agent has the new presence, or gets it when the contact ends. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.agent_state.v1.ForcePresenceResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    GoNotReady: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description The agent, `agt_…`. */
+                agent_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: {
+            content: {
+                "application/json": components["schemas"]["trunkline.agent_state.v1.GoNotReadyRequest"];
+            };
+        };
+        responses: {
+            /** @description The agent is not ready, or becomes so when the contact ends. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.agent_state.v1.GoNotReadyResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    GoReady: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description The agent, `agt_…`. */
+                agent_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: {
+            content: {
+                "application/json": components["schemas"]["trunkline.agent_state.v1.GoReadyRequest"];
+            };
+        };
+        responses: {
+            /** @description The agent is ready, or becomes ready when the wrap-up ends. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.agent_state.v1.GoReadyResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    KeepSession: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description The agent, `agt_…`. */
+                agent_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: {
+            content: {
+                "application/json": components["schemas"]["trunkline.agent_state.v1.KeepSessionRequest"];
+            };
+        };
+        responses: {
+            /** @description The session goes on. An agent whose session was lost is ready again only after GoReady. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.agent_state.v1.KeepSessionResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    NoteContact: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description The agent, `agt_…`. */
+                agent_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: {
+            content: {
+                "application/json": components["schemas"]["trunkline.agent_state.v1.NoteContactRequest"];
+            };
+        };
+        responses: {
+            /** @description The note is written. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.agent_state.v1.NoteContactResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    RequestWrapUp: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description The agent, `agt_…`. */
+                agent_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: {
+            content: {
+                "application/json": components["schemas"]["trunkline.agent_state.v1.RequestWrapUpRequest"];
+            };
+        };
+        responses: {
+            /** @description Wrap-up follows the contact, in queues with wrap-up on request. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.agent_state.v1.RequestWrapUpResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    SaveWrapUpDraft: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description The agent, `agt_…`. */
+                agent_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: {
+            content: {
+                "application/json": components["schemas"]["trunkline.agent_state.v1.SaveWrapUpDraftRequest"];
+            };
+        };
+        responses: {
+            /** @description The draft is saved. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.agent_state.v1.SaveWrapUpDraftResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    SignIn: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description The agent, `agt_…`. */
+                agent_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: {
+            content: {
+                "application/json": components["schemas"]["trunkline.agent_state.v1.SignInRequest"];
+            };
+        };
+        responses: {
+            /** @description A session began. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.agent_state.v1.SignInResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    SignOut: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description The agent, `agt_…`. */
+                agent_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: {
+            content: {
+                "application/json": components["schemas"]["trunkline.agent_state.v1.SignOutRequest"];
+            };
+        };
+        responses: {
+            /** @description A session ended. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.agent_state.v1.SignOutResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    PromiseCallback: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description The agent who promises it, `agt_…`. */
+                agent_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: {
+            content: {
+                "application/json": components["schemas"]["trunkline.media.v1.PromiseCallbackRequest"];
+            };
+        };
+        responses: {
+            /** @description The callback is in the log. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.media.v1.PromiseCallbackResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    ListCallQueues: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description The agent, `agt_…`. */
+                agent_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description The queues for calls whose skills the agent has. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.media.v1.ListCallQueuesResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    GetDeskContact: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description The agent, `agt_…`. */
+                agent_id: string;
+                /** @description The contact, `ctc_…`. The agent must be offered it, serve it, or do its after-contact work. */
+                contact_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description A contact at an agent's desk. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.reporting.v1.GetDeskContactResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    GetWrapUpDraft: {
+        parameters: {
+            query?: {
+                /** @description As in NoteContactRequest. */
+                offerId?: string;
+            };
+            header?: never;
+            path: {
+                /** @description The agent, `agt_…`. */
+                agent_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description A draft. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.agent_state.v1.GetWrapUpDraftResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    ListAuditEntries: {
+        parameters: {
+            query?: {
+                /** @description Only this action, as `contact_viewed`. */
+                action?: string;
+                /** @description Only actions of this person, key or author. */
+                actor?: string;
+                /** @description Only actions about this company, `cmp_…`. */
+                companyId?: string;
+                /** @description Only actions at or after this Unix time. */
+                fromMs?: string;
+                /** @description The greatest number of entries; zero for 100, at most 1,000. */
+                pageSize?: number;
+                /** @description `next_page_token` of the previous page; empty for the first page. */
+                pageToken?: string;
+                /** @description Only actions about this contact, file, person, key or revision. */
+                subject?: string;
+                /** @description Only actions before this Unix time; zero for all. */
+                toMs?: string;
+            };
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description Audited actions. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.audit.v1.ListAuditEntriesResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    GetAuditState: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description The state of the audit log. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.audit.v1.GetAuditStateResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    RecordCosts: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                company_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: {
+            content: {
+                "application/json": components["schemas"]["trunkline.billing.v1.RecordCostsRequest"];
+            };
+        };
+        responses: {
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.billing.v1.RecordCostsResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    AnswerDispute: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                company_id: string;
+                dispute_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: {
+            content: {
+                "application/json": components["schemas"]["trunkline.billing.v1.AnswerDisputeRequest"];
+            };
+        };
+        responses: {
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.billing.v1.AnswerDisputeResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    IssueInvoice: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                company_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: {
+            content: {
+                "application/json": components["schemas"]["trunkline.billing.v1.IssueInvoiceRequest"];
+            };
+        };
+        responses: {
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.billing.v1.IssueInvoiceResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    CancelInvoice: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                company_id: string;
+                invoice_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: {
+            content: {
+                "application/json": components["schemas"]["trunkline.billing.v1.CancelInvoiceRequest"];
+            };
+        };
+        responses: {
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.billing.v1.CancelInvoiceResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    CreditInvoice: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                company_id: string;
+                invoice_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: {
+            content: {
+                "application/json": components["schemas"]["trunkline.billing.v1.CreditInvoiceRequest"];
+            };
+        };
+        responses: {
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.billing.v1.CreditInvoiceResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    ReleaseWork: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                company_id: string;
+                item_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: {
+            content: {
+                "application/json": components["schemas"]["trunkline.billing.v1.ReleaseWorkRequest"];
+            };
+        };
+        responses: {
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.billing.v1.ReleaseWorkResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    GetBillingState: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description The digest of the ledger. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.billing.v1.GetBillingStateResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    ListUnpricedWork: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description Work without a price. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.billing.v1.ListUnpricedWorkResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    GetWorkBalance: {
+        parameters: {
+            query?: {
+                month?: string;
+            };
+            header?: never;
+            path: {
+                company_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.billing.v1.GetWorkBalanceResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    ListCallbacks: {
+        parameters: {
+            query?: {
+                /** @description Only callbacks for which this agent calls, `agt_…`; all when empty. */
+                agentId?: string;
+            };
+            header?: never;
+            path: {
+                /** @description The company, `cmp_…`. */
+                company_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description Open callbacks. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.reporting.v1.ListCallbacksResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    ScheduleCallback: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description The company, `cmp_…`. */
+                company_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: {
+            content: {
+                "application/json": components["schemas"]["trunkline.media.v1.ScheduleCallbackRequest"];
+            };
+        };
+        responses: {
+            /** @description The callback is in the log. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.media.v1.ScheduleCallbackResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    ListContacts: {
+        parameters: {
+            query?: {
+                /** @description Only contacts that this agent served last, `agt_…`. */
+                agentId?: string;
+                /** @description Only contacts whose caller's number contains these digits. */
+                caller?: string;
+                /** @description Only contacts that arrived at or after this Unix time; zero for all. */
+                fromMs?: string;
+                /** @description Only contacts with this outcome: `answered`, `abandoned`, `left`, `live`, or a cause such as `completed`. */
+                outcome?: string;
+                /** @description The greatest number of entries; zero for 100, at most 1,000. */
+                pageSize?: number;
+                /** @description `next_page_token` of the previous page; empty for the first page. */
+                pageToken?: string;
+                /** @description Only contacts that waited last in this queue, `que_…`. */
+                queueId?: string;
+                /** @description Only contacts that arrived before this Unix time; zero for all. */
+                toMs?: string;
+                /** @description Only contacts that waited at most so long; zero for any wait. */
+                waitedMsMax?: string;
+                /** @description Only contacts that waited at least so long. */
+                waitedMsMin?: string;
+            };
+            header?: never;
+            path: {
+                /** @description The company, `cmp_…`. */
+                company_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description Contact records. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.reporting.v1.ListContactsResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    OpenContact: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description The company, `cmp_…`. */
+                company_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: {
+            content: {
+                "application/json": components["schemas"]["trunkline.media.v1.OpenContactRequest"];
+            };
+        };
+        responses: {
+            /** @description The contact is in the log. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.media.v1.OpenContactResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    GetContact: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description The company, `cmp_…`. */
+                company_id: string;
+                /** @description The contact, `ctc_…`. */
+                contact_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description One contact with its facts. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.reporting.v1.GetContactResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    CloseContact: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description The company, `cmp_…`. */
+                company_id: string;
+                /** @description The contact, `ctc_…`. */
+                contact_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: {
+            content: {
+                "application/json": components["schemas"]["trunkline.media.v1.CloseContactRequest"];
+            };
+        };
+        responses: {
+            /** @description The contact has ended. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.media.v1.CloseContactResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    GetRecording: {
+        parameters: {
+            query?: {
+                /** @description The number of the recording within the contact, from 1; zero for the first. */
+                recording?: number;
+            };
+            header?: never;
+            path: {
+                /** @description The company, `cmp_…`. */
+                company_id: string;
+                /** @description The contact, `ctc_…`. */
+                contact_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description A part of a file. Over REST, the parts are the body of the answer. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/octet-stream": string;
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    ListCosts: {
+        parameters: {
+            query?: {
+                month?: string;
+                pageSize?: number;
+                pageToken?: string;
+            };
+            header?: never;
+            path: {
+                company_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.billing.v1.ListCostsResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    ListDisputes: {
+        parameters: {
+            query?: {
+                invoiceId?: string;
+            };
+            header?: never;
+            path: {
+                company_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.billing.v1.ListDisputesResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    OpenDispute: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                company_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: {
+            content: {
+                "application/json": components["schemas"]["trunkline.billing.v1.OpenDisputeRequest"];
+            };
+        };
+        responses: {
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.billing.v1.OpenDisputeResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    GetDispute: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                company_id: string;
+                dispute_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.billing.v1.GetDisputeResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    WithdrawDispute: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                company_id: string;
+                dispute_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: {
+            content: {
+                "application/json": components["schemas"]["trunkline.billing.v1.WithdrawDisputeRequest"];
+            };
+        };
+        responses: {
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.billing.v1.WithdrawDisputeResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    ListExports: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description The company, `cmp_…`. */
+                company_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description The exports. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.reporting.v1.ListExportsResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    CreateExport: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description The company, `cmp_…`. */
+                company_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: {
+            content: {
+                "application/json": components["schemas"]["trunkline.reporting.v1.CreateExportRequest"];
+            };
+        };
+        responses: {
+            /** @description The export. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.reporting.v1.CreateExportResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    DeleteExport: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description The company, `cmp_…`. */
+                company_id: string;
+                /** @description The export, `exp_…`. */
+                export_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description The export is gone. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.reporting.v1.DeleteExportResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    GetExportFile: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description The company, `cmp_…`. */
+                company_id: string;
+                /** @description The export, `exp_…`. */
+                export_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description A part of a file. Over REST, the parts are the body of the answer. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/octet-stream": string;
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    ListIntervals: {
+        parameters: {
+            query?: {
+                /** @description Unix time, inclusive; zero for the first. */
+                fromMs?: string;
+                /** @description Unix time, exclusive; zero for no end. */
+                toMs?: string;
+            };
+            header?: never;
+            path: {
+                /** @description The company, `cmp_…`. */
+                company_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description Interval cells. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.reporting.v1.ListIntervalsResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    ListInvoices: {
+        parameters: {
+            query?: {
+                pageSize?: number;
+                pageToken?: string;
+            };
+            header?: never;
+            path: {
+                company_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.billing.v1.ListInvoicesResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    GetInvoice: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                company_id: string;
+                invoice_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.billing.v1.GetInvoiceResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    DownloadInvoice: {
+        parameters: {
+            query?: {
+                format?: "INVOICE_FORMAT_UNSPECIFIED" | "INVOICE_FORMAT_PDF" | "INVOICE_FORMAT_UBL" | "INVOICE_FORMAT_CSV" | "INVOICE_FORMAT_ITEMS" | "INVOICE_FORMAT_ITEMS_XLSX";
+                language?: string;
+                month?: string;
+            };
+            header?: never;
+            path: {
+                company_id: string;
+                invoice_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/octet-stream": string;
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    PreviewInvoice: {
+        parameters: {
+            query?: {
+                month?: string;
+            };
+            header?: never;
+            path: {
+                company_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.billing.v1.PreviewInvoiceResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    GetRunningInvoice: {
+        parameters: {
+            query?: {
+                /** @description The month, `YYYY-MM` in the operator's zone; the current one when empty. */
+                month?: string;
+            };
+            header?: never;
+            path: {
+                /** @description The company, `cmp_…`. */
+                company_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description A running invoice. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.billing.v1.GetRunningInvoiceResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    ListRatedItems: {
+        parameters: {
+            query?: {
+                /** @description Only the items of this contact, `ctc_…`; all when empty. */
+                contactId?: string;
+                /** @description Only the items of this line; all when empty. */
+                lineId?: string;
+                /** @description The month, `YYYY-MM` in the operator's zone; the current one when empty. */
+                month?: string;
+                /** @description The greatest number of items in an answer, at most 10,000; zero for all of them, which is refused when there are more. */
+                pageSize?: number;
+                /** @description `next_page_token` of the previous page; empty for the first page. */
+                pageToken?: string;
+            };
+            header?: never;
+            path: {
+                /** @description The company, `cmp_…`. */
+                company_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description Rated items. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.billing.v1.ListRatedItemsResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    GetLiveBoard: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description The company, `cmp_…`. */
+                company_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description Live counts. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.reporting.v1.GetLiveBoardResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    WatchLive: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description The company, `cmp_…`. */
+                company_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description The live counts at one moment. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "text/event-stream": components["schemas"]["trunkline.reporting.v1.WatchLiveResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    ListCompanyNames: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description The company, `cmp_…`. */
+                company_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description One company's names. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.directory.v1.ListCompanyNamesResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    GetReport: {
+        parameters: {
+            query?: {
+                /** @description Only visits that this agent answered, `agt_…`. */
+                agentId?: string;
+                /** @description Only what had been published of the period at this Unix time, as it was then; zero for the visits as they are known now. */
+                asOfMs?: string;
+                /** @description `queue` or `agent` for a row for each of them; empty for one row a step. */
+                by?: string;
+                /** @description `2026`, `2026-12`, `2026-W51`, `2026-12-24`, or two of these with `..` between; the current month when empty. */
+                period?: string;
+                /** @description Only this queue, `que_…`. */
+                queueId?: string;
+                /**
+                 * @description The length of a row: `quarter_hour`, `half_hour`, `hour`, `day`, `week` or `month`; one row for the whole period when
+                 *     empty.
+                 */
+                step?: string;
+                /** @description The IANA time zone of days and steps; the operator's when empty. */
+                timeZone?: string;
+            };
+            header?: never;
+            path: {
+                /** @description The company, `cmp_…`. */
+                company_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description A report. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.reporting.v1.GetReportResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    ListSchedules: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description The company, `cmp_…`. */
+                company_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description The regular exports. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.reporting.v1.ListSchedulesResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    CreateSchedule: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description The company, `cmp_…`. */
+                company_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: {
+            content: {
+                "application/json": components["schemas"]["trunkline.reporting.v1.CreateScheduleRequest"];
+            };
+        };
+        responses: {
+            /** @description The regular export. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.reporting.v1.CreateScheduleResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    DeleteSchedule: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description The company, `cmp_…`. */
+                company_id: string;
+                /** @description The schedule, `sch_…`. */
+                schedule_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description The schedule is gone. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.reporting.v1.DeleteScheduleResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    ListSuspendedWork: {
+        parameters: {
+            query?: {
+                month?: string;
+                pageSize?: number;
+                pageToken?: string;
+            };
+            header?: never;
+            path: {
+                company_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.billing.v1.ListSuspendedWorkResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    ListTerms: {
+        parameters: {
+            query?: {
+                /** @description Unix time at which they are looked at; zero for now. */
+                atMs?: string;
+            };
+            header?: never;
+            path: {
+                /** @description The company, `cmp_…`. */
+                company_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description The agreed terms. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.reporting.v1.ListTermsResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    ListVoicemails: {
+        parameters: {
+            query?: {
+                /** @description The greatest number of entries; zero for 100, at most 1,000. */
+                pageSize?: number;
+                /** @description `next_page_token` of the previous page; empty for the first page. */
+                pageToken?: string;
+            };
+            header?: never;
+            path: {
+                /** @description The company, `cmp_…`. */
+                company_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description Messages. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.reporting.v1.ListVoicemailsResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    GetVoicemail: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description The company, `cmp_…`. */
+                company_id: string;
+                /** @description The contact whose caller left the message, `ctc_…`. */
+                contact_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description A message. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.media.v1.GetVoicemailResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    CompleteContact: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description The contact, `ctc_…`. */
+                contact_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: {
+            content: {
+                "application/json": components["schemas"]["trunkline.media.v1.CompleteContactRequest"];
+            };
+        };
+        responses: {
+            /** @description The contact has ended. The agent's after-contact work may follow. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.media.v1.CompleteContactResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    ConsultCall: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description The contact, `ctc_…`. */
+                contact_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: {
+            content: {
+                "application/json": components["schemas"]["trunkline.media.v1.ConsultCallRequest"];
+            };
+        };
+        responses: {
+            /** @description The person is being called. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.media.v1.ConsultCallResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    DeclineContact: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description The contact, `ctc_…`. */
+                contact_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: {
+            content: {
+                "application/json": components["schemas"]["trunkline.media.v1.DeclineContactRequest"];
+            };
+        };
+        responses: {
+            /** @description Routing offers the contact to another agent. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.media.v1.DeclineContactResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    HandOverCall: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description The contact, `ctc_…`. */
+                contact_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: {
+            content: {
+                "application/json": components["schemas"]["trunkline.media.v1.HandOverCallRequest"];
+            };
+        };
+        responses: {
+            /** @description The agent's call has ended. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.media.v1.HandOverCallResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    JoinCall: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description The contact, `ctc_…`. */
+                contact_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: {
+            content: {
+                "application/json": components["schemas"]["trunkline.media.v1.JoinCallRequest"];
+            };
+        };
+        responses: {
+            /** @description All three hear each other. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.media.v1.JoinCallResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    ListenToCall: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description The contact, `ctc_…`. */
+                contact_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: {
+            content: {
+                "application/json": components["schemas"]["trunkline.media.v1.ListenToCallRequest"];
+            };
+        };
+        responses: {
+            /** @description The supervisor's phone rings, or the supervisor is heard as wanted. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.media.v1.ListenToCallResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    MoveContact: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description The contact, `ctc_…`. */
+                contact_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: {
+            content: {
+                "application/json": components["schemas"]["trunkline.routing.v1.MoveContactRequest"];
+            };
+        };
+        responses: {
+            /** @description The decision is in the log. A ringing offer goes on to its end first. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.routing.v1.MoveContactResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    PullContact: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description The contact, `ctc_…`. */
+                contact_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: {
+            content: {
+                "application/json": components["schemas"]["trunkline.routing.v1.PullContactRequest"];
+            };
+        };
+        responses: {
+            /** @description The decision is in the log. A ringing offer goes on to its end first. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.routing.v1.PullContactResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    PushContact: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description The contact, `ctc_…`. */
+                contact_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: {
+            content: {
+                "application/json": components["schemas"]["trunkline.routing.v1.PushContactRequest"];
+            };
+        };
+        responses: {
+            /** @description The decision is in the log. A ringing offer goes on to its end first. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.routing.v1.PushContactResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    RecordCall: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description The contact, `ctc_…`. */
+                contact_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: {
+            content: {
+                "application/json": components["schemas"]["trunkline.media.v1.RecordCallRequest"];
+            };
+        };
+        responses: {
+            /** @description It is done. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.media.v1.RecordCallResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    ReprioritiseContact: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description The contact, `ctc_…`. */
+                contact_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: {
+            content: {
+                "application/json": components["schemas"]["trunkline.routing.v1.ReprioritiseContactRequest"];
+            };
+        };
+        responses: {
+            /** @description The decision is in the log. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.routing.v1.ReprioritiseContactResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    ResumeCall: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description The contact, `ctc_…`. */
+                contact_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: {
+            content: {
+                "application/json": components["schemas"]["trunkline.media.v1.ResumeCallRequest"];
+            };
+        };
+        responses: {
+            /** @description Agent and caller hear each other. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.media.v1.ResumeCallResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    TakeContact: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description The contact, `ctc_…`. */
+                contact_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: {
+            content: {
+                "application/json": components["schemas"]["trunkline.media.v1.TakeContactRequest"];
+            };
+        };
+        responses: {
+            /** @description The agent has the contact. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.media.v1.TakeContactResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    TakeOverCall: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description The contact, `ctc_…`. */
+                contact_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: {
+            content: {
+                "application/json": components["schemas"]["trunkline.media.v1.TakeOverCallRequest"];
+            };
+        };
+        responses: {
+            /** @description Agent-state reserves the supervisor, who then has the caller. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.media.v1.TakeOverCallResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    TransferCall: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description The contact, `ctc_…`. */
+                contact_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: {
+            content: {
+                "application/json": components["schemas"]["trunkline.media.v1.TransferCallRequest"];
+            };
+        };
+        responses: {
+            /** @description The agent's call has ended. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.media.v1.TransferCallResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    WantAgent: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description The contact, `ctc_…`. */
+                contact_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: {
+            content: {
+                "application/json": components["schemas"]["trunkline.routing.v1.WantAgentRequest"];
+            };
+        };
+        responses: {
+            /** @description The decision is in the log. A ringing offer goes on to its end first. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.routing.v1.WantAgentResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    ExplainContact: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description The contact, `ctc_…`. */
+                contact_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description A waiting contact, as the owner of its cell sees it. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.routing.v1.ExplainContactResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    ApplyDirectory: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: {
+            content: {
+                "application/json": components["schemas"]["trunkline.directory.v1.ApplyDirectoryRequest"];
+            };
+        };
+        responses: {
+            /** @description The result. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.directory.v1.ApplyDirectoryResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    PlanDirectory: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: {
+            content: {
+                "application/json": components["schemas"]["trunkline.directory.v1.PlanDirectoryRequest"];
+            };
+        };
+        responses: {
+            /** @description The result of the check. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.directory.v1.PlanDirectoryResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    WithdrawRevision: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: {
+            content: {
+                "application/json": components["schemas"]["trunkline.directory.v1.WithdrawRevisionRequest"];
+            };
+        };
+        responses: {
+            /** @description What was withdrawn. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.directory.v1.WithdrawRevisionResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    ListPlannedRevisions: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description What is planned, by date. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.directory.v1.ListPlannedRevisionsResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    ListApiKeys: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description The keys. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.directory.v1.ListApiKeysResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    AddApiKey: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: {
+            content: {
+                "application/json": components["schemas"]["trunkline.directory.v1.AddApiKeyRequest"];
+            };
+        };
+        responses: {
+            /** @description The key is there. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.directory.v1.AddApiKeyResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    RevokeApiKey: {
+        parameters: {
+            query?: {
+                /** @description As in AddPersonRequest. */
+                author?: string;
+            };
+            header?: never;
+            path: {
+                /** @description The name of the key. */
+                name: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description The key is void. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.directory.v1.RevokeApiKeyResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    RotateApiKey: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description The name of the key. */
+                name: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: {
+            content: {
+                "application/json": components["schemas"]["trunkline.directory.v1.RotateApiKeyRequest"];
+            };
+        };
+        responses: {
+            /** @description The new key is there. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.directory.v1.RotateApiKeyResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    ListLeases: {
+        parameters: {
+            query?: {
+                /** @description Whether any voter may answer from its own state without asking the others. Base no decision on such an answer. */
+                staleOk?: boolean;
+            };
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description The leases that are held at one Raft index. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.agent_state.v1.ListLeasesResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    GetMargin: {
+        parameters: {
+            query?: {
+                month?: string;
+            };
+            header?: never;
+            path: {
+                company_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.billing.v1.GetMarginResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    ListNames: {
+        parameters: {
+            query?: {
+                /** @description Only the companies that this agent can serve, `agt_…`; empty for all. For an agent's session it is that agent. */
+                agentId?: string;
+            };
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description The operator's names. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.directory.v1.ListNamesResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    ListPeople: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description The people. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.directory.v1.ListPeopleResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    AddPerson: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: {
+            content: {
+                "application/json": components["schemas"]["trunkline.directory.v1.AddPersonRequest"];
+            };
+        };
+        responses: {
+            /** @description The person is there. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.directory.v1.AddPersonResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    ChangePerson: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description The login of the person. It never changes. */
+                login: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: {
+            content: {
+                "application/json": components["schemas"]["trunkline.directory.v1.ChangePersonRequest"];
+            };
+        };
+        responses: {
+            /** @description The person is changed. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.directory.v1.ChangePersonResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    RemovePerson: {
+        parameters: {
+            query?: {
+                /** @description As in AddPersonRequest. */
+                author?: string;
+            };
+            header?: never;
+            path: {
+                /** @description The login of the person. */
+                login: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description The person is removed. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.directory.v1.RemovePersonResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    InvitePerson: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description The login of the person. */
+                login: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: {
+            content: {
+                "application/json": components["schemas"]["trunkline.directory.v1.InvitePersonRequest"];
+            };
+        };
+        responses: {
+            /** @description A link to hand to the person. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.directory.v1.InvitePersonResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    SignPersonOut: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description The login of the person. */
+                login: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: {
+            content: {
+                "application/json": components["schemas"]["trunkline.directory.v1.SignPersonOutRequest"];
+            };
+        };
+        responses: {
+            /** @description The sessions have ended. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.directory.v1.SignPersonOutResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    ListQueues: {
+        parameters: {
+            query?: {
+                /** @description Only the queues of this company, `cmp_…`; all when empty. */
+                companyId?: string;
+            };
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description The queues. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.routing.v1.ListQueuesResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    WatchQueues: {
+        parameters: {
+            query?: {
+                /**
+                 * @description The position of the last message that the client received; empty for none. The stream continues with the changes
+                 *     since then, or with all queues when the changes are no longer known.
+                 */
+                afterPosition?: string;
+                /** @description Only the queues of this company, `cmp_…`; all when empty. */
+                companyId?: string;
+            };
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description Queues at one instant, without their waiting contacts. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "text/event-stream": components["schemas"]["trunkline.routing.v1.WatchQueuesResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    DrainQueue: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description The queue, `que_…`. */
+                queue_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: {
+            content: {
+                "application/json": components["schemas"]["trunkline.routing.v1.DrainQueueRequest"];
+            };
+        };
+        responses: {
+            /** @description The decision is in the log, or was there already. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.routing.v1.DrainQueueResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    PauseQueue: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description The queue, `que_…`. */
+                queue_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: {
+            content: {
+                "application/json": components["schemas"]["trunkline.routing.v1.PauseQueueRequest"];
+            };
+        };
+        responses: {
+            /** @description The decision is in the log, or was there already. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.routing.v1.PauseQueueResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    ReplanQueue: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description The queue, `que_…`. */
+                queue_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: {
+            content: {
+                "application/json": components["schemas"]["trunkline.routing.v1.ReplanQueueRequest"];
+            };
+        };
+        responses: {
+            /** @description The decision is in the log. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.routing.v1.ReplanQueueResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    ResumeQueue: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description The queue, `que_…`. */
+                queue_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: {
+            content: {
+                "application/json": components["schemas"]["trunkline.routing.v1.ResumeQueueRequest"];
+            };
+        };
+        responses: {
+            /** @description The decision is in the log, or was there already. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.routing.v1.ResumeQueueResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    GetRaftStatus: {
+        parameters: {
+            query?: {
+                /** @description The cluster, as in the configuration; empty for the cluster of the replica that answers. */
+                cluster?: string;
+            };
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description The members of the cluster. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.agent_state.v1.GetRaftStatusResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    AddLearner: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: {
+            content: {
+                "application/json": components["schemas"]["trunkline.agent_state.v1.AddLearnerRequest"];
+            };
+        };
+        responses: {
+            /** @description The replica is a learner and stays one. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.agent_state.v1.AddLearnerResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    AddVoter: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: {
+            content: {
+                "application/json": components["schemas"]["trunkline.agent_state.v1.AddVoterRequest"];
+            };
+        };
+        responses: {
+            /** @description The progress of the new voter. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.agent_state.v1.AddVoterResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    RemoveVoter: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: {
+            content: {
+                "application/json": components["schemas"]["trunkline.agent_state.v1.RemoveVoterRequest"];
+            };
+        };
+        responses: {
+            /** @description The replica has no vote. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.agent_state.v1.RemoveVoterResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    TransferLeadership: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: {
+            content: {
+                "application/json": components["schemas"]["trunkline.agent_state.v1.TransferLeadershipRequest"];
+            };
+        };
+        responses: {
+            /** @description The voter leads. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.agent_state.v1.TransferLeadershipResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    GetReportingState: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description The digest. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.reporting.v1.GetReportingStateResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    GetStaffing: {
+        parameters: {
+            query?: {
+                /** @description Tells what so many agents give instead; zero for the fewest that reach the target. */
+                agentCount?: number;
+                /** @description How many contacts come. */
+                contactCount?: number;
+                /** @description How long each takes an agent on average, wrap-up included. */
+                handleMs?: string;
+                /** @description The most of their time that agents may be taken; zero for no limit. */
+                occupancyMaxBasisPoints?: number;
+                /**
+                 * @description How long callers are patient: the wait of all callers added up, divided by the number of those who gave up. Zero when
+                 *     callers never give up.
+                 */
+                patienceMs?: string;
+                /** @description The time in which they come; zero for half an hour. */
+                perMs?: string;
+                /** @description The part of their paid time in which agents are not there: breaks, training, leave. */
+                shrinkageBasisPoints?: number;
+                /** @description The share of contacts to be answered in time; zero for 80 %. */
+                targetBasisPoints?: number;
+                /** @description The longest wait that is in time; zero for 20 seconds. */
+                thresholdMs?: string;
+            };
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description The agents that a load needs, and what callers then meet. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.reporting.v1.GetStaffingResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    ListTimesheets: {
+        parameters: {
+            query?: {
+                /** @description Only this agent, `agt_…`. */
+                agentId?: string;
+                /** @description Whether each quarter-hour has lines of its own. Then `from_ms` is needed, and the period is at most a day. */
+                byQuarter?: boolean;
+                /**
+                 * @description Unix time from which activities count, a multiple of a quarter-hour, as `until_ms` then is; zero for all time since the
+                 *     beginning.
+                 */
+                fromMs?: string;
+                /** @description Unix time up to which open activities count; zero for the newest fact. */
+                untilMs?: string;
+            };
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description Timesheets. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.reporting.v1.ListTimesheetsResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    GetTraffic: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description The division. Without shares, every site takes what it gets. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.directory.v1.GetTrafficResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    MoveTraffic: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: {
+            content: {
+                "application/json": components["schemas"]["trunkline.directory.v1.MoveTrafficRequest"];
+            };
+        };
+        responses: {
+            /** @description The shares move, or have moved. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.directory.v1.MoveTrafficResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
 }
