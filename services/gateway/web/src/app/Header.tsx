@@ -18,7 +18,7 @@ export function Header({ session }: { session: Session | undefined }): ReactNode
   const known = session?.companies.find((it) => it.companyId === company);
   const supervises = Boolean(session && may(session, 'supervise'));
   return (
-    <header className="top">
+    <header className={session && !known && !may(session, 'configure') ? 'top few-tabs' : 'top'}>
       <div className="house">
         <Link to="/">{session?.operatorName || 'Trunkline'}</Link>
         {supervises || (session && session.companies.length > 1 && roleOf(session) !== 'agent') ? (
@@ -57,6 +57,7 @@ const STAFF_PAGES = [
   ['/intraday', 'nav.intraday', 'plan'],
   ['/desk', 'nav.desk', 'handle'],
   ['/admin/configuration', 'nav.configuration', 'configure'],
+  ['/admin/billing', 'nav.billing', 'invoice'],
   ['/margin', 'nav.margin', 'margins'],
   ['/admin/keys', 'nav.keys', 'access'],
   ['/admin/audit', 'nav.audit', 'audit'],

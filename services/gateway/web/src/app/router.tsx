@@ -50,6 +50,7 @@ const operator = createRoute({ getParentRoute: () => root, id: 'operator', compo
 const floor = createRoute({
   getParentRoute: () => operator,
   path: '/floor',
+  validateSearch: values('client', 'site', 'wait', 'queues', 'q', 'state', 'sort', 'agent'),
   component: lazyRouteComponent(() => import('../pages/floor/Floor'), 'Floor'),
 });
 const queue = createRoute({
@@ -81,6 +82,12 @@ const margin = createRoute({
   path: '/margin',
   validateSearch: values('client', 'month'),
   component: lazyRouteComponent(() => import('../pages/admin/Margin'), 'Margin'),
+});
+const billing = createRoute({
+  getParentRoute: () => administrator,
+  path: '/admin/billing',
+  validateSearch: values('month'),
+  component: lazyRouteComponent(() => import('../pages/admin/Billing'), 'Billing'),
 });
 const audit = createRoute({
   getParentRoute: () => administrator,
@@ -171,7 +178,7 @@ export const router = createRouter({
     welcome,
     desk,
     operator.addChildren([floor, queue, intraday]),
-    administrator.addChildren([configuration, keys, audit, margin]),
+    administrator.addChildren([configuration, keys, audit, billing, margin]),
     company.addChildren(ofClient),
   ]),
   // All values are texts, and stand in the address as they are.

@@ -26,6 +26,8 @@ interface Props {
   /** Whether it asks for a name and a reason at all. */
   signed?: boolean;
   main?: boolean;
+  /** The key that opens the dialog, on pages with shortcuts. */
+  shortcut?: string;
 }
 
 /** A button whose dialog asks for name and reason before it acts, and shows why the gateway refuses. */
@@ -38,11 +40,12 @@ export function Action({
   reasoned = true,
   signed = true,
   main = false,
+  shortcut,
 }: Props): ReactNode {
   const [open, setOpen] = useState(false);
   return (
     <DialogTrigger isOpen={open} onOpenChange={setOpen}>
-      <Button className={main ? 'main' : ''} {...(about && { 'aria-label': `${title}: ${about}` })}>
+      <Button className={main ? 'main' : ''} data-key={shortcut} {...(about && { 'aria-label': `${title}: ${about}` })}>
         {title}
       </Button>
       <ModalOverlay className="overlay" isDismissable>

@@ -19,6 +19,14 @@ const KNOWN: Record<string, MessageId> = {
   KEY_EXISTS: 'problem.key',
   LAST_ADMINISTRATOR: 'problem.last',
   UNKNOWN_WRAP_UP_CODE: 'problem.code',
+  NOT_SIGNED_IN: 'refusal.notSignedIn',
+  NOT_REACHABLE: 'refusal.notReachable',
+  NUMBER_NOT_ALLOWED: 'refusal.number',
+  NOBODY_THERE: 'refusal.noThirdParty',
+  NOT_TALKING: 'refusal.ended',
+  WRAP_UP_FORCED: 'refusal.wrapUpForced',
+  WRAP_UP_CODE_REQUIRED: 'desk.codeFirst',
+  WRAP_UP_EXTENSION_TOO_LONG: 'refusal.extension',
 };
 
 /** Why something failed, in words: never what a browser calls it. */

@@ -1,6 +1,7 @@
 import type { ReactNode } from 'react';
 
-import { applyDirectory, type Plan } from '../../api/commands';
+import { applyDirectory, type Change, type Plan } from '../../api/commands';
+import { useNames } from '../../api/names';
 import { useText } from '../../i18n/text';
 import { Action } from '../../parts/Action';
 import { Refusal } from '../../parts/Why';
@@ -16,6 +17,7 @@ interface Props {
 /** Applies what was planned, now or at a time. Refused when another revision was applied since. */
 export function Apply({ fileName, document, plan, done }: Props): ReactNode {
   const t = useText();
+  const removals = plan.changes.filter((it) => it.kind === 'CHANGE_KIND_RETIRED');
   return (
     <Action
       title={t('config.apply')}
@@ -31,10 +33,43 @@ export function Apply({ fileName, document, plan, done }: Props): ReactNode {
         done(applied.revision);
       }}
     >
+      {removals.length > 0 && <Removals of={removals} />}
       <label>
         {t('config.at')}
         <input name="at" type="datetime-local" />
       </label>
     </Action>
+  );
+}
+
+const NAMED_COUNT_MAX = 8;
+
+/** Removals need a confirmation of their own. A grave one, such as a client or a contract, needs their number typed. */
+function Removals({ of }: { of: Change[] }): ReactNode {
+  const t = useText();
+  const name = useNames();
+  const count = of.length;
+  const named = of.toSorted((one, other) => Number(other.grave) - Number(one.grave)).slice(0, NAMED_COUNT_MAX);
+  const first = named.map((it) => name(it.subjectKey)).join(', ');
+  return (
+    <fieldset>
+      <legend className="missed">
+        <b>{t('config.removes', { count })}</b>
+      </legend>
+      <p className="token">
+        {count > named.length ? t('alert.andMore', { first, count: count - named.length }) : first}
+      </p>
+      {of.some((it) => it.grave) ? (
+        <label>
+          {t('config.typeCount')}
+          <input required pattern={String(count)} inputMode="numeric" autoComplete="off" />
+        </label>
+      ) : (
+        <label className="choice">
+          <input type="checkbox" required />
+          {t('config.confirmRemovals', { count })}
+        </label>
+      )}
+    </fieldset>
   );
 }

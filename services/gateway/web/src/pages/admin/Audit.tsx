@@ -72,7 +72,8 @@ const text = (ms: number | null) => (ms === null ? undefined : String(ms));
 function Whole(): ReactNode {
   const t = useText();
   const { number } = useFormats();
-  const { data } = useQuery(auditStateQuery);
+  const { data, error } = useQuery(auditStateQuery);
+  if (error) return <p className="lead late">{t('audit.unchecked')}</p>;
   if (!data) return null;
   const broken = data.brokenNumber !== '0';
   return (

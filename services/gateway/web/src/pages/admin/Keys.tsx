@@ -2,8 +2,8 @@ import { useQuery, useQueryClient } from '@tanstack/react-query';
 import { useMemo, type ReactNode } from 'react';
 
 import { addKey, keysQuery, revokeKey, rotateKey, type Key } from '../../api/access';
+import { useNames } from '../../api/names';
 import { useSession } from '../../app/session';
-import { nameOf } from '../../format/names';
 import { dateOf, startOfDay } from '../../format/time';
 import { useFormats, useText } from '../../i18n/text';
 import { Action } from '../../parts/Action';
@@ -16,18 +16,17 @@ const HOUR_MS = 3_600_000;
 
 /** Keys of programs, with their last use. */
 export function Keys({ show }: { show: (secret: Secret) => void }): ReactNode {
+  const name = useNames();
   const t = useText();
-  const { companies } = useSession();
   const { moment, date } = useFormats();
   const read = useQuery(keysQuery);
   const columns = useMemo((): Column<Key>[] => {
-    const company = (id: string) => companies.find((it) => it.companyId === id)?.companyName ?? nameOf(id);
     return [
       { id: 'name', title: t('keys.name'), cell: (it) => <b>{it.name}</b>, by: (it) => it.name },
       {
         id: 'sees',
         title: t('people.sees'),
-        cell: (it) => (it.companyId ? company(it.companyId) : t('people.everything')),
+        cell: (it) => (it.companyId ? name(it.companyId) : t('people.everything')),
       },
       {
         id: 'used',
@@ -45,7 +44,7 @@ export function Keys({ show }: { show: (secret: Secret) => void }): ReactNode {
       },
       { id: 'deeds', title: '', cell: (it) => <Deeds of={it} show={show} />, figure: true },
     ];
-  }, [t, companies, moment, date, show]);
+  }, [t, name, moment, date, show]);
   return (
     <>
       <Rows

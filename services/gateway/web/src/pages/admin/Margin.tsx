@@ -69,7 +69,8 @@ function Summary({ of }: { of: Read }): ReactNode {
   const amount = (micros: bigint) => money(String(micros), of.currency);
   const values = {
     month: month(of.month),
-    margin: <b>{amount(revenue - cost)}</b>,
+    result: revenue < cost ? 'loss' : 'profit',
+    margin: <b>{amount(revenue < cost ? cost - revenue : revenue - cost)}</b>,
     revenue: amount(revenue),
     cost: amount(cost),
     // A ratio of sums that fit a float by far.

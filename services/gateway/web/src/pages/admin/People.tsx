@@ -3,8 +3,7 @@ import { Link, useNavigate } from '@tanstack/react-router';
 import { useMemo, type ReactNode } from 'react';
 
 import { addPerson, invite, peopleQuery, type Person } from '../../api/access';
-import { useSession } from '../../app/session';
-import { nameOf } from '../../format/names';
+import { useNames } from '../../api/names';
 import { useFormats, useText } from '../../i18n/text';
 import { Action } from '../../parts/Action';
 import { DataTable, type Column } from '../../parts/DataTable';
@@ -13,14 +12,13 @@ import { particularsIn, PersonFields, ROLES } from './PersonFields';
 
 /** Everybody who signs in, with what each sees. A name leads to the person. */
 export function People({ of, chosen }: { of: Person[]; chosen: string | undefined }): ReactNode {
+  const name = useNames();
   const t = useText();
-  const { companies } = useSession();
   const { moment } = useFormats();
   const columns = useMemo((): Column<Person>[] => {
-    const company = (id: string) => companies.find((it) => it.companyId === id)?.companyName ?? nameOf(id);
     const sees = (it: Person) => {
-      if (it.companies.length > 0) return it.companies.map(company).join(', ');
-      return it.agentId ? nameOf(it.agentId) : t('people.everything');
+      if (it.companies.length > 0) return it.companies.map(name).join(', ');
+      return it.agentId ? name(it.agentId) : t('people.everything');
     };
     return [
       {
@@ -47,7 +45,7 @@ export function People({ of, chosen }: { of: Person[]; chosen: string | undefine
         figure: true,
       },
     ];
-  }, [t, companies, moment]);
+  }, [t, name, moment]);
   return (
     <section>
       <h2>{t('people.title', { count: of.length })}</h2>

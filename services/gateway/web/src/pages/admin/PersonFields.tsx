@@ -1,9 +1,9 @@
 import { useState, type ReactNode } from 'react';
 
 import type { Particulars, Person, Role } from '../../api/access';
+import { useNames } from '../../api/names';
 import { useAgents } from '../../api/operator';
 import { useSession } from '../../app/session';
-import { nameOf } from '../../format/names';
 import type { MessageId } from '../../i18n/languages';
 import { useText } from '../../i18n/text';
 
@@ -20,6 +20,7 @@ const OF_CLIENT = new Set<Role>(['ROLE_READER', 'ROLE_MANAGER']);
 
 /** Name, role, and what belongs to the role: companies, or the agent that the person is. */
 export function PersonFields({ of }: { of?: Person }): ReactNode {
+  const name = useNames();
   const t = useText();
   const { companies } = useSession();
   const agents = useAgents().all ?? [];
@@ -64,7 +65,7 @@ export function PersonFields({ of }: { of?: Person }): ReactNode {
             <option value="">–</option>
             {ids.map((it) => (
               <option key={it} value={it}>
-                {nameOf(it)}
+                {name(it)}
               </option>
             ))}
           </select>

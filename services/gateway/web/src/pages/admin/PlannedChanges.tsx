@@ -1,13 +1,13 @@
 import type { ReactNode } from 'react';
 
 import type { Change, Plan } from '../../api/commands';
-import { nameOf } from '../../format/names';
+import { useNames } from '../../api/names';
 import { useText } from '../../i18n/text';
 
 const KINDS = {
-  CHANGE_KIND_ADDED: 'change.added',
-  CHANGE_KIND_CHANGED: 'change.changed',
   CHANGE_KIND_RETIRED: 'change.retired',
+  CHANGE_KIND_CHANGED: 'change.changed',
+  CHANGE_KIND_ADDED: 'change.added',
 } as const;
 
 /** What a document would do, in words. */
@@ -23,11 +23,14 @@ export function PlannedChanges({ plan }: { plan: Plan }): ReactNode {
   );
 }
 
-/** What is new, different and gone. */
+/** Removals first, the grave ones at the top; then changes and additions. */
 export function ChangeList({ of }: { of: Change[] }): ReactNode {
+  const name = useNames();
   const t = useText();
   return Object.entries(KINDS).map(([kind, word]) => {
-    const changes = of.filter((change) => change.kind === kind);
+    const changes = of
+      .filter((change) => change.kind === kind)
+      .toSorted((one, other) => Number(other.grave) - Number(one.grave));
     return (
       changes.length > 0 && (
         <section key={kind}>
@@ -35,7 +38,8 @@ export function ChangeList({ of }: { of: Change[] }): ReactNode {
           <ul className={`changes ${kind}`}>
             {changes.map((change) => (
               <li key={`${change.subjectKind} ${change.subjectKey}`}>
-                <b>{nameOf(change.subjectKey)}</b> <span className="quiet">{change.subjectKind}</span>
+                <b>{name(change.subjectKey)}</b>{' '}
+                <span className="quiet">{t('change.subject', { kind: change.subjectKind })}</span>
                 {/* `offer_timeout 15 s → 20 s; …` */}
                 {change.detail && (
                   <p className="small" lang="en">

@@ -3,9 +3,9 @@ import { Link } from '@tanstack/react-router';
 import { useMemo, useState, type ReactNode } from 'react';
 
 import { releaseWork, suspendedQuery, type Suspended as Work } from '../../api/margin';
+import { useNames } from '../../api/names';
 import { absent } from '../../api/problem';
 import { duration } from '../../format/duration';
-import { nameOf } from '../../format/names';
 import { useFormats, useText } from '../../i18n/text';
 import { Action } from '../../parts/Action';
 import type { Column } from '../../parts/DataTable';
@@ -14,6 +14,7 @@ import { Rows } from '../../parts/Rows';
 
 /** Work that no contract is for, or whose facts contradict each other. Hidden where billing cannot list it. */
 export function Suspended({ company }: { company: string }): ReactNode {
+  const name = useNames();
   const t = useText();
   const { moment } = useFormats();
   const read = useQuery(suspendedQuery(company));
@@ -31,7 +32,7 @@ export function Suspended({ company }: { company: string }): ReactNode {
             moment(it.endedAtMs)
           ),
       },
-      { id: 'agent', title: t('column.agent'), cell: (it) => (it.agentId ? nameOf(it.agentId) : '–'), wide: true },
+      { id: 'agent', title: t('column.agent'), cell: (it) => (it.agentId ? name(it.agentId) : '–'), wide: true },
       { id: 'why', title: t('suspended.why'), cell: (it) => <span lang="en">{it.reason}</span> },
       {
         id: 'measured',
@@ -47,7 +48,7 @@ export function Suspended({ company }: { company: string }): ReactNode {
         figure: true,
       },
     ],
-    [t, moment, company],
+    [t, name, moment, company],
   );
   if (absent(read.error)) return null;
   return (

@@ -2,8 +2,7 @@ import { Link } from '@tanstack/react-router';
 import { useMemo, type ReactNode } from 'react';
 
 import type { Audited } from '../../api/audit';
-import { useSession } from '../../app/session';
-import { nameOf } from '../../format/names';
+import { useNames } from '../../api/names';
 import { useFormats, useText } from '../../i18n/text';
 import type { Column } from '../../parts/DataTable';
 import { ACTIONS, ACTORS } from './auditText';
@@ -12,11 +11,10 @@ type Entry = NonNullable<Audited['entry']>;
 
 /** What a row tells of an action: when, by whom, what, and about what. */
 export function useAuditColumns(): Column<Audited>[] {
+  const name = useNames();
   const t = useText();
-  const { companies } = useSession();
   const { moment } = useFormats();
   return useMemo(() => {
-    const company = (id: string) => companies.find((it) => it.companyId === id)?.companyName ?? nameOf(id);
     const column = (id: string, title: string, cell: (of: Entry) => ReactNode, wide = false): Column<Audited> => ({
       id,
       title,
@@ -31,9 +29,18 @@ export function useAuditColumns(): Column<Audited>[] {
           {it.actor || '–'}
         </Link>
       )),
-      column('what', t('audit.what'), (it) => word(ACTIONS, it.action)),
+      column('what', t('audit.what'), (it) => (
+        <>
+          {word(ACTIONS, it.action)}
+          {it.detail && (
+            <p className="small quiet token" lang="en">
+              {it.detail}
+            </p>
+          )}
+        </>
+      )),
       column('subject', t('audit.subject'), (it) => <Subject of={it} />),
-      column('client', t('shell.client'), (it) => (it.companyId ? company(it.companyId) : '–'), true),
+      column('client', t('shell.client'), (it) => (it.companyId ? name(it.companyId) : '–'), true),
       column(
         'from',
         t('audit.address'),
@@ -41,12 +48,13 @@ export function useAuditColumns(): Column<Audited>[] {
         true,
       ),
     ];
-  }, [t, companies, moment]);
+  }, [t, name, moment]);
 }
 
 /** A call leads to its story. */
 function Subject({ of: { companyId, subject } }: { of: Entry }): ReactNode {
-  if (!companyId || !subject.startsWith('ctc_')) return <span className="token">{subject || '–'}</span>;
+  const name = useNames();
+  if (!companyId || !subject.startsWith('ctc_')) return <span className="token">{name(subject) || '–'}</span>;
   return (
     <Link to="/$company/calls/$contact" params={{ company: companyId, contact: subject }} className="token">
       {subject}
