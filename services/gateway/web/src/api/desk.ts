@@ -8,6 +8,7 @@ import type { Agent } from './operator';
 import { passing, Problem } from './problem';
 import type { components } from './schema';
 import { Watched, type Snapshot } from './watched';
+import { WrapUpDrafts, type DraftOwner } from './wrapUpDrafts';
 
 type Schemas = components['schemas'];
 export type Slot = Schemas['trunkline.agent_state.v1.AgentSlot'];
@@ -15,6 +16,7 @@ type Message = Schemas['trunkline.agent_state.v1.WatchAgentsResponse'];
 export type Recording = NonNullable<Schemas['trunkline.media.v1.RecordCallRequest']['action']>;
 type Promised = Schemas['trunkline.media.v1.PromiseCallbackRequest'];
 type Placed = Schemas['trunkline.media.v1.PlaceCallRequest'];
+export type TransferTarget = { toAgentId: string } | { toQueueId: string } | { toNumber: string };
 export type AtDesk = Schemas['trunkline.reporting.v1.GetDeskContactResponse'];
 export type Past = Schemas['trunkline.reporting.v1.PastContact'];
 export type Note = Schemas['trunkline.reporting.v1.Note'];
@@ -74,7 +76,6 @@ export const callQueuesQuery = (agent: string) =>
     queryFn: ({ signal }) => body(api.GET('/v1/agents/{agent_id}/callQueues', { params: of(agent), signal })),
   });
 
-/** Each can be sent again: what is so already stays so. */
 export const desk = {
   signIn: (agent: string) =>
     body(api.POST('/v1/agents/{agent_id}:signIn', { params: of(agent), body: { leaseMs: String(LEASE_MS) } })),
@@ -87,6 +88,18 @@ export const desk = {
     body(api.POST('/v1/agents/{agent_id}:goNotReady', { params: of(agent), body: { reason, durationMs } })),
   finish: (agent: string, offerId: string, wrapUpCode: string) =>
     body(api.POST('/v1/agents/{agent_id}:finishWrapUp', { params: of(agent), body: { offerId, wrapUpCode } })),
+  extend: (agent: string, offerId: string, byMs: number) =>
+    body(api.POST('/v1/agents/{agent_id}:extendWrapUp', { params: of(agent), body: { offerId, byMs: String(byMs) } })),
+  transfer: (agentId: string, id: string, to: TransferTarget) =>
+    body(api.POST('/v1/contacts/{contact_id}:transfer', { params: contact(id), body: { agentId, ...to } })),
+  consult: (agentId: string, id: string, to: TransferTarget) =>
+    body(api.POST('/v1/contacts/{contact_id}:consult', { params: contact(id), body: { agentId, ...to } })),
+  join: (agentId: string, id: string) =>
+    body(api.POST('/v1/contacts/{contact_id}:join', { params: contact(id), body: { agentId } })),
+  handOver: (agentId: string, id: string) =>
+    body(api.POST('/v1/contacts/{contact_id}:handOver', { params: contact(id), body: { agentId } })),
+  resume: (agentId: string, id: string) =>
+    body(api.POST('/v1/contacts/{contact_id}:resume', { params: contact(id), body: { agentId } })),
   take: (agentId: string, id: string) =>
     body(api.POST('/v1/contacts/{contact_id}:take', { params: contact(id), body: { agentId } })),
   decline: (agentId: string, id: string) =>
@@ -95,10 +108,37 @@ export const desk = {
     body(api.POST('/v1/contacts/{contact_id}:complete', { params: contact(id), body: { agentId } })),
   record: (agentId: string, id: string, action: Recording) =>
     body(api.POST('/v1/contacts/{contact_id}:record', { params: contact(id), body: { agentId, action } })),
-  note: (agent: string, offerId: string, note: string) =>
-    body(api.POST('/v1/agents/{agent_id}:noteContact', { params: of(agent), body: { offerId, note } })),
   call: (agent: string, wanted: Placed) =>
     body(api.POST('/v1/agents/{agent_id}:call', { params: of(agent), body: wanted })),
   promise: (agent: string, wanted: Promised) =>
     body(api.POST('/v1/agents/{agent_id}/callbacks', { params: of(agent), body: wanted })),
 };
+
+export const drafts = new WrapUpDrafts(
+  {
+    read: ({ agentId, offerId }) =>
+      body(api.GET('/v1/agents/{agent_id}/wrapUpDraft', { params: { ...of(agentId), query: { offerId } } })),
+    write: ({ agentId, offerId }, draft) =>
+      body(api.POST('/v1/agents/{agent_id}:saveWrapUpDraft', { params: of(agentId), body: { offerId, ...draft } })),
+    addNote: ({ agentId, offerId }, note) =>
+      body(api.POST('/v1/agents/{agent_id}:noteContact', { params: of(agentId), body: { offerId, note } })),
+  },
+  localStorage,
+);
+window.addEventListener('storage', (event) => drafts.storageChanged(event));
+
+export const draftOwner = (
+  agentId: string,
+  { offerId, contactId, companyId }: Omit<DraftOwner, 'agentId'>,
+): DraftOwner => ({
+  agentId,
+  offerId,
+  contactId,
+  companyId,
+});
+
+/** Renders the component again whenever a draft changes. */
+export function useDrafts(): WrapUpDrafts {
+  useSyncExternalStore(drafts.listen, drafts.version);
+  return drafts;
+}

@@ -10,11 +10,13 @@ import { Late } from '../parts/Late';
 import { session, type Signed as By } from '../session/key';
 import { Header } from './Header';
 import { useLanguage } from './Language';
+import { useSeatedAgents } from './seat';
 import { UsualZone } from './zone';
 
 // Readers who are signed in do without it.
 const SignIn = lazy(() => import('./SignIn').then((it) => ({ default: it.SignIn })));
 const KeyInLink = lazy(() => import('./KeyInLink').then((it) => ({ default: it.KeyInLink })));
+const AgentSession = lazy(() => import('./AgentSession').then((it) => ({ default: it.AgentSession })));
 
 /** The frame of every page. Without a session it shows the sign-in instead, under the same address. */
 export function Shell(): ReactNode {
@@ -34,6 +36,7 @@ function Signed({ by }: { by: By }): ReactNode {
   const { whole, show } = useLanguage();
   const first = useMatches({ select: (matches) => matches.at(-1)?.routeId === '/$company/' });
   const known = useQuery({ ...sessionQuery(by), refetchInterval: ({ state }) => (state.data ? false : 2000) });
+  const seated = useSeatedAgents(known.data);
   const own = languageOf(known.data?.language);
   useEffect(() => {
     if (own && !chosenLanguage()) void show(own);
@@ -47,6 +50,7 @@ function Signed({ by }: { by: By }): ReactNode {
         {t('shell.skip')}
       </a>
       <Header session={known.data} />
+      <Suspense>{whole && seated.map((it) => <AgentSession key={it} agentId={it} />)}</Suspense>
       {known.data ? (
         (whole || first) && (
           <Suspense>

@@ -34,13 +34,7 @@ const PERMISSIONS = {
 export type Feature = keyof typeof PERMISSIONS;
 
 /** Whether the session has the permission, so that no page offers what the gateway refuses. */
-export function may(who: Session, feature: Feature): boolean {
-  if (!who.permissions)
-    return (
-      who.scope === 'operator' ||
-      !/^(supervise|handle|plan|configure|invoice|margins|access|audit|answer)$/.test(feature)
-    );
-  return who.permissions.includes(PERMISSIONS[feature]);
-}
+export const may = (who: Session, feature: Feature): boolean =>
+  who.permissions?.includes(PERMISSIONS[feature]) ?? false;
 
 export const useMay = (feature: Feature): boolean => may(useSession(), feature);

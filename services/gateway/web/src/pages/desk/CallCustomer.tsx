@@ -2,7 +2,7 @@ import { useQuery } from '@tanstack/react-query';
 import { useState, type ReactNode } from 'react';
 
 import { callQueuesQuery, desk } from '../../api/desk';
-import { nameOf } from '../../format/names';
+import { useNames } from '../../api/names';
 import { useText } from '../../i18n/text';
 import { Action } from '../../parts/Action';
 
@@ -25,6 +25,7 @@ export function CallCustomer({ agentId }: { agentId: string }): ReactNode {
 
 /** They are drawn when the dialog opens, so that a request that is sent again makes one call. */
 function Fields({ agentId, queues }: { agentId: string; queues: string[] }): ReactNode {
+  const name = useNames();
   const t = useText();
   const [opened] = useState(Date.now);
   return (
@@ -40,7 +41,7 @@ function Fields({ agentId, queues }: { agentId: string; queues: string[] }): Rea
           {queues.length > 1 && <option value="">–</option>}
           {queues.map((it) => (
             <option key={it} value={it}>
-              {nameOf(it)}
+              {name(it)}
             </option>
           ))}
         </select>

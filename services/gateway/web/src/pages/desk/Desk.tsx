@@ -1,91 +1,135 @@
 import './desk.css';
-import '../floor/floor.css';
 
-import { useQuery } from '@tanstack/react-query';
 import { useNavigate, useSearch } from '@tanstack/react-router';
-import type { ReactNode } from 'react';
+import { useState, type ReactNode } from 'react';
 
-import { desk, KEEP_MS, useOwnAgent } from '../../api/desk';
+import { useOwnAgent, type Slot } from '../../api/desk';
+import { useNames } from '../../api/names';
 import { useAgents, type Agent } from '../../api/operator';
 import { Missing } from '../../app/Missing';
 import { may, useSession } from '../../app/session';
 import { useTitle } from '../../app/title';
-import { nameOf } from '../../format/names';
-import { useText } from '../../i18n/text';
-import { Announce } from '../../parts/Announce';
+import { useFormats, useText } from '../../i18n/text';
 import { Late } from '../../parts/Late';
-import { Since } from '../../parts/Since';
-import { stateOf } from '../floor/activity';
+import { Why } from '../../parts/Why';
+import { isVoice, liveCall, slotState, stateOf, takesCalls } from '../staff/activity';
+import { useSlotStatus } from '../staff/AgentState';
+import { CallBar } from '../staff/CallBar';
+import { Shortcuts } from '../staff/Shortcuts';
 import { Presence } from './Presence';
+import { UnsavedEdits } from './UnsavedEdits';
 import { Work } from './Work';
+import { WorkList } from './WorkList';
 
-/** Where an agent works. Supervisors can sit down at any desk. */
+/** Where an agent works. Supervisors can open any agent's desk. */
 export function Desk(): ReactNode {
-  const t = useText();
   const who = useSession();
   const { agent } = useSearch({ from: '/desk' });
-  useTitle(t('nav.desk'));
-  const own = who.agentId || (may(who, 'supervise') ? agent : undefined);
-  if (own) return <Own key={own} agentId={own} />;
+  const agentId = (may(who, 'supervise') && agent) || who.agentId;
+  if (agentId) return <AgentDesk key={agentId} agentId={agentId} />;
   return may(who, 'supervise') ? <Choose /> : <Missing />;
 }
 
-function Own({ agentId }: { agentId: string }): ReactNode {
+function AgentDesk({ agentId }: { agentId: string }): ReactNode {
   const t = useText();
+  const name = useNames();
+  const status = useSlotStatus();
+  const { clock } = useFormats();
   const { all, error, heardAt } = useOwnAgent(agentId);
   const agent = all?.[0];
-  useSignOfLife(agent);
+  // Calls come first.
+  const slots = agent?.slots.toSorted((one, other) => Number(isVoice(other)) - Number(isVoice(one))) ?? [];
+  const call = agent && liveCall(agent);
+  const [open, choose] = useOpenSlot(slots, call);
+  const offered = slots.find((it) => slotState(it) === 'ringing');
+  useTitle(offered ? `${status(offered)}: ${name(offered.companyId)}` : t('nav.desk'));
   if (!agent) {
     return (
       <main id="main" className="page">
-        <h1>{nameOf(agentId)}</h1>
+        <h1>{name(agentId)}</h1>
         {all && <p className="lead quiet">{t('desk.unknown')}</p>}
         <Late of={{ error, dataUpdatedAt: heardAt }} />
       </main>
     );
   }
-  const [state, word] = stateOf(agent);
-  const said = agent.reason ? `${t(word)}: ${agent.reason}` : t(word);
   return (
-    <main id="main" className="page desk">
-      <h1 className={`agent ${state}`}>
-        <span>
-          {t('desk.state', { agent: nameOf(agentId), state: said })}{' '}
-          {state !== 'out' && (
-            <span className="quiet">
-              <Since at={agent.sinceMs} />
-            </span>
+    <main id="main" className="workplace desk">
+      <div className="pane rail">
+        <Presence agent={agent} outdated={Boolean(error)} />
+        <WorkList agent={agent} slots={slots} open={open} choose={choose} />
+        <div className="rail-end small">
+          <b>{name(agentId)}</b>
+          {takesCalls(agent) && !error && (
+            <p className={agent.reachable ? 'quiet' : 'missed'}>
+              {t(agent.reachable ? 'desk.phoneReady' : 'desk.noPhone')}
+            </p>
           )}
-        </span>
-      </h1>
-      <Announce text={said} />
-      <Late of={{ error, dataUpdatedAt: heardAt }} />
-      <Presence agent={agent} />
-      {agent.slots.map((slot) => (
-        <Work key={slot.offerId} agentId={agentId} slot={slot} />
-      ))}
-      {agent.sessionId && agent.slots.length === 0 && (
-        <p className="lead quiet">{t(agent.activity === 'AGENT_ACTIVITY_READY' ? 'desk.quiet' : 'desk.notReady')}</p>
-      )}
+          <Shortcuts
+            of={[
+              ['Alt A', 'desk.take'],
+              ['Alt T', 'transfer.open'],
+              ['Alt C', 'transfer.conference'],
+              ['Alt R', 'shortcuts.recording'],
+              ['Alt N', 'desk.note'],
+              ['Alt W', 'shortcuts.finish'],
+              ['Alt 1…9', 'shortcuts.work'],
+              ['Esc', 'panel.close'],
+            ]}
+          />
+        </div>
+      </div>
+      <div className="desk-main">
+        {Boolean(error) && (
+          <p className="desk-notice missed" role="status">
+            {t('floor.noDataSince', { time: clock(heardAt) })} (<Why of={error} />)
+          </p>
+        )}
+        {call && call !== open && (
+          <CallBar slot={call} outdated={Boolean(error)}>
+            <button type="button" className="small" onClick={() => choose(call)}>
+              {t('desk.backToCall')}
+            </button>
+          </CallBar>
+        )}
+        <UnsavedEdits agent={agent} />
+        {open ? (
+          <Work key={open.offerId} agentId={agentId} slot={open} />
+        ) : (
+          <Idle agent={agent} outdated={Boolean(error)} />
+        )}
+      </div>
     </main>
   );
 }
 
-/** Tells agent-state that this desk is still here, as long as the session wants to hear it. */
-function useSignOfLife(agent: Agent | undefined): void {
-  useQuery({
-    queryKey: ['keep', agent?.agentId, agent?.sessionId],
-    queryFn: () => desk.keep(agent?.agentId ?? '', agent?.sessionId ?? ''),
-    enabled: Boolean(agent?.sessionId),
-    refetchInterval: ({ state }) => (state.data?.expiresAtMs === '0' ? false : KEEP_MS),
-    refetchIntervalInBackground: true,
-  });
+/** The open work item. A new call opens by itself; any other new contact waits in the list. */
+function useOpenSlot(slots: Slot[], call: Slot | undefined): [Slot | undefined, (slot: Slot) => void] {
+  const [chosen, setChosen] = useState({ offerId: '', lastCall: '' });
+  const newCall = call && call.offerId !== chosen.lastCall ? call : undefined;
+  const open = newCall ?? slots.find((it) => it.offerId === chosen.offerId) ?? slots[0];
+  const choose = ({ offerId }: Slot) => setChosen({ offerId, lastCall: call?.offerId ?? '' });
+  if (open && (newCall || open.offerId !== chosen.offerId)) choose(open);
+  return [open, choose];
+}
+
+function Idle({ agent, outdated }: { agent: Agent; outdated: boolean }): ReactNode {
+  const t = useText();
+  const state = agent.lost ? 'lost' : stateOf(agent);
+  return (
+    <div className="pane">
+      <h1>{outdated ? t('desk.reconnecting') : t('desk.idle', { state })}</h1>
+      {!outdated && <p className="lead quiet">{t('desk.idleHelp', { state })}</p>}
+    </div>
+  );
 }
 
 function Choose(): ReactNode {
   const t = useText();
+  useTitle(t('nav.desk'));
+  const name = useNames();
   const navigate = useNavigate();
   const { all, error, heardAt } = useAgents();
+  const agents = all?.map(({ agentId }) => ({ agentId, name: name(agentId) }));
   return (
     <main id="main" className="page">
       <h1>{t('nav.desk')}</h1>
@@ -94,11 +138,13 @@ function Choose(): ReactNode {
         {t('desk.choose')}
         <select value="" onChange={(event) => void navigate({ to: '/desk', search: { agent: event.target.value } })}>
           <option value="">–</option>
-          {all?.map((it) => (
-            <option key={it.agentId} value={it.agentId}>
-              {nameOf(it.agentId)}
-            </option>
-          ))}
+          {agents
+            ?.toSorted((one, other) => one.name.localeCompare(other.name))
+            .map((it) => (
+              <option key={it.agentId} value={it.agentId}>
+                {it.name}
+              </option>
+            ))}
         </select>
       </label>
     </main>

@@ -1,80 +1,102 @@
-import type { ReactNode } from 'react';
+import { useMutation } from '@tanstack/react-query';
+import { useRef, type ReactNode } from 'react';
 
-import { desk } from '../../api/desk';
+import { desk, draftOwner, drafts } from '../../api/desk';
+import { useBreakReasons } from '../../api/directory';
 import type { Agent } from '../../api/operator';
-import { useFormats, useText } from '../../i18n/text';
+import { passing } from '../../api/problem';
+import { takeSeat } from '../../app/seat';
+import { Text, useFormats, useText } from '../../i18n/text';
 import { Action } from '../../parts/Action';
-import { CallCustomer } from './CallCustomer';
-import { Do } from './Do';
+import { Since } from '../../parts/Since';
+import { Why } from '../../parts/Why';
+import type { State } from '../staff/activity';
+import { AgentState, StateMark } from '../staff/AgentState';
+import { BreakFields, breakIn } from '../staff/BreakFields';
 
-const MINUTE_MS = 60_000;
-const PLACE = 'trunkline-breaks';
-const KEPT_MAX = 8;
+const RETRY_MS = 2000;
 
-/** The kinds of break that were taken at this desk, the latest first. */
-const breaks = (): string[] => (localStorage.getItem(PLACE) ?? '').split('\n').filter(Boolean);
-
-function remember(reason: string): void {
-  const all = [reason, ...breaks().filter((it) => it !== reason)];
-  localStorage.setItem(PLACE, all.slice(0, KEPT_MAX).join('\n'));
+interface Choice {
+  title: string;
+  send: () => Promise<unknown>;
 }
 
-/** Signing in and out, ready, and breaks. With a caller, each takes effect after the call. */
-export function Presence({ agent }: { agent: Agent }): ReactNode {
+/** The agent's state, and the states to choose from. During a contact the choice takes effect after it. */
+export function Presence({ agent, outdated }: { agent: Agent; outdated: boolean }): ReactNode {
   const t = useText();
   const { clock } = useFormats();
-  const id = agent.agentId;
-  if (!agent.sessionId) {
+  const reasons = useBreakReasons() ?? [];
+  const latest = useRef<Choice>(null);
+  // A choice is repeated while agent-state is away, until a newer one replaces it.
+  const choosing = useMutation({
+    mutationFn: async (choice: Choice) => choice === latest.current && choice.send(),
+    retry: (_, error) => passing(error),
+    retryDelay: RETRY_MS,
+  });
+  const { agentId, next } = agent;
+  const onBreak = agent.activity === 'AGENT_ACTIVITY_NOT_READY';
+  const leaving = next?.presence === 'PRESENCE_WANTED_SIGNED_OUT';
+  const reason = onBreak ? agent.reason : leaving ? undefined : next?.reason;
+  const button = (mark: State, title: string, pressed: boolean | undefined, send: Choice['send']) => {
+    const choose = () => choosing.mutate((latest.current = { title, send }));
     return (
-      <div className="acts">
-        <Do title={t('desk.signIn')} act={() => desk.signIn(id)} main />
-      </div>
+      <button key={`${mark} ${title}`} type="button" aria-pressed={pressed} onClick={choose}>
+        <StateMark of={mark} />
+        <span>{title}</span>
+      </button>
     );
-  }
-  const away = agent.activity === 'AGENT_ACTIVITY_NOT_READY';
-  const { next } = agent;
-  return (
-    <>
-      <div className="acts">
-        {(away || next || agent.lost) && <Do title={t('desk.ready')} act={() => desk.ready(id)} main={away} />}
-        {!away && <Break agentId={id} />}
-        <CallCustomer agentId={id} />
-        <Do title={t('desk.signOut')} act={() => desk.signOut(id)} />
-      </div>
-      {next && (
-        <p className="quiet">
-          {next.presence === 'PRESENCE_WANTED_SIGNED_OUT'
-            ? t('desk.thenOut')
-            : t('desk.thenBreak', { reason: next.reason })}
-        </p>
-      )}
-      {Number(agent.untilMs) > 0 && <p className="quiet">{t('desk.until', { time: clock(agent.untilMs) })}</p>}
-    </>
-  );
-}
-
-function Break({ agentId }: { agentId: string }): ReactNode {
-  const t = useText();
-  const take = (fields: FormData) => {
-    const reason = String(fields.get('reason')).trim();
-    remember(reason);
-    return desk.pause(agentId, reason, String(Number(fields.get('minutes')) * MINUTE_MS));
   };
+  const signIn = () => {
+    takeSeat(agentId);
+    return desk.signIn(agentId);
+  };
+  const signOut = async () => {
+    // Signing out ends a wrap-up. What cannot be saved now stays in the browser and is reported.
+    await Promise.all(agent.slots.map((slot) => drafts.sync(draftOwner(agentId, slot))));
+    await desk.signOut(agentId);
+  };
+  const takeBreak = async (fields: FormData) => {
+    const { notReadyReason, durationMs } = breakIn(fields);
+    latest.current = null;
+    await desk.pause(agentId, notReadyReason, durationMs);
+  };
+  const why = choosing.isPending ? choosing.failureReason : choosing.error;
   return (
-    <Action title={t('desk.break')} act={(_, fields) => take(fields)} signed={false}>
-      <label>
-        {t('force.why')}
-        <input name="reason" required maxLength={64} autoComplete="off" list="breaks" />
-      </label>
-      <datalist id="breaks">
-        {breaks().map((it) => (
-          <option key={it} value={it} />
-        ))}
-      </datalist>
-      <label>
-        {t('force.minutes')}
-        <input name="minutes" type="number" min={0} max={1440} defaultValue={0} />
-      </label>
-    </Action>
+    <section aria-label={t('desk.myState')}>
+      <div className="spread presence">
+        <b role="status">{outdated ? t('desk.reconnecting') : <AgentState of={agent} />}</b>
+        {agent.sessionId && !outdated && (
+          <span className="quiet">
+            <Since at={agent.sinceMs} />
+          </span>
+        )}
+      </div>
+      <p className="small quiet">{t(agent.slots.length > 0 ? 'desk.afterContact' : 'desk.myState')}</p>
+      <div className="states">
+        {agent.sessionId ? (
+          <>
+            {button('available', t('agent.available'), !onBreak && !next && !agent.lost, () => desk.ready(agentId))}
+            {reasons.map((it) =>
+              button('break', it.reason, it.reason === reason, () => desk.pause(agentId, it.reason, '0')),
+            )}
+            <Action title={t('desk.break')} act={(_, fields) => takeBreak(fields)} signed={false}>
+              <BreakFields />
+            </Action>
+            {button('out', t('desk.signOut'), leaving, signOut)}
+          </>
+        ) : (
+          button('available', t('desk.signIn'), undefined, signIn)
+        )}
+      </div>
+      {next && !leaving && <p className="small quiet">{t('desk.thenBreak', { reason: next.reason })}</p>}
+      {Number(agent.untilMs) > 0 && <p className="small quiet">{t('desk.until', { time: clock(agent.untilMs) })}</p>}
+      <p role="alert" className="small missed">
+        {why && choosing.isPending ? (
+          <Text id="desk.waits" values={{ choice: choosing.variables.title, why: <Why of={why} /> }} />
+        ) : (
+          <Why of={why} />
+        )}
+      </p>
+    </section>
   );
 }

@@ -1,107 +1,141 @@
-import { useQuery, useQueryClient } from '@tanstack/react-query';
-import { useCallback, useEffect, useRef, useState, type ReactNode } from 'react';
+import { useRef, useState, type ReactNode } from 'react';
 
-import { atDeskQuery, desk, type Slot } from '../../api/desk';
-import type { Contact } from '../../api/queries';
-import { nameOf, phone } from '../../format/names';
+import { desk, draftOwner, drafts, type AtDesk, type Slot } from '../../api/desk';
+import { useNames } from '../../api/names';
+import { duration } from '../../format/duration';
+import { phone } from '../../format/names';
 import { useText } from '../../i18n/text';
 import { Late } from '../../parts/Late';
+import { Since } from '../../parts/Since';
 import { useCaller } from '../../report/caller';
-import { Before } from './Before';
-import { Code, Deeds } from './Deeds';
-import { Do } from './Do';
+import { isConnected, isVoice, slotState } from '../staff/activity';
+import { useSlotStatus } from '../staff/AgentState';
+import { Command, Hint, shortcutProps } from './Command';
+import { Consultation } from './Consultation';
+import { Directory } from './Directory';
+import { History } from './History';
 import { Notes } from './Notes';
-import { PromiseCallback } from './PromiseCallback';
-import { Recorder } from './Recorder';
+import { RecordingControls } from './RecordingControls';
+import { ResultAndNote } from './ResultAndNote';
 import { Scripts } from './Scripts';
+import { useContact } from './useContact';
+import { WrapUpControls } from './WrapUpControls';
 
-/** What is typed is saved this long before after-call work ends by itself. */
-const SAVE_MS = 3000;
-
-/** One contact of the agent: for which client, who it is, what to say, and what is written down. */
+/** The open contact: its client and controls, the customer, the script, and the result. */
 export function Work({ agentId, slot }: { agentId: string; slot: Slot }): ReactNode {
   const t = useText();
-  const caller = useCaller(phone);
-  const read = useQuery(atDeskQuery(agentId, slot.contactId));
+  const name = useNames();
+  const status = useSlotStatus();
+  const { read, changed } = useContact(agentId, slot);
   const { data } = read;
-  const [code, setCode] = useState('');
-  const { note, setNote, save } = useNote(agentId, slot);
-  const client = data?.companyName || nameOf(slot.companyId);
-  const queue = data?.queueName || nameOf(slot.queueId);
-  const serves = slot.activity !== 'AGENT_ACTIVITY_RESERVED';
-  const talks = slot.activity === 'AGENT_ACTIVITY_TALKING' && slot.channel === 'CHANNEL_UNSPECIFIED';
+  const [transferring, setTransferring] = useState(false);
+  const transferButton = useRef<HTMLButtonElement>(null);
+  const client = data?.companyName || name(slot.companyId);
+  const state = slotState(slot);
+  const onCall = isVoice(slot) && isConnected(slot);
+  const consulting = onCall && data && data.consultationState !== 'CONSULTATION_STATE_UNSPECIFIED';
+  const assists = consulting && data.consultedAgentId === agentId;
+  const docked = transferring && onCall && !consulting;
+  const waitedMs = Number(data?.contact?.waitedMs ?? 0);
+  const closeDirectory = () => {
+    setTransferring(false);
+    transferButton.current?.focus();
+  };
   return (
     <section className="work" aria-label={client}>
-      <h2>{client}</h2>
-      <p className="lead">{[queue, data?.contact && caller(data.contact)].filter(Boolean).join(', ')}</p>
-      {data?.contact?.about && <About of={data.contact.about} />}
-      {slot.unconfirmed && <p className="missed">{t('desk.unconfirmed')}</p>}
-      <Late of={read} />
-      <div className={data && data.scripts.length > 0 ? 'with-script' : ''}>
-        {data && data.scripts.length > 0 && <Scripts of={data.scripts} />}
-        <div>
-          {serves && (
-            <>
-              <Code of={data?.wrapUpCodes ?? []} code={code} choose={setCode} />
-              <Notes of={data?.notes ?? []} />
-              <label className="note">
-                {t('desk.note')}
-                <textarea value={note} rows={3} maxLength={2000} onChange={(event) => setNote(event.target.value)} />
-              </label>
-              <div className="acts">
-                <Do title={t('desk.saveNote')} act={save} disabled={!note.trim()} />
-                {data?.contact?.caller && (
-                  <PromiseCallback queue={slot.queueId} number={data.contact.caller} agentId={agentId} />
-                )}
-              </div>
-            </>
+      <header className="pane work-head">
+        <div className="spread">
+          <div className="work-title">
+            <h1>{client}</h1>
+            <span className="quiet">
+              {data?.queueName || name(slot.queueId)}
+              {waitedMs > 0 && ` · ${t('desk.waited', { time: duration(waitedMs) })}`}
+            </span>
+          </div>
+          {isConnected(slot) && (
+            <b className="work-timer" role="timer">
+              <Since at={data?.contact?.connectedAtMs ?? 0} />
+            </b>
           )}
-          {talks && data && data.recording !== 'RECORDING_RULE_UNSPECIFIED' && (
-            <Recorder agentId={agentId} slot={slot} rule={data.recording} />
-          )}
-          <Deeds agentId={agentId} slot={slot} code={code} save={save} required={Boolean(data?.wrapUpCodeRequired)} />
         </div>
+        <p className="lead">{isVoice(slot) && state === 'ringing' ? t('desk.answerPhone') : status(slot)}</p>
+        {slot.unconfirmed && <p className="missed">{t('desk.unconfirmed')}</p>}
+        <div className="acts call-controls">
+          {onCall && (
+            <button
+              ref={transferButton}
+              type="button"
+              aria-pressed={docked}
+              disabled={Boolean(consulting)}
+              {...shortcutProps('Alt+T')}
+              onClick={() => setTransferring(!docked)}
+            >
+              {t('transfer.open')}
+              <Hint of="Alt+T" />
+            </button>
+          )}
+          {onCall && !assists && <RecordingControls agentId={agentId} slot={slot} read={read} changed={changed} />}
+          {!isVoice(slot) && state !== 'wrapUp' && <DigitalControls agentId={agentId} slot={slot} />}
+          {state === 'wrapUp' && <WrapUpControls agentId={agentId} slot={slot} required={data?.wrapUpCodeRequired} />}
+        </div>
+        {consulting && <Consultation agentId={agentId} slot={slot} of={data} changed={changed} />}
+        <Late of={read} />
+      </header>
+      <div className="work-panes">
+        <Customer of={data} />
+        <div className="pane script-and-result">
+          {data && data.scripts.length > 0 && <Scripts of={data.scripts} />}
+          {state !== 'ringing' && <ResultAndNote agentId={agentId} slot={slot} contact={data} />}
+        </div>
+        {docked && (
+          <Directory
+            agentId={agentId}
+            slot={slot}
+            close={closeDirectory}
+            done={() => {
+              changed();
+              closeDirectory();
+            }}
+          />
+        )}
       </div>
-      {data?.contact?.caller && <Before of={data.pastContacts} codes={data.wrapUpCodes} />}
     </section>
   );
 }
 
-/** The note that is being typed. It is saved by hand, with the end of the work, or just before that ends by itself. */
-function useNote(agentId: string, { offerId, contactId, endsAtMs }: Slot) {
-  const queries = useQueryClient();
-  const [note, setNote] = useState('');
-  const typed = useRef('');
-  useEffect(() => {
-    typed.current = note;
-  }, [note]);
-  const save = useCallback(async () => {
-    const text = typed.current.trim();
-    if (!text) return;
-    await desk.note(agentId, offerId, text);
-    typed.current = '';
-    setNote('');
-    void queries.invalidateQueries(atDeskQuery(agentId, contactId));
-  }, [agentId, offerId, contactId, queries]);
-  useEffect(() => {
-    if (Number(endsAtMs) === 0) return undefined;
-    const timer = setTimeout(() => void save().catch(() => {}), Number(endsAtMs) - Date.now() - SAVE_MS);
-    return () => clearTimeout(timer);
-  }, [endsAtMs, save]);
-  return { note, setNote, save };
+function DigitalControls({ agentId, slot }: { agentId: string; slot: Slot }): ReactNode {
+  const t = useText();
+  const { contactId } = slot;
+  if (isConnected(slot)) {
+    const complete = () => drafts.saveThen(draftOwner(agentId, slot), () => desk.complete(agentId, contactId));
+    return <Command key="complete" title={t('desk.complete')} act={complete} className="main" shortcut="Alt+W" />;
+  }
+  return (
+    <>
+      <Command title={t('desk.take')} act={() => desk.take(agentId, contactId)} className="main" shortcut="Alt+A" />
+      <Command title={t('desk.decline')} act={() => desk.decline(agentId, contactId)} />
+    </>
+  );
 }
 
-function About({ of }: { of: NonNullable<Contact['about']> }): ReactNode {
+function Customer({ of }: { of: AtDesk | undefined }): ReactNode {
   const t = useText();
-  const web = /^https?:\/\//.test(of.link);
+  const caller = useCaller(phone);
+  const about = of?.contact?.about;
   return (
-    <p>
-      <b>{of.subject || of.reference}</b>{' '}
-      {web && (
-        <a href={of.link} target="_blank" rel="noreferrer">
-          {t('desk.openLink')}
-        </a>
-      )}
-    </p>
+    // oxlint-disable-next-line jsx-a11y/no-noninteractive-tabindex -- the pane scrolls and may hold no control
+    <section className="pane customer" aria-label={t('desk.customer')} tabIndex={0}>
+      <div className="spread">
+        <h2>{of?.contact ? caller(of.contact) : t('desk.customer')}</h2>
+        {about && /^https?:\/\//.test(about.link) && (
+          <a href={about.link} target="_blank" rel="noreferrer">
+            {t('desk.openLink')}
+          </a>
+        )}
+      </div>
+      {about && <p className="said">{about.subject || about.reference}</p>}
+      <Notes of={of?.notes ?? []} />
+      {of?.contact?.caller && <History of={of.pastContacts} codes={of.wrapUpCodes} />}
+    </section>
   );
 }

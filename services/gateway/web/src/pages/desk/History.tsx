@@ -1,20 +1,20 @@
 import type { ReactNode } from 'react';
 
 import type { AtDesk, Past } from '../../api/desk';
+import { useNames } from '../../api/names';
 import { duration } from '../../format/duration';
-import { nameOf } from '../../format/names';
 import { useFormats, useText } from '../../i18n/text';
 import { outcomeId } from '../../report/outcome';
 import { Notes } from './Notes';
 
 /** The last contacts of the same customer with this client, with what was written down. */
-export function Before({ of, codes }: { of: Past[]; codes: AtDesk['wrapUpCodes'] }): ReactNode {
+export function History({ of, codes }: { of: Past[]; codes: AtDesk['wrapUpCodes'] }): ReactNode {
   const t = useText();
   return (
     <section aria-label={t('desk.before')}>
       <h3>{t('desk.before')}</h3>
       {of.length === 0 && <p className="quiet">{t('desk.first')}</p>}
-      <ul className="before">
+      <ul className="history">
         {of.map((it) => (
           <li key={it.contact?.contactId}>
             <Visit of={it} codes={codes} />
@@ -27,6 +27,7 @@ export function Before({ of, codes }: { of: Past[]; codes: AtDesk['wrapUpCodes']
 }
 
 function Visit({ of: { contact, wrapUpCode }, codes }: { of: Past; codes: AtDesk['wrapUpCodes'] }): ReactNode {
+  const name = useNames();
   const t = useText();
   const { dayTime } = useFormats();
   if (!contact) return null;
@@ -34,8 +35,8 @@ function Visit({ of: { contact, wrapUpCode }, codes }: { of: Past; codes: AtDesk
   const what = came || t(outcomeId(contact), { waited: duration(Number(contact.waitedMs)) });
   return (
     <p>
-      <b>{dayTime(contact.arrivedAtMs)}</b>{' '}
-      {[contact.agentId && nameOf(contact.agentId), what].filter(Boolean).join(': ')}
+      <span className="cut small quiet">{dayTime(contact.arrivedAtMs)}</span>
+      {[contact.agentId && name(contact.agentId), what].filter(Boolean).join(': ')}
     </p>
   );
 }

@@ -1,0 +1,40 @@
+import { useQuery } from '@tanstack/react-query';
+import { Link, useMatches } from '@tanstack/react-router';
+import { useEffect, type ReactNode } from 'react';
+
+import { desk, drafts, KEEP_MS, useOwnAgent } from '../api/desk';
+import { RETRY_MS } from '../api/wrapUpDrafts';
+import { useText } from '../i18n/text';
+import { liveCall } from '../pages/staff/activity';
+import { CallBar } from '../pages/staff/CallBar';
+
+/** The agent's session, whatever page is open: it keeps the lease, saves unsaved notes, and shows the present contact. */
+export function AgentSession({ agentId }: { agentId: string }): ReactNode {
+  const t = useText();
+  const { all, error } = useOwnAgent(agentId);
+  const agent = all?.[0];
+  const sessionId = agent?.sessionId ?? '';
+  useQuery({
+    queryKey: ['keep', agentId, sessionId],
+    queryFn: () => desk.keep(agentId, sessionId),
+    enabled: sessionId !== '',
+    refetchInterval: ({ state }) => (state.data?.expiresAtMs === '0' ? false : KEEP_MS),
+    refetchIntervalInBackground: true,
+  });
+  useEffect(() => {
+    const timer = setInterval(() => drafts.retry(agentId), RETRY_MS);
+    return () => clearInterval(timer);
+  }, [agentId]);
+  const atDesk = useMatches({
+    select: (matches) => matches.some((it) => it.routeId === '/desk' && (it.search.agent ?? agentId) === agentId),
+  });
+  const slot = agent && (liveCall(agent) ?? agent.slots[0]);
+  if (atDesk || !slot) return null;
+  return (
+    <CallBar slot={slot} outdated={Boolean(error)}>
+      <Link to="/desk" search={{ agent: agentId }}>
+        {t('desk.back')}
+      </Link>
+    </CallBar>
+  );
+}

@@ -1,0 +1,39 @@
+import './staff.css';
+
+import type { ReactNode } from 'react';
+
+import type { Slot } from '../../api/desk';
+import type { Agent } from '../../api/operator';
+import { useText } from '../../i18n/text';
+import { liveCall, slotState, STATE_NAMES, stateOf, type State } from './activity';
+
+export function StateMark({ of }: { of: State }): ReactNode {
+  return <i className={`state-mark state-${of}`} />;
+}
+
+/** Returns the name of an agent's state. A break is called by its reason. */
+export function useStateName(): (agent: Agent) => string {
+  const t = useText();
+  return (agent) => {
+    const state = stateOf(agent);
+    if (state === 'break') return agent.reason ? t('agent.breakFor', { reason: agent.reason }) : t('agent.notReady');
+    if (state === 'talking' && liveCall(agent)) return t('agent.onCall');
+    if (state === 'ringing' && !liveCall(agent)) return t('agent.offered');
+    return t(STATE_NAMES[state]);
+  };
+}
+
+export function AgentState({ of }: { of: Agent }): ReactNode {
+  return (
+    <>
+      <StateMark of={stateOf(of)} />
+      {useStateName()(of)}
+    </>
+  );
+}
+
+/** Returns where one contact stands, as “Chat offered”. */
+export function useSlotStatus(): (slot: Slot) => string {
+  const t = useText();
+  return (slot) => t('desk.status', { state: slotState(slot), channel: slot.channel });
+}

@@ -1,0 +1,49 @@
+/** Agent states as the desk and the floor show them. Each has a colour and a shape of its own. */
+
+import type { Slot } from '../../api/desk';
+import type { Agent } from '../../api/operator';
+import type { MessageId } from '../../i18n/languages';
+
+/** In the order in which the floor lists them. */
+export const STATE_NAMES = {
+  unreachable: 'agent.unreachable',
+  hold: 'agent.hold',
+  talking: 'agent.talking',
+  ringing: 'agent.ringing',
+  wrapUp: 'agent.wrapUp',
+  available: 'agent.available',
+  break: 'agent.break',
+  out: 'agent.out',
+} as const satisfies Record<string, MessageId>;
+export type State = keyof typeof STATE_NAMES;
+export const STATES = Object.keys(STATE_NAMES) as State[];
+
+const OF_ACTIVITY = {
+  AGENT_ACTIVITY_UNSPECIFIED: 'out',
+  AGENT_ACTIVITY_SIGNED_OUT: 'out',
+  AGENT_ACTIVITY_NOT_READY: 'break',
+  AGENT_ACTIVITY_READY: 'available',
+  AGENT_ACTIVITY_RESERVED: 'ringing',
+  AGENT_ACTIVITY_TALKING: 'talking',
+  AGENT_ACTIVITY_WRAP_UP: 'wrapUp',
+  AGENT_ACTIVITY_ON_HOLD: 'hold',
+} as const satisfies Record<Agent['activity'], State>;
+
+/** The API uses the zero value of `Channel` for voice. */
+export const isVoice = ({ channel }: Pick<Slot, 'channel'>): boolean => channel === 'CHANNEL_UNSPECIFIED';
+
+export const takesCalls = ({ channels }: Agent): boolean => channels.length === 0 || channels.some(isVoice);
+
+export function stateOf(agent: Agent): State {
+  const state = OF_ACTIVITY[agent.activity];
+  const noPhone = state === 'available' && !agent.reachable && takesCalls(agent);
+  return state !== 'out' && (agent.lost || noPhone) ? 'unreachable' : state;
+}
+
+export const slotState = (slot: Slot): State => OF_ACTIVITY[slot.activity];
+
+export const isConnected = (slot: Slot): boolean => ['talking', 'hold'].includes(slotState(slot));
+
+/** The call that rings or is in progress. */
+export const liveCall = (agent: Agent): Slot | undefined =>
+  agent.slots.find((slot) => isVoice(slot) && slotState(slot) !== 'wrapUp');
