@@ -1,9 +1,31 @@
-// A supervisor sees the floor move, and moves it: each deed arrives, with its reason.
+// A supervisor sees the floor change, finds an agent, and acts: each command arrives, with its reason.
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 
 import { ask, launch, open } from './portal.js';
-import { AGENT, closeTask, define, document, openTask, QUEUE } from './scene.js';
+import {
+  AGENT,
+  agentView,
+  closeTask,
+  command,
+  COMPANY,
+  define,
+  dial,
+  FORMULA,
+  HELIO,
+  MARKUP,
+  MIRA,
+  OLGA,
+  openAs,
+  openTask,
+  QUEUE,
+  seat,
+  signOut,
+  SUPPORT,
+  until,
+  VERA,
+} from './scene.js';
+import { sound } from './sound.js';
 
 let browser;
 before(async () => {
@@ -15,38 +37,99 @@ after(() => browser?.close());
 /** Fills in a dialog's reason and name, and does what it says. */
 async function decide(page, name) {
   const dialog = page.getByRole('dialog');
-  await dialog.getByLabel('Reason').fill('drill');
+  await dialog.getByLabel('Reason', { exact: true }).fill('drill');
   await dialog.getByLabel('Your name').fill('Ines');
   await dialog.getByRole('button', { name, exact: true }).click();
   await dialog.waitFor({ state: 'detached' });
 }
 
-const agent = async () => (await ask('/v1/agents')).agents.find((it) => it.agentId === AGENT);
+const alerts = (page) => page.getByRole('list', { name: 'Alerts' }).getByRole('listitem');
+const rows = (page) => page.getByRole('table', { name: 'Agents' }).locator('tbody tr[data-index]');
 
-test('an agent appears when it signs in, and is what the supervisor decides', async () => {
-  const { page, troubles, context } = await open(browser, { at: '/floor' });
-  const tile = page.locator('.agent', { hasText: 'Portal pia' });
-  await tile.filter({ hasText: 'signed out' }).waitFor();
-  await ask(`/v1/agents/${AGENT}:signIn`, { body: {} });
-  await tile.filter({ hasText: 'away' }).waitFor();
-  await tile.getByRole('button').click();
-  await page.getByLabel('not ready').check();
-  await page.getByLabel('Kind of break').fill('training');
-  await decide(page, 'Portal pia');
-  await tile.filter({ hasText: 'training' }).waitFor();
-  assert.equal((await agent()).reason, 'training');
-  await tile.getByRole('button').click();
-  await page.getByLabel('signed out').check();
-  await decide(page, 'Portal pia');
-  await tile.filter({ hasText: 'signed out' }).waitFor();
+test('a supervisor finds an agent by keyboard, sees whose call it is, listens, whispers and barges', async (t) => {
+  const [, supervisorsPhone] = [await seat(t, VERA), await seat(t, OLGA)];
+  await dial(t, SUPPORT);
+  const { page, troubles, context } = await openAs(browser, OLGA.login, '/floor');
+  t.after(() => context.close());
+  await rows(page).filter({ hasText: 'Vera Schneider' }).getByText('Helio Mobile · Technical support').waitFor();
+  await page.keyboard.press('Slash');
+  await page.keyboard.type('schneider vera');
+  await page.getByText('1 agent', { exact: true }).waitFor();
+  for (const key of ['Tab', 'KeyJ', 'Enter']) await page.keyboard.press(key);
+  const panel = page.getByRole('region', { name: 'Vera Schneider' });
+  await panel.getByText(/^\+49 171.*··· 77$/).waitFor();
+  // The address holds search and panel.
+  await page.reload();
+  await panel.getByText('On a call').waitFor();
+  assert.equal(await page.getByRole('searchbox', { name: 'Find an agent' }).inputValue(), 'schneider vera');
+
+  const { contactId } = await agentView(VERA.id);
+  const listenings = async () => {
+    const { facts } = await ask(`/v1/companies/${HELIO}/contacts/${contactId}`);
+    return facts.filter((it) => it.name === 'ListeningBegan').length;
+  };
+  await page.keyboard.press('KeyL');
+  await supervisorsPhone.connected();
+  await until('the supervisor listens', async () => (await listenings()) === 1);
+  await page.keyboard.press('KeyW');
+  await panel.getByText(/^Whisper to Vera Schneider requested/).waitFor();
+  await page.keyboard.press('KeyB');
+  await page.getByRole('dialog').getByRole('button', { name: 'Barge' }).click();
+  await until('the supervisor has changed sides twice', async () => (await listenings()) === 3);
+  await page.getByRole('dialog').waitFor({ state: 'detached' });
+  await sound(page);
+  await page.keyboard.press('Escape');
+  await panel.waitFor({ state: 'detached' });
   assert.deepEqual(troubles, []);
-  await context.close();
 });
 
-test('a queue says why each contact waits, and is paused, resumed and moved from', async () => {
+test('unreachable agents share one alert; a bulk action reports each refusal and can be undone', async (t) => {
+  for (const id of [VERA.id, MIRA.id, AGENT]) await signOut(id);
+  for (const { id } of [VERA, MIRA]) {
+    t.after(() => signOut(id));
+    await command(id, 'signIn', { siteId: 'sit_portal' });
+    await command(id, 'goReady');
+  }
+  const { page, troubles, context } = await open(browser, { at: '/floor?site=sit_portal' });
+  t.after(() => context.close());
+  await alerts(page).filter({ hasText: '2 agents are unreachable' }).getByRole('link', { name: 'Show the 2' }).click();
+  await page.waitForURL(/state=unreachable/);
+  await page.getByRole('button', { name: 'Clear filters' }).click();
+  for (const name of ['Vera Schneider', 'Mira Lindt']) await page.getByLabel(`Select ${name}`).check();
+  await page.getByText('2 selected').waitFor();
+  await signOut(MIRA.id);
+  await page.getByRole('button', { name: 'Set state' }).click();
+  await page.getByLabel('Break reason').selectOption('training');
+  await decide(page, 'Set state');
+  await page.getByText('1 of 2 changed').waitFor();
+  await page.getByText('Mira Lindt: The agent is signed out.').waitFor();
+  assert.equal((await agentView(VERA.id)).reason, 'training');
+  await page.getByRole('button', { name: 'Undo for 1' }).click();
+  await until('Vera is ready again', async () => (await agentView(VERA.id)).activity === 'AGENT_ACTIVITY_READY');
+  assert.deepEqual(troubles, []);
+});
+
+test('without data the floor never says that all is well, nor shows zeros', async (t) => {
+  const late = { status: 504, detail: 'reporting did not answer in time', reason: 'DEADLINE_EXCEEDED' };
+  const prepare = (page) =>
+    page.route(/\/report\?|agents:watch/, (route) => route.fulfill({ status: 504, json: late }));
+  const { page, context } = await open(browser, { at: `/floor?client=${HELIO}`, prepare });
+  t.after(() => context.close());
+  await page.getByRole('heading', { level: 1, name: 'No data. Retrying' }).waitFor();
+  const refunds = page.getByRole('row', { name: /^Refunds/ });
+  await refunds.waitFor();
+  assert.deepEqual(await refunds.getByRole('cell').allTextContents(), ['0', ...Array(7).fill('–')]);
+  await page.getByRole('button', { name: '– Available' }).waitFor();
+});
+
+test('a queue says why each contact waits, and is paused, resumed and moved from', async (t) => {
   const contact = await openTask();
-  const { page, troubles, context } = await open(browser, { at: '/floor' });
-  await page.locator('.alerts li', { hasText: '1 caller waits' }).getByRole('link').click();
+  t.after(() => closeTask(contact));
+  const { page, troubles, context } = await open(browser, { at: `/floor?wait=0&client=${COMPANY}` });
+  await alerts(page)
+    .filter({ hasText: `${MARKUP}, ${FORMULA}: 1 waiting` })
+    .getByRole('link')
+    .click();
   await page.getByRole('cell', { name: 'No agent with the skills is signed in' }).waitFor();
   await page.getByRole('button', { name: 'Pause' }).click();
   await decide(page, 'Pause');
@@ -62,36 +145,10 @@ test('a queue says why each contact waits, and is paused, resumed and moved from
   await decide(page, 'Change priority');
   assert.equal((await ask(`/v1/contacts/${contact}/explain`)).priority, -7);
   await page.getByRole('button', { name: 'Move' }).click();
-  await page.getByRole('dialog').getByLabel('Queue').selectOption({ label: 'Other tasks' });
+  assert.deepEqual(await page.getByRole('dialog').getByRole('option').allTextContents(), ['Other tasks']);
   await decide(page, 'Move');
-  await page.getByText('Nobody waits.').waitFor();
+  await page.getByText('No contact is waiting.').waitFor();
   assert.notEqual((await ask(`/v1/contacts/${contact}/explain`)).queueId, QUEUE);
-  await closeTask(contact);
-  assert.deepEqual(troubles, []);
-  await context.close();
-});
-
-test('a document’s changes and mistakes are told before it is applied', async () => {
-  const { page, troubles, context } = await open(browser, { at: '/admin/configuration' });
-  const text = page.getByLabel('Document', { exact: true });
-  const plan = page.getByRole('button', { name: 'What would change?' });
-  await text.fill(document());
-  await plan.click();
-  await page.getByText('nothing would change').waitFor();
-  await text.fill(document().replace('offer_timeout: 4s', 'offer_timeout: soon'));
-  await plan.click();
-  const mistake = page.locator('.faults li').first();
-  await mistake.getByRole('button', { name: /Line \d+/ }).click();
-  assert.match(await page.evaluate(() => window.getSelection().toString()), /offer_timeout: soon/);
-  await text.fill(document().replace('offer_timeout: 4s', 'offer_timeout: 5s'));
-  await plan.click();
-  await page.getByText('1 change against revision').waitFor();
-  await page.getByRole('button', { name: 'Apply' }).click();
-  const dialog = page.getByRole('dialog');
-  await dialog.getByLabel('Your name').fill('Ines');
-  await dialog.getByRole('button', { name: 'Apply' }).click();
-  await page.getByText(/Revision \d+ is applied/).waitFor();
-  await define();
   assert.deepEqual(troubles, []);
   await context.close();
 });

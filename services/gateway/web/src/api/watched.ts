@@ -43,7 +43,7 @@ export interface Reading<M, T> {
 }
 
 export class Watched<M, T> {
-  private readonly items = new Map<string, T>();
+  private items = new Map<string, T>();
   private snapshot: Snapshot<T> = UNHEARD;
   private readonly listeners = new Set<() => void>();
   private parts: M[] = [];
@@ -87,15 +87,19 @@ export class Watched<M, T> {
   take(message: M, place: string): void {
     this.parts.push(message);
     if (!place && !this.reading.placeless) return;
+    let added = false;
     for (const part of this.parts.splice(0)) {
       if (this.reading.whole(part)) this.items.clear();
-      for (const item of this.reading.changed(part)) this.items.set(this.reading.id(item), item);
+      for (const item of this.reading.changed(part)) {
+        added ||= !this.items.has(this.reading.id(item));
+        this.items.set(this.reading.id(item), item);
+      }
       for (const id of this.reading.gone(part)) this.items.delete(id);
     }
     this.place = place;
-    const all = [...this.items.values()].toSorted((one, other) =>
-      this.reading.id(one) < this.reading.id(other) ? -1 : 1,
-    );
+    // A map keeps its order, so only a new id needs a sort.
+    if (added) this.items = new Map([...this.items].toSorted(([one], [other]) => (one < other ? -1 : 1)));
+    const all = [...this.items.values()];
     this.snapshot = { all, heardAt: Date.now(), error: null, stale: this.reading.stale(message) };
     this.show();
   }

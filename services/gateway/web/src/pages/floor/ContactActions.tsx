@@ -1,8 +1,8 @@
 import type { ReactNode } from 'react';
 
 import { moveContact, pushContact, reprioritise } from '../../api/commands';
+import { useNames } from '../../api/names';
 import { useAgents, useQueues } from '../../api/operator';
-import { nameOf } from '../../format/names';
 import { useText } from '../../i18n/text';
 import { Action } from '../../parts/Action';
 
@@ -10,9 +10,12 @@ const MINUTE_MS = 60_000;
 
 /** Moves, pushes and ranks a waiting contact. */
 export function ContactActions(props: { contact: string; queueId: string; priority: number }): ReactNode {
+  const name = useNames();
   const t = useText();
   const { contact, queueId, priority } = props;
-  const queues = useQueues().all?.filter((it) => it.queueId !== queueId) ?? [];
+  const all = useQueues().all ?? [];
+  const company = all.find((it) => it.queueId === queueId)?.companyId;
+  const queues = all.filter((it) => it.queueId !== queueId && it.companyId === company);
   const agents = useAgents().all?.filter((it) => it.sessionId) ?? [];
   return (
     <div className="acts">
@@ -29,7 +32,7 @@ export function ContactActions(props: { contact: string; queueId: string; priori
           <select name="agent" required>
             {agents.map((it) => (
               <option key={it.agentId} value={it.agentId}>
-                {nameOf(it.agentId)}
+                {name(it.agentId)}
               </option>
             ))}
           </select>
@@ -49,7 +52,7 @@ export function ContactActions(props: { contact: string; queueId: string; priori
           <select name="queue" required>
             {queues.map((it) => (
               <option key={it.queueId} value={it.queueId}>
-                {it.name || nameOf(it.queueId)}
+                {it.name || name(it.queueId)}
               </option>
             ))}
           </select>

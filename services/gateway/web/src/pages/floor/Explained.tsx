@@ -1,8 +1,8 @@
 import { useQuery } from '@tanstack/react-query';
 import type { ReactNode } from 'react';
 
+import { useNames } from '../../api/names';
 import { explainQuery, type Explanation } from '../../api/queries';
-import { nameOf } from '../../format/names';
 import { useText } from '../../i18n/text';
 import { Late } from '../../parts/Late';
 import { ContactActions } from './ContactActions';
@@ -10,6 +10,7 @@ import { reasonId } from './reason';
 
 /** Why one contact waits, what would release it, and what the supervisor can do about it. */
 export function Explained({ contact, queueId }: { contact: string; queueId: string }): ReactNode {
+  const name = useNames();
   const t = useText();
   const read = useQuery(explainQuery(contact));
   const it = read.data;
@@ -29,7 +30,7 @@ export function Explained({ contact, queueId }: { contact: string; queueId: stri
             <dl className="candidates">
               {it.candidates.map((candidate) => (
                 <div key={candidate.agentId}>
-                  <dt>{nameOf(candidate.agentId)}</dt>
+                  <dt>{name(candidate.agentId)}</dt>
                   <dd lang="en">{candidate.reason}</dd>
                 </div>
               ))}

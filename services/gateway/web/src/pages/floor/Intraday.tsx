@@ -1,4 +1,4 @@
-import { useQuery } from '@tanstack/react-query';
+import { useQueries, useQuery } from '@tanstack/react-query';
 import { useNavigate, useSearch } from '@tanstack/react-router';
 import { useMemo, type ReactNode } from 'react';
 
@@ -15,7 +15,7 @@ import { DataTable, type Column } from '../../parts/DataTable';
 import { Late } from '../../parts/Late';
 import { agentsNeeded, type Agreed } from '../../report/forecast';
 import { slotsOf, type Slot } from '../../report/slots';
-import { useForecast } from '../../report/useForecast';
+import { pastDayQueries, useForecast } from '../../report/useForecast';
 
 /** What is asked for where no term says anything. */
 const USUAL: Agreed = { share: 0.8, withinMs: 20_000 };
@@ -57,8 +57,9 @@ function Day({ company }: { company: string }): ReactNode {
   const today = dayOf(now, zone);
   const begun = startOfDay(today, zone);
   const read = useQuery(intervalsQuery(company, begun));
-  const { board } = useLive(company);
-  const level = useQuery(termsQuery(company)).data?.terms.find((term) => term.metric === 'service_level');
+  const live = useLive(company);
+  const terms = useQuery(termsQuery(company));
+  const level = terms.data?.terms.find((term) => term.metric === 'service_level');
   const agreed = useMemo(
     (): Agreed => ({
       share: level?.agreed ? level.agreed.basisPoints / 10_000 : USUAL.share,
@@ -67,15 +68,17 @@ function Day({ company }: { company: string }): ReactNode {
     [level],
   );
   const expected = useForecast(company, today, zone);
+  // Without a forecast, either there is too little history or it could not be read.
+  const past = useQueries({ queries: pastDayQueries(company, today, zone) });
   const slots = useMemo(() => slotsOf(read.data?.cells ?? [], expected, begun), [read.data, expected, begun]);
   const needed = (slot: Slot) => (expected ? agentsNeeded(slot.expected, expected.handlingMs, agreed) : 0);
-  const here = board?.signedInAgentCount;
+  const here = live.error || !terms.data ? undefined : live.board?.signedInAgentCount;
   const next = slots.filter((slot) => slot.from + QUARTER_MS > now);
   const short = next.find((slot) => here !== undefined && needed(slot) > here);
   return (
     <>
-      <Late of={read} />
-      {read.data && !expected && <p className="lead quiet">{t('intraday.tooNew')}</p>}
+      <Late of={[read, terms, live, ...past].find((it) => it.error) ?? read} />
+      {past.every((it) => it.data) && !expected && <p className="lead quiet">{t('intraday.tooNew')}</p>}
       {expected && here !== undefined && (
         <p className="lead">
           {short

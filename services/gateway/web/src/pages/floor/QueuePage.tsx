@@ -4,11 +4,11 @@ import { useQuery } from '@tanstack/react-query';
 import { Link, useParams, useSearch } from '@tanstack/react-router';
 import type { ReactNode } from 'react';
 
+import { useNames } from '../../api/names';
 import { useQueues, type Queue } from '../../api/operator';
 import { queuesQuery } from '../../api/queries';
 import { Missing } from '../../app/Missing';
 import { useTitle } from '../../app/title';
-import { nameOf } from '../../format/names';
 import { useText } from '../../i18n/text';
 import { Figures } from '../../parts/Figures';
 import { Late } from '../../parts/Late';
@@ -20,13 +20,14 @@ import { Waiting } from './Waiting';
 
 /** One queue: its waiting contacts in order, and why each still waits. */
 export function QueuePage(): ReactNode {
+  const name = useNames();
   const t = useText();
   const { queue: id } = useParams({ from: '/operator/queues/$queue' });
   const { contact } = useSearch({ from: '/operator/queues/$queue' });
   const watched = useQueues();
   const seen = watched.all?.find((it) => it.queueId === id);
   const read = useQuery({ ...queuesQuery(seen?.companyId ?? ''), enabled: Boolean(seen) });
-  useTitle(seen?.name ?? nameOf(id));
+  useTitle(seen?.name ?? name(id));
   if (watched.all && !seen) return <Missing />;
   const queue = read.data?.queues.find((it) => it.queueId === id) ?? seen;
   return (
@@ -36,14 +37,15 @@ export function QueuePage(): ReactNode {
       </p>
       <div className="heading">
         <h1>
-          {queue?.name || nameOf(id)} <LiveAge at={read.dataUpdatedAt} />
+          {queue?.name || name(id)} {queue && <span className="quiet">· {name(queue.companyId)}</span>}{' '}
+          <LiveAge at={read.dataUpdatedAt} />
         </h1>
         {queue && <QueueSwitches queue={queue} />}
       </div>
       {queue?.switched && <Switched by={queue.switched} />}
       {queue && <Counts of={queue} />}
       <Late of={read.error ? read : { error: watched.error, dataUpdatedAt: watched.heardAt }} />
-      {queue && <Waiting queue={queue} chosen={contact} />}
+      {queue && <Waiting queue={queue} chosen={contact} known={Boolean(read.data) && !read.error} />}
     </main>
   );
 }

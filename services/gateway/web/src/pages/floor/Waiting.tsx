@@ -11,7 +11,8 @@ import { Explained } from './Explained';
 import { reasonId } from './reason';
 
 /** The waiting contacts in the order of service, each with the reason; the chosen one in detail. */
-export function Waiting({ queue, chosen }: { queue: Queue; chosen: string | undefined }): ReactNode {
+export function Waiting(props: { queue: Queue; chosen: string | undefined; known: boolean }): ReactNode {
+  const { queue, chosen, known } = props;
   const t = useText();
   const columns = useMemo((): Column<WaitingContact & { place: number }>[] => {
     return [
@@ -30,7 +31,7 @@ export function Waiting({ queue, chosen }: { queue: Queue; chosen: string | unde
     ];
   }, [t]);
   const rows = queue.waiting.map((it, index) => ({ ...it, place: index + 1 }));
-  if (rows.length === 0) return <p className="lead quiet">{t('live.nobody')}</p>;
+  if (rows.length === 0) return known && <p className="lead quiet">{t('queue.empty')}</p>;
   return (
     <section>
       <h2>{t('queue.waiting')}</h2>

@@ -1,44 +1,66 @@
-/** What needs a supervisor now. */
+/** What needs a supervisor's decision, grouped by cause. Callers come before agents. */
 
-import type { Agent, Queue } from '../../api/operator';
-import { nameOf } from '../../format/names';
-import type { MessageId } from '../../i18n/languages';
+import type { AgentRow, QueueRow } from './rows';
 
-export interface Alert {
-  id: MessageId;
-  values: Record<string, string | number>;
-  /** Unix time since when. */
+/** More queues than this with one cause share an alert, so that one cause cannot bury the others. */
+const SINGLE_COUNT_MAX = 2;
+
+export type QueueCause = 'longWait' | 'switched' | 'belowTarget';
+
+export type Alert = {
+  key: string;
+  /** One entry for each occurrence. Snoozing covers the entries that the alert had at that time. */
+  members: string[];
+  /** Unix time of the oldest occurrence; zero when it has none. */
   since: number;
-  /** The queue it is about, for its link. */
-  queueId?: string;
+} & ({ cause: QueueCause; queues: QueueRow[] } | { cause: 'unreachable' | 'overdue'; agents: AgentRow[] });
+
+/** `queues` are in the order in which their alerts are to appear. */
+export function alertsOf(queues: QueueRow[], agents: AgentRow[], waitMsMin: number, now: number): Alert[] {
+  const waitsLong = ({ queue }: QueueRow) =>
+    !queue.switched && queue.waitingCount > 0 && now - Number(queue.longestWaitingSinceMs) >= waitMsMin;
+  return [
+    ...ofQueues('longWait', queues.filter(waitsLong), (it) => Number(it.queue.longestWaitingSinceMs)),
+    ...ofQueues(
+      'switched',
+      queues.filter((it) => it.queue.switched),
+      (it) => Number(it.queue.switched?.sinceMs),
+    ),
+    ...ofQueues(
+      'belowTarget',
+      queues.filter((it) => it.missed),
+      () => 0,
+    ),
+    ...ofAgents(
+      'unreachable',
+      agents.filter((it) => it.state === 'unreachable'),
+    ),
+    ...ofAgents(
+      'overdue',
+      agents.filter((it) => it.exceededLimitMs > 0),
+    ),
+  ];
 }
 
-/** The oldest first. */
-export function alertsOf(agents: Agent[], queues: Queue[]): Alert[] {
-  const found = [...queues.flatMap(ofQueue), ...agents.flatMap(ofAgent)];
-  return found.toSorted((one, other) => one.since - other.since);
+function ofQueues(cause: QueueCause, rows: QueueRow[], since: (row: QueueRow) => number): Alert[] {
+  const groups = rows.length > SINGLE_COUNT_MAX ? [rows.slice(0, 1), rows.slice(1)] : rows.map((it) => [it]);
+  return groups.map((queues) => ({
+    cause,
+    queues,
+    key: `${cause} ${queues[0]?.queue.queueId}`,
+    members: queues.map((it) => `${cause} ${it.queue.queueId}`),
+    since: Math.min(...queues.map(since)),
+  }));
 }
 
-function ofQueue(queue: Queue): Alert[] {
-  const values = { queue: queue.name || nameOf(queue.queueId), count: queue.waitingCount };
-  const { queueId, switched } = queue;
-  const alerts: Alert[] = [];
-  if (switched) {
-    const id = switched.mode === 'QUEUE_MODE_DRAINED' ? 'alert.drained' : 'alert.paused';
-    const since = Number(switched.sinceMs);
-    alerts.push({ id, values: { ...values, author: switched.author, reason: switched.reason }, since, queueId });
-  } else if (queue.waitingCount > 0 && queue.readyAgentCount === 0 && queue.offeredCount === 0) {
-    alerts.push({ id: 'alert.unserved', values, since: Number(queue.longestWaitingSinceMs), queueId });
-  }
-  return alerts;
+function ofAgents(cause: 'unreachable' | 'overdue', rows: AgentRow[]): Alert[] {
+  const agents = rows.toSorted((one, other) => one.since - other.since);
+  const members = agents.map((it) => `${cause} ${it.id} ${it.since}`);
+  return agents[0] ? [{ cause, agents, key: cause, members, since: agents[0].since }] : [];
 }
 
-function ofAgent(agent: Agent): Alert[] {
-  const values = { agent: nameOf(agent.agentId) };
-  const since = Number(agent.sinceMs);
-  if (agent.activity === 'AGENT_ACTIVITY_SIGNED_OUT') return [];
-  if (agent.lost) return [{ id: 'alert.lost', values, since }];
-  if (agent.activity === 'AGENT_ACTIVITY_READY' && !agent.reachable)
-    return [{ id: 'alert.unreachable', values, since }];
-  return [];
-}
+/** Unix time until which each member of an alert is snoozed. */
+export type Snoozed = Record<string, number>;
+
+export const isSnoozed = (alert: Alert, snoozed: Snoozed, now: number): boolean =>
+  alert.members.every((member) => (snoozed[member] ?? 0) > now);
