@@ -253,15 +253,26 @@ impl Findings {
             let rate_holds = if taxed { rate.positive() } else { rate == Decimal::whole(0) };
             let [rate_rule, seller_rule, buyer_rule, reason_rule] = category.rules();
             self.expect(rate_holds, rate_rule, place, format!("{rate} % is no rate of this category"));
-            let known =
-                seller.vat_id.is_some() || (seller.tax_number.is_some() && category != VatCategory::Export);
-            self.expect(known, seller_rule, place, "the seller has no VAT id");
+            if category == VatCategory::OutsideScope {
+                let alone = document.totals.vat.len() == 1;
+                self.expect(alone, "BR-O-11", place, "the document has other categories too");
+                // The XML leaves the VAT ids out (BR-O-02).
+                self.expect(
+                    seller.registration.is_some(),
+                    "BR-CO-26",
+                    place,
+                    "the seller has no registration",
+                );
+            } else {
+                let known = seller.vat_id.is_some()
+                    || (seller.tax_number.is_some() && category != VatCategory::Export);
+                self.expect(known, seller_rule, place, "the seller has no VAT id");
+            }
             let buyer_known = category != VatCategory::ReverseCharge
                 || buyer.vat_id.is_some()
                 || buyer.registration.is_some();
             self.expect(buyer_known, buyer_rule, place, "the buyer, which owes the tax, has no VAT id");
-            let free =
-                matches!(category, VatCategory::Exempt | VatCategory::ReverseCharge | VatCategory::Export);
+            let free = !matches!(category, VatCategory::Standard | VatCategory::Zero);
             let reasoned = total.reason.as_ref().is_some_and(|it| !blank(it));
             self.expect(
                 free == reasoned,
@@ -351,6 +362,7 @@ impl VatCategory {
             VatCategory::Exempt => "E",
             VatCategory::ReverseCharge => "AE",
             VatCategory::Export => "G",
+            VatCategory::OutsideScope => "O",
         }
     }
 
@@ -362,6 +374,7 @@ impl VatCategory {
             VatCategory::Exempt => ["BR-E-05", "BR-E-02", "BR-E-02", "BR-E-10"],
             VatCategory::ReverseCharge => ["BR-AE-05", "BR-AE-02", "BR-AE-02", "BR-AE-10"],
             VatCategory::Export => ["BR-G-05", "BR-G-02", "BR-G-02", "BR-G-10"],
+            VatCategory::OutsideScope => ["BR-O-05", "BR-O-02", "BR-O-02", "BR-O-10"],
         }
     }
 }
@@ -378,17 +391,22 @@ fn plain(amount: Amount) -> i64 {
 /// By ISO 13616: moved behind the rest, country and check digits make the whole 1 modulo 97. A number that does not
 /// begin as an IBAN is another kind of account.
 fn iban_holds(number: &str) -> bool {
-    let compact: Vec<u8> = number.bytes().filter(|b| *b != b' ').collect();
-    let looks_like_one = compact.len() > 4
-        && compact[..2].iter().all(u8::is_ascii_uppercase)
-        && compact[2..4].iter().all(u8::is_ascii_digit);
-    if !looks_like_one {
+    if !looks_like_iban(number) {
         return true;
     }
+    let compact: Vec<u8> = number.bytes().filter(|b| *b != b' ').collect();
     let rest = compact[4..].iter().chain(&compact[..4]).try_fold(0_u32, |rest, b| match b {
         b'0'..=b'9' => Some((rest * 10 + u32::from(b - b'0')) % 97),
         b'A'..=b'Z' => Some((rest * 100 + u32::from(b - b'A') + 10) % 97),
         _ => None,
     });
     rest == Some(1)
+}
+
+/// Whether an account number begins as an IBAN: two capital letters, two digits.
+pub(crate) fn looks_like_iban(number: &str) -> bool {
+    let compact: Vec<u8> = number.bytes().filter(|b| *b != b' ').collect();
+    compact.len() > 4
+        && compact[..2].iter().all(u8::is_ascii_uppercase)
+        && compact[2..4].iter().all(u8::is_ascii_digit)
 }

@@ -9,7 +9,7 @@ use jiff::Zoned;
 use sha2::{Digest, Sha256};
 
 use crate::text::clean_line;
-use crate::{Amount, Checked, Currency, Decimal, Items, Unit};
+use crate::{Amount, Checked, Currency, Decimal, Effect, Items, Unit};
 
 const LINE_COLUMNS: [&str; 18] = [
     "document",
@@ -76,9 +76,16 @@ pub fn lines(document: Checked<'_>) -> String {
     for adjustment in &document.adjustments {
         let mut row = Row::default();
         row.text(&document.number).text("").text(&adjustment.reason);
-        (0..10).for_each(|_| {
+        (0..5).for_each(|_| {
             row.text("");
         });
+        let sign = if adjustment.effect == Effect::Allowance { "-" } else { "" };
+        let (quantity, unit, price, per) = match adjustment.share {
+            Some(share) => (share.percent, Unit::Percent, share.of, 100),
+            None => (Decimal::whole(1), Unit::LumpSum, adjustment.amount, 1),
+        };
+        row.plain(Some(format!("{sign}{quantity}"))).plain(Some(unit.word()));
+        row.plain(Some(money(price))).plain(Some(per)).text("");
         row.plain(Some(money(adjustment.effect.signed(adjustment.amount)))).plain(Some(document.currency));
         row.plain(Some(adjustment.vat.category.code()))
             .plain(Some(adjustment.vat.rate))
@@ -221,6 +228,7 @@ impl Unit {
             Unit::Call => "call",
             Unit::Message => "message",
             Unit::Piece => "piece",
+            Unit::Percent => "percent",
             Unit::LumpSum => "lump_sum",
         }
     }

@@ -3,7 +3,7 @@
 use std::fmt;
 
 /// Places after the point that a [`Decimal`] may have.
-const PLACES_MAX: u8 = 9;
+const PLACES_MAX: u8 = 10;
 
 /// An exact decimal number, such as a quantity, a price or a rate.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]
@@ -17,10 +17,10 @@ impl Decimal {
     /// `digits` with the last `places` of them after the point: `new(4_831_27, 1)` is 48312.7.
     ///
     /// # Panics
-    /// With more than nine places.
+    /// With more than ten places.
     #[must_use]
     pub const fn new(digits: i64, places: u8) -> Self {
-        assert!(places <= PLACES_MAX, "a decimal has at most nine places");
+        assert!(places <= PLACES_MAX, "a decimal has at most ten places");
         let (mut digits, mut places) = (digits, places);
         while places > 0 && digits % 10 == 0 {
             digits /= 10;
@@ -33,6 +33,12 @@ impl Decimal {
     #[must_use]
     pub const fn whole(number: i64) -> Self {
         Self::new(number, 0)
+    }
+
+    /// The number without its sign.
+    #[must_use]
+    pub const fn abs(self) -> Self {
+        Self { digits: self.digits.saturating_abs(), places: self.places }
     }
 
     pub(crate) const fn places(self) -> u8 {
@@ -54,7 +60,8 @@ impl Decimal {
 
     /// `self × factor / divisor × 10^shift`, rounded once, half away from zero. `None` when it leaves the range or
     /// `divisor` is zero.
-    pub(crate) fn times_over(self, factor: Self, divisor: Self, shift: u32) -> Option<i64> {
+    #[must_use]
+    pub fn times_over(self, factor: Self, divisor: Self, shift: u32) -> Option<i64> {
         let above = i128::from(self.digits)
             .checked_mul(i128::from(factor.digits))?
             .checked_mul(10_i128.checked_pow(shift + u32::from(divisor.places))?)?;

@@ -185,6 +185,8 @@ pub enum Unit {
     Message,
     /// Anything else that is counted: a sale, a lead, a seat.
     Piece,
+    /// Hundredths of the price, which is then for 100 of them: costs with a mark-up, a credit for service.
+    Percent,
     /// A sum for everything. Its quantity is one.
     LumpSum,
 }
@@ -233,7 +235,7 @@ pub struct Vat {
     pub rate: Decimal,
 }
 
-/// The categories of VAT that services can have. Those of goods are left out.
+/// The categories of VAT that the invoices of a contact centre can have.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub enum VatCategory {
     /// Taxed at the stated rate. `S`.
@@ -244,8 +246,10 @@ pub enum VatCategory {
     Exempt,
     /// The buyer owes the tax: usual between companies of different EU countries. `AE`.
     ReverseCharge,
-    /// To a country outside the EU. `G`.
+    /// An exempt export to a country outside the EU. `G`.
     Export,
+    /// Not subject to VAT, as a service to a business outside the EU. No other category may stand beside it. `O`.
+    OutsideScope,
 }
 
 /// Sums of a document. All follow from its lines, adjustments and what was paid.

@@ -2,7 +2,7 @@
 //!
 //! Billing fills a [`Document`]. [`Document::check`] refuses one whose sums or particulars don't hold and names the
 //! rule that is broken. What it returns, a [`Checked`] document, can be written as a PDF for people ([`pdf`]), as
-//! EN 16931 XML for their programs ([`ubl`]) and as CSV ([`csv`]).
+//! EN 16931 XML for their programs ([`ubl`], [`cii`]) and as CSV ([`csv`]).
 //!
 //! Every writer is pure: the same document gives the same bytes, on every day and on every machine.
 
@@ -11,11 +11,13 @@
 extern crate self as trunkline_invoices;
 
 mod check;
+pub mod cii;
 mod codes;
 pub mod csv;
 mod currency;
 mod decimal;
 mod document;
+mod en16931;
 mod language;
 pub mod pdf;
 #[cfg(test)]

@@ -2,6 +2,8 @@
 
 use std::borrow::Cow;
 
+use unicode_normalization::{UnicodeNormalization, is_nfc};
+
 /// The text as documents can hold it.
 ///
 /// XML 1.0 §2.2 has no place for most control characters, and a PDF no shape for them. They come from pasted text and
@@ -34,7 +36,11 @@ pub(crate) fn clean_line(text: &str) -> Cow<'_, str> {
 pub(crate) fn printable(text: &str) -> Cow<'_, str> {
     let steers = |c: char| matches!(c, '\u{ad}' | '\u{200b}'..='\u{200f}' | '\u{202a}'..='\u{202e}' | '\u{2060}'..='\u{206f}' | '\u{fe00}'..='\u{fe0f}');
     let spaces = |c: char| matches!(c, '\u{2000}'..='\u{200a}' | '\u{205f}' | '\u{3000}');
-    let text = clean(text);
+    let mut text = clean(text);
+    // The fonts have accented letters as single glyphs; some systems store a letter and its accents apart.
+    if !is_nfc(&text) {
+        text = Cow::Owned(text.nfc().collect());
+    }
     if !text.contains(|c| steers(c) || spaces(c) || matches!(c, '\u{202f}' | '\u{2010}' | '\u{2011}')) {
         return text;
     }

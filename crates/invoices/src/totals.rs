@@ -5,6 +5,9 @@ use crate::{
     Adjustment, Amount, Currency, Decimal, Document, Effect, Kind, Line, Totals, Vat, VatCategory, VatTotal,
 };
 
+/// The reason of category O when the document states none.
+pub(crate) const OUTSIDE_SCOPE: &str = "Not subject to VAT";
+
 /// The sums as they follow from lines, adjustments and what was paid.
 ///
 /// Tax is computed for each category and rate on the sum of what is taxed so, never by line (BR-CO-17). Reasons of
@@ -62,6 +65,7 @@ fn usual_reason(vat: Vat) -> Option<String> {
     match vat.category {
         VatCategory::ReverseCharge => Some("Reverse charge".to_owned()),
         VatCategory::Export => Some("Export outside the EU".to_owned()),
+        VatCategory::OutsideScope => Some(OUTSIDE_SCOPE.to_owned()),
         VatCategory::Standard | VatCategory::Zero | VatCategory::Exempt => None,
     }
 }

@@ -3,17 +3,15 @@
 //! Programs of the recipient read it. The order of the elements is that of the UBL 2.1 schemas.
 
 use crate::check::{Broken, Refused};
+use crate::en16931;
 use crate::xml::Xml;
 use crate::{
     Adjustment, Amount, Checked, Currency, Decimal, Document, Effect, Kind, Line, Party, Payment, Period,
-    TaxCurrency, Totals, Unit, Vat, VatCategory,
+    TaxCurrency, Totals, Vat,
 };
 
 const AGGREGATE: &str = "urn:oasis:names:specification:ubl:schema:xsd:CommonAggregateComponents-2";
 const BASIC: &str = "urn:oasis:names:specification:ubl:schema:xsd:CommonBasicComponents-2";
-
-/// Places after the point that EN 16931 allows an amount, whatever the currency (BR-DEC).
-const PLACES_MAX: u8 = 2;
 
 /// The rules that the recipient asks for, beyond EN 16931 itself.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
@@ -34,12 +32,7 @@ pub enum Profile {
 /// EN 16931 cannot express: some amounts in KWD, for example.
 pub fn write(document: Checked<'_>, profile: Profile) -> Result<String, Refused> {
     let mut broken = profile.lacks(&document);
-    broken.extend(too_fine(&document));
-    if document.kind == Kind::Preview {
-        let (place, problem) =
-            ("the document".to_owned(), "programs would book it: it is not issued".to_owned());
-        broken.push(Broken { rule: "TL-09", place, problem });
-    }
+    broken.extend(en16931::inexpressible(&document));
     if !broken.is_empty() {
         return Err(Refused(broken));
     }
@@ -53,17 +46,17 @@ pub fn write(document: Checked<'_>, profile: Profile) -> Result<String, Refused>
     Ok(Xml::document(root, &namespaces, |xml| {
         head(xml, &document, profile);
         references(xml, &document);
-        xml.group("cac:AccountingSupplierParty", |xml| party(xml, &document.seller));
-        xml.group("cac:AccountingCustomerParty", |xml| party(xml, &document.buyer));
+        xml.group("cac:AccountingSupplierParty", |xml| party(xml, &document, &document.seller, profile));
+        xml.group("cac:AccountingCustomerParty", |xml| party(xml, &document, &document.buyer, profile));
         payment(xml, &document);
         let currency = document.currency;
         for it in &document.adjustments {
-            adjustment(xml, it, currency, Some(it.vat));
+            adjustment(xml, it, currency, Some(it.vat), profile);
         }
         taxes(xml, &document.totals, currency, document.tax_currency.as_ref());
         totals(xml, &document.totals, document.paid, currency);
         for it in &document.lines {
-            line(xml, it, document.kind, currency);
+            line(xml, it, document.kind, currency, profile);
         }
     }))
 }
@@ -81,19 +74,11 @@ fn head(xml: &mut Xml, document: &Document, profile: Profile) {
         }
         Kind::CreditNote => xml.text("cbc:CreditNoteTypeCode", "381"),
     }
-    xml.text("cbc:Note", note(document));
+    xml.text("cbc:Note", en16931::note(document));
     xml.text("cbc:DocumentCurrencyCode", document.currency.code());
     xml.optional("cbc:TaxCurrencyCode", document.tax_currency.as_ref().map(|it| it.currency.code()));
     xml.optional("cbc:BuyerReference", document.buyer_reference.as_ref());
     period(xml, document.period);
-}
-
-/// Peppol allows one note, so all that is said in words is one.
-fn note(document: &Document) -> String {
-    let definitions = document.definitions.iter().map(|it| format!("{}: {}", it.term, it.meaning));
-    let tax = document.tax_currency.iter().map(|it| it.rate.clone());
-    let parts: Vec<String> = document.notes.iter().cloned().chain(definitions).chain(tax).collect();
-    parts.join("\n")
 }
 
 fn references(xml: &mut Xml, document: &Document) {
@@ -108,10 +93,9 @@ fn references(xml: &mut Xml, document: &Document) {
     }
     xml.group("cac:ContractDocumentReference", |xml| xml.optional("cbc:ID", document.contract.as_ref()));
     if let Some(items) = &document.items {
-        let digest: String = items.sha256.iter().map(|byte| format!("{byte:02x}")).collect();
         xml.group("cac:AdditionalDocumentReference", |xml| {
             xml.text("cbc:ID", &items.file);
-            xml.text("cbc:DocumentDescription", format!("{} items, SHA-256 {digest}", items.count));
+            xml.text("cbc:DocumentDescription", en16931::items_description(items));
         });
     }
 }
@@ -123,7 +107,7 @@ fn period(xml: &mut Xml, period: Period) {
     });
 }
 
-fn party(xml: &mut Xml, party: &Party) {
+fn party(xml: &mut Xml, document: &Document, party: &Party, profile: Profile) {
     xml.group("cac:Party", |xml| {
         if let Some(endpoint) = &party.endpoint {
             xml.text_with("cbc:EndpointID", &[("schemeID", &endpoint.scheme)], &endpoint.address);
@@ -138,7 +122,8 @@ fn party(xml: &mut Xml, party: &Party) {
             xml.optional("cbc:CountrySubentity", address.region.as_ref());
             xml.group("cac:Country", |xml| xml.text("cbc:IdentificationCode", &address.country));
         });
-        for (number, scheme) in [(&party.vat_id, "VAT"), (&party.tax_number, "FC")] {
+        for (number, scheme) in [(en16931::vat_id(document, party), "VAT"), (party.tax_number.as_ref(), "FC")]
+        {
             if let Some(number) = number {
                 xml.group("cac:PartyTaxScheme", |xml| {
                     xml.text("cbc:CompanyID", number);
@@ -148,7 +133,12 @@ fn party(xml: &mut Xml, party: &Party) {
         }
         xml.group("cac:PartyLegalEntity", |xml| {
             xml.text("cbc:RegistrationName", &party.name);
-            xml.optional("cbc:CompanyID", party.registration.as_ref());
+            let scheme = profile.register(&address.country).map(|it| ("schemeID", it));
+            xml.text_with(
+                "cbc:CompanyID",
+                scheme.as_slice(),
+                party.registration.as_deref().unwrap_or_default(),
+            );
         });
         if let Some(contact) = &party.contact {
             xml.group("cac:Contact", |xml| {
@@ -162,16 +152,10 @@ fn party(xml: &mut Xml, party: &Party) {
 
 fn payment(xml: &mut Xml, document: &Document) {
     let Payment { due_on, terms, account } = &document.payment;
-    // An invoice has an element of its own for the date. German rules want a credit note to say how it is settled, too.
+    // An invoice has an element of its own for the date.
     let credit = document.kind == Kind::CreditNote;
-    if account.is_some() || credit {
+    if let Some(means) = en16931::payment_means(document) {
         xml.group("cac:PaymentMeans", |xml| {
-            // UNTDID 4461: SEPA credit transfer, credit transfer, not defined.
-            let means = match account {
-                Some(_) if document.currency.code() == "EUR" => "58",
-                Some(_) => "30",
-                None => "1",
-            };
             xml.text("cbc:PaymentMeansCode", means);
             xml.optional("cbc:PaymentDueDate", due_on.filter(|_| credit).map(|it| it.to_string()));
             xml.text("cbc:PaymentID", &document.number);
@@ -189,18 +173,25 @@ fn payment(xml: &mut Xml, document: &Document) {
     xml.group("cac:PaymentTerms", |xml| xml.text("cbc:Note", terms));
 }
 
-fn adjustment(xml: &mut Xml, adjustment: &Adjustment, currency: Currency, vat: Option<Vat>) {
+fn adjustment(
+    xml: &mut Xml,
+    adjustment: &Adjustment,
+    currency: Currency,
+    vat: Option<Vat>,
+    profile: Profile,
+) {
+    let share = adjustment.share.filter(|_| !profile.refuses_rounding(currency));
     xml.group("cac:AllowanceCharge", |xml| {
         xml.text("cbc:ChargeIndicator", if adjustment.effect == Effect::Charge { "true" } else { "false" });
         xml.optional("cbc:AllowanceChargeReasonCode", adjustment.reason_code.as_ref());
         xml.text("cbc:AllowanceChargeReason", &adjustment.reason);
-        xml.optional("cbc:MultiplierFactorNumeric", adjustment.share.map(|it| it.percent.to_string()));
+        xml.optional("cbc:MultiplierFactorNumeric", share.map(|it| it.percent.to_string()));
         money(xml, "cbc:Amount", adjustment.amount, currency);
-        if let Some(share) = adjustment.share {
+        if let Some(share) = share {
             money(xml, "cbc:BaseAmount", share.of, currency);
         }
         if let Some(vat) = vat {
-            category(xml, "cac:TaxCategory", vat, None);
+            category(xml, "cac:TaxCategory", vat);
         }
     });
 }
@@ -212,7 +203,14 @@ fn taxes(xml: &mut Xml, totals: &Totals, currency: Currency, other: Option<&TaxC
             xml.group("cac:TaxSubtotal", |xml| {
                 money(xml, "cbc:TaxableAmount", total.taxable, currency);
                 money(xml, "cbc:TaxAmount", total.tax, currency);
-                category(xml, "cac:TaxCategory", total.vat, total.reason.as_deref());
+                xml.group("cac:TaxCategory", |xml| {
+                    xml.text("cbc:ID", total.vat.category.code());
+                    // Also the zero of category O: German rules want a rate in every breakdown (BR-DE-14).
+                    xml.text("cbc:Percent", total.vat.rate.to_string());
+                    xml.optional("cbc:TaxExemptionReasonCode", total.vat.category.exemption_code());
+                    xml.optional("cbc:TaxExemptionReason", total.reason.as_ref());
+                    xml.group("cac:TaxScheme", |xml| xml.text("cbc:ID", "VAT"));
+                });
             });
         }
     });
@@ -221,19 +219,10 @@ fn taxes(xml: &mut Xml, totals: &Totals, currency: Currency, other: Option<&TaxC
     }
 }
 
-fn category(xml: &mut Xml, name: &str, vat: Vat, reason: Option<&str>) {
+fn category(xml: &mut Xml, name: &str, vat: Vat) {
     xml.group(name, |xml| {
         xml.text("cbc:ID", vat.category.code());
-        xml.text("cbc:Percent", vat.rate.to_string());
-        if let Some(reason) = reason {
-            let code = match vat.category {
-                VatCategory::ReverseCharge => Some("VATEX-EU-AE"),
-                VatCategory::Export => Some("VATEX-EU-G"),
-                VatCategory::Standard | VatCategory::Zero | VatCategory::Exempt => None,
-            };
-            xml.optional("cbc:TaxExemptionReasonCode", code);
-            xml.text("cbc:TaxExemptionReason", reason);
-        }
+        xml.optional("cbc:Percent", vat.percent());
         xml.group("cac:TaxScheme", |xml| xml.text("cbc:ID", "VAT"));
     });
 }
@@ -256,7 +245,7 @@ fn totals(xml: &mut Xml, totals: &Totals, paid: Amount, currency: Currency) {
     });
 }
 
-fn line(xml: &mut Xml, line: &Line, kind: Kind, currency: Currency) {
+fn line(xml: &mut Xml, line: &Line, kind: Kind, currency: Currency, profile: Profile) {
     let (name, quantity) = match kind {
         Kind::Invoice | Kind::Preview => ("cac:InvoiceLine", "cbc:InvoicedQuantity"),
         Kind::CreditNote => ("cac:CreditNoteLine", "cbc:CreditedQuantity"),
@@ -270,17 +259,17 @@ fn line(xml: &mut Xml, line: &Line, kind: Kind, currency: Currency) {
             period(xml, days);
         }
         for it in &line.adjustments {
-            adjustment(xml, it, currency, None);
+            adjustment(xml, it, currency, None, profile);
+        }
+        if profile.refuses_rounding(currency) {
+            rounding(xml, line, currency);
         }
         xml.group("cac:Item", |xml| {
             xml.optional("cbc:Description", line.description.as_ref());
             xml.text("cbc:Name", &line.name);
-            category(xml, "cac:ClassifiedTaxCategory", line.vat, None);
-            if let Some(version) = line.contract_version {
-                property(xml, "Contract version", &version.to_string());
-            }
-            if line.item_count > 0 {
-                property(xml, "Items", &line.item_count.to_string());
+            category(xml, "cac:ClassifiedTaxCategory", line.vat);
+            for (name, value) in en16931::attributes(line) {
+                property(xml, name, &value);
             }
         });
         xml.group("cac:Price", |xml| {
@@ -292,6 +281,19 @@ fn line(xml: &mut Xml, line: &Line, kind: Kind, currency: Currency) {
     });
 }
 
+/// States what rounding to a whole unit of the currency added to a line or took off, to two places.
+fn rounding(xml: &mut Xml, line: &Line, currency: Currency) {
+    let product = |places| line.quantity.times_over(line.price, line.per, places);
+    let hundredths =
+        product(0).zip(product(2)).and_then(|(whole, fine)| whole.checked_mul(100)?.checked_sub(fine));
+    let Some(hundredths) = hundredths.filter(|it| *it != 0) else { return };
+    xml.group("cac:AllowanceCharge", |xml| {
+        xml.text("cbc:ChargeIndicator", if hundredths > 0 { "true" } else { "false" });
+        xml.text("cbc:AllowanceChargeReason", "Rounding");
+        xml.text_with("cbc:Amount", &[("currencyID", currency.code())], Amount(hundredths.abs()).plain(2));
+    });
+}
+
 fn property(xml: &mut Xml, name: &str, value: &str) {
     xml.group("cac:AdditionalItemProperty", |xml| {
         xml.text("cbc:Name", name);
@@ -300,66 +302,37 @@ fn property(xml: &mut Xml, name: &str, value: &str) {
 }
 
 fn money(xml: &mut Xml, name: &str, amount: Amount, currency: Currency) {
-    let mut text = amount.plain(currency.places());
-    // What stands there is a zero: `too_fine` has seen to it.
-    for _ in PLACES_MAX..currency.places() {
-        text.pop();
-    }
-    xml.text_with(name, &[("currencyID", currency.code())], text);
-}
-
-/// Amounts that two places after the point can't hold.
-fn too_fine(document: &Document) -> Vec<Broken> {
-    let fine = |amount: Amount, currency: Currency| amount.in_units(currency.places()).places() > PLACES_MAX;
-    let own = |amount: &Amount| fine(*amount, document.currency);
-    let adjusted = |it: &Adjustment| own(&it.amount) || it.share.is_some_and(|share| own(&share.of));
-    let Totals { lines, allowances, charges, net, vat, tax, gross, payable } = &document.totals;
-    let sums = [lines, allowances, charges, net, tax, gross, payable, &document.paid].into_iter().any(own)
-        || vat.iter().any(|it| own(&it.taxable) || own(&it.tax))
-        || document.tax_currency.as_ref().is_some_and(|it| fine(it.tax, it.currency))
-        || document.adjustments.iter().any(adjusted);
-    let lines = document.lines.iter().enumerate();
-    let of_lines = lines
-        .filter(|(_, it)| own(&it.net) || it.adjustments.iter().any(adjusted))
-        .map(|(index, _)| format!("line {}", index + 1));
-    sums.then(|| "the totals".to_owned())
-        .into_iter()
-        .chain(of_lines)
-        .map(|place| Broken {
-            rule: "BR-DEC",
-            place,
-            problem: "EN 16931 allows an amount two places after the point".to_owned(),
-        })
-        .collect()
-}
-
-impl Unit {
-    /// By UN/ECE Recommendation 20. It has no code of its own for what contact centres count.
-    fn code(self) -> &'static str {
-        match self {
-            Unit::Second => "SEC",
-            Unit::Minute => "MIN",
-            Unit::Hour => "HUR",
-            Unit::Day => "DAY",
-            Unit::Month => "MON",
-            Unit::Call | Unit::Message | Unit::Piece => "C62",
-            Unit::LumpSum => "LS",
-        }
-    }
+    xml.text_with(name, &[("currencyID", currency.code())], en16931::amount(amount, currency));
 }
 
 impl Profile {
     /// What `CustomizationID` and `ProfileID` say.
     fn ids(self) -> (&'static str, Option<&'static str>) {
-        let billing = "urn:fdc:peppol.eu:2017:poa:billing:01:1.0";
+        let billing = "urn:fdc:peppol.eu:2017:poacc:billing:01:1.0";
         match self {
-            Profile::En16931 => ("urn:cen.eu:en16931:2017", None),
+            Profile::En16931 => (en16931::SPECIFICATION, None),
             Profile::Peppol => {
-                ("urn:cen.eu:en16931:2017#compliant#urn:fdc:peppol.eu:2017:poa:billing:3.0", Some(billing))
+                ("urn:cen.eu:en16931:2017#compliant#urn:fdc:peppol.eu:2017:poacc:billing:3.0", Some(billing))
             }
             Profile::XRechnung => {
                 ("urn:cen.eu:en16931:2017#compliant#urn:xeinkauf.de:kosit:xrechnung_3.0", Some(billing))
             }
+        }
+    }
+
+    /// Whether amounts rounded to the currency's smallest unit can break the profile, which allows a product to be 0.02 off
+    /// (PEPPOL-EN16931-R040, R120).
+    fn refuses_rounding(self, currency: Currency) -> bool {
+        self != Profile::En16931 && currency.places() == 0
+    }
+
+    /// The ISO 6523 code of a country's register of companies, where Peppol's national rules require it (DK-R-014, IS-R-002, NL-R-003).
+    fn register(self, country: &str) -> Option<&'static str> {
+        match (self, country) {
+            (Profile::Peppol, "DK") => Some("0184"),
+            (Profile::Peppol, "IS") => Some("0196"),
+            (Profile::Peppol, "NL") => Some("0106"),
+            _ => None,
         }
     }
 
@@ -391,8 +364,11 @@ impl Profile {
         ];
         let asked: Vec<_> = match self {
             Profile::En16931 => Vec::new(),
-            Profile::Peppol => peppol.into(),
-            Profile::XRechnung => german.into_iter().chain(peppol).collect(),
+            // Peppol includes the German rules for invoices within Germany.
+            Profile::Peppol if seller.address.country != "DE" || buyer.address.country != "DE" => {
+                peppol.into()
+            }
+            Profile::Peppol | Profile::XRechnung => german.into_iter().chain(peppol).collect(),
         };
         let lacking = asked.into_iter().filter(|(_, _, there, _)| !there);
         lacking

@@ -35,6 +35,7 @@ pub(super) const WORDS: Words = Words {
     // The wording that § 14a UStG prescribes.
     reverse_charge: "Steuerschuldnerschaft des Leistungsempfängers",
     export: "Leistung an einen Empfänger außerhalb der EU",
+    outside_scope: "Nicht steuerbare Leistung",
     payment: "Zahlung",
     holder: "An",
     account: "Konto",

@@ -33,6 +33,7 @@ pub(super) const WORDS: Words = Words {
     total_credit: "In your favour",
     reverse_charge: "Reverse charge",
     export: "Service to a country outside the EU",
+    outside_scope: "Not subject to VAT",
     payment: "Payment",
     holder: "To",
     account: "Account",

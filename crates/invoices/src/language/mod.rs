@@ -61,6 +61,7 @@ pub(crate) struct Words {
     pub total_credit: &'static str,
     pub reverse_charge: &'static str,
     pub export: &'static str,
+    pub outside_scope: &'static str,
     pub payment: &'static str,
     pub holder: &'static str,
     pub account: &'static str,
@@ -149,7 +150,8 @@ impl Language {
     }
 
     /// With the marks of the language: `48,312.7`, `48.312,7`, `48 312,7`.
-    pub(crate) fn number(self, number: Decimal, places_min: u8) -> String {
+    #[must_use]
+    pub fn number(self, number: Decimal, places_min: u8) -> String {
         let (thousands, point) = match self {
             Language::English => (',', '.'),
             Language::German => ('.', ','),
@@ -178,7 +180,8 @@ impl Language {
     }
 
     /// A price may be finer than money: `€0.5625`.
-    pub(crate) fn price(self, price: Decimal, currency: Currency) -> String {
+    #[must_use]
+    pub fn price(self, price: Decimal, currency: Currency) -> String {
         let number = self.number(price, currency.places());
         let symbol = match currency.code() {
             "EUR" => "€",
@@ -227,7 +230,7 @@ impl Language {
         }
     }
 
-    /// How much a line charges, as people count it: seconds that are priced by the hour are hours. Nothing for a lump sum.
+    /// How much a line charges, as people count it: seconds that are priced by the hour are hours.
     pub(crate) fn quantity(self, line: &Line) -> String {
         let seconds = if line.unit == Unit::Second { line.quantity.as_whole() } else { None };
         let sign = if line.quantity.negative() { "-" } else { "" };
@@ -254,7 +257,7 @@ impl Language {
                 )
             }
             _ => match line.unit {
-                Unit::LumpSum if once(line) => String::new(),
+                Unit::Percent => self.percent(line.quantity),
                 Unit::Second | Unit::Minute | Unit::Hour => {
                     format!("{} {}", self.number(line.quantity, 0), self.short(line.unit))
                 }
@@ -275,7 +278,6 @@ impl Language {
     pub(crate) fn unit_price(self, line: &Line, currency: Currency) -> String {
         let price = self.price(line.price, currency);
         let of = match (line.unit, line.per.as_whole()) {
-            (Unit::LumpSum, _) if once(line) => return String::new(),
             (Unit::Second, Some(60)) => self.short(Unit::Minute).to_owned(),
             (Unit::Second, Some(3_600)) => self.short(Unit::Hour).to_owned(),
             (Unit::Second | Unit::Minute | Unit::Hour, Some(1)) => self.short(line.unit).to_owned(),
@@ -283,13 +285,16 @@ impl Language {
                 format!("{}{SPACE}{}", self.number(line.per, 0), self.short(line.unit))
             }
             // The quantity beside it says what is counted.
-            (_, Some(1)) => return price,
+            (_, Some(1)) | (Unit::Percent, Some(100)) => return price,
+            (Unit::Day, _) => self.count(line.per, self.noun(Unit::Day)),
             (_, _) => self.number(line.per, 0),
         };
         format!("{price}/{of}")
     }
 
-    fn short(self, unit: Unit) -> &'static str {
+    /// The abbreviation of a unit of time: `min`.
+    #[must_use]
+    pub fn short(self, unit: Unit) -> &'static str {
         let [second, minute, hour] = match self {
             Language::English => ["s", "min", "h"],
             Language::German => ["s", "Min.", "Std."],
@@ -309,11 +314,6 @@ impl Language {
             Language::Russian => ru::noun(unit),
         }
     }
-}
-
-/// Whether the amount says all: a sum that is charged or given back.
-fn once(line: &Line) -> bool {
-    [Decimal::whole(1), Decimal::whole(-1)].contains(&line.quantity)
 }
 
 fn whole(number: u64) -> Decimal {

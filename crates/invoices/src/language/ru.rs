@@ -33,6 +33,7 @@ pub(super) const WORDS: Words = Words {
     total_credit: "В вашу пользу",
     reverse_charge: "НДС уплачивает покупатель (reverse charge)",
     export: "Услуга для получателя за пределами ЕС",
+    outside_scope: "Не является объектом обложения НДС",
     payment: "Оплата",
     holder: "Получатель",
     account: "Счёт",

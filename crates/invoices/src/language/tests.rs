@@ -119,6 +119,11 @@ fn a_quantity_is_shown_as_its_price_counts_it() {
             "1 450 сообщений at 14,20 €/1 000",
         ],
     );
-    check(both(line(1, Unit::LumpSum, 1)), [" at ", " at ", " at "]);
+    check(both(line(1, Unit::LumpSum, 1)), ["1 at €14.20", "1 at 14,20 €", "1 at 14,20 €"]);
+    check(both(line(105, Unit::Percent, 100)), ["105% at €14.20", "105 % at 14,20 €", "105 % at 14,20 €"]);
+    check(
+        both(line(10, Unit::Day, 30)),
+        ["10 days at €14.20/30 days", "10 Tage at 14,20 €/30 Tage", "10 дней at 14,20 €/30 дней"],
+    );
     check(both(line(12, Unit::Piece, 1)), ["12 at €14.20", "12 at 14,20 €", "12 at 14,20 €"]);
 }

@@ -6,6 +6,7 @@ use super::composer::{
 use super::face::Style;
 use super::sheet::{HEIGHT, Role};
 use crate::text::printable;
+use crate::totals::OUTSIDE_SCOPE;
 use crate::{Adjustment, Amount, Decimal, Effect, Kind, Line, Vat, VatCategory, VatTotal};
 
 /// Where the totals begin.
@@ -195,6 +196,11 @@ impl Composer<'_> {
     fn tax(&self, total: &VatTotal, several: bool) -> String {
         let (language, words) = (self.language, self.words);
         let Vat { category, rate } = total.vat;
+        if category == VatCategory::OutsideScope {
+            // There is no rate, not even zero. The company's own reason takes the place of the usual words.
+            let stated = total.reason.as_deref().filter(|it| *it != OUTSIDE_SCOPE);
+            return stated.unwrap_or(words.outside_scope).to_owned();
+        }
         let mut name = format!("{} {}", words.vat, language.percent(rate));
         if several {
             name = format!("{name} × {}", language.money(total.taxable, self.document.currency));

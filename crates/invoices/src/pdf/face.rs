@@ -1,4 +1,4 @@
-//! Measures and breaks text, with Golos Text and what the caller brings for other scripts.
+//! Measures and breaks text, with Golos Text, Noto Sans for Greek and Vietnamese, and what the caller brings for other scripts.
 
 use std::cell::RefCell;
 
@@ -6,8 +6,13 @@ use krilla::text::{Font, GlyphId, KrillaGlyph};
 use rustybuzz::ttf_parser::Tag;
 use rustybuzz::{Feature, Script, ShapePlan, UnicodeBuffer};
 
-static REGULAR: &[u8] = include_bytes!("../../fonts/GolosText-Regular.ttf");
-static SEMI_BOLD: &[u8] = include_bytes!("../../fonts/GolosText-SemiBold.ttf");
+/// By family in order of preference, each regular and then semi-bold.
+static BUILT_IN: [&[u8]; 4] = [
+    include_bytes!("../../fonts/GolosText-Regular.ttf"),
+    include_bytes!("../../fonts/GolosText-SemiBold.ttf"),
+    include_bytes!("../../fonts/NotoSans-Regular.ttf"),
+    include_bytes!("../../fonts/NotoSans-SemiBold.ttf"),
+];
 
 /// From this size on, digits are set as their shapes want it; below, all are equally wide and stand in columns.
 const DISPLAY_SIZE: f32 = 14.0;
@@ -48,7 +53,7 @@ impl<'a> Face<'a> {
     }
 }
 
-/// The fonts of a document: two weights, then those for other scripts.
+/// The fonts of a document: the built-in ones, then those for other scripts.
 pub(super) struct Faces<'a>(Vec<Face<'a>>);
 
 /// Glyphs of one font, side by side.
@@ -62,12 +67,7 @@ pub(super) struct Run {
 impl<'a> Faces<'a> {
     /// `None` when one of `others` is no font.
     pub(super) fn new(others: &[&'a [u8]]) -> Option<Self> {
-        [REGULAR, SEMI_BOLD]
-            .into_iter()
-            .chain(others.iter().copied())
-            .map(Face::new)
-            .collect::<Option<_>>()
-            .map(Self)
+        BUILT_IN.into_iter().chain(others.iter().copied()).map(Face::new).collect::<Option<_>>().map(Self)
     }
 
     /// The first character that no font has.
@@ -82,16 +82,19 @@ impl<'a> Faces<'a> {
     /// The text as glyphs, of as many fonts as it takes.
     pub(super) fn runs(&self, text: &str, style: Style) -> Vec<Run> {
         let preferred = usize::from(style.weight == Weight::SemiBold);
+        let candidates = || [preferred, preferred + 2].into_iter().chain(0..self.0.len());
         let mut parts: Vec<(usize, usize)> = Vec::new();
-        for (at, c) in text.char_indices() {
-            let face = if self.0[preferred].has(c) {
-                preferred
-            } else {
-                self.0.iter().position(|it| it.has(c)).unwrap_or(preferred)
-            };
-            if parts.last().is_none_or(|(_, last)| *last != face) {
-                parts.push((at, face));
+        let mut start = 0;
+        for word in text.split_inclusive(' ') {
+            // One font for a whole word where one has all of it, so that `Nguyễn` does not change its design at the `ễ`.
+            let whole = candidates().find(|it| word.chars().all(|c| self.0[*it].has(c)));
+            for (at, c) in word.char_indices() {
+                let face = whole.or_else(|| candidates().find(|it| self.0[*it].has(c))).unwrap_or(preferred);
+                if parts.last().is_none_or(|(_, last)| *last != face) {
+                    parts.push((start + at, face));
+                }
             }
+            start += word.len();
         }
         let ends = parts.iter().skip(1).map(|(at, _)| *at).chain([text.len()]);
         parts

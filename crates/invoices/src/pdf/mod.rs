@@ -1,11 +1,12 @@
 //! Writes a document as a PDF for people.
 //!
 //! The file is PDF/A-3a and PDF/UA-1: it can be kept for decades, read aloud, searched and copied from. When EN 16931 can
-//! express the document, its XML is inside, so that one file serves people and programs.
+//! express the document, the file is also Factur-X/ZUGFeRD: its XML is inside, so that one file serves people and programs.
 
 mod body;
 mod composer;
 mod face;
+mod factur_x;
 mod figures;
 mod front;
 mod render;
@@ -15,6 +16,7 @@ use composer::Composer;
 use face::Faces;
 use sheet::Sheet;
 
+use crate::text::printable;
 use crate::{Checked, Kind, Language};
 
 /// How the document is printed.
@@ -22,7 +24,7 @@ use crate::{Checked, Kind, Language};
 pub struct Settings<'a> {
     /// Of everything that does not come from the contract.
     pub language: Language,
-    /// OpenType fonts for letters beyond Latin and Cyrillic, in the order in which they are tried.
+    /// OpenType fonts for letters beyond Latin, Greek and Cyrillic, in the order in which they are tried.
     pub fonts: &'a [&'a [u8]],
 }
 
@@ -53,6 +55,14 @@ pub fn write(document: Checked<'_>, settings: Settings<'_>) -> Result<Vec<u8>, P
     let faces = Faces::new(settings.fonts).ok_or(PdfError::Font)?;
     let sheet = Composer::new(&document, settings.language, &faces).compose()?;
     render::render(document, settings.language, &sheet, &faces)
+}
+
+/// The first character of `text` that neither the built-in fonts nor `fonts` have.
+///
+/// # Errors
+/// When one of `fonts` cannot be read.
+pub fn missing_character(text: &str, fonts: &[&[u8]]) -> Result<Option<char>, PdfError> {
+    Ok(Faces::new(fonts).ok_or(PdfError::Font)?.lacks(&printable(text)))
 }
 
 impl Composer<'_> {

@@ -20,10 +20,10 @@ use krilla::{SerializeSettings, tagging};
 
 use super::PdfError;
 use super::face::Faces;
+use super::factur_x;
 use super::sheet::{Child, HEIGHT, Role, Shape, Sheet, WIDTH};
 use crate::text::clean_line;
-use crate::ubl::{self, Profile};
-use crate::{Checked, Kind, Language};
+use crate::{Checked, Kind, Language, cii};
 
 pub(super) fn render(
     document: Checked<'_>,
@@ -78,11 +78,13 @@ pub(super) fn render(
     pdf.set_tag_tree(tree(sheet, &identifiers, words.tag));
 
     // Amounts finer than two places can't be told in EN 16931. Such a document is for people alone.
-    if let Ok(xml) = ubl::write(document, Profile::En16931) {
+    let xml = cii::write(document).ok();
+    let hybrid = xml.is_some();
+    if let Some(xml) = xml {
         let file = EmbeddedFile {
-            path: "invoice.xml".to_owned(),
-            mime_type: MimeType::new("application/xml"),
-            description: Some("EN 16931, UBL 2.1".to_owned()),
+            path: factur_x::FILE_NAME.to_owned(),
+            mime_type: MimeType::new("text/xml"),
+            description: Some("Factur-X/ZUGFeRD invoice, profile EN 16931".to_owned()),
             association_kind: AssociationKind::Alternative,
             data: xml.into_bytes().into(),
             modification_date: Some(date),
@@ -91,7 +93,11 @@ pub(super) fn render(
         };
         pdf.embed_file(file);
     }
-    pdf.finish().map_err(|error| PdfError::Written(format!("{error:?}")))
+    let bytes = pdf.finish().map_err(|error| PdfError::Written(format!("{error:?}")))?;
+    if !hybrid {
+        return Ok(bytes);
+    }
+    factur_x::declare(&bytes).ok_or_else(|| PdfError::Written("its XMP metadata was not found".to_owned()))
 }
 
 fn draw(surface: &mut Surface<'_>, shape: &Shape, faces: &Faces<'_>) {

@@ -23,7 +23,7 @@ fn the_lines_add_up_and_text_stays_text() {
     );
     assert_eq!(
         rows[9],
-        "NW-2026-0412,,Service level of 77.4 % instead of 80 %,,,,,,,,,,,-569.45,EUR,S,19,allowance"
+        "NW-2026-0412,,Service level of 77.4 % instead of 80 %,,,,,,-4,percent,14236.15,100,,-569.45,EUR,S,19,allowance"
     );
 }
 

@@ -44,6 +44,22 @@ const TEXTS: [&str; 9] = [
     "A name that is so long that no column of any table has room for it, whatever the person had in mind who typed it in one go",
 ];
 
+const OUTSIDE_SCOPE: Vat = Vat { category: VatCategory::OutsideScope, rate: Decimal::whole(0) };
+
+/// The sample invoice, to a Greek company's office in Vietnam.
+pub fn abroad() -> Document {
+    let mut document = sample::invoice();
+    "Ταξίδια Αιγαίου Α.Ε.".clone_into(&mut document.buyer.name);
+    let address = &mut document.buyer.address;
+    // The accents of the street stand apart from their letters, as macOS stores them.
+    "12 Nguye\u{302}\u{303}n Hue\u{323}\u{302}".clone_into(&mut address.street);
+    "Thành phố Hồ Chí Minh".clone_into(&mut address.city);
+    "VN".clone_into(&mut address.country);
+    document.lines.iter_mut().for_each(|it| it.vat = OUTSIDE_SCOPE);
+    document.adjustments.iter_mut().for_each(|it| it.vat = OUTSIDE_SCOPE);
+    document.total().unwrap()
+}
+
 pub fn document(seed: u64) -> Document {
     let mut chance = Chance(seed);
     let chance = &mut chance;
@@ -96,6 +112,9 @@ pub fn document(seed: u64) -> Document {
 
 fn ways(chance: &mut Chance) -> Vec<Vat> {
     let zero = Decimal::whole(0);
+    if chance.one_in(8) {
+        return vec![OUTSIDE_SCOPE];
+    }
     let mut ways = vec![Vat {
         category: VatCategory::Standard,
         rate: chance.pick(&[Decimal::whole(19), Decimal::new(77, 1), Decimal::whole(25)]),
@@ -126,11 +145,13 @@ fn line(chance: &mut Chance, id: u64, currency: Currency, ways: &[Vat]) -> Line 
         (Unit::Piece, 1),
         (Unit::Day, 1),
         (Unit::Month, 1),
+        (Unit::Day, 31),
+        (Unit::Percent, 100),
         (Unit::LumpSum, 1),
     ]);
     let sign = if chance.one_in(10) { -1 } else { 1 };
     let quantity = (sign * chance.between(0, 5_000_000), chance.pick(&[0, 1, 3]));
-    let price = (chance.between(0, 500_000), chance.pick(&[2, 4, 6]));
+    let price = (chance.between(0, 500_000), chance.pick(&[2, 4, 6, 10]));
     let mut line = sample::line(chance.pick(&TEXTS), quantity, unit, price, 0);
     line.id = id.to_string();
     line.per = Decimal::whole(per);

@@ -1,7 +1,7 @@
-//! Programs by others, which judge what this crate writes. They come from PyPI once and are kept in the target folder.
+//! Programs by others, which judge what this crate writes. `tests/validators/ready` installs them.
 
 use std::path::{Path, PathBuf};
-use std::process::{Command, Output};
+use std::process::Command;
 
 /// A folder for the files of one test, empty.
 pub fn folder(name: &str) -> PathBuf {
@@ -13,65 +13,56 @@ pub fn folder(name: &str) -> PathBuf {
     folder
 }
 
-/// The Python in whose environment the programs are. Without it this says so and returns `None`; with CI=true the test fails.
-pub fn python() -> Option<PathBuf> {
-    let requirements = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/requirements.txt");
-    let kept = Path::new(env!("CARGO_TARGET_TMPDIR")).join("einvoice-validators");
-    let python = kept.join("bin/python");
-    let wanted = std::fs::read_to_string(&requirements).unwrap();
-    // Two test programs may come here at once: one installs, the other waits.
-    let lock = std::fs::File::create(kept.with_extension("lock")).unwrap();
-    lock.lock().unwrap();
-    if std::fs::read_to_string(kept.join("installed")).is_ok_and(|installed| installed == wanted) {
-        return Some(python);
-    }
-    eprintln!("installing validators from PyPI into {}", kept.display());
-    let venv = Command::new("python3").args(["-m", "venv", "--clear"]).arg(&kept).output();
-    let pip = || {
-        let quiet = [
-            "-m",
-            "pip",
-            "install",
-            "--quiet",
-            "--disable-pip-version-check",
-            "--only-binary",
-            ":all:",
-            "-r",
-        ];
-        Command::new(&python).args(quiet).arg(&requirements).output()
-    };
-    let problem = match venv.and_then(|made| if made.status.success() { pip() } else { Ok(made) }) {
-        Ok(Output { status, .. }) if status.success() => {
-            std::fs::write(kept.join("installed"), wanted).unwrap();
-            return Some(python);
-        }
-        Ok(output) => String::from_utf8_lossy(&[output.stdout, output.stderr].concat()).into_owned(),
-        Err(error) => error.to_string(),
-    };
-    absent(&format!("no validators of e-invoices (python3 with venv and PyPI are needed): {problem}"));
-    None
+/// The folder that `tests/validators/ready` prints.
+fn validators() -> PathBuf {
+    let folder = std::env::var_os("TRUNKLINE_INVOICE_VALIDATORS");
+    folder
+        .expect("set TRUNKLINE_INVOICE_VALIDATORS to what crates/invoices/tests/validators/ready prints")
+        .into()
 }
 
-/// The folder with the UBL 2.1 schemas, from the test data.
-pub fn schemas() -> Option<PathBuf> {
-    let root = std::env::var("TRUNKLINE_DATA")
-        .unwrap_or_else(|_| concat!(env!("CARGO_MANIFEST_DIR"), "/../../../shared/data").to_owned());
-    let folder = Path::new(&root).join("en16931-invoices/ubl21-xsd/maindoc");
-    if folder.is_dir() {
-        return Some(folder);
-    }
-    absent(&format!("test data {} is not there: set TRUNKLINE_DATA", folder.display()));
-    None
+fn python() -> Command {
+    let mut python = Command::new(validators().join("bin/python"));
+    python.env("PYTHONUTF8", "1");
+    python
 }
 
-fn absent(what: &str) {
-    assert!(std::env::var("CI").as_deref() != Ok("true"), "{what}");
-    eprintln!("\n!!! NOT TESTED: {what}\n");
+/// The errors and warnings of the official rules of `standard` (`peppol`, `xrechnung`, `factur-x`) for each file in `folder`, and
+/// then `judged N`.
+pub fn findings(standard: &str, folder: &Path) -> Vec<String> {
+    let java = validators().join("java");
+    let class_path = format!("{0}:{0}/*", java.display());
+    // The run is short, so the optimising compiler costs more than it gains.
+    let options = [
+        "-XX:TieredStopAtLevel=1",
+        "-Xmx1g",
+        "-Dorg.slf4j.simpleLogger.defaultLogLevel=off",
+        "-cp",
+        &class_path,
+    ];
+    lines(
+        Command::new("java")
+            .args(options)
+            .args(["Validate", standard])
+            .arg(folder)
+            .current_dir(env!("CARGO_TARGET_TMPDIR")),
+    )
+}
+
+/// The file name and the XML that the factur-x library finds in a PDF, after checking it against its schema.
+pub fn factur_x(path: &Path) -> Vec<String> {
+    let script = r#"
+import sys
+from facturx import get_facturx_xml_from_pdf
+name, xml = get_facturx_xml_from_pdf(open(sys.argv[1], "rb"), check_xsd=True)
+print(name, xml.decode(), sep="\n", end="")
+"#;
+    lines(python().args(["-c", script]).arg(path))
 }
 
 /// Which rules of EN 16931 each file in `folder` breaks, by the validator: `file: BR-…` a line, sorted. A file that keeps all
 /// has no line.
-pub fn broken_rules(python: &Path, folder: &Path, profile: &str) -> Vec<String> {
+pub fn broken_rules(folder: &Path, profile: &str) -> Vec<String> {
     let script = r#"
 import pathlib, sys
 from einvoice.validate import validate_file
@@ -81,11 +72,12 @@ for path in sorted(pathlib.Path(sys.argv[1]).glob("*.xml")):
         print(f"{path.stem}: {found.rule_id}")
 print("judged", len(list(pathlib.Path(sys.argv[1]).glob("*.xml"))))
 "#;
-    lines(Command::new(python).args(["-c", script]).arg(folder).arg(profile))
+    lines(python().args(["-c", script]).arg(folder).arg(profile))
 }
 
 /// Which files in `folder` the UBL 2.1 schemas refuse, and why.
-pub fn against_schemas(python: &Path, folder: &Path, schemas: &Path) -> Vec<String> {
+pub fn against_schemas(folder: &Path) -> Vec<String> {
+    let schemas = validators().join("schema/UBL_21/maindoc");
     let script = r#"
 import pathlib, sys
 from lxml import etree
@@ -97,11 +89,11 @@ for path in sorted(pathlib.Path(sys.argv[1]).glob("*.xml")):
         print(f"{path.stem}: {schema.error_log[0].message}")
 print("judged", len(list(pathlib.Path(sys.argv[1]).glob("*.xml"))))
 "#;
-    lines(Command::new(python).args(["-c", script]).arg(folder).arg(schemas))
+    lines(python().args(["-c", script]).arg(folder).arg(schemas))
 }
 
 fn lines(command: &mut Command) -> Vec<String> {
-    let output = command.env("PYTHONUTF8", "1").output().unwrap();
+    let output = command.output().unwrap();
     assert!(output.status.success(), "the validator failed: {}", String::from_utf8_lossy(&output.stderr));
     String::from_utf8(output.stdout).unwrap().lines().map(str::to_owned).collect()
 }
@@ -116,7 +108,7 @@ pub struct Read {
     pub attachment: String,
 }
 
-pub fn read_pdf(python: &Path, path: &Path) -> Read {
+pub fn read_pdf(path: &Path) -> Read {
     let script = r#"
 import sys
 from pypdf import PdfReader
@@ -125,7 +117,7 @@ text = " ".join(" ".join(page.extract_text().split()) for page in read.pages)
 attachment = b"".join(content for contents in read.attachments.values() for content in contents)
 print(read.metadata.title.replace("\u00a0", " "), read.trailer["/Root"]["/Lang"], text, attachment.decode(), sep="\0", end="")
 "#;
-    let output = Command::new(python).env("PYTHONUTF8", "1").args(["-c", script]).arg(path).output().unwrap();
+    let output = python().args(["-c", script]).arg(path).output().unwrap();
     assert!(output.status.success(), "the PDF can't be read: {}", String::from_utf8_lossy(&output.stderr));
     let parts: Vec<String> =
         String::from_utf8(output.stdout).unwrap().split('\0').map(str::to_owned).collect();

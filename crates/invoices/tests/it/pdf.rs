@@ -2,9 +2,9 @@
 
 use trunkline_invoices::pdf::{PdfError, Settings, write};
 use trunkline_invoices::ubl::{self, Profile};
-use trunkline_invoices::{Currency, Document, Language};
+use trunkline_invoices::{Currency, Document, Language, cii};
 
-use crate::{outside, sample};
+use crate::{generated, outside, sample};
 
 fn printed(document: &Document, language: Language) -> Vec<u8> {
     write(document.check().unwrap(), Settings { language, fonts: &[] }).unwrap()
@@ -21,14 +21,18 @@ fn the_same_document_gives_the_same_bytes() {
 }
 
 #[test]
+#[ignore = "needs the invoice validators"]
 fn its_text_can_be_searched_and_its_xml_taken_out() {
     let folder = outside::folder("pdf");
     let document = sample::invoice();
     for (name, language) in [("en", Language::English), ("de", Language::German), ("ru", Language::Russian)] {
         std::fs::write(folder.join(format!("{name}.pdf")), printed(&document, language)).unwrap();
     }
-    let Some(python) = outside::python() else { return };
-    let xml = ubl::write(document.check().unwrap(), Profile::En16931).unwrap();
+    let xml = cii::write(document.check().unwrap()).unwrap();
+    assert_eq!(
+        outside::factur_x(&folder.join("de.pdf")).join("\n"),
+        format!("factur-x.xml\n{}", xml.trim_end())
+    );
     for (name, title, words) in [
         (
             "en",
@@ -46,7 +50,7 @@ fn its_text_can_be_searched_and_its_xml_taken_out() {
             ["17 172,35 €", "оплатить не позднее 16 января 2027 г.", "1 450 сообщений", "Без НДС"],
         ),
     ] {
-        let read = outside::read_pdf(&python, &folder.join(format!("{name}.pdf")));
+        let read = outside::read_pdf(&folder.join(format!("{name}.pdf")));
         assert_eq!((read.title.as_str(), read.language.as_str()), (title, name));
         assert_eq!(read.attachment, xml);
         for word in words {
@@ -56,13 +60,31 @@ fn its_text_can_be_searched_and_its_xml_taken_out() {
 }
 
 #[test]
-fn what_is_not_issued_says_so_and_has_no_xml() {
+fn what_is_not_issued_has_no_number_and_no_xml() {
     let preview = sample::preview();
     let refused = ubl::write(preview.check().unwrap(), Profile::En16931).unwrap_err().to_string();
     assert_eq!(refused, "the document: programs would book it: it is not issued (TL-09)");
     let numbered = Document { number: "NW-1".to_owned(), ..preview.clone() }.check().unwrap_err().to_string();
     assert_eq!(numbered, "the document: it has a number and is not issued (TL-10)");
-    let Some(python) = outside::python() else { return };
+    assert!(cii::write(preview.check().unwrap()).is_err());
+}
+
+#[test]
+#[ignore = "needs the invoice validators"]
+fn greek_and_vietnamese_addresses_are_printed() {
+    let path = outside::folder("abroad").join("invoice.pdf");
+    std::fs::write(&path, printed(&generated::abroad(), Language::English)).unwrap();
+    let text = outside::read_pdf(&path).text;
+    for words in ["Ταξίδια Αιγαίου Α.Ε.", "12 Nguyễn Huệ", "Thành phố Hồ Chí Minh", "Not subject to VAT"]
+    {
+        assert!(text.contains(words), "`{words}` is not in {text}");
+    }
+}
+
+#[test]
+#[ignore = "needs the invoice validators"]
+fn the_pdf_of_what_is_not_issued_says_so() {
+    let preview = sample::preview();
     let folder = outside::folder("preview");
     for (language, title, words) in [
         (Language::English, "Preview for December 2026 not issued", "This is not an invoice"),
@@ -71,7 +93,7 @@ fn what_is_not_issued_says_so_and_has_no_xml() {
     ] {
         let path = folder.join("preview.pdf");
         std::fs::write(&path, printed(&preview, language)).unwrap();
-        let read = outside::read_pdf(&python, &path);
+        let read = outside::read_pdf(&path);
         assert_eq!((read.title.as_str(), read.attachment.as_str()), (title, ""));
         assert!(read.text.contains(words) && !read.text.contains("DE89"), "{}", read.text);
     }
