@@ -1,8 +1,8 @@
 //! Converts the facts of the billing log.
 
 use trunkline_domain::facts::{
-    BillingFact, ChargedDay, ExchangeRate, InvoiceLine, InvoiceLineKind, IssuedDocument, PassedCost,
-    RatedItem, UsageUnit, VatSum, WorkFate, WorkPart, WorkSpan,
+    Activity, BillingFact, ChargedDay, ExchangeRate, InvoiceLine, InvoiceLineKind, IssuedDocument,
+    LineDetails, PassedCost, RatedItem, ServiceCredit, UsageUnit, VatSum, WorkFate, WorkPart, WorkSpan,
 };
 use trunkline_domain::vocabulary::{Channel, CompanyId, ItemId, Timestamp};
 
@@ -10,7 +10,7 @@ use super::{DecodeError, Field};
 use crate::billing::v1 as wire;
 
 facts! {
-    BillingFact as billing_fact, body Billing, schema version 4 by version_of;
+    BillingFact as billing_fact, body Billing, schema version 5 by version_of;
     UsageRated {
         item_id, company_id, contract_id, contract_version, unit, contact_id, agent_id, session_id, measured_ms,
         billed_ms, price, price_per_ms, causes | occurred_at as occurred_at_ms
@@ -38,8 +38,15 @@ facts! {
 /// Version 3: issued documents say everything that is on them, there are disputes, and some work has no agent.
 /// Version 4: written contacts have a price of their own, costs are passed on, and suspended work is released. A reader before it would leave
 /// them out of invoices.
+/// Version 5: a document has an XML profile or VAT category O. A reader before it would write the wrong XML, or none.
 fn version_of(fact: &BillingFact) -> u32 {
     match fact {
+        BillingFact::InvoiceIssued { document: Some(it), .. }
+        | BillingFact::CreditNoteIssued { document: Some(it), .. }
+            if super::parties::has_profile_or_category_o(&it.invoicing) =>
+        {
+            5
+        }
         BillingFact::UsageRated { .. }
         | BillingFact::UsageUnrated { .. }
         | BillingFact::InvoiceIssued { document: None, .. }
@@ -135,9 +142,61 @@ message!(InvoiceLine {
     amount_micros,
     corrected_month,
     vat_category,
-    vat_rate_milli_percent
+    vat_rate_milli_percent,
+    details;
+    name, explanation, quantity, unit, unit_price, price_per
 });
 repeated!(InvoiceLine);
+message!(LineDetails {
+    subject,
+    surcharges,
+    added_basis_points,
+    band_above_ms,
+    band_up_to_ms,
+    band_above_count,
+    band_up_to_count,
+    volume_priced,
+    activities,
+    day_count,
+    period_day_count,
+    base_micros,
+    minimum_micros,
+    service_credit
+});
+message!(ServiceCredit {
+    measured_basis_points,
+    target_basis_points,
+    point_basis_points,
+    whole_points,
+    limit_basis_points,
+    total_limit_basis_points,
+    applied_billionths
+});
+
+impl Field for Option<Box<LineDetails>> {
+    type Wire = Option<wire::LineDetails>;
+
+    fn to_wire(&self) -> Self::Wire {
+        self.as_deref().and_then(Field::to_wire)
+    }
+
+    fn from_wire(wire: Self::Wire, field: &'static str) -> Result<Self, DecodeError> {
+        wire.map(|it| Field::from_wire(Some(it), field).map(Box::new)).transpose()
+    }
+}
+
+impl Field for Option<ServiceCredit> {
+    type Wire = Option<wire::ServiceCredit>;
+
+    fn to_wire(&self) -> Self::Wire {
+        self.as_ref().and_then(Field::to_wire)
+    }
+
+    fn from_wire(wire: Self::Wire, field: &'static str) -> Result<Self, DecodeError> {
+        wire.map(|it| Field::from_wire(Some(it), field)).transpose()
+    }
+}
+
 values!(InvoiceLineKind as wire::InvoiceLineKind [Time, Pieces, Passed, Flat, Fee, Minimum, Credit, Bonus]);
 message!(VatSum { category, rate_milli_percent, taxable_micros, tax_micros, reason });
 repeated!(VatSum);
@@ -145,7 +204,7 @@ message!(ChargedDay { date, amount_micros });
 repeated!(ChargedDay);
 message!(RatedItem {
     item_id, line_id, contact_id, agent_id, measured_ms, billed_ms, exact_amount
-    | occurred_at as occurred_at_ms, causes as cause_event_ids
+    | occurred_at as occurred_at_ms, causes as cause_event_ids; breakdown
 });
 repeated!(RatedItem);
 
@@ -161,6 +220,11 @@ pub fn work_parts(parts: &Vec<WorkPart>) -> Vec<wire::WorkPart> {
 /// Lines as messages, for answers.
 pub fn invoice_lines(lines: &Vec<InvoiceLine>) -> Vec<wire::InvoiceLine> {
     lines.to_wire()
+}
+
+/// A span that a price counts as a message, for answers.
+pub fn counted_span(activity: Activity, from: Timestamp, to: Timestamp) -> wire::CountedSpan {
+    wire::CountedSpan { activity: activity.to_wire(), from_ms: from.0, to_ms: to.0 }
 }
 
 /// Sums of VAT as messages, for answers.

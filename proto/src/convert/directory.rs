@@ -58,7 +58,8 @@ facts! {
 /// what is to be kept.
 /// Version 13: new calls are divided among sites. A reader before it does not know this fact.
 /// Version 14: flows have steps and surveys. A reader before it would send every caller to the queue.
-/// Version 15: contracts are priced per segment, count free time in bands, or credit the top-up. A reader before it would ignore these terms.
+/// Version 15: contracts are priced per segment, count free time in bands, or credit the top-up; a company has an XML profile or VAT
+/// category O. A reader before it would ignore these terms.
 fn version_of(fact: &DirectoryFact) -> u32 {
     let below = |skill: &SkillLevel| skill.level < LEVEL_MAX;
     let plain_trunk =
@@ -68,6 +69,11 @@ fn version_of(fact: &DirectoryFact) -> u32 {
     match fact {
         DirectoryFact::ContractDefined(it) if it.priced_per != PricedPer::Contact => 15,
         DirectoryFact::ContractDefined(it) if !it.tariff.as_deref().is_none_or(plain_tariff) => 15,
+        DirectoryFact::CompanyDefined(it)
+            if it.invoicing.as_deref().is_some_and(super::parties::has_profile_or_category_o) =>
+        {
+            15
+        }
         DirectoryFact::FlowDefined(it) if !it.steps.is_empty() || it.survey_flow_id.is_some() => 14,
         DirectoryFact::TrafficMoved { .. } => 13,
         DirectoryFact::QueueDefined(it) if it.recording != RecordingRule::Never => 12,

@@ -36,7 +36,7 @@ mod routing;
 
 pub use agents::release_outcome;
 pub use audit::{action_audited, audit_entry, read_audit_entry};
-pub use billing::{invoice_lines, rated_items, recorded_cost, vat_sums, work_parts};
+pub use billing::{counted_span, invoice_lines, rated_items, recorded_cost, vat_sums, work_parts};
 pub use channel::{channel, channel_rules, read_channel_rules};
 pub use contacts::{about, flow_out_reason, read_about};
 pub use directory::{recording_rule, role, role_number, wrap_up_code, wrap_up_mode};
@@ -44,6 +44,7 @@ pub use error::DecodeError;
 pub use exit::{destination, read_destination};
 use field::{Field, WireEnum};
 use meta::FactBody;
+pub use price::{priced_per, tariff};
 pub use reports::{figures_published, read_figures_published};
 
 /// The facts of one log, with their wire form.

@@ -1,6 +1,6 @@
 //! Converts the parties of invoices.
 
-use trunkline_domain::facts::{BankAccount, Invoicing, LegalParty, Seller};
+use trunkline_domain::facts::{BankAccount, InvoiceProfile, Invoicing, LegalParty, Seller};
 
 use super::{DecodeError, Field};
 use crate::common::v1 as wire;
@@ -33,8 +33,10 @@ message!(Invoicing {
     payment_day_count,
     vat_category,
     vat_rate_milli_percent,
-    vat_reason
+    vat_reason,
+    profile
 });
+since_ever!(InvoiceProfile as wire::InvoiceProfile: En16931, Peppol, Xrechnung);
 
 /// A company without it cannot be invoiced.
 impl Field for Option<Box<Invoicing>> {
@@ -47,4 +49,9 @@ impl Field for Option<Box<Invoicing>> {
     fn from_wire(wire: Self::Wire, field: &'static str) -> Result<Self, DecodeError> {
         wire.map(|it| Invoicing::from_wire(Some(it), field).map(Box::new)).transpose()
     }
+}
+
+/// Whether a company is invoiced in a way that needs version 15 of the directory log, or version 5 of the billing log.
+pub(super) fn has_profile_or_category_o(invoicing: &Invoicing) -> bool {
+    invoicing.profile != InvoiceProfile::En16931 || invoicing.vat_category == "O"
 }

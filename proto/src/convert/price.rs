@@ -121,3 +121,13 @@ impl Field for Option<Box<Tariff>> {
         wire.map(|it| Field::from_wire(Some(it), field).map(Box::new)).transpose()
     }
 }
+
+/// A tariff as a message, for answers.
+pub fn tariff(tariff: &Tariff) -> Option<wire::Tariff> {
+    tariff.to_wire()
+}
+
+/// Its number in a message, for answers.
+pub fn priced_per(priced_per: PricedPer) -> i32 {
+    priced_per.to_wire()
+}

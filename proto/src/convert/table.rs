@@ -66,9 +66,10 @@ macro_rules! facts {
     };
 }
 
-/// One core struct that is a message of the same name.
+/// One core struct that is a message of the same name. The fields after the semicolon exist in responses only: they are written
+/// empty and not read.
 macro_rules! message {
-    ($core:ident { $($same:ident),* $(| $($ours:ident as $theirs:ident),*)? }) => {
+    ($core:ident { $($same:ident),* $(| $($ours:ident as $theirs:ident),*)? $(; $($computed:ident),*)? }) => {
         impl $crate::convert::Field for $core {
             type Wire = Option<wire::$core>;
 
@@ -77,11 +78,12 @@ macro_rules! message {
                 Some(wire::$core {
                     $($same: $crate::convert::Field::to_wire($same),)*
                     $($($theirs: $crate::convert::Field::to_wire($ours),)*)?
+                    $($($computed: Default::default(),)*)?
                 })
             }
 
             fn from_wire(wire: Self::Wire, field: &'static str) -> Result<Self, $crate::convert::DecodeError> {
-                let wire::$core { $($same,)* $($($theirs,)*)? } =
+                let wire::$core { $($same,)* $($($theirs,)*)? $($($computed: _,)*)? } =
                     wire.ok_or($crate::convert::DecodeError::Missing { field })?;
                 Ok(Self {
                     $($same: $crate::convert::Field::from_wire(

@@ -1,7 +1,10 @@
 //! The settings of billing.
 
+use std::path::PathBuf;
+
 use serde::Deserialize;
 use trunkline_domain::vocabulary::Millis;
+use trunkline_invoices::pdf;
 use trunkline_runtime::config::within;
 use trunkline_runtime::lease::TTL_DEFAULT;
 
@@ -11,11 +14,13 @@ use trunkline_runtime::lease::TTL_DEFAULT;
 pub struct BillingConfig {
     /// How long the lease of a cell lasts without renewal, in milliseconds: 300 to 60,000.
     pub lease_ttl_ms: i64,
+    /// OpenType font files for PDF invoices with scripts other than Latin, Greek and Cyrillic, in the order in which they are tried.
+    pub invoice_fonts: Vec<PathBuf>,
 }
 
 impl Default for BillingConfig {
     fn default() -> Self {
-        Self { lease_ttl_ms: TTL_DEFAULT.0 }
+        Self { lease_ttl_ms: TTL_DEFAULT.0, invoice_fonts: Vec::new() }
     }
 }
 
@@ -25,7 +30,19 @@ impl BillingConfig {
     /// # Errors
     /// One sentence that begins with the wrong setting.
     pub fn check(&self) -> Result<(), String> {
-        within("lease_ttl_ms", self.lease_ttl_ms, 300..=60_000)
+        within("lease_ttl_ms", self.lease_ttl_ms, 300..=60_000)?;
+        self.read_fonts().map(drop)
+    }
+
+    /// The contents of `invoice_fonts`, or why one of them is no font.
+    pub(crate) fn read_fonts(&self) -> Result<Vec<Vec<u8>>, String> {
+        let read = |path: &PathBuf| {
+            let refused = |why: &str| format!("invoice_fonts: could not read {}: {why}", path.display());
+            let font = std::fs::read(path).map_err(|error| refused(&error.to_string()))?;
+            pdf::missing_character("", &[&font]).map_err(|_| refused("it is not an OpenType font"))?;
+            Ok(font)
+        };
+        self.invoice_fonts.iter().map(read).collect()
     }
 
     /// The time to live of a lease.

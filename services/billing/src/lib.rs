@@ -24,9 +24,11 @@ mod tests;
 mod view;
 
 use std::net::TcpListener;
+use std::sync::Arc;
 
 use tonic::service::Routes;
 use trunkline_domain::vocabulary::Cell;
+use trunkline_proto::agreements::v1::agreement_service_server::AgreementServiceServer;
 use trunkline_proto::billing::v1::billing_service_server::BillingServiceServer;
 use trunkline_runtime::grpc::ServeError;
 use trunkline_runtime::platform::Platform;
@@ -40,6 +42,9 @@ use crate::view::SharedView;
 /// Why billing ended otherwise than asked.
 #[derive(Debug, thiserror::Error)]
 pub enum BillingError {
+    /// A font of the settings cannot be read.
+    #[error("{0}")]
+    Fonts(String),
     /// gRPC cannot be served.
     #[error("could not serve bills")]
     Serve(#[from] ServeError),
@@ -67,6 +72,7 @@ pub async fn run(
     shutdown: Shutdown,
 ) -> Result<(), BillingError> {
     let platform = platform.for_service("billing");
+    let fonts = config.read_fonts().map_err(BillingError::Fonts)?;
     let address = listener.local_addr().map_err(ServeError::Listen)?.to_string();
     let cell_count = platform.log.cell_count();
     let path = platform.data_dir.join("billing").join("ledger.redb");
@@ -102,8 +108,9 @@ pub async fn run(
         let (platform, view, group) = issuer;
         issuer::run(&platform, ttl, &address, &view, &component, &group).await;
     });
-    let bills = Bills::new(view, platform.clock.clone()).beside(&platform);
-    let routes = Routes::new(BillingServiceServer::new(bills));
+    let bills = Arc::new(Bills::new(view, platform.clock.clone()).beside(&platform).with_fonts(fonts));
+    let routes = Routes::new(BillingServiceServer::from_arc(bills.clone()))
+        .add_service(AgreementServiceServer::from_arc(bills));
     let routes = platform.audit_direct_calls("billing", routes, &shutdown);
     platform.serve(listener, routes, &shutdown).await?;
     Ok(())

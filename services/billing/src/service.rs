@@ -1,22 +1,26 @@
 //! Answers requests for invoices and items.
 
 mod balance;
+mod contracts;
 mod costs;
 mod disputes;
 mod files;
 mod issued;
 mod items;
+mod lines;
 mod margin;
 mod rows;
 mod suspended;
 mod workbook;
 
 use std::path::PathBuf;
+use std::sync::Arc;
 
 use futures::stream::BoxStream;
 use tonic::{Request, Response, Status};
 use trunkline_domain::billing::{Invoice, InvoiceError, Ledger, Month, Terms, invoice_of, month_at};
 use trunkline_domain::vocabulary::{CompanyId, IdError};
+use trunkline_invoices::Language;
 use trunkline_proto::billing::v1::billing_service_server::BillingService;
 use trunkline_proto::billing::v1::{
     AnswerDisputeRequest, AnswerDisputeResponse, CancelInvoiceRequest, CancelInvoiceResponse,
@@ -31,13 +35,13 @@ use trunkline_proto::billing::v1::{
     RecordCostsRequest, RecordCostsResponse, ReleaseWorkRequest, ReleaseWorkResponse, UnpricedWork,
     WithdrawDisputeRequest, WithdrawDisputeResponse,
 };
-use trunkline_proto::convert::invoice_lines;
 use trunkline_runtime::clock::Clock;
 use trunkline_runtime::error_chain;
 use trunkline_runtime::grpc::{RejectionKind, status_of};
 use trunkline_runtime::platform::Platform;
 
 use crate::service::items::Pages;
+use crate::service::lines::{explained_lines, requested_language};
 use crate::store::{Store, StoreError};
 use crate::view::{SharedView, View};
 
@@ -50,18 +54,32 @@ pub(crate) struct Bills {
     reporting: String,
     /// For files that are made to be sent.
     folder: PathBuf,
+    /// The operator's fonts for scripts that the built-in ones of PDFs lack.
+    fonts: Arc<[Vec<u8>]>,
 }
 
 impl Bills {
     /// Answers from `view`; `clock` says which month is the current one.
     pub fn new(view: SharedView, clock: Clock) -> Self {
-        Self { view, clock, pages: Pages::default(), reporting: String::new(), folder: std::env::temp_dir() }
+        Self {
+            view,
+            clock,
+            pages: Pages::default(),
+            reporting: String::new(),
+            folder: std::env::temp_dir(),
+            fonts: Arc::default(),
+        }
     }
 
     /// The same in a process: it has a folder of its own, and knows where the others answer.
     pub fn beside(self, platform: &Platform) -> Self {
         let folder = platform.data_dir.join("billing");
         Self { reporting: platform.endpoints.reporting.clone(), folder, ..self }
+    }
+
+    /// The same, with further fonts for PDFs.
+    pub fn with_fonts(self, fonts: Vec<Vec<u8>>) -> Self {
+        Self { fonts: fonts.into(), ..self }
     }
 
     /// Answers from the store, on a thread that may block, by the terms that are known now.
@@ -157,13 +175,14 @@ impl BillingService for Bills {
     ) -> Result<Response<GetRunningInvoiceResponse>, Status> {
         let request = request.into_inner();
         let company_id = CompanyId::parse(&request.company_id).map_err(|error| bad_id(&error))?;
+        let language = requested_language(&request.language)?;
         let present = self.present(&company_id, &request.month)?;
         let invoice = self.ask(move |store, terms| {
             let past = present.past(store, terms)?;
             let invoice = invoice_of(terms, &[&past, &present.going_on], &company_id, present.month);
             Ok(invoice.map_err(|error| refused(&error)))
         });
-        Ok(Response::new(invoice_answer(invoice.await?)))
+        Ok(Response::new(invoice_answer(invoice.await?, language)))
     }
 
     async fn list_rated_items(
@@ -330,13 +349,13 @@ impl BillingService for Bills {
     }
 }
 
-fn invoice_answer(invoice: Invoice) -> GetRunningInvoiceResponse {
+fn invoice_answer(invoice: Invoice, language: Language) -> GetRunningInvoiceResponse {
     GetRunningInvoiceResponse {
         company_id: invoice.company_id.to_string(),
         company_name: invoice.company_name,
         month: invoice.month.to_string(),
         currency: invoice.currency.map(|it| it.to_string()).unwrap_or_default(),
-        lines: invoice_lines(&invoice.lines),
+        lines: explained_lines(&invoice.lines, invoice.currency, language),
         total_micros: invoice.total_micros,
         items_hash: invoice.items_hash.to_string(),
     }

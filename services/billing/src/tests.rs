@@ -1,4 +1,5 @@
 mod costs;
+mod explaining;
 mod issuing;
 mod keeping;
 mod measures;
@@ -224,7 +225,11 @@ impl Owned {
 }
 
 fn ask(company_id: &CompanyId, month: &str) -> Request<GetRunningInvoiceRequest> {
-    Request::new(GetRunningInvoiceRequest { company_id: company_id.to_string(), month: month.into() })
+    Request::new(GetRunningInvoiceRequest {
+        company_id: company_id.to_string(),
+        month: month.into(),
+        language: String::new(),
+    })
 }
 
 #[tokio::test]

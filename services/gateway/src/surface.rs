@@ -51,7 +51,7 @@ impl Service {
             "trunkline.agent_state.v1" => Some(Service::AgentState),
             // The process that owns the directory owns the audit log too.
             "trunkline.audit.v1" => Some(Service::Directory),
-            "trunkline.billing.v1" => Some(Service::Billing),
+            "trunkline.agreements.v1" | "trunkline.billing.v1" => Some(Service::Billing),
             "trunkline.directory.v1" => Some(Service::Directory),
             "trunkline.media.v1" => Some(Service::Media),
             "trunkline.reporting.v1" => Some(Service::Reporting),

@@ -208,7 +208,7 @@ pub fn evidence(
         line_id: line_id.to_owned(),
         contact_id: it.work.contact_id.clone(),
         agent_id: it.work.agent_id.clone(),
-        measured_ms: it.work.spans.iter().map(|span| span.to.since(span.from)).sum(),
+        measured_ms: it.measured_ms(),
         billed_ms: it.billed_ms,
         occurred_at: it.work.ended_at,
         causes: it.work.causes.clone(),

@@ -14,7 +14,7 @@ use super::proration::{Proration, VersionSpan, top_up};
 use super::segments::invoiced_items;
 use super::terms::Terms;
 use super::versions::charged;
-use crate::facts::{Contract, InvoiceLine, InvoiceLineKind, MinimumPeriod, UsageUnit};
+use crate::facts::{Contract, InvoiceLine, InvoiceLineKind, LineDetails, MinimumPeriod, UsageUnit};
 use crate::kernel::{StateHash, StateHasher};
 use crate::vocabulary::{CompanyId, ContractId, Currency, Exact, Millis, Money, Timestamp};
 
@@ -105,7 +105,7 @@ pub(super) fn whole_invoice(
     if charged.is_empty() {
         return Ok(invoice);
     }
-    invoice.lines.extend(charged.iter().flat_map(Charged::lines));
+    invoice.lines.extend(charged.iter().flat_map(|it| it.lines(terms)));
     invoice.awaited = charged.iter().flat_map(Charged::awaited).cloned().collect();
     let total = invoice.lines.iter().map(|line| line.amount_micros).try_fold(0_i64, i64::checked_add);
     invoice.total_micros = total.ok_or(InvoiceError::OutOfRange)?;
@@ -241,7 +241,10 @@ fn usage_line(terms: &Terms, group: &[&Item]) -> Result<InvoiceLine, InvoiceErro
     let contract = terms.contract(&first.contract_id, first.contract_version);
     let going_on = group.iter().filter(|it| it.goes_on()).count();
     let (line_id, description) = (first.line_id(), description(first, contract, going_on));
+    let price = contract.and_then(|it| it.as_tariff().prices.pop());
+    let activities = price.map(|it| it.activities).unwrap_or_default();
     Ok(InvoiceLine {
+        details: Some(Box::new(LineDetails { activities, ..LineDetails::named(first.unit.as_str()) })),
         item_count: group.len() as u64,
         measured_ms: group.iter().map(|item| item.measured_ms).sum(),
         billed_ms: group.iter().map(|item| item.billed_ms).sum(),
@@ -290,8 +293,10 @@ fn minimum_line(
     let minimum = Money { currency: contract.currency, micros: minimum_micros };
     let line_id = format!("{}/{}/monthly_minimum", contract.contract_id, contract.version);
     let description = format!("up to the monthly minimum of {minimum}");
-    Ok((rest_micros > 0)
-        .then(|| InvoiceLine::new(line_id, InvoiceLineKind::Minimum, description, rest_micros)))
+    Ok((rest_micros > 0).then(|| InvoiceLine {
+        details: Some(Box::new(LineDetails::of_minimum(minimum_micros, rest_micros))),
+        ..InvoiceLine::new(line_id, InvoiceLineKind::Minimum, description, rest_micros)
+    }))
 }
 
 /// The month that holds `now` in the operator's zone.

@@ -1,16 +1,19 @@
 //! Months of companies whose contract has a tariff: what the measured work costs.
 
 use std::fmt;
+use std::sync::Arc;
 
 use super::bill::{Bill, BillLine, LineKind};
+use super::breakdown::Breakdown;
 use super::kept::Service;
 use super::ledger::Ledger;
 use super::quantity::Portion;
-use super::surcharge::WHOLE;
+use super::surcharge::{Surcharges, WHOLE};
+use super::terms::Terms;
 use super::usage::{Usage, UsageKind};
 use crate::facts::{
-    Activity, BillingFact, Contract, InvoiceLine, InvoiceLineKind, Measure, PassedCost, Price, Tariff,
-    WorkSpan,
+    Activity, BillingFact, Contract, InvoiceLine, InvoiceLineKind, LineDetails, Measure, PassedCost, Price,
+    Tariff, WorkSpan,
 };
 use crate::vocabulary::{
     AgentId, Channel, CompanyId, ContactId, EventId, Exact, ItemId, Millis, Money, QueueId, SessionId,
@@ -152,6 +155,16 @@ pub struct MeasuredItem<'a> {
     pub billed_ms: Millis,
     /// The exact amount.
     pub amount: Exact,
+    /// What a time price made of the work. The items of one price and piece of work share it.
+    pub breakdown: Option<Arc<Breakdown>>,
+}
+
+impl MeasuredItem<'_> {
+    /// The time that its price counts; for a price per piece, the time of the whole work.
+    pub fn measured_ms(&self) -> Millis {
+        let whole = || self.work.spans.iter().map(|it| it.to.since(it.from)).sum();
+        self.breakdown.as_deref().map_or_else(whole, Breakdown::counted_ms)
+    }
 }
 
 /// What a version of a contract charges for a month.
@@ -173,13 +186,16 @@ impl Charged<'_> {
     }
 
     /// Its lines, as on an invoice. A credit or bonus about which nothing was published yet has a line that says so.
-    pub fn lines(&self) -> impl Iterator<Item = InvoiceLine> {
+    pub fn lines(&self, terms: &Terms) -> impl Iterator<Item = InvoiceLine> {
         let awaited = self.service.awaited.iter().map(|term| {
             let line_id = format!("{}/{}/{term}", self.contract.contract_id, self.contract.version);
             let description = format!("credit or bonus for {term}: no figures are published yet");
-            InvoiceLine::new(line_id, InvoiceLineKind::Credit, description, 0)
+            let details = Some(Box::new(LineDetails::named(term)));
+            InvoiceLine { details, ..InvoiceLine::new(line_id, InvoiceLineKind::Credit, description, 0) }
         });
-        let lines = self.bill.lines.iter().map(|line| {
+        // The bill was computed with these surcharges, so they are valid.
+        let surcharges = Surcharges::new(self.tariff, terms.time_zone(), terms.calendars()).ok();
+        let lines = self.bill.lines.iter().map(move |line| {
             let timed = matches!(line.kind, LineKind::Time(_));
             let measured = if timed { self.bill.balance(&line.name).measured } else { 0 };
             let count = |number: i64| u64::try_from(number).unwrap_or_default();
@@ -193,6 +209,7 @@ impl Charged<'_> {
                 piece_count: if timed { 0 } else { count(line.quantity) },
                 price_per_count: if timed { 0 } else { count(line.per) },
                 factor_basis_points: u32::try_from(line.factor).unwrap_or_default(),
+                details: Some(Box::new(self.details(line, surcharges.as_ref()))),
                 ..InvoiceLine::new(line_id, kind_of(line.kind), description, line.amount_micros)
             }
         });
@@ -249,7 +266,14 @@ impl Charged<'_> {
                 let find = |item_id: ItemId| books.iter().find_map(|it| it.measured(&item_id));
                 let work = charge.usage.parse().ok().and_then(find);
                 let Some(work) = work else { continue };
+                let first = items.len();
                 items.extend(charge.portions.iter().map(|it| self.item(price, work, it)));
+                if price.measure.timed() {
+                    let line_ids = items[first..].iter().map(|it| it.line_id.clone());
+                    let breakdown =
+                        Arc::new(Breakdown::new(price, &work.spans, self.period, charge, line_ids));
+                    items[first..].iter_mut().for_each(|it| it.breakdown = Some(breakdown.clone()));
+                }
             }
         }
         items
@@ -270,6 +294,7 @@ impl Charged<'_> {
             work,
             billed_ms: Millis(if price.measure.timed() { portion.quantity } else { 0 }),
             amount: amount.unwrap_or(Exact::ZERO),
+            breakdown: None,
         }
     }
 }

@@ -12,10 +12,12 @@ mod balance;
 mod balance_tests;
 mod bands;
 mod bill;
+mod breakdown;
 mod busy;
 mod costs;
 #[cfg(test)]
 mod costs_tests;
+mod details;
 mod dispute;
 mod going_on;
 mod increments;
@@ -64,6 +66,7 @@ mod work_tests;
 pub use adjust::{Kept, ServiceBasis};
 pub use balance::{WorkBalance, work_balance};
 pub use bill::{Balance, Bill, BillLine, Billable, LineKind, RatingError, bill};
+pub use breakdown::Breakdown;
 pub use costs::{CostEntry, CostError, cost_item, name_costs, record_costs};
 pub use dispute::{Dispute, DisputeState, Disputes, Objection, answer, evidence, object, withdraw};
 pub use going_on::going_on;
@@ -72,8 +75,8 @@ pub use invoice::{
     Invoice, InvoiceError, invoice, invoice_of, measured_items, measured_items_of, month_at, running_invoice,
 };
 pub use issue::{
-    Books, Decision, Document, Documents, Draft, LineCredit, Problem, Refused, Settled, cancel,
-    correction_cause, credit, draft, issue, month_again, pinned_terms,
+    ALREADY_CREDITED, Books, CARRIED_SUFFIX, Decision, Document, Documents, Draft, LineCredit, Problem,
+    Refused, Settled, cancel, correction_cause, credit, draft, issue, month_again, pinned_terms,
 };
 pub use ledger::{Entry, EntryKind, Item, Ledger, Released, UnratedItem, state_hash_of};
 pub use margin::{AgentTime, Margin, MarginError, MarginHour, margin};

@@ -3,7 +3,7 @@
 use super::month::Month;
 use super::unpriced::UnpricedPart;
 use super::work::{Contradiction, Mark, Work};
-use crate::facts::{Activity, InvoiceLine, InvoiceLineKind, UsageUnit, WorkSpan};
+use crate::facts::{Activity, InvoiceLine, InvoiceLineKind, LineDetails, ServiceCredit, UsageUnit, WorkSpan};
 use crate::kernel::{Saved, restore_text, save_text};
 use crate::vocabulary::{ItemId, Millis, SessionId};
 use crate::{saved_choices, saved_records};
@@ -60,7 +60,15 @@ saved_records! {
     UnpricedPart { company_id, month, suspended, measured_ms }
     InvoiceLine {
         line_id, kind, description, item_count, measured_ms, billed_ms, piece_count, price_micros, price_per_ms,
-        price_per_count, factor_basis_points, amount_micros, corrected_month, vat_category, vat_rate_milli_percent
+        price_per_count, factor_basis_points, amount_micros, corrected_month, vat_category, vat_rate_milli_percent, details
+    }
+    LineDetails {
+        subject, surcharges, added_basis_points, band_above_ms, band_up_to_ms, band_above_count, band_up_to_count,
+        volume_priced, activities, day_count, period_day_count, base_micros, minimum_micros, service_credit
+    }
+    ServiceCredit {
+        measured_basis_points, target_basis_points, point_basis_points, whole_points, limit_basis_points,
+        total_limit_basis_points, applied_billionths
     }
 }
 

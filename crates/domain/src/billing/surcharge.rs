@@ -24,6 +24,7 @@ pub struct Surcharges {
 
 #[derive(Debug, Clone)]
 struct Entry {
+    name: String,
     basis_points: i64,
     hours: Vec<SurchargeHours>,
     /// `None` for any day.
@@ -55,6 +56,7 @@ impl Surcharges {
             let dates: BTreeSet<Date> = parsed.collect::<Result<_, _>>()?;
             edges.extend(surcharge.hours.iter().flat_map(|it| [it.from_minute, it.to_minute]));
             entries.push(Entry {
+                name: surcharge.name.clone(),
                 basis_points: i64::from(surcharge.basis_points),
                 hours: surcharge.hours.clone(),
                 dates: (!any).then_some(dates),
@@ -78,6 +80,30 @@ impl Surcharges {
             Combined::Added => holding.sum(),
         };
         (WHOLE + extra).max(0)
+    }
+
+    /// The names of the surcharges that give `factor` at some time from `from` to `to`, in the contract's order. Surcharges that add up
+    /// are one entry, joined with ` + `.
+    pub(super) fn names(&self, factor: i64, (from, to): (Timestamp, Timestamp)) -> Vec<String> {
+        if factor == WHOLE {
+            return Vec::new();
+        }
+        let instants = std::iter::once(from).chain(self.changes(from, to));
+        let mut groups: BTreeSet<Vec<usize>> = BTreeSet::new();
+        for local in instants.filter(|at| self.factor_at(*at) == factor).filter_map(|at| self.local(at)) {
+            let holding = self.entries.iter().enumerate().filter(|(_, it)| it.holds(local));
+            match self.combined {
+                Combined::Highest => {
+                    let highest = holding.filter(|(_, it)| (WHOLE + it.basis_points).max(0) == factor);
+                    groups.extend(highest.map(|(index, _)| vec![index]));
+                }
+                Combined::Added => _ = groups.insert(holding.map(|(index, _)| index).collect()),
+            }
+        }
+        let name = |group: Vec<usize>| {
+            group.into_iter().map(|it| self.entries[it].name.as_str()).collect::<Vec<_>>().join(" + ")
+        };
+        groups.into_iter().map(name).collect()
     }
 
     /// The instants between `from` and `to` at which the factor may change, in order.

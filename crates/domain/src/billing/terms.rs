@@ -284,6 +284,17 @@ impl Terms {
         found
     }
 
+    /// Every version of a company's contracts, oldest first, with the instants from which and until which (exclusive) it is in force.
+    pub fn contract_history(&self, company_id: &CompanyId) -> Vec<(Timestamp, Option<Timestamp>, &Contract)> {
+        let versions =
+            self.contracts.keys().flat_map(|it| self.versions_in(it, Timestamp(i64::MIN), FOR_EVER));
+        let own = versions.filter(|(.., it)| it.company_id == *company_id);
+        let mut history: Vec<_> =
+            own.map(|(from, to, it)| (from, (to != FOR_EVER).then_some(to), it)).collect();
+        history.sort_by_key(|(from, ..)| *from);
+        history
+    }
+
     /// From when to when (exclusive) a contract is in force, in whatever version.
     pub(super) fn life(&self, contract_id: &ContractId) -> (Timestamp, Timestamp) {
         let versions = self.contracts.get(contract_id).map(Vec::as_slice).unwrap_or_default();

@@ -2,6 +2,7 @@
 
 mod contracts;
 mod exits;
+mod invoice_profile;
 mod outside;
 mod parties;
 mod pay;

@@ -15,6 +15,7 @@ mod document;
 mod fixture;
 mod fold;
 mod foresee;
+mod invoice_fonts;
 mod notices;
 #[cfg(test)]
 mod outside_tests;
@@ -45,6 +46,7 @@ pub use document::{Placed, Problem, Wanted, WantedContract};
 pub use fold::Directory;
 pub use fold::names::{DisplayName, Names, WrapUpCodeName};
 pub use foresee::{Foreseen, Planned};
+pub use invoice_fonts::BUILT_IN_CHARACTERS;
 pub use notices::notices;
 pub use permission::{Grant, GrantScope, Permission};
 pub use plan::{Change, ChangeKind, Plan, plan};

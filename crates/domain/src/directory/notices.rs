@@ -33,6 +33,7 @@ pub fn notices(wanted: &Wanted) -> Vec<Problem> {
         }
     }
     notices.extend(guaranteed_too_many(wanted));
+    notices.extend(super::invoice_fonts::font_notices(wanted));
     notices
 }
 

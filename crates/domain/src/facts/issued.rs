@@ -1,6 +1,6 @@
 //! What invoices and credit notes say, and what stands behind a dispute. Data only.
 
-use super::{Invoicing, Seller};
+use super::{Activity, Invoicing, Seller};
 use crate::vocabulary::{AgentId, ContactId, EventId, ItemId, Millis, Timestamp};
 
 /// One line of an invoice or credit note.
@@ -36,6 +36,60 @@ pub struct InvoiceLine {
     pub vat_category: String,
     /// In thousandths of a percent.
     pub vat_rate_milli_percent: u32,
+    /// The contract terms and figures behind it; `None` on documents that were issued before they were stored.
+    pub details: Option<Box<LineDetails>>,
+}
+
+/// The contract terms and figures behind a line, from which it is named and explained. A field that does not apply is zero or empty.
+#[derive(Debug, Clone, PartialEq, Eq, Default)]
+pub struct LineDetails {
+    /// The price, fee or service term, as the contract names it.
+    pub subject: String,
+    /// The surcharges that give this price. Each entry is an alternative; surcharges that add up are joined with ` + `.
+    pub surcharges: Vec<String>,
+    /// What the surcharges or the mark-up add to the price, in hundredths of a percent; negative for a discount.
+    pub added_basis_points: i32,
+    /// The band of a time price begins above this.
+    pub band_above_ms: Millis,
+    /// The band of a time price ends here; zero for the last band.
+    pub band_up_to_ms: Millis,
+    /// The band of a piece price begins above this.
+    pub band_above_count: u64,
+    /// The band of a piece price ends here; zero for the last band.
+    pub band_up_to_count: u64,
+    /// Whether the band's price applies to the whole quantity of the month.
+    pub volume_priced: bool,
+    /// The activities whose time the price counts.
+    pub activities: Vec<Activity>,
+    /// The days for which a prorated fee is due.
+    pub day_count: u32,
+    /// The days that make the whole fee.
+    pub period_day_count: u32,
+    /// The costs before the mark-up, the charges at risk of a credit, or the charges that count towards a minimum, in micro-units.
+    pub base_micros: i64,
+    /// The minimum for the period, after proration, in micro-units.
+    pub minimum_micros: i64,
+    /// The figures of a credit or bonus; `None` until reporting has published them.
+    pub service_credit: Option<ServiceCredit>,
+}
+
+/// How a credit or bonus for service was computed. Basis points are hundredths of a percent.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct ServiceCredit {
+    /// The measured level.
+    pub measured_basis_points: u32,
+    /// The agreed level.
+    pub target_basis_points: u32,
+    /// The rate: the part of the charges at risk for each percentage point.
+    pub point_basis_points: u32,
+    /// Whether only whole points count.
+    pub whole_points: bool,
+    /// The cap as a part of the charges at risk; zero for none.
+    pub limit_basis_points: u32,
+    /// The cap of all credits together as a part of the month's charges; zero for none.
+    pub total_limit_basis_points: u32,
+    /// The part of the charges at risk that results, in billionths, before the cap of all credits.
+    pub applied_billionths: i64,
 }
 
 impl InvoiceLine {
@@ -57,6 +111,7 @@ impl InvoiceLine {
             corrected_month: String::new(),
             vat_category: String::new(),
             vat_rate_milli_percent: 0,
+            details: None,
         }
     }
 }
@@ -99,7 +154,7 @@ impl InvoiceLineKind {
 /// The VAT of all lines that are taxed alike.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct VatSum {
-    /// By EN 16931: S, Z, E, AE or G.
+    /// By EN 16931: S, Z, E, AE, G or O.
     pub category: String,
     /// In thousandths of a percent.
     pub rate_milli_percent: u32,

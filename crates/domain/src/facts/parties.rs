@@ -74,10 +74,38 @@ pub struct Invoicing {
     pub reference: String,
     /// So many days after the day of issue the payment is due.
     pub payment_day_count: u32,
-    /// By EN 16931: S, Z, E, AE or G.
+    /// By EN 16931: S, Z, E, AE, G or O.
     pub vat_category: String,
     /// In thousandths of a percent: 19,000 for 19 %.
     pub vat_rate_milli_percent: u32,
     /// Why there is no VAT, where the category asks for a reason in words.
     pub vat_reason: String,
+    /// The rules that its XML invoices follow.
+    pub profile: InvoiceProfile,
+}
+
+/// The rules of an XML invoice.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
+pub enum InvoiceProfile {
+    /// EN 16931 alone.
+    #[default]
+    En16931,
+    /// Peppol BIS Billing 3.0.
+    Peppol,
+    /// XRechnung 3.0.
+    Xrechnung,
+}
+
+impl InvoiceProfile {
+    /// Every profile, in declaration order.
+    pub const ALL: [Self; 3] = [Self::En16931, Self::Peppol, Self::Xrechnung];
+
+    /// The word used in documents.
+    pub const fn as_str(self) -> &'static str {
+        match self {
+            Self::En16931 => "en16931",
+            Self::Peppol => "peppol",
+            Self::Xrechnung => "xrechnung",
+        }
+    }
 }

@@ -36,6 +36,9 @@ const TABLE: &[(&str, &[Row])] = &[
     ("trunkline.agent_state.v1.RaftAdminService", &[
         (&[Gateway], &["GetRaftStatus", "AddVoter", "AddLearner", "RemoveVoter", "TransferLeadership"]),
     ]),
+    ("trunkline.agreements.v1.AgreementService", &[
+        (&[Gateway], &["ListContracts"]),
+    ]),
     ("trunkline.audit.v1.AuditService", &[
         (&[Gateway], &["ListAuditEntries", "GetAuditState"]),
         // Services record the audited changes that reach them without a gateway.

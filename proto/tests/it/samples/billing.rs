@@ -1,6 +1,7 @@
 use trunkline_domain::facts::{
-    Activity, BankAccount, BillingFact, ChargedDay, ExchangeRate, InvoiceLine, InvoiceLineKind, Invoicing,
-    IssuedDocument, LegalParty, PassedCost, RatedItem, Seller, UsageUnit, VatSum, WorkSpan,
+    Activity, BankAccount, BillingFact, ChargedDay, ExchangeRate, InvoiceLine, InvoiceLineKind,
+    InvoiceProfile, Invoicing, IssuedDocument, LegalParty, LineDetails, PassedCost, RatedItem, Seller,
+    ServiceCredit, UsageUnit, VatSum, WorkSpan,
 };
 use trunkline_domain::vocabulary::{Channel, Currency, Millis, Money, Timestamp};
 
@@ -223,6 +224,19 @@ pub fn billing() -> Vec<Sample<BillingFact>> {
             "credit note 20 issued to cmp_aurora: -4.68 EUR, corrects inv_2026-19",
         ),
         (
+            "explained",
+            BillingFact::CreditNoteIssued {
+                invoice_id: id("inv_2026-20"),
+                corrects: id("inv_2026-19"),
+                company_id: id("cmp_aurora"),
+                number: 20,
+                total: euros(-130_000),
+                cause: None,
+                document: Some(Box::new(explained_document())),
+            },
+            "credit note 20 issued to cmp_aurora: -0.13 EUR, corrects inv_2026-19",
+        ),
+        (
             "",
             BillingFact::DisputeOpened {
                 dispute_id: id("dsp_2026-1"),
@@ -277,6 +291,38 @@ pub fn billing() -> Vec<Sample<BillingFact>> {
     ]
 }
 
+/// A document with an XML profile, and one line with every detail.
+fn explained_document() -> IssuedDocument {
+    let mut document = document();
+    document.invoicing.profile = InvoiceProfile::Peppol;
+    document.lines.truncate(1);
+    document.lines[0].details = Some(Box::new(LineDetails {
+        subject: "calls".to_owned(),
+        surcharges: vec!["nights + Sundays".to_owned()],
+        added_basis_points: -2_500,
+        band_above_ms: Millis(60_000),
+        band_up_to_ms: Millis(120_000),
+        band_above_count: 3,
+        band_up_to_count: 4,
+        volume_priced: true,
+        activities: vec![Activity::Talk, Activity::Hold],
+        day_count: 10,
+        period_day_count: 31,
+        base_micros: 5_000_000,
+        minimum_micros: 6_000_000,
+        service_credit: Some(ServiceCredit {
+            measured_basis_points: 6_960,
+            target_basis_points: 8_000,
+            point_basis_points: 200,
+            whole_points: true,
+            limit_basis_points: 1_000,
+            total_limit_basis_points: 1_500,
+            applied_billionths: 100_000_000,
+        }),
+    }));
+    document
+}
+
 /// An invoice with one line of every kind.
 fn document() -> IssuedDocument {
     let party = |name: &str| LegalParty {
@@ -323,6 +369,7 @@ fn document() -> IssuedDocument {
             vat_category: "S".to_owned(),
             vat_rate_milli_percent: 19_000,
             vat_reason: String::new(),
+            profile: Default::default(),
         },
         company_name: "Aurora".to_owned(),
         month: "2026-03".to_owned(),

@@ -119,6 +119,7 @@ pub fn directory() -> Vec<Sample<DirectoryFact>> {
                     vat_category: "E".to_owned(),
                     vat_rate_milli_percent: 19_000,
                     vat_reason: "By a law".to_owned(),
+                    profile: Default::default(),
                 })),
                 ..samples::company("aurora")
             }),

@@ -1,5 +1,7 @@
 //! Turns an invoice, a credit note or the preview of one into the document that people and programs read.
 
+mod lines;
+mod quantity;
 mod words;
 
 #[cfg(test)]
@@ -12,10 +14,13 @@ use trunkline_domain::facts::{
 use trunkline_domain::vocabulary::Currency;
 use trunkline_invoices::{
     Account, Address, Adjustment, Amount, Contact, Day, Decimal, Definition, Document, Effect, Endpoint,
-    Kind, Language, Line, Payment, Period, Preceding, Refused, Totals, Unit, UnknownCurrency, Vat,
+    Kind, Language, Line, Payment, Period, Preceding, Refused, Share, Totals, Unit, UnknownCurrency, Vat,
     VatCategory, VatTotal,
 };
 
+pub(crate) use lines::explain;
+use lines::{ExplainedLine, LineId};
+use quantity::Quantity;
 use words::Words;
 
 /// Why something cannot be printed.
@@ -81,12 +86,18 @@ impl Print<'_> {
         let Invoicing { party: buyer, reference, payment_day_count, .. } = &issued.invoicing;
         let mut lines = Vec::new();
         let mut adjustments = Vec::new();
-        for line in &issued.lines {
-            match line.kind {
-                InvoiceLineKind::Credit | InvoiceLineKind::Bonus if line.corrected_month.is_empty() => {
-                    adjustments.extend(self.adjustment(line, words)?);
-                }
-                _ => lines.push(self.line(line, words)?),
+        let for_service = |it: &InvoiceLine| {
+            matches!(it.kind, InvoiceLineKind::Credit | InvoiceLineKind::Bonus)
+                && it.corrected_month.is_empty()
+        };
+        // EN 16931 wants at least one line (BR-16), also of a credit note that gives back only a bonus.
+        let has_charges = !issued.lines.iter().all(for_service);
+        for (line, explained) in issued.lines.iter().zip(explain(&issued.lines, self.currency, self.language))
+        {
+            if has_charges && for_service(line) {
+                adjustments.extend(self.adjustment(line, &explained)?);
+            } else {
+                lines.push(self.line(line, explained)?);
             }
         }
         let payment = match self.kind {
@@ -159,15 +170,24 @@ impl Print<'_> {
         totals.collect()
     }
 
-    fn adjustment(&self, line: &InvoiceLine, words: &Words) -> Result<Option<Adjustment>, PrintError> {
+    fn adjustment(
+        &self,
+        line: &InvoiceLine,
+        explained: &ExplainedLine,
+    ) -> Result<Option<Adjustment>, PrintError> {
         let amount = self.amount(line.amount_micros);
         let effect = if amount.0 < 0 { Effect::Allowance } else { Effect::Charge };
-        let before = if line.kind == InvoiceLineKind::Credit { words.credit } else { words.bonus };
+        let base = line
+            .details
+            .as_ref()
+            .filter(|_| explained.quantity.unit == Unit::Percent)
+            .map(|it| it.base_micros);
         let adjustment = Adjustment {
             effect,
             amount: Amount(amount.0.abs()),
-            share: None,
-            reason: format!("{before}: {}", name(line).0),
+            share: base
+                .map(|it| Share { percent: explained.quantity.quantity.abs(), of: self.amount(it.abs()) }),
+            reason: format!("{}. {}", explained.name, explained.explanation).trim_end().to_owned(),
             // "Special agreement", of UNTDID 5189. Charges have no such code.
             reason_code: (effect == Effect::Allowance).then(|| "64".to_owned()),
             vat: taxed(&line.vat_category, line.vat_rate_milli_percent)?,
@@ -175,83 +195,24 @@ impl Print<'_> {
         Ok((amount.0 != 0).then_some(adjustment))
     }
 
-    fn line(&self, line: &InvoiceLine, words: &Words) -> Result<Line, PrintError> {
-        let (name, details) = name(line);
-        let net = self.amount(line.amount_micros);
-        let currency = trunkline_invoices::Currency::new(self.currency.as_str())?;
-        let mut printed = Line {
+    fn line(&self, line: &InvoiceLine, explained: ExplainedLine) -> Result<Line, PrintError> {
+        let Quantity { quantity, unit, price, per } = explained.quantity;
+        Ok(Line {
             id: line.line_id.clone(),
-            name: words.name(line.kind, name),
-            description: words.details(line, &details),
+            name: explained.name,
+            description: said(&explained.explanation),
             period: None,
-            contract_version: version(&line.line_id),
-            quantity: Decimal::whole(if net.0 < 0 { -1 } else { 1 }),
-            unit: Unit::LumpSum,
-            price: Decimal::new(net.0.abs(), currency.places()),
-            per: Decimal::whole(1),
+            contract_version: LineId::parse(&line.line_id).and_then(|it| it.version.parse().ok()),
+            quantity,
+            unit,
+            price,
+            per,
             adjustments: Vec::new(),
-            net,
+            net: self.amount(line.amount_micros),
             vat: taxed(&line.vat_category, line.vat_rate_milli_percent)?,
             item_count: line.item_count,
-        };
-        if let Some((unit, quantity, price, per)) = priced(line) {
-            let exact = Line { unit, quantity, price, per, ..printed.clone() };
-            // What was prorated or credited in part has an amount alone.
-            if exact.expected_net(currency) == Ok(net) {
-                printed = exact;
-            }
-        }
-        Ok(printed)
+        })
     }
-}
-
-/// Unit, quantity, price and what the price is for; `None` when there is an amount alone, or no decimal of the price.
-fn priced(line: &InvoiceLine) -> Option<(Unit, Decimal, Decimal, Decimal)> {
-    let count = |it: u64| i64::try_from(it).ok().map(Decimal::whole);
-    let (unit, quantity, per) = match line.kind {
-        InvoiceLineKind::Time if line.price_per_ms.0 > 0 => {
-            (Unit::Second, Decimal::new(line.billed_ms.0, 3), Decimal::new(line.price_per_ms.0, 3))
-        }
-        InvoiceLineKind::Pieces | InvoiceLineKind::Fee => {
-            (Unit::Piece, count(line.piece_count)?, count(line.price_per_count.max(1))?)
-        }
-        _ => return None,
-    };
-    // Micro-units times hundredths of a percent have ten places.
-    let exact = line.price_micros.checked_mul(i64::from(line.factor_basis_points))?;
-    let price = (exact >= 0 && exact % 10 == 0).then(|| Decimal::new(exact / 10, 9))?;
-    (line.price_micros > 0).then_some((unit, quantity, price, per))
-}
-
-/// A line id without the month that it corrects: contract, version, and what is behind them.
-fn parts(line_id: &str) -> Option<(&str, &str, &str)> {
-    let line_id = if line_id.starts_with("ctr_") { line_id } else { line_id.split_once('/')?.1 };
-    let (contract, rest) = line_id.split_once('/')?;
-    let (version, rest) = rest.split_once('/')?;
-    Some((contract, version, rest))
-}
-
-fn version(line_id: &str) -> Option<u32> {
-    parts(line_id)?.1.parse().ok()
-}
-
-/// The name of a price or fee, and what tells its lines apart: the band from 2, and the percentage of the price.
-fn name(line: &InvoiceLine) -> (&str, Vec<&str>) {
-    let Some((_, _, rest)) = parts(&line.line_id) else { return (&line.description, Vec::new()) };
-    let mut pieces: Vec<&str> = rest.split('/').collect();
-    let band = |it: &str| it.parse::<u32>().is_ok_and(|it| it > 1);
-    let tells = |it: &&str| it.ends_with('%') || *it == "flat" || it.starts_with("no-") || band(it);
-    let apart = match line.kind {
-        InvoiceLineKind::Time | InvoiceLineKind::Pieces | InvoiceLineKind::Flat => {
-            pieces.iter().skip(1).rev().take_while(|it| tells(it)).count()
-        }
-        _ => 0,
-    };
-    let mut details = pieces.split_off(pieces.len() - apart);
-    // Tells apart two lines that are alike in all that they say.
-    details.retain(|it| !it.starts_with("no-"));
-    let length = pieces.iter().map(|it| it.len() + 1).sum::<usize>() - 1;
-    (&rest[..length], details)
 }
 
 fn taxed(category: &str, rate_milli_percent: u32) -> Result<Vat, PrintError> {
@@ -261,6 +222,7 @@ fn taxed(category: &str, rate_milli_percent: u32) -> Result<Vat, PrintError> {
         "E" => VatCategory::Exempt,
         "AE" => VatCategory::ReverseCharge,
         "G" => VatCategory::Export,
+        "O" => VatCategory::OutsideScope,
         other => return Err(PrintError::Unknown(other.to_owned())),
     };
     Ok(Vat { category, rate: Decimal::new(i64::from(rate_milli_percent), 3) })
@@ -296,7 +258,8 @@ fn account_of(it: &BankAccount) -> Option<Account> {
 
 /// What the units of contracts with one price mean. The prices of others have names that the contract explains.
 fn definitions(lines: &[InvoiceLine], words: &Words) -> Vec<Definition> {
-    let on_it = |unit: &str| lines.iter().any(|line| name(line).0 == unit);
+    let on_it =
+        |unit: &str| lines.iter().any(|line| LineId::parse(&line.line_id).is_some_and(|it| it.rest == unit));
     let units = words.units.iter().filter(|(unit, ..)| on_it(unit));
     units
         .map(|(_, term, meaning)| Definition { term: (*term).to_owned(), meaning: (*meaning).to_owned() })

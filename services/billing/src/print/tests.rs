@@ -1,5 +1,7 @@
 use expect_test::expect;
-use trunkline_domain::facts::{ChargedDay, VatSum};
+use proptest::prelude::*;
+use trunkline_domain::directory::BUILT_IN_CHARACTERS;
+use trunkline_domain::facts::{ChargedDay, LineDetails, VatSum};
 use trunkline_domain::vocabulary::Millis;
 use trunkline_invoices::{csv, pdf, ubl};
 
@@ -57,7 +59,10 @@ fn document() -> IssuedDocument {
             ..line("ctr_b/2/sales", InvoiceLineKind::Pieces, 7_500_000)
         },
         line("ctr_b/2/minimum", InvoiceLineKind::Minimum, 10_000_000),
-        line("ctr_b/2/80 % within 20 s", InvoiceLineKind::Credit, -500_000),
+        InvoiceLine {
+            description: "credit for 80 % within 20 s: 77.4%, agreed 80%".to_owned(),
+            ..line("ctr_b/2/80 % within 20 s", InvoiceLineKind::Credit, -500_000)
+        },
         corrected,
     ];
     let vat = VatSum {
@@ -88,6 +93,7 @@ fn document() -> IssuedDocument {
             vat_category: "S".to_owned(),
             vat_rate_milli_percent: 19_000,
             vat_reason: String::new(),
+            profile: Default::default(),
         },
         company_name: "Aurora".to_owned(),
         month: "2026-11".to_owned(),
@@ -115,7 +121,7 @@ fn printed(kind: Kind, issued: &IssuedDocument, language: Language) -> Document 
 }
 
 #[test]
-fn every_kind_of_line_is_printed_with_what_it_follows_from() {
+fn lines_that_were_issued_without_details_are_named_from_their_ids() {
     let issued = document();
     let rows = |language| {
         let document = printed(Kind::Invoice, &issued, language);
@@ -125,14 +131,14 @@ fn every_kind_of_line_is_printed_with_what_it_follows_from() {
     expect![[r#"
         document,line,name,description,from,to,contract_version,items,quantity,unit,price,price_per,adjustments,net,currency,vat_category,vat_rate,kind
         NW-000117,ctr_a/1/talk_time,Talk time,,,,1,7,600,second,0.48,60,0.00,4.80,EUR,S,19,line
-        NW-000117,ctr_b/2/calls/2/125%,Calls,"band 2, 125% of the price",,,2,7,90,second,0.6,60,0.00,0.90,EUR,S,19,line
+        NW-000117,ctr_b/2/calls/2/125%,"Calls +25 %, band 2",,,,2,7,90,second,0.6,60,0.00,0.90,EUR,S,19,line
         NW-000117,ctr_b/2/sales,Sales,,,,2,0,3,piece,2.5,1,0.00,7.50,EUR,S,19,line
         NW-000117,ctr_b/2/minimum,Difference to the agreed minimum,,,,2,0,1,lump_sum,10,1,0.00,10.00,EUR,S,19,line
-        NW-000117,2026-10/ctr_a/1/talk_time,Talk time,Correction of 2026-10,,,1,0,-1,lump_sum,1.2,1,0.00,-1.20,EUR,S,19,line
-        NW-000117,,Credit for service below the agreed term: 80 % within 20 s,,,,,,,,,,,-0.50,EUR,S,19,allowance
+        NW-000117,2026-10/ctr_a/1/talk_time,Correction of 2026-10: Talk time,,,,1,0,-1,lump_sum,1.2,1,0.00,-1.20,EUR,S,19,line
+        NW-000117,,"Service credit: 80 % within 20 s. Measured 77.4 %, target 80 %.",,,,,,-1,lump_sum,0.50,1,,-0.50,EUR,S,19,allowance
     "#]].assert_eq(&rows(Language::English));
     let german = rows(Language::German);
-    for words in ["Gesprächszeit", "125\u{a0}% des Preises", "Korrektur für 2026-10", "Differenz zum"] {
+    for words in ["Gesprächszeit", "+25 %, Staffel 2", "Korrektur für 2026-10", "Differenz zum"] {
         assert!(german.contains(words), "{words} is not in {german}");
     }
     let document = printed(Kind::Invoice, &issued, Language::English);
@@ -170,4 +176,81 @@ fn a_month_that_is_not_issued_is_a_preview() {
     let refused = ubl::write(document.check().unwrap(), ubl::Profile::En16931).unwrap_err();
     assert!(refused.to_string().contains("it is not issued"), "{refused}");
     assert!(pdf::write(document.check().unwrap(), pdf::Settings::default()).is_ok());
+}
+
+#[test]
+fn a_credit_note_that_gives_back_only_a_bonus_has_a_line() {
+    let mut issued = document();
+    issued.corrected_number = "NW-000117".to_owned();
+    issued.corrected_issued_on = "2026-12-01".to_owned();
+    issued.lines = vec![line("ctr_a/1/speed", InvoiceLineKind::Bonus, 1_000_000)];
+    (issued.tax_micros, issued.vat[0].tax_micros) = (190_000, 190_000);
+    let document = printed(Kind::CreditNote, &issued, Language::English);
+    assert_eq!(document.check().unwrap().lines[0].name, "Service bonus: speed");
+}
+
+#[test]
+fn lines_that_would_share_a_name_get_their_version_or_contract() {
+    let ids =
+        ["ctr_a/1/calls", "ctr_a/2/calls", "ctr_a/1/chats", "ctr_b/1/chats", "ctr_a/1/Mail", "ctr_a/1/mail"];
+    let lines = ids.map(|it| time(it, 60, 10_000, 480_000));
+    let names: Vec<String> =
+        explain(&lines, euro(), Language::English).into_iter().map(|it| it.name).collect();
+    assert_eq!(
+        names,
+        [
+            "Calls, contract version 1",
+            "Calls, contract version 2",
+            "Chats, ctr_a",
+            "Chats, ctr_b",
+            "Mail, 5",
+            "Mail, 6"
+        ]
+    );
+}
+
+#[test]
+fn costs_with_a_mark_up_show_as_many_places_as_the_amount_needs() {
+    let shown = |base_micros, amount_micros| {
+        let details = LineDetails { base_micros, added_basis_points: 500, ..LineDetails::named("carrier") };
+        let line = InvoiceLine {
+            price_micros: base_micros,
+            factor_basis_points: 10_500,
+            details: Some(Box::new(details)),
+            ..line("ctr_a/1/carrier", InvoiceLineKind::Passed, amount_micros)
+        };
+        let it = explain(&[line], euro(), Language::English).remove(0);
+        format!("{}: {} × {}", it.name, it.quantity.quantity, it.quantity.price)
+    };
+    assert_eq!(shown(200_001_000, 210_000_000), "Carrier +5 %: 105 × 200");
+    // 376.44 would make 395.26.
+    assert_eq!(shown(376_444_700, 395_270_000), "Carrier +5 %: 105 × 376.445");
+    assert_eq!(shown(-20_000_000, -21_000_000), "Carrier +5 %: -105 × 20");
+}
+
+#[test]
+fn the_fonts_have_every_character_for_which_apply_gives_no_notice() {
+    // Each follows a letter, because an accent is printed as a part of its letter.
+    let all: String = BUILT_IN_CHARACTERS
+        .iter()
+        .cloned()
+        .flatten()
+        .filter_map(char::from_u32)
+        .flat_map(|it| [if it == '\u{30a}' { 'a' } else { 'o' }, it])
+        .collect();
+    assert_eq!(pdf::missing_character(&all, &[]), Ok(None));
+}
+
+proptest! {
+    #[test]
+    fn time_is_stated_in_seconds_whatever_its_price_and_surcharge(
+        billed_ms in 1..10_000_000_000_i64, price_micros in 1..900_000_000_i64, factor in 1..40_000_u32, code in "EUR|JPY|KWD",
+    ) {
+        let currency = Currency::parse(&code).unwrap();
+        let exact = i128::from(billed_ms) * i128::from(price_micros) * i128::from(factor);
+        let exact = trunkline_domain::vocabulary::Exact::new(exact, 60_000 * 10_000).unwrap();
+        let amount_micros = exact.round_half_up(currency.smallest_micros()).unwrap();
+        let line = InvoiceLine { billed_ms: Millis(billed_ms), price_micros, ..time("ctr_a/1/calls", 0, factor, amount_micros) };
+        prop_assert_eq!(explain(&[line], currency, Language::English)[0].quantity.unit, Unit::Second);
+    }
 }

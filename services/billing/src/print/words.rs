@@ -1,22 +1,44 @@
 //! What stands on a document beside the contract's own words, by language.
 
-use trunkline_domain::facts::{InvoiceLine, InvoiceLineKind};
+use trunkline_domain::facts::Activity;
 use trunkline_invoices::Language;
 
+/// A text with `{}` is a template for [`fill`].
 pub(super) struct Words {
     language: Language,
     /// The units of contracts with one price: the name in the line, as people call it, and its meaning.
     pub units: [(&'static str, &'static str, &'static str); 3],
-    minimum: &'static str,
+    /// In the order of [`Activity::ALL`].
+    activities: [&'static str; 10],
+    pub minimum: &'static str,
     pub credit: &'static str,
     pub bonus: &'static str,
-    /// Before a month, `2026-11`.
-    correction: &'static str,
-    /// Before a percentage of the price.
-    factor: &'static str,
-    /// Before the number of a band.
-    band: &'static str,
-    flat: &'static str,
+    pub credit_or_bonus: &'static str,
+    /// The month, and the name of the corrected line.
+    pub correction: &'static str,
+    pub credited: &'static str,
+    pub already_credited: &'static str,
+    /// Between surcharges that give the same price.
+    pub or: &'static str,
+    pub above: &'static str,
+    pub up_to: &'static str,
+    pub band: &'static str,
+    pub flat: &'static str,
+    pub version: &'static str,
+    pub counts: &'static str,
+    pub volume: &'static str,
+    pub days: &'static str,
+    pub unit_count: &'static str,
+    pub top_up: &'static str,
+    pub measured: &'static str,
+    /// The rate, and the charges at risk.
+    pub per_point: &'static str,
+    pub per_whole_point: &'static str,
+    pub cap: &'static str,
+    pub total_cap: &'static str,
+    pub no_cap: &'static str,
+    pub unpublished: &'static str,
+    pub cause: &'static str,
     /// How a credit note is paid.
     pub set_off: &'static str,
 }
@@ -36,13 +58,44 @@ static ENGLISH: Words = Words {
             "From the sign-in of an agent of the company's team to the sign-out.",
         ),
     ],
+    activities: [
+        "ringing",
+        "talk",
+        "hold",
+        "consultation",
+        "wrap-up",
+        "talk with an external number",
+        "IVR and announcements",
+        "interrupted time",
+        "idle time",
+        "breaks",
+    ],
     minimum: "Difference to the agreed minimum",
-    credit: "Credit for service below the agreed term",
-    bonus: "Bonus for service above the agreed term",
-    correction: "Correction of",
-    factor: "of the price",
-    band: "band",
-    flat: "once for reaching it",
+    credit: "Service credit: {}",
+    bonus: "Service bonus: {}",
+    credit_or_bonus: "Service credit or bonus: {}",
+    correction: "Correction of {}: {}",
+    credited: "credit note carried over",
+    already_credited: "already refunded by credit note",
+    or: " or ",
+    above: "above {}",
+    up_to: "up to {}",
+    band: "band {}",
+    flat: "flat fee",
+    version: "contract version {}",
+    counts: "Time counted: {}.",
+    volume: "The band's price applies to the whole month.",
+    days: "Prorated: {} of {} days.",
+    unit_count: "Units: {}.",
+    top_up: "Minimum {} less {} charged.",
+    measured: "Measured {}, target {}.",
+    per_point: "Per percentage point {} of {}.",
+    per_whole_point: "Per whole percentage point {} of {}.",
+    cap: "Cap {}.",
+    total_cap: "Cap of all credits {} of the month's charges.",
+    no_cap: "No cap.",
+    unpublished: "The figures of the month are not published yet.",
+    cause: "Cause: {}.",
     set_off: "Will be set off against the next invoice.",
 };
 
@@ -65,13 +118,44 @@ static GERMAN: Words = Words {
             "Von der Anmeldung eines Agenten aus dem Team des Unternehmens bis zur Abmeldung.",
         ),
     ],
+    activities: [
+        "Klingeln",
+        "Gespräch",
+        "Halten",
+        "Rückfrage",
+        "Nachbearbeitung",
+        "Gespräch mit externer Nummer",
+        "IVR und Ansagen",
+        "Unterbrechung",
+        "Bereitschaft",
+        "Pausen",
+    ],
     minimum: "Differenz zum vereinbarten Mindestbetrag",
-    credit: "Gutschrift für verfehlte Zusage",
-    bonus: "Bonus für übertroffene Zusage",
-    correction: "Korrektur für",
-    factor: "des Preises",
-    band: "Staffel",
-    flat: "einmalig für das Erreichen",
+    credit: "Gutschrift für verfehlte Zusage: {}",
+    bonus: "Bonus für übertroffene Zusage: {}",
+    credit_or_bonus: "Gutschrift oder Bonus: {}",
+    correction: "Korrektur für {}: {}",
+    credited: "übertragene Gutschrift",
+    already_credited: "bereits gutgeschrieben",
+    or: " oder ",
+    above: "über {}",
+    up_to: "bis {}",
+    band: "Staffel {}",
+    flat: "Pauschale",
+    version: "Vertragsversion {}",
+    counts: "Gezählte Zeit: {}.",
+    volume: "Der Preis der Staffel gilt für den ganzen Monat.",
+    days: "Anteilig: {} von {} Tagen.",
+    unit_count: "Einheiten: {}.",
+    top_up: "Mindestbetrag {} abzüglich berechneter {}.",
+    measured: "Gemessen {}, Ziel {}.",
+    per_point: "Je Prozentpunkt {} von {}.",
+    per_whole_point: "Je vollem Prozentpunkt {} von {}.",
+    cap: "Höchstens {}.",
+    total_cap: "Alle Gutschriften höchstens {} der Monatssumme.",
+    no_cap: "Keine Obergrenze.",
+    unpublished: "Die Kennzahlen des Monats liegen noch nicht vor.",
+    cause: "Grund: {}.",
     set_off: "Wird mit der nächsten Rechnung verrechnet.",
 };
 
@@ -90,13 +174,44 @@ static RUSSIAN: Words = Words {
         ),
         ("signed_in_time", "Время на смене", "От входа оператора из команды компании до выхода."),
     ],
+    activities: [
+        "вызов",
+        "разговор",
+        "удержание",
+        "консультация",
+        "постобработка",
+        "разговор с внешним номером",
+        "IVR и объявления",
+        "время обрыва",
+        "ожидание",
+        "перерывы",
+    ],
     minimum: "Разница до согласованного минимума",
-    credit: "Скидка за невыполненное условие",
-    bonus: "Надбавка за перевыполненное условие",
-    correction: "Исправление за",
-    factor: "от цены",
-    band: "ступень",
-    flat: "один раз за её достижение",
+    credit: "Скидка за невыполненное условие: {}",
+    bonus: "Надбавка за перевыполненное условие: {}",
+    credit_or_bonus: "Скидка или надбавка: {}",
+    correction: "Исправление за {}: {}",
+    credited: "перенос возврата",
+    already_credited: "уже возвращено",
+    or: " или ",
+    above: "свыше {}",
+    up_to: "до {}",
+    band: "ступень {}",
+    flat: "фиксированная плата",
+    version: "версия договора {}",
+    counts: "Учитывается: {}.",
+    volume: "Цена ступени действует на весь месяц.",
+    days: "Пропорционально дням: {} из {}.",
+    unit_count: "Единиц: {}.",
+    top_up: "Минимум {} за вычетом начисленных {}.",
+    measured: "Измерено {}, цель {}.",
+    per_point: "За процентный пункт {} от {}.",
+    per_whole_point: "За полный процентный пункт {} от {}.",
+    cap: "Не более {}.",
+    total_cap: "Все скидки вместе не более {} начислений за месяц.",
+    no_cap: "Без ограничения.",
+    unpublished: "Показатели месяца ещё не опубликованы.",
+    cause: "Причина: {}.",
     set_off: "Будет зачтено в следующем счёте.",
 };
 
@@ -109,36 +224,15 @@ impl Words {
         }
     }
 
-    /// What a line is called: a unit in the reader's language, else the contract's word.
-    pub fn name(&self, kind: InvoiceLineKind, name: &str) -> String {
-        let unit = self.units.iter().find(|(unit, ..)| *unit == name).map(|(_, term, _)| *term);
-        let name = if kind == InvoiceLineKind::Minimum { self.minimum } else { unit.unwrap_or(name) };
-        let mut letters = name.chars();
+    /// A unit in the reader's language; else the contract's name of a price or fee, with a capital letter.
+    pub fn subject(&self, subject: &str) -> String {
+        let unit = self.units.iter().find(|(unit, ..)| *unit == subject).map(|(_, term, _)| *term);
+        let mut letters = unit.unwrap_or(subject).chars();
         letters.next().map(|first| first.to_uppercase().chain(letters).collect()).unwrap_or_default()
     }
 
-    /// What tells a line apart from others of its price.
-    pub fn details(&self, line: &InvoiceLine, details: &[&str]) -> Option<String> {
-        let mut texts = Vec::new();
-        if !line.corrected_month.is_empty() {
-            texts.push(format!("{} {}", self.correction, line.corrected_month));
-        }
-        texts.extend(details.iter().map(|it| match it.strip_suffix('%') {
-            Some(percent) => self.percent(percent),
-            None if *it == "flat" => self.flat.to_owned(),
-            None => format!("{} {it}", self.band),
-        }));
-        (!texts.is_empty()).then(|| texts.join(", "))
-    }
-
-    /// `125% of the price`.
-    fn percent(&self, number: &str) -> String {
-        match self.language {
-            Language::English => format!("{number}% {}", self.factor),
-            Language::German | Language::Russian => {
-                format!("{}\u{a0}% {}", number.replace('.', ","), self.factor)
-            }
-        }
+    pub fn activity(&self, activity: Activity) -> &'static str {
+        self.activities[activity as usize]
     }
 
     /// When to pay.
@@ -157,4 +251,10 @@ impl Words {
             (Language::Russian, _) => format!("В течение {days} дней, без вычетов."),
         }
     }
+}
+
+/// The template with each `{}` replaced by the next value. Braces in the values stay as they are.
+pub(super) fn fill(template: &str, values: &[&str]) -> String {
+    let values = values.iter().copied().chain(std::iter::repeat(""));
+    template.split("{}").zip(values).flat_map(|(text, value)| [text, value]).collect()
 }

@@ -1,10 +1,12 @@
 //! Sends invoices as files: issued ones, and months as they stand, which say that they are not issued.
 
+use std::collections::BTreeMap;
+
 use futures::StreamExt as _;
 use futures::stream::{self, BoxStream};
 use tonic::{Request, Status};
 use trunkline_domain::billing::{Draft, Problem, Refused};
-use trunkline_domain::facts::IssuedDocument;
+use trunkline_domain::facts::{InvoiceLine, InvoiceProfile, IssuedDocument};
 use trunkline_domain::vocabulary::{CompanyId, Currency, ItemId};
 use trunkline_invoices::{Document, Kind, Language, csv, pdf, ubl};
 use trunkline_proto::billing::v1::billing_service_server::BillingService as _;
@@ -15,9 +17,10 @@ use trunkline_proto::billing::v1::{
 use trunkline_runtime::grpc::{RejectionKind, status_of};
 
 use super::issued::{company, invoice, read_back, refused};
+use super::lines::requested_language;
 use super::workbook::Workbook;
 use super::{Bills, rows};
-use crate::print::{Print, language};
+use crate::print::{Print, explain};
 
 /// Stands for the id of what is not issued.
 const PREVIEW: &str = "preview";
@@ -33,6 +36,8 @@ struct Told {
     month: String,
     /// What the file is called, without what tells its form.
     name: String,
+    /// The English names of its lines, by id, for the files of items.
+    line_names: BTreeMap<String, String>,
 }
 
 pub(super) async fn download(
@@ -56,21 +61,22 @@ pub(super) async fn download(
     let file_name = format!("{}{end}", told.name);
     let content = if request.format() == InvoiceFormat::Items {
         let currency = told.currency.map(|it| it.to_string()).unwrap_or_default();
-        item_rows(bills, &request.company_id, &told.month, &currency).await?
+        item_rows(bills, &request.company_id, &told, &currency).await?
     } else {
         let says = told.says?;
         let nothing = || unprintable(&Problem::Nothing.to_string());
         let currency = told.currency.ok_or_else(nothing)?;
         let wanted = if request.language.is_empty() { &says.invoicing.language } else { &request.language };
-        let language = language(wanted).ok_or_else(|| {
-            let message = format!("`{wanted}` is not a language of invoices: expected en, de or ru");
-            status_of(RejectionKind::InvalidArgument, "UNKNOWN_LANGUAGE", message)
-        })?;
+        let language = requested_language(wanted)?;
         let print = Print { kind: told.kind, issued: &says, currency, language };
         let document = print.document().map_err(|error| unprintable(&error.to_string()))?;
-        let format = request.format();
+        let (format, profile, fonts) = (request.format(), says.invoicing.profile, bills.fonts.clone());
         // Setting a long invoice takes its time.
-        let written = tokio::task::spawn_blocking(move || write(&document, format, language)).await;
+        let written = tokio::task::spawn_blocking(move || {
+            let fonts: Vec<&[u8]> = fonts.iter().map(Vec::as_slice).collect();
+            write(&document, format, profile, pdf::Settings { language, fonts: &fonts })
+        })
+        .await;
         written.map_err(|error| Status::internal(error.to_string()))??
     };
     Ok(parts(content, file_name, media_type))
@@ -80,15 +86,28 @@ fn unprintable(why: &str) -> Status {
     status_of(RejectionKind::FailedPrecondition, "NOT_PRINTABLE", why)
 }
 
-fn write(document: &Document, format: InvoiceFormat, language: Language) -> Result<Vec<u8>, Status> {
+fn write(
+    document: &Document,
+    format: InvoiceFormat,
+    profile: InvoiceProfile,
+    settings: pdf::Settings<'_>,
+) -> Result<Vec<u8>, Status> {
     let checked = document.check().map_err(|error| unprintable(&error.to_string()))?;
     let written = match format {
         InvoiceFormat::Csv => Ok(csv::lines(checked).into_bytes()),
         InvoiceFormat::Ubl => {
-            let xml = ubl::write(checked, ubl::Profile::En16931);
+            let profile = match profile {
+                InvoiceProfile::En16931 => ubl::Profile::En16931,
+                InvoiceProfile::Peppol => ubl::Profile::Peppol,
+                InvoiceProfile::Xrechnung => ubl::Profile::XRechnung,
+            };
+            let xml = ubl::write(checked, profile);
             xml.map(String::into_bytes).map_err(|error| error.to_string())
         }
-        _ => pdf::write(checked, pdf::Settings { language, fonts: &[] }).map_err(|error| error.to_string()),
+        _ => pdf::write(checked, settings).map_err(|error| match error {
+            pdf::PdfError::Letter { .. } => format!("{error} to the setting `billing.invoice_fonts`"),
+            _ => error.to_string(),
+        }),
     };
     written.map_err(|error| unprintable(&error))
 }
@@ -104,6 +123,7 @@ async fn issued(bills: &Bills, company_id: &CompanyId, invoice_id: &str) -> Resu
         kind: if found.corrects.is_some() { Kind::CreditNote } else { Kind::Invoice },
         month: says.month.clone(),
         name: says.printed_number.replace('/', "-"),
+        line_names: line_names(&says.lines, Some(found.currency)),
         says: Ok(says),
         currency: Some(found.currency),
     })
@@ -121,8 +141,21 @@ async fn running(bills: &Bills, company_id: &CompanyId, month: &str) -> Result<T
         month: month.to_string(),
         name: format!("{company_id}-{month}-{PREVIEW}"),
         currency: draft.currency,
+        line_names: line_names(&draft.lines, draft.currency),
         says: as_issued(draft),
     })
+}
+
+fn line_names(lines: &[InvoiceLine], currency: Option<Currency>) -> BTreeMap<String, String> {
+    let explained = currency.map(|it| explain(lines, it, Language::English)).unwrap_or_default();
+    lines.iter().zip(explained).map(|(line, it)| (line.line_id.clone(), it.name)).collect()
+}
+
+impl Told {
+    /// Empty for the line of work that became known after the invoice was issued.
+    fn line_name(&self, line_id: &str) -> &str {
+        self.line_names.get(line_id).map_or("", String::as_str)
+    }
 }
 
 /// What would be pinned, without a number. Problems that keep it from being issued do not keep it from being looked at, when there is
@@ -159,12 +192,14 @@ fn as_issued(draft: Draft) -> Result<IssuedDocument, Status> {
 }
 
 /// All items of a month, as CSV.
-async fn item_rows(bills: &Bills, company_id: &str, month: &str, currency: &str) -> Result<Vec<u8>, Status> {
+async fn item_rows(bills: &Bills, company_id: &str, told: &Told, currency: &str) -> Result<Vec<u8>, Status> {
     let mut table = rows::HEAD.to_owned();
     let mut page_token = String::new();
     loop {
-        let page = bills.items(company_id, month, page_token).await?;
-        page.items.iter().for_each(|it| table.push_str(&rows::row(it, currency)));
+        let page = bills.items(company_id, &told.month, page_token).await?;
+        page.items
+            .iter()
+            .for_each(|it| table.push_str(&rows::row(it, currency, told.line_name(&it.line_id))));
         page_token = page.next_page_token;
         if page_token.is_empty() {
             return Ok(table.into_bytes());
@@ -192,7 +227,7 @@ async fn workbook(
                 true => bills.cost(&it.item_id).await?,
                 false => String::new(),
             };
-            workbook.write(it, &staff, &what)?;
+            workbook.write(it, &staff, &what, told.line_name(&it.line_id))?;
         }
         page_token = page.next_page_token;
         if page_token.is_empty() {

@@ -4,15 +4,17 @@ use tokio::sync::oneshot;
 use tonic::Status;
 use trunkline_domain::billing::{Document, Draft, InvoiceError, LineCredit, Month, Problem, Refused, draft};
 use trunkline_domain::vocabulary::{CompanyId, InvoiceId};
+use trunkline_invoices::Language;
 use trunkline_proto::billing::v1::{
     CancelInvoiceRequest, CancelInvoiceResponse, CreditInvoiceRequest, CreditInvoiceResponse,
     GetInvoiceRequest, GetInvoiceResponse, Invoice, InvoiceKind, InvoiceState, IssueInvoiceRequest,
     IssueInvoiceResponse, ListInvoicesRequest, ListInvoicesResponse, PreviewInvoiceRequest,
     PreviewInvoiceResponse,
 };
-use trunkline_proto::convert::{invoice_lines, vat_sums, work_parts};
+use trunkline_proto::convert::{vat_sums, work_parts};
 use trunkline_runtime::grpc::{RejectionKind, status_of};
 
+use super::lines::{explained_lines, requested_language};
 use super::{Bills, bad_id, caught_up, refused as not_billable};
 use crate::issued::{Asked, Done, Folio, Order, Purpose};
 use crate::store::Shelf;
@@ -47,7 +49,7 @@ impl Bills {
             Done::Document(invoice_id) => shelf.documents.get(company_id, invoice_id),
             Done::Dispute(_) | Done::Recorded(_) => None,
         };
-        document.map(answer).ok_or_else(|| refused(&Refused::UnknownInvoice))
+        document.map(|it| answer(it, Language::English)).ok_or_else(|| refused(&Refused::UnknownInvoice))
     }
 
     /// Everything that was issued to a company.
@@ -102,7 +104,7 @@ pub(super) fn read_back(view: &View) -> Result<(), Status> {
 }
 
 /// The issued document, whatever its kind.
-pub(super) fn answer(document: &Document) -> Invoice {
+pub(super) fn answer(document: &Document, language: Language) -> Invoice {
     let says = &document.says;
     let state = match document {
         it if it.cancelled => InvoiceState::Cancelled,
@@ -120,7 +122,7 @@ pub(super) fn answer(document: &Document) -> Invoice {
         issued_on: says.issued_on.clone(),
         due_on: says.due_on.clone(),
         currency: document.currency.to_string(),
-        lines: invoice_lines(&says.lines),
+        lines: explained_lines(&says.lines, Some(document.currency), language),
         vat: vat_sums(&says.vat),
         net_micros: document.net_micros,
         tax_micros: says.tax_micros,
@@ -150,7 +152,7 @@ impl Bills {
     }
 }
 
-fn preview_of(draft: Draft) -> Invoice {
+fn preview_of(draft: Draft, language: Language) -> Invoice {
     Invoice {
         kind: InvoiceKind::Invoice.into(),
         seller_id: draft.invoicing.as_ref().map(|it| it.seller_id.to_string()).unwrap_or_default(),
@@ -159,7 +161,7 @@ fn preview_of(draft: Draft) -> Invoice {
         issued_on: draft.issued_on,
         due_on: draft.due_on,
         currency: draft.currency.map(|it| it.to_string()).unwrap_or_default(),
-        lines: invoice_lines(&draft.lines),
+        lines: explained_lines(&draft.lines, draft.currency, language),
         vat: vat_sums(&draft.vat),
         net_micros: draft.net_micros,
         tax_micros: draft.tax_micros,
@@ -178,6 +180,7 @@ pub(super) async fn preview(
     request: PreviewInvoiceRequest,
 ) -> Result<PreviewInvoiceResponse, Status> {
     let company_id = company(&request.company_id)?;
+    let language = requested_language(&request.language)?;
     let (month, missing) = {
         let view = bills.view.lock();
         let month = match request.month.as_str() {
@@ -199,7 +202,7 @@ pub(super) async fn preview(
     let draft = bills.draft(&company_id, month).await?;
     let missing = missing.map(|it| it.message().to_owned());
     let problems = missing.into_iter().chain(draft.problems.iter().map(Problem::to_string)).collect();
-    Ok(PreviewInvoiceResponse { invoice: Some(preview_of(draft)), problems })
+    Ok(PreviewInvoiceResponse { invoice: Some(preview_of(draft, language)), problems })
 }
 
 pub(super) async fn issue(
@@ -242,8 +245,11 @@ pub(super) async fn list(
         // Behind it; an id that is none of the company's gives nothing.
         documents.by_ref().find(|it| it.invoice_id == last);
     }
-    let invoices: Vec<Invoice> =
-        documents.by_ref().take(size).map(|it| Invoice { lines: Vec::new(), ..answer(it) }).collect();
+    let invoices: Vec<Invoice> = documents
+        .by_ref()
+        .take(size)
+        .map(|it| Invoice { lines: Vec::new(), ..answer(it, Language::English) })
+        .collect();
     let more = documents.peek().is_some();
     let next_page_token = invoices.last().filter(|_| more).map(|it| it.invoice_id.clone());
     Ok(ListInvoicesResponse { invoices, next_page_token: next_page_token.unwrap_or_default() })
@@ -255,7 +261,7 @@ pub(super) async fn get(bills: &Bills, request: GetInvoiceRequest) -> Result<Get
     let shelf = bills.shelf(&company_id).await?;
     let document = shelf.documents.get(&company_id, &invoice_id);
     let document = document.ok_or_else(|| refused(&Refused::UnknownInvoice))?;
-    Ok(GetInvoiceResponse { invoice: Some(answer(document)) })
+    Ok(GetInvoiceResponse { invoice: Some(answer(document, requested_language(&request.language)?)) })
 }
 
 pub(super) async fn cancel(

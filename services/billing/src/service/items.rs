@@ -5,10 +5,13 @@ use std::time::{Duration, Instant};
 
 use tonic::Status;
 use trunkline_domain::billing::{
-    InvoiceError, Item, Ledger, MeasuredItem, Month, Terms, invoiced_items, measured_items_of,
+    Breakdown, InvoiceError, Item, Ledger, MeasuredItem, Month, Terms, invoiced_items, measured_items_of,
 };
-use trunkline_domain::vocabulary::{CompanyId, ContactId};
-use trunkline_proto::billing::v1::{ListRatedItemsRequest, ListRatedItemsResponse, RatedItem};
+use trunkline_domain::vocabulary::{CompanyId, ContactId, ItemId};
+use trunkline_proto::billing::v1::{
+    BilledPart, FreeTime, ItemBreakdown, ListRatedItemsRequest, ListRatedItemsResponse, RatedItem,
+};
+use trunkline_proto::convert::counted_span;
 use trunkline_runtime::grpc::{RejectionKind, status_of};
 
 use super::{Bills, bad_id, refused};
@@ -87,11 +90,11 @@ pub(super) async fn list(
     let items = match bills.pages.find(&of).filter(|_| token.is_some()) {
         Some(items) => items,
         None => {
-            let (present, line_id) = (bills.present(&company_id, &request.month)?, request.line_id.clone());
+            let (present, filter) = (bills.present(&company_id, &request.month)?, of.clone());
             let items = bills.ask(move |store, terms| {
                 let past = present.past(store, terms)?;
                 let books = [&past, &present.going_on];
-                Ok(all(terms, &books, &company_id, present.month, &line_id, contact_id.as_ref()))
+                Ok(all(terms, &books, &company_id, present.month, &filter, contact_id.as_ref()))
             });
             Arc::new(items.await?)
         }
@@ -135,13 +138,13 @@ fn page(
     })
 }
 
-/// The items of a month, by time, then by id; of one line or contact if these are named.
+/// The items of a month, by time, then by id; of the line, contact and piece of work that the request names.
 fn all(
     terms: &Terms,
     books: &[&Ledger],
     company_id: &CompanyId,
     month: Month,
-    line_id: &str,
+    request: &ListRatedItemsRequest,
     contact_id: Option<&ContactId>,
 ) -> Result<Vec<RatedItem>, Status> {
     if terms.company_name(company_id).is_none() {
@@ -150,14 +153,21 @@ fn all(
     let zone = terms.time_zone();
     let unknown = || refused(&InvoiceError::UnknownZone(zone.to_owned()));
     let (from, to) = month.bounds(zone).ok_or_else(unknown)?;
-    let wanted = |line: &str, of: &Option<ContactId>| {
-        (line_id.is_empty() || line == line_id) && (contact_id.is_none() || of.as_ref() == contact_id)
+    let wanted = |line: &str, of: &Option<ContactId>, item_id: &ItemId| {
+        (request.line_id.is_empty() || line == request.line_id)
+            && (contact_id.is_none() || of.as_ref() == contact_id)
+            && (request.item_id.is_empty() || item_id.as_str() == request.item_id)
     };
+    // A full page with breakdowns would exceed the size of a gRPC message.
+    let detailed = contact_id.is_some() || !request.item_id.is_empty();
     let priced = invoiced_items(terms, books, company_id, from, to);
-    let priced = priced.iter().filter(|it| wanted(&it.line_id(), &it.contact_id)).map(|it| priced_answer(it));
+    let priced = priced
+        .iter()
+        .filter(|it| wanted(&it.line_id(), &it.contact_id, &it.item_id))
+        .map(|it| priced_answer(it));
     let measured = measured_items_of(terms, books, company_id, month).map_err(|error| refused(&error))?;
-    let measured = measured.iter().filter(|it| wanted(&it.line_id, &it.work.contact_id));
-    let mut items: Vec<RatedItem> = priced.chain(measured.map(measured_answer)).collect();
+    let measured = measured.iter().filter(|it| wanted(&it.line_id, &it.work.contact_id, &it.work.item_id));
+    let mut items: Vec<RatedItem> = priced.chain(measured.map(|it| measured_answer(it, detailed))).collect();
     items.sort_by(|left, right| key(left).cmp(&key(right)));
     Ok(items)
 }
@@ -174,20 +184,34 @@ fn priced_answer(item: &Item) -> RatedItem {
         occurred_at_ms: item.occurred_at.0,
         cause_event_ids: item.causes.iter().map(ToString::to_string).collect(),
         exact_amount: format!("{}/{}", amount.numerator(), amount.denominator()),
+        breakdown: None,
     }
 }
 
-fn measured_answer(item: &MeasuredItem<'_>) -> RatedItem {
+fn measured_answer(item: &MeasuredItem<'_>, detailed: bool) -> RatedItem {
     let work = item.work;
     RatedItem {
         item_id: work.item_id.to_string(),
         line_id: item.line_id.clone(),
         contact_id: work.contact_id.as_ref().map(ToString::to_string).unwrap_or_default(),
         agent_id: work.agent_id.as_ref().map(ToString::to_string).unwrap_or_default(),
-        measured_ms: work.spans.iter().map(|it| it.to.since(it.from).0).sum(),
+        measured_ms: item.measured_ms().0,
         billed_ms: item.billed_ms.0,
         occurred_at_ms: work.ended_at.0,
         cause_event_ids: work.causes.iter().map(ToString::to_string).collect(),
         exact_amount: format!("{}/{}", item.amount.numerator(), item.amount.denominator()),
+        breakdown: item.breakdown.as_deref().filter(|_| detailed).map(breakdown_answer),
+    }
+}
+
+fn breakdown_answer(it: &Breakdown) -> ItemBreakdown {
+    let free =
+        it.free.iter().map(|(reason, ms)| FreeTime { reason: reason.as_str().to_owned(), duration_ms: ms.0 });
+    let parts = it.parts.iter().map(|(line_id, ms)| BilledPart { line_id: line_id.clone(), billed_ms: ms.0 });
+    ItemBreakdown {
+        counted: it.counted.iter().map(|(activity, from, to)| counted_span(*activity, *from, *to)).collect(),
+        rounding_ms: it.rounding_ms.0,
+        free: free.collect(),
+        parts: parts.collect(),
     }
 }

@@ -3,10 +3,10 @@
 use trunkline_proto::billing::v1::RatedItem;
 
 pub(super) const HEAD: &str =
-    "item_id,line_id,contact_id,agent_id,ended_at,measured_ms,billed_ms,amount,currency,facts\r\n";
+    "item_id,line_id,contact_id,agent_id,ended_at,measured_ms,billed_ms,amount,currency,facts,line_name\r\n";
 
 /// One item. Only its line has a name that people chose.
-pub(super) fn row(it: &RatedItem, currency: &str) -> String {
+pub(super) fn row(it: &RatedItem, currency: &str, line_name: &str) -> String {
     let ended = jiff::Timestamp::from_millisecond(it.occurred_at_ms).map(|at| at.to_string());
     let cells = [
         it.item_id.clone(),
@@ -19,12 +19,16 @@ pub(super) fn row(it: &RatedItem, currency: &str) -> String {
         amount(&it.exact_amount).unwrap_or_default(),
         currency.to_owned(),
         it.cause_event_ids.join(" "),
+        quoted(line_name),
     ];
     cells.join(",") + "\r\n"
 }
 
-/// In quotation marks where the text has what parts cells and rows.
+/// In quotation marks where the text has what parts cells and rows, and after an apostrophe where a spreadsheet would compute it.
 fn quoted(text: &str) -> String {
+    if text.trim_start().starts_with(['=', '+', '-', '@']) {
+        return quoted(&format!("'{text}"));
+    }
     if text.contains([',', '"', '\r', '\n']) {
         return format!("\"{}\"", text.replace('"', "\"\""));
     }
@@ -65,11 +69,12 @@ mod tests {
             occurred_at_ms: 1_767_258_131_000,
             cause_event_ids: vec!["evt_1".into(), "evt_2".into()],
             exact_amount: "1000000/3".into(),
+            breakdown: None,
         };
         expect![[r#"
-            itm_t-c2,"ctr_aurora/1/sales, first",ctc_c2,agt_anna,2026-01-01T09:02:11Z,31000,36000,0.333333333,EUR,evt_1 evt_2
+            itm_t-c2,"ctr_aurora/1/sales, first",ctc_c2,agt_anna,2026-01-01T09:02:11Z,31000,36000,0.333333333,EUR,evt_1 evt_2,"'=Sales, first"
         "#]]
-        .assert_eq(&row(&item, "EUR").replace('\r', ""));
+        .assert_eq(&row(&item, "EUR", "=Sales, first").replace('\r', ""));
         assert_eq!(amount("-2/1").as_deref(), Some("-0.000002000"));
         assert_eq!(amount("1/0"), None);
     }

@@ -22,7 +22,7 @@ const PART_LEN: usize = 64 * 1024;
 /// An exact amount has no end; a spreadsheet computes with so many places.
 const PLACES: u8 = 9;
 
-const COLUMNS: [Column; 12] = [
+const COLUMNS: [Column; 13] = [
     Column::new("line", Kind::Text),
     Column::new("ended", Kind::Time),
     Column::new("agent", Kind::Text),
@@ -35,6 +35,7 @@ const COLUMNS: [Column; 12] = [
     Column::new("item", Kind::Text),
     Column::new("line_id", Kind::Text),
     Column::new("facts", Kind::Text),
+    Column::new("line_name", Kind::Text),
 ];
 
 /// A workbook that is being written. Its rows go to the disk as they come.
@@ -65,7 +66,13 @@ impl Workbook {
     }
 
     /// Adds an item. `what` says what a cost was for.
-    pub fn write(&mut self, it: &RatedItem, staff: &Staff, what: &str) -> Result<(), Status> {
+    pub fn write(
+        &mut self,
+        it: &RatedItem,
+        staff: &Staff,
+        what: &str,
+        line_name: &str,
+    ) -> Result<(), Status> {
         let name = it.line_id.splitn(3, '/').nth(2).unwrap_or(&it.line_id);
         let duration = |ms: i64| if ms > 0 { Value::Duration(ms) } else { Value::Missing };
         let row = [
@@ -83,6 +90,7 @@ impl Workbook {
             Value::text(it.item_id.clone()),
             Value::text(it.line_id.clone()),
             Value::text(it.cause_event_ids.join(" ")),
+            Value::text(line_name),
         ];
         self.table.write(&row).map_err(failed)
     }

@@ -36,7 +36,9 @@ pub(crate) use self::settled::Settling;
 pub(crate) use self::waiting::{Place, Waiting};
 
 /// The version of every row. A store of another version is built anew.
-pub(crate) const VERSION: u8 = 1;
+///
+/// Version 2: the lines of settled months have their details.
+pub(crate) const VERSION: u8 = 2;
 /// The oldest version whose rows can still be read, so that a store of it answers until the new one is there.
 const VERSION_READ_MIN: u8 = 1;
 /// What may be held of the store in memory, in bytes.

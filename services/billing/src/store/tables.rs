@@ -82,7 +82,10 @@ pub fn make(db: &Database) -> Result<u8, StoreError> {
         }
     };
     match known.as_deref() {
-        Some([version]) if (VERSION_READ_MIN..=VERSION).contains(version) => return Ok(*version),
+        Some([VERSION]) => return Ok(VERSION),
+        Some([version]) if (VERSION_READ_MIN..VERSION).contains(version) => {
+            return forget_settled(db).map(|()| *version);
+        }
         Some(_) => return Err(StoreError::Version),
         None => {}
     }
@@ -110,4 +113,13 @@ pub fn make(db: &Database) -> Result<u8, StoreError> {
     }
     write.commit().map_err(failed("write"))?;
     Ok(VERSION)
+}
+
+/// Empties the cache of settled months: an older program computed them by its own rules, and saved their lines in another form.
+fn forget_settled(db: &Database) -> Result<(), StoreError> {
+    let mut write = db.begin_write().map_err(failed("write"))?;
+    write.set_quick_repair(true);
+    write.delete_table(SETTLED).map_err(failed("write"))?;
+    write.open_table(SETTLED).map_err(failed("make"))?;
+    write.commit().map_err(failed("write"))
 }

@@ -152,6 +152,29 @@ fn a_month_that_changed_is_not_settled_any_more() {
 }
 
 #[test]
+fn a_store_of_version_1_keeps_its_items_and_forgets_its_settled_months() {
+    let dir = tempfile::tempdir().unwrap();
+    let path = dir.path().join("ledger.redb");
+    let store = Store::open(&path).unwrap();
+    let (at, fact) = fact(0, 0, 10);
+    store.enter("ledger", Cell(0), &[record(1, &Pen::default().write(at, fact))], &[], &read(1)).unwrap();
+    let definitions = StateHasher::new().finish();
+    let settling =
+        store.begin_settling(&company(0), "2026-03", (Timestamp(0), Timestamp(at)), &definitions).unwrap();
+    store.settle(&settling, Vec::new()).unwrap();
+    let as_version_1 = store.write(|write| {
+        write.open_table(tables::META).unwrap().insert(tables::VERSION_KEY, [1].as_slice()).unwrap();
+        Ok(())
+    });
+    as_version_1.and_then(|()| store.sync()).unwrap();
+    drop(store);
+
+    let store = Store::open(&path).unwrap();
+    assert_eq!(store.totals().unwrap().item_count, 1);
+    assert_eq!(store.settled(&company(0), "2026-03", &definitions).unwrap(), None);
+}
+
+#[test]
 fn a_file_that_is_no_store_is_put_aside() {
     let dir = tempfile::tempdir().unwrap();
     let path = dir.path().join("ledger.redb");

@@ -37,6 +37,7 @@ impl World {
             vat_category: "S".to_owned(),
             vat_rate_milli_percent: 19_000,
             vat_reason: String::new(),
+            profile: Default::default(),
         };
         let operator = Operator { sellers: vec![seller], ..samples::operator() };
         let companies = [UsageUnit::TalkTime, UsageUnit::WorkTime].map(|unit| {
@@ -210,7 +211,11 @@ async fn documents_are_issued_shown_credited_and_disputed_through_the_service() 
     let bills = &issuing.bills;
     let company_id = company(UsageUnit::TalkTime).to_string();
     let preview = async |month: &str| {
-        let request = PreviewInvoiceRequest { company_id: company_id.clone(), month: month.into() };
+        let request = PreviewInvoiceRequest {
+            company_id: company_id.clone(),
+            month: month.into(),
+            language: String::new(),
+        };
         bills.preview_invoice(Request::new(request)).await.unwrap().into_inner()
     };
     let ready = preview("").await;
@@ -270,7 +275,7 @@ async fn documents_are_issued_shown_credited_and_disputed_through_the_service() 
     // Nothing is left, and so the month can be issued again.
     let asked = |company_id: &str, invoice_id: &str| {
         let (company_id, invoice_id) = (company_id.to_owned(), invoice_id.to_owned());
-        Request::new(GetInvoiceRequest { company_id, invoice_id })
+        Request::new(GetInvoiceRequest { company_id, invoice_id, language: String::new() })
     };
     let after = bills.get_invoice(asked(&company_id, &invoice.invoice_id)).await.unwrap().into_inner();
     let after = after.invoice.unwrap();

@@ -59,7 +59,7 @@ impl World {
 }
 
 /// Asks until the lines are as they should be.
-async fn lines_when(
+pub(super) async fn lines_when(
     bills: &Bills,
     company_id: &CompanyId,
     ready: impl Fn(&[InvoiceLine]) -> bool,

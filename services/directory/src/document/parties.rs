@@ -1,15 +1,15 @@
 //! The parties of invoices, as a document says them.
 
 use serde_saphyr::Spanned;
-use trunkline_domain::facts::{BankAccount, Invoicing, LegalParty, Seller};
+use trunkline_domain::facts::{BankAccount, InvoiceProfile, Invoicing, LegalParty, Seller};
 
 use super::lower::Lower;
 use super::scalars;
 use super::schema::{self, Text};
 
 /// Why there is no VAT, with the category of EN 16931.
-const UNTAXED: [(&str, &str); 4] =
-    [("reverse_charge", "AE"), ("export", "G"), ("exempt", "E"), ("zero", "Z")];
+const UNTAXED: [(&str, &str); 5] =
+    [("reverse_charge", "AE"), ("export", "G"), ("exempt", "E"), ("zero", "Z"), ("outside_scope", "O")];
 
 /// What sellers and companies have in common.
 struct Particulars<'a> {
@@ -104,6 +104,9 @@ impl Lower {
             vat_category,
             vat_rate_milli_percent,
             vat_reason: self.optional_text(at, "vat_reason", node.vat_reason.as_ref()),
+            profile: self
+                .one_of(at, "profile", node.profile.as_ref(), &InvoiceProfile::ALL, InvoiceProfile::as_str)
+                .unwrap_or_default(),
         }
     }
 

@@ -2,7 +2,8 @@
 
 use expect_test::{Expect, expect};
 use trunkline_directory::document::Document;
-use trunkline_domain::directory::{Directory, plan};
+use trunkline_domain::directory::{Directory, notices, plan};
+use trunkline_domain::facts::InvoiceProfile;
 use trunkline_domain::kernel::Projection;
 use trunkline_domain::samples;
 use trunkline_domain::vocabulary::Timestamp;
@@ -80,10 +81,10 @@ fn vat_is_a_rate_or_the_reason_why_there_is_none() {
     assert_eq!(told, ["S 19000", "S 8100", "AE 0", "G 0", "Z 0", "E 0"]);
     let refused = ["0 %", "119 %", "19", "S", "exempt", "19 %, vat_reason: none"].map(vat);
     expect![[r#"
-        30:124 there is no VAT of 0 %: say why, with one of reverse_charge, export, exempt, zero
+        30:124 there is no VAT of 0 %: say why, with one of reverse_charge, export, exempt, zero, outside_scope
         30:124 `119 %` is more than the price
-        30:124 `19` is neither a rate of VAT, as 19 %, nor one of reverse_charge, export, exempt, zero
-        30:124 `S` is neither a rate of VAT, as 19 %, nor one of reverse_charge, export, exempt, zero
+        30:124 `19` is neither a rate of VAT, as 19 %, nor one of reverse_charge, export, exempt, zero, outside_scope
+        30:124 `S` is neither a rate of VAT, as 19 %, nor one of reverse_charge, export, exempt, zero, outside_scope
         30:124 an exempt service needs `vat_reason`: the law that exempts it
         30:142 a rate of VAT needs no reason: leave it out
     "#]]
@@ -138,4 +139,63 @@ fn what_an_invoice_lacks_is_told_before_there_is_one() {
         30:103 the company owes the tax: it needs a `vat_id` or a `registration`
     "#]],
     );
+}
+
+/// The reasons alone, one a line.
+fn reasons(seller: &str, invoicing: &str) -> String {
+    let told = told(&with(seller, &format!("seller: sel_north, {invoicing}")));
+    told.lines().map(|it| it.split_once(' ').unwrap().1.to_owned() + "\n").collect()
+}
+
+#[test]
+fn a_profile_is_refused_until_both_parties_have_what_it_requires() {
+    let bare = "    - { id: sel_north, name: N, address: { street: A 1, city: Ulm, country: DE }, vat_id: DE123456788 }\n";
+    expect![[r#"
+        profile xrechnung needs `account` of sel_north
+        profile xrechnung needs `address.postcode` of sel_north
+        profile xrechnung needs `address.postcode` of the company
+        profile xrechnung needs `contact.email` of sel_north
+        profile xrechnung needs `contact.name` of sel_north
+        profile xrechnung needs `contact.phone` of sel_north
+        profile xrechnung needs `electronic_address` of sel_north
+        profile xrechnung needs `electronic_address` of the company
+        profile xrechnung needs `reference` of the company
+    "#]]
+    .assert_eq(&reasons(bare, &format!("{ADDRESS}, vat: 19 %, profile: xrechnung")));
+
+    let belgian = "address: { street: Meir 1, postcode: 2000, city: Antwerpen, country: BE }, vat: 19 %, reference: K-7";
+    let peppol = |id: &str| format!("{belgian}, profile: peppol, electronic_address: '0208:{id}'");
+    expect![[r#"
+        the `electronic_address` of sel_north must be a Peppol participant id, as 9930:DE136695976 or 0204:991-01234-56
+        the `electronic_address` of the company is not a valid identifier of scheme 0208: check its length and check digits
+    "#]]
+    .assert_eq(&reasons(SELLER, &peppol("0123456794")));
+    let on_peppol = SELLER.replace("invoices@northwind.example", "9930:DE123456788");
+    assert_eq!(reasons(&on_peppol, &peppol("0123456749")), "");
+
+    let by_email = format!("{belgian}, profile: xrechnung, electronic_address: ap@aurora.example");
+    assert_eq!(reasons(SELLER, &by_email), "");
+    let wanted = Document::read(&with(SELLER, &format!("seller: sel_north, {by_email}"))).unwrap().wanted;
+    assert_eq!(wanted.companies[0].wanted.invoicing.as_ref().unwrap().profile, InvoiceProfile::Xrechnung);
+}
+
+#[test]
+fn a_service_outside_the_scope_of_vat_needs_a_registered_seller() {
+    let invoicing = format!("{ADDRESS}, vat: outside_scope");
+    assert_eq!(reasons(SELLER, &invoicing), "");
+    let unregistered = SELLER.replace("      registration: HRB 100200\n", "");
+    assert!(reasons(&unregistered, &invoicing).starts_with("sel_north needs a `registration`"));
+}
+
+#[test]
+fn a_script_that_needs_another_font_is_noticed() {
+    let noticed = |street: &str| {
+        let invoicing =
+            format!("seller: sel_north, address: {{ street: {street}, city: A, country: DE }}, vat: 19 %");
+        let wanted = Document::read(&with(SELLER, &invoicing)).unwrap().wanted;
+        let of_invoicing = notices(&wanted).into_iter().filter(|it| it.path == "companies[0].invoicing");
+        of_invoicing.map(|it| it.reason).collect::<String>()
+    };
+    assert_eq!(noticed("Οδός Ερμού 7 – Đường Nguyễn Huệ"), "");
+    assert!(noticed("銀座 4").starts_with("the built-in fonts lack `銀`"));
 }

@@ -87,7 +87,7 @@ async fn what_is_not_annotated_is_not_there_even_for_the_operator() {
 #[tokio::test]
 async fn a_service_that_is_down_and_a_message_beyond_the_limit_are_statuses() {
     let scene = Scene::new().await;
-    let invoice = GetRunningInvoiceRequest { company_id: "cmp_aurora".to_owned(), month: String::new() };
+    let invoice = GetRunningInvoiceRequest { company_id: "cmp_aurora".to_owned(), ..Default::default() };
     let mut billing = BillingServiceClient::new(grpc::channel(&scene.address));
     let down = billing.get_running_invoice(with_key(AURORA, invoice)).await.unwrap_err();
     assert_eq!((down.code(), down.message()), (Code::Unavailable, "billing does not answer now"));

@@ -54,10 +54,10 @@ pub(crate) struct InvoiceArgs {
 #[derive(Args)]
 #[group(multiple = false)]
 struct Form {
-    /// Write a PDF. Of a month that is not issued it says so.
+    /// Write a Factur-X/ZUGFeRD PDF. Of a month that is not issued it says so.
     #[arg(long)]
     pdf: bool,
-    /// Write EN 16931 XML, as UBL 2.1. Only of an issued document.
+    /// Write EN 16931 XML, as UBL 2.1 in the company's profile. Only of an issued document.
     #[arg(long)]
     ubl: bool,
     /// Print the lines as CSV.
@@ -133,7 +133,8 @@ pub(crate) async fn run(args: InvoiceArgs) -> Result<(), Failure> {
         (Some(invoice), true) => format!("{}\n", show::issued_json(&invoice)),
         (Some(invoice), false) => show::issued(&invoice),
         (None, json) => {
-            let request = GetRunningInvoiceRequest { company_id: company, month: args.month };
+            let request =
+                GetRunningInvoiceRequest { company_id: company, month: args.month, language: String::new() };
             let answer = billing.client.get_running_invoice(request).await;
             let invoice = answer.map_err(|status| billing.refused(&status))?.into_inner();
             if json { format!("{}\n", show::running_json(&invoice)) } else { show::running(&invoice) }
@@ -208,7 +209,11 @@ impl Billing {
     }
 
     async fn get(&mut self, company: &str, invoice_id: &str) -> Result<Option<Invoice>, Failure> {
-        let request = GetInvoiceRequest { company_id: company.to_owned(), invoice_id: invoice_id.to_owned() };
+        let request = GetInvoiceRequest {
+            company_id: company.to_owned(),
+            invoice_id: invoice_id.to_owned(),
+            language: String::new(),
+        };
         let answer = self.client.get_invoice(request).await;
         Ok(answer.map_err(|status| self.refused(&status))?.into_inner().invoice)
     }

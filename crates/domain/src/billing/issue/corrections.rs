@@ -10,6 +10,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use super::credited::{ALREADY_CREDITED, CARRIED_SUFFIX, Credited};
 use super::documents::{Document, Documents};
 use super::draft::{Books, Problem, month_lines};
+use crate::billing::details::price_correction;
 use crate::billing::invoice::InvoiceError;
 use crate::billing::ledger::Ledger;
 use crate::billing::month::Month;
@@ -199,6 +200,9 @@ fn differences(
         let difference =
             now.map_or(0, |it| it.amount_micros).saturating_sub(before.map_or(0, |it| it.amount_micros));
         let mut line = (difference != 0).then(|| correction(month, line_id, now, before, difference))?;
+        if let Some((corrected, of_month)) = now.or(before.map(|it| it.line)).zip(charged.values().next()) {
+            price_correction(&mut line, corrected, of_month.currency);
+        }
         let cause = match line_id {
             ALREADY_CREDITED => "what a credit note gave back is not given back twice".to_owned(),
             _ if line_id.ends_with(CARRIED_SUFFIX) => {
@@ -237,6 +241,7 @@ fn correction(
         measured_ms: time(now.map(|it| it.measured_ms), before.map(|it| it.measured_ms)),
         billed_ms: time(now.map(|it| it.billed_ms), before.map(|it| it.billed_ms)),
         corrected_month: month.to_owned(),
+        details: like.and_then(|it| it.details.clone()),
         vat_category: taxed.map(|it| it.vat_category.clone()).unwrap_or_default(),
         vat_rate_milli_percent: taxed.map_or(0, |it| it.vat_rate_milli_percent),
         ..InvoiceLine::new(

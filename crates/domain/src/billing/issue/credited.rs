@@ -15,9 +15,9 @@ use crate::facts::{InvoiceLine, InvoiceLineKind};
 use crate::vocabulary::{CompanyId, Currency};
 
 /// Ends the id of a line that carries over the credits on the line with the rest of that id.
-pub(super) const CARRIED_SUFFIX: &str = "/credited";
+pub const CARRIED_SUFFIX: &str = "/credited";
 /// The id of the line that withholds a second refund.
-pub(super) const ALREADY_CREDITED: &str = "already_credited";
+pub const ALREADY_CREDITED: &str = "already_credited";
 
 /// What credit notes gave back of one month, cancellations aside.
 #[derive(Default)]

@@ -117,6 +117,14 @@ pub enum Problem {
         /// That of the invoice.
         ours: Currency,
     },
+    /// EN 16931 allows no other VAT category beside O (BR-O-11).
+    #[error(
+        "{month} has to be corrected, and lines outside the scope of VAT cannot share an invoice with others: cancel the invoice of {month}"
+    )]
+    MixedVatScope {
+        /// The earlier month, `YYYY-MM`.
+        month: String,
+    },
     /// An invoice has at least one line.
     #[error("there is nothing to charge")]
     Nothing,
@@ -229,6 +237,10 @@ pub fn draft(
     match corrections(books, company_id, (month, &lines), invoicing.as_ref(), &mut currency) {
         Ok(corrections) => lines.extend(corrections),
         Err(problem) => problems.push(problem),
+    }
+    let outside_scope = invoicing.as_ref().map(|it| it.vat_category == "O");
+    if let Some(line) = lines.iter().find(|it| outside_scope == Some(it.vat_category != "O")) {
+        problems.push(Problem::MixedVatScope { month: line.corrected_month.clone() });
     }
     if lines.is_empty() && problems.is_empty() {
         problems.push(Problem::Nothing);

@@ -13,6 +13,7 @@ mod tests;
 mod vat;
 
 pub use corrections::{correction_cause, month_again, pinned_terms};
+pub use credited::{ALREADY_CREDITED, CARRIED_SUFFIX};
 pub use documents::{Document, Documents};
 pub use draft::{Books, Draft, Problem, Settled, draft};
 
@@ -264,6 +265,7 @@ fn given_back(line: &InvoiceLine, amount_micros: i64) -> InvoiceLine {
     }
     InvoiceLine {
         corrected_month: line.corrected_month.clone(),
+        details: line.details.clone(),
         vat_category: line.vat_category.clone(),
         vat_rate_milli_percent: line.vat_rate_milli_percent,
         ..InvoiceLine::new(line.line_id.clone(), line.kind, line.description.clone(), amount_micros)

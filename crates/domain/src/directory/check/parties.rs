@@ -80,12 +80,15 @@ impl Check<'_> {
                     let why = format!("no seller {} is defined under operator.sellers", invoicing.seller_id);
                     self.problem(format!("{at}.seller"), why);
                 }
-                Some(seller) => self.vat(&at, invoicing, seller),
+                Some(seller) => {
+                    self.vat(&at, invoicing, seller);
+                    self.invoice_profile(&at, invoicing, seller);
+                }
             }
         }
     }
 
-    /// What EN 16931 asks for by category (BR-S, BR-Z, BR-E, BR-AE, BR-G).
+    /// What EN 16931 asks for by category (BR-S, BR-Z, BR-E, BR-AE, BR-G, BR-O).
     fn vat(&mut self, at: &str, invoicing: &Invoicing, seller: &Seller) {
         let (category, buyer) = (invoicing.vat_category.as_str(), &invoicing.party);
         self.length(format!("{at}.vat_reason"), &invoicing.vat_reason);
@@ -105,6 +108,13 @@ impl Check<'_> {
         }
         if category == "G" && seller.party.vat_id.is_empty() {
             let why = format!("{} has no `vat_id`: it cannot export", seller.seller_id);
+            self.problem(format!("{at}.vat"), why);
+        }
+        if category == "O" && seller.party.registration.is_empty() {
+            let why = format!(
+                "{} needs a `registration`: the XML of an invoice outside the scope of VAT has no VAT ids (BR-O-02, BR-CO-26)",
+                seller.seller_id
+            );
             self.problem(format!("{at}.vat"), why);
         }
     }

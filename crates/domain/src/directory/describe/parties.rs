@@ -1,6 +1,6 @@
 //! The parties of invoices in words, for plans.
 
-use crate::facts::{Invoicing, LegalParty, Seller};
+use crate::facts::{InvoiceProfile, Invoicing, LegalParty, Seller};
 use crate::vocabulary::percent;
 
 /// Every text that is there, each with what is said before it.
@@ -52,9 +52,11 @@ pub(super) fn invoicing_text(it: &Invoicing) -> String {
         "AE" => "reverse_charge".to_owned(),
         "G" => "export".to_owned(),
         "E" => "exempt".to_owned(),
+        "O" => "outside_scope".to_owned(),
         _ => "zero".to_owned(),
     };
-    let more = listed(&[("reference ", &it.reference), ("because ", &it.vat_reason)]);
+    let profile = if it.profile == InvoiceProfile::En16931 { "" } else { it.profile.as_str() };
+    let more = listed(&[("profile ", profile), ("reference ", &it.reference), ("because ", &it.vat_reason)]);
     let between = if more.is_empty() { "" } else { ", " };
     format!(
         "by {} to {}, VAT {vat}, payable within {} days, in {}{between}{more}",

@@ -88,10 +88,12 @@ parts! {
         reference: Option<Text> = NOTHING, "text";
         /// So many days after the day of issue the payment is due.
         payment_days: Option<Whole> = "30", "0 to 365";
-        /// The rate of VAT, or why there is none. `reverse_charge`: the company owes the tax; `export`: it is outside the EU; `exempt`
-        /// and `zero`: the law taxes the service so.
-        vat: Text = NEEDED, "`19 %`, `reverse_charge`, `export`, `exempt` or `zero`";
+        /// The rate of VAT, or why there is none. `reverse_charge`: the company owes the tax; `outside_scope`: the service is not subject
+        /// to VAT, as is usual for a business outside the EU; `export`: an exempt export; `exempt` and `zero`: the law taxes the service so.
+        vat: Text = NEEDED, "`19 %`, `reverse_charge`, `outside_scope`, `export`, `exempt` or `zero`";
         /// The words that explain it on the invoice. Needed for `exempt`.
         vat_reason: Option<Text> = NOTHING, "text";
+        /// The rules of its XML invoices: EN 16931 alone, Peppol BIS Billing 3.0 or XRechnung 3.0.
+        profile: Option<Text> = "en16931", "`en16931`, `peppol` or `xrechnung`";
     }
 }

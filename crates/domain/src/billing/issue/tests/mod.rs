@@ -1,4 +1,5 @@
 mod corrected;
+mod details;
 mod figures;
 mod properties;
 
@@ -40,6 +41,7 @@ fn invoicing(category: &str, rate_milli_percent: u32) -> Invoicing {
         vat_category: category.to_owned(),
         vat_rate_milli_percent: rate_milli_percent,
         vat_reason: String::new(),
+        profile: Default::default(),
     }
 }
 

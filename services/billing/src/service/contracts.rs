@@ -1,0 +1,51 @@
+//! Shows a company the whole of its contracts.
+
+use std::collections::BTreeSet;
+
+use tonic::{Request, Response, Status};
+use trunkline_domain::billing::InvoiceError;
+use trunkline_proto::agreements::v1::agreement_service_server::AgreementService;
+use trunkline_proto::agreements::v1::{ContractVersion, ListContractsRequest, ListContractsResponse};
+use trunkline_proto::convert::{priced_per, tariff};
+use trunkline_proto::directory::v1::Calendar;
+
+use super::issued::company;
+use super::{Bills, caught_up, refused};
+
+#[tonic::async_trait]
+impl AgreementService for Bills {
+    async fn list_contracts(
+        &self,
+        request: Request<ListContractsRequest>,
+    ) -> Result<Response<ListContractsResponse>, Status> {
+        let company_id = company(&request.into_inner().company_id)?;
+        let view = self.view.lock();
+        caught_up(&view)?;
+        let terms = &view.terms;
+        terms.company_name(&company_id).ok_or_else(|| refused(&InvoiceError::UnknownCompany))?;
+        let history = terms.contract_history(&company_id);
+        let versions = history.iter().map(|(from, to, it)| ContractVersion {
+            contract_id: it.contract_id.to_string(),
+            version: it.version,
+            from_ms: from.0,
+            to_ms: to.map_or(0, |it| it.0),
+            currency: it.currency.to_string(),
+            tariff: tariff(&it.as_tariff()),
+            priced_per: priced_per(it.priced_per),
+        });
+        let surcharges =
+            history.iter().filter_map(|(.., it)| it.tariff.as_ref()).flat_map(|it| &it.surcharges);
+        let calendar_ids: BTreeSet<_> = surcharges.filter_map(|it| it.calendar_id.as_ref()).collect();
+        let calendars =
+            calendar_ids.into_iter().filter_map(|it| terms.calendars().get(it)).map(|it| Calendar {
+                calendar_id: it.calendar_id.to_string(),
+                closed_dates: it.closed_dates.clone(),
+                ..Calendar::default()
+            });
+        Ok(Response::new(ListContractsResponse {
+            versions: versions.collect(),
+            calendars: calendars.collect(),
+            time_zone: terms.time_zone().to_owned(),
+        }))
+    }
+}
