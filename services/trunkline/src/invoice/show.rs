@@ -3,36 +3,60 @@
 use serde_json::{Value, json};
 use trunkline_domain::vocabulary::{Currency, Money, percent};
 use trunkline_proto::billing::v1::{
-    GetRunningInvoiceResponse, Invoice, InvoiceKind, InvoiceLine, InvoiceState,
+    GetRunningInvoiceResponse, Invoice, InvoiceKind, InvoiceLine, InvoiceState, LineUnit,
 };
 
 use crate::live::span;
 use crate::table;
 
-const HEAD: [&str; 5] = ["line", "items", "charged", "price", "amount"];
+const HEAD: [&str; 6] = ["line", "items", "charged", "price", "amount", "name"];
 
 fn money(currency: &str, micros: i64) -> String {
     Currency::parse(currency).map_or_else(|_| "–".to_owned(), |it| Money { currency: it, micros }.to_string())
 }
 
+/// A decimal number of seconds in milliseconds.
+fn millis(seconds: &str) -> Option<i64> {
+    let (whole, part) = seconds.split_once('.').unwrap_or((seconds, ""));
+    format!("{whole}{part:0<3}").parse().ok()
+}
+
+/// Seconds as `1:12`, with their fraction: quantity times price must be the amount.
+fn clock(seconds: &str) -> String {
+    let Some(ms) = millis(seconds).filter(|it| it.abs() >= 60_000) else { return format!("{seconds} s") };
+    let sign = if ms < 0 { "-" } else { "" };
+    let fraction = seconds.find('.').map_or("", |at| &seconds[at..]);
+    format!("{sign}{}{fraction}", span(ms.abs() / 1_000 * 1_000))
+}
+
 fn line_row(it: &InvoiceLine, currency: &str) -> Vec<String> {
-    let price = money(currency, it.price_micros);
-    let (quantity, price) = match () {
-        () if it.price_per_ms > 0 => (span(it.billed_ms), format!("{price} per {}", span(it.price_per_ms))),
-        () if it.piece_count > 0 => (it.piece_count.to_string(), price),
-        () => (String::new(), String::new()),
+    let places = Currency::parse(currency).map_or(0, |it| it.decimals() as usize);
+    let (whole, part) = it.unit_price.split_once('.').unwrap_or((&it.unit_price, ""));
+    let price = format!("{} {currency}", format!("{whole}.{part:0<places$}").trim_end_matches('.'));
+    let (quantity, price) = match it.unit() {
+        LineUnit::Second => (clock(&it.quantity), format!("{price} per {}", clock(&it.price_per))),
+        LineUnit::Day => (format!("{} days", it.quantity), format!("{price} per {} days", it.price_per)),
+        LineUnit::Percent => (format!("{}%", it.quantity), price),
+        LineUnit::Piece if it.price_per != "1" => {
+            (it.quantity.clone(), format!("{price} per {}", it.price_per))
+        }
+        LineUnit::Piece | LineUnit::LumpSum => (it.quantity.clone(), price),
+        LineUnit::Unspecified => (String::new(), String::new()),
     };
-    let factor = match it.factor_basis_points {
-        0 | 10_000 => String::new(),
-        factor => format!(" × {}", percent(i64::from(factor))),
-    };
-    let price = if price.is_empty() { price } else { price + &factor };
     let items = if it.item_count == 0 { String::new() } else { it.item_count.to_string() };
-    vec![it.line_id.clone(), items, quantity, price, money(currency, it.amount_micros)]
+    vec![it.line_id.clone(), items, quantity, price, money(currency, it.amount_micros), it.name.clone()]
+}
+
+/// The table, and below it the explanations of its lines.
+fn table_of(rows: &[Vec<String>], lines: &[InvoiceLine]) -> String {
+    let explained = lines.iter().filter(|it| !it.explanation.is_empty());
+    let notes: String = explained.map(|it| format!("{}. {}\n", it.name, it.explanation)).collect();
+    let gap = if notes.is_empty() { "" } else { "\n" };
+    format!("{}{gap}{notes}", table::render(&HEAD, rows))
 }
 
 fn sum_row(name: String, amount: String) -> Vec<String> {
-    vec![name, String::new(), String::new(), String::new(), amount]
+    vec![name, String::new(), String::new(), String::new(), amount, String::new()]
 }
 
 pub(super) fn running(invoice: &GetRunningInvoiceResponse) -> String {
@@ -42,7 +66,7 @@ pub(super) fn running(invoice: &GetRunningInvoiceResponse) -> String {
     }
     let mut rows: Vec<Vec<String>> = invoice.lines.iter().map(|it| line_row(it, &invoice.currency)).collect();
     rows.push(sum_row("total".to_owned(), money(&invoice.currency, invoice.total_micros)));
-    heading + &table::render(&HEAD, &rows)
+    heading + &table_of(&rows, &invoice.lines)
 }
 
 /// `Aurora Travel GmbH, 2026-11, invoice NW-000117 of 2026-12-01, to pay by 2026-12-31`.
@@ -66,10 +90,11 @@ pub(super) fn issued(invoice: &Invoice) -> String {
     rows.push(sum_row("before VAT".to_owned(), money(&invoice.currency, invoice.net_micros)));
     rows.extend(invoice.vat.iter().map(|it| {
         let rate = percent(i64::from(it.rate_milli_percent) / 10);
-        sum_row(format!("VAT {rate}"), money(&invoice.currency, it.tax_micros))
+        let name = if it.category == "O" { "not subject to VAT".to_owned() } else { format!("VAT {rate}") };
+        sum_row(name, money(&invoice.currency, it.tax_micros))
     }));
     rows.push(sum_row("total".to_owned(), money(&invoice.currency, invoice.total_micros)));
-    format!("{heading}{reason}\n{}", table::render(&HEAD, &rows))
+    format!("{heading}{reason}\n{}", table_of(&rows, &invoice.lines))
 }
 
 pub(super) fn list(invoices: &[Invoice]) -> String {
@@ -102,6 +127,8 @@ fn line_json(it: &InvoiceLine) -> Value {
         "line_id": it.line_id, "description": it.description, "item_count": it.item_count,
         "measured_ms": it.measured_ms, "billed_ms": it.billed_ms, "piece_count": it.piece_count,
         "price_micros": it.price_micros, "price_per_ms": it.price_per_ms, "amount_micros": it.amount_micros,
+        "name": it.name, "explanation": it.explanation, "quantity": it.quantity, "unit_price": it.unit_price, "price_per": it.price_per,
+        "unit": it.unit().as_str_name().trim_start_matches("LINE_UNIT_").to_lowercase(),
     })
 }
 
@@ -153,11 +180,22 @@ mod tests {
             price_micros: 480_000,
             price_per_ms: 60_000,
             amount_micros: 580_000,
+            name: "Talk time".into(),
+            quantity: "72".into(),
+            unit: LineUnit::Second.into(),
+            unit_price: "0.48".into(),
+            price_per: "60".into(),
             ..Default::default()
         };
         let rest = InvoiceLine {
             line_id: "ctr_aurora/1/monthly_minimum".into(),
             amount_micros: 24_420_000,
+            name: "Top-up".into(),
+            explanation: "Minimum 25.00 EUR less 0.58 EUR charged.".into(),
+            quantity: "1".into(),
+            unit: LineUnit::LumpSum.into(),
+            unit_price: "24.42".into(),
+            price_per: "1".into(),
             ..Default::default()
         };
         vec![talk, rest]
@@ -176,14 +214,17 @@ mod tests {
         expect![[r#"
             Aurora Travel, 2026-12, as it stands now
 
-            line                          items  charged  price              amount
-            ctr_aurora/1/talk_time            2  1:12     0.48 EUR per 1:00  0.58 EUR
-            ctr_aurora/1/monthly_minimum                                     24.42 EUR
+            line                          items  charged  price              amount     name
+            ctr_aurora/1/talk_time            2  1:12     0.48 EUR per 1:00  0.58 EUR   Talk time
+            ctr_aurora/1/monthly_minimum               1  24.42 EUR          24.42 EUR  Top-up
             total                                                            25.00 EUR
+
+            Top-up. Minimum 25.00 EUR less 0.58 EUR charged.
         "#]]
         .assert_eq(&running(&invoice));
-        let by_night = InvoiceLine { factor_basis_points: 12_500, ..lines().remove(0) };
-        assert_eq!(line_row(&by_night, "EUR")[3], "0.48 EUR per 1:00 × 125%");
+        let by_night =
+            InvoiceLine { quantity: "-72.05".into(), unit_price: "0.6".into(), ..lines().remove(0) };
+        assert_eq!(line_row(&by_night, "EUR")[2..4], ["-1:12.05", "0.60 EUR per 1:00"]);
         let empty = GetRunningInvoiceResponse { lines: vec![], ..invoice };
         assert!(running(&empty).ends_with("nothing to pay\n"));
     }
@@ -217,12 +258,14 @@ mod tests {
         expect![[r#"
             Aurora Travel GmbH, 2026-11, invoice NW-000117 of 2026-12-01, to pay by 2026-12-31
 
-            line                          items  charged  price              amount
-            ctr_aurora/1/talk_time            2  1:12     0.48 EUR per 1:00  0.58 EUR
-            ctr_aurora/1/monthly_minimum                                     24.42 EUR
+            line                          items  charged  price              amount     name
+            ctr_aurora/1/talk_time            2  1:12     0.48 EUR per 1:00  0.58 EUR   Talk time
+            ctr_aurora/1/monthly_minimum               1  24.42 EUR          24.42 EUR  Top-up
             before VAT                                                       25.00 EUR
             VAT 19%                                                          4.75 EUR
             total                                                            29.75 EUR
+
+            Top-up. Minimum 25.00 EUR less 0.58 EUR charged.
         "#]]
         .assert_eq(&issued(&invoice));
         invoice.state = InvoiceState::Cancelled.into();
