@@ -269,7 +269,7 @@ impl<'a> Findings<'a> {
             Check::same(
                 "talk time in the interval report is the contacts', to the ms",
                 talked,
-                sum("talk_ms"),
+                sum("talk_ms") + sum("hold_ms"),
             ),
         ];
         checks.push(self.report_of_each_company());

@@ -1,8 +1,9 @@
 //! Reports equal a recount: `entered = answered + abandoned + flowed_out + waiting`, queue by queue.
 //!
-//! Visits whose caller will be called back count for no queue, because the caller does not wait on the line.
+//! A contact is offered to a queue once. If it overflows and returns, its last exit counts. Callbacks and outbound calls
+//! are offered to no queue, because no caller waits on the line, until an agent transfers them to another one.
 //!
-//! The recount has no intervals, visits or folds: it counts facts. A visit that ended with its contact, as after the
+//! The recount has no intervals, segments or folds: it counts facts. A visit that ended with its contact, as after the
 //! loss of a node, counts as flowed out.
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -35,7 +36,7 @@ pub fn check(history: &History) -> Vec<Violation> {
     let mut reported: BTreeMap<(CompanyId, QueueId), VisitCounts> = BTreeMap::new();
     for company_id in companies {
         for cell in reporting.interval_cells(company_id, Timestamp(i64::MIN), Timestamp(i64::MAX)) {
-            add(reported.entry((cell.company_id, cell.queue_id)).or_default(), &cell.counts);
+            reported.entry((cell.company_id, cell.queue_id)).or_default().merge(&cell.counts);
         }
     }
     let mut found = Vec::new();
@@ -53,59 +54,95 @@ pub fn check(history: &History) -> Vec<Violation> {
     found
 }
 
-fn add(sum: &mut VisitCounts, it: &VisitCounts) {
-    sum.entered += it.entered;
-    sum.answered += it.answered;
-    sum.abandoned += it.abandoned;
-    sum.flowed_out += it.flowed_out;
-    sum.waiting += it.waiting;
+/// How a contact's wait in a queue stands.
+#[derive(Clone, Copy)]
+enum Wait {
+    Waiting,
+    Answered,
+    Abandoned,
+    FlowedOut,
 }
 
-/// Counts facts. `waiting` is who entered and has neither left nor ended.
+#[derive(Default)]
+struct Contact<'a> {
+    /// The queues that it has been in; `None` for those that it was not offered to.
+    queues: BTreeMap<Queue<'a>, Option<Wait>>,
+    /// The queues that it was offered to since it last had an agent.
+    of_this_wait: BTreeSet<Queue<'a>>,
+    /// The queue in which it waits as an offered contact.
+    waits_in: Option<Queue<'a>>,
+    /// It is in a queue, as an offered contact or not.
+    queued: bool,
+    /// Its caller holds no line.
+    dialled: bool,
+}
+
+impl<'a> Contact<'a> {
+    fn enter(&mut self, queue: Queue<'a>) {
+        self.queued = true;
+        if self.dialled {
+            self.queues.entry(queue).or_default();
+        } else if !self.queues.contains_key(&queue) || self.of_this_wait.contains(&queue) {
+            self.queues.insert(queue, Some(Wait::Waiting));
+            self.of_this_wait.insert(queue);
+            self.waits_in = Some(queue);
+        }
+    }
+
+    fn leave(&mut self, wait: Wait) {
+        self.queued = false;
+        if let Some(queue) = self.waits_in.take() {
+            self.queues.insert(queue, Some(wait));
+        }
+    }
+}
+
+/// Counts facts.
 fn recount(history: &History) -> BTreeMap<Queue<'_>, VisitCounts> {
     let mut counts: BTreeMap<Queue, VisitCounts> = BTreeMap::new();
-    let mut waiting: BTreeMap<&ContactId, Queue> = BTreeMap::new();
-    let mut called_back: BTreeSet<&ContactId> = BTreeSet::new();
+    let mut contacts: BTreeMap<&ContactId, Contact> = BTreeMap::new();
     for seen in history.contact_facts() {
-        let contact_id = seen.fact.contact_id();
-        if called_back.contains(contact_id) {
-            continue;
-        }
+        let contact = contacts.entry(seen.fact.contact_id()).or_default();
         match seen.fact {
-            ContactFact::CallbackPromised { .. } | ContactFact::CallPlaced { .. } => {
-                called_back.insert(contact_id);
-            }
-            ContactFact::ContactQueueRequested { company_id, queue_id, .. } => {
-                counts.entry((company_id, queue_id)).or_default().entered += 1;
-                waiting.insert(contact_id, (company_id, queue_id));
-            }
-            ContactFact::ContactConnected { company_id, queue_id, .. } => {
+            // An exit without an entry is counted too, so that the sum shows it.
+            ContactFact::ContactConnected { company_id, queue_id, .. } if !contact.queued => {
                 counts.entry((company_id, queue_id)).or_default().answered += 1;
-                waiting.remove(contact_id);
             }
-            ContactFact::ContactAbandoned { company_id, queue_id, .. } => {
+            ContactFact::ContactAbandoned { company_id, queue_id, .. } if !contact.queued => {
                 counts.entry((company_id, queue_id)).or_default().abandoned += 1;
-                waiting.remove(contact_id);
             }
-            ContactFact::ContactFlowedOut { company_id, queue_id, .. } => {
+            ContactFact::ContactFlowedOut { company_id, queue_id, .. } if !contact.queued => {
                 counts.entry((company_id, queue_id)).or_default().flowed_out += 1;
-                waiting.remove(contact_id);
             }
-            ContactFact::ContactEnded { cause, .. } => {
-                if let Some(queue) = waiting.remove(contact_id) {
-                    let counts = counts.entry(queue).or_default();
-                    if *cause == ContactEndCause::Abandoned {
-                        counts.abandoned += 1;
-                    } else {
-                        counts.flowed_out += 1;
-                    }
-                }
+            ContactFact::CallbackPromised { .. } | ContactFact::CallPlaced { .. } => contact.dialled = true,
+            ContactFact::ContactQueueRequested { company_id, queue_id, .. } => {
+                contact.enter((company_id, queue_id))
+            }
+            ContactFact::ContactConnected { .. } => {
+                contact.leave(Wait::Answered);
+                contact.of_this_wait.clear();
+                contact.dialled = false;
+            }
+            ContactFact::ContactAbandoned { .. }
+            | ContactFact::ContactEnded { cause: ContactEndCause::Abandoned, .. } => {
+                contact.leave(Wait::Abandoned);
+            }
+            ContactFact::ContactFlowedOut { .. } | ContactFact::ContactEnded { .. } => {
+                contact.leave(Wait::FlowedOut)
             }
             _ => {}
         }
     }
-    for queue in waiting.into_values() {
-        counts.entry(queue).or_default().waiting += 1;
+    for (queue, wait) in contacts.into_values().flat_map(|it| it.queues) {
+        let Some(wait) = wait else { continue };
+        let counts = counts.entry(queue).or_default();
+        counts.entered += 1;
+        match wait {
+            Wait::Waiting => counts.waiting += 1,
+            Wait::Answered => counts.answered += 1,
+            Wait::Abandoned => counts.abandoned += 1,
+            Wait::FlowedOut => counts.flowed_out += 1,
+        }
     }
     counts
 }

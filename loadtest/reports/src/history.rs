@@ -1,9 +1,12 @@
 //! A made-up history: contacts of five companies over sixty days, busier by day than by night.
 
+use trunkline_domain::contact::{
+    AgentRole, AgentSegment, ContactHistory, QueueEntry, QueueExit, QueueOutcome, QueueSegment,
+};
 use trunkline_domain::facts::FlowOutReason;
-use trunkline_domain::reporting::{ContactEnd, ContactRecord, Conversation, Visit, VisitEnd, VisitOutcome};
+use trunkline_domain::reporting::{ContactEnd, ContactRecord};
 use trunkline_domain::samples::id;
-use trunkline_domain::vocabulary::{ContactEndCause, Millis, Party, PhoneNumber, Timestamp};
+use trunkline_domain::vocabulary::{Channel, ContactEndCause, Millis, Party, PhoneNumber, Timestamp};
 
 /// Companies, days, queues of a company and agents of a company.
 pub const COMPANIES: u64 = 5;
@@ -46,20 +49,24 @@ fn contact(n: u64, count: u64, dice: &mut Dice) -> ContactRecord {
     let (agent_id, offer_id) =
         (id(&format!("agt_{company}-{}", dice.below(AGENTS))), id(&format!("ofr_{n:012}")));
     let (outcome, cause) = match dice.below(20) {
-        0..17 => (VisitOutcome::Answered(offer_id), ContactEndCause::Completed),
-        17 | 18 => (VisitOutcome::Abandoned, ContactEndCause::Abandoned),
-        _ => (VisitOutcome::FlowedOut(FlowOutReason::WaitedTooLong), ContactEndCause::Completed),
+        0..17 => (QueueOutcome::Answered(offer_id), ContactEndCause::Completed),
+        17 | 18 => (QueueOutcome::Abandoned, ContactEndCause::Abandoned),
+        _ => (QueueOutcome::FlowedOut(FlowOutReason::WaitedTooLong), ContactEndCause::Completed),
     };
     let conversations = match &outcome {
-        VisitOutcome::Answered(offer_id) => vec![Conversation {
+        QueueOutcome::Answered(offer_id) => vec![AgentSegment {
             offer_id: offer_id.clone(),
             agent_id,
-            connected_at: left_at,
-            disconnected_at: Some(left_at + Millis(talked as i64)),
+            visit: 1,
+            role: AgentRole::FirstHandler,
+            began_at: left_at,
+            joined_at: Some(left_at),
+            ended_at: Some(left_at + Millis(talked as i64)),
+            transferred: false,
         }],
         _ => Vec::new(),
     };
-    let ended_at = conversations.first().and_then(|it| it.disconnected_at).unwrap_or(left_at);
+    let ended_at = conversations.first().and_then(|it| it.ended_at).unwrap_or(left_at);
     let company_id = id(&format!("cmp_c{company}"));
     ContactRecord {
         contact_id: id(&format!("ctc_{n:026}")),
@@ -69,19 +76,22 @@ fn contact(n: u64, count: u64, dice: &mut Dice) -> ContactRecord {
         dialled: PhoneNumber::parse("+49305550100").ok(),
         sip_call_id: format!("{n}@example.net"),
         arrived_at,
-        called_back: false,
+        channel: Channel::Voice,
         about: None,
         promised: None,
-        visits: vec![Visit {
-            number: 1,
-            company_id,
-            queue_id: id(&format!("que_{company}-{}", dice.below(QUEUES))),
-            entered_at,
-            called_back: false,
-            end: Some(VisitEnd { at: left_at, outcome }),
-        }],
         offers: conversations.iter().map(|it| it.offer_id.clone()).collect(),
-        conversations,
+        history: ContactHistory {
+            queues: vec![QueueSegment {
+                visit: 1,
+                company_id,
+                queue_id: id(&format!("que_{company}-{}", dice.below(QUEUES))),
+                entry: QueueEntry::First,
+                entered_at,
+                exit: Some(QueueExit { at: left_at, outcome }),
+            }],
+            agents: conversations,
+            ..ContactHistory::default()
+        },
         voicemail: None,
         end: Some(ContactEnd { at: ended_at, cause, by: Party::Caller, sip_status: None }),
     }

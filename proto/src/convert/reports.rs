@@ -31,7 +31,8 @@ impl FactBody for ReportFact {
 }
 
 message!(FiguresPublished {
-    company_id, period, time_zone, revision, figures, corrections, cause | from as from_ms, to as to_ms
+    company_id, period, time_zone, revision, figures, corrections, cause, rules_version, rule_change
+    | from as from_ms, to as to_ms
 });
 
 message!(Figure { queue_id, name, definition_version, numerator, denominator });

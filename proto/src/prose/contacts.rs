@@ -111,7 +111,7 @@ pub(super) fn contact(fact: &Fact) -> String {
             format!("{} takes the caller over from {}", short(colleague_id), short(agent_id))
         }
         Fact::ConsultationRequested { agent_id, colleague_id, .. } => {
-            format!("{} asks for {}", short(agent_id), short(colleague_id))
+            format!("{} consults {}", short(agent_id), short(colleague_id))
         }
         Fact::ConsultationBegan { agent_id, rang_ms, .. } => {
             format!("{} is consulted after {}", short(agent_id), seconds(*rang_ms))
@@ -127,7 +127,7 @@ pub(super) fn contact(fact: &Fact) -> String {
             let to = to_queue_id.as_ref().map(short);
             let to = to.or_else(|| to_agent_id.as_ref().map(short));
             let to = to.unwrap_or_else(|| number(to_number, "nowhere"));
-            format!("{} handed the caller on to {to}", short(agent_id))
+            format!("{} transferred the caller to {to}", short(agent_id))
         }
         Fact::CallbackBegun { attempt, .. } => format!("is called, attempt {attempt}"),
         Fact::CallbackFailed { reason, rang_ms, .. } => {

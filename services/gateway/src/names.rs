@@ -5,7 +5,7 @@
 
 use std::collections::BTreeSet;
 
-use prost_reflect::{DynamicMessage, Value};
+use prost_reflect::{DynamicMessage, ReflectMessage, Value};
 use trunkline_domain::vocabulary::Timestamp;
 use trunkline_runtime::keys::Keys;
 
@@ -41,7 +41,10 @@ pub(crate) fn uncover(request: &mut DynamicMessage, keys: &Keys) {
 /// Notes the agents who served the contacts of an answer.
 fn learn(message: &DynamicMessage, served: &mut BTreeSet<String>) {
     let text = |field| message.get_field_by_name(field).and_then(|it| it.as_str().map(str::to_owned));
-    served.extend(text("agent_id"));
+    // The line of a fact also names agents that were only offered the contact.
+    if message.descriptor().name() != "FactLine" {
+        served.extend(text("agent_id"));
+    }
     if text("name").as_deref() == Some(SERVED) {
         served.extend(text("text").iter().flat_map(|text| parts(text)).filter_map(agent).map(str::to_owned));
     }
@@ -126,6 +129,7 @@ mod tests {
             "facts": [
                 {"name": "OfferMade", "text": "offered to agt_anna; passed over agt_bert (busy), agt_…0123"},
                 {"name": "ContactConnected", "text": "connected to agt_anna from que_aurora, waited 8 s"},
+                {"name": "OfferDeclined", "agentId": "agt_bert"},
             ],
         });
         let mut answer = DynamicMessage::deserialize(answer, told).unwrap();
@@ -140,6 +144,7 @@ mod tests {
         let text = "offered to agt_anna; passed over agt_no-3 (busy), agt_other";
         assert_eq!(told["facts"][0]["text"], text);
         assert_eq!(told["facts"][1]["text"], "connected to agt_anna from que_aurora, waited 8 s");
+        assert_eq!(told["facts"][2]["agentId"], "agt_no-3");
     }
 
     #[test]

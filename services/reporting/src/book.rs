@@ -8,7 +8,7 @@ use trunkline_domain::facts::{
     AgentFact, BillingFact, Company, ContactFact, Delivered, DirectoryFact, Recorded, RoutingFact,
 };
 use trunkline_domain::kernel::Projection;
-use trunkline_domain::reporting::{ContactRecord, Quarter, Reporting};
+use trunkline_domain::reporting::{ContactHandlings, ContactRecord, Quarter, Reporting};
 use trunkline_domain::vocabulary::{
     AgentId, Cell, CompanyId, ContactId, LogName, Millis, Position, Timestamp,
 };
@@ -296,10 +296,22 @@ impl Book {
         self.watermarks.values().map(|it| it.fact_count).sum()
     }
 
-    fn folder(&self, contact_id: &ContactId) -> Folder {
+    /// What agents did for a contact in memory.
+    pub fn work_of(&self, contact_id: &ContactId) -> &ContactHandlings {
+        static NONE: ContactHandlings = ContactHandlings::new();
+        self.reporting.agents.handlings.of_contact(contact_id).unwrap_or(&NONE)
+    }
+
+    /// Whether its past is in a store of an earlier version.
+    pub fn outdated(&self) -> bool {
+        self.store.as_ref().is_some_and(Store::outdated)
+    }
+
+    /// Everything that is in memory of a contact.
+    pub fn folder(&self, contact_id: &ContactId) -> Folder {
         Folder {
             record: self.reporting.contacts.get(contact_id).cloned(),
-            work: self.reporting.agents.handlings.of_contact(contact_id).cloned().unwrap_or_default(),
+            work: self.work_of(contact_id).clone(),
             story: self.stories.get(contact_id).cloned().unwrap_or_default(),
         }
     }

@@ -155,7 +155,7 @@ impl Traced for ContactFact {
     /// A contact that ended is counted in the cells its visits began in.
     fn tell(telemetry: &Telemetry, book: &Book, event: &Recorded<Self>) {
         let ContactFact::ContactEnded { contact_id, .. } = &event.fact else { return };
-        let visits = book.reporting.contacts.get(contact_id).map(|it| it.visits.as_slice());
+        let visits = book.reporting.contacts.get(contact_id).map(|it| it.history.queues.as_slice());
         for visit in visits.unwrap_or_default() {
             let span = telemetry.span(span::REPORT_CELL, &event.meta.traceparent);
             span.set(attribute::CONTACT_ID, contact_id.as_str());

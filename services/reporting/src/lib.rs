@@ -11,6 +11,7 @@ mod config;
 mod copies;
 mod edition;
 mod exports;
+mod fact_lines;
 mod folds;
 mod follow;
 pub mod history;

@@ -1,7 +1,8 @@
 //! Builds a store anew while the one before it answers: one of an older version, or one in which something cannot be read.
 //!
 //! The new store is a file of its own beside the old one. It is folded from the logs like any other, also over restarts. When it
-//! has caught up, the figures of both are compared, and then it takes the old one's place. The logs are the truth: where the two
+//! has caught up, it takes the old one's place. Stores of the same version are compared first.
+//! The logs are the truth: where the two
 //! differ, the difference is told and the new store counts. A published figure that differs is published again, with its cause.
 
 use std::collections::BTreeMap;
@@ -63,7 +64,9 @@ pub(crate) async fn build(
                 () = catch_up.done() => {}
             }
         }
-        compare(old, &book).await
+        // A store of an earlier version was filled by other rules, so it is expected to differ.
+        let outdated = old.lock().outdated();
+        if outdated { Ok(()) } else { compare(old, &book).await }
     };
     let built = built.await;
     folds.stop().await;
@@ -137,7 +140,9 @@ fn sums(book: &SharedBook, until: Timestamp) -> Result<BTreeMap<CompanyId, Sums>
     };
     if let Some(past) = past {
         for (company_id, sums) in &mut sums {
-            past.stays(company_id, (Timestamp(i64::MIN / 2), until), |stay| sums.add(&stay))?;
+            past.stays(company_id, (Timestamp(i64::MIN / 2), until), |stays| {
+                stays.iter().filter(|it| it.measured.entered_at < until).for_each(|it| sums.add(it));
+            })?;
         }
     }
     Ok(sums)

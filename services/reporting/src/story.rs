@@ -10,6 +10,7 @@ use trunkline_runtime::error_chain;
 use trunkline_runtime::event_log::{LogError, ReadFrom, RecordStream, SharedLog};
 
 use crate::call_state::CallState;
+use crate::fact_lines::{arrange, name_parties};
 use crate::rows::{Chapter, Story};
 
 /// Records read for one story, at most; a longer story is cut at the end.
@@ -53,6 +54,7 @@ pub async fn tell(
     }
     // Stable: facts of one instant stay in the order of logs and records, which is the order of the flow.
     told.lines.sort_by_key(|it| it.occurred_at_ms);
+    arrange(&mut told.lines);
     told.notes.sort_by_key(|it| it.noted_at_ms);
     Ok(told)
 }
@@ -141,7 +143,7 @@ fn name_of(fact: &AnyFact) -> &'static str {
 }
 
 fn line((log, cell, position): Chapter, event: &Recorded<AnyFact>) -> FactLine {
-    FactLine {
+    let mut line = FactLine {
         event_id: event.meta.event_id.to_string(),
         log: log.as_str().to_owned(),
         cell: cell.0,
@@ -149,5 +151,8 @@ fn line((log, cell, position): Chapter, event: &Recorded<AnyFact>) -> FactLine {
         occurred_at_ms: event.meta.occurred_at.0,
         name: name_of(&event.fact).to_owned(),
         text: prose(&event.fact),
-    }
+        ..FactLine::default()
+    };
+    name_parties(&mut line, &event.fact);
+    line
 }

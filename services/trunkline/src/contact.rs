@@ -4,7 +4,7 @@ use clap::Args;
 use trunkline_domain::billing::{Item, Ledger};
 use trunkline_domain::facts::{AnyFact, LogFact, Meta, Recorded};
 use trunkline_domain::kernel::Projection;
-use trunkline_domain::reporting::{INTERVAL, Reporting};
+use trunkline_domain::reporting::{ContactHandlings, ContactRecord, INTERVAL, Reporting, Work};
 use trunkline_domain::vocabulary::{ContactId, LogName, Position, Timestamp};
 use trunkline_proto::prose::prose;
 
@@ -77,16 +77,36 @@ pub(crate) async fn run(args: ContactArgs) -> Result<(), Failure> {
     lines.sort_by_key(|line| line.meta.occurred_at);
     let items: Vec<&Item> = ledger.items().filter(|item| item.contact_id.as_ref() == Some(&wanted)).collect();
     let cells: Vec<(Timestamp, String)> = record
-        .visits
+        .history
+        .queues
         .iter()
         .map(|visit| (visit.entered_at.floor_to(INTERVAL), visit.queue_id.to_string()))
         .collect();
+    let handlings = reporting.agents.handlings.of_contact(&wanted).cloned().unwrap_or_default();
     if args.json {
-        print_json(&wanted, &lines, &cells, &items);
+        print_json(record, &handlings, &lines, &cells, &items);
     } else {
-        print_text(&lines, &cells, &items);
+        for line in &lines {
+            println!("{}  {:<9} {:<24} {}", line.meta.occurred_at, line.log.as_str(), line.name, line.text);
+        }
+        print_segments(record, &handlings);
+        print_text(&cells, &items);
     }
     Ok(())
+}
+
+fn print_segments(record: &ContactRecord, handlings: &ContactHandlings) {
+    let history = &record.history;
+    let result = Some(record.result(handlings)).filter(|it| !it.is_empty()).unwrap_or("none");
+    println!("{}, {}, result: {}", record.channel, history.origin.as_str(), result.escape_debug());
+    for segment in &history.agents {
+        let Work { talk_ms, hold_ms, wrap_up_ms, .. } = Work::of_segment(history, segment, handlings);
+        let (agent_id, role) = (&segment.agent_id, segment.role.as_str());
+        println!(
+            "{agent_id}, {role}: talk {} ms, hold {} ms, wrap-up {} ms",
+            talk_ms.0, hold_ms.0, wrap_up_ms.0
+        );
+    }
 }
 
 fn line<F: LogFact>(
@@ -106,10 +126,7 @@ fn line<F: LogFact>(
     })
 }
 
-fn print_text(lines: &[Line], cells: &[(Timestamp, String)], items: &[&Item]) {
-    for line in lines {
-        println!("{}  {:<9} {:<24} {}", line.meta.occurred_at, line.log.as_str(), line.name, line.text);
-    }
+fn print_text(cells: &[(Timestamp, String)], items: &[&Item]) {
     for (from, queue) in cells {
         println!("counts in the interval from {from} of {queue}");
     }
@@ -137,7 +154,13 @@ fn print_text(lines: &[Line], cells: &[(Timestamp, String)], items: &[&Item]) {
     );
 }
 
-fn print_json(wanted: &ContactId, lines: &[Line], cells: &[(Timestamp, String)], items: &[&Item]) {
+fn print_json(
+    record: &ContactRecord,
+    handlings: &ContactHandlings,
+    lines: &[Line],
+    cells: &[(Timestamp, String)],
+    items: &[&Item],
+) {
     let facts: Vec<_> = lines
         .iter()
         .map(|line| {
@@ -161,6 +184,21 @@ fn print_json(wanted: &ContactId, lines: &[Line], cells: &[(Timestamp, String)],
             })
         })
         .collect();
-    let story = serde_json::json!({"contact_id": wanted.as_str(), "facts": facts, "intervals": intervals, "items": rated});
+    let history = &record.history;
+    let queues = history.queues.iter().map(|it| {
+        serde_json::json!({"queue_id": it.queue_id.as_str(), "entry": it.entry.as_str(), "outcome": it.outcome_name()})
+    });
+    let agents = history.agents.iter().map(|it| {
+        let work = Work::of_segment(history, it, handlings);
+        serde_json::json!({
+            "agent_id": it.agent_id.as_str(), "role": it.role.as_str(), "transferred": it.transferred,
+            "talk_ms": work.talk_ms.0, "hold_ms": work.hold_ms.0, "wrap_up_ms": work.wrap_up_ms.0,
+        })
+    });
+    let story = serde_json::json!({
+        "contact_id": record.contact_id.as_str(), "facts": facts, "intervals": intervals, "items": rated,
+        "channel": record.channel.as_str(), "origin": history.origin.as_str(), "wrap_up_code": record.result(handlings),
+        "queue_segments": queues.collect::<Vec<_>>(), "agent_segments": agents.collect::<Vec<_>>(),
+    });
     println!("{story}");
 }

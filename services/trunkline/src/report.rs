@@ -6,7 +6,7 @@ use clap::{Args, ValueEnum};
 use serde_json::{Value, json};
 use trunkline_proto::reporting::v1::reporting_service_client::ReportingServiceClient;
 use trunkline_proto::reporting::v1::{
-    Figures, GetReportRequest, GetReportResponse, ListTermsRequest, Metric, TermState, TermValue,
+    Figures, GetReportRequest, GetReportResponse, ListTermsRequest, Metric, ReportRow, TermState, TermValue,
 };
 use trunkline_runtime::grpc::{REQUEST_TIME_MAX, address_error, channel_with_deadline};
 
@@ -30,6 +30,9 @@ pub(crate) struct ReportArgs {
     /// Only this queue, `que_…`.
     #[arg(long, default_value = "")]
     queue: String,
+    /// Only this agent, `agt_…`.
+    #[arg(long, default_value = "")]
+    agent: String,
     /// Print JSON.
     #[arg(long, conflicts_with = "csv")]
     json: bool,
@@ -86,11 +89,11 @@ pub(crate) async fn run(args: ReportArgs) -> Result<(), Failure> {
     let (step, by) = args.by.asks();
     let request = GetReportRequest {
         company_id: args.company.clone(),
-        period: args.period,
+        period: args.period.clone(),
         time_zone: args.time_zone,
         step: step.to_owned(),
         queue_id: args.queue,
-        agent_id: String::new(),
+        agent_id: args.agent,
         by: by.to_owned(),
         as_of_ms: 0,
     };
@@ -99,12 +102,12 @@ pub(crate) async fn run(args: ReportArgs) -> Result<(), Failure> {
         _ => Failure::world(format!("could not ask reporting at {address}: {}", status.message())),
     };
     let report = client.get_report(request).await.map_err(refused)?.into_inner();
-    let terms = client.list_terms(ListTermsRequest { company_id: args.company, at_ms: 0 }).await;
-    let terms = terms.map_err(refused)?.into_inner().terms;
+    let request = ListTermsRequest { company_id: args.company, at_ms: 0, period: args.period };
+    let terms = client.list_terms(request).await.map_err(refused)?.into_inner().terms;
     match () {
         () if args.json => println!("{}", as_json(&report, &terms)),
         () if args.csv => print!("{}", as_csv(&report)),
-        () => print!("{}", as_text(&report, &terms)),
+        () => print!("{}", as_text(&report, args.by, &terms)),
     }
     Ok(())
 }
@@ -132,7 +135,7 @@ fn mean(it: Option<&Metric>) -> String {
     it.map_or_else(|| "–".to_owned(), |it| span(ms(it)))
 }
 
-const HEAD: [&str; 11] = [
+const HEAD: [&str; 17] = [
     "calls",
     "answered",
     "gave up",
@@ -144,6 +147,12 @@ const HEAD: [&str; 11] = [
     "95 % within",
     "longest",
     "handling",
+    "outbound",
+    "handled",
+    "transferred",
+    "talk",
+    "hold",
+    "wrap-up",
 ];
 
 fn cells(it: &Figures) -> Vec<String> {
@@ -161,20 +170,30 @@ fn cells(it: &Figures) -> Vec<String> {
         within.map_or_else(|| "–".to_owned(), |it| span(it.wait_ms)),
         span(it.wait_ms_max),
         mean(metric(it, "average_handling_time", "talk_hold_wrap_up")),
+        it.outbound_count.to_string(),
+        it.handled_count.to_string(),
+        share(metric(it, "transfer_rate", "of_handled")),
+        span(it.talk_ms),
+        span(it.hold_ms),
+        span(it.wrap_up_ms),
     ]
 }
 
-fn as_text(report: &GetReportResponse, terms: &[TermState]) -> String {
-    let first = report.rows.first();
-    let key = match first {
-        Some(row) if !row.queue_id.is_empty() => "queue",
-        Some(row) if !row.agent_id.is_empty() => "agent",
+fn as_text(report: &GetReportResponse, by: By, terms: &[TermState]) -> String {
+    let key = match by {
+        By::Queue => "queue",
+        By::Agent => "agent",
         _ => "from",
     };
     let mut rows: Vec<Vec<String>> = Vec::new();
     for row in &report.rows {
-        let name = [&row.queue_id, &row.agent_id, &row.label].into_iter().find(|it| !it.is_empty());
-        let mut line = vec![name.cloned().unwrap_or_else(|| "no agent".to_owned())];
+        let name = match by {
+            By::Queue => &row.queue_id,
+            By::Agent if row.agent_id.is_empty() => "no agent",
+            By::Agent => &row.agent_id,
+            _ => &row.label,
+        };
+        let mut line = vec![name.to_owned()];
         line.extend(row.figures.as_ref().map(cells).unwrap_or_default());
         rows.push(line);
     }
@@ -190,36 +209,62 @@ fn as_text(report: &GetReportResponse, terms: &[TermState]) -> String {
     let (from, to) = (day(report.from_ms), day(report.to_ms - 1));
     let mut text = format!("{}, {from} to {to}, {}\n\n", report.company_name, report.time_zone);
     text.push_str(&table::render(&head, &rows));
+    if let Some(it) = report.published.as_ref().filter(|it| !it.corrections.is_empty()) {
+        let late_fact = (!it.cause.is_empty()).then(|| format!("The late fact {} changed them.", it.cause));
+        let cause = [it.rule_change.as_str(), late_fact.as_deref().unwrap_or_default()].join(" ");
+        let (count, day) = (it.corrections.len(), day(report.published_at_ms));
+        text.push_str(&format!("\n{count} published figures were corrected on {day}. {}\n", cause.trim()));
+    }
     if !terms.is_empty() {
-        text.push_str("\nagreed terms, now:\n");
-        let value = |term: &TermState, it: &Option<TermValue>| match it {
-            None => "–".to_owned(),
-            Some(it) if term.unit == "share" => percent(u64::from(it.basis_points)),
-            Some(it) => span(it.value_ms),
-        };
-        let line = |term: &TermState| {
-            let than = if term.more_is_better { "at least" } else { "at most" };
-            let expected = term
-                .expected
-                .as_ref()
-                .map(|it| format!("{} to {}", value(term, &it.low), value(term, &it.high)));
-            vec![
-                term.term.clone(),
-                term.period.clone(),
-                format!("{than} {}", value(term, &term.agreed)),
-                value(term, &term.today),
-                value(term, &term.so_far),
-                expected.unwrap_or_else(|| "–".to_owned()),
-                term.verdict.clone(),
-            ]
-        };
-        let rows: Vec<Vec<String>> = terms.iter().map(line).collect();
-        text.push_str(&table::render(
-            &["term", "each", "agreed", "today", "so far", "expected", "verdict"],
-            &rows,
-        ));
+        text.push_str("\nagreed terms:\n");
+        text.push_str(&terms_as_text(terms));
     }
     text
+}
+
+fn terms_as_text(terms: &[TermState]) -> String {
+    let value = |term: &TermState, it: &Option<TermValue>| match it {
+        None => "–".to_owned(),
+        Some(it) if term.unit == "share" => percent(u64::from(it.basis_points)),
+        Some(it) => span(it.value_ms),
+    };
+    let now_ms = jiff::Timestamp::now().as_millisecond();
+    let line = |term: &TermState| {
+        let than = if term.more_is_better { "at least" } else { "at most" };
+        let expected = term.expected.as_ref().filter(|_| now_ms < term.to_ms);
+        let expected = expected.map(|it| format!("{} to {}", value(term, &it.low), value(term, &it.high)));
+        // A term whose period is longer than the report's is judged by all of its period so far.
+        let measured = match term.periods.as_slice() {
+            [only] => &only.value,
+            _ => &term.overall,
+        };
+        vec![
+            term.term.clone(),
+            term.period.clone(),
+            format!("{than} {}", value(term, &term.agreed)),
+            value(term, measured),
+            expected.unwrap_or_else(|| "–".to_owned()),
+            verdict(term),
+            exclusions(term),
+        ]
+    };
+    let rows: Vec<Vec<String>> = terms.iter().map(line).collect();
+    table::render(&["term", "each", "agreed", "measured", "expected", "verdict", "not counted"], &rows)
+}
+
+fn verdict(term: &TermState) -> String {
+    match (term.missed_period_count, term.period_count) {
+        (0, _) | (_, 1) => term.verdict.clone(),
+        (missed, all) if term.period == "day" => format!("missed on {missed} of {all} days"),
+        (missed, all) => format!("missed in {missed} of {all} {}s", term.period),
+    }
+}
+
+fn exclusions(term: &TermState) -> String {
+    let short = (term.short_abandon_ms > 0)
+        .then(|| format!("{} abandoned within {}", term.short_abandon_count, span(term.short_abandon_ms)));
+    let hours = (!term.calendar_id.is_empty()).then(|| format!("outside {}", term.calendar_id));
+    short.into_iter().chain(hours).collect::<Vec<_>>().join(", ")
 }
 
 fn figures_as_json(it: &Figures) -> Value {
@@ -249,6 +294,16 @@ fn figures_as_json(it: &Figures) -> Value {
         "talk_ms": it.talk_ms,
         "hold_ms": it.hold_ms,
         "wrap_up_ms": it.wrap_up_ms,
+        "consult_ms": it.consult_ms,
+        "dialling_ms": it.dialling_ms,
+        "outbound_count": it.outbound_count,
+        "outbound_answered_count": it.outbound_answered_count,
+        "handled_count": it.handled_count,
+        "transferred_count": it.transferred_count,
+        "consulted_count": it.consulted_count,
+        "requeued_count": it.requeued_count,
+        "requeued_abandoned_count": it.requeued_abandoned_count,
+        "abandoned_short_count": it.abandoned_short_count,
         "percentiles": it.percentiles.iter().map(|it| json!({"percent": it.percent, "wait_ms": it.wait_ms})).collect::<Vec<_>>(),
         "metrics": metrics,
     })
@@ -264,14 +319,20 @@ fn as_json(report: &GetReportResponse, terms: &[TermState]) -> Value {
         })
     };
     let term = |it: &TermState| {
+        let periods = it.periods.iter();
+        let periods =
+            periods.map(|it| json!({"label": it.label, "value": value(&it.value), "verdict": it.verdict}));
         json!({
             "term": it.term, "metric": it.metric, "definition": it.definition, "threshold_ms": it.threshold_ms,
             "version": it.version, "since_ms": it.since_ms, "period": it.period, "unit": it.unit,
             "agreed": value(&it.agreed), "today": value(&it.today), "so_far": value(&it.so_far),
-            "previous": value(&it.previous), "verdict": it.verdict,
+            "previous": value(&it.previous), "verdict": it.verdict, "previous_verdict": it.previous_verdict,
+            "overall": value(&it.overall), "periods": periods.collect::<Vec<_>>(), "period_count": it.period_count,
+            "missed_period_count": it.missed_period_count, "short_abandon_ms": it.short_abandon_ms,
+            "short_abandon_count": it.short_abandon_count, "calendar_id": it.calendar_id,
         })
     };
-    let row = |row: &trunkline_proto::reporting::v1::ReportRow| {
+    let row = |row: &ReportRow| {
         json!({
             "from_ms": row.from_ms, "to_ms": row.to_ms, "label": row.label, "queue_id": row.queue_id,
             "agent_id": row.agent_id, "figures": row.figures.as_ref().map(figures_as_json),
@@ -292,7 +353,8 @@ fn as_json(report: &GetReportResponse, terms: &[TermState]) -> Value {
 fn as_csv(report: &GetReportResponse) -> String {
     let mut text =
         "from,queue_id,agent_id,entered,answered,abandoned,left,waiting,callbacks,callbacks_answered,\
-                    answered_wait_ms,abandoned_wait_ms,wait_ms_max,talk_ms,hold_ms,wrap_up_ms\r\n"
+                    answered_wait_ms,abandoned_wait_ms,wait_ms_max,talk_ms,hold_ms,wrap_up_ms,\
+                    outbound_count,outbound_answered_count,handled_count,transferred_count,consulted_count\r\n"
             .to_owned();
     for row in &report.rows {
         let Some(it) = &row.figures else { continue };
@@ -314,7 +376,15 @@ fn as_csv(report: &GetReportResponse) -> String {
             it.hold_ms,
             it.wrap_up_ms,
         ];
+        let later_counts = [
+            it.outbound_count,
+            it.outbound_answered_count,
+            it.handled_count,
+            it.transferred_count,
+            it.consulted_count,
+        ];
         let numbers = counts.iter().map(ToString::to_string).chain(times.iter().map(ToString::to_string));
+        let numbers = numbers.chain(later_counts.iter().map(ToString::to_string));
         // Labels and ids have no comma, quote or leading sign.
         let line: Vec<String> = [row.label.clone(), row.queue_id.clone(), row.agent_id.clone()]
             .into_iter()
@@ -329,6 +399,24 @@ fn as_csv(report: &GetReportResponse) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn a_term_says_how_often_it_was_missed_and_what_it_leaves_out() {
+        let term = |period: &str, missed_period_count, period_count| TermState {
+            period: period.to_owned(),
+            verdict: if missed_period_count > 0 { "missed" } else { "kept" }.to_owned(),
+            missed_period_count,
+            period_count,
+            ..TermState::default()
+        };
+        let terms = [term("day", 1, 25), term("day", 0, 25), term("week", 2, 5), term("month", 1, 1)];
+        assert_eq!(
+            terms.each_ref().map(verdict),
+            ["missed on 1 of 25 days", "kept", "missed in 2 of 5 weeks", "missed"]
+        );
+        let short = TermState { short_abandon_ms: 5_000, short_abandon_count: 3, ..TermState::default() };
+        assert_eq!(exclusions(&short), "3 abandoned within 5 s");
+    }
 
     #[test]
     fn shares_are_rounded_once_and_nothing_measured_is_no_zero() {

@@ -39,6 +39,8 @@ fn published(revision: u32, figures: &[(&str, u64, u64)]) -> ReportFact {
         figures: figures.iter().map(figure).collect(),
         corrections: Vec::new(),
         cause: None,
+        rules_version: 0,
+        rule_change: String::new(),
     })
 }
 

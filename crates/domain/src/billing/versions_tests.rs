@@ -120,6 +120,8 @@ impl Case {
             figures: vec![Figure { queue_id: None, name, definition_version: 1, numerator, denominator }],
             corrections: Vec::new(),
             cause: None,
+            rules_version: 0,
+            rule_change: String::new(),
         }));
         self
     }

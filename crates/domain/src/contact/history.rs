@@ -126,6 +126,12 @@ impl ContactHistory {
         self.queues.iter().find(|segment| segment.exit.is_none())
     }
 
+    /// When the present wait began, across overflows; `None` unless the contact waits.
+    pub fn waiting_since(&self) -> Option<Timestamp> {
+        self.waiting()?;
+        self.queues.iter().rfind(|it| it.entry != QueueEntry::Overflow).map(|it| it.entered_at)
+    }
+
     /// The segment of an offer; `None` when its agent was never connected.
     pub fn agent_segment(&self, offer_id: &OfferId) -> Option<&AgentSegment> {
         self.agents.iter().find(|segment| segment.offer_id == *offer_id)

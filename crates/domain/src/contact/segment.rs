@@ -25,6 +25,24 @@ impl QueueSegment {
     pub fn waited_ms(&self) -> Option<Millis> {
         self.exit.as_ref().map(|exit| exit.at.since(self.entered_at))
     }
+
+    /// The name of the visit's outcome in the API and in exports.
+    pub fn outcome_name(&self) -> &'static str {
+        match self.exit.as_ref().map(|exit| &exit.outcome) {
+            None => "waiting",
+            Some(QueueOutcome::Answered(_)) => "answered",
+            Some(QueueOutcome::Abandoned) => "abandoned",
+            Some(QueueOutcome::FlowedOut(_)) => "flowed_out",
+        }
+    }
+
+    /// Why the contact left without an agent, if it did.
+    pub fn flow_out_reason(&self) -> Option<FlowOutReason> {
+        match self.exit.as_ref()?.outcome {
+            QueueOutcome::FlowedOut(reason) => Some(reason),
+            QueueOutcome::Answered(_) | QueueOutcome::Abandoned => None,
+        }
+    }
 }
 
 /// How a contact came to a queue.

@@ -30,6 +30,10 @@ pub struct FiguresPublished {
     pub corrections: Vec<Correction>,
     /// The fact that made the corrections necessary; `None` in the first revision.
     pub cause: Option<EventId>,
+    /// How often the counting rules had been corrected when it was computed.
+    pub rules_version: u32,
+    /// What changed in the counting rules since the revision before; empty when they are the same.
+    pub rule_change: String,
 }
 
 /// One number of a period, not divided yet.

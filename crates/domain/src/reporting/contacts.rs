@@ -2,11 +2,13 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use crate::facts::{About, ContactFact, FlowOutReason, Recorded};
+use super::handling::{ContactHandlings, Handling};
+use crate::contact::ContactHistory;
+use crate::facts::{About, ContactFact, Recorded};
 use crate::kernel::{Projection, SetHash, StateHash, StateHasher};
 use crate::vocabulary::{
-    AgentId, CompanyId, ContactEndCause, ContactId, Millis, NodeId, OfferId, Party, PhoneNumber, QueueId,
-    Timestamp,
+    AgentId, Channel, CompanyId, ContactEndCause, ContactId, Millis, NodeId, OfferId, Party, PhoneNumber,
+    QueueId, Timestamp,
 };
 
 /// One contact, as it came out so far.
@@ -26,18 +28,16 @@ pub struct ContactRecord {
     pub sip_call_id: String,
     /// When it arrived.
     pub arrived_at: Timestamp,
-    /// Whether its caller was promised a callback, or called by an agent.
-    pub called_back: bool,
+    /// Its channel. Unlike `about`, it stays when personal data is erased.
+    pub channel: Channel,
     /// What it is about, if nobody called for it.
     pub about: Option<About>,
     /// The callback that its caller was promised and has not had.
     pub promised: Option<PromisedCallback>,
-    /// Its stays in queues, in order.
-    pub visits: Vec<Visit>,
+    /// Its origin and segments.
+    pub history: ContactHistory,
     /// The offers that alerted or were tried.
     pub offers: BTreeSet<OfferId>,
-    /// Its conversations, in order.
-    pub conversations: Vec<Conversation>,
     /// The message that its caller left.
     pub voicemail: Option<LeftVoicemail>,
     /// How it ended; `None` while live.
@@ -51,6 +51,8 @@ pub struct PromisedCallback {
     pub due_at: Timestamp,
     /// By whom, if that was promised.
     pub agent_id: Option<AgentId>,
+    /// The queue that it goes through; `None` in rows of store version 6.
+    pub queue_id: Option<QueueId>,
     /// How often it was tried.
     pub attempt_count: u32,
 }
@@ -72,56 +74,6 @@ pub struct LeftVoicemail {
     pub sha256: String,
 }
 
-/// One stay in one queue: the unit every queue metric counts.
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Visit {
-    /// Its number within the contact, from 1.
-    pub number: u32,
-    /// Whose queue.
-    pub company_id: CompanyId,
-    /// Where.
-    pub queue_id: QueueId,
-    /// When the wait began: the instant of `ContactQueueRequested`.
-    pub entered_at: Timestamp,
-    /// Whether its caller was to be called back. It counts among the callbacks of its interval, because no caller held the line.
-    pub called_back: bool,
-    /// How it ended; `None` while waiting.
-    pub end: Option<VisitEnd>,
-}
-
-/// How a visit ended, exactly once.
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub struct VisitEnd {
-    /// When.
-    pub at: Timestamp,
-    /// In which of the three ways.
-    pub outcome: VisitOutcome,
-}
-
-/// The three ways a visit ends.
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub enum VisitOutcome {
-    /// By an agent, under this offer.
-    Answered(OfferId),
-    /// By the caller.
-    Abandoned,
-    /// By the plan or by the loss of a node.
-    FlowedOut(FlowOutReason),
-}
-
-/// The time caller and agent heard each other, once.
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Conversation {
-    /// Under which offer.
-    pub offer_id: OfferId,
-    /// Who served.
-    pub agent_id: AgentId,
-    /// When it began.
-    pub connected_at: Timestamp,
-    /// When it ended; `None` while they talk.
-    pub disconnected_at: Option<Timestamp>,
-}
-
 /// How a contact ended.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct ContactEnd {
@@ -135,20 +87,6 @@ pub struct ContactEnd {
     pub sip_status: Option<u16>,
 }
 
-impl Visit {
-    /// How long it waited; `None` while it waits.
-    pub fn waited_ms(&self) -> Option<Millis> {
-        self.end.as_ref().map(|end| end.at.since(self.entered_at))
-    }
-}
-
-impl Conversation {
-    /// How long they heard each other; `None` while they do.
-    pub fn talked_ms(&self) -> Option<Millis> {
-        self.disconnected_at.map(|at| at.since(self.connected_at))
-    }
-}
-
 impl ContactRecord {
     fn begun(contact_id: &ContactId, at: Timestamp) -> Self {
         Self {
@@ -159,12 +97,11 @@ impl ContactRecord {
             dialled: None,
             sip_call_id: String::new(),
             arrived_at: at,
-            called_back: false,
+            channel: Channel::Voice,
             about: None,
             promised: None,
-            visits: Vec::new(),
+            history: ContactHistory::default(),
             offers: BTreeSet::new(),
-            conversations: Vec::new(),
             voicemail: None,
             end: None,
         }
@@ -172,12 +109,31 @@ impl ContactRecord {
 
     /// Waiting time of all visits that ended.
     pub fn waited_ms(&self) -> Millis {
-        self.visits.iter().filter_map(Visit::waited_ms).sum()
+        self.history.queues.iter().filter_map(|it| it.waited_ms()).sum()
     }
 
-    /// Talk time of all conversations that ended.
+    /// The time for which agents that have left were connected to the caller, with hold.
     pub fn talked_ms(&self) -> Millis {
-        self.conversations.iter().filter_map(Conversation::talked_ms).sum()
+        self.history.agents.iter().filter_map(|it| Some(it.ended_at?.since(it.joined_at?))).sum()
+    }
+
+    /// The last queue; of a scheduled callback that is not due yet, the queue that it will go through.
+    pub fn last_queue(&self) -> Option<&QueueId> {
+        let last = self.history.queues.last().map(|it| &it.queue_id);
+        last.or_else(|| self.promised.as_ref()?.queue_id.as_ref())
+    }
+
+    /// The final result; empty for none. A contact that no agent was connected to has the code of its last attempt.
+    pub fn result<'a>(&self, handlings: &'a ContactHandlings) -> &'a str {
+        if !self.history.served() {
+            let coded = handlings.values().filter(|it| !it.wrap_up_code.is_empty());
+            return coded.max_by_key(|it| it.accepted_at).map_or("", |it| &it.wrap_up_code);
+        }
+        let code = |it: &'a Handling| it.wrap_up_code.as_str();
+        let result = self
+            .history
+            .final_result(|it| handlings.get(&(it.agent_id.clone(), it.offer_id.clone())).map(code));
+        result.unwrap_or_default()
     }
 
     /// The digest of the record, with the numbers that its text leaves out.
@@ -188,14 +144,9 @@ impl ContactRecord {
         hasher.finish()
     }
 
-    /// The visit it waits in now.
-    pub fn open_visit(&self) -> Option<&Visit> {
-        self.visits.iter().find(|visit| visit.end.is_none())
-    }
-
     /// Whether caller and agent hear each other now.
     pub fn talking(&self) -> bool {
-        self.conversations.iter().any(|conversation| conversation.disconnected_at.is_none())
+        self.history.handlers().any(|segment| segment.ended_at.is_none())
     }
 }
 
@@ -229,6 +180,7 @@ impl Projection for Contacts {
         let record =
             self.records.entry(contact_id.clone()).or_insert_with(|| ContactRecord::begun(contact_id, at));
         record.sequence = event.meta.sequence;
+        record.history.apply(at, &event.fact);
         match &event.fact {
             ContactFact::ContactArrived { company_id, caller, dialled, sip_call_id, .. } => {
                 record.company_id.clone_from(company_id);
@@ -237,62 +189,34 @@ impl Projection for Contacts {
                 record.sip_call_id.clone_from(sip_call_id);
                 record.arrived_at = at;
             }
-            ContactFact::ContactQueueRequested { company_id, queue_id, visit, .. } => {
-                enter(record, company_id, queue_id, *visit, at);
-            }
             ContactFact::OfferAlerting { offer_id, .. }
             | ContactFact::OfferDeclined { offer_id, .. }
             | ContactFact::OfferUnanswered { offer_id, .. }
             | ContactFact::OfferFailed { offer_id, .. }
-            | ContactFact::OfferWithdrawn { offer_id, .. } => {
+            | ContactFact::OfferWithdrawn { offer_id, .. }
+            | ContactFact::ContactJoined { offer_id: Some(offer_id), .. } => {
                 record.offers.insert(offer_id.clone());
             }
-            ContactFact::ContactConnected { offer_id, agent_id, visit, .. } => {
+            ContactFact::ContactConnected { offer_id, .. } => {
                 record.promised = None;
                 record.offers.insert(offer_id.clone());
-                record.conversations.push(Conversation {
-                    offer_id: offer_id.clone(),
-                    agent_id: agent_id.clone(),
-                    connected_at: at,
-                    disconnected_at: None,
-                });
-                leave(record, *visit, at, VisitOutcome::Answered(offer_id.clone()));
-            }
-            ContactFact::ContactJoined { offer_id: Some(offer_id), agent_id: Some(agent_id), .. } => {
-                record.offers.insert(offer_id.clone());
-                record.conversations.push(Conversation {
-                    offer_id: offer_id.clone(),
-                    agent_id: agent_id.clone(),
-                    connected_at: at,
-                    disconnected_at: None,
-                });
-            }
-            ContactFact::ContactDisconnected { offer_id, .. } => hang_up(record, Some(offer_id), at),
-            ContactFact::ContactAbandoned { visit, .. } => {
-                leave(record, *visit, at, VisitOutcome::Abandoned);
-            }
-            ContactFact::ContactFlowedOut { visit, reason, .. } => {
-                leave(record, *visit, at, VisitOutcome::FlowedOut(*reason));
             }
             ContactFact::ContactEnded { cause, by, sip_status, .. } => {
-                hang_up(record, None, at);
-                if let Some(visit) = record.open_visit().map(|visit| visit.number) {
-                    leave(record, visit, at, outcome_of_end(*cause));
-                }
                 record.end = Some(ContactEnd { at, cause: *cause, by: *by, sip_status: *sip_status });
                 self.live.remove(contact_id);
             }
-            ContactFact::ContactDescribed { about, .. } => record.about = Some(about.clone()),
-            ContactFact::CallbackPromised { due_at, owner, .. } => {
-                record.called_back = true;
+            ContactFact::ContactDescribed { about, .. } => {
+                record.channel = about.channel;
+                record.about = Some(about.clone());
+            }
+            ContactFact::CallbackPromised { due_at, owner, queue_id, .. } => {
                 record.promised = Some(PromisedCallback {
                     due_at: due_at.unwrap_or(at),
                     agent_id: owner.as_ref().map(|owner| owner.agent_id.clone()),
+                    queue_id: Some(queue_id.clone()),
                     attempt_count: 0,
                 });
             }
-            // No caller waited, so the call must not count in the service level.
-            ContactFact::CallPlaced { .. } => record.called_back = true,
             ContactFact::OutsideConnected { .. } => record.promised = None,
             ContactFact::CallbackBegun { attempt, .. } => {
                 if let Some(promised) = &mut record.promised {
@@ -309,47 +233,8 @@ impl Projection for Contacts {
                     sha256: sha256.clone(),
                 });
             }
-            // Any other fact leaves no mark on the record. What begins or ends a visit is also counted by an independent check
-            // over the logs, `reports_recount`.
+            // Any other fact changes at most the history.
             _ => {}
-        }
-    }
-}
-
-/// A contact that ends while it waits has left its queue by that end.
-fn outcome_of_end(cause: ContactEndCause) -> VisitOutcome {
-    match cause {
-        ContactEndCause::Abandoned => VisitOutcome::Abandoned,
-        ContactEndCause::Drained => VisitOutcome::FlowedOut(FlowOutReason::Drained),
-        _ => VisitOutcome::FlowedOut(FlowOutReason::MediaLost),
-    }
-}
-
-fn enter(record: &mut ContactRecord, company_id: &CompanyId, queue_id: &QueueId, number: u32, at: Timestamp) {
-    if record.visits.iter().any(|visit| visit.number == number) {
-        return;
-    }
-    record.visits.push(Visit {
-        number,
-        company_id: company_id.clone(),
-        queue_id: queue_id.clone(),
-        entered_at: at,
-        called_back: record.called_back,
-        end: None,
-    });
-}
-
-fn leave(record: &mut ContactRecord, number: u32, at: Timestamp, outcome: VisitOutcome) {
-    let waiting = record.visits.iter_mut().find(|visit| visit.number == number && visit.end.is_none());
-    if let Some(visit) = waiting {
-        visit.end = Some(VisitEnd { at, outcome });
-    }
-}
-
-fn hang_up(record: &mut ContactRecord, offer_id: Option<&OfferId>, at: Timestamp) {
-    for conversation in &mut record.conversations {
-        if conversation.disconnected_at.is_none() && offer_id.is_none_or(|it| *it == conversation.offer_id) {
-            conversation.disconnected_at = Some(at);
         }
     }
 }

@@ -4,8 +4,10 @@ use std::collections::BTreeMap;
 
 use super::intervals::VisitCounts;
 use super::measured::Leaving;
+use super::scope::{Counted, Scope, WaitKind};
 use super::service_level::{Formula, Tally};
 use super::stay::Stay;
+use super::work::Work;
 use crate::facts::FlowOutReason;
 use crate::vocabulary::{Millis, ServiceLevel};
 
@@ -15,13 +17,17 @@ pub const SHORT_ABANDON: Millis = Millis::from_secs(5);
 /// Upper bounds of the wait histogram, in seconds; what is longer is in one more bucket.
 pub const WAIT_BOUNDS_SECS: [u32; 12] = [5, 10, 15, 20, 30, 45, 60, 90, 120, 180, 300, 600];
 
-/// What was counted of visits. Adding is commutative, so the order of the visits changes nothing.
+/// What was counted of contacts, each at most once in any count. Adding is commutative.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub struct Figures {
-    /// Visits of callers who held the line.
+    /// The contacts that were offered.
     pub visits: VisitCounts,
-    /// Visits of callers who were to be called back.
+    /// The contacts that waited again, as after a transfer.
+    pub requeued: VisitCounts,
+    /// The callbacks.
     pub callbacks: VisitCounts,
+    /// The calls that agents placed.
+    pub outbound: VisitCounts,
     /// Why visits left without an agent.
     pub left: BTreeMap<FlowOutReason, u64>,
     /// The visits that ended, split at their thresholds.
@@ -34,47 +40,12 @@ pub struct Figures {
     pub other_wait_ms: Millis,
     /// The longest wait that ended.
     pub wait_ms_max: Millis,
-    /// The work for answered visits.
-    pub handled: Work,
-    /// The work for callbacks that were answered.
+    /// All work of agents.
+    pub work: Work,
+    /// The part of it that belongs to callbacks.
     pub called_back: Work,
     answered_waits: Vec<u32>,
     abandoned_waits: Vec<u32>,
-}
-
-/// Sums of agents' time.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
-pub struct Work {
-    /// Conversations without hold.
-    pub talk_ms: Millis,
-    /// Time for which one made the other wait.
-    pub hold_ms: Millis,
-    /// How many conversations were on hold.
-    pub held_count: u64,
-    /// After-contact work.
-    pub wrap_up_ms: Millis,
-}
-
-impl Work {
-    fn add(&mut self, stay: &Stay) {
-        let it = &stay.measured;
-        self.talk_ms = self.talk_ms + it.talk_ms;
-        self.hold_ms = self.hold_ms + it.hold_ms;
-        self.held_count += u64::from(it.hold_ms > Millis::ZERO);
-        self.wrap_up_ms = self.wrap_up_ms + it.wrap_up_ms;
-    }
-
-    fn merge(&mut self, other: &Work) {
-        self.talk_ms = self.talk_ms + other.talk_ms;
-        self.hold_ms = self.hold_ms + other.hold_ms;
-        self.held_count += other.held_count;
-        self.wrap_up_ms = self.wrap_up_ms + other.wrap_up_ms;
-    }
-
-    /// All of it.
-    pub fn total_ms(&self) -> Millis {
-        self.talk_ms + self.hold_ms + self.wrap_up_ms
-    }
 }
 
 /// A metric that has not been divided yet.
@@ -92,7 +63,7 @@ pub struct Metric {
     pub denominator: u64,
 }
 
-fn counted(counts: &mut VisitCounts, leaving: Leaving) {
+fn count(counts: &mut VisitCounts, leaving: Leaving) {
     counts.entered += 1;
     match leaving {
         Leaving::Waiting => counts.waiting += 1,
@@ -107,16 +78,26 @@ fn positive(span: Millis) -> u64 {
 }
 
 impl Figures {
-    /// Counts a visit, whose threshold is set.
-    pub fn add(&mut self, stay: &Stay) {
-        let it = &stay.measured;
-        if stay.called_back {
-            counted(&mut self.callbacks, it.leaving);
-            self.called_back.add(stay);
-            return;
+    /// Counts one contact for a scope, whenever its visits began. Their thresholds are set.
+    pub fn add_contact(&mut self, stays: &[Stay], scope: Scope<'_>) {
+        scope.count(stays).for_each(|it| self.add(&it));
+    }
+
+    /// Counts one wait of a contact, with the work that followed it.
+    pub fn add(&mut self, counted: &Counted) {
+        let it = &counted.wait;
+        self.work.merge(&counted.work);
+        if counted.kind == WaitKind::Callback {
+            self.called_back.merge(&counted.work);
         }
-        counted(&mut self.visits, it.leaving);
-        if let Some(reason) = stay.reason {
+        match counted.kind {
+            _ if !counted.wait_in_scope => return,
+            WaitKind::Requeued => return count(&mut self.requeued, it.leaving),
+            WaitKind::Callback => return count(&mut self.callbacks, it.leaving),
+            WaitKind::Outbound => return count(&mut self.outbound, it.leaving),
+            WaitKind::Offered => count(&mut self.visits, it.leaving),
+        }
+        if let Some(reason) = counted.reason {
             *self.left.entry(reason).or_default() += 1;
         }
         if it.leaving == Leaving::Waiting {
@@ -132,14 +113,13 @@ impl Figures {
             Leaving::Answered => {
                 self.answered_wait_ms = self.answered_wait_ms + waited;
                 self.answered_waits.push(short);
-                self.handled.add(stay);
                 *(if within { &mut tally.answered_within } else { &mut tally.answered_after }) += 1;
             }
             Leaving::Abandoned => {
                 self.abandoned_wait_ms = self.abandoned_wait_ms + waited;
                 self.abandoned_waits.push(short);
                 *(if within { &mut tally.abandoned_within } else { &mut tally.abandoned_after }) += 1;
-                tally.abandoned_short += u64::from(within && waited < SHORT_ABANDON);
+                tally.abandoned_short += u64::from(waited < SHORT_ABANDON);
             }
             Leaving::CalledBack => {
                 self.other_wait_ms = self.other_wait_ms + waited;
@@ -155,14 +135,16 @@ impl Figures {
     /// Adds what was counted elsewhere.
     pub fn merge(&mut self, other: &Figures) {
         self.visits.merge(&other.visits);
+        self.requeued.merge(&other.requeued);
         self.callbacks.merge(&other.callbacks);
+        self.outbound.merge(&other.outbound);
         other.left.iter().for_each(|(reason, count)| *self.left.entry(*reason).or_default() += count);
         self.tally.merge(&other.tally);
         self.answered_wait_ms = self.answered_wait_ms + other.answered_wait_ms;
         self.abandoned_wait_ms = self.abandoned_wait_ms + other.abandoned_wait_ms;
         self.other_wait_ms = self.other_wait_ms + other.other_wait_ms;
         self.wait_ms_max = self.wait_ms_max.max(other.wait_ms_max);
-        self.handled.merge(&other.handled);
+        self.work.merge(&other.work);
         self.called_back.merge(&other.called_back);
         self.answered_waits.extend(&other.answered_waits);
         self.abandoned_waits.extend(&other.abandoned_waits);
@@ -209,10 +191,7 @@ impl Figures {
         };
         let VisitCounts { entered, answered, abandoned, flowed_out, .. } = self.visits;
         let short = self.tally.abandoned_short;
-        let (handled, held) =
-            (answered + self.callbacks.answered, self.handled.held_count + self.called_back.held_count);
-        let mut work = self.handled;
-        work.merge(&self.called_back);
+        let (work, handled, held) = (self.work, self.work.handled_count, self.work.held_count);
         let all_waits = self.answered_wait_ms + self.abandoned_wait_ms + self.other_wait_ms;
         let presets = Formula::ALL.into_iter().zip(ServiceLevel::PRESETS);
         let mut metrics: Vec<Metric> = presets
@@ -234,6 +213,7 @@ impl Figures {
             time("average_hold_time", "of_held", work.hold_ms, held),
             time("average_hold_time", "of_handled", work.hold_ms, handled),
             time("average_wrap_up_time", "of_handled", work.wrap_up_ms, handled),
+            share("transfer_rate", "of_handled", work.transferred_count, handled),
         ]);
         metrics
     }

@@ -1,4 +1,4 @@
-//! What agents did for a contact, folded from the agents log: time on hold and after-contact work, by offer.
+//! What agents did for a contact, folded from the agents log: hold, wrap-up, result and notes, by offer.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -7,17 +7,30 @@ use crate::kernel::{SetHash, StateHash, StateHasher};
 use crate::vocabulary::{AgentId, ContactId, Millis, OfferId, Timestamp};
 
 /// The work of an agent under one offer, from its answer on.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
+#[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub struct Handling {
+    /// When the agent accepted the offer.
+    pub accepted_at: Option<Timestamp>,
     /// Time for which one made the other wait, as far as it ended.
     pub hold_ms: Millis,
     /// Since when one makes the other wait.
     pub held_since: Option<Timestamp>,
+    /// The part of the hold in which the agent consulted, as far as it ended.
+    pub consult_ms: Millis,
+    /// Whether the present hold is a consultation.
+    pub consulting: bool,
+    /// The wrap-up code that the agent chose; empty for none.
+    pub wrap_up_code: String,
+    /// The agent's notes, each with its time.
+    pub notes: Vec<(Timestamp, String)>,
     /// The after-contact work.
     pub wrap_up: Option<WrapUp>,
     /// When the reservation and its after-contact work were over.
     pub over_at: Option<Timestamp>,
 }
+
+/// The work for one contact, by agent and offer.
+pub type ContactHandlings = BTreeMap<(AgentId, OfferId), Handling>;
 
 /// After-contact work under one offer.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -38,6 +51,9 @@ impl Handling {
     fn retrieve(&mut self, at: Timestamp) {
         if let Some(since) = self.held_since.take() {
             self.hold_ms = self.hold_ms + at.since(since);
+            if std::mem::take(&mut self.consulting) {
+                self.consult_ms = self.consult_ms + at.since(since);
+            }
         }
     }
 
@@ -53,7 +69,7 @@ impl Handling {
 /// The work of agents for contacts. Work that is over can be taken out; the digest stays the same.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub struct Handlings {
-    known: BTreeMap<ContactId, BTreeMap<(AgentId, OfferId), Handling>>,
+    known: BTreeMap<ContactId, ContactHandlings>,
     /// What is not over, by agent.
     open: BTreeMap<AgentId, BTreeSet<(ContactId, OfferId)>>,
     taken_out: SetHash,
@@ -63,17 +79,32 @@ impl Handlings {
     /// Takes a fact of an agent into account that was not heard before.
     pub(super) fn fold(&mut self, fact: &AgentFact, at: Timestamp) {
         match fact {
-            AgentFact::ReservationAccepted { agent_id, offer_id, contact_id, .. }
-            | AgentFact::ReservationRetrieved { agent_id, offer_id, contact_id, .. } => {
+            AgentFact::ReservationAccepted { agent_id, offer_id, contact_id, .. } => {
+                self.open(contact_id, agent_id, offer_id).accepted_at.get_or_insert(at);
+            }
+            AgentFact::ReservationRetrieved { agent_id, offer_id, contact_id, .. } => {
                 self.open(contact_id, agent_id, offer_id).retrieve(at);
             }
-            AgentFact::ReservationHeld { agent_id, offer_id, contact_id, .. } => {
-                self.open(contact_id, agent_id, offer_id).held_since.get_or_insert(at);
+            // A hold may turn into a consultation and back without a retrieval between them.
+            AgentFact::ReservationHeld { agent_id, offer_id, contact_id, consulting, .. } => {
+                let handling = self.open(contact_id, agent_id, offer_id);
+                handling.retrieve(at);
+                (handling.held_since, handling.consulting) = (Some(at), *consulting);
             }
             // What was never accepted has left nothing that could end.
-            AgentFact::ReservationReleased { agent_id, offer_id, contact_id, .. }
-            | AgentFact::WrapUpEnded { agent_id, offer_id, contact_id, .. } => {
+            AgentFact::ReservationReleased { agent_id, offer_id, contact_id, .. } => {
                 self.end(contact_id, agent_id, offer_id, at);
+            }
+            AgentFact::WrapUpEnded { agent_id, offer_id, contact_id, wrap_up_code, .. } => {
+                if let Some(handling) = self.get_mut(contact_id, agent_id, offer_id) {
+                    handling.wrap_up_code.clone_from(wrap_up_code);
+                }
+                self.end(contact_id, agent_id, offer_id, at);
+            }
+            AgentFact::ContactNoted { agent_id, offer_id, contact_id, note } => {
+                if let Some(handling) = self.get_mut(contact_id, agent_id, offer_id) {
+                    handling.notes.push((at, note.clone()));
+                }
             }
             // It comes behind the release, in the same record.
             AgentFact::WrapUpStarted { agent_id, offer_id, contact_id, .. } => {
@@ -97,9 +128,17 @@ impl Handlings {
         of_contact.entry((agent_id.clone(), offer_id.clone())).or_default()
     }
 
+    fn get_mut(
+        &mut self,
+        contact_id: &ContactId,
+        agent_id: &AgentId,
+        offer_id: &OfferId,
+    ) -> Option<&mut Handling> {
+        self.known.get_mut(contact_id)?.get_mut(&(agent_id.clone(), offer_id.clone()))
+    }
+
     fn end(&mut self, contact_id: &ContactId, agent_id: &AgentId, offer_id: &OfferId, at: Timestamp) {
-        let of_contact = self.known.get_mut(contact_id);
-        if let Some(handling) = of_contact.and_then(|it| it.get_mut(&(agent_id.clone(), offer_id.clone()))) {
+        if let Some(handling) = self.get_mut(contact_id, agent_id, offer_id) {
             handling.end(at);
         }
         if let Some(of_agent) = self.open.get_mut(agent_id) {
@@ -116,7 +155,7 @@ impl Handlings {
     }
 
     /// The work for one contact, by agent and offer.
-    pub fn of_contact(&self, contact_id: &ContactId) -> Option<&BTreeMap<(AgentId, OfferId), Handling>> {
+    pub fn of_contact(&self, contact_id: &ContactId) -> Option<&ContactHandlings> {
         self.known.get(contact_id)
     }
 
@@ -143,20 +182,20 @@ impl Handlings {
     }
 
     /// The digest of the work for a contact.
-    pub fn hash_of(contact_id: &ContactId, work: &BTreeMap<(AgentId, OfferId), Handling>) -> SetHash {
+    pub fn hash_of(contact_id: &ContactId, work: &ContactHandlings) -> SetHash {
         let mut all = SetHash::default();
         work.iter().for_each(|(key, handling)| all.add(&hash(contact_id, key, handling)));
         all
     }
 
     /// Puts the work for a contact back that was taken out.
-    pub fn put_back(&mut self, contact_id: &ContactId, work: BTreeMap<(AgentId, OfferId), Handling>) {
+    pub fn put_back(&mut self, contact_id: &ContactId, work: ContactHandlings) {
         self.taken_out.split(&Self::hash_of(contact_id, &work));
         self.restore(contact_id, work);
     }
 
     /// Puts stored work for a contact back that was never taken out.
-    pub fn restore(&mut self, contact_id: &ContactId, work: BTreeMap<(AgentId, OfferId), Handling>) {
+    pub fn restore(&mut self, contact_id: &ContactId, work: ContactHandlings) {
         for ((agent_id, offer_id), _) in work.iter().filter(|(_, handling)| handling.over_at.is_none()) {
             let of_agent = self.open.entry(agent_id.clone()).or_default();
             of_agent.insert((contact_id.clone(), offer_id.clone()));

@@ -1,6 +1,6 @@
 //! The 15-minute cells in UTC: numerators and denominators, never percentages.
 //!
-//! A visit counts in the interval in which it began, as forecasts and Erlang formulas require. The threshold (directory
+//! A contact counts for a queue once, in the interval in which it first came to it, as forecasts and Erlang formulas require. The threshold (directory
 //! log) and the wrap-up (agents log) are joined visit by visit when a report asks for a cell. Each log is folded by
 //! itself, and a cell must not depend on which log was read first. The threshold is the one in force when the visit
 //! began.
@@ -10,8 +10,10 @@ use std::collections::BTreeMap;
 use super::contacts::Contacts;
 use super::definitions::Definitions;
 use super::figures::Figures;
+use super::scope::Scope;
 use super::stay::stays;
 use super::timesheet::Agents;
+use super::work::Work;
 use crate::vocabulary::{CompanyId, Millis, QueueId, Timestamp};
 
 /// The width of a cell. Local hours and days are unions of cells.
@@ -57,10 +59,12 @@ pub struct IntervalCell {
     pub company_id: CompanyId,
     /// Where.
     pub queue_id: QueueId,
-    /// The visits that began in it, without those of callers who were to be called back.
+    /// The contacts that were offered to the queue.
     pub counts: VisitCounts,
-    /// The visits of callers who were to be called back.
+    /// The callbacks.
     pub callbacks: VisitCounts,
+    /// The calls that agents placed.
+    pub outbound: VisitCounts,
     /// Of the answered, those that waited no longer than the company's threshold.
     pub answered_within_threshold: u64,
     /// Of the abandoned, likewise.
@@ -71,35 +75,30 @@ pub struct IntervalCell {
     pub abandoned_wait_ms: Millis,
     /// The longest wait of any visit that ended.
     pub wait_ms_max: Millis,
-    /// Sum of the talk times of the answered, as far as they ended.
-    pub talk_ms: Millis,
-    /// Sum of the wrap-up times after the answered, as far as they ended.
-    pub wrap_up_ms: Millis,
-    /// The talk times of callbacks.
-    pub callback_talk_ms: Millis,
-    /// The wrap-up times after callbacks.
-    pub callback_wrap_up_ms: Millis,
+    /// All work of agents, as far as it ended.
+    pub work: Work,
+    /// The part of it that belongs to callbacks.
+    pub callback_work: Work,
 }
 
 impl IntervalCell {
     /// The cell of a queue from its figures.
     pub fn of(company_id: CompanyId, from: Timestamp, queue_id: QueueId, figures: &Figures) -> Self {
-        let Figures { visits, callbacks, tally, handled, called_back, .. } = figures;
+        let Figures { visits, callbacks, outbound, tally, work, called_back, .. } = figures;
         Self {
             from,
             company_id,
             queue_id,
             counts: *visits,
             callbacks: *callbacks,
+            outbound: *outbound,
             answered_within_threshold: tally.answered_within,
             abandoned_within_threshold: tally.abandoned_within,
             answered_wait_ms: figures.answered_wait_ms,
             abandoned_wait_ms: figures.abandoned_wait_ms,
             wait_ms_max: figures.wait_ms_max,
-            talk_ms: handled.talk_ms + handled.hold_ms,
-            wrap_up_ms: handled.wrap_up_ms,
-            callback_talk_ms: called_back.talk_ms + called_back.hold_ms,
-            callback_wrap_up_ms: called_back.wrap_up_ms,
+            work: *work,
+            callback_work: *called_back,
         }
     }
 }
@@ -115,12 +114,16 @@ pub fn interval_cells(
 ) -> Vec<IntervalCell> {
     let now = contacts.newest_at().unwrap_or_default();
     let mut cells: BTreeMap<(Timestamp, QueueId), Figures> = BTreeMap::new();
-    for mut stay in contacts.records().flat_map(|record| stays(record, &agents.handlings, now)) {
-        let start = stay.measured.entered_at.floor_to(INTERVAL);
-        if stay.company_id == *company_id && from <= start && start < to {
-            definitions.set_threshold(&mut stay);
-            cells.entry((start, stay.measured.queue_id.clone())).or_default().add(&stay);
-        }
+    for record in contacts.records() {
+        let mut stays = stays(record, &agents.handlings, now);
+        stays.retain(|stay| stay.company_id == *company_id);
+        stays.iter_mut().for_each(|stay| definitions.set_threshold(stay));
+        Scope::COMPANY.count_by_queue(&stays, |it| {
+            let start = it.wait.entered_at.floor_to(INTERVAL);
+            if from <= start && start < to {
+                cells.entry((start, it.wait.queue_id.clone())).or_default().add(&it);
+            }
+        });
     }
     let cell = |((from, queue_id), figures): ((Timestamp, QueueId), Figures)| {
         IntervalCell::of(company_id.clone(), from, queue_id, &figures)

@@ -32,9 +32,9 @@ pub fn live_board(
     for record in contacts.live().filter(|it| it.company_id.as_ref() == Some(company_id)) {
         board.live_contact_count += 1;
         board.talking_count += u32::from(record.talking());
-        if let Some(visit) = record.open_visit() {
+        if let Some(since) = record.history.waiting_since() {
             board.waiting_count += 1;
-            let since = board.longest_waiting_since.map_or(visit.entered_at, |it| it.min(visit.entered_at));
+            let since = board.longest_waiting_since.map_or(since, |it| it.min(since));
             board.longest_waiting_since = Some(since);
         }
     }

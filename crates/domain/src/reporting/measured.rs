@@ -32,11 +32,11 @@ pub struct Measured {
     pub leaving: Leaving,
     /// The agent who answered.
     pub agent_id: Option<AgentId>,
-    /// How long they heard each other, without hold.
+    /// The talk time of all its agents, without hold.
     pub talk_ms: Millis,
-    /// How long one made the other wait.
+    /// Their hold time.
     pub hold_ms: Millis,
-    /// After-contact work.
+    /// Their wrap-up time.
     pub wrap_up_ms: Millis,
     /// The threshold in force for its queue when it came.
     pub threshold_ms: Millis,

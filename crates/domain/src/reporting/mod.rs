@@ -8,6 +8,7 @@ mod agreements;
 mod contacts;
 mod definition;
 mod definitions;
+mod drill_down;
 mod erlang;
 mod figures;
 mod forecast;
@@ -21,6 +22,9 @@ mod periods_tests;
 mod publish;
 #[cfg(test)]
 mod publish_tests;
+mod scope;
+#[cfg(test)]
+mod scope_tests;
 mod service_level;
 mod staffing;
 mod stay;
@@ -31,31 +35,34 @@ mod terms_tests;
 mod tests;
 mod thresholds;
 mod timesheet;
+mod work;
 
 pub use agreements::{Agreements, TermVersion};
-pub use contacts::{
-    ContactEnd, ContactRecord, Contacts, Conversation, LeftVoicemail, PromisedCallback, Visit, VisitEnd,
-    VisitOutcome,
-};
+pub use contacts::{ContactEnd, ContactRecord, Contacts, LeftVoicemail, PromisedCallback};
 pub use definition::{served_in_time, short};
 pub use definitions::{Definitions, Threshold};
+pub use drill_down::{DrillDown, DrillTarget, FIGURE_COUNTS, FigureCount};
 pub use erlang::{Impatient, Patient, ServedWithin, agents_needed, blocking, lines_needed};
-pub use figures::{Figures, Metric, SHORT_ABANDON, WAIT_BOUNDS_SECS, Work};
+pub use figures::{Figures, Metric, SHORT_ABANDON, WAIT_BOUNDS_SECS};
 pub use forecast::{COVERAGE, DAY_COUNT_MAX, DAY_COUNT_MIN, Forecast, Known, forecast};
-pub use handling::{Handling, Handlings, WrapUp};
+pub use handling::{ContactHandlings, Handling, Handlings, WrapUp};
 pub use intervals::{INTERVAL, IntervalCell, VisitCounts, interval_cells};
 pub use live::{LiveBoard, live_board};
 pub use measured::{Leaving, Measured};
 pub use periods::{Period, PeriodError, STEP_COUNT_MAX, Step, StepSpan};
-pub use publish::{LATE_MS, Measurement, OPEN_MS_MAX, Outline, Published, Span};
+pub use publish::{LATE_MS, Measurement, OPEN_MS_MAX, Outline, Published, RULES_VERSION, Span};
+pub use scope::{Counted, Scope, WaitKind};
 pub use service_level::{Formula, Share, Tally};
 pub use staffing::{Demand, Goal, Service, Staffing, StaffingError, staffing};
-pub use stay::{Stay, stays};
-pub use terms::{TermExpected, TermMeter, TermState, TermTally, TermValue, Verdict};
+pub use stay::{Stay, stays, stays_with};
+pub use terms::{
+    JudgedPeriod, TermDay, TermExpected, TermMeter, TermPart, TermState, TermTally, TermValue, Verdict,
+};
 pub use thresholds::Thresholds;
 pub use timesheet::{
     Account, Activity, Agents, Engagement, Presence, Quarter, SIGNED_IN, Session, Timesheet,
 };
+pub use work::Work;
 
 use crate::kernel::{StateHash, StateHasher};
 use crate::vocabulary::{AgentId, CompanyId, Timestamp};

@@ -17,6 +17,16 @@ pub const OPEN_MS_MAX: Millis = Millis::from_secs(24 * 3600);
 /// The first periods published of a company ended no longer ago than this. Older ones were never vouched for.
 pub const PAST_MS_MAX: Millis = Millis::from_secs(62 * 24 * 3600);
 
+/// What each correction of the counting rules changed. Append an entry with any change that can alter a published
+/// figure: every period that was published under earlier rules is then measured again.
+const RULE_CHANGES: [&str; 1] = [
+    "A caller is offered once and waits from first queueing, across overflows. A transfer is no second \
+     call. Handle time includes every agent of a contact. Outbound calls are not callbacks, and a callback counts once.",
+];
+
+/// The version of the counting rules.
+pub const RULES_VERSION: u32 = RULE_CHANGES.len() as u32;
+
 /// No month is longer, whatever the clocks do.
 const MONTH_MS_MAX: Millis = Millis::from_secs(32 * 24 * 3600);
 
@@ -55,6 +65,8 @@ pub struct Outline {
     pub to: Timestamp,
     /// The last revision.
     pub revision: u32,
+    /// The counting rules of the last revision.
+    pub rules_version: u32,
 }
 
 /// The fold of the reports log: every period that was published. The figures are on disk, because every revision is kept for ever.
@@ -106,12 +118,15 @@ impl Published {
         let periods = self.periods.get(company_id).into_iter().flat_map(|it| it.iter().rev());
         // A month comes behind its days, so the first day that ended before is not the end of the search.
         let near = periods.take_while(move |(_, it)| it.to + MONTH_MS_MAX > at);
-        near.filter(move |(_, it)| (it.from..it.to).contains(&at)).map(|(period, it)| Span {
-            company_id: company_id.clone(),
-            period: period.clone(),
-            time_zone: it.time_zone.clone(),
-            from: it.from,
-            to: it.to,
+        near.filter(move |(_, it)| (it.from..it.to).contains(&at))
+            .map(|(period, it)| it.span(company_id, period))
+    }
+
+    /// The periods whose last revision was computed under earlier counting rules.
+    pub fn under_earlier_rules(&self) -> impl Iterator<Item = Span> {
+        self.periods.iter().flat_map(|(company_id, periods)| {
+            let earlier = periods.iter().filter(|(_, it)| it.rules_version < RULES_VERSION);
+            earlier.map(move |(period, it)| it.span(company_id, period))
         })
     }
 
@@ -168,7 +183,18 @@ impl Published {
 
 impl Outline {
     fn of(it: &FiguresPublished) -> Self {
-        Self { time_zone: it.time_zone.clone(), from: it.from, to: it.to, revision: it.revision }
+        Self {
+            time_zone: it.time_zone.clone(),
+            from: it.from,
+            to: it.to,
+            revision: it.revision,
+            rules_version: it.rules_version,
+        }
+    }
+
+    fn span(&self, company_id: &CompanyId, period: &str) -> Span {
+        let (company_id, period, time_zone) = (company_id.clone(), period.to_owned(), self.time_zone.clone());
+        Span { company_id, period, time_zone, from: self.from, to: self.to }
     }
 }
 
@@ -192,7 +218,10 @@ impl Span {
             Some(corrections) if corrections.is_empty() => return None,
             None | Some(_) => {}
         }
+        let rules_before = before.map_or(RULES_VERSION, |it| it.rules_version);
         Some(FiguresPublished {
+            rules_version: RULES_VERSION,
+            rule_change: RULE_CHANGES.get(rules_before as usize..).unwrap_or_default().join(" "),
             company_id: self.company_id.clone(),
             period: self.period.clone(),
             time_zone: self.time_zone.clone(),

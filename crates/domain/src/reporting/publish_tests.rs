@@ -158,6 +158,25 @@ fn a_company_with_years_of_calls_begins_with_the_last_two_months() {
     assert_eq!(awaited.len(), 62 + 2);
 }
 
+#[test]
+fn a_period_of_earlier_rules_is_measured_again_and_its_correction_names_the_change() {
+    let (mut published, mut pen, span) = (Published::default(), Pen::default(), day());
+    let heard_to = span.to + LATE_MS;
+    let first = span.decide(None, answered(3), heard_to, None).unwrap();
+    assert_eq!(first.rule_change, "");
+    let first = FiguresPublished { rules_version: 0, ..first };
+    record(&mut published, &mut pen, heard_to, first.clone());
+    assert_eq!(published.under_earlier_rules().collect::<Vec<_>>(), [day()]);
+    assert_eq!(span.decide(Some(&first), answered(3), heard_to, None), None, "right figures stay");
+
+    let second = span.decide(Some(&first), answered(2), heard_to, None).unwrap();
+    assert!(second.rule_change.contains("A transfer is no second call."), "{second:?}");
+    record(&mut published, &mut pen, heard_to, second.clone());
+    assert_eq!(published.under_earlier_rules().count(), 0);
+    let third = span.decide(Some(&second), answered(4), heard_to, Some(&id("evt_late"))).unwrap();
+    assert_eq!(third.rule_change, "");
+}
+
 proptest! {
     /// However figures are ordered and repeated, and however often and in whatever order the log is folded.
     #[test]

@@ -14,7 +14,7 @@ pub struct Tally {
     pub answered_after: u64,
     /// Abandoned within it, short ones included.
     pub abandoned_within: u64,
-    /// Of these, abandoned sooner than the contract's short-abandon limit.
+    /// Abandoned sooner than the short-abandon limit.
     pub abandoned_short: u64,
     /// Abandoned after it.
     pub abandoned_after: u64,

@@ -1,66 +1,92 @@
-//! The visits of a contact, each with what agents did for it, ready to be counted.
+//! The queue visits of a contact, each with the work of its agents, ready to be counted.
 
-use super::contacts::{ContactRecord, Conversation, Visit, VisitOutcome};
-use super::handling::Handlings;
+use super::contacts::ContactRecord;
+use super::handling::{ContactHandlings, Handling, Handlings};
 use super::measured::{Leaving, Measured};
+use super::work::Work;
+use crate::contact::{QueueEntry, QueueOutcome, QueueSegment};
 use crate::facts::FlowOutReason;
-use crate::vocabulary::{CompanyId, Timestamp};
+use crate::vocabulary::{AgentId, CompanyId, Timestamp};
 
-/// A visit that reports count.
+/// A queue segment with the agent segments that followed it. [`Scope`](super::Scope) decides how it counts.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Stay {
-    /// Whose queue.
+    /// The queue's company.
     pub company_id: CompanyId,
-    /// What is measured of it; the threshold is zero until a definition says it.
+    /// The wait, and the time of all agents together. The threshold is zero until a definition sets it.
     pub measured: Measured,
-    /// Why it left without an agent.
+    /// Why the contact left without an agent.
     pub reason: Option<FlowOutReason>,
-    /// Whether its caller was to be called back.
-    pub called_back: bool,
+    /// How the contact came to the queue.
+    pub entry: QueueEntry,
+    /// The work of each agent segment.
+    pub work: Vec<(AgentId, Work)>,
 }
 
-/// The visits of a contact as of `now`.
-pub fn stays<'a>(
-    record: &'a ContactRecord,
-    handlings: &'a Handlings,
-    now: Timestamp,
-) -> impl Iterator<Item = Stay> + 'a {
-    record.visits.iter().map(move |visit| stay(record, visit, handlings, now))
+/// The visits of a contact as of `now`, in order.
+pub fn stays(record: &ContactRecord, handlings: &Handlings, now: Timestamp) -> Vec<Stay> {
+    stays_with(record, handlings.of_contact(&record.contact_id).unwrap_or(&ContactHandlings::new()), now)
 }
 
-fn stay(record: &ContactRecord, visit: &Visit, handlings: &Handlings, now: Timestamp) -> Stay {
+/// [`stays`] for a caller that holds the contact's own handlings.
+pub fn stays_with(record: &ContactRecord, handlings: &ContactHandlings, now: Timestamp) -> Vec<Stay> {
+    let history = &record.history;
+    let mut stays: Vec<Stay> = history.queues.iter().map(|segment| stay(record, segment, now)).collect();
+    for segment in &history.agents {
+        if let Some(index) = history.queues.iter().position(|it| it.visit == segment.visit) {
+            let work = Work::of_segment(history, segment, handlings);
+            stays[index].add(&segment.agent_id, work);
+        }
+    }
+    // An agent that waited for a customer in vain has no segment, but has worked and may wrap up.
+    for ((agent_id, offer_id), handling) in handlings {
+        if history.agent_segment(offer_id).is_none() {
+            add_unconnected(&mut stays, agent_id, handling);
+        }
+    }
+    stays
+}
+
+fn stay(record: &ContactRecord, segment: &QueueSegment, now: Timestamp) -> Stay {
     let mut measured = Measured {
-        left_at: visit.end.as_ref().map_or(now.max(visit.entered_at), |end| end.at),
+        left_at: segment.exit.as_ref().map_or(now.max(segment.entered_at), |exit| exit.at),
         ended_at: record.end.map_or(now, |end| end.at),
-        ..Measured::begun(visit.queue_id.clone(), visit.entered_at)
+        ..Measured::begun(segment.queue_id.clone(), segment.entered_at)
     };
     let mut reason = None;
-    match visit.end.as_ref().map(|end| &end.outcome) {
+    match segment.exit.as_ref().map(|exit| &exit.outcome) {
         None => {}
-        Some(VisitOutcome::Answered(offer_id)) => {
+        Some(QueueOutcome::Answered(offer_id)) => {
             measured.leaving = Leaving::Answered;
-            for talk in record.conversations.iter().filter(|it| it.offer_id == *offer_id) {
-                add_talk(&mut measured, record, talk, handlings);
-            }
+            measured.agent_id = record.history.agent_segment(offer_id).map(|it| it.agent_id.clone());
         }
-        Some(VisitOutcome::Abandoned) => measured.leaving = Leaving::Abandoned,
-        Some(VisitOutcome::FlowedOut(why)) => {
+        Some(QueueOutcome::Abandoned) => measured.leaving = Leaving::Abandoned,
+        Some(QueueOutcome::FlowedOut(why)) => {
             let called_back = *why == FlowOutReason::CallbackPromised;
             measured.leaving = if called_back { Leaving::CalledBack } else { Leaving::FlowedOut };
             reason = Some(*why);
         }
     }
-    Stay { company_id: visit.company_id.clone(), measured, reason, called_back: visit.called_back }
+    Stay { company_id: segment.company_id.clone(), measured, reason, entry: segment.entry, work: Vec::new() }
 }
 
-fn add_talk(measured: &mut Measured, record: &ContactRecord, talk: &Conversation, handlings: &Handlings) {
-    let handling =
-        handlings.get(&record.contact_id, &talk.agent_id, &talk.offer_id).copied().unwrap_or_default();
-    let connected = talk.talked_ms().unwrap_or_default();
-    // The agents log and the contacts log have clocks of their own: hold is never longer than the conversation.
-    let hold = handling.hold_ms.min(connected);
-    measured.agent_id = Some(talk.agent_id.clone());
-    measured.talk_ms = measured.talk_ms + (connected - hold);
-    measured.hold_ms = measured.hold_ms + hold;
-    measured.wrap_up_ms = measured.wrap_up_ms + handling.wrap_up_ms();
+fn add_unconnected(stays: &mut [Stay], agent_id: &AgentId, handling: &Handling) {
+    let Some(accepted_at) = handling.accepted_at else { return };
+    let index = stays.iter().rposition(|stay| stay.measured.entered_at <= accepted_at).unwrap_or(0);
+    if let Some(stay) = stays.get_mut(index) {
+        let work = Work::unconnected(stay.entry, handling);
+        if work != Work::default() {
+            stay.add(agent_id, work);
+        }
+    }
+}
+
+impl Stay {
+    fn add(&mut self, agent_id: &AgentId, work: Work) {
+        let it = &mut self.measured;
+        it.talk_ms = it.talk_ms + work.talk_ms;
+        it.hold_ms = it.hold_ms + work.hold_ms;
+        it.wrap_up_ms = it.wrap_up_ms + work.wrap_up_ms;
+        self.work.push((agent_id.clone(), work));
+    }
 }

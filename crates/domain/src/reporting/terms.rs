@@ -5,6 +5,7 @@
 //! the first. Ratios are formed last.
 
 use std::collections::BTreeMap;
+use std::ops::Range;
 
 use super::agreements::TermVersion;
 use super::definition::{served_in_time, short};
@@ -13,7 +14,9 @@ use super::forecast::{DAY_COUNT_MAX, Known, forecast};
 use super::intervals::INTERVAL;
 use super::measured::{Leaving, Measured};
 use super::periods::{Period, PeriodError, Step, StepSpan};
+use super::scope::Scope;
 use super::service_level::Share;
+use super::stay::Stay;
 use crate::facts::Calendar;
 use crate::vocabulary::{CompanyId, CountedWhen, Millis, Term, TermMetric, TermPeriod, Timestamp};
 
@@ -29,6 +32,10 @@ pub struct TermMeter {
     threshold_ms: Millis,
     running: Period,
     previous: Period,
+    /// The time that the verdict is about.
+    judged: Range<Timestamp>,
+    /// The term's own periods that overlap it and have begun.
+    periods: Vec<Period>,
     /// Local days without a gap, from the first that is needed to the last of the running period.
     days: Vec<StepSpan>,
     /// By place in `days`.
@@ -45,6 +52,8 @@ pub struct TermTally {
     pub wait_ms_max: Option<Millis>,
     /// By quarter-hour: visits that were served in time, and all that count.
     pub quarters: BTreeMap<Timestamp, (u64, u64)>,
+    /// The callers that the term leaves out as short abandons.
+    pub short_abandon_count: u64,
 }
 
 /// A measured value with the counts behind it.
@@ -107,43 +116,109 @@ pub struct TermState {
     pub expected: Option<TermExpected>,
     /// The period before.
     pub previous: Option<TermValue>,
-    /// Of the running period until now.
+    /// The verdict on the period before.
+    pub previous_verdict: Verdict,
+    /// The whole judged time.
+    pub overall: Option<TermValue>,
+    /// The term's own periods in the judged time that had something to measure.
+    pub periods: Vec<JudgedPeriod>,
+    /// How many of the term's periods have begun in the judged time.
+    pub period_count: usize,
+    /// The days of the judged time that had something to measure.
+    pub days: Vec<TermDay>,
+    /// The callers in `periods` that the term leaves out as short abandons.
+    pub short_abandon_count: u64,
+    /// Missed when any of `periods` is, open when there is none.
     pub verdict: Verdict,
+}
+
+/// One day, week, month or quarter of a term, judged by the version in force at its end.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct JudgedPeriod {
+    /// The period.
+    pub period: Period,
+    /// Its value so far.
+    pub value: TermValue,
+    /// Kept or missed.
+    pub verdict: Verdict,
+}
+
+/// One day, measured by a term's own definition.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct TermDay {
+    /// The day.
+    pub span: Range<Timestamp>,
+    /// Its value.
+    pub value: TermValue,
+    /// The value of the term's period up to the end of the day.
+    pub so_far: TermValue,
+}
+
+/// Which of a term's contacts are wanted.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum TermPart {
+    /// Those above the line.
+    Numerator,
+    /// All that count.
+    Denominator,
+    /// Those that count against the term: not in time, abandoned, or longer than the agreed time.
+    Missed,
+    /// Those that the term leaves out as short abandons.
+    ShortAbandons,
+}
+
+impl TermPart {
+    /// Every part, with its name in requests.
+    pub const NAMES: [(&str, Self); 4] = [
+        ("numerator", Self::Numerator),
+        ("denominator", Self::Denominator),
+        ("missed", Self::Missed),
+        ("abandoned_short", Self::ShortAbandons),
+    ];
+}
+
+/// What a visit adds above the line: 0 or 1 to a share, else milliseconds. `None` when the visit doesn't count.
+fn contribution(term: &Term, visit: &Measured) -> Option<u64> {
+    let (definition, answered) = (&term.service_level, visit.leaving == Leaving::Answered);
+    match term.metric {
+        TermMetric::ServiceLevel | TermMetric::IntervalsKept => {
+            served_in_time(definition, visit).map(u64::from)
+        }
+        TermMetric::Abandonment if visit.leaving == Leaving::Waiting || short(definition, visit) => None,
+        TermMetric::Abandonment => Some(u64::from(visit.leaving == Leaving::Abandoned)),
+        TermMetric::AverageSpeedOfAnswer => answered.then(|| positive(visit.waited_ms())),
+        TermMetric::AverageHandlingTime => {
+            answered.then(|| positive(visit.talk_ms + visit.hold_ms + visit.wrap_up_ms))
+        }
+        // A caller that still waits has waited that long already.
+        TermMetric::LongestWait => Some(positive(visit.waited_ms())),
+    }
+}
+
+/// Only shares have a rule for short abandons.
+fn left_out_as_short(term: &Term, visit: &Measured) -> bool {
+    term.metric.share() && short(&term.service_level, visit)
 }
 
 impl TermTally {
     fn add(&mut self, term: &Term, visit: &Measured, when: Timestamp) {
-        let (definition, answered) = (&term.service_level, visit.leaving == Leaving::Answered);
-        let (above, below) = match term.metric {
-            TermMetric::ServiceLevel | TermMetric::IntervalsKept => match served_in_time(definition, visit) {
-                Some(in_time) => (u64::from(in_time), 1),
-                None => return,
-            },
-            TermMetric::Abandonment if visit.leaving == Leaving::Waiting || short(definition, visit) => {
-                return;
-            }
-            TermMetric::Abandonment => (u64::from(visit.leaving == Leaving::Abandoned), 1),
-            TermMetric::AverageSpeedOfAnswer if answered => (positive(visit.waited_ms()), 1),
-            TermMetric::AverageHandlingTime if answered => {
-                (positive(visit.talk_ms + visit.hold_ms + visit.wrap_up_ms), 1)
-            }
-            TermMetric::AverageSpeedOfAnswer | TermMetric::AverageHandlingTime => return,
-            // Who still waits has waited that long already.
+        self.short_abandon_count += u64::from(left_out_as_short(term, visit));
+        let Some(above) = contribution(term, visit) else { return };
+        let sum = match term.metric {
             TermMetric::LongestWait => {
                 self.wait_ms_max = self.wait_ms_max.max(Some(visit.waited_ms()));
                 return;
             }
-        };
-        let sum = match term.metric {
             TermMetric::IntervalsKept => self.quarters.entry(when.floor_to(INTERVAL)).or_default(),
             _ => &mut self.sum,
         };
-        *sum = plus(*sum, (above, below));
+        *sum = plus(*sum, (above, 1));
     }
 
     /// Adds what was counted elsewhere.
     pub fn merge(&mut self, other: &TermTally) {
         self.sum = plus(self.sum, other.sum);
+        self.short_abandon_count += other.short_abandon_count;
         self.wait_ms_max = self.wait_ms_max.max(other.wait_ms_max);
         for (quarter, counted) in &other.quarters {
             let sum = self.quarters.entry(*quarter).or_default();
@@ -153,7 +228,11 @@ impl TermTally {
 }
 
 impl TermMeter {
-    /// A meter for each term that a company has in force at an instant, in the order of the contract.
+    /// A visit that counts by its end is looked for so long before the period.
+    pub const BEGAN_BEFORE_MAX: Millis = Millis::from_secs(24 * 3600);
+
+    /// A meter for each term that a company has in force at an instant, in the order of the contract. The verdicts are
+    /// about the month of that instant.
     ///
     /// # Errors
     /// When the instant is outside the calendar.
@@ -162,14 +241,31 @@ impl TermMeter {
         company_id: &CompanyId,
         at: Timestamp,
     ) -> Result<Vec<Self>, PeriodError> {
-        let terms = definitions.agreements.terms(company_id, at);
-        terms.into_iter().map(|versions| Self::new(definitions, company_id, versions, at)).collect()
+        let month = Period::holding(TermPeriod::Month, at, definitions.agreements.time_zone(at))?;
+        Self::judging(definitions, company_id, &month, at)
+    }
+
+    /// [`TermMeter::all`] with verdicts about another period.
+    ///
+    /// # Errors
+    /// When the instant is outside the calendar, or the period has too many days.
+    pub fn judging(
+        definitions: &Definitions,
+        company_id: &CompanyId,
+        judged: &Period,
+        at: Timestamp,
+    ) -> Result<Vec<Self>, PeriodError> {
+        let terms = definitions.agreements.terms(company_id, at).into_iter();
+        terms
+            .map(|versions| Self::new(definitions, company_id, versions, judged.from..judged.to, at))
+            .collect()
     }
 
     fn new(
         definitions: &Definitions,
         company_id: &CompanyId,
         versions: Vec<TermVersion>,
+        judged: Range<Timestamp>,
         at: Timestamp,
     ) -> Result<Self, PeriodError> {
         let zone = definitions.agreements.time_zone(at);
@@ -177,11 +273,18 @@ impl TermMeter {
         let running = Period::holding(kind, at, zone)?;
         let previous = Period::holding(kind, running.from - Millis(1), zone)?;
         let known = Millis::from_secs(86_400 * DAY_COUNT_MAX as i64);
-        let begin = Period::holding(TermPeriod::Day, previous.from.min(at - known), zone)?;
+        let mut next = Period::holding(kind, judged.start, zone)?;
+        let begin = Period::holding(TermPeriod::Day, previous.from.min(at - known).min(next.from), zone)?;
         let days = begin.through(&running).steps(Step::Day)?;
+        let mut periods = Vec::new();
+        while next.from < judged.end && next.from <= at {
+            let following = Period::holding(kind, next.to, zone)?;
+            periods.push(std::mem::replace(&mut next, following));
+        }
         let threshold_ms = threshold(definitions, company_id, &last(&versions).term, at);
         let hours = Hours::of(definitions, &versions);
-        Ok(Self { at, versions, threshold_ms, running, previous, days, tallies: BTreeMap::new(), hours })
+        let tallies = BTreeMap::new();
+        Ok(Self { at, versions, threshold_ms, running, previous, judged, periods, days, tallies, hours })
     }
 
     /// The version in force.
@@ -194,23 +297,59 @@ impl TermMeter {
         self.days.first().map_or(self.running.from, |day| day.from)
     }
 
-    /// Adds a visit of the company. Visits of callers who were to be called back are no visits here: they did not hold the line.
+    /// Adds one contact of the company, whose thresholds are set.
+    pub fn add_contact(&mut self, stays: &[Stay]) {
+        if let Some(wait) = self.wait_of(stays) {
+            self.add(&wait);
+        }
+    }
+
+    /// The wait by which the term judges a contact: its first in the term's queues.
+    pub(super) fn wait_of(&self, stays: &[Stay]) -> Option<Measured> {
+        let term = &self.versions[self.version_at(stays.first()?.measured.entered_at)].term;
+        Scope { queues: &term.queues, agent_id: None }.offered(stays)
+    }
+
+    /// Adds the wait of a contact that was offered.
     pub fn add(&mut self, visit: &Measured) {
+        let Some((version, when)) = self.place(visit) else { return };
+        if let Some(day) = self.days.partition_point(|day| day.from <= when).checked_sub(1) {
+            self.tallies.entry(day).or_default().add(&self.versions[version].term, visit, when);
+        }
+    }
+
+    /// Whether a wait is in one part of the term's value for a period.
+    pub(super) fn counts(&mut self, visit: &Measured, period: &Range<Timestamp>, part: TermPart) -> bool {
+        let Some((version, _)) = self.place(visit).filter(|(_, when)| period.contains(when)) else {
+            return false;
+        };
+        let term = &self.versions[version].term;
+        match (part, contribution(term, visit)) {
+            (TermPart::ShortAbandons, _) => left_out_as_short(term, visit),
+            (_, None) => false,
+            (TermPart::Denominator, Some(_)) => true,
+            (TermPart::Numerator, Some(above)) => above > 0 || !term.metric.share(),
+            (TermPart::Missed, Some(above)) if term.metric.share() => {
+                (above > 0) != term.metric.more_is_better()
+            }
+            (TermPart::Missed, Some(above)) => above > positive(term.target_ms),
+        }
+    }
+
+    /// The version that judges a wait, and the instant at which the wait counts. `None` outside the term's queues or hours.
+    fn place(&mut self, visit: &Measured) -> Option<(usize, Timestamp)> {
         let when = match self.version().term.counted_when {
             CountedWhen::Entered => visit.entered_at,
             CountedWhen::Left => visit.left_at,
             CountedWhen::Ended => visit.ended_at,
         };
-        let day = self.days.partition_point(|day| day.from <= when);
         let version = self.version_at(when);
         let term = &self.versions[version].term;
         let counts = when <= self.at
             && term.metric == self.version().term.metric
             && (term.queues.is_empty() || term.queues.contains(&visit.queue_id))
             && self.hours.open(version, visit.entered_at);
-        if let Some(day) = day.checked_sub(1).filter(|_| counts) {
-            self.tallies.entry(day).or_default().add(term, visit, when);
-        }
+        counts.then_some((version, when))
     }
 
     /// Adds what a meter of the same term and instant was given.
@@ -227,9 +366,8 @@ impl TermMeter {
 
     /// What was measured from one instant to another, both of which are bounds of days.
     pub fn measured(&self, from: Timestamp, to: Timestamp) -> Share {
-        let place = |at: Timestamp| self.days.partition_point(|day| day.from < at);
         let (mut sum, mut wait_ms_max) = ((0, 0), None);
-        for tally in self.tallies.range(place(from)..place(to)).map(|(_, tally)| tally) {
+        for tally in self.tallies_of(from, to) {
             wait_ms_max = wait_ms_max.max(tally.wait_ms_max);
             let kept = tally.quarters.iter().filter(|(quarter, (in_time, counted))| {
                 let term = &self.versions[self.version_at(**quarter)].term;
@@ -244,22 +382,53 @@ impl TermMeter {
         }
     }
 
+    fn tallies_of(&self, from: Timestamp, to: Timestamp) -> impl Iterator<Item = &TermTally> {
+        let place = |at: Timestamp| self.days.partition_point(|day| day.from < at);
+        self.tallies.range(place(from)..place(to)).map(|(_, tally)| tally)
+    }
+
+    fn value(&self, from: Timestamp, to: Timestamp) -> Option<TermValue> {
+        let it = self.measured(from, to);
+        (it.denominator > 0).then(|| value(self.version().term.metric, it))
+    }
+
     /// The term against what happened.
     pub fn state(&self) -> TermState {
-        let term = &self.version().term;
-        let value = |it: Share| (it.denominator > 0).then(|| value(term.metric, it));
         let (today, tomorrow) = self.today();
-        let so_far = self.measured(self.running.from, self.running.to);
+        let periods: Vec<JudgedPeriod> = self.periods.iter().filter_map(|it| self.judge(it)).collect();
+        let tallies = self.periods.iter().flat_map(|it| self.tallies_of(it.from, it.to));
         TermState {
             version: self.version().clone(),
             threshold_ms: self.threshold_ms,
             period: self.running.clone(),
-            today: value(self.measured(today, tomorrow)),
-            so_far: value(so_far),
-            expected: self.expected(so_far),
-            previous: value(self.measured(self.previous.from, self.previous.to)),
-            verdict: verdict(term, so_far),
+            today: self.value(today, tomorrow),
+            so_far: self.value(self.running.from, self.running.to),
+            expected: self.expected(self.measured(self.running.from, self.running.to)),
+            previous: self.value(self.previous.from, self.previous.to),
+            previous_verdict: self.judge(&self.previous).map_or(Verdict::Open, |it| it.verdict),
+            overall: self.value(self.judged.start, self.judged.end),
+            period_count: self.periods.len(),
+            days: self.days.iter().filter_map(|day| self.day(day)).collect(),
+            short_abandon_count: tallies.map(|it| it.short_abandon_count).sum(),
+            verdict: periods.iter().map(|it| it.verdict).max().unwrap_or(Verdict::Open),
+            periods,
         }
+    }
+
+    fn judge(&self, period: &Period) -> Option<JudgedPeriod> {
+        let value = self.value(period.from, period.to)?;
+        let current = &self.version().term;
+        let at_end = &self.versions[self.version_at(period.to - Millis(1))].term;
+        // Only contacts under the current metric are measured, so no other metric's target applies.
+        let term = if at_end.metric == current.metric { at_end } else { current };
+        let verdict = verdict(term, self.measured(period.from, period.to));
+        Some(JudgedPeriod { period: period.clone(), value, verdict })
+    }
+
+    fn day(&self, day: &StepSpan) -> Option<TermDay> {
+        let value = self.value(day.from, day.to).filter(|_| self.judged.contains(&day.from))?;
+        let period = self.periods.get(self.periods.partition_point(|it| it.to <= day.from))?;
+        Some(TermDay { span: day.from..day.to, value, so_far: self.value(period.from, day.to)? })
     }
 
     fn today(&self) -> (Timestamp, Timestamp) {

@@ -3,7 +3,8 @@ use proptest::prelude::*;
 
 use super::definitions::Definitions;
 use super::measured::{Leaving, Measured};
-use super::terms::{TermMeter, TermState, TermValue};
+use super::periods::Period;
+use super::terms::{TermMeter, TermPart, TermState, TermValue, Verdict};
 use crate::facts::{Calendar, Company, DirectoryFact, OpeningSpan};
 use crate::kernel::Projection;
 use crate::samples::{self, Pen, id, revision};
@@ -207,6 +208,58 @@ fn the_end_of_the_period_is_foreseen_from_fourteen_days_of_calls() {
     assert!(expected.low < expected.middle && expected.middle < expected.high, "{expected:?}");
     let longest = definitions(&[(Timestamp(0), term(TermMetric::LongestWait))]);
     assert_eq!(measure(&longest, &days(28)).expected, None);
+}
+
+#[test]
+fn a_daily_term_is_judged_on_every_day_by_the_target_of_that_day() {
+    let daily = Term { period: TermPeriod::Day, ..term(TermMetric::AverageSpeedOfAnswer) };
+    let lenient = Term { target_ms: Millis::from_secs(60), ..daily.clone() };
+    let definitions = definitions(&[(Timestamp(0), daily), (now() - Millis(2 * DAY), lenient)]);
+    let waits = [(20, 90), (5, 40), (4, 30), (1, 40), (0, 5)];
+    let visits = waits.map(|(days_ago, secs)| visit(now() - Millis(days_ago * DAY), secs, Leaving::Answered));
+    let state = measure(&definitions, &visits);
+    let judged: Vec<_> =
+        state.periods.iter().map(|it| (it.period.name.as_str(), it.verdict.as_str())).collect();
+    let expected =
+        [("2026-12-11", "missed"), ("2026-12-12", "kept"), ("2026-12-15", "kept"), ("2026-12-16", "kept")];
+    assert_eq!(judged, expected);
+    assert_eq!(
+        (state.verdict, state.period_count, state.previous_verdict),
+        (Verdict::Missed, 16, Verdict::Kept)
+    );
+    assert_eq!((told(state.overall), state.days.len()), ("115000/4 = 28750".to_owned(), 4));
+}
+
+#[test]
+fn a_past_period_has_its_own_verdict_however_long_it_is() {
+    let definitions = definitions(&[(Timestamp(0), term(TermMetric::ServiceLevel))]);
+    let visits = [("2026-02-10", 60), ("2026-10-05", 1), ("2026-10-06", 1), ("2026-12-01", 60)]
+        .map(|(day, secs)| visit(at(&format!("{day}T10:00:00Z")), secs, Leaving::Answered));
+    let verdicts = ["2026-10", "2026-11", "2026-01..2026-10"].map(|text| {
+        let period = Period::parse(text, "Europe/Berlin", now()).unwrap();
+        let mut meters =
+            TermMeter::judging(&definitions, &id("cmp_a"), &period, period.to - Millis(1)).unwrap();
+        visits.iter().for_each(|visit| meters[0].add(visit));
+        let state = meters[0].state();
+        (state.verdict, state.period_count)
+    });
+    assert_eq!(verdicts, [(Verdict::Kept, 1), (Verdict::Open, 1), (Verdict::Missed, 10)]);
+}
+
+#[test]
+fn short_abandons_are_counted_beside_a_term_and_are_in_none_of_its_parts() {
+    let service_level = ServiceLevel { short_ms: Millis::from_secs(5), ..ServiceLevel::DEFAULT };
+    let definitions = definitions(&[(Timestamp(0), Term { service_level, ..term(TermMetric::Abandonment) })]);
+    let visits = [(4, Leaving::Abandoned), (5, Leaving::Abandoned), (1, Leaving::Answered)]
+        .map(|(secs, leaving)| visit(now() - Millis(HOUR), secs, leaving));
+    let state = measure(&definitions, &visits);
+    assert_eq!((told(state.so_far), state.short_abandon_count), ("1/2 = 5000".to_owned(), 1));
+    let (mut meter, ever) = (meter(&definitions), Timestamp(0)..now());
+    let parts = TermPart::NAMES.map(|(_, part)| visits.each_ref().map(|it| meter.counts(it, &ever, part)));
+    assert_eq!(
+        parts,
+        [[false, true, false], [false, true, true], [false, true, false], [true, false, false]]
+    );
 }
 
 proptest! {

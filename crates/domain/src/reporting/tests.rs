@@ -1,6 +1,7 @@
 use proptest::prelude::*;
 
 use super::*;
+use crate::contact::{QueueExit, QueueOutcome};
 use crate::facts::{
     AgentFact, Company, ContactFact, DirectoryFact, FlowOutReason, LogFact, Recorded, ReleaseOutcome,
 };
@@ -103,7 +104,7 @@ fn a_visit_counts_in_the_interval_of_its_entry_with_its_talk_and_wrap_up() {
     assert_eq!(cell.from, Timestamp((9 * 60 + 45) * 60 * 1000));
     assert_eq!((cell.counts.entered, cell.counts.answered, cell.answered_within_threshold), (1, 1, 0));
     assert_eq!((cell.answered_wait_ms, cell.wait_ms_max), (Millis(25_000), Millis(25_000)));
-    assert_eq!((cell.talk_ms, cell.wrap_up_ms), (Millis(2_025_000), Millis(60_000)));
+    assert_eq!((cell.work.talk_ms, cell.work.wrap_up_ms), (Millis(2_025_000), Millis(60_000)));
     let record = reporting.contacts.get(&call(1, 1, 0).contact_id).unwrap();
     assert_eq!((record.waited_ms(), record.talked_ms()), (Millis(25_000), Millis(2_025_000)));
 }
@@ -145,9 +146,9 @@ fn a_wait_of_exactly_the_threshold_in_force_at_entry_is_within_it() {
 #[test]
 fn a_contact_that_ends_while_it_waits_or_talks_leaves_nothing_open() {
     let cases = [
-        (ContactEndCause::Abandoned, VisitOutcome::Abandoned),
-        (ContactEndCause::MediaLost, VisitOutcome::FlowedOut(FlowOutReason::MediaLost)),
-        (ContactEndCause::Drained, VisitOutcome::FlowedOut(FlowOutReason::Drained)),
+        (ContactEndCause::Abandoned, QueueOutcome::Abandoned),
+        (ContactEndCause::MediaLost, QueueOutcome::FlowedOut(FlowOutReason::MediaLost)),
+        (ContactEndCause::Drained, QueueOutcome::FlowedOut(FlowOutReason::Drained)),
     ];
     for (cause, outcome) in cases {
         let reporting = report(
@@ -156,7 +157,7 @@ fn a_contact_that_ends_while_it_waits_or_talks_leaves_nothing_open() {
             &[],
         );
         let record = reporting.contacts.get(&call(1, 1, 0).contact_id).unwrap();
-        assert_eq!(record.visits[0].end, Some(VisitEnd { at: Timestamp(30), outcome }));
+        assert_eq!(record.history.queues[0].exit, Some(QueueExit { at: Timestamp(30), outcome }));
         assert_eq!(all_cells(&reporting)[0].counts.waiting, 0);
     }
     let talking = [
@@ -246,10 +247,10 @@ fn a_callback_counts_beside_the_visits_of_callers_who_held_the_line() {
     facts.push((90, again.ended(ContactEndCause::Completed)));
     let cells = all_cells(&report(&facts, &[], &[(0, revision(1, 0)), (0, company_defined(20_000))]));
     assert_eq!(cells.len(), 1);
-    let IntervalCell { counts, callbacks, talk_ms, callback_talk_ms, .. } = &cells[0];
+    let IntervalCell { counts, callbacks, work, callback_work, .. } = &cells[0];
     assert!(counts.law_holds() && callbacks.law_holds(), "{cells:?}");
     assert_eq!((counts.entered, callbacks.entered, callbacks.answered), (1, 1, 1));
-    assert_eq!((*talk_ms, *callback_talk_ms), (Millis::ZERO, Millis(50)));
+    assert_eq!((work.talk_ms, callback_work.talk_ms), (Millis(50), Millis(50)));
 }
 
 #[test]
@@ -395,8 +396,8 @@ proptest! {
         let mut restored = Contacts::default();
         left.contacts.records().for_each(|it| restored.restore(it.clone()));
         restored.restore_newest_at(left.contacts.newest_at());
-        for (name, conversations) in left.contacts.records().map(|it| (&it.contact_id, &it.conversations)) {
-            prop_assert_eq!(restored.get(name).map(|it| &it.conversations), Some(conversations));
+        for record in left.contacts.records() {
+            prop_assert_eq!(restored.get(&record.contact_id), Some(record));
         }
         let hash = |contacts: &Contacts| {
             let mut hasher = StateHasher::new();
@@ -405,10 +406,9 @@ proptest! {
         };
         prop_assert_eq!(hash(&restored), hash(&left.contacts));
         for cell in all_cells(&left) {
-            let visits = left.contacts.records().flat_map(|it| &it.visits);
-            let here: Vec<_> = visits.filter(|it| it.entered_at.floor_to(INTERVAL) == cell.from).collect();
-            prop_assert_eq!(cell.counts.entered, here.len() as u64);
-            prop_assert_eq!(cell.counts.waiting, here.iter().filter(|it| it.end.is_none()).count() as u64);
+            let first_visits = left.contacts.records().filter_map(|it| it.history.queues.first());
+            let offered = first_visits.filter(|it| it.entered_at.floor_to(INTERVAL) == cell.from).count();
+            prop_assert_eq!(cell.counts.entered, offered as u64);
             prop_assert!(cell.counts.law_holds());
         }
     }

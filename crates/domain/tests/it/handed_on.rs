@@ -231,11 +231,13 @@ impl Centre {
         }
         let record = contacts.records().next().unwrap();
         let talked: Vec<String> = record
-            .conversations
+            .history
+            .agents
             .iter()
-            .map(|it| format!("{} {}", it.agent_id, it.talked_ms().map_or(-1, |it| it.0 / 1_000)))
+            .filter_map(|it| Some(format!("{} {}", it.agent_id, it.ended_at?.since(it.joined_at?).0 / 1_000)))
             .collect();
-        writeln!(text, "report: {} visits, talked {}", record.visits.len(), talked.join(", ")).unwrap();
+        writeln!(text, "report: {} visits, talked {}", record.history.queues.len(), talked.join(", "))
+            .unwrap();
         text
     }
 }

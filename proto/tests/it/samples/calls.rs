@@ -27,7 +27,7 @@ pub fn handed_on() -> Vec<Sample<ContactFact>> {
                 node_id: id("nod_m1"),
                 taken_over: false,
             },
-            "agt_anna asks for agt_ben",
+            "agt_anna consults agt_ben",
         ),
         (
             "taken-over",
@@ -104,7 +104,7 @@ pub fn handed_on() -> Vec<Sample<ContactFact>> {
                 to_agent_id: Some(id("agt_ben")),
                 to_number: None,
             },
-            "agt_anna handed the caller on to agt_ben",
+            "agt_anna transferred the caller to agt_ben",
         ),
         (
             "outside",
@@ -117,7 +117,7 @@ pub fn handed_on() -> Vec<Sample<ContactFact>> {
                 to_agent_id: None,
                 to_number: Some(number("+4930123478")),
             },
-            "agt_anna handed the caller on to +…78",
+            "agt_anna transferred the caller to +…78",
         ),
     ]
 }

@@ -31,6 +31,8 @@ pub fn reports() -> Vec<Sample<ReportFact>> {
             new_denominator: 1,
         }],
         cause: Some(id("evt_c-01jnf9h3zqv7e0w1m2x4k5t6r8-10")),
+        rules_version: 0,
+        rule_change: String::new(),
     };
     let month = FiguresPublished {
         period: "2026-03".to_owned(),
@@ -40,7 +42,18 @@ pub fn reports() -> Vec<Sample<ReportFact>> {
         cause: None,
         ..day.clone()
     };
+    let recounted = FiguresPublished {
+        cause: None,
+        rules_version: 1,
+        rule_change: "A transfer is no second call.".to_owned(),
+        ..day.clone()
+    };
     vec![
+        (
+            "rules",
+            ReportFact::FiguresPublished(recounted),
+            "4 figures of cmp_aurora for 2026-03-02 published again, 1 corrected under corrected counting rules",
+        ),
         (
             "",
             ReportFact::FiguresPublished(day),

@@ -113,6 +113,8 @@ async fn month(dir: &Path) -> (World, Owned, Bills) {
         figures: vec![figure],
         corrections: Vec::new(),
         cause: None,
+        rules_version: 0,
+        rule_change: String::new(),
     };
     Scribe::open(&world.platform.log, "reports/0")
         .await

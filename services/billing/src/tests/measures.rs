@@ -155,6 +155,8 @@ async fn service_below_a_term_takes_a_part_off_as_soon_as_its_figures_are_publis
         figures: vec![figure],
         corrections: Vec::new(),
         cause: None,
+        rules_version: 0,
+        rule_change: String::new(),
     };
     reports.write(0, [ReportFact::FiguresPublished(month)]).await;
     // Five points of 1 % each.

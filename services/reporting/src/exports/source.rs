@@ -6,16 +6,18 @@ use std::ops::ControlFlow;
 use tokio::runtime::Handle;
 use tonic::{Code, Request, Response, Status};
 use trunkline_domain::directory::AgentNumbers;
-use trunkline_domain::reporting::ContactRecord;
-use trunkline_domain::vocabulary::{AgentId, CompanyId, ContactId, Millis, Timestamp};
+use trunkline_domain::reporting::Verdict;
+use trunkline_domain::vocabulary::{CompanyId, ContactId, Millis, Timestamp};
 use trunkline_proto::reporting::v1::reporting_service_server::ReportingService;
 use trunkline_proto::reporting::v1::{
-    IntervalCell, ListIntervalsRequest, ListTermsRequest, ListTimesheetsRequest, TermState, TimesheetLine,
+    ContactRecord, IntervalCell, ListIntervalsRequest, ListTermsRequest, ListTimesheetsRequest, TermState,
+    TimesheetLine,
 };
 use trunkline_runtime::clock::Clock;
 
 use crate::follow::SharedBook;
-use crate::service::Reports;
+use crate::rows::Folder;
+use crate::service::{Reports, record_answer};
 use crate::store::Wanted;
 
 /// Takes one row; breaks off when no further one is wanted.
@@ -115,28 +117,31 @@ impl Source for Past {
         each: Each<'_, ContactRecord>,
     ) -> Result<(), SourceError> {
         let wanted = Wanted { from: Some(from), to: Some(to), ..Wanted::default() };
-        let (past, here) = {
+        let (past, mut rows) = {
             let book = self.book.lock();
             let (past, records) = book.whole()?;
-            let ours = records.filter(|it| it.company_id.as_ref() == Some(company_id) && wanted.matches(it));
-            (past, ours.cloned().collect::<Vec<ContactRecord>>())
+            let ours = records.filter(|it| it.company_id.as_ref() == Some(company_id));
+            let ours = ours.filter(|it| (from..to).contains(&it.arrived_at));
+            let rows =
+                ours.map(|it| ((it.arrived_at, it.contact_id.clone()), Some(book.folder(&it.contact_id))));
+            (past, rows.collect::<Vec<((Timestamp, ContactId), Option<Folder>)>>())
         };
-        let mut rows: Vec<((Timestamp, ContactId), Option<ContactRecord>)> =
-            here.into_iter().map(|it| ((it.arrived_at, it.contact_id.clone()), Some(it))).collect();
         if let Some(past) = &past {
             let stored = past.contacts(company_id, &wanted, None, usize::MAX)?;
             rows.extend(stored.contacts.into_iter().map(|key| (key, None)));
         }
         rows.sort_unstable_by(|(left, _), (right, _)| left.cmp(right));
         let agent_numbers = self.agent_numbers();
-        for ((_, contact_id), record) in rows {
-            let mut record = match (record, &past) {
-                (None, Some(past)) => past.folder(&contact_id)?.and_then(|it| it.record),
-                (record, _) => record,
+        for ((_, contact_id), folder) in rows {
+            let folder = match (folder, &past) {
+                (None, Some(past)) => past.folder(&contact_id)?,
+                (folder, _) => folder,
             };
+            let mut record = folder.and_then(|it| Some(record_answer(it.record.as_ref()?, &it.work)));
             if let (Some(record), Some(numbers)) = (&mut record, &agent_numbers) {
-                for talk in &mut record.conversations {
-                    talk.agent_id = AgentId::parse(&numbers.cover(talk.agent_id.as_str()))?;
+                let segments = record.agent_segments.iter_mut().map(|it| &mut it.agent_id);
+                for agent_id in segments.chain([&mut record.agent_id]).filter(|it| !it.is_empty()) {
+                    *agent_id = numbers.cover(agent_id);
                 }
             }
             if record.is_some_and(|it| each(&it).is_break()) {
@@ -189,8 +194,14 @@ impl Source for Past {
         (_, to): (Timestamp, Timestamp),
         each: Each<'_, TermState>,
     ) -> Result<(), SourceError> {
-        let request = ListTermsRequest { company_id: company_id.to_string(), at_ms: to.0 - 1 };
-        let terms = self.answer(self.reports.list_terms(Request::new(request)))?.terms;
+        let request =
+            ListTermsRequest { company_id: company_id.to_string(), at_ms: to.0 - 1, period: String::new() };
+        let mut terms = self.answer(self.reports.list_terms(Request::new(request)))?.terms;
+        // A row is about one day, so its verdict is that of the term's period which holds the day, not of the month.
+        for term in &mut terms {
+            let running = term.periods.last().filter(|it| it.from_ms == term.from_ms);
+            term.verdict = running.map_or(Verdict::Open.as_str(), |it| it.verdict.as_str()).to_owned();
+        }
         let _ = terms.iter().try_for_each(each);
         Ok(())
     }

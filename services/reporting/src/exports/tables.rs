@@ -2,19 +2,16 @@
 //! are read together.
 
 use jiff::tz::TimeZone;
-use trunkline_domain::reporting::{ContactRecord, VisitOutcome};
-use trunkline_domain::vocabulary::{Channel, Millis, PhoneNumber};
 use trunkline_exports::{Column, Kind, Table, Value};
-use trunkline_proto::reporting::v1::{IntervalCell, TermState, TermValue, TimesheetLine};
+use trunkline_proto::reporting::v1::{ContactRecord, IntervalCell, TermState, TermValue, TimesheetLine};
 
 use super::record::What;
-use crate::rows::party_word;
 
 const fn column(name: &'static str, kind: Kind) -> Column {
     Column::new(name, kind)
 }
 
-const CONTACTS: [Column; 18] = [
+const CONTACTS: [Column; 27] = [
     column("contact_id", Kind::Text),
     column("arrived_at", Kind::Time),
     column("ended_at", Kind::Time),
@@ -33,9 +30,18 @@ const CONTACTS: [Column; 18] = [
     column("offer_count", Kind::Whole),
     column("reference", Kind::Text),
     column("subject", Kind::Text),
+    column("origin", Kind::Text),
+    column("wrap_up_code", Kind::Text),
+    column("notes", Kind::Text),
+    column("queue_ids", Kind::Text),
+    column("agent_ids", Kind::Text),
+    column("transfer_count", Kind::Whole),
+    column("talk", Kind::Duration),
+    column("hold", Kind::Duration),
+    column("wrap_up", Kind::Duration),
 ];
 
-const INTERVALS: [Column; 18] = [
+const INTERVALS: [Column; 24] = [
     column("from_time", Kind::Time),
     column("queue_id", Kind::Text),
     column("entered_count", Kind::Whole),
@@ -54,6 +60,12 @@ const INTERVALS: [Column; 18] = [
     column("callback_answered_count", Kind::Whole),
     column("callback_talk", Kind::Duration),
     column("callback_wrap_up", Kind::Duration),
+    column("hold", Kind::Duration),
+    column("callback_hold", Kind::Duration),
+    column("outbound_count", Kind::Whole),
+    column("outbound_answered_count", Kind::Whole),
+    column("handled_count", Kind::Whole),
+    column("transferred_count", Kind::Whole),
 ];
 
 const TIMESHEETS: [Column; 6] = [
@@ -91,40 +103,45 @@ pub(super) fn table(what: What, time_zone: TimeZone) -> Table {
     Table { name: what.as_str(), columns, time_zone }
 }
 
-fn span(it: Millis) -> Value {
-    Value::Duration(it.0)
+fn joined<'a>(parts: impl Iterator<Item = &'a String>, separator: &str) -> Value {
+    Value::text(parts.map(String::as_str).collect::<Vec<_>>().join(separator))
 }
 
 pub(super) fn contact(it: &ContactRecord) -> Vec<Value> {
-    let number = |it: &Option<PhoneNumber>| Value::text(it.as_ref().map_or("", PhoneNumber::reveal));
-    let last_visit = it.visits.last();
-    let (outcome, reason) = match last_visit.map(|visit| visit.end.as_ref().map(|end| &end.outcome)) {
-        Some(Some(VisitOutcome::Answered(_))) => ("answered", ""),
-        Some(Some(VisitOutcome::Abandoned)) => ("abandoned", ""),
-        Some(Some(VisitOutcome::FlowedOut(reason))) => ("flowed_out", reason.as_str()),
-        Some(None) => ("waiting", ""),
-        None => ("", ""),
+    // As in lists, a contact that reached an agent is answered, whatever came of a later wait.
+    let outcome = match it.queue_segments.last() {
+        _ if !it.agent_id.is_empty() => "answered",
+        last => last.map_or("", |visit| visit.outcome.as_str()),
     };
     let about = it.about.as_ref();
     vec![
-        Value::text(it.contact_id.as_str()),
-        Value::Time(it.arrived_at.0),
-        it.end.map_or(Value::Missing, |end| Value::Time(end.at.0)),
-        Value::text(about.map_or(Channel::Voice, |about| about.channel).as_str()),
-        number(&it.caller),
-        number(&it.dialled),
-        last_visit.map_or(Value::Missing, |visit| Value::text(visit.queue_id.as_str())),
-        it.conversations.last().map_or(Value::Missing, |last| Value::text(last.agent_id.as_str())),
+        Value::text(&it.contact_id),
+        Value::Time(it.arrived_at_ms),
+        Value::time(it.ended_at_ms),
+        Value::text(&it.channel),
+        Value::text(&it.caller),
+        Value::text(&it.dialled),
+        Value::text(&it.queue_id),
+        Value::text(&it.agent_id),
         Value::text(outcome),
-        Value::text(reason),
-        Value::text(it.end.map_or("", |end| end.cause.as_str())),
-        Value::text(it.end.map_or("", |end| party_word(end.by))),
-        span(it.waited_ms()),
-        span(it.talked_ms()),
-        it.conversations.first().map_or(Value::Missing, |first| Value::Time(first.connected_at.0)),
-        Value::count(it.offers.len() as u64),
+        Value::text(&it.flow_out_reason),
+        Value::text(&it.cause),
+        Value::text(&it.ended_by),
+        Value::Duration(it.waited_ms),
+        Value::Duration(it.talked_ms),
+        Value::time(it.connected_at_ms),
+        Value::count(it.offer_count.into()),
         Value::text(about.map_or("", |about| about.reference.as_str())),
         Value::text(about.map_or("", |about| about.subject.as_str())),
+        Value::text(&it.origin),
+        Value::text(&it.wrap_up_code),
+        joined(it.notes.iter().map(|note| &note.text), "\n"),
+        joined(it.queue_segments.iter().map(|visit| &visit.queue_id), " "),
+        joined(it.agent_segments.iter().map(|segment| &segment.agent_id), " "),
+        Value::count(it.transfer_count.into()),
+        Value::Duration(it.talk_ms),
+        Value::Duration(it.hold_ms),
+        Value::Duration(it.wrap_up_ms),
     ]
 }
 
@@ -148,6 +165,12 @@ pub(super) fn interval(it: &IntervalCell) -> Vec<Value> {
         Value::count(it.callback_answered_count),
         Value::Duration(it.callback_talk_ms),
         Value::Duration(it.callback_wrap_up_ms),
+        Value::Duration(it.hold_ms),
+        Value::Duration(it.callback_hold_ms),
+        Value::count(it.outbound_count),
+        Value::count(it.outbound_answered_count),
+        Value::count(it.handled_count),
+        Value::count(it.transferred_count),
     ]
 }
 

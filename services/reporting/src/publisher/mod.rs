@@ -7,6 +7,8 @@
 //! A *round* measures all periods that may be due at one moment of the source, and hears of every fact up to that moment. Its
 //! outcomes name that moment. After a restart the owner hears again what came since the round before the last one, because the
 //! last round may have been cut short. A period whose figures did not change is not published again.
+//!
+//! An owner also measures every period that was published under earlier counting rules, a few in each round.
 
 mod news;
 mod revisions;
@@ -210,7 +212,7 @@ impl Publisher {
         let mut ledger = reader_at(log, self.cell, &self.published.mark(self.cell)?).await?;
         self.learn(&mut ledger, fence).await?;
         check_still_owner(&ledger, &writer, self.cell)?;
-        while !self.folded.is_ready() {
+        while !self.folded.is_ready() || self.source.outdated() {
             tokio::time::sleep(LOOK_EVERY).await;
         }
         // Where nothing was published yet, nothing can have changed.
@@ -224,7 +226,9 @@ impl Publisher {
         }
         let directory = FactReader::open(log, DIRECTORY, ReadFrom::Start).await?;
         let (definitions, touched, search) = (Directory::default(), BTreeMap::new(), Search::default());
-        let mut owner = Owner { of: self, writer, ledger, directory, definitions, news, touched, search };
+        let earlier = self.published.published().under_earlier_rules().collect();
+        let mut owner =
+            Owner { of: self, writer, ledger, directory, definitions, news, touched, search, earlier };
         self.component.ready();
         tracing::info!(cell = %self.cell, %epoch, "published figures are owned");
         loop {
@@ -269,6 +273,8 @@ struct Owner<'a> {
     /// Published periods with news, and the last of these: the fact and its contact.
     touched: BTreeMap<Span, (EventId, ContactId)>,
     search: Search,
+    /// Periods that were published under earlier counting rules, and that this owner has not measured yet.
+    earlier: BTreeSet<Span>,
 }
 
 /// The search for periods that are over and not published.
@@ -289,6 +295,10 @@ impl Owner<'_> {
         self.hear(&reached).await?;
         let Some(heard_to) = reached.heard_to else { return Ok(false) };
         let mut spans = self.awaited(heard_to).await?;
+        let cell_of =
+            |span: &Span| self.definitions.last_company(&span.company_id, heard_to).map(|it| it.cell);
+        let ours = |span: &&Span| cell_of(span) == Some(self.of.cell);
+        spans.extend(self.earlier.iter().filter(ours).take(SPAN_COUNT_MAX).cloned());
         loop {
             spans.extend(self.touched.keys().cloned());
             if spans.is_empty() {
@@ -363,6 +373,7 @@ impl Owner<'_> {
     ) -> Result<(), Stopped> {
         let heard_to = reached.heard_to.unwrap_or_default();
         for (span, measurement) in measured {
+            self.earlier.remove(&span);
             let cause = self.touched.remove(&span);
             let because = cause.as_ref().map(|(event_id, _)| event_id);
             let before = self.of.published.newest_figures(&span.company_id, &span.period)?;

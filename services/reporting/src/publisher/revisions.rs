@@ -53,6 +53,8 @@ struct PeriodRow {
     to: i64,
     #[prost(uint32, tag = "4")]
     revision: u32,
+    #[prost(uint32, tag = "5")]
+    rules_version: u32,
 }
 
 #[derive(Clone, PartialEq, Message)]
@@ -134,6 +136,7 @@ impl Revisions {
                     from: Timestamp(row.from),
                     to: Timestamp(row.to),
                     revision: row.revision,
+                    rules_version: row.rules_version,
                 };
                 published.restore(&company(company_id)?, period, outline);
             }
@@ -231,12 +234,12 @@ impl Revisions {
         Ok(())
     }
 
-    /// What holds now of a period.
+    /// What holds now of a period, and when it was published.
     pub(crate) fn newest(
         &self,
         company_id: &CompanyId,
         period: &str,
-    ) -> Result<Option<wire::FiguresPublished>, StoreError> {
+    ) -> Result<Option<(Timestamp, wire::FiguresPublished)>, StoreError> {
         self.as_of(company_id, period, Timestamp(i64::MAX))
     }
 
@@ -246,7 +249,7 @@ impl Revisions {
         company_id: &CompanyId,
         period: &str,
     ) -> Result<Option<FiguresPublished>, StoreError> {
-        let newest = self.newest(company_id, period)?.map(convert::read_figures_published);
+        let newest = self.newest(company_id, period)?.map(|(_, it)| convert::read_figures_published(it));
         newest.transpose().map_err(|_| RowError::Field("figures")).map_err(bad_row(period))
     }
 
@@ -256,7 +259,7 @@ impl Revisions {
         company_id: &CompanyId,
         period: &str,
         at: Timestamp,
-    ) -> Result<Option<wire::FiguresPublished>, StoreError> {
+    ) -> Result<Option<(Timestamp, wire::FiguresPublished)>, StoreError> {
         let read = self.0.db.begin_read().map_err(failed("read"))?;
         let revisions = read.open_table(REVISIONS).map_err(failed("read"))?;
         let key = |revision| (company_id.as_str(), period, revision);
@@ -264,7 +267,7 @@ impl Revisions {
             let (_, row) = entry.map_err(failed("read"))?;
             let row: RevisionRow = unseal(row.value()).map_err(bad_row(period))?;
             if row.recorded_at <= at.0 {
-                return Ok(row.figures);
+                return Ok(row.figures.map(|it| (Timestamp(row.recorded_at), it)));
             }
         }
         Ok(None)
@@ -297,7 +300,13 @@ fn put(write: &WriteTransaction, fact: &FiguresPublished, recorded_at: Timestamp
     let known = known.map(|it| unseal::<PeriodRow>(it.value())).transpose().map_err(bad_row(period))?;
     if known.is_none_or(|it| it.revision < fact.revision) {
         let time_zone = fact.time_zone.clone();
-        let row = PeriodRow { time_zone, from: fact.from.0, to: fact.to.0, revision: fact.revision };
+        let row = PeriodRow {
+            time_zone,
+            from: fact.from.0,
+            to: fact.to.0,
+            revision: fact.revision,
+            rules_version: fact.rules_version,
+        };
         periods.insert((company_id, period), seal(&row).as_slice()).map_err(failed("write"))?;
     }
     Ok(())

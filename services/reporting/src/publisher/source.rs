@@ -4,14 +4,14 @@ use std::collections::BTreeMap;
 
 use trunkline_domain::facts::Figure;
 use trunkline_domain::reporting::{
-    ContactRecord, Definitions, Figures, Measurement, Metric, Span, Stay, stays,
+    ContactRecord, Counted, Definitions, Figures, Measurement, Metric, Scope, Span, Stay, TermMeter, stays,
 };
 use trunkline_domain::vocabulary::{
     Cell, CompanyId, ContactId, InputPosition, LogName, QueueId, ServiceLevel, Timestamp,
 };
 use trunkline_runtime::error_chain;
 
-use super::terms::{self, EARLIER};
+use super::terms;
 use crate::book::Book;
 use crate::follow::SharedBook;
 use crate::store::{Past, StoreError};
@@ -32,6 +32,8 @@ pub(crate) struct Reached {
 pub(crate) trait FigureSource: Send + Sync + 'static {
     /// How far it is.
     fn reached(&self, cell: Cell) -> Reached;
+    /// Whether it answers from a store of an earlier version, whose figures must not be published.
+    fn outdated(&self) -> bool;
     /// When the first visit of a company began that began since a time.
     fn first_visit_since(&self, company_id: &CompanyId, since: Timestamp) -> Option<Timestamp>;
     /// The company and the begin of each visit of a contact.
@@ -46,17 +48,22 @@ impl FigureSource for SharedBook {
         reached(&self.lock(), cell)
     }
 
+    fn outdated(&self) -> bool {
+        self.lock().outdated()
+    }
+
     fn first_visit_since(&self, company_id: &CompanyId, since: Timestamp) -> Option<Timestamp> {
         let (past, mut first) = {
             let book = self.lock();
             let (past, records) = readable(book.whole())?;
-            let visits = records.flat_map(|record| &record.visits).filter(|it| it.company_id == *company_id);
+            let visits =
+                records.flat_map(|record| &record.history.queues).filter(|it| it.company_id == *company_id);
             (past, visits.map(|it| it.entered_at).filter(|at| *at >= since).min())
         };
         if let Some(past) = past {
-            readable(past.stays(company_id, (since, Timestamp(i64::MAX / 2)), |stay| {
-                let at = stay.measured.entered_at;
-                first = Some(first.map_or(at, |first| first.min(at)));
+            readable(past.stays(company_id, (since, Timestamp(i64::MAX / 2)), |stays| {
+                let entered = stays.iter().map(|it| it.measured.entered_at).filter(|at| *at >= since);
+                first = entered.chain(first).min();
             }))?;
         }
         first
@@ -64,7 +71,7 @@ impl FigureSource for SharedBook {
 
     fn visits(&self, contact_id: &ContactId) -> Vec<(CompanyId, Timestamp)> {
         let of = |record: &ContactRecord| {
-            record.visits.iter().map(|visit| (visit.company_id.clone(), visit.entered_at)).collect()
+            record.history.queues.iter().map(|visit| (visit.company_id.clone(), visit.entered_at)).collect()
         };
         let past = {
             let book = self.lock();
@@ -83,13 +90,16 @@ impl FigureSource for SharedBook {
             let (past, records) = readable(book.whole())?;
             // Terms may count a contact by its end, so those that came before the span are wanted too.
             let wanted = |company_id: &CompanyId, at: Timestamp| {
-                spans.iter().any(|it| within(it, company_id, at) || within(it, company_id, at + EARLIER))
+                spans.iter().any(|it| {
+                    within(it, company_id, at) || within(it, company_id, at + TermMeter::BEGAN_BEFORE_MAX)
+                })
             };
             let reached = reached(&book, cell);
             let (work, now) = (&book.reporting.agents.handlings, reached.heard_to.unwrap_or_default());
-            let here = records.flat_map(|record| stays(record, work, now));
-            let here = here.filter(|it| wanted(&it.company_id, it.measured.entered_at)).collect::<Vec<_>>();
-            let open = book.reporting.contacts.live().flat_map(|record| &record.visits);
+            let here = records.map(|record| stays(record, work, now));
+            let here = here.filter(|it| it.iter().any(|it| wanted(&it.company_id, it.measured.entered_at)));
+            let here = here.collect::<Vec<_>>();
+            let open = book.reporting.contacts.live().flat_map(|record| &record.history.queues);
             let open: Vec<_> = open.map(|visit| (visit.company_id.clone(), visit.entered_at)).collect();
             (reached, book.reporting.definitions.clone(), past, here, open)
         };
@@ -141,17 +151,21 @@ fn figures(
     span: &Span,
     definitions: &Definitions,
     past: Option<&Past>,
-    here: &[Stay],
+    here: &[Vec<Stay>],
 ) -> Option<Vec<Figure>> {
     let mut thresholds = definitions.thresholds_of(&span.company_id);
     let mut sums: BTreeMap<Option<QueueId>, Figures> = BTreeMap::from([(None, Figures::default())]);
-    let mut add = |mut stay: Stay| {
-        thresholds.set(&mut stay);
-        sums.entry(None).or_default().add(&stay);
-        sums.entry(Some(stay.measured.queue_id.clone())).or_default().add(&stay);
+    let mut add = |stays: &mut [Stay]| {
+        stays.iter_mut().for_each(|stay| thresholds.set(stay));
+        let mut count = |queue_id: Option<QueueId>, it: &Counted| {
+            if (span.from..span.to).contains(&it.wait.entered_at) {
+                sums.entry(queue_id).or_default().add(it);
+            }
+        };
+        Scope::COMPANY.count(stays).for_each(|it| count(None, &it));
+        Scope::COMPANY.count_by_queue(stays, |it| count(Some(it.wait.queue_id.clone()), &it));
     };
-    let ours = here.iter().filter(|it| within(span, &it.company_id, it.measured.entered_at));
-    ours.cloned().for_each(&mut add);
+    terms::of_company(here, span).for_each(|mut stays| add(&mut stays));
     if let Some(past) = past {
         readable(past.stays(&span.company_id, (span.from, span.to), add))?;
     }

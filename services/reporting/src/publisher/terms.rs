@@ -7,8 +7,10 @@ use trunkline_domain::vocabulary::Millis;
 use super::source::readable;
 use crate::store::Past;
 
-/// A visit that counts by its end may have begun so long before the month.
-pub(super) const EARLIER: Millis = Millis::from_secs(24 * 3600);
+/// Copies of the visits of those contacts that belong to the company of a span.
+pub(super) fn of_company(contacts: &[Vec<Stay>], span: &Span) -> impl Iterator<Item = Vec<Stay>> {
+    contacts.iter().filter(|stays| stays.iter().any(|it| it.company_id == span.company_id)).cloned()
+}
 
 /// The figure of every term that the company had agreed on at the end of a month; none for a day. `here` are visits that the store
 /// does not have.
@@ -16,7 +18,7 @@ pub(super) fn figures(
     span: &Span,
     definitions: &Definitions,
     past: Option<&Past>,
-    here: &[Stay],
+    here: &[Vec<Stay>],
 ) -> Option<Vec<Figure>> {
     // A day is written with two hyphens.
     if span.period.matches('-').count() != 1 {
@@ -29,15 +31,13 @@ pub(super) fn figures(
         return Some(Vec::new());
     }
     let mut thresholds = definitions.thresholds_of(&span.company_id);
-    let mut add = |mut stay: Stay| {
-        if !stay.called_back {
-            thresholds.set(&mut stay);
-            meters.iter_mut().for_each(|meter| meter.add(&stay.measured));
-        }
+    let mut add = |stays: &mut [Stay]| {
+        stays.iter_mut().for_each(|stay| thresholds.set(stay));
+        meters.iter_mut().for_each(|meter| meter.add_contact(stays));
     };
-    here.iter().filter(|it| it.company_id == span.company_id).cloned().for_each(&mut add);
+    of_company(here, span).for_each(|mut stays| add(&mut stays));
     if let Some(past) = past {
-        readable(past.stays(&span.company_id, (span.from - EARLIER, span.to), &mut add))?;
+        readable(past.stays(&span.company_id, (span.from - TermMeter::BEGAN_BEFORE_MAX, span.to), &mut add))?;
     }
     let figure = |meter: &TermMeter| {
         let (version, Share { numerator, denominator }) =
@@ -50,6 +50,7 @@ pub(super) fn figures(
 
 #[cfg(test)]
 mod tests {
+    use trunkline_domain::contact::QueueEntry;
     use trunkline_domain::facts::{Company, DirectoryFact};
     use trunkline_domain::kernel::Projection;
     use trunkline_domain::reporting::{Leaving, Measured};
@@ -82,7 +83,13 @@ mod tests {
             let begun = Measured::begun(id("que_a"), at(entered));
             let measured =
                 Measured { left_at: at(left), ended_at: at(left), leaving: Leaving::Answered, ..begun };
-            Stay { company_id: id("cmp_a"), measured, reason: None, called_back: false }
+            vec![Stay {
+                company_id: id("cmp_a"),
+                measured,
+                reason: None,
+                entry: QueueEntry::First,
+                work: Vec::new(),
+            }]
         };
         let here = [
             stay("2026-12-02T10:00:00Z", "2026-12-02T10:00:00Z"),

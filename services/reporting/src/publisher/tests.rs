@@ -1,7 +1,7 @@
 use std::path::{Path, PathBuf};
 
 use tokio::task::JoinHandle;
-use trunkline_domain::facts::{AgentFact, ContactFact, LogFact};
+use trunkline_domain::facts::{AgentFact, ContactFact, Figure, FlowOutReason, LogFact};
 use trunkline_domain::samples::{self, Pen, id, revision};
 use trunkline_domain::vocabulary::ContactEndCause;
 use trunkline_proto::convert::{self, WireFact};
@@ -184,7 +184,8 @@ async fn a_complete_day_is_published_and_a_late_fact_restates_it_also_when_no_ow
         restated.corrections.iter().find(|it| it.queue_id.is_none() && it.name == "abandoned").unwrap();
     assert_eq!((abandoned.old_numerator, abandoned.new_numerator), (0, 1));
     let told = [START - 1, START, START + HOUR];
-    let as_of = |from: &Revisions| told.map(|at| from.as_of(&company, DAY, Timestamp(at)).unwrap());
+    let as_of =
+        |from: &Revisions| told.map(|at| from.as_of(&company, DAY, Timestamp(at)).unwrap().map(|(_, it)| it));
     let [day, restated] = [day, restated].map(|it| convert::figures_published(&it));
     assert_eq!(as_of(&published), [None, day.clone(), restated.clone()]);
 
@@ -208,6 +209,51 @@ async fn a_complete_day_is_published_and_a_late_fact_restates_it_also_when_no_ow
     assert_eq!(told, [(1, None), (2, contact(second)), (3, contact(third)), (4, None)]);
     assert_eq!(written[1].meta.causation_id, Some(cause));
     assert!(written.iter().all(|it| it.fact.stream() == "cmp_aurora"));
+    owner.abort();
+    world.folds.iter().for_each(JoinHandle::abort);
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_day_that_was_published_under_earlier_rules_changes_only_by_a_dated_correction() {
+    let dir = tempfile::tempdir().unwrap();
+    let mut world = World::new(dir.path()).await;
+    let first = samples::call("c1");
+    let second = samples::Call { visit: 2, queue_id: id("que_support"), ..first.clone() };
+    world.contacts.write(0, [first.arrived(), first.requested()]).await;
+    world.contacts.write(18_000, [first.flowed_out(FlowOutReason::Overflowed), second.requested()]).await;
+    world.contacts.write(25_000, [second.connected()]).await;
+    world.contacts.write(60_000, [second.disconnected(), second.ended(ContactEndCause::Completed)]).await;
+    world.contacts.write(15 * HOUR, [samples::call("c2").arrived()]).await;
+    // Under the first rules the overflow reset the wait, so the call was in time.
+    let name = "service_level".to_owned();
+    let old = FiguresPublished {
+        company_id: first.company_id.clone(),
+        period: DAY.to_owned(),
+        time_zone: "Europe/Berlin".to_owned(),
+        from: Timestamp(START - 10 * HOUR),
+        to: Timestamp(START + 14 * HOUR),
+        revision: 1,
+        figures: vec![Figure { queue_id: None, name, definition_version: 1, numerator: 1, denominator: 1 }],
+        corrections: Vec::new(),
+        cause: None,
+        rules_version: 0,
+        rule_change: String::new(),
+    };
+    let mut reports = Scribe::open(&world.platform.log, "reports/0").await;
+    reports.write(15 * HOUR, [ReportFact::FiguresPublished(old.clone())]).await;
+
+    world.clock.advance(Millis(20 * HOUR));
+    let (published, owner) = world.own(2);
+    let corrected = revision_of(&published, DAY, 2).await;
+    let of_company =
+        |it: &&trunkline_domain::facts::Correction| it.queue_id.is_none() && it.name == "service_level";
+    let level = corrected.corrections.iter().find(of_company).unwrap();
+    assert_eq!((level.old_numerator, level.new_numerator, level.new_denominator), (1, 0, 1));
+    assert!(corrected.rule_change.contains("across overflows") && corrected.cause.is_none(), "{corrected:?}");
+    let as_of =
+        |hours: i64| published.as_of(&first.company_id, DAY, Timestamp(START + hours * HOUR)).unwrap();
+    assert_eq!(as_of(19).map(|(_, it)| it), convert::figures_published(&old));
+    assert_eq!(as_of(20).map(|(at, it)| (at, it.revision)), Some((Timestamp(START + 20 * HOUR), 2)));
     owner.abort();
     world.folds.iter().for_each(JoinHandle::abort);
 }

@@ -1,15 +1,15 @@
 //! The rows of the contacts fold.
 
 use prost::Message;
-use trunkline_domain::facts::FlowOutReason;
-use trunkline_domain::reporting::{
-    ContactEnd, ContactRecord, Conversation, LeftVoicemail, PromisedCallback, Visit, VisitEnd, VisitOutcome,
-};
+use trunkline_domain::facts::About;
+use trunkline_domain::kernel::{restored, saved};
+use trunkline_domain::reporting::{ContactEnd, ContactRecord, LeftVoicemail, PromisedCallback};
 use trunkline_domain::vocabulary::{ContactEndCause, Millis, Party, PhoneNumber, Timestamp};
 use trunkline_proto::contacts::v1 as wire;
 use trunkline_proto::convert;
 
 use super::RowError;
+use super::contact_v6::{self, ConversationRow, VisitRow};
 
 /// A [`ContactRecord`].
 #[derive(Clone, PartialEq, Message)]
@@ -44,6 +44,10 @@ pub struct ContactRow {
     promised: Option<PromisedRow>,
     #[prost(message, optional, tag = "15")]
     voicemail: Option<VoicemailRow>,
+    /// The channel and the history in their `Saved` form. Empty before version 7, which no longer writes `visits`,
+    /// `conversations` and `called_back`.
+    #[prost(bytes = "vec", tag = "16")]
+    history: Vec<u8>,
 }
 
 #[derive(Clone, PartialEq, Message)]
@@ -54,6 +58,8 @@ struct PromisedRow {
     agent_id: String,
     #[prost(uint32, tag = "3")]
     attempt_count: u32,
+    #[prost(string, optional, tag = "4")]
+    queue_id: Option<String>,
 }
 
 #[derive(Clone, PartialEq, Message)]
@@ -70,39 +76,6 @@ struct VoicemailRow {
     byte_count: u64,
     #[prost(string, tag = "6")]
     sha256: String,
-}
-
-#[derive(Clone, PartialEq, Message)]
-struct VisitRow {
-    #[prost(uint32, tag = "1")]
-    number: u32,
-    #[prost(string, tag = "2")]
-    company_id: String,
-    #[prost(string, tag = "3")]
-    queue_id: String,
-    #[prost(int64, tag = "4")]
-    entered_at: i64,
-    #[prost(int64, optional, tag = "5")]
-    ended_at: Option<i64>,
-    /// `answered`, `abandoned`, or the word of a flow-out reason.
-    #[prost(string, tag = "6")]
-    outcome: String,
-    #[prost(string, tag = "7")]
-    offer_id: String,
-    #[prost(bool, tag = "8")]
-    called_back: bool,
-}
-
-#[derive(Clone, PartialEq, Message)]
-struct ConversationRow {
-    #[prost(string, tag = "1")]
-    offer_id: String,
-    #[prost(string, tag = "2")]
-    agent_id: String,
-    #[prost(int64, tag = "3")]
-    connected_at: i64,
-    #[prost(int64, optional, tag = "4")]
-    disconnected_at: Option<i64>,
 }
 
 #[derive(Clone, PartialEq, Message)]
@@ -130,30 +103,6 @@ pub fn party_word(party: Party) -> &'static str {
 impl From<&ContactRecord> for ContactRow {
     fn from(it: &ContactRecord) -> Self {
         let number = |it: &Option<PhoneNumber>| it.as_ref().map(|it| it.reveal().to_owned());
-        let visit = |it: &Visit| {
-            let (outcome, offer_id) = match it.end.as_ref().map(|end| &end.outcome) {
-                None => ("", String::new()),
-                Some(VisitOutcome::Answered(offer_id)) => ("answered", offer_id.to_string()),
-                Some(VisitOutcome::Abandoned) => ("abandoned", String::new()),
-                Some(VisitOutcome::FlowedOut(reason)) => (reason.as_str(), String::new()),
-            };
-            VisitRow {
-                number: it.number,
-                company_id: it.company_id.to_string(),
-                queue_id: it.queue_id.to_string(),
-                entered_at: it.entered_at.0,
-                ended_at: it.end.as_ref().map(|end| end.at.0),
-                outcome: outcome.to_owned(),
-                offer_id,
-                called_back: it.called_back,
-            }
-        };
-        let conversation = |it: &Conversation| ConversationRow {
-            offer_id: it.offer_id.to_string(),
-            agent_id: it.agent_id.to_string(),
-            connected_at: it.connected_at.0,
-            disconnected_at: it.disconnected_at.map(|at| at.0),
-        };
         Self {
             contact_id: it.contact_id.to_string(),
             sequence: it.sequence,
@@ -162,16 +111,18 @@ impl From<&ContactRecord> for ContactRow {
             dialled: number(&it.dialled),
             sip_call_id: it.sip_call_id.clone(),
             arrived_at: it.arrived_at.0,
-            called_back: it.called_back,
+            called_back: false,
+            history: saved(&(it.channel, it.history.clone())),
             about: it.about.as_ref().and_then(convert::about),
             promised: it.promised.as_ref().map(|it| PromisedRow {
                 due_at: it.due_at.0,
                 agent_id: it.agent_id.as_ref().map(ToString::to_string).unwrap_or_default(),
                 attempt_count: it.attempt_count,
+                queue_id: it.queue_id.as_ref().map(ToString::to_string),
             }),
-            visits: it.visits.iter().map(visit).collect(),
+            visits: Vec::new(),
             offers: it.offers.iter().map(ToString::to_string).collect(),
-            conversations: it.conversations.iter().map(conversation).collect(),
+            conversations: Vec::new(),
             voicemail: it.voicemail.as_ref().map(|it| VoicemailRow {
                 left_at: it.left_at.0,
                 queue_id: it.queue_id.as_ref().map(ToString::to_string),
@@ -197,6 +148,14 @@ impl TryFrom<ContactRow> for ContactRecord {
         let number = |it: Option<String>| {
             it.map(|it| PhoneNumber::kept(&it)).transpose().map_err(|_| RowError::Field("number"))
         };
+        let about: Option<About> =
+            row.about.map(convert::read_about).transpose().map_err(|_| RowError::Field("about"))?;
+        let (channel, history) = if row.history.is_empty() {
+            let channel = about.as_ref().map(|it| it.channel).unwrap_or_default();
+            (channel, contact_v6::history(row.called_back, &row.visits, &row.conversations)?)
+        } else {
+            restored(&row.history).ok_or(RowError::Field("history"))?
+        };
         Ok(Self {
             contact_id: row.contact_id.parse()?,
             sequence: row.sequence,
@@ -205,16 +164,11 @@ impl TryFrom<ContactRow> for ContactRecord {
             dialled: number(row.dialled)?,
             sip_call_id: row.sip_call_id,
             arrived_at: Timestamp(row.arrived_at),
-            called_back: row.called_back,
-            about: row.about.map(convert::read_about).transpose().map_err(|_| RowError::Field("about"))?,
+            channel,
+            about,
             promised: row.promised.map(PromisedCallback::try_from).transpose()?,
-            visits: row.visits.into_iter().map(Visit::try_from).collect::<Result<_, _>>()?,
+            history,
             offers: row.offers.iter().map(|it| it.parse()).collect::<Result<_, _>>()?,
-            conversations: row
-                .conversations
-                .into_iter()
-                .map(Conversation::try_from)
-                .collect::<Result<_, _>>()?,
             voicemail: row.voicemail.map(LeftVoicemail::try_from).transpose()?,
             end: row.end.map(ContactEnd::try_from).transpose()?,
         })
@@ -226,7 +180,8 @@ impl TryFrom<PromisedRow> for PromisedCallback {
 
     fn try_from(row: PromisedRow) -> Result<Self, RowError> {
         let agent_id = (!row.agent_id.is_empty()).then(|| row.agent_id.parse()).transpose()?;
-        Ok(Self { due_at: Timestamp(row.due_at), agent_id, attempt_count: row.attempt_count })
+        let queue_id = row.queue_id.map(|it| it.parse()).transpose()?;
+        Ok(Self { due_at: Timestamp(row.due_at), agent_id, queue_id, attempt_count: row.attempt_count })
     }
 }
 
@@ -241,46 +196,6 @@ impl TryFrom<VoicemailRow> for LeftVoicemail {
             recorded_ms: Millis(row.recorded_ms),
             byte_count: row.byte_count,
             sha256: row.sha256,
-        })
-    }
-}
-
-impl TryFrom<VisitRow> for Visit {
-    type Error = RowError;
-
-    fn try_from(row: VisitRow) -> Result<Self, RowError> {
-        let outcome = || match row.outcome.as_str() {
-            "answered" => Ok(VisitOutcome::Answered(row.offer_id.parse()?)),
-            "abandoned" => Ok(VisitOutcome::Abandoned),
-            word => {
-                let reason = FlowOutReason::ALL.into_iter().find(|it| it.as_str() == word);
-                reason.map(VisitOutcome::FlowedOut).ok_or(RowError::Field("outcome"))
-            }
-        };
-        let end = match row.ended_at {
-            Some(at) => Some(VisitEnd { at: Timestamp(at), outcome: outcome()? }),
-            None => None,
-        };
-        Ok(Self {
-            number: row.number,
-            company_id: row.company_id.parse()?,
-            queue_id: row.queue_id.parse()?,
-            entered_at: Timestamp(row.entered_at),
-            called_back: row.called_back,
-            end,
-        })
-    }
-}
-
-impl TryFrom<ConversationRow> for Conversation {
-    type Error = RowError;
-
-    fn try_from(row: ConversationRow) -> Result<Self, RowError> {
-        Ok(Self {
-            offer_id: row.offer_id.parse()?,
-            agent_id: row.agent_id.parse()?,
-            connected_at: Timestamp(row.connected_at),
-            disconnected_at: row.disconnected_at.map(Timestamp),
         })
     }
 }

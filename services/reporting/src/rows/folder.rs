@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use prost::Message;
-use trunkline_domain::reporting::{ContactRecord, Handling, WrapUp};
+use trunkline_domain::reporting::{ContactHandlings, ContactRecord, Handling, WrapUp};
 use trunkline_domain::vocabulary::{AgentId, Cell, LogName, Millis, OfferId, Position, Timestamp};
 
 use super::{ContactRow, RowError};
@@ -20,7 +20,7 @@ pub struct Folder {
     /// Absent as long as only other logs have spoken of it.
     pub record: Option<ContactRecord>,
     /// What agents did for it.
-    pub work: BTreeMap<(AgentId, OfferId), Handling>,
+    pub work: ContactHandlings,
     /// Where its facts are.
     pub story: Story,
 }
@@ -72,6 +72,24 @@ struct WorkRow {
     wrap_up_ended_at: Option<i64>,
     #[prost(int64, optional, tag = "7")]
     over_at: Option<i64>,
+    #[prost(int64, optional, tag = "8")]
+    accepted_at: Option<i64>,
+    #[prost(int64, tag = "9")]
+    consult_ms: i64,
+    #[prost(bool, tag = "10")]
+    consulting: bool,
+    #[prost(string, tag = "11")]
+    wrap_up_code: String,
+    #[prost(message, repeated, tag = "12")]
+    notes: Vec<NoteRow>,
+}
+
+#[derive(Clone, PartialEq, Message)]
+struct NoteRow {
+    #[prost(int64, tag = "1")]
+    noted_at: i64,
+    #[prost(string, tag = "2")]
+    text: String,
 }
 
 #[derive(Clone, Copy, PartialEq, Eq, Message)]
@@ -107,6 +125,11 @@ impl From<&Folder> for FolderRow {
             wrap_up_started_at: it.wrap_up.map(|it| it.started_at.0),
             wrap_up_ended_at: it.wrap_up.and_then(|it| it.ended_at).map(|at| at.0),
             over_at: it.over_at.map(|at| at.0),
+            accepted_at: it.accepted_at.map(|at| at.0),
+            consult_ms: it.consult_ms.0,
+            consulting: it.consulting,
+            wrap_up_code: it.wrap_up_code.clone(),
+            notes: it.notes.iter().map(|(at, text)| NoteRow { noted_at: at.0, text: text.clone() }).collect(),
         };
         let chapter = |((log, cell, position), after): (&Chapter, &Option<Position>)| ChapterRow {
             log: LogName::ALL.iter().position(|it| it == log).unwrap_or_default() as u32,
@@ -139,6 +162,11 @@ impl TryFrom<FolderRow> for Folder {
                 held_since: it.held_since.map(Timestamp),
                 wrap_up,
                 over_at: it.over_at.map(Timestamp),
+                accepted_at: it.accepted_at.map(Timestamp),
+                consult_ms: Millis(it.consult_ms),
+                consulting: it.consulting,
+                wrap_up_code: it.wrap_up_code,
+                notes: it.notes.into_iter().map(|note| (Timestamp(note.noted_at), note.text)).collect(),
             };
             work.insert((it.agent_id.parse()?, it.offer_id.parse()?), handling);
         }

@@ -4,6 +4,7 @@
 
 mod agent;
 mod contact;
+mod contact_v6;
 mod folder;
 
 use prost::Message;
@@ -12,12 +13,13 @@ use trunkline_runtime::event_log::{FenceState, LaneState};
 
 pub use self::agent::{QuarterRow, SheetRow};
 pub use self::contact::{ContactRow, party_word};
+pub use self::contact_v6::entry_v6;
 pub use self::folder::{Chapter, Folder, FolderRow, PlaceRow, Story};
 
 /// The version of every row. A store of another version is built anew.
-pub const VERSION: u8 = 6;
+pub const VERSION: u8 = 7;
 /// The oldest version whose rows can still be read, so that a store of it answers until the new one is there. Version 5 has no
-/// checksums of columns.
+/// checksums of columns, and version 6 no segments, results or notes.
 pub const VERSION_READ_MIN: u8 = 5;
 
 /// Version and checksum in front of every row, in bytes.

@@ -1,7 +1,9 @@
 //! Puts records, figures and cells into answers.
 
+use trunkline_domain::contact::{AgentSegment, QueueSegment};
 use trunkline_domain::reporting::{
-    ContactRecord, Figures, IntervalCell as Cell, LeftVoicemail, VisitOutcome, WAIT_BOUNDS_SECS,
+    ContactHandlings, ContactRecord, Figures, IntervalCell as Cell, LeftVoicemail, WAIT_BOUNDS_SECS, Work,
+    stays_with,
 };
 use trunkline_domain::vocabulary::PhoneNumber;
 use trunkline_proto::convert;
@@ -35,9 +37,19 @@ pub(super) fn figures_answer(it: &Figures) -> api::Figures {
         answered_wait_ms: it.answered_wait_ms.0,
         abandoned_wait_ms: it.abandoned_wait_ms.0,
         wait_ms_max: it.wait_ms_max.0,
-        talk_ms: (it.handled.talk_ms + it.called_back.talk_ms).0,
-        hold_ms: (it.handled.hold_ms + it.called_back.hold_ms).0,
-        wrap_up_ms: (it.handled.wrap_up_ms + it.called_back.wrap_up_ms).0,
+        talk_ms: it.work.talk_ms.0,
+        hold_ms: it.work.hold_ms.0,
+        wrap_up_ms: it.work.wrap_up_ms.0,
+        consult_ms: it.work.consult_ms.0,
+        dialling_ms: it.work.dialling_ms.0,
+        outbound_count: it.outbound.entered,
+        outbound_answered_count: it.outbound.answered,
+        handled_count: it.work.handled_count,
+        transferred_count: it.work.transferred_count,
+        consulted_count: it.work.consulted_count,
+        requeued_count: it.requeued.entered,
+        requeued_abandoned_count: it.requeued.abandoned,
+        abandoned_short_count: it.tally.abandoned_short,
         percentiles: percentiles.collect(),
         waits: waits.collect(),
         metrics: it
@@ -69,12 +81,18 @@ pub(super) fn cell_answer(cell: &Cell) -> api::IntervalCell {
         answered_wait_ms: cell.answered_wait_ms.0,
         abandoned_wait_ms: cell.abandoned_wait_ms.0,
         wait_ms_max: cell.wait_ms_max.0,
-        talk_ms: cell.talk_ms.0,
-        wrap_up_ms: cell.wrap_up_ms.0,
+        talk_ms: cell.work.talk_ms.0,
+        hold_ms: cell.work.hold_ms.0,
+        wrap_up_ms: cell.work.wrap_up_ms.0,
         callback_count: cell.callbacks.entered,
         callback_answered_count: cell.callbacks.answered,
-        callback_talk_ms: cell.callback_talk_ms.0,
-        callback_wrap_up_ms: cell.callback_wrap_up_ms.0,
+        callback_talk_ms: cell.callback_work.talk_ms.0,
+        callback_hold_ms: cell.callback_work.hold_ms.0,
+        callback_wrap_up_ms: cell.callback_work.wrap_up_ms.0,
+        outbound_count: cell.outbound.entered,
+        outbound_answered_count: cell.outbound.answered,
+        handled_count: cell.work.handled_count,
+        transferred_count: cell.work.transferred_count,
     }
 }
 
@@ -93,9 +111,13 @@ pub(super) fn voicemail_answer(record: &ContactRecord, it: &LeftVoicemail) -> ap
     }
 }
 
-pub(super) fn record_answer(record: &ContactRecord) -> api::ContactRecord {
+/// A contact as lists, its page and exports show it.
+pub fn record_answer(record: &ContactRecord, handlings: &ContactHandlings) -> api::ContactRecord {
     let number = |it: &Option<PhoneNumber>| it.as_ref().map(|it| it.reveal().to_owned()).unwrap_or_default();
-    let last_talk = record.conversations.last();
+    let history = &record.history;
+    let mut work = Work::default();
+    let stays = stays_with(record, handlings, record.arrived_at);
+    stays.iter().flat_map(|stay| &stay.work).for_each(|(_, it)| work.merge(it));
     api::ContactRecord {
         contact_id: record.contact_id.to_string(),
         company_id: record.company_id.as_ref().map(ToString::to_string).unwrap_or_default(),
@@ -105,18 +127,73 @@ pub(super) fn record_answer(record: &ContactRecord) -> api::ContactRecord {
         ended_at_ms: record.end.map_or(0, |end| end.at.0),
         cause: record.end.map_or("", |end| end.cause.as_str()).to_owned(),
         ended_by: record.end.map_or("", |end| party_word(end.by)).to_owned(),
-        queue_id: record.visits.last().map(|it| it.queue_id.to_string()).unwrap_or_default(),
-        agent_id: last_talk.map(|it| it.agent_id.to_string()).unwrap_or_default(),
+        queue_id: record.last_queue().map(ToString::to_string).unwrap_or_default(),
+        agent_id: history.handlers().next_back().map(|it| it.agent_id.to_string()).unwrap_or_default(),
         waited_ms: record.waited_ms().0,
         talked_ms: record.talked_ms().0,
         offer_count: u32::try_from(record.offers.len()).unwrap_or(u32::MAX),
         sip_call_id: record.sip_call_id.clone(),
-        connected_at_ms: record.conversations.first().map_or(0, |it| it.connected_at.0),
+        connected_at_ms: history.handlers().next().map_or(0, |it| it.began_at.0),
         sip_status: record.end.and_then(|end| end.sip_status).map_or(0, u32::from),
-        flow_out_reason: match record.visits.last().and_then(|it| it.end.as_ref()).map(|end| &end.outcome) {
-            Some(VisitOutcome::FlowedOut(reason)) => reason.as_str().to_owned(),
-            _ => String::new(),
-        },
+        flow_out_reason: history.queues.last().map(flow_out_reason).unwrap_or_default(),
         about: record.about.as_ref().and_then(convert::about),
+        channel: record.channel.as_str().to_owned(),
+        origin: history.origin.as_str().to_owned(),
+        wrap_up_code: record.result(handlings).to_owned(),
+        notes: notes(handlings),
+        queue_segments: history.queues.iter().map(queue_segment).collect(),
+        agent_segments: history.agents.iter().map(|it| agent_segment(record, it, handlings)).collect(),
+        talk_ms: work.talk_ms.0,
+        hold_ms: work.hold_ms.0,
+        wrap_up_ms: work.wrap_up_ms.0,
+        transfer_count: u32::try_from(work.transferred_count).unwrap_or(u32::MAX),
     }
+}
+
+fn flow_out_reason(it: &QueueSegment) -> String {
+    it.flow_out_reason().map_or("", |reason| reason.as_str()).to_owned()
+}
+
+fn queue_segment(it: &QueueSegment) -> api::QueueSegment {
+    api::QueueSegment {
+        queue_id: it.queue_id.to_string(),
+        entry: it.entry.as_str().to_owned(),
+        entered_at_ms: it.entered_at.0,
+        left_at_ms: it.exit.as_ref().map_or(0, |exit| exit.at.0),
+        outcome: it.outcome_name().to_owned(),
+        flow_out_reason: flow_out_reason(it),
+    }
+}
+
+fn agent_segment(
+    record: &ContactRecord,
+    it: &AgentSegment,
+    handlings: &ContactHandlings,
+) -> api::AgentSegment {
+    let work = Work::of_segment(&record.history, it, handlings);
+    let visit = record.history.queues.iter().find(|visit| visit.visit == it.visit);
+    let handling = handlings.get(&(it.agent_id.clone(), it.offer_id.clone()));
+    api::AgentSegment {
+        agent_id: it.agent_id.to_string(),
+        queue_id: visit.map(|visit| visit.queue_id.to_string()).unwrap_or_default(),
+        role: it.role.as_str().to_owned(),
+        began_at_ms: it.began_at.0,
+        ended_at_ms: it.ended_at.map_or(0, |at| at.0),
+        talk_ms: work.talk_ms.0,
+        hold_ms: work.hold_ms.0,
+        wrap_up_ms: work.wrap_up_ms.0,
+        transferred: it.transferred,
+        wrap_up_code: handling.map(|it| it.wrap_up_code.clone()).unwrap_or_default(),
+    }
+}
+
+fn notes(handlings: &ContactHandlings) -> Vec<api::Note> {
+    let mut notes = Vec::new();
+    for ((agent_id, _), handling) in handlings {
+        for (at, text) in &handling.notes {
+            notes.push(api::Note { noted_at_ms: at.0, agent_id: agent_id.to_string(), text: text.clone() });
+        }
+    }
+    notes.sort_by_key(|it| it.noted_at_ms);
+    notes
 }

@@ -13,7 +13,7 @@ use trunkline_runtime::event_log::LogError;
 use trunkline_runtime::grpc::{RejectionKind, status_of};
 
 use super::answers::record_answer;
-use super::{Reports, bad_id};
+use super::{Reports, bad_id, final_result};
 use crate::book::Book;
 use crate::rows::Story;
 use crate::store::Wanted;
@@ -53,7 +53,7 @@ fn place(book: &Book, agent_id: &AgentId, contact_id: &ContactId) -> Option<(Com
     }
     let mut open = book.reporting.agents.handlings.open_of(agent_id);
     let record = open.find(|it| *it == contact_id).and_then(|it| book.reporting.contacts.get(it))?;
-    Some((record.company_id.clone()?, record.visits.last()?.queue_id.clone()))
+    Some((record.company_id.clone()?, record.history.queues.last()?.queue_id.clone()))
 }
 
 /// Nothing when the log cannot be read now, so that the agent sees the rest.
@@ -91,7 +91,9 @@ impl Reports {
             past.into_iter().map(|(contact_id, story)| async move { self.notes(&contact_id, story).await });
         let told = futures::future::join_all(told).await;
         for (past, Told { notes, wrap_up_code, .. }) in answer.past_contacts.iter_mut().zip(told) {
-            (past.notes, past.wrap_up_code) = (notes, wrap_up_code);
+            past.wrap_up_code =
+                past.contact.as_ref().map(|it| final_result(it, wrap_up_code)).unwrap_or_default();
+            past.notes = notes;
         }
         Ok(Response::new(answer))
     }
@@ -118,7 +120,7 @@ impl Reports {
             let scripts = directory.scripts(now).filter(|it| it.company_id == company_id);
             let scripts = scripts.filter(|it| it.queues.is_empty() || it.queues.contains(&queue_id));
             let answer = GetDeskContactResponse {
-                contact: Some(record_answer(&record)),
+                contact: Some(record_answer(&record, book.work_of(contact_id))),
                 company_name: company.map(|it| it.name.clone()).unwrap_or_default(),
                 queue_name: queue.map(|it| it.name.clone()).unwrap_or_default(),
                 scripts: scripts

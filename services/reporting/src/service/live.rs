@@ -9,9 +9,10 @@ use std::time::{Duration, Instant};
 use futures::Stream;
 use futures::stream::unfold;
 use tonic::Status;
+use trunkline_domain::contact::QueueEntry;
 use trunkline_domain::directory::Directory;
 use trunkline_domain::facts::{Agent, Queue};
-use trunkline_domain::reporting::{Activity, Figures, Period};
+use trunkline_domain::reporting::{Activity, Figures, Period, Scope};
 use trunkline_domain::vocabulary::{AgentId, CompanyId, Millis, QueueId, TermPeriod, Timestamp, level_of};
 use trunkline_proto::reporting::v1::{GetLiveBoardResponse, LiveQueue, LiveWait, WatchLiveResponse};
 
@@ -134,20 +135,22 @@ impl Reports {
             let mut waits: Vec<LiveWait> = Vec::new();
             let live = book.reporting.contacts.live().filter(|it| it.company_id.as_ref() == Some(company_id));
             for record in live {
-                let Some(visit) = record.open_visit().or(record.visits.last()) else { continue };
+                let Some(visit) = record.history.waiting().or(record.history.queues.last()) else { continue };
                 let queue = queues.entry(visit.queue_id.clone()).or_insert_with(|| LiveQueue {
                     queue_id: visit.queue_id.to_string(),
                     queue_name: visit.queue_id.to_string(),
                     ..LiveQueue::default()
                 });
                 queue.talking_count += u32::from(record.talking());
-                if visit.end.is_none() && !visit.called_back {
+                if visit.exit.is_none() && !matches!(visit.entry, QueueEntry::Callback | QueueEntry::Outbound)
+                {
                     let since = visit.entered_at.0;
                     queue.waiting_count += 1;
                     let longest = queue.longest_waiting_since_ms;
                     queue.longest_waiting_since_ms = if longest == 0 { since } else { longest.min(since) };
                     let (contact_id, queue_id) = (record.contact_id.to_string(), visit.queue_id.to_string());
-                    waits.push(LiveWait { contact_id, queue_id, since_ms: since });
+                    let since_ms = record.history.waiting_since().map_or(since, |at| at.0);
+                    waits.push(LiveWait { contact_id, queue_id, since_ms });
                 }
             }
             waits.sort_by(|left, right| {
@@ -167,9 +170,13 @@ impl Reports {
         };
         let mut figures = Figures::default();
         let mut by_queue: BTreeMap<QueueId, Figures> = BTreeMap::new();
-        snapshot.each(|stay| {
-            figures.add(&stay);
-            by_queue.entry(stay.measured.queue_id.clone()).or_default().add(&stay);
+        snapshot.each(|stays| {
+            Scope::COMPANY.count(stays).filter(|it| snapshot.covers(it)).for_each(|it| figures.add(&it));
+            Scope::COMPANY.count_by_queue(stays, |it| {
+                if snapshot.covers(&it) {
+                    by_queue.entry(it.wait.queue_id.clone()).or_default().add(&it);
+                }
+            });
         })?;
         for queue in &mut counts.queues {
             let Ok(queue_id) = queue.queue_id.parse::<QueueId>() else { continue };
@@ -187,10 +194,10 @@ fn expected_wait(queue: &LiveQueue, today: Option<&Figures>, agent_count: u64) -
     if queue.waiting_count == 0 && queue.ready_agent_count > 0 {
         return Millis::ZERO;
     }
-    let Some(today) = today.filter(|it| it.visits.answered > 0 && agent_count > 0) else {
+    let Some(today) = today.filter(|it| it.work.handled_count > 0 && agent_count > 0) else {
         return Millis::ZERO;
     };
-    let handling = today.handled.total_ms().0 / i64::try_from(today.visits.answered).unwrap_or(i64::MAX);
+    let handling = today.work.total_ms().0 / i64::try_from(today.work.handled_count).unwrap_or(i64::MAX);
     Millis(handling * (i64::from(queue.waiting_count) + 1) / i64::try_from(agent_count).unwrap_or(i64::MAX))
 }
 

@@ -3,6 +3,7 @@
 mod answers;
 mod contacts;
 mod desk;
+mod filters;
 mod live;
 mod report;
 mod snapshot;
@@ -31,14 +32,14 @@ use trunkline_runtime::error_chain;
 use trunkline_runtime::event_log::SharedLog;
 use trunkline_runtime::grpc::{RejectionKind, status_of};
 
-use self::answers::record_answer;
+pub use self::answers::record_answer;
 pub use self::desk::Desks;
 use crate::ReportingConfig;
 use crate::book::Book;
 use crate::catch_up::CatchUp;
 use crate::follow::SharedBook;
 use crate::publisher::Revisions;
-use crate::rows::{Folder, Story};
+use crate::rows::Folder;
 use crate::store::StoreError;
 use crate::story::{self, Told};
 
@@ -132,6 +133,11 @@ fn unreadable(error: &StoreError) -> Status {
     status_of(RejectionKind::Unavailable, "STORE_UNREADABLE", "what is over cannot be read now")
 }
 
+/// A store of version 6 has no results. Until it is rebuilt, the last code in the agents log stands in.
+fn final_result(contact: &api::ContactRecord, last_logged: String) -> String {
+    if contact.wrap_up_code.is_empty() { last_logged } else { contact.wrap_up_code.clone() }
+}
+
 fn no_such_contact() -> Status {
     status_of(RejectionKind::NotFound, "UNKNOWN_CONTACT", "no such contact")
 }
@@ -193,19 +199,19 @@ impl ReportingService for Reports {
         let (company_id, found) = found.into_inner();
         let record = found.record.filter(|it| it.company_id.as_ref() == Some(&company_id));
         let record = record.ok_or_else(no_such_contact)?;
-        let interval = record.visits.first().map_or(0, |it| it.entered_at.floor_to(INTERVAL).0);
+        let interval = record.history.queues.first().map_or(0, |it| it.entered_at.floor_to(INTERVAL).0);
         let told = story::tell(&self.log, &contact_id, found.story).await.map_err(|error| {
             tracing::error!(%contact_id, error = error_chain(&error), "story cannot be read");
             status_of(RejectionKind::Unavailable, "LOG_UNREADABLE", "the facts cannot be read now")
         })?;
-        let contact = Some(record_answer(&record));
         let Told { lines: facts, notes, wrap_up_code, .. } = told;
+        let contact = record_answer(&record, &found.work);
         Ok(Response::new(GetContactResponse {
-            contact,
+            wrap_up_code: final_result(&contact, wrap_up_code),
+            contact: Some(contact),
             facts,
             interval_from_ms: interval,
             notes,
-            wrap_up_code,
         }))
     }
 
@@ -278,7 +284,7 @@ impl Reports {
         let callbacks = book.reporting.contacts.callbacks(&company_id).into_iter();
         let callbacks = callbacks.filter(|(_, it)| agent_id.is_empty() || promised_by(it) == *agent_id);
         let callback = |(record, it): (&ContactRecord, &PromisedCallback)| api::Callback {
-            contact: Some(record_answer(record)),
+            contact: Some(record_answer(record, book.work_of(&record.contact_id))),
             due_at_ms: it.due_at.0,
             agent_id: promised_by(it),
             attempt_count: it.attempt_count,
@@ -299,9 +305,8 @@ impl Reports {
     /// Everything that is kept of a contact.
     fn folder(&self, contact_id: &ContactId) -> Result<Folder, Status> {
         let book = self.book.lock();
-        if let Some(record) = book.reporting.contacts.get(contact_id) {
-            let story: Story = book.stories.get(contact_id).cloned().unwrap_or_default();
-            return Ok(Folder { record: Some(record.clone()), story, ..Folder::default() });
+        if book.reporting.contacts.get(contact_id).is_some() {
+            return Ok(book.folder(contact_id));
         }
         let (past, _) = book.whole().map_err(|error| unreadable(&error))?;
         let late = book.stories.get(contact_id).cloned().unwrap_or_default();

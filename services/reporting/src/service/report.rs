@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use tonic::Status;
 use trunkline_domain::reporting::{
-    Figures, INTERVAL, IntervalCell, Period, PeriodError, Stay, Step, StepSpan,
+    Counted, Figures, INTERVAL, IntervalCell, Period, PeriodError, Scope, Step, StepSpan,
 };
 use trunkline_domain::vocabulary::{AgentId, CompanyId, QueueId, Timestamp};
 use trunkline_proto::reporting::v1::{
@@ -21,7 +21,7 @@ const CELL_COUNT_MAX: usize = 9_600;
 const ROW_COUNT_MAX: usize = 50_000;
 
 /// Longer ago, or later, than anything that happened: 146 million years.
-const EVER: i64 = i64::MAX / 2;
+pub(super) const EVER: i64 = i64::MAX / 2;
 
 fn refused(reason: &'static str, message: String) -> Status {
     status_of(RejectionKind::InvalidArgument, reason, message)
@@ -51,9 +51,9 @@ impl Reports {
         let last = Timestamp(to - 1).floor_to(INTERVAL) + INTERVAL;
         let snapshot = self.snapshot(&request.company_id, (first, last))?;
         let mut cells: BTreeMap<(Timestamp, QueueId), Figures> = BTreeMap::new();
-        snapshot.each(|stay| {
-            let start = stay.measured.entered_at.floor_to(INTERVAL);
-            cells.entry((start, stay.measured.queue_id.clone())).or_default().add(&stay);
+        snapshot.each_by_queue(|it| {
+            let start = it.wait.entered_at.floor_to(INTERVAL);
+            cells.entry((start, it.wait.queue_id.clone())).or_default().add(&it);
         })?;
         if cells.len() > CELL_COUNT_MAX {
             let message = format!("{} cells are more than {CELL_COUNT_MAX}: narrow the range", cells.len());
@@ -90,30 +90,38 @@ impl Reports {
             return self.as_of(&company_id, &period.name, Timestamp(request.as_of_ms));
         }
         let published = self.published.newest(&company_id, &period.name);
-        let published = published.map_err(|error| unreadable(&error))?;
+        let (published_at, published) = published.map_err(|error| unreadable(&error))?.unzip();
         let step = Step::parse(&request.step).map_err(|error| bad_period(&error))?;
         let steps = period.steps(step).map_err(|error| bad_period(&error))?;
         let snapshot = self.snapshot(&request.company_id, (period.from, period.to))?;
         // By step, then group.
-        let mut rows: Vec<BTreeMap<String, Figures>> = vec![BTreeMap::new(); steps.len() + 1];
-        let wanted = |stay: &Stay| {
-            queue_id.as_ref().is_none_or(|it| *it == stay.measured.queue_id)
-                && agent_id.as_ref().is_none_or(|it| Some(it) == stay.measured.agent_id.as_ref())
-        };
-        snapshot.each(|stay| {
-            if !wanted(&stay) {
-                return;
-            }
-            let place = steps.partition_point(|it| it.to <= stay.measured.entered_at);
-            let group = match by {
-                By::Nothing => "",
-                By::Queue => stay.measured.queue_id.as_str(),
-                By::Agent => stay.measured.agent_id.as_ref().map_or("", |it| it.as_str()),
-            };
-            let Some(of_step) = rows.get_mut(place) else { return };
+        let mut rows: Vec<BTreeMap<String, Figures>> = vec![BTreeMap::new(); steps.len()];
+        let mut add_to_row = |group: &str, counted: &Counted| {
+            let step = steps.partition_point(|it| it.to <= counted.wait.entered_at);
+            let Some(of_step) = rows.get_mut(step).filter(|_| snapshot.covers(counted)) else { return };
             match of_step.get_mut(group) {
-                Some(figures) => figures.add(&stay),
-                None => of_step.entry(group.to_owned()).or_default().add(&stay),
+                Some(figures) => figures.add(counted),
+                None => of_step.entry(group.to_owned()).or_default().add(counted),
+            }
+        };
+        // The total is no sum of rows: a contact may be in the rows of several queues and agents.
+        let mut total = Figures::default();
+        let scope = Scope { queues: queue_id.as_slice(), agent_id: agent_id.as_ref() };
+        snapshot.each(|stays| {
+            for counted in scope.count(stays).filter(|it| snapshot.covers(it)) {
+                total.add(&counted);
+                if matches!(by, By::Nothing) {
+                    add_to_row("", &counted);
+                }
+            }
+            match by {
+                By::Nothing => {}
+                By::Queue => scope.count_by_queue(stays, |it| add_to_row(it.wait.queue_id.as_str(), &it)),
+                By::Agent => {
+                    scope.count_by_agent(stays, |agent_id, it| {
+                        add_to_row(agent_id.map_or("", AgentId::as_str), &it)
+                    });
+                }
             }
         })?;
         let row_count: usize = rows.iter().map(BTreeMap::len).sum();
@@ -124,8 +132,6 @@ impl Reports {
             let message = format!("{row_count} rows are more than {ROW_COUNT_MAX}: ask for longer steps");
             return Err(refused("TOO_MANY_ROWS", message));
         }
-        let mut total = Figures::default();
-        rows.iter().flat_map(BTreeMap::values).for_each(|it| total.merge(it));
         let row = |span: &StepSpan, group: &String, figures: &Figures| ReportRow {
             from_ms: span.from.0,
             to_ms: span.to.0,
@@ -147,6 +153,7 @@ impl Reports {
             total: Some(figures_answer(&total)),
             watermarks: snapshot.watermarks,
             published,
+            published_at_ms: published_at.map_or(0, |at| at.0),
         })
     }
 
@@ -158,7 +165,7 @@ impl Reports {
         at: Timestamp,
     ) -> Result<GetReportResponse, Status> {
         let told = self.published.as_of(company_id, period, at).map_err(|error| unreadable(&error))?;
-        let told = told.ok_or_else(|| {
+        let (published_at, told) = told.ok_or_else(|| {
             if self.published.complete() {
                 let message = format!("nothing had been published of {period} by then");
                 return status_of(RejectionKind::NotFound, "NOT_PUBLISHED", message);
@@ -172,6 +179,7 @@ impl Reports {
             from_ms: told.from_ms,
             to_ms: told.to_ms,
             published: Some(told),
+            published_at_ms: published_at.0,
             ..GetReportResponse::default()
         })
     }

@@ -1,7 +1,7 @@
 //! What is known of a company's visits at one moment, from memory and store together.
 
 use tonic::Status;
-use trunkline_domain::reporting::{Definitions, Stay, stays};
+use trunkline_domain::reporting::{Counted, Definitions, Scope, Stay, stays};
 use trunkline_domain::vocabulary::{CompanyId, Timestamp};
 use trunkline_proto::reporting::v1 as api;
 
@@ -9,7 +9,7 @@ use super::{Reports, unreadable, watermarks};
 use crate::book::Book;
 use crate::store::Past;
 
-/// The visits of a company that began in a range of time.
+/// The contacts of a company that have a visit beginning in a range of time.
 pub(super) struct Snapshot {
     pub company_id: CompanyId,
     pub company_name: String,
@@ -18,8 +18,8 @@ pub(super) struct Snapshot {
     pub watermarks: Vec<api::Watermark>,
     range: (Timestamp, Timestamp),
     past: Option<Past>,
-    /// Those in memory.
-    here: Vec<Stay>,
+    /// The visits of each contact in memory.
+    here: Vec<Vec<Stay>>,
 }
 
 impl Reports {
@@ -44,8 +44,9 @@ impl Snapshot {
         now: Timestamp,
     ) -> Result<Self, Status> {
         let (past, records) = book.whole().map_err(|error| unreadable(&error))?;
-        let here = records.flat_map(|record| stays(record, &book.reporting.agents.handlings, now));
-        let here = here.filter(|it| it.company_id == company_id && within(range, it.measured.entered_at));
+        let here = records.map(|record| stays(record, &book.reporting.agents.handlings, now));
+        let wanted = |it: &Stay| it.company_id == company_id && within(range, it.measured.entered_at);
+        let here = here.filter(|stays| stays.iter().any(wanted));
         let here = here.collect();
         let company = book.directory.last_company(&company_id, now);
         Ok(Self {
@@ -59,14 +60,30 @@ impl Snapshot {
         })
     }
 
-    /// Gives each visit once, with its threshold set, in no particular order.
-    pub(super) fn each(&self, mut each: impl FnMut(Stay)) -> Result<(), Status> {
+    /// Whether a wait began in the range. Other waits of its contacts belong to other ranges.
+    pub(super) fn covers(&self, counted: &Counted) -> bool {
+        within(self.range, counted.wait.entered_at)
+    }
+
+    /// Gives what counts for each queue in the range.
+    pub(super) fn each_by_queue(&self, mut each: impl FnMut(Counted)) -> Result<(), Status> {
+        self.each(|stays| {
+            Scope::COMPANY.count_by_queue(stays, |it| {
+                if self.covers(&it) {
+                    each(it);
+                }
+            });
+        })
+    }
+
+    /// Gives all visits of each contact, with their thresholds set.
+    pub(super) fn each(&self, mut each: impl FnMut(&[Stay])) -> Result<(), Status> {
         let mut thresholds = self.definitions.thresholds_of(&self.company_id);
-        let mut give = |mut stay: Stay| {
-            thresholds.set(&mut stay);
-            each(stay);
+        let mut give = |stays: &mut [Stay]| {
+            stays.iter_mut().for_each(|stay| thresholds.set(stay));
+            each(stays);
         };
-        self.here.iter().cloned().for_each(&mut give);
+        self.here.iter().for_each(|stays| give(&mut stays.clone()));
         match &self.past {
             Some(past) => past.stays(&self.company_id, self.range, give).map_err(|error| unreadable(&error)),
             None => Ok(()),

@@ -1,8 +1,8 @@
 //! The terms that a company agreed on, against what happened.
 
 use tonic::Status;
-use trunkline_domain::reporting::{TermMeter, TermState, TermValue};
-use trunkline_domain::vocabulary::{Millis, TermMetric, Timestamp};
+use trunkline_domain::reporting::{Period, TermMeter, TermState, TermValue, Verdict};
+use trunkline_domain::vocabulary::{Millis, TermMetric, TermPeriod, Timestamp, Treatment};
 use trunkline_proto::reporting::v1::{self as api, ListTermsRequest, ListTermsResponse};
 
 use super::Reports;
@@ -10,23 +10,28 @@ use super::report::bad_period;
 
 impl Reports {
     pub(super) fn terms(&self, request: &ListTermsRequest) -> Result<ListTermsResponse, Status> {
-        let at = if request.at_ms == 0 { self.clock.now() } else { Timestamp(request.at_ms) };
-        let meters = {
+        let now = if request.at_ms == 0 { self.clock.now() } else { Timestamp(request.at_ms) };
+        let (mut meters, at) = {
             let book = self.book.lock();
             let company_id = self.known_company(&book, &request.company_id)?;
-            TermMeter::all(&book.reporting.definitions, &company_id, at)
-                .map_err(|error| bad_period(&error))?
+            let definitions = &book.reporting.definitions;
+            let zone = definitions.agreements.time_zone(now);
+            let judged = match request.period.as_str() {
+                "" => Period::holding(TermPeriod::Month, now, zone),
+                text => Period::parse(text, zone, now),
+            };
+            let judged = judged.map_err(|error| bad_period(&error))?;
+            let at = now.clamp(judged.from, judged.to - Millis(1));
+            (
+                TermMeter::judging(definitions, &company_id, &judged, at)
+                    .map_err(|error| bad_period(&error))?,
+                at,
+            )
         };
-        let mut meters = meters;
         let from = meters.iter().map(TermMeter::needed_from).min().unwrap_or(at);
-        // A visit may count by its end: it may have begun a day before.
         let snapshot =
-            self.snapshot(&request.company_id, (from - Millis::from_secs(86_400), at + Millis(1)))?;
-        snapshot.each(|stay| {
-            if !stay.called_back {
-                meters.iter_mut().for_each(|meter| meter.add(&stay.measured));
-            }
-        })?;
+            self.snapshot(&request.company_id, (from - TermMeter::BEGAN_BEFORE_MAX, at + Millis(1)))?;
+        snapshot.each(|stays| meters.iter_mut().for_each(|meter| meter.add_contact(stays)))?;
         let terms = meters.iter().map(|meter| term_answer(&meter.state())).collect();
         Ok(ListTermsResponse { terms, time_zone: self.time_zone() })
     }
@@ -44,6 +49,21 @@ fn term_answer(it: &TermState) -> api::TermState {
     let measured = |it: Option<TermValue>| it.map(|it| value(it.value, it.numerator, it.denominator));
     let defined = matches!(term.metric, TermMetric::ServiceLevel | TermMetric::IntervalsKept);
     let agreed = if share { u64::from(term.target_basis_points) } else { term.target_ms.0.unsigned_abs() };
+    let treatment = |it: Treatment| if defined { it.as_str() } else { "" }.to_owned();
+    let count = |it: usize| u32::try_from(it).unwrap_or(u32::MAX);
+    let periods = it.periods.iter().map(|it| api::JudgedPeriod {
+        label: it.period.name.clone(),
+        from_ms: it.period.from.0,
+        to_ms: it.period.to.0,
+        value: measured(Some(it.value)),
+        verdict: it.verdict.as_str().to_owned(),
+    });
+    let days = it.days.iter().map(|it| api::TermDay {
+        from_ms: it.span.start.0,
+        to_ms: it.span.end.0,
+        value: measured(Some(it.value)),
+        so_far: measured(Some(it.so_far)),
+    });
     api::TermState {
         term: term.name.clone(),
         metric: term.metric.as_str().to_owned(),
@@ -67,5 +87,22 @@ fn term_answer(it: &TermState) -> api::TermState {
         previous: measured(it.previous),
         verdict: it.verdict.as_str().to_owned(),
         queue_ids: term.queues.iter().map(ToString::to_string).collect(),
+        periods: periods.collect(),
+        period_count: count(it.period_count),
+        missed_period_count: count(it.periods.iter().filter(|it| it.verdict == Verdict::Missed).count()),
+        previous_verdict: it.previous_verdict.as_str().to_owned(),
+        days: days.collect(),
+        short_abandon_ms: if share { term.service_level.short_ms.0 } else { 0 },
+        short_abandon_count: it.short_abandon_count,
+        abandons: treatment(term.service_level.abandons),
+        flow_outs: treatment(term.service_level.flow_outs),
+        callbacks: treatment(term.service_level.callbacks),
+        calendar_id: term.calendar_id.as_ref().map(ToString::to_string).unwrap_or_default(),
+        counted_when: term.counted_when.as_str().to_owned(),
+        interval_target_basis_points: match term.metric {
+            TermMetric::IntervalsKept => term.interval_basis_points,
+            _ => 0,
+        },
+        overall: measured(it.overall),
     }
 }

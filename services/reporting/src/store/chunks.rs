@@ -4,13 +4,14 @@ use std::collections::BTreeMap;
 
 use prost::Message;
 use redb::{ReadableTable, Table, WriteTransaction};
-use trunkline_domain::reporting::{ContactRecord, Handlings, Leaving, Stay, stays};
+use trunkline_domain::reporting::{ContactHandlings, ContactRecord, stays_with};
 use trunkline_domain::vocabulary::{ContactEndCause, Timestamp};
 
 use super::columns::{
-    ABANDONED, ANSWERED, CHUNK_LEN, GONE, LEFT, Line, Row as _, StayLine, ids, packed, put_id,
+    ABANDONED, ANSWERED, CHUNK_LEN, GONE, LEFT, Line, Row as _, StayLine, ids, packed, put_id, result_key,
 };
 use super::names::Names;
+use super::stays;
 use super::tables::{ChunkKey, HEADS, IDS, LINES, NUMBERS, STAYS};
 use super::{StoreError, bad_row, failed};
 use crate::rows::{Folder, PlaceRow, RowError, seal, unseal};
@@ -167,16 +168,13 @@ impl<'a> Chunks<'a> {
         chunk.head.ended_day_max = chunk.head.ended_day_max.max(ended_day);
         let line = chunk.head.line_count;
         chunk.head.line_count += 1;
-        line_of(names, record, begin).put(&mut chunk.lines);
+        line_of(names, record, &folder.work, begin).put(&mut chunk.lines);
         chunk.numbers.extend_from_slice(&packed(record.caller.as_ref()).to_le_bytes());
         put_id(&mut chunk.ids, record.contact_id.as_str());
-        let mut work = Handlings::default();
-        work.restore(&record.contact_id, folder.work.clone());
         let now = record.end.map_or(record.arrived_at, |end| end.at);
-        for stay in stays(record, &work, now) {
-            let row = stay_line(names, &stay, line, begin);
-            chunk.head.entered_max = chunk.head.entered_max.max(row.entered);
-            row.put(&mut chunk.stays);
+        for stay in stays_with(record, &folder.work, now) {
+            chunk.head.entered_max = chunk.head.entered_max.max(short(stay.measured.entered_at.0 - begin));
+            stays::put(&mut chunk.stays, names, &stay, line, begin);
         }
         let place = PlaceRow { company, day, chunk: chunk.number, line };
         self.filling.insert((company, day), chunk);
@@ -235,7 +233,8 @@ pub fn day_of(at: Timestamp) -> i32 {
     i32::try_from(at.0.div_euclid(DAY_MS)).unwrap_or(if at.0 < 0 { i32::MIN } else { i32::MAX })
 }
 
-fn short(span: i64) -> u32 {
+/// A span as rows hold it.
+pub(super) fn short(span: i64) -> u32 {
     u32::try_from(span.max(0)).unwrap_or(u32::MAX)
 }
 
@@ -243,45 +242,21 @@ fn short(span: i64) -> u32 {
 pub(super) fn outcome_of(record: &ContactRecord) -> u8 {
     let abandoned = record.end.is_some_and(|end| end.cause == ContactEndCause::Abandoned);
     match () {
-        () if !record.conversations.is_empty() => ANSWERED,
+        () if record.history.served() => ANSWERED,
         () if abandoned => ABANDONED,
         () => LEFT,
     }
 }
 
 /// What a contact is searched by.
-pub(super) fn line_of(names: &Names, record: &ContactRecord, begin: i64) -> Line {
+fn line_of(names: &Names, record: &ContactRecord, work: &ContactHandlings, begin: i64) -> Line {
     Line {
         arrived: short(record.arrived_at.0 - begin),
         waited: short(record.waited_ms().0),
-        queue: names.number(record.visits.last().map_or("", |it| it.queue_id.as_str())),
-        agent: names.number(record.conversations.last().map_or("", |it| it.agent_id.as_str())),
+        result: result_key(record.result(work)),
+        source: [record.channel as u8, record.history.origin as u8],
         cause: names.number(record.end.map_or("", |end| end.cause.as_str())),
         outcome: outcome_of(record),
-    }
-}
-
-/// The ways to leave a queue, by their numbers in rows.
-pub(super) const LEAVINGS: [Leaving; 5] =
-    [Leaving::Waiting, Leaving::Answered, Leaving::Abandoned, Leaving::CalledBack, Leaving::FlowedOut];
-/// Set in `StayLine::leaving` when the caller was to be called back.
-pub(super) const CALLED_BACK: u8 = 0x80;
-
-fn stay_line(names: &Names, stay: &Stay, line: u32, begin: i64) -> StayLine {
-    let it = &stay.measured;
-    let leaving = LEAVINGS.iter().position(|leaving| *leaving == it.leaving).unwrap_or_default() as u8;
-    StayLine {
-        line,
-        queue: names.number(it.queue_id.as_str()),
-        agent: names.number(it.agent_id.as_ref().map_or("", |it| it.as_str())),
-        reason: names.number(stay.reason.map_or("", |it| it.as_str())),
-        entered: short(it.entered_at.0 - begin),
-        waited: short(it.waited_ms().0),
-        rest: short(it.ended_at.since(it.left_at).0),
-        talk: short(it.talk_ms.0),
-        hold: short(it.hold_ms.0),
-        wrap_up: short(it.wrap_up_ms.0),
-        leaving: leaving | if stay.called_back { CALLED_BACK } else { 0 },
     }
 }
 

@@ -2,7 +2,7 @@
 //!
 //! A chunk has the contacts of one company that arrived on one day, up to [`CHUNK_LEN`], in the order in which they were
 //! closed. It consists of *lines*, one a contact, with what contacts are searched by; *numbers*, the callers; *ids*; and
-//! *stays*, one a visit, with everything that figures are made of.
+//! *stays*, the visits and the work of agents, with everything that figures are made of.
 
 use trunkline_domain::vocabulary::PhoneNumber;
 
@@ -11,6 +11,9 @@ pub const CHUNK_LEN: usize = 4_096;
 
 /// A line or stay of a contact that was opened again; its content is elsewhere now.
 pub const GONE: u8 = u8::MAX;
+
+/// The last byte of a [`WorkLine`], which no [`StayLine`] has.
+pub const WORK: u8 = 0x40;
 
 /// How a contact came out, as lines say it.
 pub const ANSWERED: u8 = 0;
@@ -26,10 +29,10 @@ pub struct Line {
     pub arrived: u32,
     /// All waits together.
     pub waited: u32,
-    /// The last queue.
-    pub queue: u32,
-    /// The last agent.
-    pub agent: u32,
+    /// The [`result_key`] of its final result. Version 6 had the last queue here.
+    pub result: u32,
+    /// The positions of its channel and its origin in their `ALL` lists. Version 6 had the last agent here.
+    pub source: [u8; 2],
     /// The word of the cause.
     pub cause: u32,
     /// [`ANSWERED`], [`ABANDONED`], [`LEFT`] or [`GONE`].
@@ -59,8 +62,34 @@ pub struct StayLine {
     pub hold: u32,
     /// After-contact work.
     pub wrap_up: u32,
-    /// How it left, and whether its caller was to be called back; or [`GONE`].
+    /// How it came and how it left; or [`GONE`].
     pub leaving: u8,
+}
+
+/// One agent's work in the visit before it. It stands among the stays, and has their width.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
+pub struct WorkLine {
+    /// The line of its contact.
+    pub line: u32,
+    /// The agent.
+    pub agent: u32,
+    /// Talk without hold.
+    pub talk: u32,
+    /// Hold.
+    pub hold: u32,
+    /// The part of the hold that was a consultation.
+    pub consult: u32,
+    /// Waiting for the customer to answer.
+    pub dialling: u32,
+    /// Wrap-up.
+    pub wrap_up: u32,
+    /// Whether the agent handled, transferred, assisted and held, each 0 or 1.
+    pub counts: [u8; 4],
+}
+
+/// Stands for a wrap-up code; zero for none. Codes may be free text, so the table of names would grow without a bound.
+pub fn result_key(code: &str) -> u32 {
+    crc32c::crc32c(code.as_bytes())
 }
 
 /// A row of fixed width.
@@ -92,15 +121,16 @@ impl Row for Line {
     const WIDTH: usize = 21;
 
     fn put(&self, rows: &mut Vec<u8>) {
-        put(rows, &[self.arrived, self.waited, self.queue, self.agent, self.cause], self.outcome);
+        let source = u32::from(u16::from_le_bytes(self.source));
+        put(rows, &[self.arrived, self.waited, self.result, source, self.cause], self.outcome);
     }
 
     fn get(row: &[u8]) -> Self {
         Self {
             arrived: number(row, 0),
             waited: number(row, 1),
-            queue: number(row, 2),
-            agent: number(row, 3),
+            result: number(row, 2),
+            source: (number(row, 3) as u16).to_le_bytes(),
             cause: number(row, 4),
             outcome: row.last().copied().unwrap_or(GONE),
         }
@@ -128,6 +158,29 @@ impl Row for StayLine {
             hold: number(row, 8),
             wrap_up: number(row, 9),
             leaving: row.last().copied().unwrap_or(GONE),
+        }
+    }
+}
+
+impl Row for WorkLine {
+    const WIDTH: usize = StayLine::WIDTH;
+
+    fn put(&self, rows: &mut Vec<u8>) {
+        let Self { line, agent, talk, hold, consult, dialling, wrap_up, counts } = *self;
+        let counts = u32::from_le_bytes(counts);
+        put(rows, &[line, agent, talk, hold, consult, dialling, wrap_up, counts, 0, 0], WORK);
+    }
+
+    fn get(row: &[u8]) -> Self {
+        Self {
+            line: number(row, 0),
+            agent: number(row, 1),
+            talk: number(row, 2),
+            hold: number(row, 3),
+            consult: number(row, 4),
+            dialling: number(row, 5),
+            wrap_up: number(row, 6),
+            counts: number(row, 7).to_le_bytes(),
         }
     }
 }
@@ -173,8 +226,14 @@ mod tests {
 
     #[test]
     fn rows_come_back_as_they_were_written() {
-        let line =
-            Line { arrived: 86_399_999, waited: 7, queue: 70_000, agent: 3, cause: 9, outcome: ABANDONED };
+        let line = Line {
+            arrived: 86_399_999,
+            waited: 7,
+            result: 70_000,
+            source: [3, 2],
+            cause: 9,
+            outcome: ABANDONED,
+        };
         let stay =
             StayLine { line: 4_095, entered: u32::MAX, wrap_up: 1, leaving: 0x83, ..StayLine::default() };
         let (mut lines, mut stays) = (Vec::new(), Vec::new());

@@ -11,6 +11,7 @@ mod names;
 mod pages;
 mod read;
 mod retention;
+mod stays;
 mod tables;
 #[cfg(test)]
 mod tests;
@@ -120,6 +121,7 @@ pub struct Store {
     db: Arc<RwLock<Option<Arc<Database>>>>,
     names: Arc<Names>,
     flaw: Flaw,
+    outdated: bool,
 }
 
 impl Store {
@@ -151,11 +153,13 @@ impl Store {
     pub fn open(path: &Path) -> Result<(Self, Book), StoreError> {
         let db = open(path)?;
         let flaw = Flaw::default();
-        if tables::make(&db)? < VERSION {
+        let outdated = tables::make(&db)? < VERSION;
+        if outdated {
             flaw.tell();
         }
         let names = Arc::new(Names::read(&db)?);
-        let store = Self { path: path.into(), db: Arc::new(RwLock::new(Some(Arc::new(db)))), names, flaw };
+        let store =
+            Self { path: path.into(), db: Arc::new(RwLock::new(Some(Arc::new(db)))), names, flaw, outdated };
         let book = store.load()?;
         Ok((store, book))
     }
@@ -181,6 +185,11 @@ impl Store {
         let refused = |source| StoreError::File { path: path.to_owned(), source };
         std::fs::copy(&self.path, path).map_err(refused)?;
         held.abort().map_err(failed("let go of"))
+    }
+
+    /// Whether an earlier version made it. Such a store lacks segments and results, so its figures are approximate.
+    pub fn outdated(&self) -> bool {
+        self.outdated
     }
 
     /// Whether it has to be built anew.

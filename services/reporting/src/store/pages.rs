@@ -1,16 +1,21 @@
 //! Pages of closed contacts, by any combination of filters, with their total.
 
+use std::cell::RefCell;
 use std::collections::BTreeMap;
 
 use redb::ReadableTable;
-use trunkline_domain::reporting::ContactRecord;
-use trunkline_domain::vocabulary::{AgentId, CompanyId, ContactId, Millis, QueueId, Timestamp};
+use trunkline_domain::contact::Origin;
+use trunkline_domain::reporting::{ContactHandlings, ContactRecord, DrillDown, stays_with};
+use trunkline_domain::vocabulary::{AgentId, Channel, CompanyId, ContactId, Millis, QueueId, Timestamp};
 
-use super::chunks::{DAY_MS, HeadRow, day_of, intact, outcome_of, read_head};
-use super::columns::{ABANDONED, ANSWERED, GONE, LEFT, Line, Row as _, contains, ids, pack, packed};
+use super::chunks::{DAY_MS, HeadRow, day_of, intact, outcome_of, read_head, short};
+use super::columns::{
+    ABANDONED, ANSWERED, GONE, LEFT, Line, Row as _, contains, ids, pack, packed, result_key,
+};
 use super::names::Names;
 use super::read::Past;
-use super::tables::{ChunkKey, HEADS, IDS, LINES, NUMBERS};
+use super::stays::{self, StayDecoder};
+use super::tables::{ChunkKey, HEADS, IDS, LINES, NUMBERS, STAYS};
 use super::{StoreError, bad_row, failed};
 use crate::rows::{RowError, unseal};
 
@@ -21,9 +26,9 @@ pub struct Wanted {
     pub from: Option<Timestamp>,
     /// Arrived before this.
     pub to: Option<Timestamp>,
-    /// Waited last in this queue.
+    /// Was in this queue at any time.
     pub queue_id: Option<QueueId>,
-    /// Was served last by this agent.
+    /// This agent took part.
     pub agent_id: Option<AgentId>,
     /// `answered`, `abandoned`, `left`, `live`, or the word of a cause; empty for any.
     pub outcome: String,
@@ -35,6 +40,14 @@ pub struct Wanted {
     pub waited_min: Millis,
     /// Waited at most so long.
     pub waited_max: Option<Millis>,
+    /// Of this channel.
+    pub channel: Option<Channel>,
+    /// Of this origin.
+    pub origin: Option<Origin>,
+    /// With this final result; empty for any.
+    pub result: String,
+    /// Counted by this figure. Mutable because it caches opening hours.
+    pub drill_down: Option<RefCell<DrillDown>>,
 }
 
 /// Contacts of one page, newest first, and how many there are in all.
@@ -55,7 +68,7 @@ fn outcome_code(word: &str) -> Option<u8> {
 
 impl Wanted {
     /// Whether a contact in memory is asked for.
-    pub fn matches(&self, record: &ContactRecord) -> bool {
+    pub fn matches(&self, record: &ContactRecord, work: &ContactHandlings, now: Timestamp) -> bool {
         let outcome = || match (self.outcome.as_str(), record.end) {
             ("", _) => true,
             ("live", end) => end.is_none(),
@@ -66,20 +79,30 @@ impl Wanted {
             },
         };
         let waited = record.waited_ms();
+        let in_queue = |it: &QueueId| {
+            record.last_queue() == Some(it) || record.history.queues.iter().any(|visit| visit.queue_id == *it)
+        };
+        let took_part = |it: &AgentId| {
+            stays_with(record, work, now)
+                .iter()
+                .flat_map(|stay| &stay.work)
+                .any(|(agent_id, _)| agent_id == it)
+        };
         self.in_time(record.arrived_at)
-            && self
-                .queue_id
-                .as_ref()
-                .is_none_or(|it| record.visits.last().is_some_and(|visit| visit.queue_id == *it))
-            && self
-                .agent_id
-                .as_ref()
-                .is_none_or(|it| record.conversations.last().is_some_and(|talk| talk.agent_id == *it))
+            && self.queue_id.as_ref().is_none_or(in_queue)
+            && self.agent_id.as_ref().is_none_or(took_part)
+            && self.channel.is_none_or(|it| it == record.channel)
+            && self.origin.is_none_or(|it| it == record.history.origin)
+            && (self.result.is_empty() || self.result == record.result(work))
             && outcome()
             && (self.caller.is_empty()
                 || self.called_from(packed(record.caller.as_ref()), pack(&self.caller)))
             && waited >= self.waited_min
             && self.waited_max.is_none_or(|it| waited <= it)
+            && self
+                .drill_down
+                .as_ref()
+                .is_none_or(|it| it.borrow_mut().counts(&mut stays_with(record, work, now)))
     }
 
     /// Whether a caller's number has the digits that are asked for.
@@ -98,6 +121,11 @@ struct Sieve {
     agent: Option<u32>,
     outcome: Option<u8>,
     cause: Option<u32>,
+    channel: Option<u8>,
+    origin: Option<u8>,
+    result: Option<u32>,
+    /// Whether a contact's visits have to be read.
+    needs_visits: bool,
     digits: u64,
     waited: std::ops::RangeInclusive<u32>,
 }
@@ -110,27 +138,34 @@ impl Sieve {
         };
         let outcome = outcome_code(&wanted.outcome);
         let cause = (!wanted.outcome.is_empty() && outcome.is_none()).then_some(wanted.outcome.as_str());
-        let short = |span: Millis| u32::try_from(span.0.max(0)).unwrap_or(u32::MAX);
         Some(Self {
             queue: number(wanted.queue_id.as_ref().map(|it| it.as_str()))?,
             agent: number(wanted.agent_id.as_ref().map(|it| it.as_str()))?,
             outcome,
             cause: number(cause)?,
+            channel: wanted.channel.map(|it| it as u8),
+            origin: wanted.origin.map(|it| it as u8),
+            result: (!wanted.result.is_empty()).then(|| result_key(&wanted.result)),
+            needs_visits: wanted.queue_id.is_some()
+                || wanted.agent_id.is_some()
+                || wanted.drill_down.is_some(),
             digits: pack(&wanted.caller),
-            waited: short(wanted.waited_min)..=wanted.waited_max.map_or(u32::MAX, short),
+            waited: short(wanted.waited_min.0)..=wanted.waited_max.map_or(u32::MAX, |it| short(it.0)),
         })
     }
 
     fn open(&self) -> bool {
-        let Self { queue, agent, outcome, cause, digits, waited } = self;
-        (queue, agent, outcome, cause, *digits) == (&None, &None, &None, &None, 0)
+        let Self { outcome, cause, channel, origin, result, needs_visits, digits, waited, .. } = self;
+        (outcome, cause, channel, origin, result) == (&None, &None, &None, &None, &None)
+            && (*needs_visits, *digits) == (false, 0)
             && *waited == (0..=u32::MAX)
     }
 
     fn takes(&self, line: &Line) -> bool {
         line.outcome != GONE
-            && self.queue.is_none_or(|it| it == line.queue)
-            && self.agent.is_none_or(|it| it == line.agent)
+            && self.channel.is_none_or(|it| it == line.source[0])
+            && self.origin.is_none_or(|it| it == line.source[1])
+            && self.result.is_none_or(|it| it == line.result)
             && self.outcome.is_none_or(|it| it == line.outcome)
             && self.cause.is_none_or(|it| it == line.cause)
             && self.waited.contains(&line.waited)
@@ -168,7 +203,11 @@ impl Past {
         }
         let heads = self.read.open_table(HEADS).map_err(failed("read"))?;
         let first = (company, wanted.from.map_or(i32::MIN, day_of), 0);
-        let last = (company, wanted.to.map_or(i32::MAX, day_of), u32::MAX);
+        // A figure counts a contact by its visits, which may begin days after its arrival.
+        let visits = wanted.drill_down.as_ref().map(|it| it.borrow().visits_from()..it.borrow().period.end);
+        let to = wanted.to.or(visits.as_ref().map(|it| it.end));
+        let last = (company, to.map_or(i32::MAX, day_of), u32::MAX);
+        let mut decoder = StayDecoder::new(&self.names, company_id);
         // The matches of the day that is being looked at: its chunks are in no order of time.
         let mut day: (i32, Vec<(u32, ChunkKey, u32)>) = (i32::MAX, Vec::new());
         for entry in heads.range(first..=last).map_err(failed("read"))?.rev() {
@@ -180,13 +219,22 @@ impl Past {
                 day.0 = key.1;
             }
             let begin = i64::from(key.1) * DAY_MS;
+            if visits.as_ref().is_some_and(|it| begin + i64::from(head.entered_max) < it.start.0) {
+                continue;
+            }
             let whole = wanted.in_time(Timestamp(begin)) && wanted.in_time(Timestamp(begin + DAY_MS - 1));
             let full = page.contacts.len() >= size || before.is_some_and(|(at, _)| at.0 < begin);
             if full && whole && sieve.open() && !self.hidden.contains_key(&key) {
                 page.total += u64::from(head.line_count - head.gone_count);
                 continue;
             }
+            let by_visits =
+                sieve.needs_visits.then(|| self.sift_visits(key, &head, (&sieve, wanted), &mut decoder));
+            let by_visits = by_visits.transpose()?;
             self.sift(key, &head, (&sieve, wanted), |line, arrived| {
+                if by_visits.as_ref().is_some_and(|it| it.get(line as usize) != Some(&true)) {
+                    return;
+                }
                 page.total += 1;
                 if !full {
                     day.1.push((arrived, key, line));
@@ -195,6 +243,28 @@ impl Past {
         }
         self.fill(&mut page, &mut day.1, before, size)?;
         Ok(page)
+    }
+
+    /// For each line of a chunk, whether the contact's visits have the queue, the agent and the figure that are asked for.
+    fn sift_visits(
+        &self,
+        key: ChunkKey,
+        head: &HeadRow,
+        (sieve, wanted): (&Sieve, &Wanted),
+        decoder: &mut StayDecoder<'_>,
+    ) -> Result<Vec<bool>, StoreError> {
+        let mut taken = vec![false; head.line_count as usize];
+        let table = self.read.open_table(STAYS).map_err(failed("read"))?;
+        let Some(rows) = table.get(key).map_err(failed("read"))? else { return Ok(taken) };
+        for contact in stays::contacts(intact(rows.value(), head.stays_sum)?) {
+            let Some(slot) = taken.get_mut(contact.line as usize) else { continue };
+            *slot = sieve.queue.is_none_or(|queue| contact.visits().any(|it| it.queue == queue))
+                && sieve.agent.is_none_or(|agent| contact.has_agent(agent));
+            if let Some(drill_down) = wanted.drill_down.as_ref().filter(|_| *slot) {
+                *slot = drill_down.borrow_mut().counts(decoder.decode(contact, i64::from(key.1) * DAY_MS)?);
+            }
+        }
+        Ok(taken)
     }
 
     /// Gives the line and arrival of each contact of a chunk that is asked for.

@@ -4,15 +4,12 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use redb::{ReadTransaction, ReadableDatabase, ReadableTable};
-use trunkline_domain::facts::FlowOutReason;
-use trunkline_domain::reporting::{ContactRecord, Measured, Quarter, Stay, Timesheet};
-use trunkline_domain::vocabulary::{
-    AgentId, Cell, CompanyId, ContactId, LogName, Millis, Position, Timestamp,
-};
+use trunkline_domain::reporting::{ContactRecord, Quarter, Stay, Timesheet};
+use trunkline_domain::vocabulary::{AgentId, Cell, CompanyId, ContactId, LogName, Position, Timestamp};
 
-use super::chunks::{CALLED_BACK, DAY_MS, HeadRow, LEAVINGS, day_of, intact};
-use super::columns::{GONE, Row as _, StayLine};
+use super::chunks::{DAY_MS, HeadRow, day_of, intact};
 use super::names::Names;
+use super::stays::{self, StayDecoder};
 use super::tables::{
     CLOSED, ChunkKey, HEADS, MARKS, META, NUMBER_KEY, OPEN, QUARTERS, SHEETS, STAYS, TAKEN_OUT_KEY,
     VOICEMAILS,
@@ -31,31 +28,6 @@ pub struct Past {
     /// Their lines.
     pub(super) hidden: BTreeMap<ChunkKey, BTreeSet<u32>>,
     flaw: Flaw,
-}
-
-/// Ids by the numbers of their names, each parsed once.
-struct Parsed<'a, T> {
-    names: &'a Names,
-    known: Vec<Option<T>>,
-}
-
-impl<'a, T: Clone + std::str::FromStr<Err = trunkline_domain::vocabulary::IdError>> Parsed<'a, T> {
-    fn new(names: &'a Names) -> Self {
-        Self { names, known: Vec::new() }
-    }
-
-    fn get(&mut self, number: u32) -> Result<T, StoreError> {
-        let place = number as usize;
-        if let Some(Some(id)) = self.known.get(place) {
-            return Ok(id.clone());
-        }
-        let id: T = self.names.text(number).parse().map_err(RowError::Id).map_err(bad_row("a name"))?;
-        self.known.resize(self.known.len().max(place + 1), None);
-        if let Some(slot) = self.known.get_mut(place) {
-            *slot = Some(id.clone());
-        }
-        Ok(id)
-    }
 }
 
 impl Store {
@@ -182,7 +154,7 @@ impl Past {
         folder.transpose().map_err(bad_row(contact_id))
     }
 
-    /// Gives every visit of a company's closed contacts that began in `from..to`, in no particular order.
+    /// Gives all visits of each of a company's closed contacts that has a visit beginning in `from..to`.
     ///
     /// # Errors
     /// When the database refuses or a row cannot be read.
@@ -190,7 +162,7 @@ impl Past {
         &self,
         company_id: &CompanyId,
         range: (Timestamp, Timestamp),
-        each: impl FnMut(Stay),
+        each: impl FnMut(&mut [Stay]),
     ) -> Result<(), StoreError> {
         self.noted(self.read_stays(company_id, range, each))
     }
@@ -199,13 +171,12 @@ impl Past {
         &self,
         company_id: &CompanyId,
         (from, to): (Timestamp, Timestamp),
-        mut each: impl FnMut(Stay),
+        mut each: impl FnMut(&mut [Stay]),
     ) -> Result<(), StoreError> {
         let Some(company) = self.names.find(company_id.as_str()) else { return Ok(()) };
         let heads = self.read.open_table(HEADS).map_err(failed("read"))?;
-        let stays = self.read.open_table(STAYS).map_err(failed("read"))?;
-        let (mut queues, mut agents) = (Parsed::new(&self.names), Parsed::new(&self.names));
-        let mut reasons: BTreeMap<u32, Option<FlowOutReason>> = BTreeMap::new();
+        let table = self.read.open_table(STAYS).map_err(failed("read"))?;
+        let mut decoder = StayDecoder::new(&self.names, company_id);
         let last = (company, day_of(to), u32::MAX);
         for entry in heads.range((company, i32::MIN, 0)..=last).map_err(failed("read"))? {
             let (key, head) = entry.map_err(failed("read"))?;
@@ -214,42 +185,14 @@ impl Past {
             if begin.saturating_add(i64::from(head.entered_max)) < from.0 {
                 continue;
             }
-            let Some(rows) = stays.get(key.value()).map_err(failed("read"))? else { continue };
+            let Some(rows) = table.get(key.value()).map_err(failed("read"))? else { continue };
             let hidden = self.hidden.get(&key.value());
-            for it in StayLine::all(intact(rows.value(), head.stays_sum)?) {
-                let entered_at = Timestamp(begin + i64::from(it.entered));
-                if it.leaving == GONE || entered_at < from || to <= entered_at {
-                    continue;
+            for contact in stays::contacts(intact(rows.value(), head.stays_sum)?) {
+                let in_range =
+                    contact.visits().any(|it| (from.0..to.0).contains(&(begin + i64::from(it.entered))));
+                if in_range && !hidden.is_some_and(|lines| lines.contains(&contact.line)) {
+                    each(decoder.decode(contact, begin)?);
                 }
-                if hidden.is_some_and(|lines| lines.contains(&it.line)) {
-                    continue;
-                }
-                let left_at = entered_at + Millis(i64::from(it.waited));
-                let reason = match it.reason {
-                    0 => None,
-                    number => *reasons.entry(number).or_insert_with(|| {
-                        let word = self.names.text(number);
-                        FlowOutReason::ALL.into_iter().find(|reason| reason.as_str() == word)
-                    }),
-                };
-                let leaving = LEAVINGS.get(usize::from(it.leaving & !CALLED_BACK)).copied();
-                each(Stay {
-                    company_id: company_id.clone(),
-                    measured: Measured {
-                        queue_id: queues.get(it.queue)?,
-                        entered_at,
-                        left_at,
-                        ended_at: left_at + Millis(i64::from(it.rest)),
-                        leaving: leaving.ok_or(RowError::Field("leaving")).map_err(bad_row("a visit"))?,
-                        agent_id: if it.agent == 0 { None } else { Some(agents.get(it.agent)?) },
-                        talk_ms: Millis(i64::from(it.talk)),
-                        hold_ms: Millis(i64::from(it.hold)),
-                        wrap_up_ms: Millis(i64::from(it.wrap_up)),
-                        threshold_ms: Millis::ZERO,
-                    },
-                    reason,
-                    called_back: it.leaving & CALLED_BACK != 0,
-                });
             }
         }
         Ok(())

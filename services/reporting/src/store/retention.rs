@@ -88,6 +88,7 @@ fn forget_contacts(write: &WriteTransaction, key: ChunkKey, whole: bool) -> Resu
         }
         (record.caller, record.about) = (None, None);
         record.sip_call_id.clear();
+        folder.work.values_mut().for_each(|it| it.notes.clear());
         // Its facts have the caller's number.
         folder.story.clear();
         let row = seal(&FolderRow::from(&folder).at(place));

@@ -1,12 +1,17 @@
 //! The store against the fold that keeps everything in memory.
 
+use std::cell::RefCell;
 use std::collections::BTreeMap;
 
+use trunkline_domain::contact::Origin;
 use trunkline_domain::facts::{
     AgentFact, ContactFact, Delivered, DirectoryFact, FlowOutReason, ReleaseOutcome,
 };
 use trunkline_domain::kernel::Projection;
-use trunkline_domain::reporting::{Figures, INTERVAL, IntervalCell, Quarter, Reporting};
+use trunkline_domain::reporting::{
+    DrillDown, DrillTarget, FIGURE_COUNTS, Figures, INTERVAL, IntervalCell, Quarter, Reporting, Scope, Stay,
+    stays,
+};
 use trunkline_domain::samples::{self, Call, Pen, id, revision, signed_in, signed_out};
 use trunkline_domain::vocabulary::{
     AgentId, Cell, CompanyId, ContactEndCause, ContactId, Millis, PhoneNumber, Position, QueueId, Timestamp,
@@ -15,6 +20,7 @@ use trunkline_runtime::event_log::FenceState;
 
 use super::*;
 use crate::book::Folded;
+use crate::rows::Folder;
 
 /// The core's own generator, so that a seed says everything.
 struct Chance(u64);
@@ -83,17 +89,17 @@ impl Twins {
         let (past, records) = self.book.whole().unwrap();
         let past = past.unwrap();
         let mut cells: BTreeMap<(Timestamp, QueueId), Figures> = BTreeMap::new();
-        let mut add = |mut stay: trunkline_domain::reporting::Stay| {
-            self.whole.definitions.set_threshold(&mut stay);
-            let start = stay.measured.entered_at.floor_to(INTERVAL);
-            cells.entry((start, stay.measured.queue_id.clone())).or_default().add(&stay);
+        let mut add = |stays: &mut [Stay]| {
+            stays.iter_mut().for_each(|stay| self.whole.definitions.set_threshold(stay));
+            Scope::COMPANY.count_by_queue(stays, |it| {
+                let start = it.wait.entered_at.floor_to(INTERVAL);
+                cells.entry((start, it.wait.queue_id.clone())).or_default().add(&it);
+            });
         };
         let handlings = &self.book.reporting.agents.handlings;
         let records: Vec<_> = records.collect();
         for record in &records {
-            trunkline_domain::reporting::stays(record, handlings, Timestamp(now))
-                .filter(|it| it.company_id == *company_id)
-                .for_each(&mut add);
+            add(&mut stays(record, handlings, Timestamp(now)));
         }
         let ever = (Timestamp(0), Timestamp(i64::MAX));
         past.stays(company_id, ever, &mut add).unwrap();
@@ -120,17 +126,32 @@ impl Twins {
         here: &[&trunkline_domain::reporting::ContactRecord],
     ) {
         let day = Timestamp(86_400_000);
-        let wanted = [
+        let mut wanted = vec![
             Wanted::default(),
             Wanted { outcome: "answered".into(), ..Wanted::default() },
             Wanted { outcome: "media_lost".into(), from: Some(day), ..Wanted::default() },
             Wanted { queue_id: Some(id("que_orders")), to: Some(day), ..Wanted::default() },
             Wanted { caller: "77".into(), waited_min: Millis(1_000), ..Wanted::default() },
             Wanted { agent_id: Some(id("agt_a1")), waited_max: Some(Millis(400_000)), ..Wanted::default() },
+            Wanted { origin: Some(Origin::ManualOutbound), ..Wanted::default() },
+            Wanted { result: "sale".into(), ..Wanted::default() },
         ];
+        for (nth, (_, count)) in FIGURE_COUNTS.into_iter().enumerate() {
+            let drill_down = DrillDown {
+                target: DrillTarget::Report(count, None),
+                definitions: self.whole.definitions.clone(),
+                period: Timestamp(40_000_000)..Timestamp(130_000_000),
+                queue_id: (nth % 3 == 1).then(|| id("que_orders")),
+                agent_id: (nth % 3 == 2).then(|| id("agt_a1")),
+                waited: Millis::ZERO..=Millis(i64::MAX),
+            };
+            wanted.push(Wanted { drill_down: Some(RefCell::new(drill_down)), ..Wanted::default() });
+        }
         for wanted in &wanted {
             let matches = |it: &&trunkline_domain::reporting::ContactRecord| {
-                it.company_id.as_ref() == Some(company_id) && wanted.matches(it)
+                let work =
+                    self.whole.agents.handlings.of_contact(&it.contact_id).cloned().unwrap_or_default();
+                it.company_id.as_ref() == Some(company_id) && wanted.matches(it, &work, day)
             };
             let mut expected: Vec<(Timestamp, ContactId)> = self
                 .whole
@@ -181,6 +202,16 @@ fn story(chance: &mut Chance, n: u64) -> Vec<(i64, Result<ContactFact, Vec<Agent
         at += i64::try_from(chance.below(most)).unwrap();
         at
     };
+    let mut call = call;
+    match chance.below(5) {
+        0 => facts.push((later(chance, 1), Ok(call.placed()))),
+        1 => {
+            facts.push((later(chance, 5_000), Ok(call.requested())));
+            facts.push((later(chance, 50_000), Ok(call.flowed_out(FlowOutReason::Overflowed))));
+            call = Call { visit: 2, queue_id: id("que_returns"), ..call };
+        }
+        _ => {}
+    }
     facts.push((later(chance, 5_000), Ok(call.requested())));
     match chance.below(5) {
         0 => facts.push((later(chance, 500_000), Ok(call.abandoned()))),
@@ -192,13 +223,29 @@ fn story(chance: &mut Chance, n: u64) -> Vec<(i64, Result<ContactFact, Vec<Agent
             facts.push((answered, Ok(call.connected())));
             facts.push((later(chance, 50_000), Err(vec![call.held(true)])));
             facts.push((later(chance, 50_000), Err(vec![call.held(false)])));
+            if chance.below(3) == 0 {
+                let offer_id = id(&format!("ofr_second{n}"));
+                let colleague = Call { offer_id, agent_id: id("agt_a1"), ..call.clone() };
+                let joined = later(chance, 50_000);
+                facts.push((joined, Err(vec![colleague.reserved(), colleague.accepted()])));
+                facts.push((joined, Ok(colleague.consultation_began())));
+                let left = later(chance, 50_000);
+                facts.extend([colleague.joined(), call.disconnected()].map(|it| (left, Ok(it))));
+                facts.push((left, Ok(call.transferred(Some(&colleague)))));
+                facts.push((left, Err(vec![call.released(ReleaseOutcome::Completed)])));
+                call = colleague;
+            }
             let hung_up = later(chance, 500_000);
             facts.push((hung_up, Ok(call.disconnected())));
             facts.push((
                 hung_up,
                 Err(vec![call.released(ReleaseOutcome::Completed), call.wrapping_up(hung_up + 9_000)]),
             ));
-            facts.push((later(chance, 20_000), Err(vec![call.wrapped_up()])));
+            let mut wrapped_up = call.wrapped_up();
+            if let AgentFact::WrapUpEnded { wrap_up_code, .. } = &mut wrapped_up {
+                *wrap_up_code = ["", "sale", "other"][chance.below(3) as usize].to_owned();
+            }
+            facts.push((later(chance, 20_000), Err(vec![wrapped_up])));
         }
     }
     let cause = if chance.below(9) == 0 { ContactEndCause::MediaLost } else { ContactEndCause::Completed };
@@ -266,6 +313,9 @@ fn a_company_keeps_callers_and_contacts_as_long_as_it_says() {
     for (n, at) in [(1, day), (2, 5 * day)] {
         let call = samples::call(&format!("c{n}"));
         twins.contact(at, [call.arrived(), call.requested()]);
+        let Call { agent_id, offer_id, contact_id, .. } = call.clone();
+        let noted = AgentFact::ContactNoted { agent_id, offer_id, contact_id, note: "Mrs Lind".to_owned() };
+        twins.agent(at, [call.accepted(), noted, call.released(ReleaseOutcome::CallerGone)]);
         twins.contact(at + 10_000, [call.abandoned(), call.ended(ContactEndCause::Abandoned)]);
     }
     twins.contact(6 * day, [samples::call("c3").arrived()]);
@@ -275,8 +325,11 @@ fn a_company_keeps_callers_and_contacts_as_long_as_it_says() {
         let mut visits = 0;
         past.stays(&company_id, (Timestamp(0), Timestamp(i64::MAX)), |_| visits += 1).unwrap();
         let ids = ["ctc_c1", "ctc_c2"].map(|it| ContactId::parse(it).unwrap());
+        let noted = |it: &Folder| it.work.values().any(|it| !it.notes.is_empty());
+        let notes = ids.each_ref().map(|it| past.folder(it).unwrap().as_ref().is_some_and(noted));
         let records = ids.map(|it| past.folder(&it).unwrap().and_then(|it| it.record));
         let callers = records.clone().map(|it| it.is_some_and(|it| it.caller.is_some()));
+        assert_eq!(notes, callers, "notes go with the caller");
         let listed = past.contacts(&company_id, &Wanted::default(), None, 9).unwrap();
         (visits, records.map(|it| it.is_some()), callers, listed.total, listed.contacts.len())
     };

@@ -11,4 +11,5 @@ mod exports;
 mod periods;
 mod rebuild;
 mod reports;
+mod segments;
 mod voicemails;

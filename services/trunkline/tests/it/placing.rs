@@ -186,7 +186,11 @@ async fn an_agents_calls_to_customers_are_billed_and_stay_out_of_the_service_lev
         let sum = |name| {
             list(&listed, "cells").iter().map(|it| text(it, name).parse::<u64>().unwrap()).sum::<u64>()
         };
-        hold(["enteredCount", "callbackCount", "callbackAnsweredCount"].map(sum) == [0, 4, 2], &listed)
+        hold(
+            ["enteredCount", "callbackCount", "outboundCount", "outboundAnsweredCount"].map(sum)
+                == [0, 0, 4, 2],
+            &listed,
+        )
     });
     until("two priced calls", || {
         let listed = cluster.get("/v1/companies/cmp_alpha/items")?;

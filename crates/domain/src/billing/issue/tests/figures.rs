@@ -47,6 +47,8 @@ fn publish(desk: &mut Desk, period: &str, numerator: u64) {
         figures: vec![figure],
         corrections: Vec::new(),
         cause: None,
+        rules_version: 0,
+        rule_change: String::new(),
     }));
 }
 
