@@ -93,15 +93,15 @@ test('result, note and recording state survive an outage, a reload, a second tab
   await noteOf(second).fill('Wants the large plan from May');
   await saved(second);
   await noteIs(page, 'Wants the large plan from May');
-  await second.goto('/nowhere');
+  await Promise.all([second.waitForRequest(/:keepSession$/), second.goto('/nowhere')]);
   await second.getByRole('region', { name: 'Current contact' }).getByText('Call in progress').waitFor();
   await second.close();
 
   await fail(page, /\/contacts\/ctc_/);
-  await page.reload();
+  await press(page, 'Resume recording');
   await shown(page, 'Recording state unknown');
   await page.unrouteAll();
-  await page.reload();
+  await shown(page, 'Recording');
 
   await press(page, 'Schedule a callback');
   await page.getByLabel('Assign it to me').check();
@@ -120,7 +120,7 @@ test('result, note and recording state survive an outage, a reload, a second tab
   assert.deepEqual(await stored(contact), ['sold', 'Wants the large plan from May']);
 });
 
-test('a result is kept when wrap-up runs out, and a note that came too late stays on the desk', async (t) => {
+test('result and note outlast the sign-in and the wrap-up; a note that came too late stays on the desk', async (t) => {
   await seat(t, MIRA);
   const page = await deskOf(t, MIRA);
   const caller = await dial(t, REFUNDS);
@@ -128,10 +128,17 @@ test('a result is kept when wrap-up runs out, and a note that came too late stay
   await saved(page);
   const contact = await contactOf(MIRA);
   await fail(page, /:saveWrapUpDraft/);
+  await noteOf(page).fill('Refund');
+  await page.context().clearCookies();
+  await page.getByLabel('Password').waitFor();
+  await page.unrouteAll();
+  await page.goto(`/#link=${(await ask('/session/links', { body: { login: MIRA.login } })).link}`);
+  await saved(page);
+  await fail(page, /:saveWrapUpDraft/);
   await noteOf(page).fill('Refund of 64 euros');
   await caller.hangUp();
   await shown(page, 'Waiting for the next contact');
-  assert.deepEqual(await stored(contact), ['solved']);
+  assert.deepEqual(await stored(contact), ['solved', 'Refund']);
   await page.unrouteAll();
   await page.reload();
   const notice = page.getByRole('alert').filter({ hasText: 'the contact ended before' });

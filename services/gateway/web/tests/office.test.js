@@ -147,8 +147,12 @@ test('an invoice is credited, cancelled, previewed and issued again', async (t) 
   const standing = (all) =>
     all.find((it) => it.kind === 'INVOICE_KIND_INVOICE' && it.state !== 'INVOICE_STATE_CANCELLED');
   const invoice = standing(await documents());
+  const { lines } = (await ask(`/v1/companies/cmp_cygnus/invoices/${invoice.invoiceId}`)).invoice;
+  const body = { invoiceId: invoice.invoiceId, lineId: lines[0].lineId, claim: 'Too much', claimedMicros: '2000000' };
+  const { dispute } = await ask('/v1/companies/cmp_cygnus/disputes', { body });
   const page = await visit(t, `/admin/billing?month=${invoice.month}`);
-  await page.getByRole('table', { name: 'Open disputes' }).getByText('Aurora Travel GmbH').first().waitFor();
+  await page.getByRole('row', { name: /^Cygnus Energie SE .* Too much €2\.00$/ }).waitFor();
+  await ask(`/v1/companies/cmp_cygnus/disputes/${dispute.disputeId}:withdraw`, { body: {} });
   const row = page
     .getByRole('table', { name: 'Invoices and credit notes' })
     .getByRole('row', { name: new RegExp(`^${invoice.number}`) });
@@ -182,7 +186,7 @@ test('an invoice is credited, cancelled, previewed and issued again', async (t) 
     return entries.some(({ entry }) => entry.detail.includes(again.number));
   });
   await page.goto('/admin/audit?client=cmp_cygnus');
-  for (const words of ['issued a credit note', 'cancelled an invoice', 'issued an invoice']) {
+  for (const words of ['opened a dispute', 'issued a credit note', 'cancelled an invoice', 'issued an invoice']) {
     await page.getByRole('cell', { name: words }).first().waitFor();
   }
 });

@@ -5,7 +5,7 @@ import { useSyncExternalStore } from 'react';
 
 import { api, body } from './client';
 import type { Agent } from './operator';
-import { passing, Problem } from './problem';
+import { Problem } from './problem';
 import type { components } from './schema';
 import { Watched, type Snapshot } from './watched';
 import { WrapUpDrafts, type DraftOwner } from './wrapUpDrafts';
@@ -60,8 +60,8 @@ export const atDeskQuery = (agent: string, id: string) =>
       const params = { path: { agent_id: agent, contact_id: id } };
       return body(api.GET('/v1/agents/{agent_id}/contacts/{contact_id}', { params, signal }));
     },
-    retry: (count, error) =>
-      count < LATE_COUNT_MAX && (passing(error) || (error instanceof Problem && error.status === 404)),
+    // An outage shows at once, because the recording's state may no longer be true.
+    retry: (count, error) => count < LATE_COUNT_MAX && error instanceof Problem && error.status === 404,
     retryDelay: LATE_MS,
     refetchInterval: ({ state }) => (state.error ? KEEP_MS / 10 : false),
   });

@@ -49,7 +49,7 @@ export function Work({ agentId, slot }: { agentId: string; slot: Slot }): ReactN
             <h1>{client}</h1>
             <span className="quiet">
               {data?.queueName || name(slot.queueId)}
-              {waitedMs > 0 && ` · ${t('desk.waited', { time: duration(waitedMs) })}`}
+              {waitedMs >= 1000 && ` · ${t('desk.waited', { time: duration(waitedMs) })}`}
             </span>
           </div>
           {isConnected(slot) && (

@@ -2,6 +2,7 @@ import { useQuery } from '@tanstack/react-query';
 import { useEffect, useState } from 'react';
 
 import { atDeskQuery, type Slot } from '../../api/desk';
+import { RETRY_MS } from '../../api/wrapUpDrafts';
 import { isConnected, isVoice } from '../staff/activity';
 
 /** Reporting hears of a change a moment after the desk. For this long after one, the desk asks often. */
@@ -23,7 +24,7 @@ export function useContact(agentId: string, slot: Slot) {
   const read = useQuery({
     ...atDeskQuery(agentId, slot.contactId),
     refetchInterval: ({ state: { data, error } }) => {
-      if (error) return CALL_MS;
+      if (error) return RETRY_MS;
       if (settled !== change) return EAGER_MS;
       if (!isVoice(slot) || !isConnected(slot)) return false;
       return data?.consultationState === 'CONSULTATION_STATE_UNSPECIFIED' ? CALL_MS : CONSULTING_MS;
