@@ -4,7 +4,7 @@ import { queryOptions } from '@tanstack/react-query';
 import { useSyncExternalStore } from 'react';
 
 import { api, body } from './client';
-import type { Agent } from './operator';
+import { allAgents, type Agent } from './operator';
 import { Problem } from './problem';
 import type { components } from './schema';
 import { Watched, type Snapshot } from './watched';
@@ -43,9 +43,14 @@ function streamOf(agent: string): Watched<Message, Agent> {
   return stream;
 }
 
-export function useOwnAgent(agent: string): Snapshot<Agent> {
-  const stream = streamOf(agent);
-  return useSyncExternalStore(stream.listen, stream.now);
+/**
+ * One agent, live. A supervisor reads it from the floor's stream: over HTTP/1.1 all tabs share six connections, and each
+ * stream holds one.
+ */
+export function useAgent(agentId: string, supervises: boolean): Snapshot<Agent> & { agent: Agent | undefined } {
+  const stream = supervises ? allAgents : streamOf(agentId);
+  const snapshot = useSyncExternalStore(stream.listen, stream.now);
+  return { ...snapshot, agent: snapshot.all?.find((it) => it.agentId === agentId) };
 }
 
 /** Reports hear of a new contact a moment after the desk does. */

@@ -9,7 +9,7 @@ type Schemas = components['schemas'];
 export type Agent = Schemas['trunkline.agent_state.v1.AgentView'];
 export type Queue = Schemas['trunkline.routing.v1.QueueView'];
 
-const agents = new Watched<Schemas['trunkline.agent_state.v1.WatchAgentsResponse'], Agent>({
+export const allAgents = new Watched<Schemas['trunkline.agent_state.v1.WatchAgentsResponse'], Agent>({
   path: (staleOk) => `/v1/agents:watch?staleOk=${staleOk}`,
   othersKnow: true,
   whole: (message) => message.whole,
@@ -30,5 +30,5 @@ const queues = new Watched<Schemas['trunkline.routing.v1.WatchQueuesResponse'], 
   stale: () => false,
 });
 
-export const useAgents = (): Snapshot<Agent> => useSyncExternalStore(agents.listen, agents.now);
+export const useAgents = (): Snapshot<Agent> => useSyncExternalStore(allAgents.listen, allAgents.now);
 export const useQueues = (): Snapshot<Queue> => useSyncExternalStore(queues.listen, queues.now);

@@ -3,11 +3,11 @@ import './desk.css';
 import { useNavigate, useSearch } from '@tanstack/react-router';
 import { useState, type ReactNode } from 'react';
 
-import { useOwnAgent, type Slot } from '../../api/desk';
+import { useAgent, type Slot } from '../../api/desk';
 import { useNames } from '../../api/names';
 import { useAgents, type Agent } from '../../api/operator';
 import { Missing } from '../../app/Missing';
-import { may, useSession } from '../../app/session';
+import { may, useMay, useSession } from '../../app/session';
 import { useTitle } from '../../app/title';
 import { useFormats, useText } from '../../i18n/text';
 import { Late } from '../../parts/Late';
@@ -35,8 +35,7 @@ function AgentDesk({ agentId }: { agentId: string }): ReactNode {
   const name = useNames();
   const status = useSlotStatus();
   const { clock } = useFormats();
-  const { all, error, heardAt } = useOwnAgent(agentId);
-  const agent = all?.[0];
+  const { agent, all, error, heardAt } = useAgent(agentId, useMay('supervise'));
   // Calls come first.
   const slots = agent?.slots.toSorted((one, other) => Number(isVoice(other)) - Number(isVoice(one))) ?? [];
   const call = agent && liveCall(agent);
