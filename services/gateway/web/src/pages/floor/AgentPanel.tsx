@@ -1,6 +1,6 @@
 import { useMutation, useQuery } from '@tanstack/react-query';
 import { Link } from '@tanstack/react-router';
-import type { ReactNode } from 'react';
+import { useEffect, useRef, type ReactNode } from 'react';
 
 import { listenTo, takeOver, type HeardBy } from '../../api/commands';
 import { atDeskQuery, type Slot } from '../../api/desk';
@@ -23,8 +23,11 @@ export function AgentPanel({ agent, now }: { agent: Agent; now: number }): React
   const name = useNames();
   const { agentId: supervisor } = useSession();
   const call = liveCall(agent);
+  const panel = useRef<HTMLElement>(null);
+  // On a narrow screen the panel is below the table.
+  useEffect(() => void panel.current?.scrollIntoView({ block: 'nearest' }), []);
   return (
-    <section className="pane agent-panel" aria-label={name(agent.agentId)}>
+    <section ref={panel} className="pane agent-panel" aria-label={name(agent.agentId)}>
       <div className="spread">
         <h2>{name(agent.agentId)}</h2>
         <Link to="/floor" search={(old) => ({ ...old, agent: undefined })} resetScroll={false} data-key="Escape">

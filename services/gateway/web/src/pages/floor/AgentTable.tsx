@@ -27,6 +27,9 @@ interface Props {
 /** A virtualised table: only the rows in view are in the document. */
 export function AgentTable({ rows, today, now, selected, select, point }: Props): ReactNode {
   const t = useText();
+  // One lookup for all rows: each use of the hook indexes every name.
+  const name = useNames();
+  const { number } = useFormats();
   const { agent: open, sort } = useSearch({ from: '/operator/floor' });
   const scroller = useRef<HTMLDivElement>(null);
   const anchor = useRef('');
@@ -116,7 +119,7 @@ export function AgentTable({ rows, today, now, selected, select, point }: Props)
                     onChange={({ nativeEvent }) => toggle(index, (nativeEvent as MouseEvent).shiftKey)}
                   />
                 </td>
-                <Cells row={row} figures={today && (today.get(row.id) ?? [])} now={now} />
+                <Cells row={row} figures={today && (today.get(row.id) ?? [])} now={now} name={name} number={number} />
               </tr>
             );
           })}
@@ -136,10 +139,16 @@ function Gap({ px }: { px: number }): ReactNode {
   );
 }
 
-function Cells({ row, figures, now }: { row: AgentRow; figures: Figures[] | undefined; now: number }): ReactNode {
+interface CellsProps {
+  row: AgentRow;
+  figures: Figures[] | undefined;
+  now: number;
+  name: (id: string) => string;
+  number: (value: number) => string;
+}
+
+function Cells({ row, figures, now, name, number }: CellsProps): ReactNode {
   const t = useText();
-  const name = useNames();
-  const { number } = useFormats();
   const { agent, state, exceededLimitMs } = row;
   const troubled = state === 'unreachable' || exceededLimitMs > 0;
   const aht = metricOf(figures ?? [], 'average_handling_time');

@@ -49,9 +49,9 @@ export interface AgentFilter {
 }
 
 export function matching(rows: AgentRow[], { q = '', state }: AgentFilter): AgentRow[] {
-  const words = q.toLocaleLowerCase().split(/\s+/).filter(Boolean);
+  const words = q.toLowerCase().split(/\s+/).filter(Boolean);
   const named = (row: AgentRow) => {
-    const name = row.name.toLocaleLowerCase();
+    const name = row.name.toLowerCase();
     return words.every((word) => name.includes(word));
   };
   const inState = (row: AgentRow) => !state || (state === 'overdue' ? row.exceededLimitMs > 0 : row.state === state);
