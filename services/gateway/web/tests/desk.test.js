@@ -97,7 +97,7 @@ test('result, note and recording state survive an outage, a reload, a second tab
   await second.getByRole('region', { name: 'Current contact' }).getByText('Call in progress').waitFor();
   await second.close();
 
-  await fail(page, /\/contacts\/ctc_/);
+  await fail(page, /\/agents\/[^/]+\/contacts\//);
   await press(page, 'Resume recording');
   await shown(page, 'Recording state unknown');
   await page.unrouteAll();
