@@ -10,6 +10,8 @@ import { AgentTable } from './AgentTable';
 import { matching, sorted, type AgentRow } from './rows';
 import { OutcomeNotice, SetState, type Outcome } from './SetState';
 
+/** The table is filtered once typing has paused for this long, so that it never delays a key. */
+const TYPING_PAUSE_MS = 150;
 const NONE: ReadonlySet<string> = new Set();
 
 interface Props {
@@ -136,6 +138,8 @@ function Totals({ rows, known, chosen, choose }: TotalsProps): ReactNode {
 function Search({ text, change }: { text: string; change: (text: string) => void }): ReactNode {
   const t = useText();
   const field = useRef<HTMLInputElement>(null);
+  const timer = useRef(0);
+  useEffect(() => () => clearTimeout(timer.current), []);
   useEffect(() => {
     if (field.current && field.current !== document.activeElement) field.current.value = text;
   }, [text]);
@@ -146,7 +150,10 @@ function Search({ text, change }: { text: string; change: (text: string) => void
       data-key="Slash"
       aria-label={t('agents.search')}
       placeholder={t('agents.search')}
-      onChange={(event) => change(event.target.value)}
+      onChange={({ target }) => {
+        clearTimeout(timer.current);
+        timer.current = window.setTimeout(() => change(target.value), TYPING_PAUSE_MS);
+      }}
     />
   );
 }
