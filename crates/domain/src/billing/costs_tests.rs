@@ -147,7 +147,15 @@ fn a_call_that_the_customer_did_not_answer_is_no_served_contact() {
             work.extend(engagements.fold(&pen.outcome(at + after, [fact])));
         }
     }
-    assert_eq!(work.len(), 2);
+    // The agent notes in wrap-up that the customer was not reached.
+    let (noted, at) = (call(3), DAY + 180_000);
+    engagements.fold(&pen.outcome(at, [noted.reserved(), noted.accepted()]));
+    engagements
+        .fold(&pen.outcome(at + 30_000, [noted.released(ReleaseOutcome::CallerGone), noted.wrapping_up(0)]));
+    work.extend(engagements.fold(&pen.outcome(at + 40_000, [noted.wrapped_up()])));
+    let spent: Vec<Vec<&str>> =
+        work.iter().map(|it| it.activities.iter().map(|it| it.activity.as_str()).collect()).collect();
+    assert_eq!(spent[1..], [vec!["ring"], vec!["ring", "wrap_up"]]);
     let terms = paying(vec![Price::new("all", Measure::Contacts, euros("1"))]);
     assert_eq!(january(&terms, &charge(&terms, work)), [("ctr_aurora/1/all".to_owned(), 1, 100)]);
 }

@@ -116,9 +116,12 @@ impl MeasuredWork {
         }
     }
 
-    /// Whether a phone rang on behind the agent's answer, and nothing else happened: the customer was not reached.
+    /// Whether a phone rang on behind the agent's answer, and at most wrap-up followed: the customer was not reached.
     pub(super) fn only_rang(&self) -> bool {
-        matches!(self.spans[..], [WorkSpan { activity: Activity::Ring, to, .. }] if to > self.began_at)
+        let [WorkSpan { activity: Activity::Ring, to, .. }, rest @ ..] = &self.spans[..] else {
+            return false;
+        };
+        *to > self.began_at && rest.iter().all(|it| it.activity == Activity::WrapUp)
     }
 
     pub(super) fn usage(&self) -> Usage {

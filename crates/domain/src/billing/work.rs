@@ -163,9 +163,15 @@ impl Engagement {
         };
         let lost = self.unconfirmed.as_ref().filter(|_| *outcome == ReleaseOutcome::MediaLost);
         let left = lost.map_or(released.at, |it| it.at);
-        // The agent was on the line for a customer who never answered. A colleague that was consulted has held the line.
-        if *outcome == ReleaseOutcome::CallerGone && self.held.is_empty() && self.wrap_up.is_none() {
-            return vec![WorkSpan::new(Activity::Ring, self.reserved_at, left)];
+        let wrap_up = self.wrap_up.as_ref().zip(wrap_up_ended).into_iter();
+        let wrap_up =
+            wrap_up.flat_map(|(began, ended)| busy.spans(offer_id, Activity::WrapUp, began.at, ended.at));
+        // The agent was on the line for a customer who never answered, and may note that in wrap-up. A colleague that was
+        // consulted has held the line.
+        if *outcome == ReleaseOutcome::CallerGone && self.held.is_empty() {
+            return std::iter::once(WorkSpan::new(Activity::Ring, self.reserved_at, left))
+                .chain(wrap_up)
+                .collect();
         }
         let mut spans = vec![WorkSpan::new(Activity::Ring, self.reserved_at, accepted.at)];
         let mut from = accepted.at;
@@ -177,9 +183,7 @@ impl Engagement {
         }
         spans.extend(busy.spans(offer_id, Activity::Talk, from, left));
         spans.extend(busy.spans(offer_id, Activity::Lost, left, released.at));
-        if let Some((began, ended)) = self.wrap_up.as_ref().zip(wrap_up_ended) {
-            spans.extend(busy.spans(offer_id, Activity::WrapUp, began.at, ended.at));
-        }
+        spans.extend(wrap_up);
         spans.retain(|it| it.from < it.to);
         spans
     }
