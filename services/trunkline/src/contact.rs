@@ -1,7 +1,9 @@
 //! `trunkline contact ID`: prints all facts of one contact, read from the logs.
 
+use std::borrow::Cow;
+
 use clap::Args;
-use trunkline_domain::billing::{Item, Ledger};
+use trunkline_domain::billing::{Item, Ledger, Terms, round_per_contact};
 use trunkline_domain::facts::{AnyFact, LogFact, Meta, Recorded};
 use trunkline_domain::kernel::Projection;
 use trunkline_domain::reporting::{ContactHandlings, ContactRecord, INTERVAL, Reporting, Work};
@@ -37,7 +39,9 @@ pub(crate) async fn run(args: ContactArgs) -> Result<(), Failure> {
     let mut reporting = Reporting::default();
     let mut ledger = Ledger::default();
     let mut lines = Vec::new();
+    let mut terms = Terms::default();
     for (_, record) in &logs.directory {
+        record.outcome.facts.iter().for_each(|fact| terms.fold(fact));
         record.outcome.facts.iter().for_each(|fact| reporting.definitions.fold(fact));
     }
     for (_, record) in &logs.contacts {
@@ -75,7 +79,10 @@ pub(crate) async fn run(args: ContactArgs) -> Result<(), Failure> {
         )));
     };
     lines.sort_by_key(|line| line.meta.occurred_at);
-    let items: Vec<&Item> = ledger.items().filter(|item| item.contact_id.as_ref() == Some(&wanted)).collect();
+    let segments = ledger.items().filter(|item| item.contact_id.as_ref() == Some(&wanted));
+    let mut invoiced: Vec<_> = segments.map(Cow::Borrowed).collect();
+    round_per_contact(&terms, &mut invoiced);
+    let items: Vec<&Item> = invoiced.iter().map(|item| &**item).collect();
     let cells: Vec<(Timestamp, String)> = record
         .history
         .queues
