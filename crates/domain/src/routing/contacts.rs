@@ -15,6 +15,9 @@ impl Router {
             traceparent: recorded.meta.traceparent.clone(),
         };
         match &recorded.fact {
+            // An imported call is over. Queueing it would offer it to today's agents and count it against today's limits.
+            ContactFact::ContactQueueRequested { .. } | ContactFact::ConsultationRequested { .. }
+                if contact_id.imported() => {}
             ContactFact::ContactQueueRequested { visit, .. } => {
                 let waiting = self.book.waiting(contact_id).map(|waiting| waiting.visit);
                 match waiting.or(self.book.turned_away(contact_id).map(|it| it.visit)) {

@@ -182,6 +182,13 @@ ids! {
     TrunkId "trk";
 }
 
+impl ContactId {
+    /// Whether `trunkline import` wrote the contact, which had ended by then.
+    pub fn imported(&self) -> bool {
+        self.as_str().starts_with("ctc_import-")
+    }
+}
+
 #[cfg(test)]
 mod tests {
     use proptest::prelude::*;
