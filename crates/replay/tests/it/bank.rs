@@ -13,28 +13,28 @@ use trunkline_replay::{End, play_and_tell};
 
 const DAY_MS: i64 = 86_400_000;
 
-fn january() -> Option<Log> {
-    let path = data::path("anonymous-bank-calls/calls_1999-01.tsv.gz")?;
+fn january() -> Log {
+    let path = data::path("anonymous-bank-calls/calls_1999-01.tsv.gz");
     let log = Log::read(&[Text::open(&path, None).unwrap()], 1).unwrap();
     assert_eq!(log.unread.count, 0, "{:?}", log.unread);
-    Some(log)
+    log
 }
 
 /// The calls of the days that are replayed.
-fn replayed() -> Option<Log> {
-    let mut log = january()?;
+fn replayed() -> Log {
+    let mut log = january();
     if std::env::var("TRUNKLINE_LONG").as_deref() != Ok("1") {
         let until = log.day.calls[0].at.floor_to(Millis(DAY_MS)) + Millis(7 * DAY_MS);
         let count = log.day.calls.partition_point(|call| call.at < until);
         log.day.calls.truncate(count);
         log.ends.truncate(count);
     }
-    Some(log)
+    log
 }
 
 /// The rows of a reference table, as column by name.
 fn rows(name: &str) -> Vec<BTreeMap<String, String>> {
-    let text = std::fs::read_to_string(data::path(name).unwrap()).unwrap();
+    let text = std::fs::read_to_string(data::path(name)).unwrap();
     let mut lines = text.lines().map(|line| line.split(',').map(str::to_owned));
     let head: Vec<String> = lines.next().unwrap().collect();
     lines.map(|line| head.iter().cloned().zip(line).collect()).collect()
@@ -52,8 +52,9 @@ fn place(log: &Log, nth: usize) -> (String, i64) {
 }
 
 #[test]
+#[ignore = "needs the outside data"]
 fn what_the_log_tells_of_a_month_is_told_exactly_to_the_half_hour() {
-    let Some(log) = january() else { return };
+    let log = january();
     let mut counted: BTreeMap<(String, i64), Counts> = BTreeMap::new();
     for (nth, (call, end)) in log.day.calls.iter().zip(&log.ends).enumerate() {
         counted.entry(place(&log, nth)).or_default().add(call, end);
@@ -87,8 +88,9 @@ fn what_the_log_tells_of_a_month_is_told_exactly_to_the_half_hour() {
 }
 
 #[test]
+#[ignore = "needs the outside data"]
 fn a_replay_serves_callers_in_the_discipline_of_the_bank_and_they_wait_about_as_long() {
-    let Some(log) = replayed() else { return };
+    let log = replayed();
     let mut told = vec![None; log.day.calls.len()];
     let ends = play_and_tell(&log.day, |call, expected| told[call] = Some(expected));
     let (ours, theirs) =

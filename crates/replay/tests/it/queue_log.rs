@@ -11,16 +11,17 @@ const fn s(seconds: i64) -> Millis {
     Millis::from_secs(seconds)
 }
 
-fn read(name: &str) -> Option<Log> {
-    let path = data::path(&format!("call-platform-records/asterisk-queue-log/{name}"))?;
+fn read(name: &str) -> Log {
+    let path = data::path(&format!("call-platform-records/asterisk-queue-log/{name}"));
     let log = Log::read(&[Text::open(&path, None).unwrap()], 1).unwrap();
     assert_eq!((log.source, log.unread.count), (Source::QueueLog, 0));
-    Some(log)
+    log
 }
 
 #[test]
+#[ignore = "needs the outside data"]
 fn calls_cut_off_by_the_beginning_of_a_log_are_taken_with_what_is_left_of_them() {
-    let Some(log) = read("queue_log_2010_lines.txt") else { return };
+    let log = read("queue_log_2010_lines.txt");
     let calls: Vec<_> = log.day.calls.iter().map(|call| (call.at.0 / 1_000, call.talk)).collect();
     assert_eq!(calls, [(1_266_833_931, s(4)), (1_266_834_002, s(8))]);
     let waited: Vec<_> =
@@ -30,8 +31,9 @@ fn calls_cut_off_by_the_beginning_of_a_log_are_taken_with_what_is_left_of_them()
 }
 
 #[test]
+#[ignore = "needs the outside data"]
 fn a_caller_who_gave_up_waits_as_long_again_where_no_agent_serves_it() {
-    let Some(log) = read("queue_log_2020_abandon.txt") else { return };
+    let log = read("queue_log_2020_abandon.txt");
     let ends = play(&log.day);
     assert_eq!(ends[0], End::Abandoned { waited: s(68) });
     assert_eq!(ends[0], log.ends[0]);

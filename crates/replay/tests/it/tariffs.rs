@@ -170,8 +170,9 @@ fn charge(tariff: &Tariff, call: &Usage, counts: (Timestamp, Timestamp)) -> Bill
 }
 
 #[test]
+#[ignore = "needs the outside data"]
 fn published_calls_cost_what_exact_arithmetic_says() {
-    let Some(folder) = data::path("tariff-rating") else { return };
+    let folder = data::path("tariff-rating");
     let mut differences = Vec::new();
     for case in rows(&folder.join("cases.csv")).into_iter().skip(1) {
         let [name, plan, category, tenant, subject, _, dialled, start, end, again, cost, _, parts, plain] =

@@ -157,14 +157,14 @@ fn within(what: &str, runs: &[[f64; 4]], figure: usize, theory: f64) {
 type Row = BTreeMap<String, f64>;
 
 /// So many rows of a reference table, evenly spread over those that are wanted.
-fn some(name: &str, count: usize, wanted: impl Fn(&Row) -> bool) -> Option<Vec<Row>> {
-    let text = std::fs::read_to_string(data::path(name)?).unwrap();
+fn some(name: &str, count: usize, wanted: impl Fn(&Row) -> bool) -> Vec<Row> {
+    let text = std::fs::read_to_string(data::path(name)).unwrap();
     let mut lines = text.lines().map(|line| line.split(',').map(str::to_owned));
     let head: Vec<String> = lines.next().unwrap().collect();
     let rows = lines.map(|line| head.iter().cloned().zip(line.map(|it| it.parse().unwrap())).collect());
     let rows: Vec<Row> = rows.filter(wanted).collect();
     assert!(rows.len() >= count, "{} rows", rows.len());
-    Some((0..count).map(|nth| rows[nth * rows.len() / count].clone()).collect())
+    (0..count).map(|nth| rows[nth * rows.len() / count].clone()).collect()
 }
 
 fn single(row: &Row, patience: Option<f64>) -> Case {
@@ -172,13 +172,13 @@ fn single(row: &Row, patience: Option<f64>) -> Case {
     Case { between_calls: 1_800.0 / row["calls_per_30min"], talk: row["aht_s"], patience, agents, queues: 1 }
 }
 
-fn erlang_c() -> Option<Vec<Row>> {
+fn erlang_c() -> Vec<Row> {
     some("erlang-reference/erlang_c.csv", 4, |row| {
         row["threshold_s"] == 20.0 && (0.6..0.86).contains(&row["occupancy"]) && row["p_wait"] > 0.15
     })
 }
 
-fn erlang_a() -> Option<Vec<Row>> {
+fn erlang_a() -> Vec<Row> {
     some("erlang-reference/erlang_a.csv", 4, |row| {
         row["p_abandon"] > 0.02 && (0.7..0.99).contains(&row["occupancy"]) && row["agents"] >= 3.0
     })
@@ -206,8 +206,9 @@ fn all_skills(_: usize) -> Vec<usize> {
 }
 
 #[test]
+#[ignore = "needs the outside data"]
 fn the_core_serves_every_caller_as_a_plain_queue_does() {
-    let (Some(patient), Some(impatient)) = (erlang_c(), erlang_a()) else { return };
+    let (patient, impatient) = (erlang_c(), erlang_a());
     let case = |row: &Row| single(row, row.get("mean_patience_s").copied());
     // Few agents and many; callers who give up; queues apart, and agents who serve all of them.
     let cases =
@@ -231,8 +232,9 @@ fn the_core_serves_every_caller_as_a_plain_queue_does() {
 }
 
 #[test]
+#[ignore = "needs the outside data"]
 fn one_queue_of_patient_callers_is_erlang_c() {
-    let Some(rows) = erlang_c() else { return };
+    let rows = erlang_c();
     for row in rows {
         let runs = single(&row, None).served();
         let name =
@@ -249,8 +251,9 @@ fn one_queue_of_patient_callers_is_erlang_c() {
 }
 
 #[test]
+#[ignore = "needs the outside data"]
 fn one_queue_of_callers_who_give_up_is_erlang_a() {
-    let Some(rows) = erlang_a() else { return };
+    let rows = erlang_a();
     for row in rows {
         let runs = single(&row, Some(row["mean_patience_s"])).served();
         let name = format!(
