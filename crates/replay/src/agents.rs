@@ -5,7 +5,6 @@ use std::collections::{BTreeMap, BTreeSet};
 use trunkline_domain::vocabulary::{Millis, Timestamp};
 
 use crate::day::{Agent, Shift};
-use crate::log::Stay;
 use crate::seen::{Seen, Told, without};
 
 /// An agent who leaves a caller waiting for longer than this is not there.
@@ -20,8 +19,6 @@ pub(crate) struct Agents<'a> {
     pub turnaround: Millis,
     /// When they were there, all of them together, also while they missed calls.
     pub present: Vec<Shift>,
-    /// What the log tells of each.
-    pub stays: Vec<Option<Stay>>,
     pub inferred_count: usize,
     pub missed_count: usize,
 }
@@ -49,11 +46,6 @@ pub(crate) fn agents(told: &Told) -> Agents<'_> {
         let presence = told.presence.get(name).cloned().unwrap_or_default();
         all.inferred_count += usize::from(presence.there.is_none());
         all.missed_count += usize::from(!presence.missed.is_empty());
-        let stay = presence
-            .there
-            .as_ref()
-            .map(|there| Stay { there: without(there, &presence.missed), paused: presence.paused.clone() });
-        all.stays.push(stay);
         let there = without(&presence.there.unwrap_or(inferred), &presence.paused);
         let shifts = without(&there, &presence.missed);
         all.present.extend(there);

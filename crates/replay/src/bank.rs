@@ -10,9 +10,12 @@
 
 use trunkline_domain::vocabulary::{Millis, Timestamp};
 
+use crate::datetime::date;
+use crate::fault::Place;
+use crate::notation::Notation;
 use crate::rows::{self, Field};
 use crate::seen::{Outcome, Seen, Talk};
-use crate::values::{Wrong, clock, date, seconds, whole};
+use crate::values::{Wrong, clock, seconds, whole};
 
 /// How much earlier than they came calls of priority 2 are queued.
 pub const HEAD_START: Millis = Millis::from_secs(90);
@@ -25,7 +28,7 @@ const NO_SERVER: &str = "NO_SERVER";
 pub(crate) struct Columns {
     priority: usize,
     kind: usize,
-    date: usize,
+    pub date: usize,
     vru_exit: usize,
     q_start: usize,
     q_time: usize,
@@ -68,7 +71,7 @@ impl Columns {
     }
 
     /// The call of a row; `None` of one that was not offered.
-    pub(crate) fn read(&self, row: &[Field<'_>]) -> Result<Option<Seen>, Wrong> {
+    pub(crate) fn read(&self, row: &[Field<'_>], notation: Notation) -> Result<Option<Seen>, Wrong> {
         let mut row: Vec<&str> = row.iter().map(AsRef::as_ref).collect();
         // In two lines of a later month priority and kind are in one field.
         if row.len() + 1 == self.width
@@ -94,10 +97,10 @@ impl Columns {
                 )));
             }
         };
-        let date = date("date", row[self.date])?;
+        let date = date("date", row[self.date], notation)?;
         let midnight = Timestamp(midnight(date));
         let at = midnight + if queued { queued_at } else { clock("vru_exit", row[self.vru_exit])? };
-        let waited = if queued { seconds("q_time", row[self.q_time])? } else { Millis::ZERO };
+        let waited = if queued { seconds("q_time", row[self.q_time], notation)? } else { Millis::ZERO };
         let mut talk = None;
         let server = row[self.server];
         if outcome == Outcome::Answered && !["", NO_SERVER].contains(&server) {
@@ -108,7 +111,7 @@ impl Columns {
                 from = from + Millis::from_secs(86_400);
             }
             if served_at != Millis::ZERO {
-                let length = Some(seconds("ser_time", row[self.ser_time])?);
+                let length = Some(seconds("ser_time", row[self.ser_time], notation)?);
                 talk = Some(Talk { from, length, server: server.to_owned(), rang: Millis::ZERO });
             }
         }
@@ -123,7 +126,18 @@ impl Columns {
         }
         let head_start = if high { HEAD_START } else { Millis::ZERO };
         let date = date.strftime("%y%m%d").to_string();
-        Ok(Some(Seen { kind, date, high, head_start, at, waited, outcome, talk }))
+        Ok(Some(Seen {
+            call: String::new(),
+            place: Place::default(),
+            kind,
+            date,
+            high,
+            head_start,
+            at,
+            waited,
+            outcome,
+            talk,
+        }))
     }
 }
 

@@ -5,10 +5,12 @@
 
 use jiff::civil::Date;
 
+use crate::datetime::{Moment, date, moment};
 use crate::fault::Fault;
+use crate::notation::{DecimalMark, Evidence, Notation};
 use crate::rows::{Field, Rows, SEPARATORS, column};
 use crate::text::Text;
-use crate::values::{Wrong, date};
+use crate::values::Wrong;
 
 /// The names of columns are among so many lines at the beginning of a file.
 const TITLES_MAX: usize = 100;
@@ -50,15 +52,21 @@ pub struct Cost {
 ///
 /// # Errors
 /// When the columns are not named, or a row cannot be read or has two meanings.
-pub fn read(file: &Text) -> Result<Vec<Cost>, Fault> {
+pub fn read(file: &Text, notation: Notation) -> Result<Vec<Cost>, Fault> {
     let fault = |line, reason| Fault { file: file.name.clone(), line, reason };
     let Some((columns, rows)) = find(file)? else {
         let reason = "no row has the names of the columns: at least `date` and `amount` are needed";
         return Err(fault(None, reason.to_owned()));
     };
+    let mut evidence = Evidence::default();
+    for row in rows.clone().filter_map(|(_, row)| row.ok()) {
+        row.get(columns.date).into_iter().for_each(|it| evidence.date(it));
+    }
+    // Only the user settles an amount: a wrong guess would be off by a factor of 1,000.
+    let notation = evidence.complete(notation);
     let mut costs = Vec::new();
     for (line, row) in rows {
-        let cost = row.map_err(Wrong::Unread).and_then(|row| columns.read(line, &row));
+        let cost = row.map_err(Wrong::Unread).and_then(|row| columns.read(line, &row, notation));
         costs.push(cost.map_err(|wrong| match wrong {
             Wrong::Unread(reason) | Wrong::TwoMeanings(reason) => fault(Some(line), reason),
         })?);
@@ -112,7 +120,7 @@ impl Columns {
         }))
     }
 
-    fn read(&self, line: usize, row: &[Field<'_>]) -> Result<Cost, Wrong> {
+    fn read(&self, line: usize, row: &[Field<'_>], notation: Notation) -> Result<Cost, Wrong> {
         let field = |place: Option<usize>| place.and_then(|it| row.get(it)).map_or("", AsRef::as_ref);
         let text = |place| field(place).to_owned();
         let written = field(Some(self.date));
@@ -129,22 +137,26 @@ impl Columns {
         let rate_date = Some(field(self.rate_date)).filter(|it| !it.is_empty());
         Ok(Cost {
             line,
-            date: day("date", written)?,
-            micros: decimal("amount", amount, 6, Marks::Any)?,
+            date: day("date", written, notation)?,
+            micros: decimal("amount", amount, 6, Marks::Any(notation.decimal_mark))?,
             currency,
             price: text(self.price),
             reference: text(self.reference),
             description: text(self.description),
             rate_billionths: rate.map(|it| decimal("rate", it, 9, Marks::Point)).transpose()?,
-            rate_date: rate_date.map(|it| day("rate date", it)).transpose()?,
+            rate_date: rate_date.map(|it| day("rate date", it, notation)).transpose()?,
         })
     }
 }
 
 /// A date, also with a time behind it.
-fn day(what: &str, text: &str) -> Result<Date, Wrong> {
-    let (day, _) = text.split_once([' ', 'T']).filter(|(_, time)| time.contains(':')).unwrap_or((text, ""));
-    date(what, day)
+fn day(what: &str, text: &str, notation: Notation) -> Result<Date, Wrong> {
+    match moment(what, text, notation) {
+        Ok(Moment::Local(local, _)) => Ok(local.date()),
+        // The day counts as it is written, whatever the offset.
+        _ if text.contains(':') => date(what, text.split([' ', 'T']).next().unwrap_or(text), notation),
+        _ => date(what, text, notation),
+    }
 }
 
 /// An amount and the currency that stands with it: `12,50 €`, `USD 12.50`.
@@ -163,8 +175,8 @@ fn money(text: &str) -> (&str, String) {
 /// What the marks in a number can be.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Marks {
-    /// Between thousands, or before a fraction.
-    Any,
+    /// Between thousands, or before a fraction; with the decimal mark, if it is known.
+    Any(Option<DecimalMark>),
     /// Before a fraction alone: a rate has no thousands.
     Point,
 }
@@ -181,11 +193,13 @@ fn decimal(what: &str, text: &str, places: usize, marks: Marks) -> Result<i64, W
     let thousands = fraction.len() == 3 && (1..=3).contains(&whole.len()) && !whole.starts_with('0');
     let (whole, fraction) = match mark {
         // 1.234.567 has no fraction.
-        Some(mark) if same && marks == Marks::Any && groups(bare, mark) => (bare.replace(mark, ""), ""),
-        Some(_) if marks == Marks::Any && thousands => {
+        Some(mark) if same && marks != Marks::Point && groups(bare, mark) => (bare.replace(mark, ""), ""),
+        Some(mark) if thousands && matches!(marks, Marks::Any(Some(it)) if it.character() != mark) => {
+            (bare.replace(mark, ""), "")
+        }
+        Some(_) if marks == Marks::Any(None) && thousands => {
             return Err(Wrong::TwoMeanings(format!(
-                "{what}: `{text}` can be {whole}{fraction} or {whole} and a fraction: write {whole}{fraction}.00 or another number of \
-                 digits after the mark"
+                "{what}: `{text}` can be {whole}{fraction} or {whole} and a fraction: pass --decimal-mark point or comma"
             )));
         }
         Some(mark) => {
@@ -217,7 +231,8 @@ mod tests {
     use super::*;
 
     fn told(text: &str) -> Result<Vec<Cost>, String> {
-        read(&Text::of("costs.csv", text.as_bytes(), None).unwrap()).map_err(|fault| fault.to_string())
+        read(&Text::of("costs.csv", text.as_bytes(), None).unwrap(), Notation::default())
+            .map_err(|fault| fault.to_string())
     }
 
     #[test]
@@ -255,8 +270,10 @@ mod tests {
             ("0.125", 125_000),
             ("1234,567", 1_234_567_000),
         ] {
-            assert_eq!(decimal("amount", text, 6, Marks::Any), Ok(micros), "{text}");
+            assert_eq!(decimal("amount", text, 6, Marks::Any(None)), Ok(micros), "{text}");
         }
+        assert_eq!(decimal("amount", "1.500", 6, Marks::Any(Some(DecimalMark::Comma))), Ok(1_500_000_000));
+        assert_eq!(decimal("amount", "1.500", 6, Marks::Any(Some(DecimalMark::Point))), Ok(1_500_000));
         assert_eq!(decimal("rate", "1,085", 9, Marks::Point), Ok(1_085_000_000));
         for (row, says) in [
             ("2026-11-30,\"1,234\"", "costs.csv: line 2: amount: `1,234` can be 1234 or 1 and a fraction"),

@@ -1,6 +1,7 @@
 //! What is wrong with a log, and where.
 
 use std::fmt;
+use std::sync::Arc;
 
 /// Something that cannot be read, with its place.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
@@ -22,6 +23,19 @@ impl fmt::Display for Fault {
     }
 }
 
+/// A line of a file.
+#[derive(Debug, Clone, Default, PartialEq, Eq, Hash)]
+pub(crate) struct Place {
+    pub file: Arc<str>,
+    pub line: usize,
+}
+
+impl Place {
+    pub(crate) fn fault(&self, reason: impl Into<String>) -> Fault {
+        Fault { file: self.file.to_string(), line: Some(self.line), reason: reason.into() }
+    }
+}
+
 /// How many different causes are kept.
 const CAUSES_MAX: usize = 5;
 
@@ -34,11 +48,14 @@ pub struct Unread {
     pub lines: usize,
     /// The first line of each cause, for the first five causes, and how many lines have it.
     pub causes: Vec<(Fault, usize)>,
+    /// Every such line.
+    pub faults: Vec<Fault>,
 }
 
 impl Unread {
     pub(crate) fn add(&mut self, fault: Fault) {
         self.count += 1;
+        self.faults.push(fault.clone());
         match self.causes.iter().position(|(first, _)| first.reason == fault.reason) {
             Some(place) => self.causes[place].1 += 1,
             None if self.causes.len() < CAUSES_MAX => self.causes.push((fault, 1)),

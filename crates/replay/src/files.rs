@@ -2,11 +2,13 @@
 
 use std::collections::HashMap;
 use std::hash::{DefaultHasher, Hash, Hasher};
+use std::sync::Arc;
 
 use trunkline_domain::vocabulary::Timestamp;
 
-use crate::fault::{Fault, Unread};
+use crate::fault::{Fault, Place, Unread};
 use crate::log::Source;
+use crate::notation::{Evidence, Notation};
 use crate::rows::{Field, Rows, SEPARATORS};
 use crate::seen::{Seen, Told};
 use crate::text::Text;
@@ -48,10 +50,23 @@ impl Columns {
         }
     }
 
-    fn read(&self, row: &[Field<'_>]) -> Result<Item, Wrong> {
+    /// The given notation, completed by what the dates of these rows show.
+    fn notation(&self, rows: Rows<'_>, given: Notation) -> Notation {
+        let place = match self {
+            Self::Bank(columns) => columns.date,
+            Self::QueueLog(columns) => columns.time,
+        };
+        let mut evidence = Evidence::default();
+        for row in rows.filter_map(|(_, row)| row.ok()) {
+            row.get(place).into_iter().for_each(|it| evidence.date(it));
+        }
+        evidence.complete(given)
+    }
+
+    fn read(&self, row: &[Field<'_>], notation: Notation) -> Result<Item, Wrong> {
         Ok(match self {
-            Self::Bank(columns) => columns.read(row)?.map_or(Item::NotOffered, Item::Call),
-            Self::QueueLog(columns) => columns.read(row)?.map_or(Item::Nothing, Item::Event),
+            Self::Bank(columns) => columns.read(row, notation)?.map_or(Item::NotOffered, Item::Call),
+            Self::QueueLog(columns) => columns.read(row, notation)?.map_or(Item::Nothing, Item::Event),
         })
     }
 }
@@ -68,7 +83,7 @@ pub(crate) struct Files {
     /// How often a row is in one of the files before, by its hash.
     before: HashMap<u64, usize>,
     pub(crate) unread: Unread,
-    /// Rows that were in a file before, and count once.
+    /// Repeated rows, which count once.
     pub(crate) repeated: usize,
 }
 
@@ -83,7 +98,7 @@ struct Kept {
 
 impl Files {
     /// Takes the rows of a file, or of none when it is empty.
-    pub(crate) fn read(&mut self, file: &Text) -> Result<(), Fault> {
+    pub(crate) fn read(&mut self, file: &Text, notation: Notation) -> Result<(), Fault> {
         let fault = |line, reason| Fault { file: file.name.clone(), line, reason };
         let begins = begins(&file.text).map_err(|(line, reason)| fault(Some(line), reason))?;
         let Some(Begins { mut columns, rows, titles }) = begins else { return Ok(()) };
@@ -96,17 +111,24 @@ impl Files {
             self.unread.lines += 1;
             self.unread.add(fault(Some(line), "this stands above the names of the columns".to_owned()));
         }
+        let notation = columns.notation(rows.clone(), notation);
+        let name: Arc<str> = file.name.as_str().into();
         let (mut kept, mut good, mut wrong) = (Kept::default(), 0, None);
         for (line, row) in rows {
             self.unread.lines += 1;
             let item = match &row {
-                Ok(row) => columns.read(row),
+                Ok(row) => columns.read(row, notation),
                 Err(reason) => Err(Wrong::Unread(reason.clone())),
             };
             match item {
                 Ok(item) => {
                     good += 1;
-                    self.take(item, row.as_deref().unwrap_or_default(), &mut kept);
+                    self.take(
+                        item,
+                        row.as_deref().unwrap_or_default(),
+                        Place { file: name.clone(), line },
+                        &mut kept,
+                    );
                 }
                 Err(Wrong::TwoMeanings(reason)) => return Err(fault(Some(line), reason)),
                 // Files that were joined have their names of columns inside.
@@ -136,7 +158,7 @@ impl Files {
     }
 
     /// Keeps what a row says. A row that is in several files counts as often as in the one that has it most often.
-    fn take(&mut self, item: Item, row: &[Field<'_>], kept: &mut Kept) {
+    fn take(&mut self, item: Item, row: &[Field<'_>], place: Place, kept: &mut Kept) {
         let mut hasher = DefaultHasher::new();
         match &item {
             Item::Nothing => return,
@@ -146,13 +168,14 @@ impl Files {
         let row = hasher.finish();
         let count = kept.rows.entry(row).or_insert(0);
         *count += 1;
-        if self.before.get(&row).is_some_and(|before| *count <= *before) {
+        let copy = *count > 1 && matches!(&item, Item::Event(event) if event.what.happens_once());
+        if copy || self.before.get(&row).is_some_and(|before| *count <= *before) {
             self.repeated += 1;
             return;
         }
         match item {
-            Item::Call(call) => kept.calls.push(call),
-            Item::Event(event) => kept.events.push(event),
+            Item::Call(call) => kept.calls.push(Seen { place, ..call }),
+            Item::Event(event) => kept.events.push(queue_log::Event { place, ..event }),
             Item::NotOffered => self.not_offered += 1,
             Item::Nothing => {}
         }
@@ -185,6 +208,11 @@ fn in_order<T>(mut files: Vec<Vec<T>>, at: impl Fn(&T) -> Timestamp) -> Vec<T> {
     let mut all: Vec<T> = files.into_iter().flatten().collect();
     all.sort_by_key(at);
     all
+}
+
+/// Whether a file is empty, a `queue_log` or a table of the Anonymous Bank.
+pub(crate) fn recognizes(file: &Text) -> bool {
+    begins(&file.text).is_ok()
 }
 
 /// Where the rows of a text begin.
@@ -232,7 +260,7 @@ fn begins(text: &str) -> Result<Option<Begins<'_>>, (usize, String)> {
 }
 
 /// Not an empty row, nor the one in which spreadsheets keep their separator.
-fn says_something(line: &str) -> bool {
+pub(crate) fn says_something(line: &str) -> bool {
     !line.starts_with("sep=")
         && line.contains(|it: char| !it.is_whitespace() && it != '"' && !SEPARATORS.contains(&it))
 }

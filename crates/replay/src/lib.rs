@@ -6,27 +6,33 @@
 //!
 //! What a log does not tell has to be assumed, and is said: see [`log`] for what is inferred, [`patience`] for how long
 //! callers would have waited who did not have to; [`bank`] and [`queue_log`] for the logs that can be read, and [`text`] for the
-//! forms in which files of them come. [`served`] has the calls as prices see them, and [`costs`] what is passed on to clients.
+//! forms in which files of them come.
+//!
+//! [`cdr`] reads the call records of other products, [`import`] turns them into facts, and [`costs`] reads what is passed on to clients.
 
 mod agents;
 pub mod bank;
 pub mod calibration;
+pub mod cdr;
 mod cell;
 pub mod chance;
 pub mod costs;
+mod datetime;
 pub mod day;
 mod drawn;
 pub mod fault;
 mod files;
+pub mod import;
 pub mod intervals;
 pub mod log;
+pub mod notation;
 pub mod patience;
 pub mod queue_log;
 mod rows;
 mod seen;
-pub mod served;
 pub mod strategy;
 pub mod text;
 mod values;
+mod workbook;
 
 pub use day::{Agent, Call, Day, End, Queue, Shift, play, play_and_tell};

@@ -22,6 +22,7 @@ use crate::day::{Call, Day, End, Queue, Shift};
 use crate::drawn::Drawn;
 use crate::fault::{Fault, Unread};
 use crate::files::Files;
+use crate::notation::Notation;
 use crate::seen::{Outcome, Told};
 use crate::text::Text;
 
@@ -33,15 +34,6 @@ pub enum Source {
     Bank,
     /// See [`crate::queue_log`].
     QueueLog,
-}
-
-/// When an agent was there, by the log's own word.
-#[derive(Debug, Clone, Default, PartialEq, Eq)]
-pub struct Stay {
-    /// From its coming to its going, without the times in which it let calls ring.
-    pub there: Vec<Shift>,
-    /// Pauses.
-    pub paused: Vec<Shift>,
 }
 
 /// A log as a day, and what it tells of how that day went.
@@ -57,16 +49,12 @@ pub struct Log {
     pub ends: Vec<End>,
     /// How long each call talked; `None` where the log does not tell.
     pub talks: Vec<Option<Millis>>,
-    /// How long the agent's telephone rang before each call was answered; nothing where the log does not tell.
-    pub rings: Vec<Millis>,
     /// On which date each call counts, as YYMMDD.
     pub dates: Vec<String>,
     /// From the first to the last conversation of each date.
     pub open: Vec<(Timestamp, Timestamp)>,
     /// When agents were there, all of them together.
     pub present: Vec<Shift>,
-    /// When each agent was there, in their order; `None` where the log does not tell.
-    pub stays: Vec<Option<Stay>>,
     /// Of so many agents the log does not tell when they were there, and their conversations have to.
     pub inferred_count: usize,
     /// So many agents let calls ring, and are taken to be away then.
@@ -81,7 +69,7 @@ pub struct Log {
     pub cut_off: usize,
     /// What was passed over.
     pub unread: Unread,
-    /// Rows that are in more than one file, and count once.
+    /// Repeated rows, which count once.
     pub repeated: usize,
     /// Names of queues or agents that differ in case and punctuation alone, and count as two.
     pub alike: Vec<(String, String)>,
@@ -107,9 +95,17 @@ impl Log {
     /// # Errors
     /// When a file is no log, no line of it can be read, or something in it has two meanings.
     pub fn read(files: &[Text], seed: u64) -> Result<Self, Fault> {
+        Self::read_in(files, seed, Notation::default())
+    }
+
+    /// As [`Log::read`], for files in a given notation.
+    ///
+    /// # Errors
+    /// As [`Log::read`].
+    pub fn read_in(files: &[Text], seed: u64, notation: Notation) -> Result<Self, Fault> {
         let mut all = Files::default();
         for file in files {
-            all.read(file)?;
+            all.read(file, notation)?;
         }
         let (unread, repeated) = (std::mem::take(&mut all.unread), all.repeated);
         let Some((source, told)) = all.told() else {
@@ -127,7 +123,7 @@ impl Log {
         let places: BTreeMap<&str, usize> = kinds.iter().copied().zip(0..).collect();
         let queues =
             kinds.iter().map(|kind| Queue { name: (*kind).to_owned(), skills: vec![(*kind).to_owned()] });
-        let Agents { agents, places: numbers, turnaround, present, stays, inferred_count, missed_count } =
+        let Agents { agents, places: numbers, turnaround, present, inferred_count, missed_count } =
             agents(&told);
         let mut log = Self {
             not_offered: told.not_offered,
@@ -135,7 +131,6 @@ impl Log {
             joined: told.joined.clone(),
             instants: told.instants,
             present,
-            stays,
             inferred_count,
             missed_count,
             ..Self::default()
@@ -171,7 +166,6 @@ impl Log {
             log.high.push(call.high);
             log.dates.push(call.date.clone());
             log.talks.push(length);
-            log.rings.push(talk.map_or(Millis::ZERO, |talk| talk.rang));
             log.ends.push(match call.outcome {
                 // By which agent is not always known.
                 Outcome::Answered => End::Answered {

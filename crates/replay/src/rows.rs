@@ -1,6 +1,8 @@
 //! Text as rows of fields, each with its line: what programs write with `|`, and tables that were exported.
 
 use std::borrow::Cow;
+use std::cell::{OnceCell, RefCell};
+use std::rc::Rc;
 
 use unicode_normalization::UnicodeNormalization;
 
@@ -18,16 +20,18 @@ pub(crate) struct Rows<'a> {
     rest: &'a str,
     line: usize,
     separator: char,
+    /// Built at the first quoted row, because building it costs more than reading a row.
+    reader: Rc<OnceCell<RefCell<csv_core::Reader>>>,
 }
 
 impl<'a> Rows<'a> {
     pub(crate) fn new(text: &'a str, separator: char) -> Self {
-        Self { rest: text, line: 1, separator }
+        Self { rest: text, line: 1, separator, reader: Rc::default() }
     }
 
     /// The same place of the text, cut at another separator.
     pub(crate) fn cut_at(&self, separator: char) -> Self {
-        Self { separator, ..self.clone() }
+        Self { separator, reader: Rc::default(), ..*self }
     }
 
     /// Passes one line, whatever is in it.
@@ -51,7 +55,11 @@ impl<'a> Iterator for Rows<'a> {
             let line = self.line;
             let (length, lines, fields) = match self.rest[..end].contains('"') {
                 false => (end, 1, Ok(self.rest[..end].split(self.separator).map(clean).collect())),
-                true => quoted(self.rest, self.separator),
+                true => {
+                    let build =
+                        || csv_core::ReaderBuilder::new().delimiter(self.separator as u8).build().into();
+                    quoted(self.rest, &mut self.reader.get_or_init(build).borrow_mut())
+                }
             };
             self.rest = self.rest.get(length + 1..).unwrap_or_default();
             self.line += lines;
@@ -65,7 +73,7 @@ impl<'a> Iterator for Rows<'a> {
 }
 
 /// Without blanks, empty where a database means nothing, and with one spelling for letters that Unicode has several for.
-fn clean(field: &str) -> Field<'_> {
+pub(crate) fn clean(field: &str) -> Field<'_> {
     match field.trim_matches(|it: char| it.is_whitespace() || it == '\0') {
         "\\N" | "NULL" => "".into(),
         other if other.is_ascii() => other.into(),
@@ -74,11 +82,11 @@ fn clean(field: &str) -> Field<'_> {
 }
 
 /// The first row of a text with quotation marks: its length in bytes without the last line end, and in lines.
-fn quoted<'a>(text: &str, separator: char) -> (usize, usize, Result<Vec<Field<'a>>, String>) {
+fn quoted<'a>(text: &str, reader: &mut csv_core::Reader) -> (usize, usize, Result<Vec<Field<'a>>, String>) {
     let mut end = 0;
     for lines in 1..=LINES_MAX {
         end += text[end..].find('\n').unwrap_or(text.len() - end);
-        if let Some(fields) = record(&text[..end], separator) {
+        if let Some(fields) = record(&text[..end], reader) {
             return (end, lines, Ok(fields));
         }
         if end == text.len() {
@@ -92,9 +100,9 @@ fn quoted<'a>(text: &str, separator: char) -> (usize, usize, Result<Vec<Field<'a
 }
 
 /// The fields of one record; `None` when it ends inside quotation marks.
-fn record<'a>(text: &str, separator: char) -> Option<Vec<Field<'a>>> {
+fn record<'a>(text: &str, reader: &mut csv_core::Reader) -> Option<Vec<Field<'a>>> {
     let text = format!("{text}\n");
-    let mut reader = csv_core::ReaderBuilder::new().delimiter(separator as u8).build();
+    reader.reset();
     let (mut output, mut ends) = (vec![0; text.len() + 1], vec![0; text.len() + 1]);
     let (result, _, length, count) = reader.read_record(text.as_bytes(), &mut output, &mut ends);
     if result != csv_core::ReadRecordResult::Record {
@@ -111,7 +119,7 @@ fn record<'a>(text: &str, separator: char) -> Option<Vec<Field<'a>>> {
 }
 
 /// A column's name without what differs between programs: case, blanks and punctuation.
-fn bare(name: &str) -> String {
+pub(crate) fn bare(name: &str) -> String {
     name.chars().filter(|it| it.is_alphanumeric()).flat_map(char::to_lowercase).collect()
 }
 

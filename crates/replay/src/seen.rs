@@ -5,6 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use trunkline_domain::vocabulary::{Millis, Timestamp};
 
 use crate::day::Shift;
+use crate::fault::Place;
 
 /// How a call left its queue.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -18,6 +19,10 @@ pub(crate) enum Outcome {
 /// One offered call.
 #[derive(Debug, Clone)]
 pub(crate) struct Seen {
+    /// The call's id, which its other visits share; empty when the log has none.
+    pub call: String,
+    /// A line about the visit.
+    pub place: Place,
     pub kind: String,
     /// As YYMMDD.
     pub date: String,
@@ -59,6 +64,8 @@ pub(crate) struct Told {
     pub not_offered: usize,
     /// Visits of which the log has no end or no beginning, so that it does not tell how long they took.
     pub cut_off: usize,
+    /// The lines of those visits.
+    pub cut_off_lines: Vec<Place>,
     pub presence: BTreeMap<String, Presence>,
     /// What agents served by the log's own word, beside what they were seen to serve.
     pub serves: BTreeMap<String, BTreeSet<String>>,

@@ -1,7 +1,7 @@
 //! A file as text, whatever saved it: the one place that unpacks and decodes.
 //!
 //! A byte-order mark says what the file is in; without one it is UTF-8, or UTF-16 when every other byte is zero. Nothing marks
-//! a code page in a file, so a file in one needs its name. Line ends become `\n`.
+//! a code page in a file, so a file in one needs its name. Line ends become `\n`. A sheet of a workbook becomes CSV.
 
 use std::borrow::Cow;
 use std::fs::File;
@@ -12,14 +12,13 @@ use encoding_rs::{Encoding, UTF_8, UTF_16BE, UTF_16LE, WINDOWS_1252};
 use flate2::read::MultiGzDecoder;
 
 use crate::fault::Fault;
+use crate::workbook;
 
 /// A log may have so many bytes when it is unpacked.
 pub const BYTES_MAX: usize = 2_000_000_000;
 
 /// How files begin that hold a log in a way that is not read here, and what to do with them.
-const OTHER_KINDS: [(&[u8], &str); 6] = [
-    (b"PK\x03\x04", "this is a workbook or a zip archive: save the table as CSV, or unpack the archive"),
-    (b"\xd0\xcf\x11\xe0", "this is a workbook: save the table as CSV"),
+const OTHER_KINDS: [(&[u8], &str); 4] = [
     (b"BZh", "this is compressed by bzip2: unpack it with `bunzip2` first"),
     (b"\xfd7zXZ\0", "this is compressed by xz: unpack it with `unxz` first"),
     (b"\x28\xb5\x2f\xfd", "this is compressed by zstd: unpack it with `unzstd` first"),
@@ -32,6 +31,8 @@ pub struct Text {
     /// The file's name, for messages.
     pub name: String,
     pub(crate) text: String,
+    /// One of several sheets of a workbook, which need not all hold calls.
+    pub(crate) has_siblings: bool,
 }
 
 /// An encoding by the names that browsers know, `windows-1252` or `shift_jis` for example.
@@ -45,9 +46,17 @@ impl Text {
     /// # Errors
     /// When the file cannot be read, is too large, or is not text in a known encoding.
     pub fn open(path: &Path, encoding: Option<&'static Encoding>) -> Result<Self, Fault> {
+        Self::only(&path.display().to_string(), Self::open_sheets(path, encoding)?)
+    }
+
+    /// Reads a file as [`Text::open`] does, but a workbook gives one text for each sheet.
+    ///
+    /// # Errors
+    /// As [`Text::open`].
+    pub fn open_sheets(path: &Path, encoding: Option<&'static Encoding>) -> Result<Vec<Self>, Fault> {
         let name = path.display().to_string();
         match File::open(path).and_then(limited) {
-            Ok(bytes) => Self::of(&name, &bytes, encoding),
+            Ok(bytes) => Self::sheets_of(&name, &bytes, encoding),
             Err(error) => Err(Fault { file: name, line: None, reason: format!("cannot be read: {error}") }),
         }
     }
@@ -57,11 +66,41 @@ impl Text {
     /// # Errors
     /// As [`Text::open`].
     pub fn of(name: &str, bytes: &[u8], encoding: Option<&'static Encoding>) -> Result<Self, Fault> {
-        let text = unpacked(bytes).and_then(|bytes| decoded(&bytes, encoding));
-        match text {
-            Ok(text) => Ok(Self { name: name.to_owned(), text: plain(text) }),
-            Err((line, reason)) => Err(Fault { file: name.to_owned(), line, reason }),
+        Self::only(name, Self::sheets_of(name, bytes, encoding)?)
+    }
+
+    /// Makes texts of a file's bytes, as [`Text::open_sheets`] does.
+    ///
+    /// # Errors
+    /// As [`Text::open`].
+    pub fn sheets_of(
+        name: &str,
+        bytes: &[u8],
+        encoding: Option<&'static Encoding>,
+    ) -> Result<Vec<Self>, Fault> {
+        let fault = |(line, reason): Trouble| Fault { file: name.to_owned(), line, reason };
+        let single = |text| vec![Self { name: name.to_owned(), text: plain(text), has_siblings: false }];
+        let bytes = unpacked(bytes).map_err(fault)?;
+        if !workbook::may_be_workbook(&bytes) {
+            return decoded(&bytes, encoding).map(single).map_err(fault);
         }
+        let mut sheets = workbook::sheets(&bytes).map_err(|reason| fault((None, reason)))?;
+        if sheets.len() <= 1 {
+            return Ok(single(sheets.pop().unwrap_or_default().1));
+        }
+        let sheet = |(sheet, text)| Self { name: format!("{name}[{sheet}]"), text, has_siblings: true };
+        Ok(sheets.into_iter().map(sheet).collect())
+    }
+
+    fn only(name: &str, sheets: Vec<Self>) -> Result<Self, Fault> {
+        <[Self; 1]>::try_from(sheets).map(|[only]| only).map_err(|sheets| Fault {
+            file: name.to_owned(),
+            line: None,
+            reason: format!(
+                "this workbook has {} sheets: save the one with the table as a file",
+                sheets.len()
+            ),
+        })
     }
 }
 
@@ -192,7 +231,7 @@ mod tests {
         for (bytes, says) in [
             (&b"1|a\n2|Zo\xeb|c\n"[..], "log: line 2: `Zo\u{fffd}` is not UTF-8: name the code page"),
             (b"1|a\n2|Zo\xeb|c\n", "with --encoding windows-1252 this is `Zoë`"),
-            (b"PK\x03\x04...", "log: this is a workbook or a zip archive: save the table as CSV"),
+            (b"PK\x03\x04...", "log: this is a zip archive, or a damaged or encrypted workbook"),
             (b"SQLite format 3\0...", "log: this is a database"),
             (&half[..half.len() - 9], "log: the compressed file is damaged or incomplete"),
         ] {

@@ -12,8 +12,9 @@ use trunkline_proto::common::v1 as common;
 use trunkline_replay::costs::{Cost, read};
 use trunkline_replay::text::{Text, encoding};
 
+use crate::input::NotationArgs;
 use crate::invoice::{Billing, Server};
-use crate::{Failure, replay_day, table};
+use crate::{Failure, table};
 
 /// Costs in one request.
 const COST_COUNT_MAX: usize = 1_000;
@@ -85,9 +86,8 @@ struct Record {
     /// The rate of rows that have none.
     #[arg(long)]
     rate: Option<String>,
-    /// The code page of a file that is not in Unicode, for example windows-1252.
-    #[arg(long, value_name = "NAME", value_parser = replay_day::known_encoding)]
-    encoding: Option<&'static str>,
+    #[command(flatten)]
+    notation: NotationArgs,
     #[command(flatten)]
     server: Server,
 }
@@ -148,8 +148,10 @@ impl Add {
 
 impl Record {
     async fn run(self) -> Result<(), Failure> {
-        let file = Text::open(&self.file, self.encoding.and_then(encoding));
-        let costs = file.and_then(|file| read(&file)).map_err(|fault| Failure::usage(fault.to_string()))?;
+        let file = Text::open(&self.file, self.notation.encoding.and_then(encoding));
+        let costs = file
+            .and_then(|file| read(&file, self.notation.notation()))
+            .map_err(|fault| Failure::usage(fault.to_string()))?;
         let rate = self.rate.as_deref().map(billionths).transpose()?;
         let or = |own: String, given: &str| if own.is_empty() { given.to_owned() } else { own };
         let full = costs.into_iter().map(|it| Cost {

@@ -14,6 +14,7 @@ mod export;
 mod flow;
 mod history;
 mod import;
+mod input;
 mod invoice;
 mod key;
 mod live;

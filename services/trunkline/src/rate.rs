@@ -6,27 +6,26 @@ use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 
 use clap::Args;
-use jiff::tz::TimeZone;
 use trunkline_directory::document::{Document, PlacedProblem, read_contract};
 use trunkline_domain::billing::{Bill, Billable, Month, Usage, UsageKind, bill};
 use trunkline_domain::directory::problems;
-use trunkline_domain::facts::{Activity, Calendar, Contract, Tariff, WorkSpan};
-use trunkline_domain::vocabulary::{CalendarId, ContractId, QueueId, Timestamp};
-use trunkline_replay::served::{Calls, Served};
-use trunkline_replay::text::{Text, encoding};
+use trunkline_domain::facts::{Calendar, Contract, Tariff};
+use trunkline_domain::vocabulary::{CalendarId, ContractId, Millis, Timestamp};
+use trunkline_replay::cdr::Call;
+use trunkline_replay::import::Definitions;
+use trunkline_replay::text::Text;
 
+use crate::Failure;
 use crate::check::{place, read};
-use crate::{Failure, replay_day};
+use crate::input::{CdrArgs, time_zone};
 
 #[derive(Args)]
 pub(crate) struct RateArgs {
     /// The contract: a YAML file with the keys of one contract, as below `contracts` in a document, or a whole document.
     #[arg(long, value_name = "FILE")]
     contract: PathBuf,
-    /// The calls: a table with a call in each row and the names of its columns, or any log that replay-day reads.
-    ///
-    /// Needed are the columns answered_at (or start, or date and time) and talk (or duration, or billsec) in seconds or as H:MM:SS;
-    /// ring, hold, wrap_up, queue and wrap_up_code count when they are there. Separators, code pages and titles may be any.
+    /// The call records: Asterisk's Master.csv or queue_log, an export of FreePBX, FreeSWITCH, VICIdial or Amazon Connect, or a
+    /// table (CSV or a workbook) with at least the columns start and talk.
     #[arg(long, required = true, num_args = 1.., value_name = "FILE")]
     usage: Vec<PathBuf>,
     /// Another contract, to compare line by line.
@@ -35,12 +34,11 @@ pub(crate) struct RateArgs {
     /// Which contract of a document, when it has several.
     #[arg(long, value_name = "CONTRACT")]
     id: Option<ContractId>,
-    /// The zone of times without an offset, and of months where the contract names none.
-    #[arg(long, value_name = "NAME", default_value = "UTC")]
-    time_zone: String,
-    /// The code page of files that are not in Unicode, for example windows-1252.
-    #[arg(long, value_name = "NAME", value_parser = replay_day::known_encoding)]
-    encoding: Option<&'static str>,
+    /// The zone of times without an offset, and of months where the contract names none; UTC when absent.
+    #[arg(long, value_name = "NAME")]
+    time_zone: Option<String>,
+    #[command(flatten)]
+    cdr: CdrArgs,
     /// Print a line of JSON for each line of the bill instead of a table.
     #[arg(long)]
     json: bool,
@@ -52,58 +50,56 @@ struct Offer {
     contract: Contract,
     tariff: Tariff,
     calendars: BTreeMap<CalendarId, Calendar>,
+    /// The zone of its months and surcharges.
     time_zone: String,
+    definitions: Definitions,
 }
 
 /// What an offer charges, by month.
-struct Rated {
-    offer: Offer,
+struct Rated<'a> {
+    offer: &'a Offer,
     months: Vec<(Month, Bill)>,
+    /// How many conversations no price covers, and their length, by the queue's name in the records.
+    unpriced: BTreeMap<String, (usize, Millis)>,
 }
 
 pub(crate) fn run(args: &RateArgs) -> Result<(), Failure> {
-    let zone = TimeZone::get(&args.time_zone);
-    let zone = zone.map_err(|_| Failure::usage(format!("`{}` is not a time zone", args.time_zone)))?;
+    let zone_name = args.time_zone.as_deref().unwrap_or("UTC");
+    let zone = time_zone(zone_name)?;
     let offers = [Some(&args.contract), args.against.as_ref()].into_iter().flatten();
-    let offers = offers.map(|path| Offer::read(path, args)).collect::<Result<Vec<_>, _>>()?;
-    let encoding = args.encoding.and_then(encoding);
-    let files = args.usage.iter().map(|path| Text::open(path, encoding)).collect::<Result<Vec<_>, _>>();
-    let calls = files.and_then(|files| Calls::read(&files, &zone));
-    let calls = calls.map_err(|fault| Failure::world(fault.to_string()))?;
-    eprint!("{}", report::passed_over(&calls));
-    let usage: Vec<Usage> = calls.served.iter().enumerate().map(|(nth, call)| usage(nth, call)).collect();
-    let rated = offers.into_iter().map(|it| it.rate(&usage)).collect::<Result<Vec<_>, _>>()?;
+    let offers = offers.map(|path| Offer::read(path, args, zone_name)).collect::<Result<Vec<_>, _>>()?;
+    let files = args.cdr.open(&args.usage)?;
+    let records = args.cdr.read(&files, &zone)?;
+    eprint!("{}{}", records.report, report::unanswered(&records.calls));
+    let rated = offers.iter().map(|it| it.rate(&records.calls)).collect::<Result<Vec<_>, _>>()?;
+    if records.has_local_times && args.time_zone.is_none() {
+        rated.iter().try_for_each(|it| check_zone(it, args, &files))?;
+    }
+    eprint!("{}", report::unpriced(&rated));
     print!("{}", if args.json { report::json(&rated) } else { report::text(&rated) });
     Ok(())
 }
 
-/// A call as a tariff sees it. What is no id of a queue is one without the prefix.
-fn usage(nth: usize, call: &Served) -> Usage {
-    let mut from = Timestamp(call.answered_at.0 - call.ring.0);
-    let times = [
-        (Activity::Ring, call.ring),
-        (Activity::Talk, call.talk),
-        (Activity::Hold, call.hold),
-        (Activity::WrapUp, call.wrap_up),
-    ];
-    let spans = times.into_iter().filter(|(_, length)| length.0 > 0).map(|(activity, length)| {
-        let span = WorkSpan::new(activity, from, from + length);
-        from = span.to;
-        span
-    });
-    let queue = call.queue.trim().to_lowercase().replace([' ', '_'], "-");
-    Usage {
-        name: format!("{nth:09}"),
-        kind: UsageKind::Contact { served: true },
-        at: call.answered_at,
-        queue_id: QueueId::parse(&call.queue).or_else(|_| QueueId::from_name(&queue)).ok(),
-        wrap_up_code: call.result.clone(),
-        spans: spans.collect(),
+/// Times without an offset may be in UTC or in the contract's zone. Refuses them when that changes the bill.
+fn check_zone(in_utc: &Rated<'_>, args: &RateArgs, files: &[Text]) -> Result<(), Failure> {
+    let (offer, zone) = (in_utc.offer, &in_utc.offer.time_zone);
+    if zone == "UTC" {
+        return Ok(());
     }
+    // A time that the zone skips or repeats fails here. That alone is no reason to doubt UTC.
+    let Ok(local) = args.cdr.read(files, &time_zone(zone)?) else { return Ok(()) };
+    if offer.rate(&local.calls)?.lines().eq(in_utc.lines()) {
+        return Ok(());
+    }
+    Err(Failure::usage(format!(
+        "the calls have times without an offset, and {} charges them differently in UTC and in {zone}: pass --time-zone {zone} \
+         or --time-zone UTC",
+        offer.name
+    )))
 }
 
 impl Offer {
-    fn read(path: &Path, args: &RateArgs) -> Result<Self, Failure> {
+    fn read(path: &Path, args: &RateArgs, default_zone: &str) -> Result<Self, Failure> {
         let name = path.display().to_string();
         let refuse = |found: Vec<PlacedProblem>| {
             let lines: Vec<String> = found.iter().map(|it| place(&name, it)).collect();
@@ -111,6 +107,7 @@ impl Offer {
         };
         let text = read(path)?;
         let whole = text.lines().any(|line| line.trim_start_matches('\u{feff}').starts_with("operator:"));
+        let mut definitions = Definitions::default();
         let (contract, calendars, zone) = if whole {
             let document = Document::read(&text).map_err(refuse)?;
             let found = document.place(&problems(&document.wanted, Timestamp(0)));
@@ -126,19 +123,50 @@ impl Offer {
             if contracts.iter().any(|it| it.contract_id != last.contract_id) {
                 return Err(Failure::usage(format!("{name} has several contracts: choose one with --id")));
             }
+            definitions.add_queues(&last.company_id, wanted.queues.iter().map(|it| &it.wanted));
             let calendars =
                 wanted.calendars.iter().map(|it| (it.wanted.calendar_id.clone(), it.wanted.clone()));
             (Contract::clone(last), calendars.collect(), wanted.operator.wanted.time_zone.clone())
         } else {
-            (read_contract(&text, &args.time_zone).map_err(refuse)?, BTreeMap::new(), args.time_zone.clone())
+            (read_contract(&text, default_zone).map_err(refuse)?, BTreeMap::new(), default_zone.to_owned())
         };
         let tariff = contract.as_tariff();
-        Ok(Self { name, contract, tariff, calendars, time_zone: zone })
+        definitions.add_tariff(&tariff);
+        let time_zone = if tariff.time_zone.is_empty() { zone } else { tariff.time_zone.clone() };
+        Ok(Self { name, contract, tariff, calendars, time_zone, definitions })
+    }
+
+    /// A call as this tariff sees it; `None` when no agent talked.
+    fn usage<'a>(&self, position: usize, call: &'a Call) -> Option<(&'a str, Usage)> {
+        let talked = || call.segments.iter().filter(|it| it.ended_at() > it.dequeued_at());
+        let first = talked().next()?;
+        let result = talked().filter_map(|it| it.handling()).map(|it| &it.result).rfind(|it| !it.is_empty());
+        let mut spans: Vec<_> = (0..call.segments.len()).flat_map(|nth| call.work(nth)).collect();
+        spans.sort_by_key(|it| it.from);
+        let usage = Usage {
+            name: format!("{position:09}"),
+            kind: UsageKind::Contact { served: true },
+            at: first.dequeued_at(),
+            queue_id: self.definitions.queue(&first.queue),
+            wrap_up_code: result.map(|it| self.definitions.result(it)).unwrap_or_default(),
+            spans,
+        };
+        Some((&first.queue, usage))
     }
 
     /// Charges the calls, month by month. The contract begins with the month of the first one.
-    fn rate(self, usage: &[Usage]) -> Result<Rated, Failure> {
-        let zone = if self.tariff.time_zone.is_empty() { &self.time_zone } else { &self.tariff.time_zone };
+    fn rate(&self, calls: &[Call]) -> Result<Rated<'_>, Failure> {
+        let zone = &self.time_zone;
+        let (mut all, mut unpriced) = (Vec::new(), BTreeMap::<String, (usize, Millis)>::new());
+        for (queue, usage) in calls.iter().enumerate().filter_map(|(nth, call)| self.usage(nth, call)) {
+            if !self.tariff.prices.iter().any(|price| usage.fits(price)) {
+                let (count, length) = unpriced.entry(queue.to_owned()).or_default();
+                *count += 1;
+                *length = *length + usage.spans.iter().map(|it| it.to.since(it.from)).sum::<Millis>();
+            }
+            all.push(usage);
+        }
+        let usage = all.as_slice();
         let fail = |reason: String| Failure::world(format!("{}: {reason}", self.name));
         let month = |at: Option<Timestamp>| at.and_then(|at| Month::of(at, zone));
         let begins = usage.iter().map(|it| it.at).min();
@@ -174,6 +202,6 @@ impl Offer {
             months.push((month, bill));
             next = month.next();
         }
-        Ok(Rated { offer: self, months })
+        Ok(Rated { offer: self, months, unpriced })
     }
 }

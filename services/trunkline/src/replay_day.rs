@@ -12,6 +12,7 @@ use trunkline_replay::text::{Text, encoding};
 
 use self::runs::Run;
 use crate::Failure;
+use crate::input::NotationArgs;
 
 #[derive(Args)]
 pub(crate) struct ReplayDayArgs {
@@ -22,9 +23,8 @@ pub(crate) struct ReplayDayArgs {
     /// passed over and reported.
     #[arg(required = true, value_name = "FILE")]
     files: Vec<PathBuf>,
-    /// The code page of files that are not in Unicode, for example windows-1252 or shift_jis.
-    #[arg(long, value_name = "NAME", value_parser = known_encoding)]
-    encoding: Option<&'static str>,
+    #[command(flatten)]
+    notation: NotationArgs,
     /// A YAML file that says what to do differently, to compare. Its keys are head_start_s, strict_priority, pooled, more_agents,
     /// talk_percent, strategy and anybody_after_s.
     #[arg(long, value_name = "FILE")]
@@ -41,17 +41,10 @@ pub(crate) struct ReplayDayArgs {
     json: bool,
 }
 
-pub(crate) fn known_encoding(name: &str) -> Result<&'static str, String> {
-    let known = encoding(name).map(|it| it.name());
-    known.ok_or_else(|| {
-        "this code page is not known; try windows-1252, iso-8859-2, windows-1251, shift_jis or gbk".to_owned()
-    })
-}
-
 pub(crate) fn run(args: &ReplayDayArgs) -> Result<(), Failure> {
-    let encoding = args.encoding.and_then(encoding);
+    let encoding = args.notation.encoding.and_then(encoding);
     let files = args.files.iter().map(|path| Text::open(path, encoding)).collect::<Result<Vec<_>, _>>();
-    let log = files.and_then(|files| Log::read(&files, args.seed));
+    let log = files.and_then(|files| Log::read_in(&files, args.seed, args.notation.notation()));
     let log = log.map_err(|fault| Failure::world(fault.to_string()))?;
     let strategy = args.what_if.as_deref().map(strategy).transpose()?;
     eprint!("{}", report::passed_over(&log));

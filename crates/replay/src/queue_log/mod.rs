@@ -24,9 +24,12 @@ use trunkline_domain::vocabulary::{Millis, Timestamp};
 
 use self::presence::Members;
 use self::visits::Visits;
+use crate::datetime::event_time;
+use crate::fault::Place;
+use crate::notation::Notation;
 use crate::rows::{self, Field};
 use crate::seen::Told;
-use crate::values::{Wrong, instant, milliseconds, names_instant, seconds};
+use crate::values::{Wrong, milliseconds, seconds};
 
 /// A line that matters.
 #[derive(Debug, Clone, PartialEq, Eq, Hash)]
@@ -38,6 +41,7 @@ pub(crate) struct Event {
     pub queue: String,
     pub member: String,
     pub what: What,
+    pub place: Place,
 }
 
 /// What happened. Spans are `None` where the line does not state them.
@@ -59,6 +63,11 @@ pub(crate) enum What {
 }
 
 impl What {
+    /// Whether a second such line of the same call, queue and instant can only be a copy.
+    pub(crate) fn happens_once(self) -> bool {
+        matches!(self.rank(), 1 | 3 | 4)
+    }
+
     /// At one instant a call enters before anything else happens to it, also when the lines are in another order.
     fn rank(self) -> u8 {
         match self {
@@ -90,7 +99,7 @@ const OTHERS: [&str; 9] = [
 /// Where in a row what is needed stands.
 #[derive(Debug, Clone)]
 pub(crate) struct Columns {
-    time: usize,
+    pub time: usize,
     call: usize,
     queue: usize,
     member: usize,
@@ -132,12 +141,14 @@ impl Columns {
 
     /// By a line without names: the fields around its event. A database may have put a number in front.
     pub(crate) fn unnamed(row: &[Field<'_>]) -> Option<Self> {
-        let known =
-            |field: &Field<'_>| OTHERS.contains(&field.as_ref()) || matches!(what(field, &[]), Ok(Some(_)));
+        let known = |field: &Field<'_>| {
+            OTHERS.contains(&field.as_ref()) || matches!(what(field, &[], Notation::default()), Ok(Some(_)))
+        };
         // Not what stands among the data of an event that is not known.
-        let begins = row.first().is_some_and(|first| instant("time", first).is_ok_and(|at| at >= FIRST_LOG));
+        let time = |field: &Field<'_>| event_time("time", field, Notation::default());
+        let begins = row.first().is_some_and(|first| time(first).is_ok_and(|(at, _)| at >= FIRST_LOG));
         let event = (4..row.len().min(8)).find(|place| known(&row[*place]))?;
-        (instant("time", &row[event - 4]).is_ok() && (event == 4 || !begins)).then_some(Self {
+        (!matches!(time(&row[event - 4]), Err(Wrong::Unread(_))) && (event == 4 || !begins)).then_some(Self {
             time: event - 4,
             call: event - 3,
             queue: event - 2,
@@ -168,13 +179,13 @@ impl Columns {
     }
 
     /// The event of a row; `None` of one that says nothing here.
-    pub(crate) fn read(&self, row: &[Field<'_>]) -> Result<Option<Event>, Wrong> {
+    pub(crate) fn read(&self, row: &[Field<'_>], notation: Notation) -> Result<Option<Event>, Wrong> {
         let last = [self.time, self.call, self.queue, self.member, self.event].into_iter().max().unwrap_or(0);
         if row.len() <= last {
             return Err(Wrong::Unread(format!("expected at least {} fields, found {}", last + 1, row.len())));
         }
-        let at = instant("time", &row[self.time])?;
-        let Some(what) = what(&row[self.event], &self.data(row))? else { return Ok(None) };
+        let (at, instant) = event_time("time", &row[self.time], notation)?;
+        let Some(what) = what(&row[self.event], &self.data(row), notation)? else { return Ok(None) };
         let needed = |name: &str, place: usize| match row[place].as_ref() {
             "" | "NONE" => Err(Wrong::Unread(format!("{name}: this is empty"))),
             text => Ok(text.to_owned()),
@@ -188,25 +199,26 @@ impl Columns {
         let queue = if of_call { needed("queue", self.queue)? } else { some(self.queue) };
         Ok(Some(Event {
             at,
-            instant: names_instant(&row[self.time]),
+            instant,
             call: if of_call { needed("call id", self.call)? } else { String::new() },
             // Asterisk takes names of queues for the same in any case.
             queue: queue.to_lowercase(),
             member: if of_member { needed("member", self.member)? } else { String::new() },
             what,
+            place: Place::default(),
         }))
     }
 }
 
 /// What an event says; `None` when that is nothing here.
-fn what(event: &str, data: &[&str]) -> Result<Option<What>, Wrong> {
+fn what(event: &str, data: &[&str], notation: Notation) -> Result<Option<What>, Wrong> {
     let span = |name: &str, place: usize| match data.get(place) {
         None | Some(&"") => Ok(None),
-        Some(text) => seconds(name, text).map(Some),
+        Some(text) => seconds(name, text, notation).map(Some),
     };
     let rang = match data.first() {
         None | Some(&"") => Ok(None),
-        Some(text) => milliseconds("ringtime", text).map(Some),
+        Some(text) => milliseconds("ringtime", text, notation).map(Some),
     };
     Ok(Some(match event.to_ascii_uppercase().as_str() {
         "ENTERQUEUE" => What::Entered,
@@ -252,9 +264,9 @@ pub(crate) fn tell(mut events: Vec<Event>) -> Told {
         visits.take(event);
     }
     let (presence, serves) = members.told(events.last().map_or(Timestamp(0), |last| last.at));
-    let (calls, cut_off) = visits.told();
+    let (calls, cut_off, cut_off_lines) = visits.told();
     let instants = events.iter().all(|event| event.instant);
-    Told { calls, cut_off, presence, serves, joined, instants, ..Told::default() }
+    Told { calls, cut_off, cut_off_lines, presence, serves, joined, instants, ..Told::default() }
 }
 
 /// Queues, or anything else, by the name of what has them.

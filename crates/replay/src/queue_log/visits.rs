@@ -3,14 +3,17 @@
 use trunkline_domain::vocabulary::{Millis, Timestamp};
 
 use super::{By, Event, What};
+use crate::fault::Place;
 use crate::seen::{Outcome, Seen, Talk};
 
 /// One call in one queue.
 struct Visit {
+    call: String,
     queue: String,
     /// `None` when the log begins later.
     entered: Option<Timestamp>,
     connected: Option<Connected>,
+    lines: Vec<Place>,
 }
 
 struct Connected {
@@ -25,7 +28,7 @@ struct Connected {
 pub(super) struct Visits {
     open: By<Vec<Visit>>,
     calls: Vec<Seen>,
-    cut_off: usize,
+    cut_off: Vec<Visit>,
 }
 
 impl Visits {
@@ -38,13 +41,12 @@ impl Visits {
     pub(super) fn take(&mut self, event: &Event) {
         match event.what {
             What::Entered => {
-                let visit = Visit { queue: event.queue.clone(), entered: Some(event.at), connected: None };
+                let visit = Visit { entered: Some(event.at), ..continued(None, event) };
                 self.open.entry(event.call.clone()).or_default().push(visit);
             }
             What::Connected { waited, rang } => {
-                let entered = self.close(event, false).and_then(|visit| visit.entered);
                 let connected = Some(Connected { at: event.at, waited, rang, member: event.member.clone() });
-                let visit = Visit { queue: event.queue.clone(), entered, connected };
+                let visit = Visit { connected, ..continued(self.close(event, false), event) };
                 self.open.entry(event.call.clone()).or_default().push(visit);
             }
             What::Completed { waited, talked } => self.completed(event, waited, talked),
@@ -54,17 +56,16 @@ impl Visits {
         }
     }
 
-    /// The calls, and how many visits the log tells too little of.
-    pub(super) fn told(mut self) -> (Vec<Seen>, usize) {
-        for visit in std::mem::take(&mut self.open).into_values().flatten() {
+    /// The complete visits, and the number and the lines of the incomplete ones.
+    pub(super) fn told(mut self) -> (Vec<Seen>, usize, Vec<Place>) {
+        for mut visit in std::mem::take(&mut self.open).into_values().flatten() {
             // It was answered, whatever became of it then.
-            let Visit { queue, entered, connected } = visit;
-            match connected {
-                Some(connected) => self.answered(queue, entered, connected, None),
-                None => self.cut_off += 1,
+            match visit.connected.take() {
+                Some(connected) => self.answered(visit, connected, None),
+                None => self.cut_off.push(visit),
             }
         }
-        (self.calls, self.cut_off)
+        (self.calls, self.cut_off.len(), self.cut_off.into_iter().flat_map(|it| it.lines).collect())
     }
 
     /// Takes out the oldest visit of an event's call to its queue that is, or is not, connected.
@@ -79,56 +80,62 @@ impl Visits {
     }
 
     fn completed(&mut self, event: &Event, waited: Option<Millis>, talked: Option<Millis>) {
-        let visit = self.close(event, true).or_else(|| self.close(event, false));
-        let (entered, connected) = visit.map_or((None, None), |visit| (visit.entered, visit.connected));
-        match (connected, talked) {
+        let mut visit = continued(self.close(event, true).or_else(|| self.close(event, false)), event);
+        match (visit.connected.take(), talked) {
             (Some(connected), _) => {
                 let talked = talked.unwrap_or(event.at.since(connected.at));
-                self.answered(event.queue.clone(), entered, connected, Some(talked));
+                self.answered(visit, connected, Some(talked));
             }
             // The line that says when it was answered is missing.
             (None, Some(talked)) => {
                 let member = event.member.clone();
                 let connected = Connected { at: event.at - talked, waited, rang: None, member };
-                self.answered(event.queue.clone(), entered, connected, Some(talked));
+                self.answered(visit, connected, Some(talked));
             }
-            (None, None) => self.cut_off += 1,
+            (None, None) => self.cut_off.push(visit),
         }
     }
 
-    fn answered(
-        &mut self,
-        queue: String,
-        entered: Option<Timestamp>,
-        connected: Connected,
-        talked: Option<Millis>,
-    ) {
+    fn answered(&mut self, visit: Visit, connected: Connected, talked: Option<Millis>) {
         let Connected { at: from, waited, rang, member: server } = connected;
-        let Some(waited) = waited.or(entered.map(|entered| from.since(entered))) else {
-            self.cut_off += 1;
-            return;
+        let Some(waited) = waited.or(visit.entered.map(|entered| from.since(entered))) else {
+            return self.cut_off.push(visit);
         };
-        let at = entered.unwrap_or(from - waited);
+        let at = visit.entered.unwrap_or(from - waited);
         let rang = rang.unwrap_or_default().min(waited);
         let talk = Some(Talk { from, length: talked, server, rang });
-        self.calls.push(seen(queue, at, waited, Outcome::Answered, talk));
+        self.calls.push(seen(visit, at, waited, Outcome::Answered, talk));
     }
 
     fn left(&mut self, event: &Event, waited: Option<Millis>, outcome: Outcome) {
-        let entered = self.close(event, false).and_then(|visit| visit.entered);
-        let at = entered.or(waited.map(|waited| event.at - waited));
-        match at {
+        let visit = continued(self.close(event, false), event);
+        match visit.entered.or(waited.map(|waited| event.at - waited)) {
             Some(at) => {
                 let waited = waited.unwrap_or(event.at.since(at));
-                self.calls.push(seen(event.queue.clone(), at, waited, outcome, None));
+                self.calls.push(seen(visit, at, waited, outcome, None));
             }
-            None => self.cut_off += 1,
+            None => self.cut_off.push(visit),
         }
     }
 }
 
-fn seen(kind: String, at: Timestamp, waited: Millis, outcome: Outcome, talk: Option<Talk>) -> Seen {
+/// Adds an event's line to its visit, or begins the visit with it.
+fn continued(visit: Option<Visit>, event: &Event) -> Visit {
+    let mut visit = visit.unwrap_or_else(|| Visit {
+        call: event.call.clone(),
+        queue: event.queue.clone(),
+        entered: None,
+        connected: None,
+        lines: Vec::new(),
+    });
+    visit.lines.push(event.place.clone());
+    visit
+}
+
+fn seen(visit: Visit, at: Timestamp, waited: Millis, outcome: Outcome, talk: Option<Talk>) -> Seen {
     let date = jiff::Timestamp::from_millisecond(at.0).map(|it| it.strftime("%y%m%d").to_string());
     let date = date.unwrap_or_default();
-    Seen { kind, date, high: false, head_start: Millis::ZERO, at, waited, outcome, talk }
+    let Visit { call, queue: kind, lines, .. } = visit;
+    let place = lines.into_iter().next().unwrap_or_default();
+    Seen { call, place, kind, date, high: false, head_start: Millis::ZERO, at, waited, outcome, talk }
 }

@@ -4,7 +4,10 @@
 mod data;
 
 mod bank;
+mod cdr;
+mod cdr_formats;
 mod forms;
+mod import;
 mod queue_log;
 mod tariffs;
 mod theory;

@@ -6,22 +6,34 @@ use std::fmt::Write as _;
 use serde_json::json;
 use trunkline_domain::billing::{BillLine, LineKind, Month, WHOLE};
 use trunkline_domain::vocabulary::{Money, percent};
-use trunkline_replay::served::Calls;
+use trunkline_replay::cdr::Call;
 
 use super::Rated;
 use crate::table;
 
-/// What was not counted, and why.
-pub(super) fn passed_over(calls: &Calls) -> String {
-    let mut text = String::new();
-    if calls.unserved_count > 0 {
-        _ = writeln!(text, "calls that reached no agent and cost nothing: {}", calls.unserved_count);
+/// How many calls had no conversation, for standard error.
+pub(super) fn unanswered(calls: &[Call]) -> String {
+    let silent = |call: &&Call| call.segments.iter().all(|it| it.ended_at() == it.dequeued_at());
+    match calls.iter().filter(silent).count() {
+        0 => String::new(),
+        count => format!("calls that reached no agent and cost nothing: {count}\n"),
     }
-    if calls.unread.count > 0 {
-        _ = writeln!(text, "{} of {} lines were passed over:", calls.unread.count, calls.unread.lines);
-        for (fault, count) in &calls.unread.causes {
-            _ = writeln!(text, "  {count} as {fault}");
-        }
+}
+
+/// The work that no price covers, for standard error.
+pub(super) fn unpriced(rated: &[Rated<'_>]) -> String {
+    let mut text = String::new();
+    for (it, (queue, (count, length))) in
+        rated.iter().flat_map(|it| it.unpriced.iter().map(move |queue| (it, queue)))
+    {
+        let queue =
+            if queue.is_empty() { "without a queue".to_owned() } else { format!("of queue `{queue}`") };
+        _ = writeln!(
+            text,
+            "{}: calls {queue} that no price covers: {count}, with {}",
+            it.offer.name,
+            clock(length.0)
+        );
     }
     text
 }
@@ -49,12 +61,12 @@ fn name(line: &BillLine) -> String {
     format!("{}{band}{extra}", line.name)
 }
 
-impl Rated {
+impl Rated<'_> {
     fn money(&self, micros: i64) -> Money {
         Money { currency: self.offer.contract.currency, micros }
     }
 
-    fn lines(&self) -> impl Iterator<Item = (Month, &BillLine)> {
+    pub(super) fn lines(&self) -> impl Iterator<Item = (Month, &BillLine)> {
         self.months.iter().flat_map(|(month, bill)| bill.lines.iter().map(|line| (*month, line)))
     }
 
@@ -94,7 +106,7 @@ impl Rated {
     }
 }
 
-pub(super) fn text(rated: &[Rated]) -> String {
+pub(super) fn text(rated: &[Rated<'_>]) -> String {
     match rated {
         [one] => alone(one),
         [one, other, ..] => compared(one, other),
@@ -102,7 +114,7 @@ pub(super) fn text(rated: &[Rated]) -> String {
     }
 }
 
-fn alone(it: &Rated) -> String {
+fn alone(it: &Rated<'_>) -> String {
     let row = |(month, line): (Month, &BillLine)| {
         let (quantity, price) = match line.kind {
             LineKind::Time(_) => {
@@ -124,7 +136,7 @@ fn alone(it: &Rated) -> String {
     format!("{table}\n{}", it.balances())
 }
 
-fn compared(one: &Rated, other: &Rated) -> String {
+fn compared(one: &Rated<'_>, other: &Rated<'_>) -> String {
     let mut lines: BTreeMap<(Month, String), [i64; 2]> = BTreeMap::new();
     for (nth, rated) in [one, other].into_iter().enumerate() {
         for (month, line) in rated.lines() {
@@ -142,7 +154,7 @@ fn compared(one: &Rated, other: &Rated) -> String {
     table::render(&["month", "line", &one.offer.name, &other.offer.name, "difference"], &rows)
 }
 
-pub(super) fn json(rated: &[Rated]) -> String {
+pub(super) fn json(rated: &[Rated<'_>]) -> String {
     let lines = rated.iter().flat_map(|it| it.lines().map(move |(month, line)| (it, month, line)));
     let lines = lines.map(|(it, month, line)| {
         let timed = matches!(line.kind, LineKind::Time(_));

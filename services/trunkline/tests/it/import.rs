@@ -7,7 +7,7 @@ use std::io::Read;
 use std::path::{Path, PathBuf};
 
 use serde_json::Value;
-use support::cluster::{Cluster, int, list, told, trunkline};
+use support::cluster::{Cluster, facts, int, list, told, trunkline, verify};
 use support::until;
 use tempfile::TempDir;
 
@@ -34,24 +34,19 @@ const FEW: &str = "\
 1767258170|1.2|sales|SIP/7001|COMPLETECALLER|10|60|1
 ";
 
-/// A file of the test data; `None`, said aloud, when it is not there. In CI it must be.
-fn data(name: &str) -> Option<PathBuf> {
+/// A file of the outside data. Fails the test when it is not there.
+fn data(name: &str) -> PathBuf {
     let root = std::env::var("TRUNKLINE_DATA").unwrap_or_else(|_| "../../../shared/data".to_owned());
     let path = PathBuf::from(root).join("anonymous-bank-calls").join(name);
-    if path.exists() {
-        return Some(path);
-    }
-    let said = format!("test data {} is not there: set TRUNKLINE_DATA", path.display());
-    assert!(std::env::var("CI").as_deref() != Ok("true"), "{said}");
-    eprintln!("SKIPPED: {said}");
-    None
+    assert!(path.exists(), "{} is not there: set TRUNKLINE_DATA", path.display());
+    path
 }
 
 /// The month's log, or its first days; and the last day that is in it.
-fn calls(dir: &Path) -> Option<(PathBuf, &'static str)> {
-    let log = data("calls_1999-01.tsv.gz")?;
+fn calls(dir: &Path) -> (PathBuf, &'static str) {
+    let log = data("calls_1999-01.tsv.gz");
     if std::env::var("TRUNKLINE_LONG").as_deref() == Ok("1") {
-        return Some((log, "1999-01-31"));
+        return (log, "1999-01-31");
     }
     let mut text = String::new();
     flate2::read::GzDecoder::new(std::fs::File::open(log).unwrap()).read_to_string(&mut text).unwrap();
@@ -62,7 +57,7 @@ fn calls(dir: &Path) -> Option<(PathBuf, &'static str)> {
     let few: Vec<&str> = std::iter::once(head).chain(first).collect();
     let path = dir.join("calls.tsv");
     std::fs::write(&path, few.join("\n")).unwrap();
-    Some((path, "1999-01-05"))
+    (path, "1999-01-05")
 }
 
 /// What the reference tables count of a period: offered, answered, abandoned, answered within 20 s, seconds waited by each.
@@ -71,7 +66,7 @@ fn reference(
     until: &str,
     key: impl Fn(&BTreeMap<&str, &str>) -> String,
 ) -> BTreeMap<String, [i64; 6]> {
-    let text = std::fs::read_to_string(data(name).unwrap()).unwrap();
+    let text = std::fs::read_to_string(data(name)).unwrap();
     let mut lines = text.lines().map(|line| line.split(','));
     let head: Vec<&str> = lines.next().unwrap().collect();
     let columns = [
@@ -121,9 +116,10 @@ fn until_charged(cluster: &Cluster) -> Vec<(String, i64, i64, i64)> {
 }
 
 #[test]
+#[ignore = "needs the outside data"]
 fn a_month_of_another_product_is_reported_as_its_own_log_tells_it() {
     let dir = TempDir::new().unwrap();
-    let Some((log, until)) = calls(dir.path()) else { return };
+    let (log, until) = calls(dir.path());
     let (at, document) = (dir.path().join("data"), dir.path().join("bank.yaml"));
     std::fs::write(&document, DOCUMENT).unwrap();
     let cluster = Cluster::start(&at, &[]);
@@ -166,4 +162,65 @@ fn a_month_of_another_product_is_reported_as_its_own_log_tells_it() {
     assert_eq!(charged, [("calls".to_owned(), 1, 64_000, 600_000)]);
     // On a busy machine, an owner that reads days at once may lose its lease, and say so.
     cluster.stop();
+}
+
+/// A caller who gives up, a blind transfer, and a warm transfer after an overflow.
+const TABLE: &str = "\
+call_id,start,queue,agent,wait,talk,hold,wrap_up,outcome,result
+1,2026-01-05 10:00:00,help,,95,,,,abandoned,
+2,2026-01-05 10:10:00,help,zoe,5,50,10,20,answered,
+2,2026-01-05 10:11:05,orders,bob,0,120,,,answered,sale
+3,2026-01-05 10:20:00,help,,30,,,,no answer,
+3,2026-01-05 10:20:30,orders,bob,5,70,,,answered,
+3,2026-01-05 10:21:30,orders,ann,5,60,,,answered,
+";
+
+#[test]
+fn abandoned_and_transferred_calls_are_imported_once_for_each_company_and_keep_every_promise() {
+    let dir = TempDir::new().unwrap();
+    let [at, document, table] = ["data", "operator.yaml", "calls.csv"].map(|it| dir.path().join(it));
+    std::fs::write(&document, DOCUMENT).unwrap();
+    std::fs::write(&table, TABLE).unwrap();
+    let cluster = Cluster::start(&at, &[]);
+    let applied = trunkline(&["apply", "-f", document.to_str().unwrap(), "--data", &cluster.data()]);
+    assert_eq!(applied.status.code(), Some(0), "{:?}", told(&applied));
+    cluster.stop();
+    let import = |company: &str| {
+        told(&trunkline(&[
+            "import",
+            table.to_str().unwrap(),
+            "--company",
+            company,
+            "--data",
+            at.to_str().unwrap(),
+        ]))
+    };
+    for company in ["cmp_bank", "cmp_twice"] {
+        let (_, said, account) = import(company);
+        let summary =
+            format!("3 calls written for {company}, with the work of 3 agents\n2 answered\n1 abandoned\n");
+        assert!(said.starts_with(&summary) && account.contains("6 rows: 6 used"), "{said}{account}");
+        assert_eq!(import(company).0, Some(64));
+    }
+
+    let cluster = Cluster::start(&at, &[]);
+    until("the calls in the report", || {
+        let output =
+            trunkline(&["report", "cmp_twice", "--period", "2026-01", "--json", "--data", &cluster.data()]);
+        let report: Value = serde_json::from_slice(&output.stdout).map_err(|it| it.to_string())?;
+        let sum = |name| list(&report, "rows").iter().map(|row| int(&row["figures"], name)).sum::<i64>();
+        let counts = ["entered_count", "answered_count", "abandoned_count"].map(sum);
+        if counts == [3, 2, 1] { Ok(()) } else { Err(format!("{counts:?}")) }
+    });
+    // 180 s and 120 s at a cent a second. The price does not count the 10 s in which Ann was consulted.
+    until("the calls on the invoice", || {
+        let amount: i64 = until_charged(&cluster).iter().map(|line| line.3).sum();
+        if amount == 3_000_000 { Ok(()) } else { Err(amount.to_string()) }
+    });
+    cluster.stop();
+    assert_eq!(
+        facts(&at, "routing").unwrap().iter().filter(|it| it.to_string().contains("ctc_import")).count(),
+        0
+    );
+    verify(&at);
 }
