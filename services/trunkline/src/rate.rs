@@ -7,9 +7,9 @@ use std::path::{Path, PathBuf};
 
 use clap::Args;
 use trunkline_directory::document::{Document, PlacedProblem, read_contract};
-use trunkline_domain::billing::{Bill, Billable, Month, Usage, UsageKind, bill};
+use trunkline_domain::billing::{Bill, Billable, Month, Usage, UsageKind, bill_contacts};
 use trunkline_domain::directory::problems;
-use trunkline_domain::facts::{Calendar, Contract, Tariff};
+use trunkline_domain::facts::{Calendar, Contract, PricedPer, Tariff};
 use trunkline_domain::vocabulary::{CalendarId, ContractId, Millis, Timestamp};
 use trunkline_replay::cdr::Call;
 use trunkline_replay::import::Definitions;
@@ -136,43 +136,67 @@ impl Offer {
         Ok(Self { name, contract, tariff, calendars, time_zone, definitions })
     }
 
-    /// A call as this tariff sees it; `None` when no agent talked.
-    fn usage<'a>(&self, position: usize, call: &'a Call) -> Option<(&'a str, Usage)> {
-        let talked = || call.segments.iter().filter(|it| it.ended_at() > it.dequeued_at());
-        let first = talked().next()?;
-        let result = talked().filter_map(|it| it.handling()).map(|it| &it.result).rfind(|it| !it.is_empty());
-        let mut spans: Vec<_> = (0..call.segments.len()).flat_map(|nth| call.work(nth)).collect();
-        spans.sort_by_key(|it| it.from);
-        let usage = Usage {
-            name: format!("{position:09}"),
-            kind: UsageKind::Contact { served: true },
-            at: first.dequeued_at(),
-            queue_id: self.definitions.queue(&first.queue),
-            wrap_up_code: result.map(|it| self.definitions.result(it)).unwrap_or_default(),
-            spans,
-        };
-        Some((&first.queue, usage))
+    /// The conversations of a call as this tariff sees them, each with the name of its queue.
+    fn usage<'a>(&self, position: usize, call: &'a Call) -> Vec<(&'a str, Usage)> {
+        let (mut usage, mut final_result) = (Vec::new(), String::new());
+        for (nth, segment) in call.segments.iter().enumerate() {
+            let Some(handling) = segment.handling().filter(|_| segment.ended_at() > segment.dequeued_at())
+            else {
+                continue;
+            };
+            let served = call.consulted_until(nth) != Some(segment.ended_at());
+            let wrap_up_code = self.definitions.result(&handling.result);
+            if served && !wrap_up_code.is_empty() {
+                final_result.clone_from(&wrap_up_code);
+            }
+            let conversation = Usage {
+                name: format!("{position:09}-{nth:03}"),
+                kind: UsageKind::Contact { served },
+                at: segment.dequeued_at(),
+                queue_id: self.definitions.queue(&segment.queue),
+                wrap_up_code,
+                spans: call.work(nth),
+            };
+            usage.push((segment.queue.as_str(), conversation));
+        }
+        if self.contract.priced_per == PricedPer::Contact {
+            usage.iter_mut().for_each(|(_, it)| it.wrap_up_code.clone_from(&final_result));
+        }
+        usage
+    }
+
+    /// Whether a price applies to a conversation. A consultation is no contact, so it needs none.
+    fn covers(&self, usage: &Usage) -> bool {
+        usage.kind == UsageKind::Contact { served: false }
+            || self.tariff.prices.iter().any(|price| usage.fits(price))
     }
 
     /// Charges the calls, month by month. The contract begins with the month of the first one.
     fn rate(&self, calls: &[Call]) -> Result<Rated<'_>, Failure> {
         let zone = &self.time_zone;
         let (mut all, mut unpriced) = (Vec::new(), BTreeMap::<String, (usize, Millis)>::new());
-        for (queue, usage) in calls.iter().enumerate().filter_map(|(nth, call)| self.usage(nth, call)) {
-            if !self.tariff.prices.iter().any(|price| usage.fits(price)) {
-                let (count, length) = unpriced.entry(queue.to_owned()).or_default();
+        for (position, call) in calls.iter().enumerate() {
+            let usage = self.usage(position, call);
+            for (queue, it) in usage.iter().filter(|(_, it)| !self.covers(it)) {
+                let (count, length) = unpriced.entry((*queue).to_owned()).or_default();
                 *count += 1;
-                *length = *length + usage.spans.iter().map(|it| it.to.since(it.from)).sum::<Millis>();
+                *length = *length + it.spans.iter().map(|it| it.to.since(it.from)).sum::<Millis>();
             }
-            all.push(usage);
+            all.push(usage.into_iter().map(|(_, it)| it).collect::<Vec<Usage>>());
         }
-        let usage = all.as_slice();
+        let per_contact = self.contract.priced_per == PricedPer::Contact;
+        let mut contacts: Vec<&[Usage]> =
+            all.iter().flat_map(|it| it.chunks(if per_contact { usize::MAX } else { 1 })).collect();
+        contacts.sort_by_key(|it| it[0].at);
         let fail = |reason: String| Failure::world(format!("{}: {reason}", self.name));
         let month = |at: Option<Timestamp>| at.and_then(|at| Month::of(at, zone));
-        let begins = usage.iter().map(|it| it.at).min();
-        let ends = usage.iter().flat_map(|it| &it.spans).map(|it| Timestamp(it.to.0 - 1)).max();
+        let begins = all.iter().flatten().map(|it| it.at).min();
+        let ends = all.iter().flatten().flat_map(|it| &it.spans).map(|it| Timestamp(it.to.0 - 1)).max();
+        // Calls that were all abandoned still have a month, with its fees and minimum.
+        let started = |call: &Call| call.started_at;
+        let (begins, ends) = (begins.or(calls.first().map(started)), ends.or(calls.last().map(started)));
         let (Some(first), Some(last)) = (month(begins), month(ends)) else {
-            return Err(fail("there is no call that an agent served".to_owned()));
+            return Err(fail("the files have no complete call".to_owned()));
         };
         let always = Timestamp(i64::MAX);
         let begin = first.bounds(zone).map_or(Timestamp(0), |(from, _)| from);
@@ -190,14 +214,14 @@ impl Offer {
                 counts: (begin, always),
                 contract: (begin, always),
                 closing: true,
-                usage,
+                usage: &[],
                 kept: &[],
                 spent_micros: self.tariff.minimum.as_ref().map_or(0, |it| match it.period {
                     trunkline_domain::facts::MinimumPeriod::Month => 0,
                     trunkline_domain::facts::MinimumPeriod::Quarter => spent_micros,
                 }),
             };
-            let bill = bill(&billable).map_err(|error| fail(error.to_string()))?;
+            let bill = bill_contacts(&billable, &contacts).map_err(|error| fail(error.to_string()))?;
             spent_micros = spent_micros.saturating_add(bill.total_micros);
             months.push((month, bill));
             next = month.next();

@@ -165,15 +165,18 @@ pub fn bill(it: &Billable<'_>) -> Result<Bill, RatingError> {
     usage.sort_by_key(|&it| (it.at, &it.name));
     usage.dedup_by_key(|it| &it.name);
     let contacts: Vec<&[Usage]> = usage.into_iter().map(std::slice::from_ref).collect();
+    bill_contacts(it, &contacts)
+}
+
+/// As [`bill`], with `contacts` in place of [`Billable::usage`]. Each has its segments in the order in which they began,
+/// and is priced once.
+///
+/// # Errors
+/// As [`bill`].
+pub fn bill_contacts(it: &Billable<'_>, contacts: &[&[Usage]]) -> Result<Bill, RatingError> {
     let (tariff, minimum) = (it.tariff, it.tariff.minimum);
-    let version = Version {
-        tariff,
-        currency: it.currency,
-        span: 0,
-        counts: it.counts,
-        contacts: &contacts,
-        kept: it.kept,
-    };
+    let version =
+        Version { tariff, currency: it.currency, span: 0, counts: it.counts, contacts, kept: it.kept };
     let quarterly = minimum.is_some_and(|it| it.period == MinimumPeriod::Quarter);
     let month = ContractMonth {
         month: it.month,

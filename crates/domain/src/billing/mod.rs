@@ -65,7 +65,7 @@ mod work_tests;
 
 pub use adjust::{Kept, ServiceBasis};
 pub use balance::{WorkBalance, work_balance};
-pub use bill::{Balance, Bill, BillLine, Billable, LineKind, RatingError, bill};
+pub use bill::{Balance, Bill, BillLine, Billable, LineKind, RatingError, bill, bill_contacts};
 pub use breakdown::Breakdown;
 pub use costs::{CostEntry, CostError, cost_item, name_costs, record_costs};
 pub use dispute::{Dispute, DisputeState, Disputes, Objection, answer, evidence, object, withdraw};

@@ -94,6 +94,11 @@ fn a_transferred_call_is_one_contact_and_each_part_has_the_price_of_its_queue() 
 }
 
 #[test]
+fn a_day_of_abandoned_calls_costs_nothing() {
+    assert_eq!(total(ONE, "start,duration,outcome\n2026-05-04 09:00,45,NO ANSWER\n", &[]), "0.00 EUR");
+}
+
+#[test]
 fn calls_that_no_price_covers_are_named_by_their_queue() {
     let contract =
         "prices: [{ name: help, measure: contact_time, queues: [que_help], price: 0.60 EUR per minute }]";
