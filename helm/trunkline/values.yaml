@@ -47,7 +47,7 @@ tls:
 # Variables for every process, as OTEL_EXPORTER_OTLP_ENDPOINT: https://collector.monitoring:4317
 env: {}
 
-# Settings of the processes, section by section as in docs/operations.md. The chart sets addresses, peers and drains itself.
+# Settings of the processes, section by section as in docs/reference.md. The chart sets addresses, peers and drains itself.
 settings:
   telemetry:
     log_format: json
