@@ -703,6 +703,26 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/v1/companies/{company_id}/contracts": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Lists every version of a company's contracts.
+         * @description Lists every version of a company's contracts.
+         */
+        get: operations["ListContracts"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/v1/companies/{company_id}/costs": {
         parameters: {
             query?: never;
@@ -2739,6 +2759,41 @@ export interface components {
             /** @description Whether a complete list begins here: the client forgets all earlier agents. Otherwise these are changes. */
             whole: boolean;
         };
+        /** @description A version of a contract, with the time in which it is in force. */
+        "trunkline.agreements.v1.ContractVersion": {
+            /** @description The contract, `ctr_…`. */
+            contractId: string;
+            /** @description ISO 4217. */
+            currency: string;
+            /**
+             * Format: int64
+             * @description Unix time from which it is in force.
+             */
+            fromMs: string;
+            /**
+             * @description Whether a contact with several agents is priced once, or once for each agent.
+             * @enum {string}
+             */
+            pricedPer: "PRICED_PER_UNSPECIFIED" | "PRICED_PER_SEGMENT";
+            /** @description All its terms. A contract with one price has the equivalent tariff, whose price is named after its unit. */
+            tariff?: components["schemas"]["trunkline.directory.v1.Tariff"];
+            /**
+             * Format: int64
+             * @description Unix time until which it is in force, exclusive; zero when no end is known.
+             */
+            toMs: string;
+            /** @description The version, from 1. */
+            version: number;
+        };
+        /** @description The contracts of a company. */
+        "trunkline.agreements.v1.ListContractsResponse": {
+            /** @description The calendars that surcharges name, with their closed dates only. */
+            calendars: components["schemas"]["trunkline.directory.v1.Calendar"][];
+            /** @description The operator's IANA time zone; it applies where a tariff names none. */
+            timeZone: string;
+            /** @description Past, current and agreed future versions, oldest first. */
+            versions: components["schemas"]["trunkline.agreements.v1.ContractVersion"][];
+        };
         "trunkline.audit.v1.ActionAudited": {
             digest: string;
             entry?: components["schemas"]["trunkline.audit.v1.AuditEntry"];
@@ -2800,6 +2855,11 @@ export interface components {
         "trunkline.billing.v1.AnswerDisputeResponse": {
             dispute?: components["schemas"]["trunkline.billing.v1.Dispute"];
         };
+        "trunkline.billing.v1.BilledPart": {
+            /** Format: int64 */
+            billedMs: string;
+            lineId: string;
+        };
         "trunkline.billing.v1.CancelInvoiceRequest": {
             companyId?: string;
             invoiceId?: string;
@@ -2824,6 +2884,14 @@ export interface components {
             itemId: string;
             /** Format: int64 */
             occurredAtMs: string;
+        };
+        "trunkline.billing.v1.CountedSpan": {
+            /** @enum {string} */
+            activity: "ACTIVITY_UNSPECIFIED" | "ACTIVITY_RING" | "ACTIVITY_TALK" | "ACTIVITY_HOLD" | "ACTIVITY_CONSULTATION" | "ACTIVITY_WRAP_UP" | "ACTIVITY_OUTSIDE" | "ACTIVITY_AUTOMATED" | "ACTIVITY_LOST" | "ACTIVITY_IDLE" | "ACTIVITY_PAUSED";
+            /** Format: int64 */
+            fromMs: string;
+            /** Format: int64 */
+            toMs: string;
         };
         "trunkline.billing.v1.CreditInvoiceRequest": {
             companyId?: string;
@@ -2863,6 +2931,11 @@ export interface components {
             billionths: string;
             currency: string;
             date: string;
+        };
+        "trunkline.billing.v1.FreeTime": {
+            /** Format: int64 */
+            durationMs: string;
+            reason: string;
         };
         /** @description The digest of the ledger. */
         "trunkline.billing.v1.GetBillingStateResponse": {
@@ -2965,6 +3038,8 @@ export interface components {
             billedMs: string;
             correctedMonth: string;
             description: string;
+            details?: components["schemas"]["trunkline.billing.v1.LineDetails"];
+            explanation: string;
             factorBasisPoints: number;
             /** Format: uint64 */
             itemCount: string;
@@ -2973,14 +3048,20 @@ export interface components {
             lineId: string;
             /** Format: int64 */
             measuredMs: string;
+            name: string;
             /** Format: uint64 */
             pieceCount: string;
             /** Format: int64 */
             priceMicros: string;
+            pricePer: string;
             /** Format: uint64 */
             pricePerCount: string;
             /** Format: int64 */
             pricePerMs: string;
+            quantity: string;
+            /** @enum {string} */
+            unit: "LINE_UNIT_UNSPECIFIED" | "LINE_UNIT_SECOND" | "LINE_UNIT_PIECE" | "LINE_UNIT_DAY" | "LINE_UNIT_PERCENT" | "LINE_UNIT_LUMP_SUM";
+            unitPrice: string;
             vatCategory: string;
             vatRateMilliPercent: number;
         };
@@ -2992,10 +3073,40 @@ export interface components {
         "trunkline.billing.v1.IssueInvoiceResponse": {
             invoice?: components["schemas"]["trunkline.billing.v1.Invoice"];
         };
+        "trunkline.billing.v1.ItemBreakdown": {
+            counted: components["schemas"]["trunkline.billing.v1.CountedSpan"][];
+            free: components["schemas"]["trunkline.billing.v1.FreeTime"][];
+            parts: components["schemas"]["trunkline.billing.v1.BilledPart"][];
+            /** Format: int64 */
+            roundingMs: string;
+        };
         "trunkline.billing.v1.LineCredit": {
             /** Format: int64 */
             amountMicros?: string;
             lineId?: string;
+        };
+        "trunkline.billing.v1.LineDetails": {
+            activities: ("ACTIVITY_UNSPECIFIED" | "ACTIVITY_RING" | "ACTIVITY_TALK" | "ACTIVITY_HOLD" | "ACTIVITY_CONSULTATION" | "ACTIVITY_WRAP_UP" | "ACTIVITY_OUTSIDE" | "ACTIVITY_AUTOMATED" | "ACTIVITY_LOST" | "ACTIVITY_IDLE" | "ACTIVITY_PAUSED")[];
+            /** Format: int32 */
+            addedBasisPoints: number;
+            /** Format: uint64 */
+            bandAboveCount: string;
+            /** Format: int64 */
+            bandAboveMs: string;
+            /** Format: uint64 */
+            bandUpToCount: string;
+            /** Format: int64 */
+            bandUpToMs: string;
+            /** Format: int64 */
+            baseMicros: string;
+            dayCount: number;
+            /** Format: int64 */
+            minimumMicros: string;
+            periodDayCount: number;
+            serviceCredit?: components["schemas"]["trunkline.billing.v1.ServiceCredit"];
+            subject: string;
+            surcharges: string[];
+            volumePriced: boolean;
         };
         "trunkline.billing.v1.ListCostsResponse": {
             costs: components["schemas"]["trunkline.billing.v1.CostRecorded"][];
@@ -3066,6 +3177,7 @@ export interface components {
             agentId: string;
             /** Format: int64 */
             billedMs: string;
+            breakdown?: components["schemas"]["trunkline.billing.v1.ItemBreakdown"];
             causeEventIds: string[];
             contactId: string;
             exactAmount: string;
@@ -3099,6 +3211,16 @@ export interface components {
             /** Format: int64 */
             measuredMs: string;
             reason: string;
+        };
+        "trunkline.billing.v1.ServiceCredit": {
+            /** Format: int64 */
+            appliedBillionths: string;
+            limitBasisPoints: number;
+            measuredBasisPoints: number;
+            pointBasisPoints: number;
+            targetBasisPoints: number;
+            totalLimitBasisPoints: number;
+            wholePoints: boolean;
         };
         "trunkline.billing.v1.SuspendedWork": {
             agentId: string;
@@ -3283,6 +3405,20 @@ export interface components {
              */
             revision: string;
         };
+        "trunkline.directory.v1.Band": {
+            aboveCount: number;
+            /** Format: int64 */
+            aboveMs: string;
+            flat?: components["schemas"]["trunkline.common.v1.Money"];
+            price?: components["schemas"]["trunkline.common.v1.Money"];
+        };
+        "trunkline.directory.v1.Calendar": {
+            calendarId: string;
+            closedDates: string[];
+            open: components["schemas"]["trunkline.directory.v1.OpeningSpan"][];
+            openDates: components["schemas"]["trunkline.directory.v1.OpenDate"][];
+            timeZone: string;
+        };
         /** @description One difference between the present configuration and the document. */
         "trunkline.directory.v1.Change": {
             /** @description The difference in words: `offer_timeout 15 s → 20 s`. */
@@ -3332,6 +3468,15 @@ export interface components {
             contactCountMax: number;
             interruptedBy: ("CHANNEL_UNSPECIFIED" | "CHANNEL_CHAT" | "CHANNEL_EMAIL" | "CHANNEL_TASK")[];
         };
+        "trunkline.directory.v1.Credit": {
+            bonus: boolean;
+            contactCountMax: number;
+            limitBasisPoints: number;
+            pointBasisPoints: number;
+            prices: string[];
+            term: string;
+            wholePoints: boolean;
+        };
         /** @description The name of a company, queue, skill or agent. */
         "trunkline.directory.v1.DisplayName": {
             /**
@@ -3347,6 +3492,14 @@ export interface components {
             name: string;
             /** @description Whether the configuration no longer has it. */
             removed: boolean;
+        };
+        "trunkline.directory.v1.Fee": {
+            /** @enum {string} */
+            due: "DUE_UNSPECIFIED" | "DUE_ONCE";
+            name: string;
+            price?: components["schemas"]["trunkline.common.v1.Money"];
+            prorated: boolean;
+            unitCount: number;
         };
         /** @description The division. Without shares, every site takes what it gets. */
         "trunkline.directory.v1.GetTrafficResponse": {
@@ -3408,6 +3561,13 @@ export interface components {
             /** @description One for each date. */
             revisions: components["schemas"]["trunkline.directory.v1.PlannedRevision"][];
         };
+        "trunkline.directory.v1.Minimum": {
+            afterCredits: boolean;
+            amount?: components["schemas"]["trunkline.common.v1.Money"];
+            /** @enum {string} */
+            period: "MINIMUM_PERIOD_UNSPECIFIED" | "MINIMUM_PERIOD_QUARTER";
+            prorated: boolean;
+        };
         /** @description Other shares. */
         "trunkline.directory.v1.MoveTrafficRequest": {
             /** @description Whether the new shares count at once, as when a site must be left. */
@@ -3430,6 +3590,16 @@ export interface components {
             limitMs: string;
             /** @description The reason, as `lunch`. */
             reason: string;
+        };
+        "trunkline.directory.v1.OpenDate": {
+            date: string;
+            fromMinute: number;
+            toMinute: number;
+        };
+        "trunkline.directory.v1.OpeningSpan": {
+            fromMinute: number;
+            toMinute: number;
+            weekday: number;
         };
         /** @description A person who may sign in. */
         "trunkline.directory.v1.PersonView": {
@@ -3508,6 +3678,38 @@ export interface components {
              */
             revision: string;
         };
+        "trunkline.directory.v1.Price": {
+            activities: ("ACTIVITY_UNSPECIFIED" | "ACTIVITY_RING" | "ACTIVITY_TALK" | "ACTIVITY_HOLD" | "ACTIVITY_CONSULTATION" | "ACTIVITY_WRAP_UP" | "ACTIVITY_OUTSIDE" | "ACTIVITY_AUTOMATED" | "ACTIVITY_LOST" | "ACTIVITY_IDLE" | "ACTIVITY_PAUSED")[];
+            /** Format: int64 */
+            afterMs: string;
+            /** @enum {string} */
+            bandRule: "BAND_RULE_UNSPECIFIED" | "BAND_RULE_VOLUME";
+            bands: components["schemas"]["trunkline.directory.v1.Band"][];
+            bandsCountFree: boolean;
+            /** @enum {string} */
+            boundary: "BOUNDARY_UNSPECIFIED" | "BOUNDARY_START";
+            freeCount: number;
+            /** Format: int64 */
+            freeMs: string;
+            /** Format: int64 */
+            lengthMsMax: string;
+            /** @enum {string} */
+            measure: "MEASURE_UNSPECIFIED" | "MEASURE_CONTACT_TIME" | "MEASURE_TEAM_TIME" | "MEASURE_AUTOMATED_TIME" | "MEASURE_CONTACTS" | "MEASURE_RESULTS" | "MEASURE_MESSAGES" | "MEASURE_PASSED";
+            name: string;
+            passedBasisPoints: number;
+            perCount: number;
+            /** Format: int64 */
+            perMs: string;
+            price?: components["schemas"]["trunkline.common.v1.Money"];
+            queues: string[];
+            shortCountMax: number;
+            /** Format: int64 */
+            shortMs: string;
+            /** @enum {string} */
+            simultaneous: "SIMULTANEOUS_UNSPECIFIED" | "SIMULTANEOUS_EACH";
+            steps?: components["schemas"]["trunkline.directory.v1.Steps"];
+            wrapUpCodes: string[];
+        };
         /** @description One reason why a document cannot be applied. */
         "trunkline.directory.v1.Problem": {
             /** @description The column, from 1; zero when unknown. */
@@ -3552,6 +3754,41 @@ export interface components {
         "trunkline.directory.v1.SiteShare": {
             percent: number;
             site: string;
+        };
+        "trunkline.directory.v1.Steps": {
+            /** Format: int64 */
+            firstMs: string;
+            /** Format: int64 */
+            nextMs: string;
+            /** @enum {string} */
+            rounding: "ROUNDING_UNSPECIFIED" | "ROUNDING_NEAREST";
+            /** @enum {string} */
+            seconds: "SECONDS_UNSPECIFIED" | "SECONDS_DOWN" | "SECONDS_UP";
+        };
+        "trunkline.directory.v1.Surcharge": {
+            /** Format: int32 */
+            basisPoints: number;
+            calendarId: string;
+            dates: string[];
+            hours: components["schemas"]["trunkline.directory.v1.SurchargeHours"][];
+            name: string;
+        };
+        "trunkline.directory.v1.SurchargeHours": {
+            fromMinute: number;
+            toMinute: number;
+            weekday: number;
+        };
+        "trunkline.directory.v1.Tariff": {
+            creditLimitBasisPoints: number;
+            credits: components["schemas"]["trunkline.directory.v1.Credit"][];
+            creditsIncludeTopUp: boolean;
+            fees: components["schemas"]["trunkline.directory.v1.Fee"][];
+            minimum?: components["schemas"]["trunkline.directory.v1.Minimum"];
+            prices: components["schemas"]["trunkline.directory.v1.Price"][];
+            surcharges: components["schemas"]["trunkline.directory.v1.Surcharge"][];
+            /** @enum {string} */
+            surchargesCombined: "COMBINED_UNSPECIFIED" | "COMBINED_ADDED";
+            timeZone: string;
         };
         /** @description A planned revision to withdraw. */
         "trunkline.directory.v1.WithdrawRevisionRequest": {
@@ -3869,6 +4106,44 @@ export interface components {
         };
         /** @description The agent's call has ended. */
         "trunkline.media.v1.TransferCallResponse": Record<string, never>;
+        /** @description One agent's part in a contact. */
+        "trunkline.reporting.v1.AgentSegment": {
+            /** @description The agent, `agt_…`. */
+            agentId: string;
+            /**
+             * Format: int64
+             * @description Unix time at which the agent was connected to the caller, or to the consulting agent.
+             */
+            beganAtMs: string;
+            /**
+             * Format: int64
+             * @description Unix time at which the agent left; zero while on the line.
+             */
+            endedAtMs: string;
+            /**
+             * Format: int64
+             * @description Hold time, consultations included.
+             */
+            holdMs: string;
+            /** @description The queue for which the agent worked, `que_…`. */
+            queueId: string;
+            /** @description `first_handler`, `blind_transfer`, `warm_transfer`, `consulted`, `conference`, `takeover` or `requeued`. */
+            role: string;
+            /**
+             * Format: int64
+             * @description Talk time without hold.
+             */
+            talkMs: string;
+            /** @description Whether the agent left by transferring the caller. */
+            transferred: boolean;
+            /** @description The wrap-up code that this agent chose; empty for none. */
+            wrapUpCode: string;
+            /**
+             * Format: int64
+             * @description Wrap-up time.
+             */
+            wrapUpMs: string;
+        };
         /** @description An open callback. */
         "trunkline.reporting.v1.Callback": {
             /** @description The agent who calls, `agt_…`; empty for any free agent. */
@@ -3887,8 +4162,10 @@ export interface components {
         "trunkline.reporting.v1.ContactRecord": {
             /** @description The description of a contact without an incoming call; absent for others. */
             about?: components["schemas"]["trunkline.contacts.v1.About"];
-            /** @description The last agent who served it, `agt_…`. */
+            /** @description The last agent that was in charge of it, `agt_…`. */
             agentId: string;
+            /** @description The agents' parts in it, in order. */
+            agentSegments: components["schemas"]["trunkline.reporting.v1.AgentSegment"][];
             /**
              * Format: int64
              * @description Unix time of arrival.
@@ -3898,6 +4175,8 @@ export interface components {
             caller: string;
             /** @description The cause of the end, as `completed`; empty while live. */
             cause: string;
+            /** @description The channel: `voice`, `chat`, `email` or `task`. */
+            channel: string;
             /** @description The company, `cmp_…`; empty when no company has the dialled number. */
             companyId: string;
             /**
@@ -3918,24 +4197,49 @@ export interface components {
             endedBy: string;
             /** @description Why it left its last queue without an agent, as `nobody_signed_in`; empty when it did not. */
             flowOutReason: string;
+            /**
+             * Format: int64
+             * @description The hold time of all its agents, consultations included.
+             */
+            holdMs: string;
+            /** @description The notes that agents wrote on it, in the order of time. */
+            notes: components["schemas"]["trunkline.reporting.v1.Note"][];
             /** @description The number of offers, including those that failed. */
             offerCount: number;
+            /** @description How it began: `inbound`, `callback` or `manual_outbound`. */
+            origin: string;
             /** @description The last queue in which it waited, `que_…`. */
             queueId: string;
+            /** @description Its queue visits, in order. */
+            queueSegments: components["schemas"]["trunkline.reporting.v1.QueueSegment"][];
             /** @description The SIP Call-ID of the caller's leg. */
             sipCallId: string;
             /** @description The final SIP status when the INVITE was never answered; zero otherwise. */
             sipStatus: number;
             /**
              * Format: int64
-             * @description The talk time of all conversations.
+             * @description The time for which agents were connected to the caller, with hold.
              */
             talkedMs: string;
+            /**
+             * Format: int64
+             * @description The talk time of all its agents, without hold.
+             */
+            talkMs: string;
+            /** @description How often agents transferred it. */
+            transferCount: number;
             /**
              * Format: int64
              * @description The waiting time of all visits.
              */
             waitedMs: string;
+            /** @description The final result: the wrap-up code of the last agent in charge that chose one; empty when none did. */
+            wrapUpCode: string;
+            /**
+             * Format: int64
+             * @description The wrap-up time of all its agents.
+             */
+            wrapUpMs: string;
         };
         /** @description Asks for an export. */
         "trunkline.reporting.v1.CreateExportRequest": {
@@ -4083,6 +4387,8 @@ export interface components {
         };
         /** @description One fact in plain text. */
         "trunkline.reporting.v1.FactLine": {
+            /** @description The agent that the fact is about, `agt_…`; of a transfer or a requested consultation, the agent that had the caller. */
+            agentId: string;
             /** @description The cell. */
             cell: number;
             /** @description Its id, `evt_…`. */
@@ -4096,21 +4402,36 @@ export interface components {
              * @description Unix time at which the fact happened.
              */
             occurredAtMs: string;
+            /** @description The colleague that is asked for, or the target of a transfer, `agt_…`. */
+            otherAgentId: string;
             /**
              * Format: uint64
              * @description The position of the record.
              */
             position: string;
+            /** @description The queue that the contact enters or leaves, or the target of a transfer, `que_…`. */
+            queueId: string;
+            /** @description Whether the fact is part of a supervisor's takeover, and so no consultation or transfer. */
+            takenOver: boolean;
             /** @description The fact as one line of text; phone numbers are redacted. */
             text: string;
         };
-        /** @description Counts and sums of visits that began in a period: `entered = answered + abandoned + left + waiting`. */
+        /**
+         * @description Counts and sums of a company, a queue or an agent in a period: `entered = answered + abandoned + left + waiting`.
+         *     No count has a contact twice. A contact that overflows or is transferred is offered once to the company and once to
+         *     each of its queues, so the rows of queues may add up to more than the total. Times always add up.
+         */
         "trunkline.reporting.v1.Figures": {
             /**
              * Format: uint64
              * @description Of these, those whose caller gave up.
              */
             abandonedCount: string;
+            /**
+             * Format: uint64
+             * @description Of the abandoned contacts, those that waited less than 5 s.
+             */
+            abandonedShortCount: string;
             /**
              * Format: int64
              * @description The sum of the waits of abandoned visits.
@@ -4133,30 +4454,75 @@ export interface components {
             callbackAnsweredCount: string;
             /**
              * Format: uint64
-             * @description Visits of callers who were to be called back; they are in none of the numbers above.
+             * @description Callbacks, each once however often it was tried; they are in none of the numbers above.
              */
             callbackCount: string;
             /**
              * Format: uint64
-             * @description Visits.
+             * @description Contacts in which an agent assisted as a consulted colleague or a conference member.
+             */
+            consultedCount: string;
+            /**
+             * Format: int64
+             * @description The part of `hold_ms` in which agents consulted.
+             */
+            consultMs: string;
+            /**
+             * Format: int64
+             * @description The time for which agents waited for customers to answer callbacks and outbound calls. Timesheets count it as talk.
+             */
+            diallingMs: string;
+            /**
+             * Format: uint64
+             * @description Contacts that were offered. Each waits from its first queueing, across overflows.
              */
             enteredCount: string;
             /**
+             * Format: uint64
+             * @description Contacts that an agent was in charge of, of any origin. A consulted colleague or conference member handles none.
+             */
+            handledCount: string;
+            /**
              * Format: int64
-             * @description Time on hold.
+             * @description The hold time of all agents. As in timesheets, a consultation is hold for both agents.
              */
             holdMs: string;
             /** @description Of these, those that left the queue without an agent, by reason. */
             left: components["schemas"]["trunkline.reporting.v1.LeftCount"][];
             /** @description Every metric in each of its usual definitions. */
             metrics: components["schemas"]["trunkline.reporting.v1.Metric"][];
+            /**
+             * Format: uint64
+             * @description Of these, those that the customer answered.
+             */
+            outboundAnsweredCount: string;
+            /**
+             * Format: uint64
+             * @description Calls that agents placed; they are neither offered contacts nor callbacks.
+             */
+            outboundCount: string;
             /** @description Waits of answered visits that 50, 80, 90, 95 and 99 percent of them did not exceed, by nearest rank. */
             percentiles: components["schemas"]["trunkline.reporting.v1.WaitPercentile"][];
             /**
+             * Format: uint64
+             * @description Of these, those whose caller gave up.
+             */
+            requeuedAbandonedCount: string;
+            /**
+             * Format: uint64
+             * @description Contacts that waited again after a transfer or after their agent gave them back. That wait is in no service level.
+             */
+            requeuedCount: string;
+            /**
              * Format: int64
-             * @description Conversations without hold, callbacks included.
+             * @description The talk time of all agents without hold, callbacks and outbound calls included.
              */
             talkMs: string;
+            /**
+             * Format: uint64
+             * @description Of these, those that an agent transferred.
+             */
+            transferredCount: string;
             /**
              * Format: uint64
              * @description Of these, those that have not ended.
@@ -4270,6 +4636,11 @@ export interface components {
             fromMs: string;
             /** @description What was published of the period, with its corrections; absent for periods other than complete days and months. */
             published?: components["schemas"]["trunkline.reports.v1.FiguresPublished"];
+            /**
+             * Format: int64
+             * @description Unix time at which that revision was published.
+             */
+            publishedAtMs: string;
             /** @description The rows, by time, then queue or agent. Steps without a visit are left out. */
             rows: components["schemas"]["trunkline.reporting.v1.ReportRow"][];
             /** @description The IANA time zone of days and steps. */
@@ -4310,8 +4681,8 @@ export interface components {
             waitingBasisPoints: number;
         };
         /**
-         * @description One queue in one 15-minute interval: numerators and denominators, never percentages. A visit counts in the interval
-         *     in which it began.
+         * @description One queue in one 15-minute interval: numerators and denominators, never percentages. Fields mean what they mean in
+         *     Figures. A contact is offered to the queue once, in the interval in which it first came to it.
          */
         "trunkline.reporting.v1.IntervalCell": {
             /**
@@ -4351,17 +4722,22 @@ export interface components {
             callbackAnsweredCount: string;
             /**
              * Format: uint64
-             * @description Visits of callers who were to be called back. They are in none of the numbers above.
+             * @description Callbacks, each once however often it was tried. They are in none of the counts above.
              */
             callbackCount: string;
             /**
              * Format: int64
-             * @description The sum of their talk times.
+             * @description The part of `hold_ms` that belongs to callbacks.
+             */
+            callbackHoldMs: string;
+            /**
+             * Format: int64
+             * @description The part of `talk_ms` that belongs to callbacks.
              */
             callbackTalkMs: string;
             /**
              * Format: int64
-             * @description The sum of the wrap-up times after them.
+             * @description The part of `wrap_up_ms` that belongs to callbacks.
              */
             callbackWrapUpMs: string;
             /** @description The company, `cmp_…`. */
@@ -4381,13 +4757,38 @@ export interface components {
              * @description Unix time of the start, in milliseconds, a multiple of 900,000.
              */
             fromMs: string;
+            /**
+             * Format: uint64
+             * @description Contacts that an agent handled, of any origin.
+             */
+            handledCount: string;
+            /**
+             * Format: int64
+             * @description The agents' hold time, consultations included.
+             */
+            holdMs: string;
+            /**
+             * Format: uint64
+             * @description Of these, those that the customer answered.
+             */
+            outboundAnsweredCount: string;
+            /**
+             * Format: uint64
+             * @description Calls that agents placed.
+             */
+            outboundCount: string;
             /** @description The queue, `que_…`. */
             queueId: string;
             /**
              * Format: int64
-             * @description The sum of the talk times of answered visits.
+             * @description The agents' talk time without hold, callbacks and outbound calls included.
              */
             talkMs: string;
+            /**
+             * Format: uint64
+             * @description Of these, those that an agent transferred.
+             */
+            transferredCount: string;
             /**
              * Format: uint64
              * @description Of these, those that have not ended.
@@ -4400,9 +4801,28 @@ export interface components {
             waitMsMax: string;
             /**
              * Format: int64
-             * @description The sum of the wrap-up times after answered visits.
+             * @description The agents' wrap-up time, callbacks and outbound calls included.
              */
             wrapUpMs: string;
+        };
+        /** @description One day, week, month or quarter of a term, judged by the version in force at its end. */
+        "trunkline.reporting.v1.JudgedPeriod": {
+            /**
+             * Format: int64
+             * @description Unix time of its beginning.
+             */
+            fromMs: string;
+            /** @description Its name, as `2026-12-15` or `2026-W51`. */
+            label: string;
+            /**
+             * Format: int64
+             * @description Unix time of its end, exclusive.
+             */
+            toMs: string;
+            /** @description Its value so far. */
+            value?: components["schemas"]["trunkline.reporting.v1.TermValue"];
+            /** @description `kept` or `missed`. */
+            verdict: string;
         };
         /** @description Visits that left a queue without an agent. */
         "trunkline.reporting.v1.LeftCount": {
@@ -4542,6 +4962,27 @@ export interface components {
             /** @description What it came to, as the last agent said; empty when none did. */
             wrapUpCode: string;
         };
+        /** @description One visit of a contact to a queue. */
+        "trunkline.reporting.v1.QueueSegment": {
+            /**
+             * Format: int64
+             * @description Unix time at which it came.
+             */
+            enteredAtMs: string;
+            /** @description How the contact came to it: `first`, `overflow`, `transfer`, `requeue`, `callback` or `outbound`. */
+            entry: string;
+            /** @description Why it flowed out, as `overflowed`; otherwise empty. */
+            flowOutReason: string;
+            /**
+             * Format: int64
+             * @description Unix time at which it left; zero while it waits.
+             */
+            leftAtMs: string;
+            /** @description `answered`, `abandoned`, `flowed_out` or `waiting`. */
+            outcome: string;
+            /** @description The queue, `que_…`. */
+            queueId: string;
+        };
         /** @description The figures of one step of a report. */
         "trunkline.reporting.v1.ReportRow": {
             /** @description The agent, `agt_…`, when there is a row for each. */
@@ -4597,10 +5038,37 @@ export interface components {
             /** @description The table. */
             what: string;
         };
+        /** @description One day, measured by a term's own definition. */
+        "trunkline.reporting.v1.TermDay": {
+            /**
+             * Format: int64
+             * @description Unix time of its beginning.
+             */
+            fromMs: string;
+            /** @description The value of the term's period up to the end of the day. */
+            soFar?: components["schemas"]["trunkline.reporting.v1.TermValue"];
+            /**
+             * Format: int64
+             * @description Unix time of its end, exclusive.
+             */
+            toMs: string;
+            /** @description The value of the day. */
+            value?: components["schemas"]["trunkline.reporting.v1.TermValue"];
+        };
         /** @description A term, and how it stands. */
         "trunkline.reporting.v1.TermState": {
+            /** @description How callers count that gave up: `ignored`, `missed`, `missed_after` or `kept_within`; empty without a definition. */
+            abandons: string;
             /** @description The agreed value. */
             agreed?: components["schemas"]["trunkline.reporting.v1.TermValue"];
+            /** @description Only contacts within the hours of this calendar count, `cal_…`; empty for all hours. */
+            calendarId: string;
+            /** @description How callers count that asked for a callback, in the same words. */
+            callbacks: string;
+            /** @description The instant that decides in which period a contact counts: `entered`, `left` or `ended`. */
+            countedWhen: string;
+            /** @description The days of the judged period that had something to measure, in order. */
+            days: components["schemas"]["trunkline.reporting.v1.TermDay"][];
             /** @description The definition of service level, as `genesys`; `own` for one of the agreement's own; empty for metrics without one. */
             definition: string;
             /**
@@ -4608,21 +5076,48 @@ export interface components {
              *     than 14 days of calls.
              */
             expected?: components["schemas"]["trunkline.reporting.v1.ExpectedValue"];
+            /** @description How contacts count that left the queue without an agent, in the same words. */
+            flowOuts: string;
             /**
              * Format: int64
              * @description Unix time of the beginning of the running period.
              */
             fromMs: string;
+            /** @description Of `intervals_kept`: the service level that a quarter-hour must reach. */
+            intervalTargetBasisPoints: number;
             /** @description What is measured, as `service_level`. */
             metric: string;
+            /** @description How many of them are missed. */
+            missedPeriodCount: number;
             /** @description Whether the value has to be at least the agreed one; otherwise at most. */
             moreIsBetter: boolean;
+            /** @description The value of the whole judged period. */
+            overall?: components["schemas"]["trunkline.reporting.v1.TermValue"];
             /** @description The length of the period: `day`, `week`, `month` or `quarter`. */
             period: string;
+            /** @description How many of them have begun, including those with nothing to measure. */
+            periodCount: number;
+            /**
+             * @description The term's own days, weeks, months or quarters that overlap the judged period, in order. Those with nothing to
+             *     measure are left out.
+             */
+            periods: components["schemas"]["trunkline.reporting.v1.JudgedPeriod"][];
             /** @description The value of the period before. */
             previous?: components["schemas"]["trunkline.reporting.v1.TermValue"];
+            /** @description The verdict on `previous`. */
+            previousVerdict: string;
             /** @description The queues, `que_…`; empty for all queues of the company. */
             queueIds: string[];
+            /**
+             * Format: uint64
+             * @description How many callers that left out in `periods`.
+             */
+            shortAbandonCount: string;
+            /**
+             * Format: int64
+             * @description Callers that gave up sooner than this don't count; zero when all do, or when the metric has no such rule.
+             */
+            shortAbandonMs: string;
             /**
              * Format: int64
              * @description Unix time from which this version counts.
@@ -4646,7 +5141,7 @@ export interface components {
             toMs: string;
             /** @description `share` for values in hundredths of a percent, `ms` for times. */
             unit: string;
-            /** @description `kept`, `missed`, or `open` when there was nothing to measure. */
+            /** @description `missed` when any of `periods` is missed, `open` when there was nothing to measure, otherwise `kept`. */
             verdict: string;
             /** @description The version of the term, from 1. */
             version: number;
@@ -4826,6 +5321,8 @@ export interface components {
             fromMs: string;
             period: string;
             revision: number;
+            ruleChange: string;
+            rulesVersion: number;
             timeZone: string;
             /** Format: int64 */
             toMs: string;
@@ -6243,26 +6740,48 @@ export interface operations {
     ListContacts: {
         parameters: {
             query?: {
-                /** @description Only contacts that this agent served last, `agt_…`. */
+                /** @description Only contacts in which this agent took part, `agt_…`. */
                 agentId?: string;
                 /** @description Only contacts whose caller's number contains these digits. */
                 caller?: string;
+                /** @description Only contacts of this channel: `voice`, `chat`, `email` or `task`. */
+                channel?: string;
+                /**
+                 * @description Only the contacts that this figure of a report counts: `entered`, `answered`, `answered_in_time`, `answered_late`,
+                 *     `abandoned`, `abandoned_short` (in less than 5 s), `abandoned_long`, `flowed_out`, `waiting`, `callback`,
+                 *     `callback_answered`, `outbound`, `outbound_answered`, `handled`, `transferred`, `consulted`, `held`, `requeued` or
+                 *     `requeued_abandoned`. The times, the queue, the agent and the waits then mean what they mean in the report.
+                 *     With `term`: `numerator` (the default), `denominator`, `missed` (the contacts that count against the term) or
+                 *     `abandoned_short` (those that the term leaves out as short abandons).
+                 */
+                figure?: string;
+                /** @description With the figure `flowed_out`: only contacts that left for this reason, as `waited_too_long`. */
+                flowOutReason?: string;
                 /** @description Only contacts that arrived at or after this Unix time; zero for all. */
                 fromMs?: string;
+                /** @description Only contacts of this origin: `inbound`, `callback` or `manual_outbound`. */
+                origin?: string;
                 /** @description Only contacts with this outcome: `answered`, `abandoned`, `left`, `live`, or a cause such as `completed`. */
                 outcome?: string;
                 /** @description The greatest number of entries; zero for 100, at most 1,000. */
                 pageSize?: number;
                 /** @description `next_page_token` of the previous page; empty for the first page. */
                 pageToken?: string;
-                /** @description Only contacts that waited last in this queue, `que_…`. */
+                /** @description Only contacts that were in this queue at any time, `que_…`. */
                 queueId?: string;
+                /**
+                 * @description Only the contacts that the agreed term of this name counts, by its queues, hours and exclusions. The times are
+                 *     those by which the term counts.
+                 */
+                term?: string;
                 /** @description Only contacts that arrived before this Unix time; zero for all. */
                 toMs?: string;
                 /** @description Only contacts that waited at most so long; zero for any wait. */
                 waitedMsMax?: string;
                 /** @description Only contacts that waited at least so long. */
                 waitedMsMin?: string;
+                /** @description Only contacts with this final result. */
+                wrapUpCode?: string;
             };
             header?: never;
             path: {
@@ -6425,6 +6944,38 @@ export interface operations {
                 };
                 content: {
                     "application/octet-stream": string;
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    ListContracts: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description The company, `cmp_…`. */
+                company_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description The contracts of a company. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.agreements.v1.ListContractsResponse"];
                 };
             };
             /** @description What went wrong. */
@@ -6812,7 +7363,9 @@ export interface operations {
     };
     GetInvoice: {
         parameters: {
-            query?: never;
+            query?: {
+                language?: string;
+            };
             header?: never;
             path: {
                 company_id: string;
@@ -6879,6 +7432,7 @@ export interface operations {
     PreviewInvoice: {
         parameters: {
             query?: {
+                language?: string;
                 month?: string;
             };
             header?: never;
@@ -6911,6 +7465,8 @@ export interface operations {
     GetRunningInvoice: {
         parameters: {
             query?: {
+                /** @description The language of the lines' names and explanations: `en`, `de` or `ru`; English when empty. */
+                language?: string;
                 /** @description The month, `YYYY-MM` in the operator's zone; the current one when empty. */
                 month?: string;
             };
@@ -6948,6 +7504,8 @@ export interface operations {
             query?: {
                 /** @description Only the items of this contact, `ctc_…`; all when empty. */
                 contactId?: string;
+                /** @description Only the items of this piece of work, `itm_…`; all when empty. */
+                itemId?: string;
                 /** @description Only the items of this line; all when empty. */
                 lineId?: string;
                 /** @description The month, `YYYY-MM` in the operator's zone; the current one when empty. */
@@ -7085,7 +7643,7 @@ export interface operations {
     GetReport: {
         parameters: {
             query?: {
-                /** @description Only visits that this agent answered, `agt_…`. */
+                /** @description Only this agent, `agt_…`: the contacts that it answered from a queue, and its own time in any contact. */
                 agentId?: string;
                 /** @description Only what had been published of the period at this Unix time, as it was then; zero for the visits as they are known now. */
                 asOfMs?: string;
@@ -7271,8 +7829,10 @@ export interface operations {
     ListTerms: {
         parameters: {
             query?: {
-                /** @description Unix time at which they are looked at; zero for now. */
+                /** @description Unix time at which they are looked at; zero for now, or for the end of `period` when that is over. */
                 atMs?: string;
+                /** @description The period that is judged, written as in GetReportRequest, in the operator's time zone; the month of `at_ms` when empty. */
+                period?: string;
             };
             header?: never;
             path: {
