@@ -22,13 +22,13 @@ export async function save(path: string, name: string): Promise<void> {
   setTimeout(() => URL.revokeObjectURL(address), 60_000);
 }
 
-/** The address of a recording in this page's memory: a player could not send the key. */
-export async function recordingOf(company: string, contact: string, number: number): Promise<string> {
+/** A recording, fetched here because an audio element could not send the key. */
+export async function recordingOf(company: string, contact: string, number: number): Promise<Blob> {
   const [owner, id] = [company, contact].map(encodeURIComponent);
   const path = `/v1/companies/${owner}/contacts/${id}/recording?recording=${number}`;
   const response = await fetchSigned(new Request(path, { cache: 'no-store' }));
   if (!response.ok) throw await Problem.of(response);
-  return URL.createObjectURL(await response.blob());
+  return response.blob();
 }
 
 /** Saves a finished export. */

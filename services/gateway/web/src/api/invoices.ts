@@ -37,11 +37,11 @@ export const documentsQuery = (company: string) =>
   });
 
 /** One document with its lines. It never changes, except for what has become of it. */
-export const documentQuery = (company: string, id: string) =>
+export const documentQuery = (company: string, id: string, language: string) =>
   queryOptions({
-    queryKey: ['document', company, id],
+    queryKey: ['document', company, id, language],
     queryFn: async ({ signal }) => {
-      const params = { path: { company_id: company, invoice_id: id } };
+      const params = { path: { company_id: company, invoice_id: id }, query: { language } };
       const { invoice } = await body(api.GET('/v1/companies/{company_id}/invoices/{invoice_id}', { params, signal }));
       if (!invoice) throw new Error('the gateway gave no invoice');
       return invoice;
@@ -51,11 +51,11 @@ export const documentQuery = (company: string, id: string) =>
   });
 
 /** What the invoice of a month would be, with its VAT. */
-export const previewQuery = (company: string, month: string) =>
+export const previewQuery = (company: string, month: string, language: string) =>
   queryOptions({
-    queryKey: ['preview', company, month],
+    queryKey: ['preview', company, month, language],
     queryFn: ({ signal }) => {
-      const params = { path: { company_id: company }, query: { month } };
+      const params = { path: { company_id: company }, query: { month, language } };
       return body(api.GET('/v1/companies/{company_id}/invoices/preview', { params, signal }));
     },
     // Without a seller or an address there is no VAT yet, and the page does without.

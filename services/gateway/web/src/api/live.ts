@@ -1,10 +1,9 @@
 /** What happens at a client this moment: pushed when it changes, asked for where there is no such stream. */
 
 import { useQuery } from '@tanstack/react-query';
-import { useMemo, useSyncExternalStore } from 'react';
+import { useSyncExternalStore } from 'react';
 
-import { nameOf } from '../format/names';
-import type { LiveMoment, LiveQueue } from './reporting';
+import type { LiveMoment } from './reporting';
 import { absent } from './problem';
 import { liveQuery, type LiveBoard } from './queries';
 import { Watched } from './watched';
@@ -44,18 +43,4 @@ export function useLive(company: string): Live {
   const moment = all?.[0];
   if (absent(error)) return { ...asked, board: asked.data, moment: undefined };
   return { board: moment?.board, moment, error, dataUpdatedAt: heardAt };
-}
-
-const NONE: LiveQueue[] = [];
-
-/** The client's queues with the names that the operator gave them. */
-export const useLiveQueues = (company: string): LiveQueue[] => useLive(company).moment?.queues ?? NONE;
-
-/** What the operator calls a queue; what its id says where no stream tells. */
-export function useQueueName(company: string): (id: string) => string {
-  const queues = useLiveQueues(company);
-  return useMemo(() => {
-    const names = new Map(queues.map((it) => [it.queueId, it.queueName]));
-    return (id) => names.get(id) || nameOf(id);
-  }, [queues]);
 }

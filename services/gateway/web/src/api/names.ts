@@ -1,8 +1,9 @@
-/** The names that the operator gave to agents, queues, companies and skills. */
+/** The names that the operator gave to agents, queues, companies, skills and wrap-up codes. */
 
 import { queryOptions, useQuery } from '@tanstack/react-query';
 import { useMemo } from 'react';
 
+import { useText } from '../i18n/text';
 import { api, body } from './client';
 
 const STALE_MS = 60_000;
@@ -19,11 +20,48 @@ export const namesQuery = (company = '') =>
     refetchInterval: STALE_MS,
   });
 
-/** Looks up the name of an id. An id whose name is not known is shown unchanged. */
+/** Ids that have caused a new request already. A client learns an agent's name only with that agent's first contact. */
+const requested = new Set<string>();
+
+/** Looks up the name of an id: “…” until the server has answered, and the id unchanged when it has no name. */
 export function useNames(company = ''): (id: string) => string {
-  const { data } = useQuery(namesQuery(company));
+  const t = useText();
+  const { data, isPending, refetch } = useQuery(namesQuery(company));
   return useMemo(() => {
     const names = new Map(data?.names.map((it) => [it.id, it.name]));
-    return (id) => names.get(id) || id;
+    return (id) => {
+      const name = names.get(id);
+      if (name || !id) return name ?? '';
+      // The pseudonyms that a client sees where the operator hides its agents.
+      const number = /^agt_no-(\d+)$/.exec(id)?.[1];
+      if (number) return t('name.numberedAgent', { number });
+      if (id === 'agt_other') return t('name.otherAgent');
+      if (data && !requested.has(id)) {
+        requested.add(id);
+        setTimeout(() => void refetch({ cancelRefetch: false }));
+      }
+      return isPending ? '…' : id;
+    };
+  }, [t, data, isPending, refetch]);
+}
+
+/** Looks up what a company's wrap-up code means; the code itself when it has no meaning. */
+export function useResultNames(company: string): (code: string) => string {
+  const { data } = useQuery(namesQuery(company));
+  return useMemo(() => {
+    const meanings = new Map(data?.wrapUpCodes.map((it) => [it.code, it.meaning]));
+    return (code) => meanings.get(code) || code;
   }, [data]);
+}
+
+/** The agents (`agt`) or queues (`que`) of a company to choose from, by name. Removed ones still have a past. */
+export function useNamed(company: string, prefix: 'agt' | 'que'): { id: string; name: string }[] {
+  const { data } = useQuery(namesQuery(company));
+  return useMemo(
+    () =>
+      (data?.names ?? [])
+        .filter((it) => it.id.startsWith(`${prefix}_`))
+        .toSorted((one, other) => Number(one.removed) - Number(other.removed) || one.name.localeCompare(other.name)),
+    [data, prefix],
+  );
 }

@@ -63,18 +63,21 @@ export const contactQuery = (company: string, contact: string) =>
   });
 
 /** The invoice of a month, `YYYY-MM`; of the one that runs when empty. */
-export const invoiceQuery = (company: string, month: string) =>
+export const invoiceQuery = (company: string, month: string, language: string) =>
   queryOptions({
-    queryKey: ['invoice', company, month],
+    queryKey: ['invoice', company, month, language],
     queryFn: ({ signal }) => {
-      const params = { path: { company_id: company }, query: { month } };
+      const params = { path: { company_id: company }, query: { month, language } };
       return body(api.GET('/v1/companies/{company_id}/invoices/running', { params, signal }));
     },
     refetchInterval: RUNNING_MS,
   });
 
-/** All items of a line or a call, however many pages they fill. */
-export const itemsQuery = (company: string, of: { month?: string; lineId?: string; contactId?: string }) =>
+/** The items of a line or a contact, however many pages they fill. */
+export const itemsQuery = (
+  company: string,
+  of: { month: string; lineId?: string; contactId?: string; itemId?: string },
+) =>
   queryOptions({
     queryKey: ['items', company, of],
     queryFn: async ({ signal }) => {

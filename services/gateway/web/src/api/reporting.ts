@@ -35,6 +35,16 @@ export const termsQuery = (company: string, atMs = 0) =>
     refetchInterval: atMs ? false : unlessAbsent(RUNNING_MS),
   });
 
+/** The terms with their verdicts on a period, written as for a report. */
+export const judgedQuery = (company: string, period: string, over: boolean) =>
+  queryOptions({
+    queryKey: ['judged', company, period],
+    queryFn: ({ signal }) =>
+      body(api.GET('/v1/companies/{company_id}/terms', { params: { path: of(company), query: { period } }, signal })),
+    refetchInterval: ({ state }) => (over && !state.error ? false : RUNNING_MS),
+    staleTime: over ? 60_000 : 0,
+  });
+
 /** A report; asked for again and again while its period runs. */
 export const reportQuery = (company: string, query: ReportQuery) =>
   queryOptions({
@@ -42,9 +52,7 @@ export const reportQuery = (company: string, query: ReportQuery) =>
     queryFn: ({ signal }) =>
       body(api.GET('/v1/companies/{company_id}/report', { params: { path: of(company), query }, signal })),
     refetchInterval: ({ state: { data, error } }) =>
-      absent(error) || (data && Number(data.toMs) < Date.now()) ? false : RUNNING_MS,
-    // Figures of the same client stay until those of the new period are there.
-    placeholderData: (before, last) => (last?.queryKey[1] === company ? before : undefined),
+      absent(error) || (data && !error && Number(data.toMs) < Date.now()) ? false : RUNNING_MS,
   });
 
 export const contactsQuery = (company: string, filter: ContactFilter = {}) =>

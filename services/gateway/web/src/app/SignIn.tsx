@@ -46,6 +46,8 @@ export function SignIn({ refused }: Pick<Signed, 'refused'>): ReactNode {
 const PROVIDER: Record<string, MessageId> = {
   PROVIDER_AWAY: 'signin.providerAway',
   PERSON_UNKNOWN: 'signin.personUnknown',
+  EMAIL_UNVERIFIED: 'signin.emailUnverified',
+  TOO_MANY_GROUPS: 'signin.tooManyGroups',
   SIGN_IN_EXPIRED: 'signin.expired',
 };
 

@@ -107,6 +107,7 @@ const company = createRoute({ getParentRoute: () => root, path: '/$company', com
 const overview = createRoute({
   getParentRoute: () => company,
   path: '/',
+  validateSearch: values('month'),
   component: lazyRouteComponent(() => import('../pages/client/Overview'), 'Overview'),
 });
 const live = createRoute({
@@ -123,7 +124,21 @@ const reports = createRoute({
 const calls = createRoute({
   getParentRoute: () => company,
   path: '/calls',
-  validateSearch: values('from', 'to', 'queue', 'agent', 'outcome', 'caller', 'longer', 'within'),
+  validateSearch: values(
+    'from',
+    'to',
+    'queue',
+    'agent',
+    'outcome',
+    'channel',
+    'origin',
+    'result',
+    'figure',
+    'term',
+    'caller',
+    'longer',
+    'within',
+  ),
   component: lazyRouteComponent(() => import('../pages/client/Calls'), 'Calls'),
 });
 const call = createRoute({
@@ -146,7 +161,7 @@ const agreement = createRoute({
   getParentRoute: () => company,
   path: '/agreement',
   validateSearch: values('on'),
-  component: lazyRouteComponent(() => import('../pages/client/Agreement'), 'Agreement'),
+  component: lazyRouteComponent(() => import('../pages/client/agreement/Agreement'), 'Agreement'),
 });
 const invoices = createRoute({
   getParentRoute: () => company,
@@ -156,7 +171,7 @@ const invoices = createRoute({
 const invoice = createRoute({
   getParentRoute: () => company,
   path: '/invoices/$month',
-  validateSearch: values('line', 'item', 'call'),
+  validateSearch: values('line', 'item'),
   component: lazyRouteComponent(() => import('../pages/client/InvoicePage'), 'InvoicePage'),
 });
 const disputes = createRoute({

@@ -22,7 +22,9 @@ interface Props {
   now: number;
   expected: { low: number; middle: number; high: number } | null;
   percent: (share: number) => string;
-  words: { agreed: string; soFar: string; expected: string; range: string };
+  words: { agreed: string; soFar: string; expected: string; range: string; worst: string };
+  /** Called with the key of a bar that is clicked. */
+  open: (key: number) => void;
 }
 
 const HEIGHT = 252;
@@ -32,7 +34,7 @@ const LABEL_PX = 112;
 const TICK_PX = 20;
 
 /** Columns that stand on the agreed level or hang from it, the level up to each day, and where it will probably end. */
-export function AgainstAgreed({ label, bars, agreed, now, expected, percent, words }: Props): ReactNode {
+export function AgainstAgreed({ label, bars, agreed, now, expected, percent, words, open }: Props): ReactNode {
   const [box, width] = useWidth();
   const right = Math.max(0, width - LABEL_PX);
   const levels = bars.flatMap((bar) => [bar.level, bar.soFar].filter((it) => it !== null));
@@ -114,7 +116,7 @@ export function AgainstAgreed({ label, bars, agreed, now, expected, percent, wor
         )}
         {worst && worst.level !== null && (
           <text x={middle(bars.indexOf(worst)) + wide(worst) / 2 + 6} y={y(worst.level)}>
-            {percent(worst.level)}
+            {words.worst}
           </text>
         )}
         {bars.map((bar, index) =>
@@ -129,6 +131,18 @@ export function AgainstAgreed({ label, bars, agreed, now, expected, percent, wor
               {bar.tick}
             </text>
           ) : null,
+        )}
+        {bars.map((bar, index) =>
+          bar.level === null ? null : (
+            <rect
+              key={bar.key}
+              x={index * step}
+              width={step}
+              height={HEIGHT}
+              className="target"
+              onClick={() => open(bar.key)}
+            />
+          ),
         )}
       </svg>
     </figure>

@@ -2,7 +2,7 @@ import type { ReactNode } from 'react';
 
 import { duration } from '../format/duration';
 import { useText } from '../i18n/text';
-import type { Kind, Segment } from '../report/seconds';
+import type { Kind, Phase, Span } from '../report/seconds';
 import { useWidth } from './width';
 
 type Tone = 'charged' | 'added' | Kind;
@@ -16,26 +16,26 @@ const ACROSS = 60;
 const ROWS_MAX = 20;
 
 interface Props {
-  segments: Segment[];
-  /** What was charged; absent when nothing was. */
-  charged: { from: number; to: number } | null;
+  phases: Phase[];
+  /** The seconds that a price counts, in order; none where they are not known. */
+  counted: Span[];
   /** What rounding added to that. */
   addedMs: number;
 }
 
-/** One cell a second and one row a minute; what was charged is filled. */
-export function Seconds({ segments, charged, addedMs }: Props): ReactNode {
+/** One cell a second and one row a minute; the seconds that a price counts are filled. */
+export function Seconds({ phases, counted, addedMs }: Props): ReactNode {
   const t = useText();
   const [box, width] = useWidth();
-  const [first, last] = [segments[0], segments.at(-1)];
+  const [first, last] = [phases[0], phases.at(-1)];
   if (!first || !last) return null;
-  const end = Math.max(last.to, (charged?.to ?? 0) + addedMs);
+  const end = Math.max(last.to, (counted.at(-1)?.to ?? 0) + Math.max(0, addedMs));
   const unit = (end - first.from) / 1000 / ACROSS > ROWS_MAX ? 10_000 : 1000;
   const count = Math.ceil((end - first.from) / unit);
   const cell = Math.max(1, (width - LABEL_PX) / ACROSS);
   const paths = new Map<Tone, string>();
   for (let index = 0; index < count; index++) {
-    const tone = toneAt(first.from + (index + 0.5) * unit, { segments, charged, addedMs });
+    const tone = toneAt(first.from + (index + 0.5) * unit, { phases, counted, addedMs });
     if (!tone) continue;
     const [x, y] = [LABEL_PX + (index % ACROSS) * cell, Math.floor(index / ACROSS) * ROW_PX];
     const right = (cell * 0.83).toFixed(2);
@@ -70,7 +70,9 @@ export function Seconds({ segments, charged, addedMs }: Props): ReactNode {
             <svg width="10" height="10" aria-hidden="true">
               <rect width="10" height="10" className={`second-${tone}`} />
             </svg>
-            {t(`seconds.${tone}`)}
+            {counted.length > 0 && tone !== 'charged' && tone !== 'added'
+              ? t('seconds.uncounted', { what: t(`seconds.${tone}`) })
+              : t(`seconds.${tone}`)}
           </span>
         ))}
       </figcaption>
@@ -87,8 +89,10 @@ function Hatch({ id, tone }: { id: string; tone: string }): ReactNode {
   );
 }
 
-function toneAt(at: number, { segments, charged, addedMs }: Props): Tone | null {
-  if (charged && at >= charged.from && at < charged.to) return 'charged';
-  if (charged && at >= charged.to && at < charged.to + addedMs) return 'added';
-  return segments.find((it) => at >= it.from && at < it.to)?.kind ?? null;
+function toneAt(at: number, { phases, counted, addedMs }: Props): Tone | null {
+  const holds = (span: Span) => at >= span.from && at < span.to;
+  const end = counted.at(-1)?.to;
+  if (counted.some(holds)) return 'charged';
+  if (end && holds({ from: end, to: end + addedMs })) return 'added';
+  return phases.find(holds)?.kind ?? null;
 }

@@ -62,3 +62,15 @@ export function exactMoney(amount: Exact, currency: string, locale: string, digi
   });
   return format.format(decimal(amount, digitsMax) as DecimalText);
 }
+
+/** A decimal number such as `-2580.5` as an exact fraction. */
+export function fraction(text: string): Exact {
+  const [whole = '', places = ''] = text.split('.');
+  return { numerator: BigInt(whole + places), denominator: 10n ** BigInt(places.length) };
+}
+
+/** A unit price, given in whole units of the currency. It keeps every place: a rounded price would not multiply. */
+export function unitPrice(units: string, currency: string, locale: string): string {
+  const format = new Intl.NumberFormat(locale, { style: 'currency', currency, maximumFractionDigits: 20 });
+  return format.format(units as DecimalText);
+}

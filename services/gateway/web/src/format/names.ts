@@ -1,10 +1,4 @@
-/** What to call things that are known by their id alone, and telephone numbers. */
-
-/** `que_aurora-bookings` as “Aurora bookings”. */
-export function nameOf(id: string): string {
-  const words = id.replace(/^[a-z]+_/, '').replace(/[-_]+/g, ' ');
-  return words.charAt(0).toLocaleUpperCase() + words.slice(1);
-}
+/** Telephone numbers for display. */
 
 /** Country codes of one and two digits; all others have three (ITU-T E.164, list of 2016). */
 const SHORT_CODE = /^(1|7|2[07]|3[0-469]|4[013-9]|5[1-8]|6[0-6]|8[1246]|9[0-58])/;
@@ -17,12 +11,14 @@ function parts(number: string): [string, string] | null {
 }
 
 /**
- * `+491713920007` as “+49 171 392 0007”. How long an area's code is differs by country, so the groups are but for the eye.
- * What is no E.164 number stays as it is.
+ * `+74951234567` as “+7 495 123 4567”. Area codes have a fixed length only in zones 1 and 7; elsewhere groups would suggest a
+ * wrong one, so only the country code is set apart. What is no E.164 number stays as it is.
  */
 export function phone(number: string): string {
   const split = parts(number);
-  return split ? `+${split[0]} ${split[1].replace(/\d{3}(?=\d{3})/g, '$& ')}` : number;
+  if (!split) return number;
+  const [code, national] = split;
+  return `+${code} ${code.length === 1 ? national.replace(/^(\d{3})(\d{3})(?=\d{4}$)/, '$1 $2 ') : national}`;
 }
 
 /** Enough to tell callers apart in a list without showing whom to call: “+49 171 39 ··· 07”. */

@@ -4,7 +4,7 @@ import { useMemo, type ReactNode } from 'react';
 import { FormattedMessage, useIntl } from 'react-intl';
 
 import { useZone } from '../app/zone';
-import { exactMoney, money, type Exact } from '../format/money';
+import { decimal, exact, exactMoney, money, unitPrice, type Exact } from '../format/money';
 import type { MessageId } from './languages';
 
 type Values = Record<string, string | number | boolean>;
@@ -27,7 +27,7 @@ function formats(locale: string, zone: string) {
     minimumFractionDigits: 1,
     maximumFractionDigits: 1,
   });
-  const shortPercent = new Intl.NumberFormat(locale, { style: 'percent', maximumFractionDigits: 1 });
+  const shortPercent = new Intl.NumberFormat(locale, { style: 'percent', maximumFractionDigits: 3 });
   const minutes = new Intl.NumberFormat(locale, { minimumFractionDigits: 1, maximumFractionDigits: 1 });
   const date = (options: Intl.DateTimeFormatOptions) => {
     const format = new Intl.DateTimeFormat(locale, { timeZone: zone, ...options });
@@ -44,6 +44,12 @@ function formats(locale: string, zone: string) {
     locale,
     zone,
     number: (value: number | string) => number.format(Number(value)),
+    /** A decimal string with all its places, and with a unit of `Intl` such as `day`. */
+    exactNumber: (value: string, unit?: string) =>
+      new Intl.NumberFormat(locale, { maximumFractionDigits: 20, ...(unit && { style: 'unit', unit }) }).format(
+        value as Intl.StringNumericLiteral,
+      ),
+    list: (words: string[]) => new Intl.ListFormat(locale).format(words),
     percent: (value: number) => percent.format(value),
     /** What was agreed: 80%, 2.5%. */
     shortPercent: (value: number) => shortPercent.format(value),
@@ -57,6 +63,14 @@ function formats(locale: string, zone: string) {
     dayTime: date({ day: 'numeric', month: 'short', hour: '2-digit', minute: '2-digit' }),
     moment: date({ day: 'numeric', month: 'short', hour: '2-digit', minute: '2-digit', second: '2-digit' }),
     weekday: date({ weekday: 'short', day: 'numeric', month: 'short' }),
+    /** An ISO weekday, 1 for Monday, as 1 January 2024 was. */
+    weekdayName: (day: number, weekday: 'short' | 'long') =>
+      new Intl.DateTimeFormat(locale, { weekday, timeZone: 'UTC' }).format(Date.UTC(2024, 0, day)),
+    /** The zone in the reader's language, as “Central European Time”. */
+    zoneName: (ms: number) =>
+      new Intl.DateTimeFormat(locale, { timeZone: zone, timeZoneName: 'longGeneric' })
+        .formatToParts(ms)
+        .find((part) => part.type === 'timeZoneName')?.value ?? zone,
     monthOf: date({ month: 'long', year: 'numeric' }),
     date: date({ day: 'numeric', month: 'long', year: 'numeric' }),
     /** `2026-12` as “December 2026”. */
@@ -65,6 +79,8 @@ function formats(locale: string, zone: string) {
     calendarDay: (text: string) =>
       /^\d{4}-\d{2}-\d{2}$/.test(text) ? wholeDay.format(new Date(`${text}T00:00:00Z`)) : text || '–',
     money: (micros: string, currency: string) => money(micros, currency, locale),
+    /** A price in micro-units, with every place that it has. */
+    price: (micros: string, currency: string) => unitPrice(decimal(exact(micros), 6), currency, locale),
     exactMoney: (amount: Exact, currency: string, digits?: number) => exactMoney(amount, currency, locale, digits),
   };
 }

@@ -16,7 +16,7 @@ export function Late({ of }: { of: Read }): ReactNode {
   if (!of.error) return null;
   return (
     <p className="late" role="status">
-      <Text id="late.why" values={{ why: <Why of={of.error} /> }} />{' '}
+      <Text id={of.dataUpdatedAt > 0 ? 'late.why' : 'late.unknown'} values={{ why: <Why of={of.error} /> }} />{' '}
       {of.dataUpdatedAt > 0 && t('late.since', { time: clock(of.dataUpdatedAt) })}
     </p>
   );

@@ -2,7 +2,7 @@ import type { ReactNode } from 'react';
 
 import { useFormats, useText } from '../i18n/text';
 import type { Part } from '../charts/Columns';
-import type { CallSearch } from './calls';
+import type { CallSearch, Figure } from './calls';
 import { CallsLink } from './CallsLink';
 import type { Tally } from './tally';
 
@@ -25,33 +25,37 @@ const WORDS = {
   wait: 'outcome.waiting',
 } as const;
 
+const FIGURES: Record<string, Figure> = {
+  kept: 'answered_in_time',
+  'missed-soft': 'answered_late',
+  gone: 'abandoned',
+  free: 'flowed_out',
+  wait: 'waiting',
+};
+
 interface Props {
   of: Tally;
   company: string;
-  /** The calls that a colour stands for; `null` where no filter finds them. */
-  calls: (tone: string) => CallSearch | null;
+  /** The filter for the contacts of the tally; `null` where there is none. */
+  calls: CallSearch | null;
 }
 
-/** The counts of a tally with their colours. They add up to the calls that entered a queue. */
+/** The counts of a tally with their colours. They add up to the contacts that were offered. */
 export function Key({ of, company, calls }: Props): ReactNode {
   const t = useText();
   const { number } = useFormats();
-  const shown = outcomes(of).filter(({ tone, count }, index) => count > 0 || (index < 3 && tone in WORDS));
+  const shown = outcomes(of).filter(({ count }, index) => count > 0 || index < 3);
   return (
     <p className="key small">
-      {shown.map(({ tone, count }) => {
-        const behind = count > 0 ? calls(tone) : null;
-        const figure = <b>{number(count)}</b>;
-        return (
-          <span key={tone}>
-            <i className={`fill-${tone}`} />
-            <CallsLink company={company} of={behind}>
-              {figure}
-            </CallsLink>{' '}
-            {t(WORDS[tone as keyof typeof WORDS])}
-          </span>
-        );
-      })}
+      {shown.map(({ tone, count }) => (
+        <span key={tone}>
+          <i className={`fill-${tone}`} />
+          <CallsLink company={company} of={count > 0 ? calls && { ...calls, figure: FIGURES[tone] } : null}>
+            <b>{number(count)}</b>
+          </CallsLink>{' '}
+          {t(WORDS[tone as keyof typeof WORDS])}
+        </span>
+      ))}
     </p>
   );
 }

@@ -1,29 +1,26 @@
 import { useState, type ReactNode } from 'react';
 
-import type { Fact, Item } from '../api/queries';
+import { useNames } from '../api/names';
+import type { Contact, Fact } from '../api/queries';
 import { useFormats, useText } from '../i18n/text';
+import type { Span } from './seconds';
 import { story } from './story';
 
+interface Props {
+  company: string;
+  contact: Contact;
+  facts: Fact[];
+  /** The seconds that a price counts. */
+  counted: Span[];
+}
+
 /** What happened, in sentences; every fact on demand. */
-export function Story({ facts, items }: { facts: Fact[]; items: Item[] }): ReactNode {
+export function Story({ company, contact, facts, counted }: Props): ReactNode {
   const t = useText();
   const { clock } = useFormats();
+  const name = useNames(company);
   const [whole, setWhole] = useState(false);
-  const sentences = story(facts);
-  // The fact that a charge begins or ends with may have no sentence: the next one that has says so.
-  const place = (eventId: string) => {
-    const from = facts.findIndex((fact) => fact.eventId === eventId);
-    return sentences.find(({ fact }) => from >= 0 && facts.indexOf(fact) >= from)?.fact;
-  };
-  const charge = (fact: Fact) => {
-    for (const { causeEventIds } of items) {
-      const [first, ...rest] = causeEventIds;
-      if (!first || rest.length === 0) continue;
-      if (place(first) === fact) return t('story.chargeBegins');
-      if (rest.some((eventId) => place(eventId) === fact)) return t('story.chargeEnds');
-    }
-    return null;
-  };
+  const names = (of: Fact) => ({ agent: name(of.agentId), other: name(of.otherAgentId), queue: name(of.queueId) });
   return (
     <>
       <ol className="facts">
@@ -35,11 +32,11 @@ export function Story({ facts, items }: { facts: Fact[]; items: Item[] }): React
                 <span className="small quiet">{fact.name}</span>
               </li>
             ))
-          : sentences.map(({ fact, id, values }) => (
+          : story(facts, contact, counted).map(({ fact, id, charge }) => (
               <li key={fact.eventId}>
                 <span className="quiet">{clock(fact.occurredAtMs)}</span>
-                <span>{t(id, values)}</span>
-                <span className="money">{charge(fact)}</span>
+                <span>{t(id, names(fact))}</span>
+                <span className="money">{charge && t(charge)}</span>
               </li>
             ))}
       </ol>

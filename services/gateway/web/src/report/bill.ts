@@ -34,6 +34,10 @@ export function ofRunning(running: Invoice, preview: Issued | undefined): Bill {
   };
 }
 
+/** Whether a line stands for a service credit whose month has no published figures yet. Its zero is no amount. */
+export const undecided = (line: InvoiceLine): boolean =>
+  /_(CREDIT|BONUS)$/.test(line.kind) && line.amountMicros === '0' && !line.details?.serviceCredit;
+
 export const isCredit = (of: Issued): boolean => of.kind === 'INVOICE_KIND_CREDIT_NOTE';
 
 /**

@@ -1,10 +1,8 @@
 import { expect, test } from 'vitest';
 
 import { filterOf, stretch } from './calls';
-import { callsOf } from './callsOfTerm';
-import { callsOfOutcome } from './callsOfOutcome';
 import { corrections } from './corrections';
-import { tally } from './tally';
+import { tallyOf } from './tally';
 
 const ZONE = 'Europe/Berlin';
 const at = (text) => Date.parse(text);
@@ -37,32 +35,15 @@ test('a filter takes what means something, and leaves out nonsense', () => {
   expect(filterOf({ caller: 'x', longer: '-1', within: 'soon' }, ZONE)).toEqual({});
 });
 
-test('in time and later share no call and leave out none', () => {
-  const [inTime, later] = ['kept', 'missed-soft'].map((tone) => filterOf(callsOfOutcome(tone, 20_000), ZONE));
-  expect(Number(later.waitedMsMin) - Number(inTime.waitedMsMax)).toBe(1);
-  expect(callsOfOutcome('kept', null)).toBeNull();
-  expect([callsOfOutcome('free', null), callsOfOutcome('free', null, 'que_a')]).toEqual([null, { outcome: 'left' }]);
-});
-
-test('a term leads to the calls that made it', () => {
-  const term = {
-    metric: 'longest_wait',
-    fromMs: String(at('2026-11-30T23:00:00Z')),
-    toMs: String(at('2026-12-31T23:00:00Z')),
-    soFar: { valueMs: '353000' },
-    queueIds: ['que_a'],
-  };
-  const december = { from: '2026-12-01', to: '2026-12-31', queue: 'que_a' };
-  expect(callsOf(term, 'soFar', ZONE)).toEqual({ ...december, longer: '353' });
-  expect(callsOf({ ...term, metric: 'abandonment' }, 'soFar', ZONE)).toEqual({ ...december, outcome: 'abandoned' });
-  const today = callsOf(term, 'today', ZONE, at('2026-12-18T23:30:00Z'));
-  expect([today.from, today.to]).toEqual(['2026-12-19', '2026-12-19']);
+test('a figure, a term, a channel, an origin and a result go to the server as they are', () => {
+  const search = { figure: 'abandoned_short', term: '80 % in 20 s', channel: 'chat', origin: 'callback' };
+  expect(filterOf({ ...search, result: 'sold' }, ZONE)).toEqual({ ...search, wrapUpCode: 'sold' });
 });
 
 const step = (from, inTime, later, of = '') => ({
   from,
   of,
-  tally: { ...tally([]), entered: inTime + later, inTime, later },
+  tally: { ...tallyOf(), entered: inTime + later, serviceLevel: inTime / (inTime + later) },
 });
 
 test('two states of a report differ in the steps that were corrected, and in those that one lacks', () => {

@@ -10,12 +10,40 @@ export interface CallSearch {
   queue?: string | undefined;
   agent?: string | undefined;
   outcome?: string | undefined;
+  channel?: string | undefined;
+  origin?: string | undefined;
+  /** A wrap-up code. */
+  result?: string | undefined;
+  /** Only the contacts that this figure of a report, or of `term`, counts. */
+  figure?: string | undefined;
+  term?: string | undefined;
   caller?: string | undefined;
   longer?: string | undefined;
   within?: string | undefined;
 }
 
 export const OUTCOMES = ['answered', 'abandoned', 'left', 'live'] as const;
+
+/** The figures of a report whose contacts the server lists. */
+export const FIGURES = [
+  'entered',
+  'answered',
+  'answered_in_time',
+  'answered_late',
+  'abandoned',
+  'abandoned_short',
+  'flowed_out',
+  'waiting',
+  'callback',
+  'callback_answered',
+  'outbound',
+  'outbound_answered',
+  'handled',
+  'transferred',
+  'consulted',
+  'requeued_abandoned',
+] as const;
+export type Figure = (typeof FIGURES)[number];
 
 const INSTANT = /^\d{4}-\d\d-\d\dT\d\d:\d\d(:\d\d(\.\d+)?)?Z$/;
 
@@ -55,6 +83,11 @@ export function filterOf(search: CallSearch, zone: string): ContactFilter {
     queueId: search.queue,
     agentId: search.agent,
     outcome: search.outcome,
+    channel: search.channel,
+    origin: search.origin,
+    wrapUpCode: search.result,
+    figure: search.figure,
+    term: search.term,
     caller: digits,
     waitedMsMin: millis(search.longer),
     waitedMsMax: millis(search.within),

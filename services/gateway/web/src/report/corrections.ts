@@ -1,6 +1,6 @@
 /** Where two states of one report differ. */
 
-import { serviceLevel, type Tally } from './tally';
+import type { Tally } from './tally';
 
 interface Stretch {
   from: number;
@@ -21,7 +21,7 @@ export interface Correction {
 }
 
 const NOTHING: Known = { calls: 0, level: null };
-const known = (it: Stretch): Known => ({ calls: it.tally.entered, level: serviceLevel(it.tally) });
+const known = (it: Stretch): Known => ({ calls: it.tally.entered, level: it.tally.serviceLevel });
 const key = (it: Stretch) => `${it.from} ${it.of}`;
 
 /** In the order of time. A step that one state lacks had no calls there. */

@@ -14,6 +14,7 @@ const SERVICE_LEVEL: Record<string, MessageId> = {
   genesys_flow_outs: 'def.withLeft',
   amazon_connect: 'def.amazon',
   of_entered: 'def.ofEntered',
+  own: 'def.within',
 };
 
 const OTHERS: Record<string, MessageId> = {
@@ -31,6 +32,7 @@ const OTHERS: Record<string, MessageId> = {
   'average_hold_time.of_held': 'def.holdOfHeld',
   'average_hold_time.of_handled': 'def.hold',
   average_wrap_up_time: 'def.wrapUp',
+  transfer_rate: 'def.transferRate',
   longest_wait: 'def.longest',
 };
 

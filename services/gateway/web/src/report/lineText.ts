@@ -1,58 +1,40 @@
-/** What an invoice line is for, in the reader's language. */
+/** Quantity × price of an invoice line, in the reader's language. The server names and explains the line. */
 
 import { useMemo } from 'react';
 
 import type { InvoiceLine } from '../api/queries';
-import { nameOf } from '../format/names';
+import { unitPrice } from '../format/money';
 import { useFormats, useText } from '../i18n/text';
+import { millisOf, timeOf, type Time } from './quantity';
 
-const UNITS = {
-  talk_time: 'line.talkTime',
-  work_time: 'line.workTime',
-  signed_in_time: 'line.signedInTime',
-  monthly_minimum: 'line.monthlyMinimum',
-} as const;
-
-const KINDS: Record<string, 'line.credit' | 'line.bonus'> = {
-  INVOICE_LINE_KIND_CREDIT: 'line.credit',
-  INVOICE_LINE_KIND_BONUS: 'line.bonus',
-};
-
-export const PER: Record<string, 'line.perMinute' | 'line.perHour'> = {
-  60000: 'line.perMinute',
-  3600000: 'line.perHour',
-};
-
-export function useLineText(currency: string): {
-  title: (line: InvoiceLine) => string;
-  detail: (line: InvoiceLine) => string;
-} {
+export function useLineText(currency: string) {
   const t = useText();
-  const { money, minutes, month } = useFormats();
-  return useMemo(
-    () => ({
-      title: (line) => {
-        if (line.correctedMonth) return t('line.correction', { month: month(line.correctedMonth) });
-        if (line.kind === 'INVOICE_LINE_KIND_MINIMUM') return t('line.monthlyMinimum');
-        // `ctr_aurora/1/talk_time`: the contract, its version, and what it has a price for.
-        const name = line.lineId.split('/')[2] ?? '';
-        const unit = UNITS[name as keyof typeof UNITS];
-        if (unit) return t(unit);
-        const kind = KINDS[line.kind];
-        if (kind) return t(kind, { name: nameOf(name) });
-        return name ? nameOf(name) : line.description;
-      },
-      detail: (line) => {
-        const count = Number(line.itemCount);
-        if (Number(line.pieceCount) > 0 && line.pricePerCount === '1') {
-          return t('line.pieces', { count: Number(line.pieceCount), price: money(line.priceMicros, currency) });
-        }
-        const per = PER[line.pricePerMs];
-        if (count === 0 || !per) return line.description;
-        const price = t(per, { price: money(line.priceMicros, currency) });
-        return t('line.detail', { minutes: minutes(line.billedMs), price, count });
-      },
-    }),
-    [t, money, minutes, month, currency],
-  );
+  const { locale, exactNumber } = useFormats();
+  return useMemo(() => {
+    const time = (ms: bigint, perSeconds: string) => {
+      const parts = Object.entries(timeOf(ms, perSeconds)).map(([unit, count]) =>
+        t(`unit.${unit as keyof Time}`, { count: exactNumber(count) }),
+      );
+      const text = parts.join(' ');
+      return ms >= 0n ? text : parts.length > 1 ? `−(${text})` : `−${text}`;
+    };
+    const timePrice = (price: string, perSeconds: string) => {
+      if (perSeconds === '60') return t('line.perMinute', { price });
+      if (perSeconds === '3600') return t('line.perHour', { price });
+      return t('line.per', { price, per: t('unit.second', { count: exactNumber(perSeconds) }) });
+    };
+    const price = (line: InvoiceLine) => unitPrice(line.unitPrice, currency, locale);
+    /** A time at the price of a line that charges time. */
+    const timeFormula = (line: InvoiceLine, ms: bigint) =>
+      `${time(ms, line.pricePer)} × ${timePrice(price(line), line.pricePer)}`;
+    const formula = (line: InvoiceLine) => {
+      if (line.unit === 'LINE_UNIT_SECOND') return timeFormula(line, millisOf(line.quantity));
+      if (line.unit === 'LINE_UNIT_PERCENT') return `${exactNumber(line.quantity, 'percent')} × ${price(line)}`;
+      const unit = line.unit === 'LINE_UNIT_DAY' ? 'day' : undefined;
+      const per = exactNumber(line.pricePer, unit);
+      const each = line.pricePer === '1' ? price(line) : t('line.per', { price: price(line), per });
+      return `${exactNumber(line.quantity, unit)} × ${each}`;
+    };
+    return { time, timePrice, timeFormula, formula };
+  }, [t, locale, exactNumber, currency]);
 }

@@ -23,7 +23,10 @@ const CAUSES = {
 export function outcomeId(of: Contact): MessageId {
   if (of.endedAtMs !== '0') return CAUSES[of.cause as keyof typeof CAUSES] ?? 'cause.other';
   if (of.connectedAtMs !== '0') return 'cause.talking';
-  return of.queueId ? 'cause.waiting' : 'cause.greeted';
+  if (of.origin === 'callback') return 'cause.scheduled';
+  if (of.origin === 'manual_outbound') return 'cause.dialling';
+  if (of.queueSegments.at(-1)?.outcome === 'waiting') return 'cause.waiting';
+  return of.channel === 'voice' ? 'cause.greeted' : 'cause.opened';
 }
 
 /** Whether the same caller was served later, by the contacts at hand; `null` where numbers are masked or unknown. */

@@ -2,36 +2,9 @@ import { expect, test } from 'vitest';
 
 import { asSheet } from './copy';
 import { servedSince } from './outcome';
-import { charged, segments } from './seconds';
+import { billingMonths, counted, phases } from './seconds';
 import { story } from './story';
-import { answered, bySteps, perAnswered, serviceLevel, tally, tallyOf } from './tally';
-
-const QUARTER = 900_000;
-const cell = (over) => ({
-  fromMs: '0',
-  companyId: 'cmp_a',
-  queueId: 'que_a',
-  enteredCount: '10',
-  answeredCount: '7',
-  abandonedCount: '2',
-  flowedOutCount: '1',
-  waitingCount: '0',
-  answeredWithinThresholdCount: '6',
-  abandonedWithinThresholdCount: '0',
-  answeredWaitMs: '70000',
-  abandonedWaitMs: '0',
-  waitMsMax: '30000',
-  talkMs: '700000',
-  wrapUpMs: '70000',
-  ...over,
-});
-
-test('a tally sums its cells, and every call has one outcome', () => {
-  const of = tally([cell(), cell({ waitMsMax: '45000' })]);
-  expect(of.entered).toBe(of.inTime + of.later + of.abandoned + of.left + of.waiting);
-  expect([answered(of), of.longestWaitMs, perAnswered(of, of.answeredWaitMs)]).toEqual([14, 45_000, 10_000]);
-  expect(serviceLevel(of)).toBeCloseTo(12 / 18);
-});
+import { tallyOf } from './tally';
 
 test('figures of a report are a tally too, and every call has one outcome', () => {
   const of = tallyOf({
@@ -50,70 +23,97 @@ test('figures of a report are a tally too, and every call has one outcome', () =
     ],
   });
   expect(of.entered).toBe(of.inTime + of.later + of.abandoned + of.left + of.waiting);
-  expect(serviceLevel(of)).toBeCloseTo(12 / 17);
+  expect(of.serviceLevel).toBeCloseTo(12 / 17);
 });
 
-test('of nothing there is no percentage', () => {
-  expect([serviceLevel(tally([])), perAnswered(tally([]), 0)]).toEqual([null, null]);
+test('of nothing there is no ratio', () => {
+  expect(tallyOf()).toMatchObject({ entered: 0, serviceLevel: null, transferRate: null, longestWaitMs: null });
 });
 
-test('cells fall into the steps of the zone, whatever their order', () => {
-  const cells = [cell({ fromMs: String(9 * QUARTER) }), cell({ fromMs: String(3 * QUARTER) }), cell()];
-  const steps = bySteps(cells, 'hour', 'UTC', 'en-GB').map((it) => [it.from / QUARTER, it.tally.entered]);
-  expect(steps).toEqual([
-    [0, 20],
-    [8, 10],
-  ]);
-});
-
-const fact = (name, second, text = '') => ({
+const fact = (name, second, more = {}) => ({
   eventId: `evt_${second}`,
   name,
   occurredAtMs: String(second * 1000),
-  text,
+  ...more,
 });
+const span = (from, to) => ({ from: from * 1000, to: to * 1000 });
+const INBOUND = { channel: 'voice', origin: 'inbound' };
 const call = [
   fact('ContactArrived', 0),
   fact('ContactQueueRequested', 4),
-  fact('ContactQueued', 4, 'queued in que_aurora-bookings, place 2, priority 0'),
-  fact('OfferMade', 5, 'offered to agt_ben as ofr_r0-2-4, round 1'),
-  fact('ContactConnected', 12, 'connected to agt_ben from que_aurora-bookings, waited 8 s'),
+  fact('ContactConnected', 12),
   fact('LegHeld', 98),
   fact('LegRetrieved', 129),
   fact('ContactDisconnected', 200),
   fact('ContactEnded', 200),
-  fact('WrapUpStarted', 200, 'agt_ben wraps up until 12:00:00'),
+  fact('WrapUpStarted', 200),
   fact('WrapUpEnded', 230),
 ];
+const transfer = [
+  fact('ContactConnected', 0),
+  fact('LegHeld', 10),
+  fact('ConsultationRequested', 10),
+  fact('ConsultationBegan', 12),
+  fact('ContactJoined', 30, { agentId: 'agt_b' }),
+  fact('ContactTransferred', 30, { otherAgentId: 'agt_b' }),
+  fact('ContactDisconnected', 30),
+  fact('WrapUpStarted', 30),
+  fact('WrapUpEnded', 40),
+  fact('ContactEnded', 90),
+];
+const drawn = (facts, now) => phases(facts, now).map(({ kind, from, to }) => `${kind} ${from / 1000}-${to / 1000}`);
 
-test('every second of a call is one thing', () => {
-  const found = segments(call, 999_000).map(({ kind, from, to }) => [kind, from / 1000, to / 1000]);
-  expect(found).toEqual([
-    ['greeting', 0, 4],
-    ['waiting', 4, 12],
-    ['talking', 12, 98],
-    ['hold', 98, 129],
-    ['talking', 129, 200],
-    ['after', 200, 230],
+test('every second of a call is one thing, up to now while it lasts', () => {
+  expect(drawn(call, 999_000)).toEqual([
+    'greeting 0-4',
+    'waiting 4-12',
+    'talking 12-98',
+    'hold 98-129',
+    'talking 129-200',
+    'after 200-230',
+  ]);
+  expect(drawn(call.slice(0, 2), 9000).at(-1)).toBe('waiting 4-9');
+});
+
+test('after a transfer the conversation goes on during the first agent’s wrap-up', () => {
+  expect(drawn(transfer, 999_000)).toEqual(['talking 0-10', 'hold 10-30', 'talking 30-90']);
+});
+
+test('an item draws the seconds that its price counts, and none that are not known', () => {
+  const item = { causeEventIds: ['evt_12', 'evt_230'], measuredMs: '188000' };
+  const parts = [span(98, 129), span(12, 98), span(129, 200)].map(({ from, to }) => ({
+    fromMs: `${from}`,
+    toMs: `${to}`,
+  }));
+  expect(counted({ ...item, breakdown: { counted: parts } }, call)).toEqual([span(12, 200)]);
+  expect(counted({ ...item, causeEventIds: ['evt_12', 'evt_200'] }, call)).toEqual([span(12, 200)]);
+  expect([counted(item, call), counted(item, [])]).toEqual([[], []]);
+});
+
+test('a story marks where the charge begins, pauses and ends', () => {
+  const marked = story(call, INBOUND, [span(12, 98), span(129, 200)]).filter((it) => it.charge);
+  expect(marked.map((it) => [it.fact.name, it.charge])).toEqual([
+    ['ContactConnected', 'story.chargeBegins'],
+    ['LegHeld', 'story.chargePauses'],
+    ['LegRetrieved', 'story.chargeResumes'],
+    ['ContactDisconnected', 'story.chargeEnds'],
   ]);
 });
 
-test('a call that lasts is drawn up to now', () => {
-  expect(segments(call.slice(0, 2), 9000).at(-1)).toEqual({ kind: 'waiting', from: 4000, to: 9000 });
+const told = (facts) => story(facts.slice(2, 6), INBOUND, []).map((it) => it.id);
+
+test('a story tells a consultation and transfer apart from a takeover', () => {
+  expect(told(transfer)).toEqual(['story.consults', 'story.consulted', 'story.joined', 'story.transferred']);
+  const takeover = transfer.map((it) => Object.assign({ takenOver: true }, it));
+  expect(told(takeover)).toEqual(['story.takesOver', 'story.joined']);
 });
 
-test('what was charged lies between the facts that bound it', () => {
-  const item = { causeEventIds: ['evt_12', 'evt_200'] };
-  expect(charged(item, call)).toEqual({ from: 12_000, to: 200_000 });
-  expect(charged({ causeEventIds: ['evt_of-another'] }, call)).toBeNull();
-  expect(charged(undefined, call)).toBeNull();
-});
-
-test('a story names agent and queue, and leaves out what a client need not know', () => {
-  const told = story(call).map(({ id, values }) => [id, values.agent, values.queue]);
-  expect(told).toContainEqual(['story.queued', '', 'Aurora bookings']);
-  expect(told).toContainEqual(['story.connected', 'Ben', 'Aurora bookings']);
-  expect(told).toHaveLength(call.length - 1);
+test.each([
+  ['2026-11-15T12:00Z', '2026-11-15T12:05Z', ['2026-11']],
+  ['2026-12-31T22:58Z', '2026-12-31T23:03Z', ['2026-12', '2027-01']],
+  ['2026-10-20T12:00Z', '2026-12-02T12:00Z', ['2026-10', '2026-11', '2026-12']],
+])('work from %s to %s can be billed in %s', (from, to, months) => {
+  expect(billingMonths({ from: Date.parse(from), to: Date.parse(to) })).toEqual(months);
 });
 
 const contact = (caller, connectedAtMs, endedAtMs) => ({ caller, connectedAtMs, endedAtMs });

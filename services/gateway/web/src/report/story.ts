@@ -1,11 +1,10 @@
 /** The facts of a contact that a client wants to read, as sentences in the reader's language. */
 
 import type { Fact } from '../api/queries';
-import { nameOf } from '../format/names';
 import type { MessageId } from '../i18n/languages';
+import { CLOCK_SKEW_MS, type Span } from './seconds';
 
-const SENTENCES = {
-  ContactArrived: 'story.arrived',
+const SENTENCES: Record<string, MessageId> = {
   PromptStarted: 'story.prompt',
   ContactQueued: 'story.queued',
   OfferMade: 'story.offered',
@@ -21,6 +20,9 @@ const SENTENCES = {
   CallbackPromised: 'story.promised',
   CallPlaced: 'story.placed',
   CallbackBegun: 'story.calledBack',
+  CallbackFailed: 'story.callbackFailed',
+  ConsultationBegan: 'story.consulted',
+  ConsultationEnded: 'story.consultationEnded',
   VoicemailLeft: 'story.voicemail',
   RecordingStarted: 'story.recordingStarted',
   RecordingPaused: 'story.recordingPaused',
@@ -31,19 +33,60 @@ const SENTENCES = {
   WrapUpStarted: 'story.wrapUp',
   WrapUpEnded: 'story.wrapUpEnded',
   ContactEnded: 'story.ended',
-} as const satisfies Record<string, MessageId>;
+};
+
+/** An outbound call and a takeover reuse the facts of callbacks and consultations, which would mislead as sentences. */
+const NOT_OF_OUTBOUND = new Set(['ContactArrived', 'ContactQueued', 'CallbackPromised', 'CallbackBegun']);
+const NOT_OF_TAKEOVER = new Set(['ConsultationBegan', 'ConsultationEnded', 'ContactTransferred']);
+
+interface Kind {
+  channel: string;
+  origin: string;
+}
+
+function sentenceOf(fact: Fact, { channel, origin }: Kind): MessageId | undefined {
+  if (origin === 'manual_outbound' && NOT_OF_OUTBOUND.has(fact.name)) return undefined;
+  if (fact.takenOver && NOT_OF_TAKEOVER.has(fact.name)) return undefined;
+  switch (fact.name) {
+    case 'ContactArrived':
+      return channel === 'voice' && origin === 'inbound' ? 'story.arrived' : 'story.opened';
+    case 'ConsultationRequested':
+      return fact.takenOver ? 'story.takesOver' : 'story.consults';
+    case 'ContactJoined':
+      return fact.agentId ? 'story.joined' : 'story.joinedExternal';
+    case 'ContactTransferred':
+      if (fact.otherAgentId) return 'story.transferred';
+      return fact.queueId ? 'story.transferredToQueue' : 'story.transferredExternal';
+    default:
+      return SENTENCES[fact.name];
+  }
+}
 
 export interface Sentence {
   fact: Fact;
   id: MessageId;
-  /** The agent and the queue, as far as the fact names them. */
-  values: { agent: string; queue: string };
+  /** What happens to the charge at this moment. */
+  charge?: MessageId;
 }
 
-export function story(facts: Fact[]): Sentence[] {
-  return facts.flatMap((fact) => {
-    const id = SENTENCES[fact.name as keyof typeof SENTENCES];
-    const named = (kind: string) => nameOf(new RegExp(`\\b${kind}_[\\w-]+`).exec(fact.text)?.[0] ?? '');
-    return id ? [{ fact, id, values: { agent: named('agt'), queue: named('que') } }] : [];
+/** The facts at which counted time can begin or end. */
+const BOUNDS = /^(Contact(Connected|Joined|Disconnected|Ended)|Leg|WrapUp|Consultation[BE]|OutsideC|Prompt)/;
+
+/** `counted` are the seconds that a price counts, in order. */
+export function story(facts: Fact[], contact: Kind, counted: Span[]): Sentence[] {
+  const sentences = facts.flatMap((fact): Sentence[] => {
+    const id = sentenceOf(fact, contact);
+    return id ? [{ fact, id }] : [];
   });
+  const mark = (at: number, charge: MessageId) => {
+    const distance = (it: Sentence) => Math.abs(Number(it.fact.occurredAtMs) - at);
+    const near = sentences.filter((it) => !it.charge && BOUNDS.test(it.fact.name) && distance(it) < CLOCK_SKEW_MS);
+    const [nearest] = near.toSorted((one, other) => distance(one) - distance(other));
+    if (nearest) nearest.charge = charge;
+  };
+  counted.forEach(({ from, to }, index) => {
+    mark(from, index === 0 ? 'story.chargeBegins' : 'story.chargeResumes');
+    mark(to, index === counted.length - 1 ? 'story.chargeEnds' : 'story.chargePauses');
+  });
+  return sentences;
 }

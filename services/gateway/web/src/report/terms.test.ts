@@ -1,7 +1,6 @@
 import { expect, test } from 'vitest';
 
-import { daysOf, reportOf } from './days';
-import { margin, prospect, sharedPeriod, verdictOf } from './terms';
+import { belowAgreed, displayed, margin, prospect, spanOf, valueOf, verdictOf } from './terms';
 
 const DAY = 86_400_000;
 const BEGUN = Date.parse('2026-12-01T00:00:00Z');
@@ -20,7 +19,8 @@ const term = (over = {}) => ({
   period: 'month',
   fromMs: String(BEGUN),
   toMs: String(BEGUN + 4 * DAY),
-  queueIds: [],
+  periodCount: 1,
+  periods: [{ value: over.soFar ?? value(8270) }],
   ...over,
 });
 const between = (low, middle, high) => ({ low: value(low), middle: value(middle), high: value(high) });
@@ -36,7 +36,7 @@ const late = (over = {}) =>
 
 test('what is to spare counts in the direction of the term', () => {
   const slow = late({ unit: 'ms', agreed: { valueMs: '330000' }, soFar: { valueMs: '288000' } });
-  expect([margin(term()), margin(late()), margin(slow), margin(term({ soFar: undefined }))]).toEqual([
+  expect([term(), late(), slow, term({ soFar: undefined })].map((it) => margin(it, it.soFar))).toEqual([
     270,
     -60,
     42_000,
@@ -70,44 +70,46 @@ test('the verdict counts what was measured, and names the term that is missed by
   expect(verdictOf([open])).toEqual({ kept: 0, all: 0, worst: null });
 });
 
-test('terms share a period or have none in common', () => {
-  expect(sharedPeriod([term(), late()])?.period).toBe('month');
-  expect(sharedPeriod([term(), late({ toMs: String(BEGUN + DAY) })])).toBeNull();
-  expect(sharedPeriod([])).toBeNull();
+test('the displayed value and the distance add up to what was agreed', () => {
+  const speed = late({ unit: 'ms', agreed: { valueMs: '15000' } });
+  expect(margin(late(), value(285), displayed)).toBe(210);
+  expect(margin(speed, { valueMs: '10600' }, displayed)).toBe(5000);
 });
 
-const row = (day, numerator, denominator) => ({
-  fromMs: String(BEGUN + day * DAY),
-  figures: {
-    enteredCount: String(denominator),
-    metrics: [
-      { metric: 'service_level', variant: 'of_entered', numerator: '0', denominator: '99' },
-      { metric: 'service_level', variant: 'genesys', numerator: String(numerator), denominator: String(denominator) },
-    ],
-  },
-});
-
-test('days add up to the term, and what lies ahead has no level', () => {
-  const report = { rows: [row(0, 9, 10), row(2, 5, 10)] };
-  const now = BEGUN + 2.5 * DAY;
-  const days = daysOf(term({ soFar: value(7000) }), report, 'UTC', now);
-  expect(days.map((it) => [it.calls, it.level, it.soFar])).toEqual([
-    [10, 0.9, 0.9],
-    [0, null, 0.9],
-    [10, 0.5, 0.7],
-    [0, null, null],
-  ]);
-  expect(daysOf(term({ soFar: value(7100) }), report, 'UTC', now)).toEqual([]);
-});
-
-test('a report is asked for the term’s own days, where one measures the same', () => {
-  expect(reportOf(term({ queueIds: ['que_a'] }), 'UTC')).toEqual({
-    period: '2026-12-01..2026-12-04',
-    timeZone: 'UTC',
-    step: 'day',
-    queueId: 'que_a',
+test('a daily term that is fine today stands for its month, and a missed day does not recover', () => {
+  const daily = term({
+    term: 'daily',
+    verdict: 'missed',
+    periodCount: 3,
+    periods: [{ value: value(9000) }, { value: value(4000) }, { value: value(9500) }],
+    soFar: value(9500),
+    overall: value(8100),
+    expected: between(9000, 9500, 9900),
   });
-  for (const other of [late(), term({ definition: 'own' }), term({ queueIds: ['que_a', 'que_b'] })]) {
-    expect(reportOf(other, 'UTC')).toBeNull();
-  }
+  const month = { from: BEGUN - DAY, to: BEGUN + 30 * DAY };
+  expect([valueOf(daily), spanOf(daily, month), prospect(daily)]).toEqual([value(8100), month, null]);
+  expect(verdictOf([term(), late(), daily])).toMatchObject({ kept: 1, all: 3, worst: { term: 'daily' } });
+});
+
+test('a term with a longer period than the judged one counts from its own beginning', () => {
+  expect(spanOf(term(), { from: BEGUN + DAY, to: BEGUN + 2 * DAY })).toEqual({ from: BEGUN, to: BEGUN + 2 * DAY });
+});
+
+test('a row is marked only when it is a day that the term counts alike, and below the target', () => {
+  const day = { from: BEGUN, to: BEGUN + DAY };
+  const terms = [
+    term({
+      days: [
+        {
+          fromMs: String(day.from),
+          toMs: String(day.to),
+          value: { basisPoints: 7000, numerator: '7', denominator: '10' },
+        },
+      ],
+    }),
+  ];
+  const tally = { inTime: 7, answered: 9, abandoned: 1 };
+  expect(belowAgreed(terms, day, tally)).toBe(true);
+  expect(belowAgreed(terms, day, { ...tally, inTime: 8 })).toBe(false);
+  expect(belowAgreed(terms, { ...day, to: day.to + DAY }, tally)).toBe(false);
 });

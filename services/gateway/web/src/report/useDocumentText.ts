@@ -4,13 +4,15 @@ import type { Issued, VatSum } from '../api/invoices';
 import { useFormats, useText } from '../i18n/text';
 import { isCredit } from './bill';
 
-const TAXES: Record<string, 'vat.standard' | 'vat.zero' | 'vat.exempt' | 'vat.reverse' | 'vat.export'> = {
-  S: 'vat.standard',
-  Z: 'vat.zero',
-  E: 'vat.exempt',
-  AE: 'vat.reverse',
-  G: 'vat.export',
-};
+const TAXES: Record<string, 'vat.standard' | 'vat.zero' | 'vat.exempt' | 'vat.reverse' | 'vat.export' | 'vat.outside'> =
+  {
+    S: 'vat.standard',
+    Z: 'vat.zero',
+    E: 'vat.exempt',
+    AE: 'vat.reverse',
+    G: 'vat.export',
+    O: 'vat.outside',
+  };
 
 /** Issued documents in the reader's words. */
 export function useDocumentText() {

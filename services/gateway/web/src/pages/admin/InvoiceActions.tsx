@@ -3,12 +3,12 @@ import { Fragment, useState, type ReactNode } from 'react';
 
 import { cancelInvoice, creditInvoice, issueInvoice } from '../../api/billing';
 import { documentQuery, documentsQuery, previewQuery, type Issued } from '../../api/invoices';
+import { useLanguage } from '../../app/Language';
 import { useFormats, useText } from '../../i18n/text';
 import { Action } from '../../parts/Action';
 import { Amount, amountIn } from '../../parts/Amount';
 import { Late } from '../../parts/Late';
 import { Refusal } from '../../parts/Why';
-import { useLineText } from '../../report/lineText';
 
 /** Reads the client's documents again after a command, also after a failed one: a timeout does not mean that nothing was issued. */
 function useRefreshing(company: string): (command: Promise<unknown>) => Promise<unknown> {
@@ -44,9 +44,8 @@ export function IssueInvoice(props: { company: string; companyName: string; mont
 function Preview({ company, month }: { company: string; month: string }): ReactNode {
   const t = useText();
   const { money } = useFormats();
-  const read = useQuery(previewQuery(company, month));
+  const read = useQuery(previewQuery(company, month, useLanguage().language));
   const { invoice, problems = [] } = read.data ?? {};
-  const text = useLineText(invoice?.currency ?? '');
   if (read.error) return <Late of={read} />;
   if (!invoice || !read.isFetchedAfterMount) return <p className="quiet">{t('billing.loading')}</p>;
   const row = (key: string, title: string, micros: string, className = '') => (
@@ -59,7 +58,7 @@ function Preview({ company, month }: { company: string; month: string }): ReactN
     <>
       <input type="hidden" name="previewed" />
       <dl className="sums">
-        {invoice.lines.map((line) => row(line.lineId, text.title(line), line.amountMicros))}
+        {invoice.lines.map((line) => row(line.lineId, line.name, line.amountMicros))}
         {row('net', t('billing.net'), invoice.netMicros, 'total')}
         {row('tax', t('billing.tax'), invoice.taxMicros)}
         {row('total', t('billing.total'), invoice.totalMicros, 'total')}
@@ -137,8 +136,7 @@ export function CreditInvoice({ of }: { of: Issued }): ReactNode {
 function CreditFields({ of }: { of: Issued }): ReactNode {
   const t = useText();
   const { money } = useFormats();
-  const text = useLineText(of.currency);
-  const read = useQuery(documentQuery(of.companyId, of.invoiceId));
+  const read = useQuery(documentQuery(of.companyId, of.invoiceId, useLanguage().language));
   const [key] = useState(() => `portal-${crypto.getRandomValues(new Uint32Array(2)).join('-')}`);
   return (
     <>
@@ -151,7 +149,7 @@ function CreditFields({ of }: { of: Issued }): ReactNode {
             .filter((line) => BigInt(line.amountMicros) > 0n)
             .map((line) => (
               <option key={line.lineId} value={line.lineId}>
-                {text.title(line)}: {money(line.amountMicros, of.currency)}
+                {line.name}: {money(line.amountMicros, of.currency)}
               </option>
             ))}
         </select>

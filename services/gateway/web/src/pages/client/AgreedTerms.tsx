@@ -1,102 +1,137 @@
 import { Link } from '@tanstack/react-router';
 import type { ReactNode } from 'react';
 
-import type { Term, Terms } from '../../api/reporting';
-import { useText } from '../../i18n/text';
-import { callsOf } from '../../report/callsOfTerm';
+import type { Term, Terms, TermValue } from '../../api/reporting';
+import { useFormats, useText } from '../../i18n/text';
+import { stretch } from '../../report/calls';
 import { CallsLink } from '../../report/CallsLink';
-import { TONES } from '../../report/terms';
+import type { Span } from '../../report/seconds';
+import { callsOfTerm, margin, repeats, spanOf, TONES, valueOf } from '../../report/terms';
 import { useTermText } from '../../report/useTermText';
-import { usePeriodText } from './periodText';
 
-/** Each agreed term against what happened: the running period, its probable end, today, and the period before. */
-export function AgreedTerms({ company, of: { terms, timeZone } }: { company: string; of: Terms }): ReactNode {
+const MISSED_SHOWN_MAX = 3;
+
+export interface TermColumn {
+  id: string;
+  title: string;
+  cell: (term: Term) => ReactNode;
+}
+
+interface Props {
+  company: string;
+  of: Terms;
+  judged: Span;
+  /** The heading of the measured values. */
+  title: string;
+  more?: TermColumn[];
+}
+
+/** Each agreed term against what happened in the judged period. */
+export function AgreedTerms({ company, of: { terms, timeZone }, judged, title, more }: Props): ReactNode {
   const t = useText();
-  const period = usePeriodText(terms, timeZone);
+  const text = useTermText(company);
   return (
-    <section>
-      <h2>{t('terms.title')}</h2>
-      <table className="agreed">
-        <thead>
-          <tr>
-            <td />
-            <th scope="col">{t('term.agreed')}</th>
-            <th scope="col">{period.column}</th>
-            <th scope="col" className="state">
-              <span className="unseen">{t('term.state')}</span>
+    <table className="agreed terms" aria-label={t('terms.title')}>
+      <thead>
+        <tr>
+          <td />
+          <th scope="col">{t('term.agreed')}</th>
+          <th scope="col">{title}</th>
+          <th scope="col" className="state">
+            <span className="unseen">{t('term.state')}</span>
+          </th>
+          {more?.map((column) => (
+            <th key={column.id} scope="col" className="wide">
+              {column.title}
             </th>
-            <th scope="col" className="wide">
-              {period.end}
-            </th>
-            <th scope="col" className="wide">
-              {t('today.title')}
-            </th>
-            <th scope="col" className="wide">
-              {period.before}
-            </th>
-          </tr>
-        </thead>
-        <tbody>
-          {terms.map((term) => (
-            <Row key={term.term} company={company} term={term} zone={timeZone} />
           ))}
-        </tbody>
-      </table>
-      <p className="foot small quiet">
-        <Link to="/$company/agreement" params={{ company }}>
-          {t('terms.all')}
-        </Link>
-      </p>
-    </section>
+        </tr>
+      </thead>
+      <tbody>
+        {terms.map((term) => (
+          <tr key={term.term}>
+            <th scope="row">
+              <b>{text.title(term)}</b>
+              <span className="small quiet">
+                {text.definition(term)} <ShortAbandons company={company} term={term} judged={judged} />
+              </span>
+            </th>
+            <td>
+              {text.agreed(term)}
+              <span className="small quiet">{t('term.each', { period: term.period })}</span>
+            </td>
+            <td>
+              <b>
+                <TermFigure company={company} term={term} value={valueOf(term)} span={spanOf(term, judged)} />
+              </b>
+            </td>
+            <td className="state">
+              <span className={`outcome ${TONES[term.verdict] ?? 'live'}`}>{text.status(term)}</span>
+              {repeats(term) && <MissedPeriods company={company} term={term} zone={timeZone} />}
+            </td>
+            {more?.map((column) => (
+              <td key={column.id} className="wide">
+                {column.cell(term)}
+              </td>
+            ))}
+          </tr>
+        ))}
+      </tbody>
+    </table>
   );
 }
 
-function Row({ company, term, zone }: { company: string; term: Term; zone: string }): ReactNode {
-  const t = useText();
-  const text = useTermText();
-  const { expected, soFar, today, previous } = term;
-  const range = expected && term.unit === 'share' && expected.low?.basisPoints !== expected.high?.basisPoints;
+/** A value of a term that opens the contacts behind it. */
+export function TermFigure(props: {
+  company: string;
+  term: Term;
+  value: TermValue | undefined;
+  span: Span;
+}): ReactNode {
+  const { company, term, value, span } = props;
+  const text = useTermText(company);
+  const { zone } = useFormats();
+  const any = value && (term.unit !== 'share' || value.numerator !== '0');
   return (
-    <tr>
-      <th scope="row">
-        <b>{text.title(term)}</b>
-        <span className="small quiet wide">
-          {text.definition(term)} · {t('term.version', { version: term.version })}
-        </span>
-      </th>
-      <td>{text.agreed(term)}</td>
-      <td>
-        <b>
-          {soFar ? (
-            <CallsLink company={company} of={callsOf(term, 'soFar', zone)}>
-              {text.value(term, soFar)}
-            </CallsLink>
-          ) : (
-            '–'
-          )}
-        </b>
-      </td>
-      <td className="state">
-        <span className={`outcome ${TONES[term.verdict] ?? 'live'}`}>{text.distance(term)}</span>
-      </td>
-      <td className="wide">
-        {text.value(term, expected?.middle)}
-        {range && (
-          <span className="small quiet">
-            {t('month.range', { low: text.value(term, expected.low), high: text.value(term, expected.high) })}
-          </span>
-        )}
-      </td>
-      <td className="wide">
-        {today ? (
-          <CallsLink company={company} of={callsOf(term, 'today', zone)}>
-            {text.value(term, today)}
-          </CallsLink>
-        ) : (
-          '–'
-        )}
-      </td>
-      <td className="wide quiet">{text.value(term, previous)}</td>
-    </tr>
+    <CallsLink company={company} of={any ? callsOfTerm(term, span, zone) : null}>
+      {text.value(term, value)}
+    </CallsLink>
   );
+}
+
+/** How many short abandons the term leaves out. */
+function ShortAbandons({ company, term, judged }: { company: string; term: Term; judged: Span }): ReactNode {
+  const { zone, number } = useFormats();
+  if (term.shortAbandonCount === '0') return null;
+  const from = Number(term.periods[0]?.fromMs ?? term.fromMs);
+  const span = { from, to: Math.min(Number(term.toMs), judged.to) };
+  return (
+    <span>
+      (
+      <CallsLink company={company} of={{ ...callsOfTerm(term, span, zone), figure: 'abandoned_short' }}>
+        {number(term.shortAbandonCount)}
+      </CallsLink>
+      )
+    </span>
+  );
+}
+
+/** The days or weeks that were missed by most; each opens its report. */
+function MissedPeriods({ company, term, zone }: { company: string; term: Term; zone: string }): ReactNode {
+  const text = useTermText(company);
+  const { locale, zone: viewZone } = useFormats();
+  const days = new Intl.DateTimeFormat(locale, { day: 'numeric', month: 'short', timeZone: zone });
+  const missed = term.periods.filter((it) => it.verdict === 'missed');
+  return missed
+    .toSorted((one, other) => (margin(term, one.value) ?? 0) - (margin(term, other.value) ?? 0))
+    .slice(0, MISSED_SHOWN_MAX)
+    .map((it) => {
+      const [from, to] = [Number(it.fromMs), Number(it.toMs)];
+      const search = { ...stretch(from, to, zone), ...(zone !== viewZone && { zone }) };
+      return (
+        <Link key={from} to="/$company/reports" params={{ company }} search={search} className="small">
+          {days.formatRange(from, to - 1)}: {text.value(term, it.value)}
+        </Link>
+      );
+    });
 }

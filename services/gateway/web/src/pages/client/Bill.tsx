@@ -4,7 +4,7 @@ import type { ReactNode } from 'react';
 import { useFormats, useText } from '../../i18n/text';
 import { Late, type Read } from '../../parts/Late';
 import { LiveAge } from '../../parts/LiveAge';
-import type { Bill as Shown } from '../../report/bill';
+import { undecided, type Bill as Shown } from '../../report/bill';
 import { useLineText } from '../../report/lineText';
 import { useDocumentText } from '../../report/useDocumentText';
 import { Downloads } from './Downloads';
@@ -21,7 +21,7 @@ interface Props {
 export function Bill({ company, bill, read, line }: Props): ReactNode {
   const t = useText();
   const { month, money } = useFormats();
-  const text = useLineText(bill?.currency ?? 'EUR');
+  const text = useLineText(bill?.currency ?? '');
   const document = useDocumentText();
   if (!bill) {
     return (
@@ -47,11 +47,12 @@ export function Bill({ company, bill, read, line }: Props): ReactNode {
       <ul className="lines">
         {bill.lines.map((it) => (
           <li key={it.lineId} aria-current={it.lineId === line || undefined}>
-            <Link to="." search={(old) => ({ ...old, line: it.lineId, item: undefined, call: undefined })}>
-              <span>{text.title(it)}</span>
-              <span>{money(it.amountMicros, currency)}</span>
+            <Link to="." search={(old) => ({ ...old, line: it.lineId, item: undefined })}>
+              <span>{it.name}</span>
+              <span>{undecided(it) ? t('line.undecided') : money(it.amountMicros, currency)}</span>
             </Link>
-            <p className="small quiet">{text.detail(it)}</p>
+            {!undecided(it) && <p className="small quiet formula">{text.formula(it)}</p>}
+            {it.explanation && it.kind !== 'INVOICE_LINE_KIND_TIME' && <p className="small quiet">{it.explanation}</p>}
           </li>
         ))}
       </ul>
@@ -76,6 +77,10 @@ export function Bill({ company, bill, read, line }: Props): ReactNode {
       <p className="foot">
         <Link to="/$company/invoices" params={{ company }}>
           {t('invoice.all')}
+        </Link>
+        {' · '}
+        <Link to="/$company/agreement" params={{ company }}>
+          {t('nav.agreement')}
         </Link>
       </p>
     </section>

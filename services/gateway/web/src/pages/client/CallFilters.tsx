@@ -1,16 +1,16 @@
 import { useQuery } from '@tanstack/react-query';
 import type { FocusEvent, FormEvent, ReactNode } from 'react';
 
-import { useLiveQueues } from '../../api/live';
-import { reportQuery } from '../../api/reporting';
+import { namesQuery, useNamed, useNames } from '../../api/names';
 import { useNow } from '../../app/now';
 import { useSession } from '../../app/session';
-import { nameOf } from '../../format/names';
 import { dateOf, dayOf } from '../../format/time';
+import type { MessageId } from '../../i18n/languages';
 import { useFormats, useText } from '../../i18n/text';
 import { Choice, type Named } from '../../parts/Choice';
 import { DateRange } from '../../parts/DateRange';
-import { boundsOf, OUTCOMES, type CallSearch } from '../../report/calls';
+import { boundsOf, FIGURES, OUTCOMES, type CallSearch } from '../../report/calls';
+import { CHANNELS, ORIGINS } from '../../report/contactWords';
 
 interface Props {
   company: string;
@@ -24,6 +24,11 @@ const NOTHING: Record<keyof CallSearch, undefined> = {
   queue: undefined,
   agent: undefined,
   outcome: undefined,
+  channel: undefined,
+  origin: undefined,
+  result: undefined,
+  figure: undefined,
+  term: undefined,
   caller: undefined,
   longer: undefined,
   within: undefined,
@@ -33,12 +38,22 @@ const NOTHING: Record<keyof CallSearch, undefined> = {
 export function CallFilters({ company, search, change }: Props): ReactNode {
   const t = useText();
   const { callersMasked } = useSession();
-  const queues = useLiveQueues(company).map((it) => ({ id: it.queueId, name: it.queueName || nameOf(it.queueId) }));
-  const agents = useAgents(company);
+  const name = useNames(company);
+  // An address may name a queue or an agent that the server no longer lists.
+  const including = (all: Named[], id = '') =>
+    !id || all.some((it) => it.id === id) ? all : [{ id, name: name(id) }, ...all];
+  const queues = including(useNamed(company, 'que'), search.queue);
+  const agents = including(useNamed(company, 'agt'), search.agent);
+  const codes = useQuery(namesQuery(company)).data?.wrapUpCodes ?? [];
+  const results = codes.map((it) => ({ id: it.code, name: it.meaning || it.code }));
+  const choices = (words: Record<string, MessageId>) =>
+    Object.entries(words).map(([id, word]) => ({ id, name: t(word) }));
+  const figure = FIGURES.find((it) => it === search.figure);
+  const counted = [search.term, figure ? t(`figure.${figure}`) : search.figure].filter(Boolean).join(': ');
   const outcomes = OUTCOMES.map((id) => ({ id, name: t(`calls.${id}`) }));
   const apply = (form: HTMLFormElement) => {
     const fields = new FormData(form);
-    const text = (name: string) => String(fields.get(name) ?? '').trim() || undefined;
+    const text = (field: string) => String(fields.get(field) ?? '').trim() || undefined;
     const next = { caller: text('caller'), longer: text('longer'), within: text('within') };
     if (next.caller !== search.caller || next.longer !== search.longer || next.within !== search.within) change(next);
   };
@@ -47,10 +62,15 @@ export function CallFilters({ company, search, change }: Props): ReactNode {
     apply(event.currentTarget);
   };
   const leave = ({ currentTarget: { form } }: FocusEvent<HTMLInputElement>) => form && apply(form);
-  const filtered = Object.keys(NOTHING).some((name) => search[name as keyof CallSearch]);
+  const filtered = Object.keys(NOTHING).some((field) => search[field as keyof CallSearch]);
   return (
     <form className="controls" role="search" onSubmit={submit}>
       <Period search={search} change={change} />
+      {counted && (
+        <button type="button" onClick={() => change({ figure: undefined, term: undefined })}>
+          {counted} ×
+        </button>
+      )}
       <Choice title={t('column.queue')} of={queues} value={search.queue} pick={(queue) => change({ queue })} />
       <Choice title={t('column.agent')} of={agents} value={search.agent} pick={(agent) => change({ agent })} />
       <Choice
@@ -59,6 +79,19 @@ export function CallFilters({ company, search, change }: Props): ReactNode {
         value={search.outcome}
         pick={(outcome) => change({ outcome })}
       />
+      <Choice
+        title={t('column.channel')}
+        of={choices(CHANNELS)}
+        value={search.channel}
+        pick={(channel) => change({ channel })}
+      />
+      <Choice
+        title={t('column.origin')}
+        of={choices(ORIGINS)}
+        value={search.origin}
+        pick={(origin) => change({ origin })}
+      />
+      <Choice title={t('column.result')} of={results} value={search.result} pick={(result) => change({ result })} />
       {!callersMasked && (
         <label>
           {t('calls.caller')}
@@ -130,11 +163,4 @@ function Period({ search, change }: Omit<Props, 'company'>): ReactNode {
       onChange={(first, last) => change({ from: first.toString(), to: last.toString() })}
     />
   );
-}
-
-/** The agents that answered this month. */
-function useAgents(company: string): Named[] {
-  const { data } = useQuery({ ...reportQuery(company, { by: 'agent' }), staleTime: 600_000, refetchInterval: false });
-  const ids = new Set(data?.rows.map((row) => row.agentId).filter(Boolean));
-  return [...ids].map((id) => ({ id, name: nameOf(id) })).toSorted((one, other) => one.name.localeCompare(other.name));
 }

@@ -2,7 +2,7 @@ import type { UseQueryResult } from '@tanstack/react-query';
 import { Link } from '@tanstack/react-router';
 import { useMemo, type ReactNode } from 'react';
 
-import { useQueueName } from '../../api/live';
+import { useNames } from '../../api/names';
 import type { Callback } from '../../api/queries';
 import { maskedPhone } from '../../format/names';
 import { useFormats, useText } from '../../i18n/text';
@@ -19,7 +19,7 @@ interface Props {
 export function Callbacks({ company, read }: Props): ReactNode {
   const t = useText();
   const { moment } = useFormats();
-  const queueName = useQueueName(company);
+  const queueName = useNames(company);
   const columns = useMemo(
     (): Column<Callback>[] => [
       {

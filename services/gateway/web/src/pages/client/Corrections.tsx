@@ -1,12 +1,12 @@
 import type { ReactNode } from 'react';
 
+import { useNames } from '../../api/names';
 import type { Report } from '../../api/reporting';
-import { nameOf } from '../../format/names';
 import { useFormats, useText } from '../../i18n/text';
 import { Late } from '../../parts/Late';
 import { corrections } from '../../report/corrections';
 import type { Period } from './period';
-import { ofReport, useReport, type Asked } from './reported';
+import { stretchesOf, useReport, type Asked } from './reported';
 
 interface Props {
   company: string;
@@ -21,9 +21,10 @@ export function Corrections({ company, then, period, asked }: Props): ReactNode 
   const t = useText();
   const { percent, number, dayTime, weekday } = useFormats();
   const now = useReport(company, period, { ...asked, asOfMs: undefined });
-  const name = period.step === 'quarter' || period.step === 'hour' ? dayTime : weekday;
+  const name = useNames(company);
+  const when = period.step === 'quarter' || period.step === 'hour' ? dayTime : weekday;
   const level = (of: number | null) => (of === null ? '–' : percent(of));
-  const found = now.data ? corrections(ofReport(then).stretches, ofReport(now.data).stretches) : [];
+  const found = now.data ? corrections(stretchesOf(then), stretchesOf(now.data)) : [];
   return (
     <section>
       <h2>{t('corrections.title')}</h2>
@@ -32,7 +33,7 @@ export function Corrections({ company, then, period, asked }: Props): ReactNode 
       <ul className="notes">
         {found.map((it) => (
           <li key={`${it.from} ${it.of}`}>
-            <b>{it.of ? nameOf(it.of) : name(it.from)}</b>{' '}
+            <b>{asked.by ? name(it.of) || t('reports.noAgent') : when(it.from)}</b>{' '}
             {t('corrections.one', {
               levelThen: level(it.before.level),
               levelNow: level(it.now.level),

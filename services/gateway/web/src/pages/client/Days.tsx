@@ -22,7 +22,7 @@ export function Days({ items }: { items: Item[] }): ReactNode {
       {days.map(([day, ms]) => (
         <li key={day}>
           <progress value={ms} max={most} aria-label={shortDay(day)} />
-          <b>{shortDay(day)}</b> <span className="small quiet">{t('unit.minutes', { minutes: minutes(ms) })}</span>
+          <b>{shortDay(day)}</b> <span className="small quiet">{t('unit.minute', { count: minutes(ms) })}</span>
         </li>
       ))}
     </ul>

@@ -6,19 +6,19 @@ import { useMemo, type ReactNode } from 'react';
 
 import { answerDispute, disputeQuery, disputesQuery, withdrawDispute, type Dispute } from '../../api/disputes';
 import { documentQuery, type Issued } from '../../api/invoices';
+import { useNames } from '../../api/names';
 import { absent } from '../../api/problem';
+import { useLanguage } from '../../app/Language';
 import { Missing } from '../../app/Missing';
 import { useMay } from '../../app/session';
 import { useTitle } from '../../app/title';
 import { duration } from '../../format/duration';
 import { exact, sum } from '../../format/money';
-import { nameOf } from '../../format/names';
 import { useFormats, useText } from '../../i18n/text';
 import { Action } from '../../parts/Action';
 import { Amount, amountIn } from '../../parts/Amount';
 import { DataTable, type Column } from '../../parts/DataTable';
 import { Late } from '../../parts/Late';
-import { useLineText } from '../../report/lineText';
 import { isOpen, useDisputeText } from '../../report/useDisputeText';
 
 type Item = Dispute['evidence'][number];
@@ -31,19 +31,20 @@ export function DisputePage(): ReactNode {
   const text = useDisputeText();
   const read = useQuery(disputeQuery(company, id));
   const dispute = read.data;
-  const invoice = useQuery(documentQuery(company, dispute?.invoiceId ?? '')).data;
+  const document = useQuery(documentQuery(company, dispute?.invoiceId ?? '', useLanguage().language));
+  const invoice = document.data;
   if (absent(read.error)) return <Missing />;
   return (
     <main id="main" className="page dispute">
       <h1>{dispute && invoice ? text(dispute, invoice.currency) : t('dispute.title')}</h1>
-      <Late of={read} />
+      <Late of={read.error ? read : document} />
       {dispute && invoice && (
         <>
           <About company={company} of={dispute} invoice={invoice} />
-          {isOpen(dispute) && <Deeds company={company} of={dispute} currency={invoice.currency} />}
+          {isOpen(dispute) && <DisputeActions company={company} of={dispute} currency={invoice.currency} />}
           <div className="columns-2">
-            <Said title={t('disputes.claim')} at={dispute.openedAtMs} text={dispute.claim} />
-            <Said
+            <Statement title={t('disputes.claim')} at={dispute.openedAtMs} text={dispute.claim} />
+            <Statement
               title={t('dispute.answer')}
               at={dispute.closedAtMs}
               text={dispute.answer || t(isOpen(dispute) ? 'dispute.noAnswer' : 'dispute.withoutAnswer')}
@@ -53,7 +54,7 @@ export function DisputePage(): ReactNode {
                   {t('dispute.creditNote')}
                 </Link>
               )}
-            </Said>
+            </Statement>
           </div>
           <Evidence company={company} of={dispute} currency={invoice.currency} />
         </>
@@ -66,7 +67,6 @@ export function DisputePage(): ReactNode {
 function About({ company, of, invoice }: { company: string; of: Dispute; invoice: Issued }): ReactNode {
   const t = useText();
   const { month } = useFormats();
-  const text = useLineText(invoice.currency);
   const line = invoice.lines.find((it) => it.lineId === of.lineId);
   return (
     <p className="lead">
@@ -75,18 +75,17 @@ function About({ company, of, invoice }: { company: string; of: Dispute; invoice
         params={{ company, month: of.invoiceId }}
         search={{
           line: of.lineId,
-          call: of.contactId || undefined,
           item: of.contactId ? of.evidence[0]?.itemId : undefined,
         }}
       >
         {t('dispute.about', { number: invoice.number, month: month(invoice.month) })}
       </Link>
-      {line && `, ${text.title(line)}`}
+      {line && `, ${line.name}`}
     </p>
   );
 }
 
-function Said(props: { title: string; at: string; text: string; children?: ReactNode }): ReactNode {
+function Statement(props: { title: string; at: string; text: string; children?: ReactNode }): ReactNode {
   const { dayTime } = useFormats();
   return (
     <section>
@@ -99,13 +98,13 @@ function Said(props: { title: string; at: string; text: string; children?: React
 }
 
 /** The company takes it back, the operator answers. */
-function Deeds({ company, of, currency }: { company: string; of: Dispute; currency: string }): ReactNode {
+function DisputeActions({ company, of, currency }: { company: string; of: Dispute; currency: string }): ReactNode {
   const t = useText();
   const { money } = useFormats();
   const queries = useQueryClient();
   const [mayDispute, mayAnswer] = [useMay('dispute'), useMay('answer')];
-  const done = async (deed: Promise<unknown>) => {
-    await deed;
+  const done = async (request: Promise<unknown>) => {
+    await request;
     await Promise.all([
       queries.invalidateQueries(disputeQuery(company, of.disputeId)),
       queries.invalidateQueries(disputesQuery(company)),
@@ -150,6 +149,7 @@ function Deeds({ company, of, currency }: { company: string; of: Dispute; curren
 function Evidence({ company, of, currency }: { company: string; of: Dispute; currency: string }): ReactNode {
   const t = useText();
   const { moment, exactMoney, number } = useFormats();
+  const name = useNames(company);
   const columns = useMemo(
     (): Column<Item>[] => [
       {
@@ -165,7 +165,7 @@ function Evidence({ company, of, currency }: { company: string; of: Dispute; cur
           ),
         by: (it) => Number(it.occurredAtMs),
       },
-      { id: 'agent', title: t('column.agent'), cell: (it) => (it.agentId ? nameOf(it.agentId) : '–') },
+      { id: 'agent', title: t('column.agent'), cell: (it) => (it.agentId ? name(it.agentId) : '–') },
       { id: 'charged', title: t('column.charged'), cell: (it) => duration(Number(it.billedMs)), figure: true },
       {
         id: 'cost',
@@ -174,7 +174,7 @@ function Evidence({ company, of, currency }: { company: string; of: Dispute; cur
         figure: true,
       },
     ],
-    [t, company, moment, exactMoney, currency],
+    [t, company, moment, exactMoney, currency, name],
   );
   const all = Number(of.evidenceCount);
   const shown = of.evidence.length;

@@ -3,7 +3,7 @@ import { Link, useParams } from '@tanstack/react-router';
 import { useMemo, type ReactNode } from 'react';
 
 import { disputesQuery, type Dispute } from '../../api/disputes';
-import { documentsQuery } from '../../api/invoices';
+import { documentsQuery, type Issued } from '../../api/invoices';
 import { absent } from '../../api/problem';
 import { Missing } from '../../app/Missing';
 import { useTitle } from '../../app/title';
@@ -18,13 +18,14 @@ export function Disputes(): ReactNode {
   const { company } = useParams({ from: '/$company/disputes' });
   useTitle(t('nav.disputes'));
   const read = useQuery(disputesQuery(company));
-  const columns = useColumns(company);
+  const documents = useQuery(documentsQuery(company));
+  const columns = useColumns(company, documents.data);
   if (absent(read.error)) return <Missing />;
   const open = read.data?.filter(isOpen).length ?? 0;
   return (
     <main id="main" className="page">
       <h1>{read.data && read.data.length > 0 ? t('disputes.title', { count: open }) : t('nav.disputes')}</h1>
-      <Late of={read} />
+      <Late of={read.error ? read : documents} />
       {read.data?.length === 0 && (
         <p className="lead quiet">
           <Text
@@ -46,11 +47,10 @@ export function Disputes(): ReactNode {
   );
 }
 
-function useColumns(company: string): Column<Dispute>[] {
+function useColumns(company: string, documents: Issued[] | undefined): Column<Dispute>[] {
   const t = useText();
   const { date } = useFormats();
   const text = useDisputeText();
-  const documents = useQuery(documentsQuery(company)).data;
   return useMemo(() => {
     const invoices = new Map(documents?.map((it) => [it.invoiceId, it]));
     return [

@@ -18,11 +18,11 @@ const OFTEN_MS = 5000;
 const SELDOM_MS = 20_000;
 const NONE: Contact[] = [];
 
-/** Who gave up within the last hour, and whether the same number was served since. */
+/** The contacts abandoned within the last hour, and whether the same number was served since. */
 export function Gone({ company }: { company: string }): ReactNode {
   const t = useText();
   const now = useNow(MINUTE_MS);
-  // Whoever gave up an hour ago may have come an hour before that.
+  // A contact abandoned an hour ago may have arrived an hour before that.
   const fromMs = String(Math.floor(now / MINUTE_MS) * MINUTE_MS - 2 * HOUR_MS);
   const gone = useQuery({
     ...newestQuery(company, GONE_COUNT_MAX, OFTEN_MS, { outcome: 'abandoned', fromMs }),
@@ -33,15 +33,16 @@ export function Gone({ company }: { company: string }): ReactNode {
     ...newestQuery(company, SERVED_COUNT_MAX, SELDOM_MS, { outcome: 'answered', fromMs }),
     placeholderData: (before) => before,
     enabled: rows.length > 0,
-  }).data?.contacts;
+  }).data;
   const columns = useContactColumns(company);
   const goneColumns = useMemo(() => {
     const since = (it: Contact) => {
-      const found = served ? servedSince(it, served) : null;
-      return found === null ? '–' : t(found ? 'since.served' : 'since.not');
+      const found = served ? servedSince(it, served.contacts) : null;
+      // A list that is cut off does not show that there was no later call.
+      return found === null || (!found && served?.nextPageToken) ? '–' : t(found ? 'since.served' : 'since.not');
     };
     // Each of them gave up: the outcome says nothing new.
-    const left = columns.filter(({ id }) => !['agent', 'talked', 'outcome'].includes(id));
+    const left = columns.filter(({ id }) => !['origin', 'agent', 'talked', 'outcome', 'result', 'notes'].includes(id));
     return [...left, { id: 'since', title: t('column.since'), cell: since }];
   }, [columns, served, t]);
   return (

@@ -7,6 +7,7 @@ import type { ReactNode } from 'react';
 import { documentQuery, documentsQuery, previewQuery } from '../../api/invoices';
 import { Problem } from '../../api/problem';
 import { invoiceQuery } from '../../api/queries';
+import { useLanguage } from '../../app/Language';
 import { Missing } from '../../app/Missing';
 import { useTitle } from '../../app/title';
 import { useFormats, useText } from '../../i18n/text';
@@ -31,21 +32,26 @@ export function InvoicePage(): ReactNode {
     <main id="main" className="bill-page">
       <Bill company={company} bill={bill} read={read} line={line?.lineId} />
       {shown && <LineItems key={line.lineId} {...shown} chosen={search.item} />}
-      {shown && search.item && <ItemOfLine {...shown} itemId={search.item} call={search.call} />}
+      {shown && search.item && <ItemOfLine key={search.item} {...shown} itemId={search.item} />}
     </main>
   );
 }
 
 /** The document that the address names, else the month as it would be invoiced. */
 function useBill(company: string, asked: string): { bill: Shown | null; read: Read } {
+  const { language } = useLanguage();
   const running = asked === 'running';
   const documents = useQuery({ ...documentsQuery(company), enabled: !running && !asked.startsWith('inv_') });
   const id = running ? '' : documentOf(asked, documents.data ?? []);
-  const document = useQuery(documentQuery(company, id));
-  // Nothing is shown that the next answer would turn into something else.
-  const open = running || (!id && !documents.isLoading);
-  const month = useQuery({ ...invoiceQuery(company, running ? '' : asked), enabled: open });
-  const preview = useQuery({ ...previewQuery(company, month.data?.month ?? ''), enabled: open && Boolean(month.data) });
+  const document = useQuery(documentQuery(company, id, language));
+  // Without the list of documents it is not known whether the month has been invoiced.
+  const open = running || (!id && documents.data !== undefined);
+  const month = useQuery({ ...invoiceQuery(company, running ? '' : asked, language), enabled: open });
+  const preview = useQuery({
+    ...previewQuery(company, month.data?.month ?? '', language),
+    enabled: open && Boolean(month.data),
+  });
   if (id) return { bill: document.data ? ofDocument(document.data) : null, read: document };
+  if (!open) return { bill: null, read: documents };
   return { bill: month.data ? ofRunning(month.data, preview.data?.invoice) : null, read: month };
 }

@@ -3,17 +3,17 @@ import { Link } from '@tanstack/react-router';
 import type { ReactNode } from 'react';
 
 import { invoiceQuery } from '../../api/queries';
+import { useLanguage } from '../../app/Language';
 import { useFormats, useText } from '../../i18n/text';
 import { Late } from '../../parts/Late';
-import { useLineText } from '../../report/lineText';
+import { undecided } from '../../report/bill';
 
 /** What the running month costs, line by line. */
 export function InvoiceSoFar({ company }: { company: string }): ReactNode {
   const t = useText();
   const { month, money } = useFormats();
-  const read = useQuery(invoiceQuery(company, ''));
+  const read = useQuery(invoiceQuery(company, '', useLanguage().language));
   const invoice = read.data;
-  const text = useLineText(invoice?.currency ?? 'EUR');
   const to = { to: '/$company/invoices/$month', params: { company, month: invoice?.month ?? 'running' } } as const;
   return (
     <section>
@@ -25,9 +25,9 @@ export function InvoiceSoFar({ company }: { company: string }): ReactNode {
           <ul className="lines">
             {invoice.lines.map((line) => (
               <li key={line.lineId}>
-                <span>{text.title(line)}</span>
+                <span>{line.name}</span>
                 <Link {...to} search={{ line: line.lineId }} className="n">
-                  {money(line.amountMicros, invoice.currency)}
+                  {undecided(line) ? t('line.undecided') : money(line.amountMicros, invoice.currency)}
                 </Link>
               </li>
             ))}

@@ -1,19 +1,20 @@
-import { useInfiniteQuery, useQuery } from '@tanstack/react-query';
+import { useQuery } from '@tanstack/react-query';
 import { Link } from '@tanstack/react-router';
-import { useEffect, type ReactNode } from 'react';
+import { useEffect, useRef, type ReactNode } from 'react';
 
-import { lineItemsQuery } from '../../api/invoices';
+import { useNames } from '../../api/names';
 import { contactQuery, itemsQuery, type InvoiceLine, type Item } from '../../api/queries';
 import { Seconds } from '../../charts/Seconds';
 import { duration } from '../../format/duration';
 import { exact } from '../../format/money';
-import { nameOf, phone } from '../../format/names';
+import { phone } from '../../format/names';
 import { useFormats, useText } from '../../i18n/text';
 import { Late } from '../../parts/Late';
 import { disputable, type Bill } from '../../report/bill';
 import { useCaller } from '../../report/caller';
 import { Cost } from '../../report/Cost';
-import { charged, segments } from '../../report/seconds';
+import { Recordings } from '../../report/Recordings';
+import { counted, phases, roundingMs, timed } from '../../report/seconds';
 import { Story } from '../../report/Story';
 import { DisputeThis } from './DisputeThis';
 
@@ -22,80 +23,69 @@ interface Props {
   bill: Bill;
   line: InvoiceLine;
   itemId: string;
-  /** The contact of the item, if it is one's. */
-  call: string | undefined;
 }
 
 /** One item: what it costs, for which seconds, and what happened in them. */
-export function ItemOfLine({ company, bill, line, itemId, call }: Props): ReactNode {
+export function ItemOfLine({ company, bill, line, itemId }: Props): ReactNode {
   const t = useText();
   const { exactMoney } = useFormats();
-  const item = useItem(company, bill.month, line.lineId, itemId, call);
-  if (!item) return null;
-  const amount = exactMoney(exact(item.exactAmount), bill.currency);
-  const time = duration(Number(item.billedMs));
+  const name = useNames(company);
+  const read = useQuery(itemsQuery(company, { month: bill.month, lineId: line.lineId, itemId }));
+  const item = read.data?.items[0];
+  const section = useRef<HTMLElement>(null);
+  const answered = !read.isPending;
+  // On a narrow screen the section follows the whole list, far out of view.
+  useEffect(() => {
+    if (answered) section.current?.querySelector('h2')?.scrollIntoView({ block: 'nearest' });
+  }, [answered]);
+  const amount = item ? exactMoney(exact(item.exactAmount), bill.currency) : t('items.one');
   return (
-    <section className="item" aria-label={t('items.one')}>
-      <h2>{Number(item.billedMs) > 0 ? t('items.cost', { amount, time }) : amount}</h2>
-      {item.contactId ? (
-        <OfCall company={company} item={item} line={line} currency={bill.currency} />
-      ) : (
+    <section ref={section} className="item" aria-label={t('items.one')}>
+      <h2>{item && item.billedMs !== '0' ? t('items.cost', { amount, time: duration(+item.billedMs) }) : amount}</h2>
+      <Late of={read} />
+      {read.data && !item && <p className="quiet">{t('items.unknown')}</p>}
+      {item && !item.contactId && (
         <>
-          <p className="quiet">{t('items.session', { agent: nameOf(item.agentId) })}</p>
-          <Cost item={item} line={line} currency={bill.currency} />
+          {item.agentId && <p className="quiet">{t('items.session', { agent: name(item.agentId) })}</p>}
+          <Cost item={item} lines={bill.lines} currency={bill.currency} />
         </>
       )}
-      <div className="acts foot">
-        {item.contactId && disputable(bill.issued) && (
-          <DisputeThis company={company} invoice={bill.issued} line={line} contact={item.contactId} />
-        )}
-        {item.contactId && (
-          <Link to="/$company/calls/$contact" params={{ company, contact: item.contactId }}>
-            {t('items.open')}
-          </Link>
-        )}
-      </div>
+      {item?.contactId && (
+        <>
+          <ContactItem company={company} item={item} line={line} bill={bill} />
+          <div className="acts foot">
+            {disputable(bill.issued) && (
+              <DisputeThis company={company} invoice={bill.issued} line={line} contact={item.contactId} />
+            )}
+            <Link to="/$company/calls/$contact" params={{ company, contact: item.contactId }}>
+              {t('items.open')}
+            </Link>
+          </div>
+        </>
+      )}
     </section>
   );
 }
 
-/** One item of a line that can have any length: by its contact, else by going through the line. */
-function useItem(company: string, month: string, lineId: string, itemId: string, contactId = ''): Item | undefined {
-  const ofCall = useQuery({ ...itemsQuery(company, { month, lineId, contactId }), enabled: contactId !== '' });
-  const ofLine = useInfiniteQuery({ ...lineItemsQuery(company, month, lineId), enabled: contactId === '' });
-  const all = contactId ? ofCall.data?.items : ofLine.data?.pages.flatMap((page) => page.items);
-  const found = all?.find((it) => it.itemId === itemId);
-  const { hasNextPage, isFetching, fetchNextPage } = ofLine;
-  const further = !contactId && !found && hasNextPage && !isFetching;
-  useEffect(() => {
-    if (further) void fetchNextPage();
-  }, [further, fetchNextPage]);
-  return found;
-}
-
-function OfCall(props: { company: string; item: Item; line: InvoiceLine; currency: string }): ReactNode {
-  const { company, item, line, currency } = props;
-  const t = useText();
+function ContactItem({ company, item, line, bill }: Omit<Props, 'itemId'> & { item: Item }): ReactNode {
   const { dayTime } = useFormats();
   const caller = useCaller(phone);
+  const name = useNames(company);
   const read = useQuery(contactQuery(company, item.contactId));
   const { contact, facts = [] } = read.data ?? {};
-  const added = Number(item.billedMs) - Number(item.measuredMs);
+  const spans = timed(item, line) ? counted(item, facts) : [];
   return (
     <>
       {contact && (
         <p className="quiet">
-          {t('items.call', {
-            caller: caller(contact),
-            time: dayTime(contact.arrivedAtMs),
-            agent: nameOf(item.agentId),
-          })}
+          {[caller(contact), dayTime(contact.arrivedAtMs), name(item.agentId)].filter(Boolean).join(' · ')}
         </p>
       )}
       <Late of={read} />
-      <Seconds segments={segments(facts, read.dataUpdatedAt)} charged={charged(item, facts)} addedMs={added} />
-      <Cost item={item} line={line} currency={currency} />
-      <Story facts={facts} items={[item]} />
+      <Seconds phases={phases(facts, read.dataUpdatedAt)} counted={spans} addedMs={roundingMs(item)} />
+      <Cost item={item} lines={bill.lines} currency={bill.currency} />
+      <Recordings company={company} contact={item.contactId} facts={facts} />
+      {contact && <Story company={company} contact={contact} facts={facts} counted={spans} />}
     </>
   );
 }

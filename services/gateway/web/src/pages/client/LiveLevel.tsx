@@ -2,15 +2,15 @@ import type { ReactNode } from 'react';
 
 import type { Figures } from '../../api/reporting';
 import { Text, useFormats } from '../../i18n/text';
-import { answered, serviceLevel, tallyOf } from '../../report/tally';
+import { tallyOf } from '../../report/tally';
 
 /** How many were served in time today, of those that count. */
 export function LiveLevel({ of }: { of: Figures }): ReactNode {
   const { percent, number } = useFormats();
   const today = tallyOf(of);
-  const level = serviceLevel(today);
+  const level = today.serviceLevel;
   if (level === null) return null;
-  const whole = answered(today) + today.abandoned;
+  const whole = today.answered + today.abandoned;
   const values = { level: <b>{percent(level)}</b>, part: number(today.inTime), whole: number(whole) };
   return (
     <p className="lead">

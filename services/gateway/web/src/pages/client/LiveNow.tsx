@@ -28,7 +28,7 @@ export function LiveNow({ company, heading: Heading = 'h2', children }: Props): 
       <Figures
         of={[
           { word: t('live.waiting'), figure: board?.waitingCount ?? '–' },
-          { word: t('live.longest'), figure: <Since at={board?.longestWaitingSinceMs ?? 0} /> },
+          { word: t('live.longest'), figure: board ? <Since at={board.longestWaitingSinceMs} /> : '–' },
           { word: t('live.talking'), figure: board?.talkingCount ?? '–' },
           { word: t('live.free'), figure: board?.readyAgentCount ?? '–' },
         ]}

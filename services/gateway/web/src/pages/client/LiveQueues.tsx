@@ -4,11 +4,10 @@ import type { ReactNode } from 'react';
 
 import type { LiveQueue } from '../../api/reporting';
 import { duration } from '../../format/duration';
-import { nameOf } from '../../format/names';
 import { useText } from '../../i18n/text';
 import { Since } from '../../parts/Since';
 
-/** Each queue of a client, live: who waits in it, and how long who calls now will. */
+/** Each queue of a client, live: how many contacts wait, and the expected wait of the next one. */
 export function LiveQueues({ queues }: { queues: LiveQueue[] }): ReactNode {
   const t = useText();
   return (
@@ -24,7 +23,7 @@ export function LiveQueues({ queues }: { queues: LiveQueue[] }): ReactNode {
       <tbody>
         {queues.map((it) => (
           <tr key={it.queueId}>
-            <th scope="row">{it.queueName || nameOf(it.queueId)}</th>
+            <th scope="row">{it.queueName || it.queueId}</th>
             <td>{it.waitingCount}</td>
             <td>
               <Since at={it.longestWaitingSinceMs} />

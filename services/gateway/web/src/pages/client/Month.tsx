@@ -1,56 +1,70 @@
-import { useQuery } from '@tanstack/react-query';
+import { Link, useNavigate } from '@tanstack/react-router';
 import type { ReactNode } from 'react';
 
-import { reportQuery, type Report, type Term, type TermValue } from '../../api/reporting';
+import type { Term, TermValue } from '../../api/reporting';
 import { useNow } from '../../app/now';
 import { AgainstAgreed } from '../../charts/AgainstAgreed';
-import { startOfStep } from '../../format/time';
+import { dayOf, startOfStep, startsOfSteps } from '../../format/time';
 import { useFormats, useText } from '../../i18n/text';
-import { daysOf, reportOf } from '../../report/days';
-
-/** The service level of each day against the agreed one. It stays hidden where reports measure something else. */
-export function Month({ company, term, zone }: { company: string; term: Term; zone: string }): ReactNode {
-  const query = reportOf(term, zone);
-  const { data } = useQuery({ ...reportQuery(company, query ?? {}), enabled: query !== null });
-  return query && data ? <Days term={term} report={data} zone={zone} /> : null;
-}
+import { displayed } from '../../report/terms';
+import type { JudgedMonth } from './judged';
 
 /** Fewer make no picture. */
 const DAYS_MIN = 3;
 
-const share = (of: TermValue | undefined) => (of?.basisPoints ?? 0) / 10_000;
+const share = (of: TermValue | undefined) => (of ? of.basisPoints / 10_000 : null);
 
-function Days({ term, report, zone }: { term: Term; report: Report; zone: string }): ReactNode {
+/** The service level of each day, by the term's own definition, against the agreed one. A day opens its report. */
+export function Month(props: { company: string; term: Term; month: JudgedMonth; zone: string }): ReactNode {
+  const { company, term, month, zone } = props;
   const t = useText();
-  const { percent, shortPercent, locale } = useFormats();
+  const { percent, shortPercent, locale, zone: viewZone } = useFormats();
+  const navigate = useNavigate();
   const now = useNow(60_000);
-  const days = daysOf(term, report, zone, now);
-  if (days.filter((day) => day.level !== null).length < DAYS_MIN) return null;
-  const { expected } = term;
-  const dayOfMonth = new Intl.DateTimeFormat('en', { day: 'numeric', timeZone: zone });
+  if (term.days.length < DAYS_MIN) return null;
+  const known = new Map(term.days.map((it) => [Number(it.fromMs), it]));
+  // The running value and its forecast fit the chart only when the term's period is the month.
+  const monthly = term.period === 'month';
+  const expected = monthly && !month.past ? term.expected : undefined;
+  const agreed = share(term.agreed) ?? 0;
+  const bars = startsOfSteps(month.from, month.to, 'day', zone, locale).map((from) => ({
+    key: from,
+    tick: String(dayOf(from, zone).day),
+    level: share(known.get(from)?.value),
+    soFar: monthly ? share(known.get(from)?.soFar) : null,
+    weight: Number(known.get(from)?.value?.denominator ?? 0),
+  }));
+  const report = (from: number) => {
+    const day = dayOf(from, zone).toString();
+    const search = { from: day, to: day, ...(zone !== viewZone && { zone }) };
+    return { to: '/$company/reports', params: { company }, search } as const;
+  };
+  const [worst] = bars
+    .filter((it) => (it.level ?? 1) < agreed)
+    .toSorted((one, other) => (one.level ?? 0) - (other.level ?? 0));
+  const written = (of: TermValue | undefined) => (of ? percent(displayed(term, of) / 10_000) : '–');
+  const dayName = new Intl.DateTimeFormat(locale, { day: 'numeric', month: 'long', timeZone: zone });
   return (
     <>
       <AgainstAgreed
         label={t('month.chart')}
-        bars={days.map(({ from, level, soFar, calls }) => ({
-          key: from,
-          tick: dayOfMonth.format(from),
-          level,
-          soFar,
-          weight: calls,
-        }))}
-        agreed={share(term.agreed)}
+        bars={bars}
+        agreed={agreed}
         now={startOfStep(now, 'day', zone, locale)}
         expected={
-          expected ? { low: share(expected.low), middle: share(expected.middle), high: share(expected.high) } : null
+          expected
+            ? { low: share(expected.low) ?? 0, middle: share(expected.middle) ?? 0, high: share(expected.high) ?? 0 }
+            : null
         }
         percent={shortPercent}
         words={{
-          agreed: t('month.agreed', { level: shortPercent(share(term.agreed)) }),
-          soFar: t('month.soFar', { level: percent(share(term.soFar)) }),
-          expected: t('month.expected', { level: percent(share(expected?.middle)) }),
-          range: t('month.range', { low: percent(share(expected?.low)), high: percent(share(expected?.high)) }),
+          agreed: t('month.agreed', { level: shortPercent(agreed) }),
+          soFar: month.past ? written(term.soFar) : t('month.soFar', { level: written(term.soFar) }),
+          expected: t('month.expected', { level: written(expected?.middle) }),
+          range: t('month.range', { low: written(expected?.low), high: written(expected?.high) }),
+          worst: worst ? written(known.get(worst.key)?.value) : '',
         }}
+        open={(from) => void navigate(report(from))}
       />
       <p className="key small">
         <span>
@@ -62,6 +76,7 @@ function Days({ term, report, zone }: { term: Term; report: Report; zone: string
           {t('month.below')}
         </span>
         <span>{t('month.width')}</span>
+        {worst && <Link {...report(worst.key)}>{t('month.worst', { day: dayName.format(worst.key) })}</Link>}
       </p>
     </>
   );

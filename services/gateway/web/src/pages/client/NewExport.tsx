@@ -52,12 +52,17 @@ export function NewExport(props: { company: string; search: Search; change: (nex
   );
 }
 
-export function Words(props: { name: string; title: string; of: readonly string[] }): ReactNode {
+export function Words(props: {
+  name: string;
+  title: string;
+  of: readonly string[];
+  pick?: (word: string) => void;
+}): ReactNode {
   const t = useText();
   return (
     <label>
       {props.title}
-      <select name={props.name}>
+      <select name={props.name} onChange={(event) => props.pick?.(event.target.value)}>
         {props.of.map((it) => (
           <option key={it} value={it}>
             {wordOf(t, it)}

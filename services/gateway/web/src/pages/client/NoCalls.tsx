@@ -11,6 +11,10 @@ const GROUPS: { title: MessageId; names: (keyof CallSearch)[] }[] = [
   { title: 'column.queue', names: ['queue'] },
   { title: 'column.agent', names: ['agent'] },
   { title: 'column.outcome', names: ['outcome'] },
+  { title: 'column.channel', names: ['channel'] },
+  { title: 'column.origin', names: ['origin'] },
+  { title: 'column.result', names: ['result'] },
+  { title: 'metrics.metric', names: ['figure', 'term'] },
   { title: 'column.caller', names: ['caller'] },
   { title: 'column.waited', names: ['longer', 'within'] },
 ];

@@ -1,9 +1,8 @@
 import { Link } from '@tanstack/react-router';
 import type { ReactNode } from 'react';
 
-import { useLiveQueues } from '../../api/live';
+import { useNamed, useNames } from '../../api/names';
 import { dayOf } from '../../format/time';
-import { nameOf } from '../../format/names';
 import { useFormats, useText } from '../../i18n/text';
 import { DateRange } from '../../parts/DateRange';
 import { presets, type Period, type ReportSearch } from './period';
@@ -13,9 +12,7 @@ interface Props {
   search: ReportSearch;
   period: Period;
   by: string | undefined;
-  /** Whether the gateway knows reports by queue and by agent. */
-  reports: boolean;
-  /** Whether it knows earlier states of them. */
+  /** Whether the report has earlier published states. */
   states: boolean;
   now: number;
   change: (next: Partial<ReportSearch>) => void;
@@ -23,13 +20,14 @@ interface Props {
 
 /** Period, step, queue and state of a report. All of it stands in the address. */
 export function ReportControls(props: Props): ReactNode {
-  const { company, search, period, by, reports, states, now, change } = props;
+  const { company, search, period, by, states, now, change } = props;
   const t = useText();
   const { zone } = useFormats();
   const { from, to } = period;
-  const queues = useLiveQueues(company);
+  const queues = useNamed(company, 'que');
+  const name = useNames(company);
   // A queue that was given up may still be in an address.
-  const known = queues.some((it) => it.queueId === search.queue);
+  const known = queues.some((it) => it.id === search.queue);
   return (
     <div className="controls">
       <div role="group" aria-label={t('reports.presets')} className="presets">
@@ -58,25 +56,25 @@ export function ReportControls(props: Props): ReactNode {
               {t(`step.${it}`)}
             </option>
           ))}
-          {reports && <option value="queue">{t('column.queue')}</option>}
-          {reports && <option value="agent">{t('column.agent')}</option>}
+          <option value="queue">{t('column.queue')}</option>
+          <option value="agent">{t('column.agent')}</option>
         </select>
       </label>
       <label>
         {t('column.queue')}
         <select value={search.queue ?? ''} onChange={(event) => change({ queue: event.target.value || undefined })}>
           <option value="">{t('reports.allQueues')}</option>
-          {search.queue && !known && <option value={search.queue}>{nameOf(search.queue)}</option>}
+          {search.queue && !known && <option value={search.queue}>{name(search.queue)}</option>}
           {queues.map((it) => (
-            <option key={it.queueId} value={it.queueId}>
-              {it.queueName || nameOf(it.queueId)}
+            <option key={it.id} value={it.id}>
+              {it.name}
             </option>
           ))}
         </select>
       </label>
       {search.agent && (
         <button type="button" onClick={() => change({ agent: undefined })}>
-          {nameOf(search.agent)} ×
+          {name(search.agent)} ×
         </button>
       )}
       {states && (
@@ -90,11 +88,9 @@ export function ReportControls(props: Props): ReactNode {
           />
         </label>
       )}
-      {reports && (
-        <Link to="/$company/exports" params={{ company }} search={{ from: String(from), to: String(to) }}>
-          {t('exports.link')}
-        </Link>
-      )}
+      <Link to="/$company/exports" params={{ company }} search={{ from: String(from), to: String(to) }}>
+        {t('exports.link')}
+      </Link>
     </div>
   );
 }

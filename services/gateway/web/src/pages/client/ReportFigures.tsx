@@ -1,68 +1,63 @@
 import { useState, type ReactNode } from 'react';
 
-import { useQueueName } from '../../api/live';
+import { useNames } from '../../api/names';
+import type { Report, Terms } from '../../api/reporting';
 import { Columns } from '../../charts/Columns';
-import { nameOf } from '../../format/names';
 import { startsOfSteps, type Step } from '../../format/time';
 import { useFormats, useText, type Formats } from '../../i18n/text';
 import { DataTable } from '../../parts/DataTable';
-import { stretch, type CallSearch } from '../../report/calls';
-import { callsOfOutcome } from '../../report/callsOfOutcome';
+import { stretch } from '../../report/calls';
 import { asSheet } from '../../report/copy';
 import { Key, outcomes, useOutcomeText } from '../../report/Key';
+import { tallyOf, type Tally } from '../../report/tally';
 import { useTallyColumns, type Row } from '../../report/tallyColumns';
-import { answered, serviceLevel, tally, type Tally } from '../../report/tally';
+import { belowAgreed } from '../../report/terms';
 import type { Period } from './period';
-import type { Asked, Reported, Stretch } from './reported';
+import { callsOfReport, stretchesOf, type Asked, type Stretch } from './reported';
 
-const NOTHING = tally([]);
+const NOTHING = tallyOf();
 
 interface Props {
   company: string;
-  of: Reported;
+  report: Report;
   period: Period;
   asked: Asked;
   /** Unix time: later steps are not there yet. */
   until: number;
+  terms: Terms | undefined;
 }
 
-/** A chart of all steps, a table of those that had calls, and their sum. */
-export function ReportFigures({ company, of, period, asked, until }: Props): ReactNode {
+/** A chart of all steps, a table of those that had contacts, and the total. */
+export function ReportFigures({ company, report, period, asked, until, terms }: Props): ReactNode {
   const t = useText();
   const formats = useFormats();
   const { by } = asked;
-  const queueName = useQueueName(company);
-  const named = by === 'queue' ? queueName : nameOf;
+  const named = useNames(company);
   const columns = useTallyColumns(company, t(by ? `column.${by}` : `step.${period.step}`));
-  const behind = (it: Pick<Stretch, 'from' | 'to' | 'of'>): CallSearch | null =>
-    it.to === null
-      ? null
-      : {
-          ...stretch(it.from, it.to, formats.zone),
-          queue: by === 'queue' ? it.of : asked.queue,
-          agent: by === 'agent' ? it.of : asked.agent,
-        };
-  const rows = of.stretches.map((it): Row & { name: string } => ({
-    key: `${it.from} ${it.of}`,
-    name: by ? named(it.of) : stepName(it.from, period.step, formats),
-    sort: by ? named(it.of) : it.from,
-    tally: it.tally,
-    calls: behind(it),
-  }));
-  const all = behind({ from: period.fromMs, to: of.report && period.toMs, of: '' });
-  const whole = { key: '', name: '', sort: 0, tally: of.all, calls: by ? all && { ...all, [by]: undefined } : all };
+  const stretches = stretchesOf(report);
+  const all = callsOfReport(report, asked);
+  const rows = stretches.map((it): Row & { name: string } => {
+    const name = by ? named(it.of) || t('reports.noAgent') : stepName(it.from, period.step, formats);
+    return {
+      key: `${it.from} ${it.of}`,
+      name,
+      sort: by ? name : it.from,
+      tally: it.tally,
+      short: belowAgreed(terms?.terms ?? [], it, it.tally),
+      calls: (figure) => {
+        // No filter says “without an agent”, but every abandoned contact is in that row.
+        if (!all || (by && !it.of && figure !== 'abandoned')) return null;
+        return { ...all, ...stretch(it.from, it.to, formats.zone), ...(by && it.of && { [by]: it.of }), figure };
+      },
+    };
+  });
+  const total = tallyOf(report.total);
+  const whole: Row = { key: '', name: '', sort: 0, tally: total, calls: (figure) => all && { ...all, figure } };
   return (
     <>
-      <Summary of={of.all} />
-      <Key
-        of={of.all}
-        company={company}
-        calls={(tone) => {
-          const which = callsOfOutcome(tone, null, asked.queue);
-          return which && whole.calls && { ...whole.calls, ...which };
-        }}
-      />
-      {!by && <Steps of={of} period={period} until={until} />}
+      <Summary of={total} />
+      <Key of={total} company={company} calls={all} />
+      {!by && <Steps of={stretches} period={period} until={until} />}
       <DataTable
         label={t('nav.reports')}
         columns={columns}
@@ -72,6 +67,7 @@ export function ReportFigures({ company, of, period, asked, until }: Props): Rea
           columns.map((column) => [column.id, column.id === 'name' ? t('reports.total') : column.cell(whole)]),
         )}
       />
+      {by && <p className="small quiet">{t('reports.overlap')}</p>}
       <Copy text={() => sheet(rows, t)} />
     </>
   );
@@ -80,7 +76,7 @@ export function ReportFigures({ company, of, period, asked, until }: Props): Rea
 function Summary({ of }: { of: Tally }): ReactNode {
   const t = useText();
   const { number, percent } = useFormats();
-  const level = serviceLevel(of);
+  const level = of.serviceLevel;
   return (
     <>
       <p className="lead">
@@ -93,17 +89,17 @@ function Summary({ of }: { of: Tally }): ReactNode {
   );
 }
 
-function Steps({ of, period, until }: Pick<Props, 'of' | 'period' | 'until'>): ReactNode {
+function Steps({ of, period, until }: { of: Stretch[]; period: Period; until: number }): ReactNode {
   const t = useText();
   const formats = useFormats();
   const words = useOutcomeText();
   const { step } = period;
-  const known = new Map(of.stretches.map((it) => [it.from, it.tally]));
+  const known = new Map(of.map((it) => [it.from, it.tally]));
   const starts = startsOfSteps(period.fromMs, Math.min(period.toMs, until), step, formats.zone, formats.locale);
   const columns = starts.map((from, index) => {
     // The first week or month may have begun before the period.
     const found = known.get(from) ?? (index === 0 ? known.get(period.fromMs) : undefined) ?? NOTHING;
-    const name = stepName(from, step, formats);
+    const name = stepName(Math.max(from, period.fromMs), step, formats);
     return { key: from, tick: name, says: `${name}: ${words(found) || t('today.quiet')}`, parts: outcomes(found) };
   });
   return <Columns label={t('reports.chart')} columns={columns} unit={(count) => t('unit.calls', { count })} />;
@@ -139,9 +135,21 @@ function sheet(rows: { name: string; tally: Tally }[], t: ReturnType<typeof useT
     t('outcome.inTime'),
     t('column.answered'),
     t('column.abandoned'),
+    t('column.handled'),
+    t('figure.transferred'),
+    t('column.outbound'),
   ];
   return asSheet([
     head,
-    ...rows.map(({ name, tally: it }) => [name, it.entered, it.inTime, answered(it), it.abandoned]),
+    ...rows.map(({ name, tally: it }) => [
+      name,
+      it.entered,
+      it.inTime,
+      it.answered,
+      it.abandoned,
+      it.handled,
+      it.transferred,
+      it.outbound,
+    ]),
   ]);
 }

@@ -1,8 +1,10 @@
 import './reports.css';
 
+import { useQuery } from '@tanstack/react-query';
 import { useNavigate, useParams, useSearch } from '@tanstack/react-router';
 import { lazy, Suspense, useMemo, type ReactNode } from 'react';
 
+import { judgedQuery } from '../../api/reporting';
 import { useNow } from '../../app/now';
 import { useTitle } from '../../app/title';
 import { useFormats, useText } from '../../i18n/text';
@@ -10,7 +12,7 @@ import { Late } from '../../parts/Late';
 import { asOfMs, periodOf } from './period';
 import { ReportControls } from './ReportControls';
 import { ReportFigures } from './ReportFigures';
-import { useReported, type Asked } from './reported';
+import { periodText, useReport, type Asked } from './reported';
 
 const ReportDetails = lazy(() => import('./ReportDetails'));
 
@@ -30,8 +32,11 @@ export function Reports(): ReactNode {
     by: search.step === 'queue' || search.step === 'agent' ? search.step : undefined,
     asOfMs: asOfMs(search.asof, zone),
   };
-  const [read, reported] = useReported(company, period, asked);
-  const known = reported && reported.all.entered > 0 ? reported : null;
+  const read = useReport(company, period, asked);
+  const report = read.data;
+  // Terms are about the whole company, as it is known now.
+  const judged = !asked.queue && !asked.agent && !asked.asOfMs;
+  const terms = useQuery({ ...judgedQuery(company, periodText(period), period.toMs < now), enabled: judged });
   return (
     <main id="main" className="page">
       <h1>{t('nav.reports')}</h1>
@@ -40,18 +45,32 @@ export function Reports(): ReactNode {
         search={search}
         period={period}
         by={asked.by}
-        reports={reported ? reported.report !== null : true}
-        states={Boolean(asked.asOfMs || reported?.report?.published)}
+        states={Boolean(asked.asOfMs || report?.published)}
         now={now}
         change={(next) => void navigate({ search: (old) => ({ ...old, ...next }), replace: true })}
       />
       <Late of={read} />
-      {reported && !known && <p className="lead quiet">{t('reports.none')}</p>}
-      {known && <ReportFigures company={company} of={known} period={period} asked={asked} until={now} />}
-      {known?.report && (
-        <Suspense>
-          <ReportDetails company={company} report={known.report} period={period} asked={asked} />
-        </Suspense>
+      {report?.rows.length === 0 && <p className="lead quiet">{t('reports.none')}</p>}
+      {report && report.rows.length > 0 && (
+        <>
+          <ReportFigures
+            company={company}
+            report={report}
+            period={period}
+            asked={asked}
+            until={now}
+            terms={terms.data}
+          />
+          <Suspense>
+            <ReportDetails
+              company={company}
+              report={report}
+              period={period}
+              asked={asked}
+              terms={judged ? terms : null}
+            />
+          </Suspense>
+        </>
       )}
     </main>
   );

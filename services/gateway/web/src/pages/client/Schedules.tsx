@@ -1,5 +1,5 @@
 import { useMutation, useQueryClient, type UseQueryResult } from '@tanstack/react-query';
-import { useMemo, type FormEvent, type ReactNode } from 'react';
+import { useMemo, useState, type FormEvent, type ReactNode } from 'react';
 
 import { addSchedule, removeSchedule, schedulesQuery, type Schedule } from '../../api/exports';
 import { useMay } from '../../app/session';
@@ -84,7 +84,8 @@ function Remove({ company, of }: { company: string; of: Schedule }): ReactNode {
 
 function NewSchedule({ company }: { company: string }): ReactNode {
   const t = useText();
-  const { zone } = useFormats();
+  const { zone, weekdayName } = useFormats();
+  const [every, setEvery] = useState<string>(EVERY[0]);
   const queries = useQueryClient();
   const adding = useMutation({
     mutationFn: (fields: FormData) => {
@@ -92,8 +93,9 @@ function NewSchedule({ company }: { company: string }): ReactNode {
       const recipients = text('recipients')
         .split(/[\s,;]+/)
         .filter(Boolean);
-      const [what, every, format] = [text('what'), text('every'), text('format')];
-      return addSchedule(company, { what, every, format, recipients, timeZone: zone });
+      const [what, format] = [text('what'), text('format')];
+      const when = { every, onDay: Number(text('day')), at: text('at'), timeZone: zone };
+      return addSchedule(company, { what, format, recipients, ...when });
     },
     onSettled: () => queries.invalidateQueries(schedulesQuery(company)),
   });
@@ -104,7 +106,23 @@ function NewSchedule({ company }: { company: string }): ReactNode {
   return (
     <form className="controls" aria-label={t('exports.add')} onSubmit={submit}>
       <Words name="what" title={t('exports.what')} of={KINDS} />
-      <Words name="every" title={t('exports.every')} of={EVERY} />
+      <Words name="every" title={t('exports.every')} of={EVERY} pick={setEvery} />
+      {every !== 'day' && (
+        <label>
+          {t('exports.onDay')}
+          <select key={every} name="day">
+            {Array.from({ length: every === 'week' ? 7 : 31 }, (_, index) => index + 1).map((day) => (
+              <option key={day} value={day}>
+                {every === 'week' ? weekdayName(day, 'long') : day}
+              </option>
+            ))}
+          </select>
+        </label>
+      )}
+      <label>
+        {t('exports.at')}
+        <input name="at" type="time" defaultValue="06:00" required />
+      </label>
       <Words name="format" title={t('exports.format')} of={FORMATS} />
       <label>
         {t('exports.to')}

@@ -2,31 +2,29 @@ import { useQuery } from '@tanstack/react-query';
 import { Link } from '@tanstack/react-router';
 import { useMemo, type ReactNode } from 'react';
 
-import { intervalsQuery, type Cell } from '../../api/queries';
+import { reportQuery, type Report } from '../../api/reporting';
 import { useNow } from '../../app/now';
 import { Columns } from '../../charts/Columns';
-import { cityOf, dayOf, QUARTER_MS, startOfDay } from '../../format/time';
+import { dayOf, QUARTER_MS, startOfDay } from '../../format/time';
 import { useFormats, useText } from '../../i18n/text';
 import { Late } from '../../parts/Late';
 import { Key, outcomes, useOutcomeText } from '../../report/Key';
-import { callsOfOutcome } from '../../report/callsOfOutcome';
 import { useForecast } from '../../report/useForecast';
-import { bySteps, serviceLevel, tally, type Tally } from '../../report/tally';
+import { tallyOf, type Tally } from '../../report/tally';
 
 const HOUR_MS = 4 * QUARTER_MS;
 const SHOWN_HOURS_MIN = 8;
-const NOTHING = tally([]);
+const NOTHING = tallyOf();
 const NONE: number[] = [];
 
 interface Props {
   company: string;
   /** Whether it is the page's first word. */
   first: boolean;
-  thresholdMs: number | null;
 }
 
 /** How today went so far: a sentence, and each quarter of an hour. */
-export function Today({ company, first, thresholdMs }: Props): ReactNode {
+export function Today({ company, first }: Props): ReactNode {
   const t = useText();
   const formats = useFormats();
   const now = useNow(60_000);
@@ -34,25 +32,23 @@ export function Today({ company, first, thresholdMs }: Props): ReactNode {
   const begun = startOfDay(today, formats.zone);
   const ahead = useForecast(company, today, formats.zone);
   const Heading = first ? 'h1' : 'h2';
-  const read = useQuery(intervalsQuery(company, begun));
-  const cells = read.data?.cells;
-  const day = useMemo(() => tally(cells ?? []), [cells]);
+  const date = today.toString();
+  const read = useQuery(reportQuery(company, { period: date, timeZone: formats.zone, step: 'quarter_hour' }));
+  const report = read.data;
+  const day = tallyOf(report?.total);
   return (
     <section>
-      <Heading>{cells ? <Verdict of={day} /> : t('today.title')}</Heading>
+      <Heading>{report ? <Verdict of={day} /> : t('today.title')}</Heading>
       {first && <p className="lead quiet">{t('today.lead')}</p>}
       <Late of={read} />
-      <Key
-        of={day}
-        company={company}
-        calls={(tone) => {
-          const which = callsOfOutcome(tone, thresholdMs);
-          return which && { ...which, from: today.toString(), to: today.toString() };
-        }}
-      />
-      <Quarters cells={cells ?? []} begun={begun} now={now} ahead={ahead?.calls ?? NONE} />
+      {report && (
+        <>
+          <Key of={day} company={company} calls={{ from: date, to: date }} />
+          <Quarters report={report} begun={begun} now={now} ahead={ahead?.calls ?? NONE} />
+        </>
+      )}
       <p className="foot small quiet">
-        {read.data && t('today.counted', { time: formats.clock(read.dataUpdatedAt), zone: cityOf(formats.zone) })}{' '}
+        {read.data && t('today.counted', { time: formats.clock(read.dataUpdatedAt), zone: formats.zoneName(now) })}{' '}
         <Link to="/$company/reports" params={{ company }}>
           {t('today.reports')}
         </Link>
@@ -64,28 +60,25 @@ export function Today({ company, first, thresholdMs }: Props): ReactNode {
 function Verdict({ of }: { of: Tally }): ReactNode {
   const t = useText();
   const { percent, number } = useFormats();
-  const level = serviceLevel(of);
-  if (of.entered === 0) return t('today.none');
+  const level = of.serviceLevel;
+  if (of.entered === 0) return t(of.handled + of.outbound > 0 ? 'today.noneOffered' : 'today.none');
   if (level === null) return t('today.waiting', { count: of.entered });
   return t('today.verdict', { count: of.entered, calls: number(of.entered), level: percent(level) });
 }
 
 interface Day {
-  cells: Cell[];
+  report: Report;
   begun: number;
   now: number;
   /** Calls that are expected, by quarter-hour from the day's begin. */
   ahead: number[];
 }
 
-function Quarters({ cells, begun, now, ahead }: Day): ReactNode {
+function Quarters({ report, begun, now, ahead }: Day): ReactNode {
   const t = useText();
   const formats = useFormats();
   const words = useOutcomeText();
-  const known = useMemo(
-    () => new Map(bySteps(cells, 'quarter', formats.zone, formats.locale).map((it) => [it.from, it.tally])),
-    [cells, formats],
-  );
+  const known = useMemo(() => new Map(report.rows.map((it) => [Number(it.fromMs), tallyOf(it.figures)])), [report]);
   const shown = quarters(begun, now, Math.min(now, ...known.keys()), begun + ahead.length * QUARTER_MS);
   const columns = shown.map((from) => {
     const of = known.get(from) ?? NOTHING;

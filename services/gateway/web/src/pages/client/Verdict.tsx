@@ -1,66 +1,62 @@
 import type { ReactNode } from 'react';
 
 import type { Term, Terms } from '../../api/reporting';
-import type { MessageId } from '../../i18n/languages';
+import { useNow } from '../../app/now';
 import { Text, useFormats, useText } from '../../i18n/text';
-import { prospect, TONES, verdictOf, type Verdict as Counted } from '../../report/terms';
+import { prospect, repeats, TONES, valueOf, verdictOf } from '../../report/terms';
 import { useTermText } from '../../report/useTermText';
+import { monthName, type JudgedMonth } from './judged';
 import { Month } from './Month';
-import { usePeriodText } from './periodText';
 
-/** Whether the contract is kept: one sentence, the worst term, and the days that made it so. */
-export function Verdict({ company, of: { terms, timeZone } }: { company: string; of: Terms }): ReactNode {
+/** Whether the contract is kept in a month: one sentence, the worst term, and the days that made it so. */
+export function Verdict({ company, of, month }: { company: string; of: Terms; month: JudgedMonth }): ReactNode {
   const t = useText();
-  const period = usePeriodText(terms, timeZone);
-  const verdict = verdictOf(terms);
+  const { locale } = useFormats();
+  const period = monthName(month.first, locale, useNow(60_000));
+  const { terms, timeZone } = of;
+  const { kept, all, worst } = verdictOf(terms);
   const level = terms.find((term) => term.metric === 'service_level');
-  if (verdict.all === 0) {
+  if (!worst) {
     return (
       <section>
-        <h1>{t('verdict.open')}</h1>
+        <h1>{month.past ? t('verdict.nothing', { period }) : t('verdict.open')}</h1>
         <p className="lead quiet">{t('verdict.agreed', { count: terms.length })}</p>
       </section>
     );
   }
-  const { kept, all } = verdict;
   return (
     <section>
-      <h1>{t(headingOf(verdict, period.name), { period: period.name, kept, all })}</h1>
+      <h1>{t(kept === all ? 'verdict.all' : 'verdict.some', { period, kept, all, past: month.past })}</h1>
       <p className="lead">
-        {level?.soFar && <Level of={level} />} <Worst of={verdict} zone={timeZone} />
+        {level && valueOf(level) && <Level company={company} of={level} />}{' '}
+        <Worst company={company} of={worst} zone={timeZone} past={month.past} />
       </p>
-      <Marks of={terms} />
-      {level?.soFar && <Month company={company} term={level} zone={timeZone} />}
+      <Marks company={company} of={terms} />
+      {level && <Month company={company} term={level} month={month} zone={timeZone} />}
     </section>
   );
 }
 
-/** Terms of different periods have none to name. */
-function headingOf({ kept, all }: Counted, period: string): MessageId {
-  if (kept === all) return period ? 'verdict.all' : 'verdict.allNow';
-  return period ? 'verdict.some' : 'verdict.someNow';
-}
-
 /** Every term with its state, to be taken in at a glance. */
-function Marks({ of }: { of: Term[] }): ReactNode {
+function Marks({ company, of }: { company: string; of: Term[] }): ReactNode {
   const t = useText();
-  const text = useTermText();
+  const text = useTermText(company);
   return (
     <ul className="marks" aria-label={t('term.state')}>
       {of.map((term) => (
         <li key={term.term} className={`outcome ${TONES[term.verdict] ?? 'live'}`}>
-          {text.title(term)} <b>{text.value(term, term.soFar)}</b>
+          {text.title(term)} <b>{repeats(term) ? text.status(term) : text.value(term, term.soFar)}</b>
         </li>
       ))}
     </ul>
   );
 }
 
-function Level({ of }: { of: Term }): ReactNode {
-  const text = useTermText();
+function Level({ company, of }: { company: string; of: Term }): ReactNode {
+  const text = useTermText(company);
   const id = Number(of.thresholdMs) > 0 ? 'verdict.level' : 'verdict.levelAgreed';
   const values = {
-    level: <b>{text.value(of, of.soFar)}</b>,
+    level: <b>{text.value(of, valueOf(of))}</b>,
     seconds: Number(of.thresholdMs) / 1000,
     agreed: text.agreed(of),
   };
@@ -76,14 +72,14 @@ const PROSPECTS = {
   breaks: 'prospect.breaks',
 } as const;
 
-function Worst({ of: { worst }, zone }: { of: Counted; zone: string }): ReactNode {
+function Worst(props: { company: string; of: Term; zone: string; past: boolean }): ReactNode {
+  const { company, of: worst, zone, past } = props;
   const t = useText();
-  const text = useTermText();
+  const text = useTermText(company);
   const { locale } = useFormats();
-  if (!worst) return null;
   const end = new Intl.DateTimeFormat(locale, { day: 'numeric', month: 'long', timeZone: zone });
-  const ahead = prospect(worst);
-  const values = { term: text.title(worst), distance: text.distance(worst), day: end.format(Number(worst.toMs) - 1) };
+  const ahead = past ? null : prospect(worst);
+  const values = { term: text.title(worst), distance: text.status(worst), day: end.format(Number(worst.toMs) - 1) };
   if (worst.verdict === 'kept' && (ahead === null || ahead === 'staysKept')) return t('prospect.least', values);
   return t(ahead ? PROSPECTS[ahead] : 'prospect.none', values);
 }

@@ -2,7 +2,6 @@ import { Link } from '@tanstack/react-router';
 import { useMemo, type ReactNode } from 'react';
 
 import type { LiveMoment, LiveQueue } from '../../api/reporting';
-import { nameOf } from '../../format/names';
 import { useText } from '../../i18n/text';
 import type { Column } from '../../parts/DataTable';
 import { Rows } from '../../parts/Rows';
@@ -15,7 +14,7 @@ export function Waits(props: { company: string; waits: Wait[]; queues: LiveQueue
   const { company, waits, queues } = props;
   const t = useText();
   const columns = useMemo((): Column<Wait>[] => {
-    const name = (id: string) => queues.find((it) => it.queueId === id)?.queueName || nameOf(id);
+    const name = (id: string) => queues.find((it) => it.queueId === id)?.queueName || id;
     return [
       {
         id: 'waits',

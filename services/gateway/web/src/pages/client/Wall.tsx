@@ -12,9 +12,9 @@ import { Figures } from '../../parts/Figures';
 import { Late } from '../../parts/Late';
 import { LiveAge } from '../../parts/LiveAge';
 import { Since } from '../../parts/Since';
-import { serviceLevel, tallyOf } from '../../report/tally';
+import { tallyOf } from '../../report/tally';
 
-/** A board for a television: at most six figures, readable from five metres. */
+/** The wallboard: at most six figures, readable from five metres. */
 export function Wall(): ReactNode {
   const t = useText();
   const { percent, clock } = useFormats();
@@ -25,10 +25,10 @@ export function Wall(): ReactNode {
   const read = useLive(company);
   const { board, moment } = read;
   const today = moment?.today && tallyOf(moment.today);
-  const level = today ? serviceLevel(today) : null;
+  const level = today?.serviceLevel ?? null;
   const figures = [
     { word: t('live.waiting'), figure: board?.waitingCount ?? '–' },
-    { word: t('live.longest'), figure: <Since at={board?.longestWaitingSinceMs ?? 0} /> },
+    { word: t('live.longest'), figure: board ? <Since at={board.longestWaitingSinceMs} /> : '–' },
     { word: t('live.talking'), figure: board?.talkingCount ?? '–' },
     { word: t('live.free'), figure: board?.readyAgentCount ?? '–' },
   ];

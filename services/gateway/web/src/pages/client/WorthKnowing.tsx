@@ -5,6 +5,7 @@ import type { ReactNode } from 'react';
 import { disputesQuery, type Dispute } from '../../api/disputes';
 import { documentsQuery, type Issued } from '../../api/invoices';
 import { useFormats, useText } from '../../i18n/text';
+import { Late } from '../../parts/Late';
 import { isCredit } from '../../report/bill';
 import { isOpen, useDisputeText } from '../../report/useDisputeText';
 
@@ -15,12 +16,14 @@ const DISPUTES_MAX = 3;
 /** The newest invoice, and what became of disputes. Hidden while there is neither. */
 export default function WorthKnowing({ company }: { company: string }): ReactNode {
   const t = useText();
-  const documents = useQuery(documentsQuery(company)).data ?? [];
+  const issued = useQuery(documentsQuery(company));
+  const documents = issued.data ?? [];
   const disputes = useQuery(disputesQuery(company));
   const invoice = documents.find((it) => !isCredit(it) && it.state !== 'INVOICE_STATE_CANCELLED');
   const fresh = (it: Dispute) => isOpen(it) || Number(it.closedAtMs) > disputes.dataUpdatedAt - NEWS_MS;
   const news = disputes.data?.filter(fresh).slice(0, DISPUTES_MAX) ?? [];
-  if (!invoice && news.length === 0) return null;
+  const failed = [issued, disputes].find((it) => it.error);
+  if (!invoice && news.length === 0 && !failed) return null;
   const currencyOf = (it: Dispute) => documents.find((of) => of.invoiceId === it.invoiceId)?.currency ?? '';
   return (
     <section>
@@ -31,6 +34,7 @@ export default function WorthKnowing({ company }: { company: string }): ReactNod
           <Objection key={it.disputeId} company={company} of={it} currency={currencyOf(it)} />
         ))}
       </ul>
+      {failed && <Late of={failed} />}
     </section>
   );
 }
@@ -58,7 +62,9 @@ function Objection({ company, of, currency }: { company: string; of: Dispute; cu
     <li>
       <b>{text(of, currency)}</b>
       <br />
-      <span className="quiet">{t(isOpen(of) ? 'dispute.noAnswer' : 'news.answered')}</span>{' '}
+      <span className="quiet">
+        {t(isOpen(of) ? 'dispute.noAnswer' : of.answer ? 'news.answered' : 'dispute.withoutAnswer')}
+      </span>{' '}
       <Link to="/$company/disputes/$dispute" params={{ company, dispute: of.disputeId }}>
         {t('news.dispute')}
       </Link>

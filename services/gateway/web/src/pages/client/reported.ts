@@ -1,31 +1,20 @@
-/** The figures of a period, as the gateway reports them; from quarter-hours where it knows no reports. */
+/** The report that an address asks for. */
 
 import { useQuery, type UseQueryResult } from '@tanstack/react-query';
-import { useMemo } from 'react';
 
-import { absent } from '../../api/problem';
-import { intervalsQuery } from '../../api/queries';
 import { reportQuery, type Report } from '../../api/reporting';
 import type { Step } from '../../format/time';
 import { useFormats } from '../../i18n/text';
-import { bySteps, tally, tallyOf, type Tally } from '../../report/tally';
-import type { Read } from '../../parts/Late';
-import type { Period } from './period';
+import { stretch, type CallSearch } from '../../report/calls';
+import { tallyOf, type Tally } from '../../report/tally';
+import { isMonth, type Period } from './period';
 
 export interface Stretch {
   from: number;
-  /** `null` where the calls behind it cannot be asked for. */
-  to: number | null;
-  /** The queue or the agent that it is about; empty for all. */
+  to: number;
+  /** The queue or the agent that it is about; empty for all, and for contacts without an agent. */
   of: string;
   tally: Tally;
-}
-
-export interface Reported {
-  stretches: Stretch[];
-  all: Tally;
-  /** What only a report says. */
-  report: Report | null;
 }
 
 const STEPS: Record<Step, string> = {
@@ -45,16 +34,18 @@ export interface Asked {
   asOfMs?: number | undefined;
 }
 
-export function useReport(
-  company: string,
-  period: Period,
-  asked: Asked,
-  enabled = true,
-): UseQueryResult<Report, unknown> {
+/** A period as the API writes it. A whole month goes by its name, under which its figures are published. */
+export function periodText(period: Period): string {
+  const { from, to } = period;
+  if (isMonth(period)) return String(from).slice(0, 7);
+  return from.compare(to) === 0 ? String(from) : `${from}..${to}`;
+}
+
+export function useReport(company: string, period: Period, asked: Asked): UseQueryResult<Report> {
   const { zone } = useFormats();
   const { queue, agent, by, asOfMs } = asked;
   const query = {
-    period: period.from.compare(period.to) === 0 ? String(period.from) : `${period.from}..${period.to}`,
+    period: periodText(period),
     timeZone: zone,
     ...(!by && { step: STEPS[period.step] }),
     ...(queue && { queueId: queue }),
@@ -62,28 +53,19 @@ export function useReport(
     ...(by && { by }),
     ...(asOfMs && { asOfMs: String(asOfMs) }),
   };
-  return useQuery({ ...reportQuery(company, query), enabled });
+  return useQuery(reportQuery(company, query));
 }
 
-export function useReported(company: string, period: Period, asked: Asked): [Read, Reported | null] {
-  const { zone, locale } = useFormats();
-  const read = useReport(company, period, asked);
-  const older = absent(read.error) && !asked.asOfMs;
-  const counted = useQuery({ ...intervalsQuery(company, period.fromMs, period.toMs), enabled: older });
-  const reported = useMemo((): Reported | null => {
-    if (!older) return read.data ? ofReport(read.data) : null;
-    const cells = counted.data?.cells.filter((cell) => !asked.queue || cell.queueId === asked.queue);
-    if (!cells) return null;
-    const steps = bySteps(cells, period.step, zone, locale);
-    const stretches = steps.map((it) => ({ from: it.from, tally: it.tally, to: null, of: '' }));
-    return { stretches, all: tally(cells), report: null };
-  }, [older, read.data, counted.data, asked.queue, period.step, zone, locale]);
-  return [older ? counted : read, reported];
-}
+export const stretchesOf = (report: Report): Stretch[] =>
+  report.rows.map(({ fromMs, toMs, queueId, agentId, figures }) => ({
+    // The first and the last week or month may reach beyond the period.
+    from: Math.max(Number(fromMs), Number(report.fromMs)),
+    to: Math.min(Number(toMs), Number(report.toMs)),
+    of: agentId || queueId,
+    tally: tallyOf(figures),
+  }));
 
-export function ofReport(report: Report): Reported {
-  const stretches = report.rows.flatMap(({ fromMs, toMs, queueId, agentId, figures }) =>
-    figures ? [{ from: Number(fromMs), to: Number(toMs), of: agentId || queueId, tally: tallyOf(figures) }] : [],
-  );
-  return { stretches, all: report.total ? tallyOf(report.total) : tally([]), report };
+/** The filter for the contacts of a whole report; `null` for an earlier state, because lists show what is known now. */
+export function callsOfReport(report: Report, { queue, agent, asOfMs }: Asked): CallSearch | null {
+  return asOfMs ? null : { ...stretch(Number(report.fromMs), Number(report.toMs), report.timeZone), queue, agent };
 }
