@@ -2,13 +2,17 @@
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 
-import { ask, AURORA, launch, open, OPERATOR } from './portal.js';
-import { COMPANY, define, FORMULA, MARKUP, QUEUE, QUIET } from './scene.js';
+import { aurora, lastInvoice, timeOut } from './figures.js';
+import { ADDRESS, ask, AURORA, launch, open, OPERATOR } from './portal.js';
+import { COMPANY, define, FORMULA, MARKUP, openAs, QUEUE, QUIET } from './scene.js';
+
+/** A name for the same gateway that is no loopback name. */
+const ELSEWHERE = 'portal.test';
 
 let browser;
 before(async () => {
   await define();
-  browser = await launch();
+  browser = await launch([`--host-resolver-rules=MAP ${ELSEWHERE} ${new URL(ADDRESS).hostname}`]);
 });
 after(() => browser?.close());
 
@@ -42,7 +46,48 @@ for (const address of [`/?key=${AURORA}`, `/#key=${AURORA}`]) {
     assert.equal(await page.evaluate(() => location.href.includes('key')), false);
     await context.close();
   });
+
+  test(`${address} on another host asks first, and sends the key only after a yes`, async () => {
+    const url = new URL(address, ADDRESS);
+    url.hostname = ELSEWHERE;
+    const sent = [];
+    const prepare = (page) => page.on('request', (request) => sent.push(request.headers().authorization));
+    const { page, context } = await open(browser, { key: null, at: url.href, prepare });
+    await page.getByRole('heading', { name: 'Sign in with the key in this link?' }).waitFor();
+    assert.doesNotMatch(page.url(), /key/);
+    await page.getByRole('button', { name: 'Ignore the key' }).click();
+    await page.getByLabel('Password').waitFor();
+    assert.deepEqual(sent.filter(Boolean), []);
+    await page.goto('about:blank');
+    await page.goto(url.href);
+    await page.getByRole('button', { name: 'Sign in with this key' }).click();
+    await page.waitForURL('**/cmp_aurora');
+    await context.close();
+  });
 }
+
+test('a reader is offered neither recordings, disputes nor exports, and a manager is', async () => {
+  const { contacts } = await aurora('contacts?outcome=answered&queueId=que_aurora-bookings');
+  const { invoice } = await lastInvoice();
+  const offers = [
+    [`calls/${contacts.find((it) => it.sipCallId).contactId}`, 'Recording began', 'Listen'],
+    [`invoices/${invoice.invoiceId}`, 'Before VAT', 'Dispute this line'],
+    ['exports', 'Scheduled reports', 'Export'],
+  ];
+  for (const [login, count] of [
+    ['rolf@aurora.example', 0],
+    ['ines@aurora.example', 1],
+  ]) {
+    const { page, context } = await openAs(browser, login, '/cmp_aurora/disputes');
+    await page.getByRole('link', { name: 'Overview' }).waitFor();
+    for (const [at, loaded, button] of offers) {
+      await page.goto(`/cmp_aurora/${at}`);
+      await page.getByText(loaded, { exact: true }).first().waitFor();
+      assert.equal(await page.getByRole('button', { name: button, exact: true }).count(), count, `${login}: ${button}`);
+    }
+    await context.close();
+  }
+});
 
 test('another client’s pages are not found, whether there is such a client or not', async () => {
   const { page, context } = await open(browser, { key: AURORA, at: '/cmp_aurora' });
@@ -71,7 +116,7 @@ test('a session that has ended says so, and the next one goes on at the same add
     key: null,
     at: `/cmp_aurora/calls?outcome=abandoned#link=${await link()}`,
   });
-  await page.getByRole('heading', { level: 1, name: /calls?$/i }).waitFor();
+  await page.getByRole('heading', { level: 1, name: /(calls|contacts?)$/i }).waitFor();
   // As when the person signs out in another window.
   await page.request.delete('/session', { headers: { 'x-trunkline-portal': '1' } });
   await page.getByRole('alert').filter({ hasText: 'Your session has ended' }).waitFor();
@@ -100,11 +145,12 @@ test('names stay text', async () => {
 test('a client whose first call is still to come reads so on every page', async () => {
   const { page, troubles, context } = await open(browser, { key: OPERATOR, at: `/${QUIET}` });
   for (const [at, said] of [
-    ['', 'No calls today yet'],
-    ['/live', 'Nobody waits.'],
-    ['/reports', 'No calls in this period.'],
-    ['/calls', 'No calls yet.'],
+    ['', 'No contacts today yet'],
+    ['/live', 'No contact is waiting.'],
+    ['/reports', 'No contacts in this period.'],
+    ['/calls', 'No contacts yet.'],
     ['/invoices', 'Nothing is charged yet.'],
+    ['/agreement', 'No contract is in force on this day.'],
   ]) {
     await page.goto(`/${QUIET}${at}`);
     await page.getByText(said).first().waitFor();
@@ -115,7 +161,7 @@ test('a client whose first call is still to come reads so on every page', async 
 
 test('a service that is away is said in its place, with the time of what still stands there', async () => {
   const { page, context } = await open(browser, { key: AURORA, at: '/cmp_aurora' });
-  const today = page.getByRole('heading', { name: /^Today: .* calls/ });
+  const today = page.getByRole('heading', { name: /^Today: .* contact/ });
   const calls = await today.textContent();
   const away = {
     type: 'about:blank',
@@ -125,7 +171,7 @@ test('a service that is away is said in its place, with the time of what still s
     reason: 'UNAVAILABLE',
   };
   const json = JSON.stringify(away);
-  await page.route(/\/(live|intervals)/, (route) =>
+  await page.route(/\/report\?/, (route) =>
     route.fulfill({ status: 503, contentType: 'application/problem+json', body: json }),
   );
   await page
@@ -137,4 +183,33 @@ test('a service that is away is said in its place, with the time of what still s
   await page.unrouteAll();
   await page.getByText('does not answer').first().waitFor({ state: 'detached' });
   await context.close();
+});
+
+test('no page says “none” or shows a zero when its requests fail', async () => {
+  const { invoice } = await lastInvoice();
+  const { contacts } = await aurora('contacts?pageSize=1');
+  const pages = [
+    '',
+    'live',
+    'wall',
+    'reports',
+    'calls',
+    `calls/${contacts[0].contactId}`,
+    'invoices',
+    `invoices/${invoice.month}`,
+    'disputes',
+    'exports',
+    'agreement',
+  ];
+  // Each page tries three times before it reports a failure, so they wait side by side.
+  await Promise.all(
+    pages.map(async (at) => {
+      const prepare = (page) => timeOut(page, /\/v1\//);
+      const { page, context } = await open(browser, { key: AURORA, at: `/cmp_aurora/${at}`, prepare });
+      await page.getByText('Not known now: billing did not answer in time.').first().waitFor();
+      const text = (await page.locator('main, aside').allInnerTexts()).join('\n');
+      assert.doesNotMatch(text, /\b(No|None|Nothing|Nobody)\b|(^|\s|€)0(\.0+%?|:00)?(\s|$)/, at);
+      await context.close();
+    }),
+  );
 });

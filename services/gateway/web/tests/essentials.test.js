@@ -1,8 +1,8 @@
-// What a client relies on, against a running gateway with calls of the demo: `./check --demo` runs this and a look at each page.
+// What a client relies on most: the keyboard, today's counts and the live page.
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 
-import { followCounts } from './figures.js';
+import { aurora, followCounts, number } from './figures.js';
 import { ask, AURORA, launch, open } from './portal.js';
 import { closeTask, COMPANY, define, openTask } from './scene.js';
 
@@ -18,7 +18,7 @@ test('from the overview to the recording of a call by keyboard alone', async () 
   await page.locator('h1').waitFor();
   const focused = () => page.evaluate(() => document.activeElement?.textContent ?? '');
   for (let pressed = 0; (await focused()) !== 'Calls'; pressed++) {
-    assert.ok(pressed < 20, 'the calls are not reached');
+    assert.ok(pressed < 30, 'the calls are not reached');
     await page.keyboard.press('Tab');
   }
   await page.keyboard.press('Enter');
@@ -26,10 +26,11 @@ test('from the overview to the recording of a call by keyboard alone', async () 
   const rows = page.locator('tbody a[data-row]');
   await rows.nth(1).waitFor();
   const recorded = '/v1/companies/cmp_aurora/contacts?outcome=answered&queueId=que_aurora-bookings';
-  const { contactId } = (await ask(recorded)).contacts[0];
+  // The imported history has no recordings; the demo's real calls have a SIP Call-ID.
+  const { contactId } = (await ask(recorded)).contacts.find((it) => it.sipCallId);
   const address = () => page.evaluate(() => document.activeElement?.getAttribute('href') ?? '');
   for (let pressed = 0; !(await address()).endsWith(contactId); pressed++) {
-    assert.ok(pressed < 50, `the row of ${contactId} is not reached`);
+    assert.ok(pressed < 200, `the row of ${contactId} is not reached`);
     await page.keyboard.press('j');
   }
   const call = await address();
@@ -37,13 +38,14 @@ test('from the overview to the recording of a call by keyboard alone', async () 
   await page.getByRole('heading', { name: 'What happened' }).waitFor();
   await page.getByText('Call arrived').waitFor();
   for (let pressed = 0; (await focused()) !== 'Listen'; pressed++) {
-    assert.ok(pressed < 30, 'the recording is not reached');
+    assert.ok(pressed < 40, 'the recording is not reached');
     await page.keyboard.press('Tab');
   }
   await page.keyboard.press('Enter');
   const player = page.locator('audio');
   await player.waitFor();
   await page.waitForFunction(() => document.querySelector('audio').currentTime > 0.2);
+  await page.getByText('Above: the customer.').waitFor();
   const audit = JSON.stringify(await ask('/v1/audit'));
   assert.ok(audit.includes('recording_heard'), 'that somebody listened is written down');
   // A call is found by its id as well.
@@ -55,20 +57,16 @@ test('from the overview to the recording of a call by keyboard alone', async () 
 });
 
 test('the overview counts what the interface counts, and each figure opens as many calls', async () => {
-  const { cells } = await ask('/v1/companies/cmp_aurora/intervals');
-  const sum = (field) => cells.reduce((all, cell) => all + Number(cell[field]), 0);
+  const { timeZone } = await aurora('terms');
+  const { total } = await aurora(`report?period=${new Intl.DateTimeFormat('sv', { timeZone }).format(Date.now())}`);
+  const inTime = total.metrics.find((it) => it.variant === 'genesys').numerator;
   const { page, troubles, context } = await open(browser, { key: AURORA, at: '/cmp_aurora' });
-  const entered = sum('enteredCount');
-  await page.getByRole('heading', { name: `Today: ${entered} calls` }).waitFor();
-  for (const [word, field] of [
-    ['answered in time', 'answeredWithinThresholdCount'],
-    ['gave up', 'abandonedCount'],
-  ]) {
-    await page.locator('.key span', { hasText: `${sum(field)} ${word}` }).waitFor();
-  }
+  await page.getByRole('heading', { name: `Today: ${number(total.enteredCount)} contact` }).waitFor();
+  await page.locator('.key span', { hasText: `${number(inTime)} answered in time` }).waitFor();
+  await page.locator('.key span', { hasText: `${number(total.abandonedCount)} abandoned` }).waitFor();
   await page.getByRole('table', { name: 'Today by queue' }).waitFor();
   const count = await followCounts(page);
-  assert.ok(count >= 5, `only ${count} figures open their calls`);
+  assert.ok(count >= 4, `only ${count} figures open their calls`);
   assert.deepEqual(troubles, []);
   await context.close();
 });

@@ -1,88 +1,146 @@
-// Issued invoices and disputes of a client with a past: tests/standin has it.
+// Aurora's issued invoice for last month: its lines, its credit, its items and a dispute.
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 
+import { aurora, euros, lastInvoice, timeOut } from './figures.js';
+import { AURORA, launch, open } from './portal.js';
 import { sound } from './sound.js';
-import { pastClient } from './standin/browser.js';
 
-let client;
+let browser;
+let invoice;
 before(async () => {
-  client = await pastClient();
+  [browser, { invoice }] = await Promise.all([launch(), lastInvoice()]);
 });
-after(() => client?.stop());
+after(() => browser?.close());
 
-const numbers = (text) => Number(text.replace(/[^\d.]/g, ''));
+const visit = (at) => open(browser, { key: AURORA, at: `/cmp_aurora${at}` });
+const addressOf = (line) => `/invoices/${invoice.invoiceId}?line=${encodeURIComponent(line.lineId)}`;
+const itemsOf = async (line, count) =>
+  (await aurora(`items?month=${invoice.month}&lineId=${encodeURIComponent(line.lineId)}&pageSize=${count}`)).items;
+const longest = () => invoice.lines.toSorted((one, other) => other.itemCount - one.itemCount)[0];
 
-test('the list leads to an issued invoice whose lines, VAT and total add up', async () => {
-  const { page, troubles, context } = await client.visit('/cmp_aurora/invoices');
-  await page.getByRole('complementary', { name: 'The running month' }).getByText('so far, before tax').waitFor();
-  await page.getByRole('link', { name: 'NW-000118' }).click();
-  await page.getByRole('heading', { level: 1, name: 'Invoice of November 2026' }).waitFor();
-  await page.getByText('NW-000118, issued on 1 Dec 2026, to pay by 15 Dec 2026').waitFor();
-  const [net, tax, total] = (await page.locator('.bill .sums dd').allTextContents()).map(numbers);
-  assert.equal(tax, Math.round(net * 19) / 100);
-  assert.equal(Math.round(total * 100), Math.round((net + tax) * 100));
+/** The first number in a text, with its sign. */
+const figure = (text) => Number(/[\d,.]+/.exec(text)[0].replaceAll(',', '')) * (/^[-−]/.test(text) ? -1 : 1);
+
+/** Multiplies as a reader would: “43 min 0.5 s × €0.725 per minute”, “-10% × €1,353.80”. */
+function product(formula) {
+  const [quantity, price] = formula.split(' × ');
+  const part = (unit) => figure(new RegExp(`[\\d,.]+ ${unit}`).exec(quantity)?.[0] ?? '0');
+  if (price.endsWith('per minute')) return (part('min') + part('s') / 60) * figure(price);
+  return (figure(quantity) / (quantity.endsWith('%') ? 100 : 1)) * figure(price);
+}
+
+test('each line has its own name, and quantity × price as shown is its amount', async () => {
+  const { page, troubles, context } = await visit('/invoices');
+  await page.getByRole('complementary', { name: 'The running month' }).getByText('so far, before VAT').waitFor();
+  await page.getByRole('link', { name: invoice.number }).click();
+  const lines = page.locator('.bill .lines li');
+  await lines.first().waitFor();
+  const shown = await lines.evaluateAll((found) =>
+    found.map((line) => [...line.querySelectorAll('a span, .formula')].map((it) => it.textContent)),
+  );
+  assert.deepEqual(
+    shown.map(([name, amount]) => [name, amount]),
+    invoice.lines.map((it) => [it.name, euros(it.amountMicros)]),
+  );
+  assert.equal(new Set(shown.map(([name]) => name)).size, shown.length);
+  for (const [, amount, formula] of shown) {
+    assert.ok(Math.abs(product(formula) - figure(amount)) < 0.005001, `${formula} is not ${amount}`);
+  }
+  const sums = await page.locator('.bill .sums dd').allTextContents();
+  assert.deepEqual(sums, [invoice.netMicros, invoice.taxMicros, invoice.totalMicros].map(euros));
   assert.deepEqual(troubles, []);
   await context.close();
 });
 
-test('a line of many thousand items comes page by page, and an item opens by its address', async () => {
-  const { page, troubles, context } = await client.visit('/cmp_aurora/invoices/2026-11');
-  const further = new Set();
-  page.on('response', (response) => /\/items\?.*pageToken=\d/.test(response.url()) && further.add(response.url()));
+test('a credit shows the measured level, the target, the rate and the cap', async () => {
+  const line = invoice.lines.find((it) => it.kind === 'INVOICE_LINE_KIND_CREDIT');
+  const { measuredBasisPoints, targetBasisPoints, pointBasisPoints, limitBasisPoints } = line.details.serviceCredit;
+  const { page, context } = await visit(addressOf(line));
+  await page.getByText('Measured level').waitFor();
+  const shares = [measuredBasisPoints, targetBasisPoints, pointBasisPoints, limitBasisPoints];
+  assert.deepEqual(await page.locator('.credit dd').allTextContents(), [
+    ...shares.map((it) => `${it / 100}%`),
+    euros(line.details.baseMicros),
+  ]);
+  await context.close();
+});
+
+test('a line of thousands of items comes page by page, and an item draws the seconds that its price counts', async () => {
+  const { page, troubles, context } = await visit(addressOf(longest()));
+  let more = false;
+  page.on('response', (response) => (more ||= /\/items\?.*pageToken=[^&]/.test(response.url())));
   const rows = page.locator('.items tbody a');
   await rows.first().waitFor();
-  assert.ok((await page.locator('.items tbody tr').count()) < 200, 'rows out of sight are drawn');
-  while (further.size < 2) {
-    await page.mouse.wheel(0, 20_000);
+  for (let turns = 0; turns < 2000; turns++) {
+    if (more) break;
+    assert.ok((await page.locator('.items tbody tr').count()) <= 300, 'rows out of sight are drawn');
+    await page.mouse.wheel(0, 40_000);
     await page.evaluate(() => new Promise((done) => requestAnimationFrame(done)));
   }
+  assert.ok(more, 'the second page is not asked for');
   await rows.last().click();
-  const cost = await page.locator('.item h2').textContent();
+  await page.waitForURL(/item=/);
   await page.reload();
-  await page.locator('.item h2', { hasText: cost }).waitFor();
-  await page.getByRole('img', { name: /Every second of the call|in steps of ten seconds/ }).waitFor();
-  await sound(page);
+  await page.getByText('charge begins').waitFor();
+  const itemId = new URL(page.url()).searchParams.get('item');
+  const [item] = (await aurora(`items?month=${invoice.month}&itemId=${itemId}`)).items;
+  // One cell is a second, and each counted span may begin and end within a cell.
+  const cells = (await page.locator('path.second-charged').getAttribute('d')).split('M').length - 1;
+  assert.ok(Math.abs(cells - item.measuredMs / 1000) <= item.breakdown.counted.length, `${cells} cells`);
+  await page.getByText('Counted: talk and hold').waitFor();
+  await page.getByText('Wrap-up, not counted').waitFor();
   assert.deepEqual(troubles, []);
   await context.close();
 });
 
-test('a call is disputed, the operator gives a part back, and a second claim is withdrawn', async () => {
-  const { page, troubles, context } = await client.visit('/cmp_aurora/disputes');
-  await page.getByText('Nothing is disputed.').waitFor();
-  const object = async (claim, amount) => {
-    await page.goto('/cmp_aurora/invoices/2026-11');
-    await page.locator('.items tbody a').first().click();
+test('a contact of last month has its cost, and does not claim to be free when billing times out', async () => {
+  const [item] = await itemsOf(longest(), 1);
+  const { page, context } = await visit(`/calls/${item.contactId}`);
+  await page.getByRole('link', { name: longest().name, exact: true }).waitFor();
+  await timeOut(page, /\/items\?/);
+  await page.reload();
+  await page.getByText('The cost is not known now: billing did not answer in time.').waitFor();
+  assert.doesNotMatch(await page.locator('main').textContent(), /No charge|not counted/);
+  await context.close();
+});
+
+test('a call is disputed, the operator credits a part, and a second claim is withdrawn', async () => {
+  const line = longest();
+  const taken = new Set((await aurora('disputes')).disputes.map((it) => it.contactId));
+  const [first, second] = (await itemsOf(line, 200)).filter((it) => it.billedMs >= 60_000 && !taken.has(it.contactId));
+  const { page, troubles, context } = await visit('/disputes');
+  const dispute = async (item, claim, amount) => {
+    await page.goto(`/cmp_aurora${addressOf(line)}&item=${item.itemId}`);
     await page.getByRole('button', { name: 'Dispute this call' }).click();
     const dialog = page.getByRole('dialog');
     await dialog.getByLabel('What is wrong?').fill(claim);
-    await dialog.getByLabel(/How much/).fill(amount);
+    await dialog.getByLabel(/Amount disputed/).fill(amount);
     await dialog.getByRole('button', { name: 'Dispute this call' }).click();
-    await page.getByText(claim).waitFor();
+    await page.locator('.said', { hasText: claim }).waitFor();
   };
-  await object('<b>Nobody</b> had called', '0,50');
-  await page.getByRole('heading', { level: 1, name: '€0.50 claimed' }).waitFor();
+  await dispute(first, '<b>This</b> was a test call', '0,40');
+  await page.getByRole('heading', { level: 1, name: '€0.40 disputed' }).waitFor();
   await sound(page);
-  const address = new URL(page.url()).pathname;
 
-  const operator = await client.visit(address, { key: 'operator' });
+  const operator = await open(browser, { at: new URL(page.url()).pathname });
   await operator.page.getByRole('button', { name: 'Answer' }).click();
   const answer = operator.page.getByRole('dialog');
-  await answer.getByLabel('Given back, before tax').fill('0.2');
-  await answer.getByLabel('Answer', { exact: true }).fill('Half a minute was ours.');
+  await answer.getByLabel('Amount to credit').fill('0.2');
+  await answer.getByLabel('Answer', { exact: true }).fill('Half of it was a test.');
   await answer.getByRole('button', { name: 'Answer' }).click();
-  await operator.page.getByRole('heading', { level: 1, name: '€0.20 of €0.50 given back' }).waitFor();
+  await operator.page.getByRole('heading', { level: 1, name: '€0.20 of €0.40 credited' }).waitFor();
   await operator.page.getByRole('link', { name: 'The credit note' }).click();
-  await operator.page.getByRole('heading', { level: 1, name: 'Credit note for November 2026' }).waitFor();
+  await operator.page.getByRole('heading', { level: 1, name: /^Credit note for / }).waitFor();
   await operator.context.close();
 
-  await object('The same again', '');
+  await dispute(second, 'This one too', '');
   await page.getByRole('button', { name: 'Withdraw' }).click();
   await page.getByRole('dialog').getByRole('button', { name: 'Withdraw' }).click();
   await page.getByRole('heading', { level: 1, name: /^Claim of .* withdrawn$/ }).waitFor();
   await page.getByRole('link', { name: 'Disputes' }).click();
-  await page.getByRole('heading', { level: 1, name: 'No dispute is open' }).waitFor();
-  assert.equal(await page.locator('tbody tr').count(), 2);
+  await page.getByText('€0.20 of €0.40 credited').first().waitFor();
+  assert.equal(await page.locator('tbody tr').count(), (await aurora('disputes')).disputes.length);
   assert.deepEqual(troubles, []);
   await context.close();
 });

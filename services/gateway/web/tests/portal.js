@@ -35,8 +35,11 @@ const QUIET = [
   '--disable-sync',
 ];
 
-export const launch = () =>
-  chromium.launch({ executablePath: process.env.CHROMIUM ?? onPath('chromium', 'google-chrome'), args: QUIET });
+export const launch = (flags = []) =>
+  chromium.launch({
+    executablePath: process.env.CHROMIUM ?? onPath('chromium', 'google-chrome'),
+    args: [...QUIET, ...flags],
+  });
 
 /**
  * A page of a fresh browser profile, signed in by a link. `troubles` collects what no page may have: errors and breaches of
