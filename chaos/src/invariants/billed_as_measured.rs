@@ -166,7 +166,8 @@ fn left_out(history: &History, ledger: &Ledger) -> Vec<Violation> {
             work.extend(ended);
         }
     }
-    let open = work.iter().filter(|it| !ledger.contains(&it.item_id));
+    // Earlier versions wrote no entry for a lost wait, which has no price.
+    let open = work.iter().filter(|it| !ledger.contains(&it.item_id) && !it.is_lost_wait());
     let priced: Vec<BillingFact> = open.flat_map(|it| rate(&terms, it)).collect();
     let missing: BTreeSet<&ItemId> =
         priced.iter().filter_map(BillingFact::item_id).filter(|it| !ledger.contains(it)).collect();

@@ -159,3 +159,43 @@ fn a_call_that_the_customer_did_not_answer_is_no_served_contact() {
     let terms = paying(vec![Price::new("all", Measure::Contacts, euros("1"))]);
     assert_eq!(january(&terms, &charge(&terms, work)), [("ctr_aurora/1/all".to_owned(), 1, 100)]);
 }
+
+#[test]
+fn an_unanswered_call_is_no_contact_after_wrap_up_or_the_loss_of_its_node() {
+    use crate::facts::{AgentFact, ContactFact, FlowOutReason};
+
+    let (mut pen, mut engagements, mut work) = (Pen::default(), Engagements::default(), Vec::new());
+    // The second agent still waits for the customer when the node is lost; the third has talked.
+    for (n, outcome) in
+        [(1, ReleaseOutcome::CallerGone), (2, ReleaseOutcome::MediaLost), (3, ReleaseOutcome::MediaLost)]
+    {
+        let (it, at) = (call(n), DAY + i64::from(n) * 60_000);
+        let unconfirmed = AgentFact::ReservationUnconfirmed {
+            agent_id: it.agent_id.clone(),
+            offer_id: it.offer_id.clone(),
+            contact_id: it.contact_id.clone(),
+            token: it.token,
+            resolves_at: crate::vocabulary::Timestamp(at + 30_000),
+        };
+        for (after, facts) in [
+            (0, vec![it.reserved()]),
+            (2_000, vec![it.accepted()]),
+            (20_000, vec![unconfirmed]),
+            (30_000, vec![it.released(outcome), it.wrapping_up(at + 40_000)]),
+            (40_000, vec![it.wrapped_up()]),
+        ] {
+            work.extend(engagements.fold(&pen.outcome(at + after, facts)));
+        }
+    }
+    let still_waiting = ContactFact::ContactFlowedOut {
+        contact_id: call(2).contact_id,
+        company_id: call(2).company_id,
+        queue_id: call(2).queue_id,
+        visit: 1,
+        waited_ms: crate::vocabulary::Millis(17_000),
+        reason: FlowOutReason::MediaLost,
+    };
+    work.extend(Talks::default().fold(&pen.write(DAY + 137_000, still_waiting)));
+    let terms = paying(vec![Price::new("all", Measure::Contacts, euros("1"))]);
+    assert_eq!(january(&terms, &charge(&terms, work)), [("ctr_aurora/1/all".to_owned(), 1, 100)]);
+}

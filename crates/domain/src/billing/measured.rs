@@ -116,12 +116,14 @@ impl MeasuredWork {
         }
     }
 
-    /// Whether a phone rang on behind the agent's answer, and at most wrap-up followed: the customer was not reached.
+    /// Whether a phone rang on behind the agent's answer: the customer was not reached.
     pub(super) fn only_rang(&self) -> bool {
-        let [WorkSpan { activity: Activity::Ring, to, .. }, rest @ ..] = &self.spans[..] else {
-            return false;
-        };
-        *to > self.began_at && rest.iter().all(|it| it.activity == Activity::WrapUp)
+        self.spans.iter().any(|it| it.activity == Activity::Ring && it.to > self.began_at)
+    }
+
+    /// Whether this is no work but a queue visit that ended with its media node.
+    pub(super) fn is_lost_wait(&self) -> bool {
+        self.contact_id.is_some() && self.agent_id.is_none() && self.cost.is_none() && self.spans.is_empty()
     }
 
     pub(super) fn usage(&self) -> Usage {

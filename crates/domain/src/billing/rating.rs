@@ -74,6 +74,7 @@ fn measured(work: &Work, part: &Part<'_>) -> Option<BillingFact> {
     let mut counted = prices.flat_map(|it| &it.activities);
     let measured = match work.unit {
         Some(unit) => unit != UsageUnit::TalkTime,
+        None if work.is_lost_wait() => true,
         None => counted.any(|counted| work.activities.iter().any(|it| it.activity == *counted)),
     };
     if !measured {

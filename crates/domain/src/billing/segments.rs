@@ -23,6 +23,9 @@ pub(super) const SEGMENT_MARGIN: Millis = Millis::from_secs(7 * 86_400);
 /// When a caller hangs up on a conference, media releases its agents one after the other, within this time.
 const RELEASE_SKEW_MAX: Millis = Millis(500);
 
+/// A lost node's contacts end at its last lease renewal. The node may have worked on for so long.
+const RENEWAL_GAP_MAX: Millis = Millis::from_secs(2);
+
 /// A period with [`SEGMENT_MARGIN`] on both sides.
 pub(super) fn with_margin((from, to): (Timestamp, Timestamp)) -> (Timestamp, Timestamp) {
     (from - SEGMENT_MARGIN, to + SEGMENT_MARGIN)
@@ -44,10 +47,13 @@ pub(super) fn usage_by_contact(
     let in_period = |it: &&MeasuredWork| it.began_at < period.1 && period.0 <= it.ended_at;
     let mut all = Vec::new();
     for segments in work.chunk_by(|one, next| one.contact_id.is_some() && one.contact_id == next.contact_id) {
+        let (lost_waits, segments): (Vec<&MeasuredWork>, Vec<_>) =
+            segments.iter().copied().partition(|it| it.is_lost_wait());
         if !segments.iter().any(in_period) {
             continue;
         }
-        let usage = contact_usage(segments, priced_per);
+        let segments: Vec<_> = segments.into_iter().map(|it| as_connected(it, &lost_waits)).collect();
+        let usage = contact_usage(&segments, priced_per);
         match priced_per {
             PricedPer::Contact => all.push(usage),
             PricedPer::Segment => all.extend(usage.into_iter().map(|it| vec![it])),
@@ -56,8 +62,24 @@ pub(super) fn usage_by_contact(
     all
 }
 
+/// The entry as it was for the customer. An agent whose node was lost while the contact still waited has heard ringing, not
+/// talked.
+fn as_connected<'a>(work: &'a MeasuredWork, lost_waits: &[&MeasuredWork]) -> Cow<'a, MeasuredWork> {
+    let began_in =
+        |wait: &&MeasuredWork| (wait.began_at..=wait.ended_at + RENEWAL_GAP_MAX).contains(&work.began_at);
+    if !(lost_waits.iter().any(began_in) && work.spans.iter().any(|it| it.activity == Activity::Lost)) {
+        return Cow::Borrowed(work);
+    }
+    let mut rang = work.clone();
+    rang.spans
+        .iter_mut()
+        .filter(|it| it.activity == Activity::Talk)
+        .for_each(|it| it.activity = Activity::Ring);
+    Cow::Owned(rang)
+}
+
 /// The segments of one contact as a tariff sees them. Only a handler serves it, and per contact all have its final result.
-fn contact_usage(segments: &[&MeasuredWork], priced_per: PricedPer) -> Vec<Usage> {
+fn contact_usage(segments: &[Cow<'_, MeasuredWork>], priced_per: PricedPer) -> Vec<Usage> {
     let mut history = ContactHistory::default();
     let mut codes = BTreeMap::new();
     let mut usage = Vec::new();

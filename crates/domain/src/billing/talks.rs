@@ -4,8 +4,8 @@ use std::collections::BTreeMap;
 
 use super::line::Line;
 use super::work::{Contradiction, Mark, Work, bounds, causes, item_id, measure};
-use crate::facts::{ContactFact, Meta, Recorded, UsageUnit};
-use crate::vocabulary::{AgentId, Channel, CompanyId, ContactId, OfferId};
+use crate::facts::{ContactFact, FlowOutReason, Meta, Recorded, UsageUnit};
+use crate::vocabulary::{AgentId, Channel, CompanyId, ContactId, Millis, OfferId};
 
 /// The fold of the contacts log: conversations that go on. It holds live contacts only.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
@@ -62,6 +62,13 @@ impl Talks {
                 };
                 work.into_iter().collect()
             }
+            ContactFact::ContactFlowedOut {
+                company_id,
+                visit,
+                waited_ms,
+                reason: FlowOutReason::MediaLost,
+                ..
+            } => lost_wait(contact_id, company_id, *visit, *waited_ms, &event.meta).into_iter().collect(),
             ContactFact::ContactEnded { .. } => {
                 let ended = self.live.remove(contact_id).unwrap_or_default();
                 let open = ended.talks.iter();
@@ -93,6 +100,37 @@ fn talked(contact_id: &ContactId, offer_id: &OfferId, talk: &Talk, end: &Meta) -
         began_at: talk.began.at,
         ended_at: ended.at,
         causes: causes(&span),
+        traceparent: end.traceparent.clone(),
+    })
+}
+
+/// A queue visit that ended with its media node. It costs nothing, and tells a tariff that an agent who had accepted the
+/// contact meanwhile was not connected yet: the agents log shows that agent as talking.
+fn lost_wait(
+    contact_id: &ContactId,
+    company_id: &CompanyId,
+    visit: u32,
+    waited: Millis,
+    end: &Meta,
+) -> Option<Work> {
+    let waited = waited.max(Millis::ZERO);
+    let (began_at, ended_at) = (end.occurred_at - waited, end.occurred_at);
+    Some(Work {
+        item_id: item_id('q', &format!("{contact_id}-{visit}"))?,
+        unit: None,
+        company_id: Some(company_id.clone()),
+        agent_id: None,
+        contact_id: Some(contact_id.clone()),
+        session_id: None,
+        measured: Ok(waited),
+        spans: vec![(began_at, ended_at)],
+        activities: Vec::new(),
+        queue_id: None,
+        wrap_up_code: String::new(),
+        channel: Channel::Voice,
+        began_at,
+        ended_at,
+        causes: vec![end.event_id.clone()],
         traceparent: end.traceparent.clone(),
     })
 }

@@ -68,6 +68,11 @@ pub enum Contradiction {
 }
 
 impl Work {
+    /// Whether this is no work but a queue visit that ended with its media node (see `talks.rs`).
+    pub fn is_lost_wait(&self) -> bool {
+        self.unit.is_none() && self.activities.is_empty()
+    }
+
     /// How much of its time is between two instants.
     pub(super) fn within(&self, from: Timestamp, to: Timestamp) -> Millis {
         let within =
