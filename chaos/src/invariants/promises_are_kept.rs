@@ -36,7 +36,7 @@ struct Open<'a> {
 pub fn check(history: &History) -> Vec<Violation> {
     let retired = retired(history);
     let mut open: BTreeMap<&ContactId, Open> = BTreeMap::new();
-    let (mut served, mut legs) = (BTreeSet::new(), BTreeSet::new());
+    let (mut served, mut legs) = (BTreeSet::new(), BTreeMap::<_, BTreeSet<_>>::new());
     // Customers whom an agent calls: once, without a promise.
     let mut placed = BTreeSet::new();
     let mut found = Vec::new();
@@ -49,7 +49,9 @@ pub fn check(history: &History) -> Vec<Violation> {
             continue;
         }
         let wrong = match (open.get_mut(contact_id), seen.fact) {
-            (Some(_), ContactFact::CallbackBegun { leg_id, .. }) if !legs.insert((contact_id, leg_id)) => {
+            (Some(_), ContactFact::CallbackBegun { leg_id, .. })
+                if !legs.entry(contact_id).or_default().insert(leg_id) =>
+            {
                 Some(format!("called on {leg_id}, as before: what is heard of one call counts for the other"))
             }
             (Some(promise), _) => promise.broken_by(&seen, &retired),
@@ -71,6 +73,8 @@ pub fn check(history: &History) -> Vec<Violation> {
             matches!(seen.fact, ContactFact::ContactConnected { .. } | ContactFact::OutsideConnected { .. });
         if talks && open.remove(contact_id).is_some() {
             served.insert(contact_id);
+            // The calls of this promise are over. A caller who is transferred may get another, whose calls count from 1.
+            legs.remove(contact_id);
         }
         if matches!(seen.fact, ContactFact::ContactEnded { .. }) {
             open.remove(contact_id);

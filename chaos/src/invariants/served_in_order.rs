@@ -3,7 +3,7 @@
 //!
 //! The exact promise: when routing makes an offer, no contact of the same queue and skills with a better rank waits
 //! without a live offer, unless there is a reason to pass it over:
-//! - it waits for one particular agent, or the offered contact was pushed to its agent or pulled by the agent;
+//! - it waits for one particular agent, or the offered contact is its agent's next (pushed, pulled, promised or consulted);
 //! - it became free for an offer less than [`PLANNING_MS_MAX`] before, so the turn may have been planned without it;
 //! - agent-state refused its reservation in that time, or granted one whose offer was not made yet;
 //! - this agent had missed or declined it within the queue's `reoffer_after_ms`;
@@ -142,7 +142,7 @@ fn take<'a>(
                 refused_at: None,
                 gone: false,
                 wants_one: wanted.is_some(),
-                next: false,
+                next: wanted.as_ref().is_some_and(|it| it.comes_next()),
                 leaves: false,
                 missed_by: BTreeMap::new(),
             };
