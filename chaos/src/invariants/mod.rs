@@ -1,5 +1,6 @@
 //! The promises, one file each.
 
+pub mod agent_time_agrees;
 pub mod billed_as_measured;
 pub mod contacts_end_once;
 pub mod lines_sum_their_items;
@@ -9,6 +10,7 @@ pub mod places_are_kept;
 pub mod promises_are_kept;
 pub mod reports_recount;
 pub mod reservations_expire;
+pub mod served_are_invoiced;
 pub mod served_in_order;
 pub mod stale_epochs_are_void;
 pub mod streams_have_no_gaps;
@@ -86,6 +88,8 @@ pub const INVARIANTS: &[Invariant] = &[
     reports_recount::INVARIANT,
     billed_as_measured::INVARIANT,
     lines_sum_their_items::INVARIANT,
+    agent_time_agrees::INVARIANT,
+    served_are_invoiced::INVARIANT,
 ];
 
 /// All violations, invariant by invariant.

@@ -5,3 +5,4 @@ mod pen;
 
 mod architecture;
 mod planted;
+mod stories;

@@ -7,7 +7,8 @@ use pen::*;
 use trunkline_chaos::invariants::contacts_end_once::live;
 use trunkline_chaos::{History, INVARIANTS, check_all};
 use trunkline_domain::facts::{
-    AgentFact, BillingFact, CallFailure, ContactFact, DequeueReason, FlowOutReason, UsageUnit,
+    AgentFact, BillingFact, CallFailure, ContactFact, DefinitionKind, DequeueReason, DirectoryFact,
+    FlowOutReason, ReleaseOutcome, UsageUnit,
 };
 use trunkline_domain::samples::signed_out;
 use trunkline_domain::vocabulary::{ContactEndCause, Currency, Epoch, EventId, Millis, Position, Ring};
@@ -369,6 +370,33 @@ fn a_month_whose_items_do_not_make_an_invoice_is_found() {
         let facts = pen.history.billing.iter_mut().flat_map(|(_, it)| &mut it.outcome.facts);
         if let Some(BillingFact::UsageRated { price, .. }) = facts.map(|it| &mut it.fact).next() {
             price.currency = Currency::parse("USD").unwrap();
+        }
+    });
+}
+
+#[test]
+fn an_agent_whose_time_is_in_no_report_is_found() {
+    check(&["agent_time_agrees"], |pen| {
+        // The agents log has a conversation of which the contacts log knows nothing.
+        pen.agents(110_000, vec![reserved(2, 8, 1, 130_000)]);
+        pen.agents(111_000, vec![accepted(2, 8, 1)]);
+        pen.agents(119_000, vec![call(2, 8, 1).released(ReleaseOutcome::Completed)]);
+    });
+}
+
+#[test]
+fn an_abandoned_call_on_an_invoice_is_found() {
+    check(&["served_are_invoiced"], |pen| {
+        // Under the contract for talk time alone.
+        let retired =
+            DirectoryFact::DefinitionRetired { kind: DefinitionKind::Contract, key: "ctr_work".to_owned() };
+        *pen = good();
+        pen.directory(0, vec![retired]);
+        pen.bill();
+        for it in pen.history.billing.iter_mut().flat_map(|(_, it)| &mut it.outcome.facts).take(1) {
+            if let BillingFact::UsageRated { contact_id, .. } = &mut it.fact {
+                *contact_id = Some(contact(3));
+            }
         }
     });
 }
