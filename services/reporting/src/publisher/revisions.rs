@@ -203,6 +203,21 @@ impl Revisions {
         fence: &FenceState,
         durability: Durability,
     ) -> Result<(), StoreError> {
+        self.write(cell, delivered, fence, durability)?;
+        // The owner and the follower take the same records. The one that finds a record written must not go on before it
+        // is folded, or the owner would use a sequence number twice. Folding it twice changes nothing.
+        let mut published = self.published();
+        delivered.outcome.facts.iter().for_each(|event| published.fold(event));
+        Ok(())
+    }
+
+    fn write(
+        &self,
+        cell: Cell,
+        delivered: &Delivered<ReportFact>,
+        fence: &FenceState,
+        durability: Durability,
+    ) -> Result<(), StoreError> {
         let write = begin(&self.0.db, durability)?;
         {
             let mut marks = write.open_table(MARKS).map_err(failed("write"))?;
@@ -228,10 +243,7 @@ impl Revisions {
             let before = sequences.get(key).map_err(failed("read"))?.map_or(0, |it| it.value());
             sequences.insert(key, event.meta.sequence.max(before)).map_err(failed("write"))?;
         }
-        write.commit().map_err(failed("write"))?;
-        let mut published = self.published();
-        delivered.outcome.facts.iter().for_each(|event| published.fold(event));
-        Ok(())
+        write.commit().map_err(failed("write"))
     }
 
     /// What holds now of a period, and when it was published.
@@ -333,5 +345,33 @@ fn mark_row(position: Position, fence: &FenceState, rounds: &Rounds) -> MarkRow 
     MarkRow {
         mark: Some(WatermarkRow::new(position.0, None, 0, fence)),
         rounds: rounds.iter().map(round).collect(),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use trunkline_domain::reporting::{LATE_MS, Measurement, Span};
+    use trunkline_domain::samples::{Pen, id};
+
+    use super::*;
+
+    #[test]
+    fn a_record_that_another_thread_has_written_but_not_folded_is_known_after_taking_it() {
+        let dir = tempfile::tempdir().unwrap();
+        let revisions = Revisions::open(&dir.path().join("published.redb")).unwrap();
+        let (period, time_zone) = ("1970-01-01".to_owned(), "UTC".to_owned());
+        let day = Span {
+            company_id: id("cmp_a"),
+            period,
+            time_zone,
+            from: Timestamp(0),
+            to: Timestamp(86_400_000),
+        };
+        let figures = day.decide(None, Measurement::default(), day.to + LATE_MS, None).unwrap();
+        let outcome = Pen::default().outcome(0, [ReportFact::FiguresPublished(figures)]);
+        let delivered = Delivered { position: Position(1), lane: String::new(), outcome };
+        revisions.write(Cell(0), &delivered, &FenceState::new(), Durability::Immediate).unwrap();
+        revisions.take(Cell(0), &delivered, &FenceState::new(), Durability::Immediate).unwrap();
+        assert_eq!(revisions.published().next_sequence(Cell(0), &day.company_id), 2);
     }
 }
