@@ -1,9 +1,9 @@
 // Signing in, what each key sees, hostile names, and what a page says when there is nothing or a service is away.
 import assert from 'node:assert/strict';
-import { after, before, test } from 'node:test';
+import { after, afterEach, before, test } from 'node:test';
 
 import { aurora, lastInvoice, timeOut } from './figures.js';
-import { ADDRESS, ask, AURORA, launch, open, OPERATOR } from './portal.js';
+import { ADDRESS, ask, AURORA, closePages, launch, open, OPERATOR } from './portal.js';
 import { COMPANY, define, FORMULA, MARKUP, openAs, QUEUE, QUIET } from './scene.js';
 
 /** A name for the same gateway that is no loopback name. */
@@ -14,6 +14,7 @@ before(async () => {
   await define();
   browser = await launch([`--host-resolver-rules=MAP ${ELSEWHERE} ${new URL(ADDRESS).hostname}`]);
 });
+afterEach(() => closePages(browser));
 after(() => browser?.close());
 
 /** Where people sign in as well, the field for keys is folded. */
@@ -24,7 +25,7 @@ async function byKey(page) {
 }
 
 test('a wrong key is refused in words, a right one lets in, and leaving forgets it', async () => {
-  const { page, context } = await open(browser, { key: null });
+  const { page } = await open(browser, { key: null });
   await byKey(page);
   await page.getByLabel('API key', { exact: true }).fill('key-of-nobody');
   await page.keyboard.press('Enter');
@@ -36,7 +37,6 @@ test('a wrong key is refused in words, a right one lets in, and leaving forgets 
   await page.getByRole('button', { name: 'Sign out' }).click();
   await page.getByRole('button', { name: 'Sign in' }).first().waitFor();
   assert.equal(await page.evaluate(() => sessionStorage.getItem('trunkline-key')), null);
-  await context.close();
 });
 
 for (const address of [`/?key=${AURORA}`, `/#key=${AURORA}`]) {
@@ -90,7 +90,7 @@ test('a reader is offered neither recordings, disputes nor exports, and a manage
 });
 
 test('another client’s pages are not found, whether there is such a client or not', async () => {
-  const { page, context } = await open(browser, { key: AURORA, at: '/cmp_aurora' });
+  const { page } = await open(browser, { key: AURORA, at: '/cmp_aurora' });
   for (const at of [
     '/cmp_borealis',
     '/cmp_nobody/calls',
@@ -107,12 +107,11 @@ test('another client’s pages are not found, whether there is such a client or 
     await page.getByRole('heading', { name: 'Nothing is here' }).waitFor();
     assert.doesNotMatch(await page.locator('body').textContent(), /Versicherung/);
   }
-  await context.close();
 });
 
 test('a session that has ended says so, and the next one goes on at the same address', async () => {
   const link = async () => (await ask('/session/links', { body: { login: 'ines@aurora.example' } })).link;
-  const { page, context } = await open(browser, {
+  const { page } = await open(browser, {
     key: null,
     at: `/cmp_aurora/calls?outcome=abandoned#link=${await link()}`,
   });
@@ -126,11 +125,10 @@ test('a session that has ended says so, and the next one goes on at the same add
   await page.keyboard.press('Enter');
   await page.getByRole('combobox', { name: 'Outcome' }).waitFor();
   assert.match(page.url(), /outcome=abandoned$/);
-  await context.close();
 });
 
 test('names stay text', async () => {
-  const { page, troubles, context } = await open(browser, { key: OPERATOR, at: `/${COMPANY}` });
+  const { page, troubles } = await open(browser, { key: OPERATOR, at: `/${COMPANY}` });
   await page.locator('.now .figures').waitFor();
   assert.match(await page.getByLabel('Client').textContent(), /<img src=x/);
   await page.goto(`/queues/${QUEUE}`);
@@ -139,11 +137,10 @@ test('names stay text', async () => {
   await page.getByRole('cell', { name: MARKUP }).first().waitFor();
   assert.equal(await page.locator('img').count(), 0);
   assert.deepEqual(troubles, []);
-  await context.close();
 });
 
 test('a client whose first call is still to come reads so on every page', async () => {
-  const { page, troubles, context } = await open(browser, { key: OPERATOR, at: `/${QUIET}` });
+  const { page, troubles } = await open(browser, { key: OPERATOR, at: `/${QUIET}` });
   for (const [at, said] of [
     ['', 'No contacts today yet'],
     ['/live', 'No contact is waiting.'],
@@ -156,11 +153,10 @@ test('a client whose first call is still to come reads so on every page', async 
     await page.getByText(said).first().waitFor();
   }
   assert.deepEqual(troubles, []);
-  await context.close();
 });
 
 test('a service that is away is said in its place, with the time of what still stands there', async () => {
-  const { page, context } = await open(browser, { key: AURORA, at: '/cmp_aurora' });
+  const { page } = await open(browser, { key: AURORA, at: '/cmp_aurora' });
   const today = page.getByRole('heading', { name: /^Today: .* contact/ });
   const calls = await today.textContent();
   const away = {
@@ -182,7 +178,6 @@ test('a service that is away is said in its place, with the time of what still s
   await page.locator('aside .sum').waitFor();
   await page.unrouteAll();
   await page.getByText('does not answer').first().waitFor({ state: 'detached' });
-  await context.close();
 });
 
 test('no page says “none” or shows a zero when its requests fail', async () => {

@@ -1,22 +1,23 @@
 // Terms, reports and the agreement of the demo's client Aurora, against what the API says of its weeks of history.
 import assert from 'node:assert/strict';
-import { after, before, test } from 'node:test';
+import { after, afterEach, before, test } from 'node:test';
 
 import { aurora, followCounts, lastInvoice, listOf, number } from './figures.js';
-import { AURORA, launch, open } from './portal.js';
+import { AURORA, closePages, launch, open } from './portal.js';
 
 let browser;
 let last;
 before(async () => {
   [browser, last] = await Promise.all([launch(), lastInvoice()]);
 });
+afterEach(() => closePages(browser));
 after(() => browser?.close());
 
 const visit = (at) => open(browser, { key: AURORA, at: `/cmp_aurora${at}` });
 const WORDS = ['none', 'one', 'two'];
 
 test('each month has its own verdict, and a daily term is judged on every day', async () => {
-  const { page, troubles, context } = await visit('');
+  const { page, troubles } = await visit('');
   let missedDays = 0;
   for (const [period, verb] of [
     ['', 'keeps'],
@@ -42,12 +43,11 @@ test('each month has its own verdict, and a daily term is judged on every day', 
   await page.getByRole('link', { name: /^See the worst day/ }).click();
   await page.getByRole('columnheader', { name: 'Hour' }).waitFor();
   assert.deepEqual(troubles, []);
-  await context.close();
 });
 
 test('a term names the short abandons that it excludes, and opens only the contacts that it counts', async () => {
   const term = (await aurora(`terms?period=${last.invoice.month}`)).terms.find((it) => it.metric === 'abandonment');
-  const { page, context } = await visit(`?month=${last.invoice.month}`);
+  const { page } = await visit(`?month=${last.invoice.month}`);
   const row = page.getByRole('row', { name: /^Abandon rate/ });
   await row.getByText(`Abandons under ${term.shortAbandonMs / 1000} s are excluded`).waitFor();
   await row.locator('td b a').click();
@@ -55,31 +55,34 @@ test('a term names the short abandons that it excludes, and opens only the conta
   await page.goBack();
   await row.getByRole('rowheader').getByRole('link').click();
   await listOf(page, term.shortAbandonCount).waitFor();
-  await context.close();
 });
 
 test('a report has the totals of the API, and each count opens as many contacts', async () => {
   const { total } = await aurora(`report?period=${last.invoice.month}`);
-  const { page, troubles, context } = await visit(`/reports?from=${last.from}&to=${last.to}&step=queue`);
+  const { page, troubles } = await visit(`/reports?from=${last.from}&to=${last.to}&step=queue`);
   await page.getByText(`${number(total.enteredCount)} contacts, `).waitFor();
   await page
     .getByRole('rowheader', { name: /The contract uses this definition/ })
     .first()
     .waitFor();
-  await page.getByRole('columnheader', { name: 'Transfer rate' }).waitFor();
-  await page.getByRole('columnheader', { name: 'Outbound' }).waitFor();
+  const transfers = total.metrics.find((it) => it.metric === 'transfer_rate');
+  const cells = await page.locator('tfoot td').allTextContents();
+  const rate = new Intl.NumberFormat('en-GB', { style: 'percent', minimumFractionDigits: 1 });
+  assert.deepEqual(cells.slice(-2), [
+    rate.format(transfers.numerator / transfers.denominator),
+    number(total.outboundCount),
+  ]);
   // One day is counted faster than a month, and has as many kinds of figure.
   await page.goto(`/cmp_aurora/reports?from=${last.to}&to=${last.to}&step=queue`);
   await page.locator('.figures div', { hasText: 'Trip booked' }).getByRole('link').waitFor();
   const count = await followCounts(page);
   assert.ok(count >= 12, `only ${count} figures open their contacts`);
   assert.deepEqual(troubles, []);
-  await context.close();
 });
 
 test('a report by agent has the agents’ names, and an earlier state says what was corrected since', async () => {
   const [{ rows }, { names }] = await Promise.all([aurora(`report?period=${last.to}&by=agent`), aurora('names')]);
-  const { page, context } = await visit(`/reports?from=${last.to}&to=${last.to}&step=agent`);
+  const { page } = await visit(`/reports?from=${last.to}&to=${last.to}&step=agent`);
   const expected = rows.map(({ agentId }) => names.find((it) => it.id === agentId)?.name ?? 'Not answered by an agent');
   await page.getByRole('cell', { name: expected.at(-1), exact: true }).waitFor();
   const table = page.getByRole('table', { name: 'Reports' });
@@ -89,12 +92,13 @@ test('a report by agent has the agents’ names, and an earlier state says what 
   const asOf = page.getByLabel('As known on');
   await asOf.fill(await asOf.getAttribute('max'));
   await page.getByText('These figures still stand.').waitFor();
-  await context.close();
+  const offered = number((await aurora(`report?period=${last.invoice.month}`)).total.enteredCount);
+  await page.getByRole('row', { name: `Offered ${offered} ${offered}` }).waitFor();
 });
 
 test('the agreement shows every price, band, surcharge and credit of the contract', async () => {
   const { tariff } = (await aurora('contracts')).versions.at(-1);
-  const { page, troubles, context } = await visit('/agreement');
+  const { page, troubles } = await visit('/agreement');
   const rows = (name) => page.getByRole('table', { name }).getByRole('row');
   await rows('Prices').first().waitFor();
   const [price] = tariff.prices;
@@ -117,20 +121,18 @@ test('the agreement shows every price, band, surcharge and credit of the contrac
   await credit.getByText(`−${pointBasisPoints / 100}% per point`).waitFor();
   await credit.getByText(`Capped at ${limitBasisPoints / 100}%.`).waitFor();
   assert.deepEqual(troubles, []);
-  await context.close();
 });
 
 test('a list that filters have emptied says which of them excludes most', async () => {
-  const { page, context } = await visit(`/calls?from=${last.to}&to=${last.to}&longer=9000`);
+  const { page } = await visit(`/calls?from=${last.to}&to=${last.to}&longer=9000`);
   await page.getByText('No contact matches.').waitFor();
   await page.getByRole('button', { name: /contacts without the filter “Wait”/ }).click();
   await page.locator('tbody a').first().waitFor();
   assert.ok(page.url().endsWith(`?from=${last.to}&to=${last.to}`), page.url());
-  await context.close();
 });
 
 test('an export that is requested can be downloaded', async () => {
-  const { page, context } = await visit(`/exports?from=${last.to}&to=${last.to}`);
+  const { page } = await visit(`/exports?from=${last.to}&to=${last.to}`);
   await page.getByLabel('Format').first().selectOption('csv');
   const created = page.waitForResponse((it) => it.request().method() === 'POST' && it.url().endsWith('/exports'));
   await page.getByRole('button', { name: 'Export', exact: true }).click();
@@ -147,5 +149,4 @@ test('an export that is requested can be downloaded', async () => {
   const { fromMs, toMs } = await aurora(`report?period=${last.to}`);
   const { totalCount } = await aurora(`contacts?fromMs=${fromMs}&toMs=${toMs}&pageSize=1`);
   assert.equal(lines.length - 1, Number(totalCount));
-  await context.close();
 });

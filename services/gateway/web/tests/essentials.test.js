@@ -1,9 +1,9 @@
 // What a client relies on most: the keyboard, today's counts and the live page.
 import assert from 'node:assert/strict';
-import { after, before, test } from 'node:test';
+import { after, afterEach, before, test } from 'node:test';
 
 import { aurora, followCounts, number } from './figures.js';
-import { ask, AURORA, launch, open } from './portal.js';
+import { ask, AURORA, closePages, launch, open } from './portal.js';
 import { closeTask, COMPANY, define, openTask } from './scene.js';
 
 let browser;
@@ -11,10 +11,11 @@ before(async () => {
   await define();
   browser = await launch();
 });
+afterEach(() => closePages(browser));
 after(() => browser?.close());
 
 test('from the overview to the recording of a call by keyboard alone', async () => {
-  const { page, context } = await open(browser, { key: AURORA, at: '/cmp_aurora' });
+  const { page } = await open(browser, { key: AURORA, at: '/cmp_aurora' });
   await page.locator('h1').waitFor();
   const focused = () => page.evaluate(() => document.activeElement?.textContent ?? '');
   for (let pressed = 0; (await focused()) !== 'Calls'; pressed++) {
@@ -53,14 +54,13 @@ test('from the overview to the recording of a call by keyboard alone', async () 
   await page.keyboard.type(contactId);
   await page.keyboard.press('Enter');
   await page.waitForURL(`**${call}`);
-  await context.close();
 });
 
 test('the overview counts what the interface counts, and each figure opens as many calls', async () => {
   const { timeZone } = await aurora('terms');
   const { total } = await aurora(`report?period=${new Intl.DateTimeFormat('sv', { timeZone }).format(Date.now())}`);
   const inTime = total.metrics.find((it) => it.variant === 'genesys').numerator;
-  const { page, troubles, context } = await open(browser, { key: AURORA, at: '/cmp_aurora' });
+  const { page, troubles } = await open(browser, { key: AURORA, at: '/cmp_aurora' });
   await page.getByRole('heading', { name: `Today: ${number(total.enteredCount)} contact` }).waitFor();
   await page.locator('.key span', { hasText: `${number(inTime)} answered in time` }).waitFor();
   await page.locator('.key span', { hasText: `${number(total.abandonedCount)} abandoned` }).waitFor();
@@ -68,11 +68,10 @@ test('the overview counts what the interface counts, and each figure opens as ma
   const count = await followCounts(page);
   assert.ok(count >= 4, `only ${count} figures open their calls`);
   assert.deepEqual(troubles, []);
-  await context.close();
 });
 
 test('a contact is on the live page within a second', async () => {
-  const { page, context } = await open(browser, { at: `/${COMPANY}/live` });
+  const { page } = await open(browser, { at: `/${COMPANY}/live` });
   const waiting = await page.locator('.figures div', { hasText: 'waiting' }).locator('dd').elementHandle();
   const shows = (text) => page.waitForFunction(([element, wanted]) => element.textContent === wanted, [waiting, text]);
   // On a busy machine some are late, because nothing has its turn. What asked once in a while would never be in time.
@@ -87,5 +86,4 @@ test('a contact is on the live page within a second', async () => {
     await closeTask(contact);
   }
   await shows('0');
-  await context.close();
 });

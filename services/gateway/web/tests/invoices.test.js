@@ -1,9 +1,9 @@
 // Aurora's issued invoice for last month: its lines, its credit, its items and a dispute.
 import assert from 'node:assert/strict';
-import { after, before, test } from 'node:test';
+import { after, afterEach, before, test } from 'node:test';
 
 import { aurora, euros, lastInvoice, timeOut } from './figures.js';
-import { AURORA, launch, open } from './portal.js';
+import { AURORA, closePages, launch, open } from './portal.js';
 import { sound } from './sound.js';
 
 let browser;
@@ -11,6 +11,7 @@ let invoice;
 before(async () => {
   [browser, { invoice }] = await Promise.all([launch(), lastInvoice()]);
 });
+afterEach(() => closePages(browser));
 after(() => browser?.close());
 
 const visit = (at) => open(browser, { key: AURORA, at: `/cmp_aurora${at}` });
@@ -31,7 +32,7 @@ function product(formula) {
 }
 
 test('each line has its own name, and quantity × price as shown is its amount', async () => {
-  const { page, troubles, context } = await visit('/invoices');
+  const { page, troubles } = await visit('/invoices');
   await page.getByRole('complementary', { name: 'The running month' }).getByText('so far, before VAT').waitFor();
   await page.getByRole('link', { name: invoice.number }).click();
   const lines = page.locator('.bill .lines li');
@@ -50,24 +51,22 @@ test('each line has its own name, and quantity × price as shown is its amount',
   const sums = await page.locator('.bill .sums dd').allTextContents();
   assert.deepEqual(sums, [invoice.netMicros, invoice.taxMicros, invoice.totalMicros].map(euros));
   assert.deepEqual(troubles, []);
-  await context.close();
 });
 
 test('a credit shows the measured level, the target, the rate and the cap', async () => {
   const line = invoice.lines.find((it) => it.kind === 'INVOICE_LINE_KIND_CREDIT');
   const { measuredBasisPoints, targetBasisPoints, pointBasisPoints, limitBasisPoints } = line.details.serviceCredit;
-  const { page, context } = await visit(addressOf(line));
+  const { page } = await visit(addressOf(line));
   await page.getByText('Measured level').waitFor();
   const shares = [measuredBasisPoints, targetBasisPoints, pointBasisPoints, limitBasisPoints];
   assert.deepEqual(await page.locator('.credit dd').allTextContents(), [
     ...shares.map((it) => `${it / 100}%`),
     euros(line.details.baseMicros),
   ]);
-  await context.close();
 });
 
 test('a line of thousands of items comes page by page, and an item draws the seconds that its price counts', async () => {
-  const { page, troubles, context } = await visit(addressOf(longest()));
+  const { page, troubles } = await visit(addressOf(longest()));
   let more = false;
   page.on('response', (response) => (more ||= /\/items\?.*pageToken=[^&]/.test(response.url())));
   const rows = page.locator('.items tbody a');
@@ -91,25 +90,23 @@ test('a line of thousands of items comes page by page, and an item draws the sec
   await page.getByText('Counted: talk and hold').waitFor();
   await page.getByText('Wrap-up, not counted').waitFor();
   assert.deepEqual(troubles, []);
-  await context.close();
 });
 
 test('a contact of last month has its cost, and does not claim to be free when billing times out', async () => {
   const [item] = await itemsOf(longest(), 1);
-  const { page, context } = await visit(`/calls/${item.contactId}`);
+  const { page } = await visit(`/calls/${item.contactId}`);
   await page.getByRole('link', { name: longest().name, exact: true }).waitFor();
   await timeOut(page, /\/items\?/);
   await page.reload();
   await page.getByText('The cost is not known now: billing did not answer in time.').waitFor();
   assert.doesNotMatch(await page.locator('main').textContent(), /No charge|not counted/);
-  await context.close();
 });
 
 test('a call is disputed, the operator credits a part, and a second claim is withdrawn', async () => {
   const line = longest();
   const taken = new Set((await aurora('disputes')).disputes.map((it) => it.contactId));
   const [first, second] = (await itemsOf(line, 200)).filter((it) => it.billedMs >= 60_000 && !taken.has(it.contactId));
-  const { page, troubles, context } = await visit('/disputes');
+  const { page, troubles } = await visit('/disputes');
   const dispute = async (item, claim, amount) => {
     await page.goto(`/cmp_aurora${addressOf(line)}&item=${item.itemId}`);
     await page.getByRole('button', { name: 'Dispute this call' }).click();
@@ -142,5 +139,4 @@ test('a call is disputed, the operator credits a part, and a second claim is wit
   await page.getByText('€0.20 of €0.40 credited').first().waitFor();
   assert.equal(await page.locator('tbody tr').count(), (await aurora('disputes')).disputes.length);
   assert.deepEqual(troubles, []);
-  await context.close();
 });

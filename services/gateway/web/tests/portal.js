@@ -62,6 +62,9 @@ export async function open(browser, { key = OPERATOR, at = '/', language = 'en',
   return { page, troubles, context };
 }
 
+/** Closes every page, so that those of a failed test do not go on polling beside the next. */
+export const closePages = (browser) => Promise.all(browser.contexts().map((it) => it.close()));
+
 /** Asks the gateway as any program does. */
 export async function ask(target, { key = OPERATOR, body } = {}) {
   const response = await fetch(new URL(target, ADDRESS), {

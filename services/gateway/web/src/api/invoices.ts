@@ -12,7 +12,8 @@ export type Issued = Schemas['trunkline.billing.v1.Invoice'];
 export type VatSum = Schemas['trunkline.billing.v1.VatSum'];
 
 const QUIET_MS = 60_000;
-const RUNNING_MS = 10_000;
+/** Billing adds up a whole month for each answer. */
+const RUNNING_MS = 20_000;
 const PAGE_SIZE = 1000;
 /** More rows than a reader looks at in one go. */
 const ITEMS_PAGE = 2000;
@@ -76,7 +77,7 @@ export const lineItemsQuery = (company: string, month: string, lineId: string) =
     initialPageParam: '',
     getNextPageParam: (page) => page.nextPageToken || undefined,
     // A line of one page grows before the reader's eyes.
-    refetchInterval: ({ state }) => (state.data?.pages[0]?.nextPageToken ? false : RUNNING_MS / 2),
+    refetchInterval: ({ state }) => (state.data?.pages[0]?.nextPageToken ? false : RUNNING_MS),
   });
 
 /** The forms of a document, with the ending that each has. */

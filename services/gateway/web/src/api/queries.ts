@@ -19,6 +19,8 @@ export type Explanation = Schemas['trunkline.routing.v1.ExplainContactResponse']
 
 const LIVE_MS = 1000;
 const RUNNING_MS = 5000;
+/** Billing adds up a whole month for each answer. */
+const BILLING_MS = 20_000;
 const ITEMS_PAGE = 5000;
 
 export const liveQuery = (company: string) =>
@@ -70,7 +72,8 @@ export const invoiceQuery = (company: string, month: string, language: string) =
       const params = { path: { company_id: company }, query: { month, language } };
       return body(api.GET('/v1/companies/{company_id}/invoices/running', { params, signal }));
     },
-    refetchInterval: RUNNING_MS,
+    refetchInterval: BILLING_MS,
+    staleTime: RUNNING_MS,
   });
 
 /** The items of a line or a contact, however many pages they fill. */
@@ -91,7 +94,7 @@ export const itemsQuery = (
       } while (pageToken);
       return { items };
     },
-    refetchInterval: ({ state }) => (state.data && state.data.items.length > ITEMS_PAGE ? false : RUNNING_MS),
+    refetchInterval: ({ state }) => (state.data && state.data.items.length > ITEMS_PAGE ? false : BILLING_MS),
   });
 
 /** The queues with their waiting contacts, which the stream of queues leaves out. */

@@ -41,8 +41,8 @@ export const judgedQuery = (company: string, period: string, over: boolean) =>
     queryKey: ['judged', company, period],
     queryFn: ({ signal }) =>
       body(api.GET('/v1/companies/{company_id}/terms', { params: { path: of(company), query: { period } }, signal })),
-    refetchInterval: ({ state }) => (over && !state.error ? false : RUNNING_MS),
-    staleTime: over ? 60_000 : 0,
+    refetchInterval: ({ state }) => (over && !state.error ? false : 3 * RUNNING_MS),
+    staleTime: over ? 60_000 : RUNNING_MS,
   });
 
 /** A report; asked for again and again while its period runs. */

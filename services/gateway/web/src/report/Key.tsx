@@ -36,8 +36,8 @@ const FIGURES: Record<string, Figure> = {
 interface Props {
   of: Tally;
   company: string;
-  /** The filter for the contacts of the tally; `null` where there is none. */
-  calls: CallSearch | null;
+  /** The filter for the contacts of the tally. */
+  calls: CallSearch;
 }
 
 /** The counts of a tally with their colours. They add up to the contacts that were offered. */
@@ -50,7 +50,7 @@ export function Key({ of, company, calls }: Props): ReactNode {
       {shown.map(({ tone, count }) => (
         <span key={tone}>
           <i className={`fill-${tone}`} />
-          <CallsLink company={company} of={count > 0 ? calls && { ...calls, figure: FIGURES[tone] } : null}>
+          <CallsLink company={company} of={count > 0 ? { ...calls, figure: FIGURES[tone] } : null}>
             <b>{number(count)}</b>
           </CallsLink>{' '}
           {t(WORDS[tone as keyof typeof WORDS])}

@@ -1,8 +1,7 @@
 import { expect, test } from 'vitest';
 
 import { filterOf, stretch } from './calls';
-import { corrections } from './corrections';
-import { tallyOf } from './tally';
+import { compared, differs } from './corrections';
 
 const ZONE = 'Europe/Berlin';
 const at = (text) => Date.parse(text);
@@ -40,20 +39,15 @@ test('a figure, a term, a channel, an origin and a result go to the server as th
   expect(filterOf({ ...search, result: 'sold' }, ZONE)).toEqual({ ...search, wrapUpCode: 'sold' });
 });
 
-const step = (from, inTime, later, of = '') => ({
-  from,
-  of,
-  tally: { ...tallyOf(), entered: inTime + later, serviceLevel: inTime / (inTime + later) },
-});
+const figure = (name, numerator, queueId = '') => ({ queueId, name, numerator, denominator: '1' });
 
-test('two states of a report differ in the steps that were corrected, and in those that one lacks', () => {
-  const [then, now] = [
-    [step(1, 8, 2), step(2, 5, 5)],
-    [step(0, 1, 0), step(1, 8, 2), step(2, 5, 6)],
-  ];
-  expect(corrections(then, now)).toEqual([
-    { from: 0, of: '', before: { calls: 0, level: null }, now: { calls: 1, level: 1 } },
-    { from: 2, of: '', before: { calls: 10, level: 0.5 }, now: { calls: 11, level: 5 / 11 } },
+test('two revisions differ in the figures that were corrected, and in those that one lacks', () => {
+  const earlier = { figures: [figure('entered', '10'), figure('answered', '8')] };
+  const later = { figures: [figure('entered', '11'), figure('answered', '8'), figure('entered', '1', 'que_a')] };
+  const changed = compared(earlier, later).filter(differs);
+  expect(changed.map((it) => [it.queueId, it.name, it.before.numerator, it.after.numerator])).toEqual([
+    ['', 'entered', '10', '11'],
+    ['que_a', 'entered', '0', '1'],
   ]);
-  expect(corrections(now, now)).toEqual([]);
+  expect(compared(later, later).filter(differs)).toEqual([]);
 });

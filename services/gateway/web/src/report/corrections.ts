@@ -1,38 +1,49 @@
-/** Where two states of one report differ. */
+/** Two revisions of a period's published figures, side by side. */
 
-import type { Tally } from './tally';
+import type { Report } from '../api/reporting';
 
-interface Stretch {
-  from: number;
-  of: string;
-  tally: Tally;
+export type Published = NonNullable<Report['published']>;
+
+export interface Ratio {
+  numerator: string;
+  denominator: string;
 }
 
-interface Known {
-  calls: number;
-  level: number | null;
+export interface Revised {
+  /** Empty for the whole company. */
+  queueId: string;
+  name: string;
+  before: Ratio;
+  after: Ratio;
 }
 
-export interface Correction {
-  from: number;
-  of: string;
-  before: Known;
-  now: Known;
-}
+/** How the server writes a figure that a revision lacks. */
+const ABSENT: Ratio = { numerator: '0', denominator: '0' };
 
-const NOTHING: Known = { calls: 0, level: null };
-const known = (it: Stretch): Known => ({ calls: it.tally.entered, level: it.tally.serviceLevel });
-const key = (it: Stretch) => `${it.from} ${it.of}`;
+export const differs = ({ before, after }: Revised): boolean =>
+  before.numerator !== after.numerator || before.denominator !== after.denominator;
 
-/** In the order of time. A step that one state lacks had no calls there. */
-export function corrections(then: Stretch[], now: Stretch[]): Correction[] {
-  const all = new Map<string, Correction>();
-  for (const it of then) all.set(key(it), { from: it.from, of: it.of, before: known(it), now: NOTHING });
-  for (const it of now) {
-    const before = all.get(key(it))?.before ?? NOTHING;
-    all.set(key(it), { from: it.from, of: it.of, before, now: known(it) });
+/** Every figure of either revision. */
+export function compared(earlier: Published, later: Published): Revised[] {
+  const all = new Map<string, Revised>();
+  for (const [side, { figures }] of [
+    ['before', earlier],
+    ['after', later],
+  ] as const) {
+    for (const { queueId, name, numerator, denominator } of figures) {
+      const revised = all.get(`${queueId} ${name}`) ?? { queueId, name, before: ABSENT, after: ABSENT };
+      revised[side] = { numerator, denominator };
+      all.set(`${queueId} ${name}`, revised);
+    }
   }
-  return [...all.values()]
-    .filter((it) => it.before.calls !== it.now.calls || it.before.level !== it.now.level)
-    .toSorted((one, other) => one.from - other.from);
+  return [...all.values()];
 }
+
+/** What a revision changed against the one before it. */
+export const corrections = (of: Published): Revised[] =>
+  of.corrections.map((it) => ({
+    queueId: it.queueId,
+    name: it.name,
+    before: { numerator: it.oldNumerator, denominator: it.oldDenominator },
+    after: { numerator: it.newNumerator, denominator: it.newDenominator },
+  }));

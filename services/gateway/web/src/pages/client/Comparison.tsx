@@ -24,7 +24,7 @@ export function Comparison(props: { company: string; report: Report; period: Per
       name: days.formatRange(Number(of.fromMs), Number(of.toMs) - 1),
       sort: Number(of.fromMs),
       tally: tallyOf(of.total),
-      calls: (figure) => calls && { ...calls, figure },
+      calls: (figure) => ({ ...calls, figure }),
     };
   };
   return (

@@ -25,13 +25,13 @@ const COUNTS = {
 const CODE_COUNT_MAX = 24;
 
 /** Transfers, callbacks and outbound calls of a period. `calls` finds the period's contacts. */
-export function Counts({ company, of, calls }: { company: string; of: Counted; calls: CallSearch | null }): ReactNode {
+export function Counts({ company, of, calls }: { company: string; of: Counted; calls: CallSearch }): ReactNode {
   const t = useText();
   const { number } = useFormats();
   const figures = (Object.keys(COUNTS) as (keyof typeof COUNTS)[]).map((figure) => {
     const count = of[COUNTS[figure]];
     const link = (
-      <CallsLink company={company} of={count === '0' ? null : calls && { ...calls, figure }}>
+      <CallsLink company={company} of={count === '0' ? null : { ...calls, figure }}>
         {number(count)}
       </CallsLink>
     );

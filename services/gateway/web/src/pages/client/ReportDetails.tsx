@@ -22,7 +22,7 @@ interface Props {
   report: Report;
   period: Period;
   asked: Asked;
-  /** The verdicts on the period; `null` for a report of a part of the company, or of an earlier state. */
+  /** The verdicts on the period; `null` for a report of a part of the company. */
   terms: UseQueryResult<Terms> | null;
 }
 
@@ -33,6 +33,7 @@ export default function ReportDetails({ company, report, period, asked, terms }:
   const calls = callsOfReport(report, asked);
   return (
     <>
+      <Corrections company={company} report={report} period={period} />
       {terms && (terms.error || Boolean(terms.data?.terms.length)) && (
         <section>
           <h2>{t('terms.title')}</h2>
@@ -47,13 +48,12 @@ export default function ReportDetails({ company, report, period, asked, terms }:
           )}
         </section>
       )}
-      {calls && <Comparison company={company} report={report} period={period} asked={asked} />}
+      <Comparison company={company} report={report} period={period} asked={asked} />
       {figures && <Counts company={company} of={figures} calls={calls} />}
-      {calls && <Results company={company} calls={calls} />}
+      <Results company={company} calls={calls} />
       {figures && <Waits of={figures} />}
       {figures && <Metrics of={figures.metrics} terms={terms?.data} />}
       <State of={report} />
-      {asked.asOfMs && <Corrections company={company} then={report} period={period} asked={asked} />}
     </>
   );
 }
@@ -185,11 +185,6 @@ function State({ of }: { of: Report }): ReactNode {
   return (
     <p className="foot small quiet">
       {t(stateOf(of), { revision: of.published?.revision ?? 0, day: date(of.publishedAtMs) })}{' '}
-      {of.published?.ruleChange && (
-        <>
-          {t('state.ruleChange')} <span lang="en">{of.published.ruleChange}</span>{' '}
-        </>
-      )}
       {read.length > 0 && t('state.upTo', { time: moment(Math.max(...read)) })} {t('state.zone', { zone: of.timeZone })}
     </p>
   );

@@ -46,13 +46,13 @@ export function ReportFigures({ company, report, period, asked, until, terms }: 
       short: belowAgreed(terms?.terms ?? [], it, it.tally),
       calls: (figure) => {
         // No filter says “without an agent”, but every abandoned contact is in that row.
-        if (!all || (by && !it.of && figure !== 'abandoned')) return null;
+        if (by && !it.of && figure !== 'abandoned') return null;
         return { ...all, ...stretch(it.from, it.to, formats.zone), ...(by && it.of && { [by]: it.of }), figure };
       },
     };
   });
   const total = tallyOf(report.total);
-  const whole: Row = { key: '', name: '', sort: 0, tally: total, calls: (figure) => all && { ...all, figure } };
+  const whole: Row = { key: '', name: '', sort: 0, tally: total, calls: (figure) => ({ ...all, figure }) };
   return (
     <>
       <Summary of={total} />

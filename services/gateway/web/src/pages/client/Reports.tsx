@@ -15,6 +15,7 @@ import { ReportFigures } from './ReportFigures';
 import { periodText, useReport, type Asked } from './reported';
 
 const ReportDetails = lazy(() => import('./ReportDetails'));
+const EarlierState = lazy(() => import('./Corrections').then((it) => ({ default: it.EarlierState })));
 
 /** How any period was, by the steps of the zone's calendar, by queue or by agent. */
 export function Reports(): ReactNode {
@@ -50,7 +51,12 @@ export function Reports(): ReactNode {
         change={(next) => void navigate({ search: (old) => ({ ...old, ...next }), replace: true })}
       />
       <Late of={read} />
-      {report?.rows.length === 0 && <p className="lead quiet">{t('reports.none')}</p>}
+      {report && asked.asOfMs && (
+        <Suspense>
+          <EarlierState company={company} then={report} period={period} asked={asked} />
+        </Suspense>
+      )}
+      {report?.rows.length === 0 && !asked.asOfMs && <p className="lead quiet">{t('reports.none')}</p>}
       {report && report.rows.length > 0 && (
         <>
           <ReportFigures

@@ -65,7 +65,7 @@ export const stretchesOf = (report: Report): Stretch[] =>
     tally: tallyOf(figures),
   }));
 
-/** The filter for the contacts of a whole report; `null` for an earlier state, because lists show what is known now. */
-export function callsOfReport(report: Report, { queue, agent, asOfMs }: Asked): CallSearch | null {
-  return asOfMs ? null : { ...stretch(Number(report.fromMs), Number(report.toMs), report.timeZone), queue, agent };
+/** The filter for the contacts of a whole report. */
+export function callsOfReport(report: Report, { queue, agent }: Asked): CallSearch {
+  return { ...stretch(Number(report.fromMs), Number(report.toMs), report.timeZone), queue, agent };
 }
