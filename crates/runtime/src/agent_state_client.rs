@@ -32,8 +32,8 @@ const PAUSE_MAX: Duration = Duration::from_millis(400);
 
 /// Speaks to whichever voter leads. Cheap to clone; clones share connections.
 ///
-/// Every call carries a command id, minted here when the request has none; all attempts of a call carry the same one, so
-/// that a command whose answer was lost takes effect once.
+/// Every call carries a command id, generated here when the request has none; all attempts of a call carry the same one, so that
+/// a command whose answer was lost takes effect once.
 #[derive(Clone)]
 pub struct AgentStateClient {
     shared: Arc<Shared>,
@@ -145,7 +145,7 @@ calls! {
     finish_wrap_up(FinishWrapUpRequest) -> FinishWrapUpResponse;
     /// The agents as the leader sees them.
     list_agents(ListAgentsRequest) -> ListAgentsResponse;
-    /// Who owns what, as the leader sees it.
+    /// Lists the leases and their holders, as the leader sees them.
     list_leases(ListLeasesRequest) -> ListLeasesResponse;
     /// A device can be called.
     register_device(RegisterDeviceRequest) -> RegisterDeviceResponse;
@@ -211,8 +211,8 @@ impl AgentStateClient {
         .await
     }
 
-    /// Makes one call of whoever leads, in as many attempts as it takes: `attempt` is given a connection and how long it
-    /// may take, and must send the same command each time.
+    /// Sends one RPC to the current leader, in as many attempts as it takes: `attempt` is given a connection and how long it may
+    /// take, and must send the same command each time.
     ///
     /// # Errors
     /// As of the other calls.
@@ -294,9 +294,9 @@ impl AgentStateClient {
     }
 }
 
-/// Whether nobody decided about the command: the same one, under the same command id, may be sent again and must be
-/// when its effect is needed. True also of a leader that has no room for it, which has taken nothing; and of an exhaustion
-/// without a reason of ours, which is that of a connection.
+/// Whether the command is still undecided: it may be resent under the same command id, and must be if its effect is needed. Also
+/// true when an overloaded leader refused it without accepting anything, and for resource exhaustion without one of our reasons,
+/// which comes from the connection.
 pub fn undecided(status: &Status) -> bool {
     let exhausted = status.code() == Code::ResourceExhausted;
     status.metadata().contains_key(LEADER_KEY)
@@ -315,7 +315,7 @@ enum Next {
     GiveUp,
     /// This one leads.
     Follow(String),
-    /// Nobody knows who leads, or this one is not there.
+    /// The leader is unknown, or this replica is unreachable.
     TryAnother,
 }
 

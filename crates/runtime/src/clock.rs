@@ -74,8 +74,8 @@ impl Clock {
         }
     }
 
-    /// From now on tells no time before `at`: somebody whose time ours must not be behind has seen it. Returns by how
-    /// much the time told was moved on. A manual clock obeys its hand alone.
+    /// From now on returns no time before `at`, which a peer that this clock must not lag has already seen. Returns how far the
+    /// reported time moved forward. A manual clock ignores this.
     pub fn not_before(&self, at: Timestamp) -> Millis {
         let Source::System(steady, offset) = &self.0 else { return Millis::ZERO };
         let mut steady = steady.lock().unwrap_or_else(PoisonError::into_inner);

@@ -23,10 +23,10 @@ pub const MESSAGE_BYTES_MAX: usize = 4 * 1024 * 1024;
 pub const REQUEST_TIME_MAX: Duration = Duration::from_secs(30);
 /// The deadline of a request whose caller sets none.
 pub const DEADLINE_DEFAULT: Duration = Duration::from_secs(5);
-/// How long a server that is asked to end waits for what is under way. A connection to somebody who is gone without a word
-/// has something under way for ever.
+/// How long a stopping server waits for requests in flight. A request from a peer that vanished without closing the connection
+/// stays in flight for ever.
 pub const DRAIN_TIME_MAX: Duration = Duration::from_secs(5);
-/// How often a connection is asked whether somebody is there, and how long the answer may take.
+/// The interval between keep-alive pings on a connection, and the timeout for their answers.
 const ALIVE_EVERY: Duration = Duration::from_secs(20);
 const ALIVE_WITHIN: Duration = Duration::from_secs(5);
 /// How long a connection may take to be made.
@@ -91,7 +91,8 @@ pub async fn serve_as(
     let mut server = Server::builder()
         .timeout(REQUEST_TIME_MAX)
         .initial_connection_window_size(UNREAD_BYTES_MAX)
-        // Who gives up before it was heard is a client of ours in a flood, not a stranger; so many of them are remembered.
+        // Streams reset before they are accepted come from our own clients under overload, not from an attacker, so tolerate
+        // many.
         .http2_max_pending_accept_reset_streams(Some(UNHEARD_COUNT_MAX))
         .http2_max_local_error_reset_streams(None)
         .http2_keepalive_interval(Some(ALIVE_EVERY))
@@ -160,8 +161,8 @@ pub fn channel_as(tls: Option<&Tls>, service: Identity, address: &str, deadline:
     connect(tls, service, &endpoint(address, deadline))
 }
 
-/// As [`channel_to`], with a connection that is given up when nobody has answered on it for `silent_max`, as after a network was
-/// cut: TCP alone would go on trying on it at ever longer intervals.
+/// As [`channel_to`], but drops the connection when the peer has been silent for `silent_max`, as after a network partition: TCP
+/// alone would keep retransmitting at ever longer intervals.
 pub fn channel_given_up_after(service: Identity, address: &str, silent_max: Duration) -> Channel {
     let endpoint = endpoint(address, DEADLINE_DEFAULT)
         .http2_keep_alive_interval(silent_max / 2)
@@ -225,7 +226,7 @@ pub enum RejectionKind {
     FailedPrecondition,
     /// It exists already.
     AlreadyExists,
-    /// Somebody else was first; read again and decide again.
+    /// A concurrent change came first; read again and decide again.
     Conflict,
     /// The caller is known and may not do this.
     PermissionDenied,

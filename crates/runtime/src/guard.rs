@@ -55,7 +55,7 @@ pub(crate) enum Needs {
     Company,
 }
 
-/// What the schemas say of an RPC.
+/// The access class of an RPC, from the schemas.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Kind {
     /// Between processes.
@@ -66,7 +66,7 @@ pub(crate) enum Kind {
     Change(Needs),
 }
 
-/// What holds in a cluster whose services have certificates.
+/// The access rules of a cluster whose services have certificates.
 struct Secured {
     mode: Mode,
     callers: BTreeMap<String, &'static [Identity]>,

@@ -11,7 +11,7 @@ use tokio::sync::watch;
 /// What a component says until it says something else.
 const STARTING: &str = "starting";
 
-/// What the parts of a process say of themselves. Cheap to clone; clones are the same.
+/// The health that the components of a process report. Cheap to clone; clones share their state.
 #[derive(Clone)]
 pub struct Health(Arc<Shared>);
 
@@ -20,7 +20,7 @@ struct Shared {
     ready: watch::Sender<bool>,
 }
 
-/// What a part says of itself.
+/// The health of one component.
 enum State {
     Ready,
     Remarking(String),

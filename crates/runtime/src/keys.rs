@@ -1,4 +1,4 @@
-//! Identifies the caller: by an API key, of which the directory knows the SHA-256, or by the pass of a person who signed
+//! Identifies the caller: by an API key, of which the directory knows the SHA-256, or by the session token of a person who signed
 //! in. The gateway asks for one from every client, the services from people on other machines ([`crate::guard`]).
 
 use std::sync::Arc;
@@ -127,12 +127,12 @@ impl Keys {
         Some(&self.directory.api_key(&key, at)?.name)
     }
 
-    /// Signs a pass; `None` when there is no such person.
+    /// Signs a session token; `None` when there is no such person.
     pub fn sign(&self, pass: &Pass) -> Option<String> {
         self.passes.sign(pass, &self.bound(pass, pass.minted_at)?)
     }
 
-    /// The person of a pass that counts now.
+    /// The person of a session token that is valid now.
     pub fn person(&self, kind: PassKind, text: &str, at: Timestamp) -> Option<(Pass, &Person)> {
         let pass = self.pass(kind, text, at)?;
         let person = self.directory.person(&pass.login, at)?;
@@ -158,7 +158,7 @@ impl Keys {
         self.passes.read(text, at, |pass| self.bound(pass, at).filter(|_| pass.kind == kind))
     }
 
-    /// What makes a pass void when it changes: how its person signs in.
+    /// The value that invalidates a session token when it changes: how its person signs in.
     fn bound(&self, pass: &Pass, at: Timestamp) -> Option<String> {
         if pass.kind == PassKind::Gateway {
             return Some(String::new());

@@ -22,12 +22,12 @@ use crate::shutdown::Shutdown;
 
 /// How long a lease lasts without renewal, unless said otherwise.
 pub const TTL_DEFAULT: Millis = Millis(3_000);
-/// The reason of agent-state's refusal when somebody else has the lease.
+/// The reason in agent-state's rejection when another process holds the lease.
 pub const LEASE_HELD: &str = "LEASE_HELD";
 /// The metadata key under which such a refusal names who has it.
 const HOLDER_KEY: &str = "trunkline-lease-holder";
-/// The metadata key under which it says for how long yet, unless the lease is renewed, in ms: a span, because the clock of
-/// whoever waits may be another.
+/// The metadata key for the time left on the lease unless it is renewed, in ms. It is a duration because the waiting client's
+/// clock may differ.
 const LEFT_KEY: &str = "trunkline-lease-left-ms";
 /// The shortest time to live asked for.
 const TTL_MIN: Millis = Millis(30);
@@ -40,7 +40,7 @@ const CALL_TIME_MIN: Millis = Millis(250);
 /// its deadlines would be longer than anybody's.
 const AHEAD_MAX: Millis = Millis(5_000);
 
-/// Writes into a refusal who has the lease, and for how long yet unless it is renewed; for whoever gives leases.
+/// Adds the lease holder, and the time left unless the lease is renewed, to a rejection. For the service that grants leases.
 pub fn tell_holder(refusal: &mut Status, holder: &NodeId, left: Millis) {
     if let Ok(holder) = MetadataValue::try_from(holder.as_str()) {
         refusal.metadata_mut().insert(HOLDER_KEY, holder);
@@ -51,7 +51,7 @@ pub fn tell_holder(refusal: &mut Status, holder: &NodeId, left: Millis) {
 /// Why a try did not give the lease.
 #[derive(Debug, Clone)]
 pub enum Denied {
-    /// Somebody else has it.
+    /// Another process holds it.
     Held {
         /// Who, when it was said.
         holder: Option<NodeId>,
@@ -63,7 +63,7 @@ pub enum Denied {
         /// How far.
         by: Millis,
     },
-    /// Nobody who knows has answered.
+    /// No replica that can decide has answered.
     Unanswered(Box<Status>),
     /// The request is one that agent-state will never grant.
     Never(Box<Status>),
@@ -89,40 +89,40 @@ pub enum LeaseError {
     },
 }
 
-/// Somebody who wants a lease.
+/// A process that competes for a lease.
 pub struct Candidate<'a> {
-    /// Whom to ask.
+    /// The client of agent-state, which grants leases.
     pub client: &'a AgentStateClient,
     /// When.
     pub clock: &'a Clock,
     /// What is wanted, as `routing/0`.
     pub resource: &'a str,
-    /// Who wants it.
+    /// The node that asks for the lease.
     pub holder: &'a NodeId,
     /// Where the holder answers gRPC, empty when it serves nothing.
     pub address: &'a str,
     /// How long it is to last without renewal; at least 30 ms.
     pub ttl: Millis,
-    /// What to think when it has lasted that long and nobody could be asked.
+    /// The policy for a lease that expires while agent-state is unreachable.
     pub doubt: Doubt,
 }
 
-/// What a lease is to its holder when it ran out because nobody who knows could be asked to renew it.
+/// How the holder treats a lease that expired because agent-state could not be reached to renew it.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Doubt {
-    /// Over: somebody else may have it by now.
+    /// The lease is lost: another process may hold it by now.
     Ends,
-    /// In doubt, until agent-state can be asked again: for what nobody else can take over, and what must not be dropped
-    /// because others cannot be reached. [`Tenure::valid`] is false meanwhile; a renewal makes it true again.
+    /// The lease is in doubt until agent-state is reachable again. For a resource that no other process can take over, and that
+    /// must not be dropped during a network partition. [`Tenure::valid`] is false meanwhile; a renewal makes it true again.
     Lasts,
 }
 
 impl Candidate<'_> {
     /// Asks once.
     ///
-    /// The lease counts from the moment the request was sent, so that this side never believes in it for longer than
-    /// agent-state does, whatever the two wall clocks say. So a late answer must not be that of an earlier request: every
-    /// try is a command of its own. Whoever holds a lease already gets a newer one.
+    /// The lease counts from the moment the request was sent, so that this side never believes in it for longer than agent-state
+    /// does, whatever the two wall clocks say. So a late answer must not be that of an earlier request: every try is a command of
+    /// its own. A process that already holds the lease gets a newer one.
     ///
     /// # Errors
     /// When there is no lease.
@@ -204,8 +204,9 @@ impl Candidate<'_> {
         }
     }
 
-    /// How long to wait after a refusal. Who was told when the lease lapses asks then, and before only so often that one
-    /// given back is not left lying: each question is a command that agent-state's replicas write down.
+    /// How long to wait after a rejection. A candidate that was told when the lease expires retries then. Before that it polls
+    /// only often enough to notice a released lease, because each request is a command that agent-state's replicas write to their
+    /// logs.
     fn pause(&self, refused: &Denied) -> Millis {
         let usual = Millis(self.ttl.0 / 6).max(Millis(10));
         let soon = match refused {
@@ -263,7 +264,7 @@ pub struct Lease {
     renewals: Renewals,
 }
 
-/// Whether a lease stands, for whoever acts under it. Cheap to clone.
+/// Tells code that acts under a lease whether the lease is still valid. Cheap to clone.
 #[derive(Clone)]
 pub struct Tenure(Arc<Shared>);
 
@@ -345,7 +346,7 @@ impl Tenure {
         })
     }
 
-    /// It is over. Whoever notices first that it is lost says why.
+    /// Ends the tenure. The first task to notice that the lease is lost reports the reason.
     fn end(&self, lost: Option<&str>) {
         let ended =
             self.0.state.send_if_modified(|state| std::mem::replace(state, State::Over) != State::Over);
@@ -356,8 +357,8 @@ impl Tenure {
 }
 
 impl Lease {
-    /// Takes the ownership of `resource`; waits while somebody else has it or agent-state cannot be reached.
-    /// `address` is where the holder answers gRPC, empty when it serves nothing. `ttl` is at least 30 ms.
+    /// Takes the ownership of `resource`; waits while another process holds it or agent-state cannot be reached. `address` is
+    /// where the holder answers gRPC, empty when it serves nothing. `ttl` is at least 30 ms.
     ///
     /// # Errors
     /// As of [`Candidate::wait`].
@@ -407,7 +408,7 @@ impl Lease {
         }
     }
 
-    /// Whether it stands, for whoever acts under it.
+    /// A handle that tells code acting under this lease whether it is still valid.
     pub fn tenure(&self) -> Tenure {
         self.renewals.tenure.clone()
     }
@@ -529,7 +530,7 @@ impl Keeper {
     }
 }
 
-/// Whether nobody who knows has answered: then the lease stands until it runs out.
+/// Whether no replica that can decide has answered. The lease then stays valid until it expires.
 fn unreachable(status: &Status) -> bool {
     status.metadata().contains_key(crate::agent_state_client::LEADER_KEY)
         || matches!(

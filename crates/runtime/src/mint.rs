@@ -16,7 +16,7 @@ const RANDOM_MASK: u128 = (1 << 80) - 1;
 
 /// Makes names that are unique without asking anybody, and that sort by the time they were made.
 ///
-/// A name is a ULID in lower case: 26 characters, 48 bits of Unix milliseconds and 80 random bits. Within one mint they
+/// A name is a ULID in lower case: 26 characters, 48 bits of Unix milliseconds and 80 random bits. Within one generator they
 /// strictly increase, even when the clock stands or is set back: then the last name is counted up by one.
 #[derive(Clone)]
 pub struct Mint(Arc<Mutex<State>>);
@@ -34,12 +34,12 @@ enum Chance {
 }
 
 impl Mint {
-    /// A mint that draws from the operating system.
+    /// A generator that draws random bits from the operating system.
     pub fn system(clock: Clock) -> Self {
         Self::new(clock, Chance::System)
     }
 
-    /// A mint whose names are a function of the seed alone: its clock stands at the epoch. For tests.
+    /// A generator whose names are a function of the seed alone: its clock stands at the epoch. For tests.
     pub fn seeded(seed: u64) -> Self {
         Self::new(Clock::manual(Timestamp(0)).0, Chance::Seeded(seed))
     }
@@ -48,7 +48,7 @@ impl Mint {
         Self(Arc::new(Mutex::new(State { clock, chance, last: 0 })))
     }
 
-    /// The next name: 26 characters of `0-9a-z`, larger than every one before from this mint.
+    /// The next name: 26 characters of `0-9a-z`, larger than every one before from this generator.
     pub fn name(&self) -> String {
         // A panic while the lock is held cannot leave a half-made state: it is one assignment.
         encode(self.0.lock().unwrap_or_else(PoisonError::into_inner).next())
@@ -144,7 +144,7 @@ fn encode(value: u128) -> String {
     (0..26).rev().map(|place| char::from(ALPHABET[(value >> (place * 5)) as usize & 31])).collect()
 }
 
-/// When a name was minted, also that of an id; `None` when no mint made it.
+/// When a name, or the name in an id, was generated; `None` if no generator made it.
 pub fn time_of(name: &str) -> Option<Timestamp> {
     let digit = |character: u8| ALPHABET.iter().position(|it| *it == character);
     let name = name.rsplit('_').next()?;

@@ -1,7 +1,7 @@
-//! Passes: what a browser carries after its person has signed in (docs/adr/0018).
+//! Session tokens: the credential that a browser carries after sign-in (docs/adr/0018).
 //!
-//! A pass says whose it is and until when, and is signed with a key from the directory log. So every gateway knows a pass
-//! that another one made. The signature also covers the person's password hash: a new password makes old passes void.
+//! A session token names its person and its expiry, and is signed with a key from the directory log, so every gateway accepts a
+//! token that another one issued. The signature also covers the person's password hash: a new password invalidates old tokens.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -11,12 +11,12 @@ use trunkline_domain::vocabulary::{Millis, Timestamp};
 
 /// How every pass begins.
 const PREFIX: &str = "pass-";
-/// For how long a pass may last.
+/// The longest lifetime of a session token.
 pub const LIFE_MAX: Millis = Millis(7 * 24 * 3_600_000);
 /// For how long after a new key a gateway may not have heard of it.
 const KEY_KNOWN_WITHIN: Millis = Millis(300_000);
 
-/// What a pass is for.
+/// The purpose of a session token.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum PassKind {
     /// A person is signed in.
@@ -42,7 +42,7 @@ impl PassKind {
     }
 }
 
-/// What a pass says.
+/// The claims of a session token.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Pass {
     /// What it is for.
@@ -81,7 +81,7 @@ pub struct Passes {
     keys: Vec<(Timestamp, hmac::Key)>,
     /// By the time at which they would have ended by themselves.
     ended: BTreeSet<(Timestamp, String)>,
-    /// Up to when the passes of a login are void.
+    /// For each login, the time up to which its session tokens are revoked.
     signed_out: BTreeMap<String, Timestamp>,
 }
 
@@ -111,7 +111,7 @@ impl Passes {
         self.signed_out.retain(|_, signed_out_at| *signed_out_at + LIFE_MAX > at);
     }
 
-    /// The text of a pass, or nothing before there are people. `bound` is what makes the pass void when it changes.
+    /// Encodes and signs a session token; `None` before any person exists. A change of `bound` invalidates the token.
     pub fn sign(&self, pass: &Pass, bound: &str) -> Option<String> {
         let (_, key) = self.keys.last()?;
         let payload = pass.payload();
@@ -119,7 +119,7 @@ impl Passes {
         Some(format!("{PREFIX}{}-{}", hex::encode(&payload), hex::encode(tag)))
     }
 
-    /// What a text says, if it is a pass that counts at this instant. `bound` tells what the pass of a login is bound to;
+    /// Decodes a session token, if it is valid at this instant. `bound` returns the value that a login's tokens are bound to;
     /// `None` when there is no such person.
     pub fn read(
         &self,

@@ -29,7 +29,7 @@ pub struct Platform {
     pub telemetry: Telemetry,
     /// Of the process. A service keeps its files under `data_dir.join("<service>")`.
     pub data_dir: PathBuf,
-    /// Who this process is for leases.
+    /// The id under which this process holds leases.
     pub node_id: NodeId,
     /// What the process says of itself.
     pub health: Health,
@@ -88,8 +88,8 @@ pub enum NodeIdError {
     },
 }
 
-/// The identity of the node whose data is in `data_dir`: read from the file `node_id`, or minted and written there,
-/// durable before it is returned. The directory is made when it is missing.
+/// The identity of the node whose data is in `data_dir`: read from the file `node_id`, or generated and written there, durable
+/// before it is returned. The directory is made when it is missing.
 ///
 /// # Errors
 /// When the file cannot be read or written, or holds something else. A damaged identity is never replaced: facts and

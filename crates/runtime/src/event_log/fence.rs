@@ -15,14 +15,14 @@ pub struct LaneState {
     pub sequence: u64,
 }
 
-/// What a reader knows of every lane of one partition. Saved together with the position it was reached at, it lets a
-/// reader go on from there.
+/// A reader's fencing state for every lane of one partition. Saved together with the position it was reached at, it lets a reader
+/// go on from there.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub struct FenceState {
     lanes: BTreeMap<String, LaneState>,
 }
 
-/// What a record means to a reader.
+/// How a reader must treat a record.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Verdict {
     /// It counts: the next of its lane and epoch.

@@ -10,7 +10,7 @@ use super::{AppendTicket, EventLog, LogError, ReadFrom, Record, RecordStream, Sh
 use crate::snapshots::Snapshots;
 use crate::telemetry::{Counter, Histogram, Telemetry, names};
 
-/// Any log, counted. An append counts when whoever made it learns how it came out; reading is passed on as it is.
+/// Wraps a log with metrics. An append is counted when the writer receives its result; reads are passed through unchanged.
 pub struct MeteredLog {
     log: SharedLog,
     telemetry: Telemetry,

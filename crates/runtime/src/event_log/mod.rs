@@ -39,7 +39,7 @@ use trunkline_domain::vocabulary::{Cell, Epoch, LogName, Position};
 
 use crate::snapshots::Snapshots;
 
-/// What is appended.
+/// A record to append.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Record {
     /// The resource whose lease fences the writer.
@@ -83,7 +83,7 @@ pub enum ReadFrom {
 /// How soon a reader learns of what comes.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Pace {
-    /// At once: somebody waits for what follows from it.
+    /// Immediately: a client is waiting for the record's effect.
     Prompt,
     /// Within a tenth of a second or so, and then of all that came meanwhile: brokers and reader have one answer to make and to
     /// read for all of it, not one for each record.
@@ -103,7 +103,7 @@ pub trait EventLog: Send + Sync + 'static {
     /// and [`LogError::Closed`] likewise at once, and nothing was taken.
     fn append(&self, log: LogName, cell: Cell, record: Record) -> Result<AppendTicket, LogError>;
 
-    /// A reader of one partition that waits at the end for what comes. A slow reader costs nobody anything.
+    /// A reader of one partition that waits at the end for new records. A slow reader does not hold up writers or other readers.
     ///
     /// # Errors
     /// [`LogError::UnknownPartition`]; [`LogError::NoSuchPosition`] when `from` is behind the end, which means that the
@@ -171,7 +171,7 @@ pub async fn whole(log: &SharedLog, name: LogName, cell: Cell) -> Result<(), Log
     }
 }
 
-/// What can go wrong with a log.
+/// An error of the event log.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum LogError {
     /// The partition does not exist.

@@ -14,7 +14,7 @@ use super::{FenceState, LaneState, LogError, ReadFrom, SharedLog, Stored, Verdic
 const FIRST: u64 = 1_024;
 const TIMES: u64 = 8;
 
-/// A lane that somebody has just fenced.
+/// A lane that a writer has just fenced.
 #[derive(Debug, Clone, Copy)]
 pub struct Fenced<'a> {
     /// The log.

@@ -60,7 +60,7 @@ impl fmt::Debug for AppendTicket {
 }
 
 impl Completion {
-    /// Resolves the ticket. Nobody may be waiting any more; that is fine.
+    /// Resolves the ticket. The receiver may already be gone; that is fine.
     pub fn resolve(self, outcome: Result<Position, LogError>) {
         let _ = self.0.send(outcome);
     }

@@ -29,7 +29,7 @@ use crate::telemetry::names;
 const PAUSE_MIN: Duration = Duration::from_millis(100);
 const PAUSE_MAX: Duration = Duration::from_secs(5);
 
-/// What is owned, and by whom.
+/// The resource to own, the owner's address and the lease's TTL.
 #[derive(Debug, Clone)]
 pub struct Seat {
     /// The lease's resource and the lane written, as `routing/0`.
@@ -40,7 +40,7 @@ pub struct Seat {
     pub ttl: Millis,
 }
 
-/// What a tenure begins with.
+/// The granted lease with which a tenure begins.
 #[derive(Clone)]
 pub struct Grant {
     /// The fence: of the lease, and of everything written under it.
@@ -53,7 +53,7 @@ pub struct Grant {
     pub client: AgentStateClient,
 }
 
-/// What is folded while the lease is somebody else's, so that a tenure need not begin with nothing.
+/// State that is folded while another process holds the lease, so that a tenure need not start from scratch.
 pub trait Standby: Send {
     /// Why it cannot fold on.
     type Error: Error;
@@ -87,7 +87,7 @@ impl Standby for Cold {
     }
 }
 
-/// Why a seat does not serve. Its `Display` is a phrase for the operator.
+/// Why a would-be owner does not serve. Its `Display` is a phrase for the operator.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Idle {
     /// It could not own now, and why not.
@@ -96,7 +96,7 @@ pub enum Idle {
     OwnedElsewhere {
         /// What is owned.
         resource: String,
-        /// Who owns it, when agent-state said so.
+        /// The current owner, if agent-state named one.
         owner: Option<NodeId>,
     },
 }
@@ -115,9 +115,9 @@ impl std::fmt::Display for Idle {
 /// each lease, and begins again with a new one whenever it ends or the lease is lost. The lease is given back unless it
 /// was lost.
 ///
-/// `stand_by` folds the logs to where they end. `idle` is told why the seat does not serve, also when it was told so
-/// before; that it serves is for the tenure to say. What a tenure or a standby fails with is logged here, once, with its causes; a standby
-/// that keeps failing is logged when it begins to.
+/// `stand_by` folds the logs to where they end. `idle` is told why this process does not serve, also when it was told so before;
+/// that it serves is for the tenure to say. What a tenure or a standby fails with is logged here, once, with its causes; a
+/// standby that keeps failing is logged when it begins to.
 pub async fn hold<S, B, R, E>(
     platform: &Platform,
     seat: &Seat,
@@ -184,7 +184,7 @@ pub async fn hold<S, B, R, E>(
     }
 }
 
-/// Who holds a seat, and what it is told by.
+/// A process that competes for and holds a resource, with its clients and signals.
 struct Holder<'a, I> {
     platform: &'a Platform,
     client: &'a AgentStateClient,
@@ -193,7 +193,7 @@ struct Holder<'a, I> {
     idle: &'a I,
 }
 
-/// What came of standing by.
+/// How a period as standby ended.
 #[allow(clippy::large_enum_variant, reason = "passed on once")]
 enum Waited<S: Standby> {
     Granted(Lease, S),
@@ -202,7 +202,7 @@ enum Waited<S: Standby> {
     ShuttingDown,
 }
 
-/// What ended a tenure.
+/// Why a tenure ended.
 enum Ended {
     ShuttingDown,
     LeaseLost,
@@ -246,7 +246,7 @@ impl<I: Fn(Idle)> Holder<'_, I> {
     fn idle_because(&self, denied: &Denied) -> Idle {
         let resource = self.seat.resource.clone();
         match denied {
-            // Of an earlier life of this process: nobody serves.
+            // The lease belongs to an earlier run of this process, so no process is serving.
             Denied::Held { holder: Some(holder), .. } if *holder == self.platform.node_id => {
                 Idle::NotReady(format!("waits for its own lease {resource} to lapse"))
             }
@@ -282,7 +282,7 @@ impl<I: Fn(Idle)> Holder<'_, I> {
         let ended = tokio::select! {
             biased;
             () = self.shutdown.begun() => Ended::ShuttingDown,
-            // Before the tenure: whoever wakes up late must not take another step.
+            // Polled before the tenure: a process that wakes up late must not take another step.
             () = lease.lost() => {
                 self.restarts("lease lost");
                 return Ended::LeaseLost;

@@ -85,7 +85,7 @@ impl<P> Shared<P> {
     }
 }
 
-/// What a projection is made of.
+/// The inputs of a projection: its log, source partitions, state and checkpoint.
 pub struct ProjectionHost<P> {
     /// Where it reads.
     pub log: SharedLog,

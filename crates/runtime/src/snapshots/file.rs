@@ -27,7 +27,7 @@ use crate::stores::{Coming, Source};
 /// Of a part, before compression.
 const PART_BYTES: u64 = 4 << 20;
 
-/// What there is of one copy.
+/// The manifest of one copy.
 #[derive(Default)]
 struct List {
     cluster: String,
@@ -38,7 +38,7 @@ struct List {
 }
 saved_records!(List { cluster, number, byte_count, digests });
 
-/// What was kept of a file.
+/// The size and part counts of a stored file.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct KeptFile {
     /// Its size.

@@ -21,7 +21,7 @@ const MAGIC: &[u8; 8] = b"TRKSNP01";
 /// Of the text and the digest that stand before the content, in bytes.
 const PREFIX_LEN: usize = 40;
 
-/// What stands before the state.
+/// The header that precedes the state in a snapshot.
 struct Head {
     cluster: String,
     fold: String,

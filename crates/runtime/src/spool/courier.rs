@@ -1,5 +1,5 @@
-//! The courier: the only task that orders the records of a lane. It decides which records go to the log and which to
-//! the spool, and answers their callers.
+//! The forwarder: the only task that orders the records of a lane. It decides which records go to the log and which to the spool,
+//! and answers their callers.
 //!
 //! ```text
 //!              a record waits too long · the log fails one
@@ -7,7 +7,7 @@
 //! └────────◄── the log acknowledges again, and in time, and all that ◄┘
 //!              is durable in the spool was sent
 //! ```
-//! During the transition the drain sends the content of the spool. The courier answers the caller of a record as soon
+//! During the transition the drain sends the content of the spool. The forwarder acknowledges a record as soon
 //! as the log or the disk has it.
 
 use std::collections::VecDeque;
@@ -27,13 +27,13 @@ use super::{Lane, Spool, SpoolError};
 use crate::error_chain;
 use crate::event_log::{LogError, Record, SharedLog};
 
-/// Records in memory that are not durable; whoever appends more waits.
+/// The most records in memory that are not yet durable; further appends wait.
 pub(super) const UNSETTLED_COUNT_MAX: usize = 4096;
 
 /// Records of the spool under way to the log.
 const DRAIN_COUNT_MAX: usize = 256;
 
-/// What a caller wants to be made durable, behind everything wanted before.
+/// A pending append. Appends are written in submission order.
 pub(super) struct Wish {
     pub headers: Vec<(String, String)>,
     pub payload: Bytes,
@@ -57,7 +57,7 @@ enum Mode {
     Spooling,
 }
 
-/// What a courier is there for.
+/// Whether a forwarder serves a writer or only drains leftover segments.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 enum Purpose {
     /// To carry what callers append.
@@ -91,7 +91,7 @@ pub(super) struct Courier {
 }
 
 impl Courier {
-    /// A courier behind a fence record that is durable in the log.
+    /// A forwarder that starts after a fence record that is durable in the log.
     pub fn begin(
         log: SharedLog,
         spool: Spool,
@@ -121,7 +121,7 @@ impl Courier {
         }
     }
 
-    /// A courier that only brings into the log what is in `store`, of which `held` is not there yet: the lane has come to
+    /// A forwarder that only brings into the log what is in `store`, of which `held` is not there yet: the lane has come to
     /// `acked_to` in it.
     pub fn draining(log: SharedLog, lane: Lane, store: Store, held: Held, acked_to: u64) -> Self {
         let (_, wishes) = mpsc::channel(1);
@@ -160,11 +160,11 @@ impl Courier {
         self.held.spool.calm(&self.lane);
         self.store.close().await;
         drop(self.held);
-        // Whoever waits for the end of the writer sees the channel close: everything else is over by now.
+        // Closing the channel tells a waiting task that the writer has ended: everything else has finished by now.
         drop(self.wishes);
     }
 
-    /// Brings everything into the log and removes the reels.
+    /// Brings everything into the log and removes the segments.
     pub async fn drain(mut self) -> Result<(), SpoolError> {
         while !self.store.idle() {
             if let Err(error) = self.step().await {
@@ -310,7 +310,7 @@ impl Courier {
         self.reader.aim(reel, wanted).await.map_err(|error| self.unreadable(error))
     }
 
-    /// The wish with the next number, as a record.
+    /// Turns an append request into the record with the next sequence number.
     fn number(&self, wish: &Wish) -> Record {
         self.lane.record(self.next_sequence, wish.headers.clone(), wish.payload.clone())
     }
@@ -373,7 +373,7 @@ impl Courier {
         let durable_to = self.line.acked_to.max(self.store.durable_to);
         while self.unsettled.front().is_some_and(|it| it.record.sequence <= durable_to) {
             if let Some(settled) = self.unsettled.pop_front() {
-                // Who asked may have gone; the record stays.
+                // The requester may be gone; the record is kept regardless.
                 let _ = settled.reply.send(Ok(()));
             }
         }
@@ -424,7 +424,7 @@ impl Courier {
         SpoolError::Unfit { dir: self.store.folder(), reason }
     }
 
-    /// Takes reels off the disk that nobody needs, and ends what is over.
+    /// Deletes spool segments that are no longer needed, and ends an outage that is over.
     fn tidy(&mut self) {
         self.store.retire_to(self.line.acked_to);
         if self.mode != Mode::Direct {

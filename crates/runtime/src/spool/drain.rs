@@ -85,13 +85,13 @@ async fn blocking<T: Send + 'static>(
     done.unwrap_or_else(|error| Err(SpoolError::disk("work on", folder)(error.into())))
 }
 
-/// The reels of one lane as they are on disk, and sequence and size of every record in them.
+/// The segments of one lane as they are on disk, and sequence and size of every record in them.
 struct Found {
     reels: Vec<Reel>,
     records: Vec<(u64, u64)>,
 }
 
-/// What is in the spool and not in the log.
+/// The backlog: records that are in the spool and not yet in the log.
 struct Lacking {
     /// The last sequence that the log has.
     behind: u64,

@@ -1,4 +1,4 @@
-//! The log lines and metrics of a spool in use.
+//! The log lines and metrics of an outage, during which the spool is in use.
 
 use std::time::Duration;
 
@@ -24,8 +24,8 @@ impl Cause {
     }
 }
 
-/// From the first record in the spool until the log has everything and the reels are gone. A log that only hesitates is
-/// nobody's concern, so nothing is said before the first record, and a log that is slow is not warned of.
+/// An outage: from the first spooled record until the log has every record and the segments are deleted. A brief delay is not
+/// worth reporting, so nothing is logged before the first spooled record, and a log that is merely slow causes no warning.
 pub(super) struct Episode {
     since: Instant,
     record_count: u64,
@@ -70,8 +70,8 @@ impl Episode {
     }
 }
 
-/// What one courier has counted into its spool. Counted out when the courier is gone: whoever drains what it left on disk
-/// counts that again.
+/// One forwarder's share of the spool's usage. It is subtracted when the forwarder is dropped: the task that drains the leftover
+/// segments counts them again.
 pub(super) struct Held {
     pub spool: Spool,
     pub record_count: u64,

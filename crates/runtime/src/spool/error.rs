@@ -8,7 +8,7 @@ use trunkline_domain::vocabulary::{Cell, LogName};
 
 use crate::event_log::LogError;
 
-/// What can go wrong with a spool and the log behind it.
+/// An error of a spool or of the log behind it.
 #[derive(Debug, Clone, thiserror::Error)]
 pub enum SpoolError {
     /// The log refused, and spooling was no way out.
@@ -31,7 +31,7 @@ pub enum SpoolError {
     Disk {
         /// What was attempted.
         action: &'static str,
-        /// On which reel.
+        /// The spool segment's directory.
         dir: PathBuf,
         /// What was said.
         #[source]

@@ -1,4 +1,4 @@
-//! The records under way to the log, and how many the log has acknowledged.
+//! Sends a lane's records: those in flight to the log, and how many the log has acknowledged.
 
 use std::collections::VecDeque;
 use std::future::pending;
@@ -36,7 +36,7 @@ struct InFlight {
     ticket: AppendTicket,
 }
 
-/// What the log said of the oldest record under way.
+/// The log's result for the oldest record in flight.
 pub(super) struct Report {
     /// 0 for a fence record.
     pub sequence: u64,
@@ -45,7 +45,7 @@ pub(super) struct Report {
     pub outcome: Result<Position, LogError>,
 }
 
-/// What became of a record that was to be sent.
+/// The result of trying to send a record.
 pub(super) enum Sent {
     /// It is under way.
     Taken,
@@ -89,7 +89,7 @@ impl Line {
         }
     }
 
-    /// The same of which nobody knows whether the lane takes anything: it begins with the fence record.
+    /// The same, for a lane that is not known to accept records: it starts by sending the fence record.
     pub fn to_reopen(log: SharedLog, lane: Lane, acked_to: u64, now: Instant) -> Self {
         let standing = Standing::Broken { until: now };
         Self { standing, trusted: false, ..Self::open(log, lane, acked_to) }

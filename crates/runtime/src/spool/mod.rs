@@ -3,14 +3,14 @@
 //!
 //! ```text
 //!            ┌── Direct ──► log ──► acknowledged by the log
-//! append ──► courier
+//! append ──► forwarder
 //!            └── Spooling ► spool ► acknowledged by the disk ──► drained into the log, in order, under the same epoch
 //!
-//! <dir>/<log>/<cell>/<epoch, 20 digits>-<number, 6 digits>    a reel: an embedded log of this one partition;
+//! <dir>/<log>/<cell>/<epoch, 20 digits>-<number, 6 digits>    a segment: an embedded log of this one partition;
 //!                                                             with `.retired` behind it while it is removed
 //! ```
-//! There is one task for each lane, the *courier*. It numbers the records and keeps their order. Every numbered record
-//! is in the log, in a reel, or in memory; in memory only as long as its caller has not been told that it is durable.
+//! There is one task for each lane, the *forwarder*. It numbers the records and keeps their order. Every numbered record
+//! is in the log, in a segment, or in memory; in memory only as long as its caller has not been told that it is durable.
 //!
 //! The sequence alone ensures the order, and that each record counts once. A number belongs to one record for ever. The
 //! log receives runs of numbers without a gap, which begin at or below the first number that it lacks. Readers
@@ -57,8 +57,8 @@ pub struct SpoolOptions {
     /// What may wait on disk for the log, in bytes by [`Record::size`], over all lanes; 0 for no spool at all: then an
     /// append waits for as long as the log lets it, and fails when the log fails it.
     pub bytes_max: u64,
-    /// About how large a reel becomes, in bytes by [`Record::size`]. A reel is removed as soon as the log has all of it,
-    /// so each lane may take so much of the disk on top of the bound.
+    /// About how large a segment becomes, in bytes by [`Record::size`]. A segment is removed as soon as the log has all of it, so
+    /// each lane may take so much of the disk on top of the bound.
     pub reel_bytes: u64,
     /// The largest record taken, by [`Record::size`], in bytes. Not more than the log takes: a record that only the spool
     /// takes would never be drained.
@@ -66,7 +66,7 @@ pub struct SpoolOptions {
 }
 
 impl SpoolOptions {
-    /// The usual limits: half a second, 64 MiB, reels of 8 MiB, records of 1 MiB.
+    /// The usual limits: half a second, 64 MiB, segments of 8 MiB, records of 1 MiB.
     pub fn new(dir: impl Into<PathBuf>) -> Self {
         Self {
             dir: dir.into(),
@@ -91,7 +91,7 @@ struct Shared {
     episodes: Counter,
 }
 
-/// What waits in a spool for the log.
+/// The spool's backlog of records that wait for the log.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub struct SpoolState {
     /// Records that the log does not have yet.
@@ -199,7 +199,7 @@ impl Spool {
     }
 }
 
-/// One epoch of one lane in its partition: what all records of a courier have in common.
+/// One epoch of one lane in its partition: what all records of a forwarder have in common.
 #[derive(Debug, Clone, PartialEq, Eq)]
 struct Lane {
     log: LogName,

@@ -1,11 +1,11 @@
-//! Reads the spool for the drain: finds the next record to send, in whichever reel it is.
+//! Reads the spool for the drain: finds the next record to send, in whichever segment it is.
 
 use std::path::PathBuf;
 
 use super::reel::Reel;
 use crate::event_log::{LogError, Record, RecordStream};
 
-/// A cursor in one reel.
+/// A cursor in one segment.
 struct Cursor {
     /// Which one, by its directory.
     reel: PathBuf,
@@ -24,7 +24,7 @@ impl Reader {
         self.0.as_ref()?.last.as_ref().filter(|record| record.sequence == sequence)
     }
 
-    /// Stands at or before a sequence, in the reel that holds it.
+    /// Stands at or before a sequence, in the segment that holds it.
     pub async fn aim(&mut self, reel: &Reel, sequence: u64) -> Result<(), LogError> {
         let before = self.0.as_ref().is_some_and(|cursor| {
             let passed = cursor.last.as_ref().is_some_and(|record| record.sequence > sequence);
@@ -37,7 +37,7 @@ impl Reader {
         Ok(())
     }
 
-    /// Reads on to the record of that sequence, which must be in the reel or still come. Cancel-safe.
+    /// Reads on to the record of that sequence, which must be in the segment or still come. Cancel-safe.
     pub async fn read_to(&mut self, sequence: u64) -> Result<(), LogError> {
         let Some(cursor) = &mut self.0 else { return Ok(()) };
         while cursor.last.as_ref().is_none_or(|record| record.sequence < sequence) {
@@ -46,7 +46,7 @@ impl Reader {
         Ok(())
     }
 
-    /// Forgets where it stood: its reel goes.
+    /// Forgets where it stood: its segment goes.
     pub fn leave(&mut self) {
         self.0 = None;
     }

@@ -1,6 +1,6 @@
-//! A reel: one directory of the spool, an embedded log with the records of one partition.
+//! A segment: one directory of the spool, an embedded log with the records of one partition.
 //!
-//! Creating, opening, closing and removing a reel blocks, so the courier does this on other threads.
+//! Creating, opening, closing and removing a segment blocks, so the forwarder does this on other threads.
 
 use std::fs::{self, File};
 use std::io;
@@ -13,18 +13,18 @@ use crate::event_log::{
     AppendTicket, EmbeddedLog, EmbeddedOptions, EventLog, LogError, ReadFrom, Record, RecordStream,
 };
 
-/// The end of the name of a reel that is being removed.
+/// The end of the name of a segment that is being removed.
 const RETIRED: &str = "retired";
 
-/// A reel is of one partition; which one is said by its name and its folder, so that it need not have all the others.
+/// A segment is of one partition; which one is said by its name and its folder, so that it need not have all the others.
 const CELL: Cell = Cell(0);
 
-/// Where the reels of one partition are.
+/// Where the segments of one partition are.
 pub(super) fn folder(options: &SpoolOptions, lane: &Lane) -> PathBuf {
     options.dir.join(lane.log.as_str()).join(lane.cell.to_string())
 }
 
-/// The directories of the reels in a folder, in the order they were made. Half of a reel, as a crash leaves it at the
+/// The directories of the segments in a folder, in the order they were made. Half of a segment, as a crash leaves it at the
 /// beginning or at the end of its life, holds nothing that only it has, and is removed.
 pub(super) fn found(folder: &Path) -> Result<Vec<PathBuf>, SpoolError> {
     let mut dirs = Vec::new();
@@ -51,7 +51,7 @@ pub(super) fn found(folder: &Path) -> Result<Vec<PathBuf>, SpoolError> {
     Ok(dirs)
 }
 
-/// An open reel.
+/// An open segment.
 pub(super) struct Reel {
     pub dir: PathBuf,
     log: EmbeddedLog,
@@ -65,19 +65,19 @@ pub(super) struct Reel {
 }
 
 impl Reel {
-    /// Makes the reel of that number, durably, with every directory above it.
+    /// Makes the segment of that number, durably, with every directory above it.
     pub fn make(options: &SpoolOptions, lane: &Lane, number: u32) -> Result<Self, SpoolError> {
         let dir = folder(options, lane).join(format!("{:020}-{number:06}", lane.epoch.0));
         let made = make_dir(&dir).map_err(|error| SpoolError::disk("make", &dir)(error.into()));
         let made = made.and_then(|()| Self::open(options, lane, &dir));
         if made.is_err() {
-            // What is left is half a reel, which the next start removes; on a full disk its room is needed now.
+            // What is left is half a segment, which the next start removes; on a full disk its room is needed now.
             let _ = fs::remove_dir_all(&dir);
         }
         made
     }
 
-    /// Opens a reel as it is on disk; a torn tail, which nobody was told is durable, is cut off.
+    /// Opens a segment from disk. A torn tail, which was never acknowledged as durable, is truncated.
     pub fn open(options: &SpoolOptions, lane: &Lane, dir: &Path) -> Result<Self, SpoolError> {
         // One that was made for another lane is refused by its name.
         let name = format!("spool of {} in {}/{}", lane.name, lane.log, lane.cell);
@@ -118,7 +118,7 @@ impl Reel {
         self.log.end(self.log_name, CELL).await
     }
 
-    /// Ends it, and takes it off the disk. It goes by another name first: half of it must not pass for a reel.
+    /// Closes and deletes the segment. It is renamed first, so that a half-deleted one is not mistaken for a segment.
     pub fn retire(self) -> Result<(), SpoolError> {
         let Self { dir, log, .. } = self;
         log.close();

@@ -1,5 +1,4 @@
-//! The reels of one lane. The store writes to the newest, reads from the oldest, and removes those whose records the
-//! log has.
+//! The segments of one lane. The store writes to the newest, reads from the oldest, and removes those whose records the log has.
 
 use std::collections::VecDeque;
 use std::future::pending as never;
@@ -14,15 +13,15 @@ use crate::event_log::{AppendTicket, LogError, Record};
 
 /// Something that was waited for.
 pub(super) enum Event {
-    /// The reel that was asked for is there, or cannot be.
+    /// The requested spool segment was created, or could not be.
     Made(Result<(), SpoolError>),
-    /// A reel made a record durable, or could not.
+    /// A segment made a record durable, or could not.
     Written(Result<(), SpoolError>),
-    /// A reel is off the disk, or could not be taken off it.
+    /// A spool segment was deleted, or could not be.
     Retired(Result<(), SpoolError>),
 }
 
-/// What became of a record that was to be written.
+/// The result of trying to write a record.
 pub(super) enum Written {
     /// It is under way to the disk.
     Taken,
@@ -34,21 +33,21 @@ pub(super) enum Written {
 pub(super) struct Store {
     options: SpoolOptions,
     lane: Lane,
-    /// Of the next reel.
+    /// Of the next segment.
     number: u32,
     reels: VecDeque<Reel>,
     making: Option<JoinHandle<Result<Reel, SpoolError>>>,
     retiring: VecDeque<JoinHandle<Result<(), SpoolError>>>,
     /// Under way to the disk, in order.
     pending: VecDeque<(u64, AppendTicket)>,
-    /// Everything from the first record of the oldest reel up to this sequence is in a reel or under way to one.
+    /// Everything from the first record of the oldest segment up to this sequence is in a segment or under way to one.
     pub spooled_to: u64,
     /// The same, durable.
     pub durable_to: u64,
 }
 
 impl Store {
-    /// No reels, for a lane whose records up to `settled_to` are in the log.
+    /// No segments, for a lane whose records up to `settled_to` are in the log.
     pub fn new(options: SpoolOptions, lane: Lane, settled_to: u64) -> Self {
         Self {
             options,
@@ -63,7 +62,7 @@ impl Store {
         }
     }
 
-    /// The reels of an earlier life, which are only read.
+    /// The spool segments of an earlier run, which are only read.
     pub fn of(options: SpoolOptions, lane: Lane, reels: Vec<Reel>) -> Self {
         let last = reels.iter().map(|reel| reel.last).max().unwrap_or_default();
         Self { reels: reels.into(), ..Self::new(options, lane, last) }
@@ -74,22 +73,22 @@ impl Store {
         self.reels.is_empty() && self.making.is_none() && self.retiring.is_empty()
     }
 
-    /// Whether there is a reel.
+    /// Whether there is a segment.
     pub fn holds_reels(&self) -> bool {
         !self.reels.is_empty()
     }
 
-    /// The reel that holds a sequence.
+    /// The segment that holds a sequence.
     pub fn reel_of(&self, sequence: u64) -> Option<&Reel> {
         self.reels.iter().find(|reel| reel.first.is_some_and(|_| sequence <= reel.last))
     }
 
-    /// Where its reels are.
+    /// Where its segments are.
     pub fn folder(&self) -> PathBuf {
         reel::folder(&self.options, &self.lane)
     }
 
-    /// Whether a record can be written now. Has a reel made when there is none with room.
+    /// Whether a record can be written now. Starts creating a spool segment when none has room.
     pub fn takes(&mut self) -> bool {
         let room = self.reels.back().is_some_and(|reel| reel.bytes < self.options.reel_bytes);
         if !room && self.making.is_none() {
@@ -157,15 +156,15 @@ impl Store {
         SpoolError::disk("work on", &self.folder())(error.into())
     }
 
-    /// Removes the reels of which the log has everything, but the one that is written.
+    /// Deletes the spool segments whose records are all in the log, except the one being written.
     pub fn retire_to(&mut self, acked_to: u64) {
         while self.reels.len() > 1 && self.reels[0].last <= acked_to {
             self.retire_first();
         }
     }
 
-    /// Removes every reel: the log has everything, or nobody was told that something here is durable. What is still
-    /// under way to the disk is of no interest.
+    /// Deletes every segment: either the log has all records, or none here was acknowledged as durable. Pending disk writes no
+    /// longer matter.
     pub fn retire_all(&mut self, settled_to: u64) {
         self.pending.clear();
         while !self.reels.is_empty() {
@@ -180,7 +179,7 @@ impl Store {
         }
     }
 
-    /// Closes the reels and leaves them where they are, after what was under way to the disk.
+    /// Closes the segments and leaves them where they are, after what was under way to the disk.
     pub async fn close(&mut self) {
         if let Some(making) = self.making.take()
             && let Ok(Ok(reel)) = making.await

@@ -1,4 +1,4 @@
-//! The typed writer that passes facts to the courier.
+//! The typed writer that passes facts to the forwarder.
 
 use std::marker::PhantomData;
 
@@ -91,7 +91,7 @@ impl<F: WireFact> SpooledWriter<F> {
         self.send(outcome).await?.durable().await
     }
 
-    /// The same, and returns when it has its place: whoever sends next stands behind it.
+    /// The same, but returns as soon as the outcome is queued: later sends are ordered after it.
     ///
     /// # Errors
     /// As of [`SpooledWriter::append`].

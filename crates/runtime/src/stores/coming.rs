@@ -1,5 +1,5 @@
-//! A store's file that is on its way from its newest copy. The store works with it at once: the parts that it reads come first, all
-//! others in the background. So a service starts as fast with a large store as with a small one.
+//! Lazy download of a store's file from its newest copy. The store can use the file at once: the parts that it reads are fetched
+//! first, all others in the background. So a service starts as fast with a large store as with a small one.
 //!
 //! Beside the file stands `<name>.coming` until it is whole on this disk. A process that finds that at its start removes both.
 

@@ -9,7 +9,7 @@ use trunkline_domain::vocabulary::Millis;
 
 use super::names::{self, SECONDS};
 
-/// How many series (name and labels) a process keeps; further ones count into a series nobody sees, and
+/// How many series (name and labels) a process keeps; further ones count into a series that is not exported, and
 /// `trunkline.metrics.series.dropped` counts them.
 const SERIES_COUNT_MAX: usize = 4_096;
 

@@ -103,7 +103,7 @@ impl Telemetry {
     /// together, but go nowhere.
     ///
     /// # Errors
-    /// When the exporter cannot be built from the endpoint. That nobody listens there is no error.
+    /// When the exporter cannot be built from the endpoint. An unreachable collector is not an error.
     pub fn start(
         config: &TelemetryConfig,
         name: &'static str,

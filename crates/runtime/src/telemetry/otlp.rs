@@ -1,4 +1,4 @@
-//! Where spans go: where the settings say, and otherwise where the standard variables of OpenTelemetry do.
+//! The OTLP destination of spans: from the settings, or else from OpenTelemetry's standard environment variables.
 
 use std::time::Duration;
 

@@ -34,7 +34,7 @@ impl Telemetry {
         self.begin(name, parent, None, SpanKind::Server)
     }
 
-    /// As [`Telemetry::span`], for a request that is made of somebody else.
+    /// As [`Telemetry::span`], for an outgoing request.
     pub fn client_span(&self, name: &'static str, parent: &str) -> Span {
         self.begin(name, parent, None, SpanKind::Client)
     }

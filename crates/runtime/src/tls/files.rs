@@ -45,7 +45,7 @@ pub enum FilesError {
     },
 }
 
-/// What connections are made with.
+/// The current TLS configurations for clients and servers.
 #[derive(Clone)]
 pub struct Current {
     pub client: Arc<ClientConfig>,

@@ -1,4 +1,4 @@
-//! Connections, encrypted or not, and what is known of the other side.
+//! Connections, with or without TLS, and the peer's identity.
 
 use std::io;
 use std::pin::Pin;
@@ -32,7 +32,7 @@ pub enum Line {
     Secured(Box<TlsStream<TcpStream>>, Arc<[Identity]>),
 }
 
-/// What is known of a connection. An extension of each request that came on it.
+/// Connection metadata, attached as an extension to each request on that connection.
 #[derive(Debug, Clone)]
 pub struct Link {
     /// Its addresses.

@@ -1,4 +1,4 @@
-//! The audit trail: notes who did what on this node's disk, and has directory write it into the audit log.
+//! The audit trail: buffers audit entries on this node's disk, and has the directory service write them to the audit log.
 //!
 //! A request waits for no log: a note is one write into a file, which outlives the process. Notes are sent in order until
 //! directory has them, again after a restart, and directory passes over what it has already (docs/adr/0026).

@@ -1,4 +1,4 @@
-//! The file of notes that directory does not have yet.
+//! The file of audit entries that the directory service does not have yet.
 //!
 //! Each note is its length, its CRC-32C, both four bytes, and the message. A torn end, as a loss of power leaves it, is cut
 //! off. When everything was sent the file is empty.

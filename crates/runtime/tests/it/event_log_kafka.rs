@@ -316,7 +316,7 @@ async fn of_two_clusters_that_claim_the_same_topics_at_once_one_wins() {
 #[tokio::test(flavor = "multi_thread")]
 #[ignore = "needs TRUNKLINE_KAFKA"]
 async fn a_broker_that_is_not_there_is_named() {
-    // Nobody listens behind a socket that was bound and let go.
+    // A port that was bound and released has no listener.
     let free = std::net::TcpListener::bind("127.0.0.1:0").unwrap().local_addr().unwrap();
     let options = KafkaOptions { answer_deadline: ONE_SECOND, ..options(&free.to_string(), 1) };
     let Err(KafkaOpenError::Unreachable { brokers, reason }) = KafkaLog::open(options).await.map(|_| ())
@@ -392,8 +392,8 @@ async fn a_record_too_large_for_the_broker_fails_what_is_behind_it_and_leaves_no
     let options = options(&broker(), 1);
     let kafka = Arc::new(open(&options, &ALONE).await);
     let log: SharedLog = kafka.clone();
-    // Somebody makes the topic narrower while it is in use. The broker says so before it does so: it is asked until it
-    // refuses, by a lane of its own.
+    // The topic's size limit is lowered while it is in use. The broker confirms the change before it enforces it, so a separate
+    // lane appends until it is refused.
     alter(&options, "max.message.bytes", "2000").await;
     let mut taken = 0;
     within_a_minute(async {

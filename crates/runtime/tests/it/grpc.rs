@@ -60,7 +60,7 @@ async fn ten_thousand_small_messages_that_nobody_has_read_yet_close_no_connectio
     let address = listener.local_addr().unwrap();
     let (health, shutdown) = (Health::new(), Shutdown::new());
     let ends = shutdown.clone();
-    // Whoever is asked for this path keeps what comes and looks at none of it.
+    // The handler of this path keeps the request body and never reads it.
     let busy = axum::routing::post(|body: axum::body::Body| async move {
         std::future::pending::<()>().await;
         drop(body);

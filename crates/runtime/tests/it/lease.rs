@@ -286,7 +286,7 @@ async fn a_lease_that_lasts_through_doubt_is_not_valid_meanwhile_and_valid_again
     let lease = candidate.wait(shutdown, |_| {}).await.unwrap();
     let tenure = lease.tenure();
     tokio::time::timeout(PATIENCE, tenure.becomes(true)).await.unwrap();
-    // Nobody who knows answers, for far longer than the lease lasts.
+    // Agent-state has no quorum for far longer than the lease lasts.
     scene.fake.state().trouble.extend((0..40).map(|_| Trouble::Refused(Status::unavailable("no quorum"))));
     scene.hand.advance(Millis(10 * TTL.0));
     tokio::time::timeout(PATIENCE, tenure.becomes(false)).await.unwrap();

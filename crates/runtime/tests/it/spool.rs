@@ -152,7 +152,7 @@ async fn a_full_buffer_is_waited_for_and_then_spooled() {
 async fn a_log_that_fails_in_the_middle_of_the_drain_gets_the_rest_again() {
     let bed = Bed::spooling(3_000, 900).await;
     for _ in 0..3 {
-        // The fence record, then as much as may be under way, out of several reels.
+        // The fence record, then as much as may be under way, out of several spool segments.
         bed.log.until_held(1).await;
         bed.log.release();
         bed.log.until_held(UNDER_WAY).await;
@@ -315,7 +315,7 @@ async fn while_the_spool_cannot_be_written_the_logs_own_deadline_counts() {
     fs::write(bed.spool_dir(), "not a directory").unwrap();
     bed.log.set(Mood::Stalled);
     let mut appends = bed.append_all(0, 5);
-    // Longer than a record waits before it is spooled: nobody is told anything.
+    // Longer than a record waits before it is spooled: no append is acknowledged.
     let early = tokio::time::timeout(AFTER * 4, &mut appends[0]).await;
     assert!(early.is_err(), "{early:?}");
     bed.log.restore();
@@ -413,7 +413,7 @@ async fn a_spool_that_does_not_continue_the_log_is_not_drained() {
     let refused = drain(&bed, &bed.truth, "media/nod_b").await.unwrap_err();
     assert!(matches!(refused, SpoolError::Disk { action: "open", .. }), "{refused}");
 
-    // A reel is missing in the middle.
+    // A spool segment is missing in the middle.
     let bed = spooled(100).await;
     let there = reels(&bed.spool_dir());
     assert!(there.len() > 2, "{there:?}");

@@ -123,7 +123,7 @@ impl Schedule {
     fn begun(&mut self) {
         let Told { first, tried, .. } = *self.told.last().unwrap();
         self.told.push(Told { epoch: self.bed.epoch, first: first + tried, tried: 0, acknowledged: 0 });
-        // Whoever waited is gone with the process or its ownership.
+        // The waiting appenders are gone with the process or its ownership.
         self.pending.clear();
     }
 

@@ -1,4 +1,4 @@
-//! A bucket as the place of an archive.
+//! Stores the archive in a bucket.
 
 use std::ops::Range;
 

@@ -1,4 +1,4 @@
-//! A folder as the place of an archive: on a disk of its own, or shared over the network.
+//! Stores the archive in a folder: on a disk of its own, or shared over the network.
 
 use std::fs::{self, File};
 use std::io::{self, ErrorKind, Write};

@@ -93,7 +93,7 @@ struct Source {
     cell: Cell,
 }
 
-/// What comes next in a partition.
+/// The source of a partition's next records: the log or an archived piece.
 enum Part {
     Log(Box<dyn RecordStream>),
     Piece(Box<Piece>, Link),

@@ -23,7 +23,7 @@ use trunkline_domain::vocabulary::{Cell, Epoch, LogName, Position};
 
 use super::{ReadFrom, Record, RecordStream, SharedLog, Stored};
 
-/// What the cases need of a log besides the port.
+/// The hooks that the contract tests need beyond the event log's own interface.
 #[async_trait]
 pub trait LogUnderTest: Send + Sync + Sized + 'static {
     /// An empty log with these limits.

@@ -1,4 +1,4 @@
-//! What the log deletes is in the archive, and readers see both as one.
+//! Retention: records that the log deletes are in the archive, and readers see both as one log.
 
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};

@@ -80,7 +80,7 @@ pub async fn an_owner_that_goes_on_under_a_new_epoch_looks_at_what_came_since_al
     let at = append(&log, record_of("a", 5, 0, "")).await;
     let fenced = Fenced { log: LOG, cell: CELL, lane: "a", epoch: Epoch(5), at };
     assert_eq!(went_on(&log, fenced, before).await, Ok(None));
-    // Somebody else had it in between.
+    // Another writer held the lane in between.
     append(&log, record_of("a", 9, 0, "")).await;
     let at = append(&log, record_of("a", 7, 0, "")).await;
     let late = Fenced { epoch: Epoch(7), at, ..fenced };

@@ -14,7 +14,7 @@ struct Plan {
     sync: Option<Errno>,
 }
 
-/// What goes wrong next in one partition.
+/// The faults to inject next into one partition.
 #[derive(Debug, Default)]
 pub struct Faults {
     plan: Mutex<Plan>,

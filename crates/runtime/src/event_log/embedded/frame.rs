@@ -29,7 +29,7 @@ const SECTOR_LEN: u64 = 512;
 /// Frames start at multiples of this, in bytes.
 const ALIGNMENT: usize = 8;
 
-/// What the header says.
+/// The decoded header of a frame.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Header {
     /// Of lane, headers and payload, in bytes.

@@ -46,7 +46,7 @@ use super::{AppendTicket, EventLog, LogError, ReadFrom, Record, RecordStream};
 pub struct EmbeddedOptions {
     /// Where the log is; made when it is not there.
     pub dir: PathBuf,
-    /// The cluster it belongs to: one line of text, minted once. A directory of another cluster is refused.
+    /// The cluster it belongs to: one line of text, generated once. A directory of another cluster is refused.
     pub cluster: String,
     /// Partitions a log. More may be added later; there never are fewer.
     pub cells: u32,

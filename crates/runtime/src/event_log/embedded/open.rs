@@ -22,7 +22,7 @@ pub enum OpenError {
     Locked {
         /// The directory.
         dir: PathBuf,
-        /// Who holds it, as far as known.
+        /// The process that holds it, if known.
         holder: String,
     },
     /// It belongs to another cluster.
@@ -74,14 +74,14 @@ pub enum OpenError {
     },
 }
 
-/// What was found when a data directory was opened.
+/// The result of opening a data directory.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub struct OpenReport {
     /// Every partition.
     pub partitions: Vec<PartitionReport>,
 }
 
-/// What was found in one partition.
+/// The result of opening one partition.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct PartitionReport {
     /// The log.
@@ -149,7 +149,7 @@ pub fn let_go(lock: &File) {
 const FIRST_LOGS: [LogName; 5] =
     [LogName::Directory, LogName::Contacts, LogName::Routing, LogName::Agents, LogName::Billing];
 
-/// What the `CLUSTER` file says. Programs pass over lines that they don't know.
+/// The content of the `CLUSTER` file. Programs skip lines that they don't know.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Identity {
     pub cluster: String,

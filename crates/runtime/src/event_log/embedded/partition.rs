@@ -30,7 +30,7 @@ pub struct Pending {
     pub completion: Completion,
 }
 
-/// What a partition takes.
+/// Whether a partition still accepts appends.
 enum Phase {
     /// Appends.
     Open,
@@ -52,7 +52,7 @@ struct State {
     interrupted: BTreeSet<String>,
 }
 
-/// What the writer, the callers and the readers of one partition share.
+/// The state that the writer, the appenders and the readers of one partition share.
 pub struct Partition {
     pub log: LogName,
     pub cell: Cell,
@@ -145,8 +145,8 @@ impl Partition {
 
     /// Everything queued, for the writer to make durable; waits for the first. `None` when there is nothing more to do.
     ///
-    /// Then it lingers until `wanted` are there, but no longer than `linger`: whoever was just acknowledged is about to
-    /// append again, and would else be split over two syncs for ever.
+    /// Then it lingers until `wanted` are there, but no longer than `linger`: writers that were just acknowledged are about to
+    /// append again, and would otherwise stay split over two syncs for ever.
     pub fn take_batch(&self, wanted: usize, linger: Duration) -> Option<VecDeque<Pending>> {
         let mut state = lock(&self.state);
         state = self

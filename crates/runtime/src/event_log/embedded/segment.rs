@@ -16,7 +16,7 @@ const MAGIC: &[u8; 8] = b"TRKLOG01";
 /// One entry of a segment's index stands for about this many bytes.
 const INDEX_EVERY: u64 = 64 * 1024;
 
-/// What is known of a segment in memory.
+/// A segment's in-memory metadata.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Segment {
     /// The position of its first record.
@@ -99,7 +99,7 @@ pub struct TornTail {
     pub reason: &'static str,
 }
 
-/// What a partition's directory holds.
+/// The result of scanning a partition's directory.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub struct Survey {
     /// In order; the last one is written on.

@@ -35,7 +35,7 @@ pub struct Cursor {
     window_offset: u64,
 }
 
-/// What is at a cursor.
+/// The result of decoding at a cursor.
 pub enum Step {
     /// A record; the cursor stands behind it.
     Record(Stored),

@@ -34,8 +34,7 @@ const EXPLAINS_FOR: Duration = Duration::from_secs(10);
 /// A client that the brokers do not let in is replaced no more often than this.
 const SIGN_IN_EVERY: Duration = Duration::from_secs(5);
 
-/// What a client last complained of; of use when a deadline has passed and nothing else says why. Also shows the brokers
-/// the client's token.
+/// Records a client's last error, to explain a timeout that has no other cause. Also presents the client's token to the brokers.
 #[derive(Debug, Clone, Default)]
 pub struct Voice {
     said: Arc<Mutex<Option<Complaint>>>,
@@ -84,8 +83,8 @@ impl ClientContext for Voice {
     fn error(&self, error: KafkaError, reason: &str) {
         let mut said = self.said.lock().unwrap_or_else(PoisonError::into_inner);
         let words = if reason.is_empty() { error.to_string() } else { reason.to_owned() };
-        // Not for the operator: there are many clients, each of which complains in several ways at every attempt to
-        // reconnect. Whoever watches the log says once that it is away ([`super::KafkaLog::trouble`]).
+        // Not for the operator: there are many clients, and each reports several errors at every attempt to reconnect. The log's
+        // monitor reports the outage once ([`super::KafkaLog::trouble`]).
         tracing::debug!(reason = %words, "kafka client is in trouble");
         let locked_out = locks_out(&error);
         // `all brokers are down` follows, and says less.

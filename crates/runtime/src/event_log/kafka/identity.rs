@@ -33,7 +33,7 @@ pub async fn verify(options: &KafkaOptions, asker: &Asker) -> Result<(), KafkaOp
     })
 }
 
-/// Writes whose topics these are, when nobody has yet, and verifies it.
+/// Records which cluster owns these topics, unless that is already recorded, and verifies it.
 pub async fn claim(options: &KafkaOptions, asker: &Asker) -> Result<(), KafkaOpenError> {
     if find(options, asker).await?.is_none() {
         let mut config = options.producer();

@@ -35,8 +35,8 @@ pub struct Reports {
     pub voice: Voice,
 }
 
-/// One producer that is connected and has its id from the brokers, so that whoever takes over a partition need not wait
-/// for that: a new one takes half a second, since librdkafka asks for the id before it is connected and again 500 ms later.
+/// A connected producer that already has its id from the brokers, so that the next owner of a partition need not wait for that: a
+/// new one takes half a second, since librdkafka asks for the id before it is connected and again 500 ms later.
 pub struct Spare {
     options: Arc<KafkaOptions>,
     line: Mutex<Option<Line>>,
@@ -54,7 +54,7 @@ impl Spare {
         let next = line(&self.options)?;
         let taken = self.line.lock().unwrap_or_else(PoisonError::into_inner).replace(next);
         let line = taken.map_or_else(|| line(&self.options), Ok)?;
-        // Whoever takes a line is the first to set it.
+        // A producer is taken only once, so its partition is not set yet.
         let _ = line.client().context().partition.set(Arc::downgrade(partition));
         Ok(line)
     }
@@ -75,7 +75,7 @@ fn line(options: &KafkaOptions) -> Result<Line, KafkaError> {
     let producer = line.clone();
     let thread = threads::start("kafka-reports", move || {
         let began = Instant::now();
-        // Nobody can take hold of what only we have.
+        // Once this thread holds the last reference, no other thread can obtain one.
         while Arc::strong_count(&producer) > 1 {
             producer.poll(if began.elapsed() < YOUNG_FOR { LISTEN_YOUNG } else { LISTEN });
         }

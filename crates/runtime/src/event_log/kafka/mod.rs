@@ -1,8 +1,8 @@
 //! The log on Apache Kafka: a topic is a log, a partition is a cell, an offset is a position.
 //!
-//! What is absent: consumer groups, because leases decide which process reads and writes what; transactions, because
-//! consumed positions and epochs make each outcome count once; and topics that Kafka creates by itself, because a wrong
-//! name would begin an empty log. `wire.rs` shows how a record looks to other tools.
+//! Deliberately not used: consumer groups, because leases decide which process reads and writes what; transactions, because
+//! consumed positions and epochs make each outcome count once; and topics that Kafka creates by itself, because a wrong name
+//! would begin an empty log. `wire.rs` shows how a record looks to other tools.
 //!
 //! An acknowledgement means that all in-sync replicas have the record, at least `min.insync.replicas` of them. Kafka
 //! does not sync its disks before that. Durability comes from replication, so a single broker is for development only.
@@ -72,7 +72,7 @@ pub enum KafkaOpenError {
         /// The cluster that wanted them.
         expected: String,
     },
-    /// Nobody has written yet which cluster the topics belong to, or it was deleted.
+    /// The record of which cluster owns the topics was never written, or was deleted.
     #[error("topic {topic} does not say which cluster the topics belong to: {reason}")]
     Unclaimed {
         /// That says it.

@@ -40,8 +40,8 @@ const SLOW_AFTER: Duration = Duration::from_millis(10);
 /// What an append is called in an error.
 const APPEND: &str = "append to the end";
 
-/// How long the end of a process waits for acknowledgements: for as long as a broker that is there takes, not for one that
-/// is away. Whoever decided what was not acknowledged has told nobody of it.
+/// How long a stopping process waits for acknowledgements: long enough for a reachable broker, not for one that is down. A
+/// decision whose record is unacknowledged has not been reported to any client.
 const CLOSE_WITHIN: Duration = Duration::from_secs(5);
 
 /// A record whose acknowledgement is awaited.
@@ -54,7 +54,7 @@ struct InFlight {
     completion: Completion,
 }
 
-/// What a producer is to be handed.
+/// A record that waits to be passed to the producer.
 struct Waiting {
     number: usize,
     headers: OwnedHeaders,
@@ -95,7 +95,7 @@ pub struct Partition {
 }
 
 impl Partition {
-    /// A partition nobody has appended to.
+    /// A partition with no appends yet.
     pub fn new(log: LogName, cell: Cell, options: Arc<KafkaOptions>, spare: Arc<Spare>) -> Self {
         let state = State {
             phase: Phase::Open,

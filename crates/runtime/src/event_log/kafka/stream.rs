@@ -94,7 +94,7 @@ impl KafkaStream {
         })
     }
 
-    /// Ends the consumer, which takes its time; nobody should wait for it.
+    /// Closes the consumer without waiting for it, because closing is slow.
     fn end(&mut self) {
         if let Some(consumer) = self.consumer.take()
             && let Err(error) = threads::start("kafka-reader-end", move || drop(consumer))

@@ -20,7 +20,7 @@ const READ_AGAIN: Duration = Duration::from_secs(300);
 #[derive(Debug, Clone)]
 pub struct TokenFile(PathBuf);
 
-/// What of a JSON Web Token matters here.
+/// The claims of a JSON Web Token that are used here.
 #[derive(Debug, Default, Deserialize)]
 #[serde(default)]
 struct Claims {

@@ -135,7 +135,7 @@ async fn make(
     let made = client.create_topics(&new, &admin_options(options)).await.map_err(client_error)?;
     for outcome in made {
         match outcome {
-            // Somebody else makes them too.
+            // Another process is creating them concurrently.
             Ok(_) | Err((_, Code::TopicAlreadyExists)) => {}
             Err((topic, code)) => {
                 let reason = format!("could not create topic {topic}: {code}");

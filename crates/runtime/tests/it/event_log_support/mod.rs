@@ -72,5 +72,5 @@ pub async fn read(log: &dyn EventLog) -> Vec<Vec<u8>> {
     read
 }
 
-/// A partition nobody damages.
+/// A partition that the tests leave undamaged.
 pub const OTHER: (LogName, Cell) = (LogName::Agents, Cell(0));

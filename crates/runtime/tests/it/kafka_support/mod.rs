@@ -25,7 +25,7 @@ pub fn broker() -> String {
     std::env::var("TRUNKLINE_KAFKA").expect("`./dev kafka up` prints TRUNKLINE_KAFKA")
 }
 
-/// Options with topics nobody else has.
+/// Options with topic names unique to this test.
 pub fn options(brokers: &str, cells: u32) -> KafkaOptions {
     static COUNT: AtomicU64 = AtomicU64::new(0);
     let since = SystemTime::now().duration_since(SystemTime::UNIX_EPOCH).unwrap().as_nanos();

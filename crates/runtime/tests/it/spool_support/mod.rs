@@ -325,7 +325,7 @@ impl Bed {
     pub async fn drained(&self) {
         let state = self.until(|state| state.reason().is_none() && state.record_count == 0).await;
         assert_eq!(state.bytes, 0);
-        // A reel that was asked for and not needed is made and removed without a word.
+        // A spool segment that was asked for and not needed is made and removed without a word.
         within(async {
             while !reels(&self.spool_dir()).is_empty() {
                 tokio::task::yield_now().await;
@@ -395,7 +395,7 @@ pub fn numbers(from: u64, to: u64) -> Vec<String> {
     (from..to).map(|n| n.to_string()).collect()
 }
 
-/// The directories of the reels of a spool.
+/// The directories of the spool segments of a spool.
 pub fn reels(spool: &Path) -> Vec<PathBuf> {
     let folder = spool.join(LOG.as_str()).join(CELL.to_string());
     let Ok(entries) = fs::read_dir(folder) else { return Vec::new() };
@@ -404,7 +404,7 @@ pub fn reels(spool: &Path) -> Vec<PathBuf> {
     dirs
 }
 
-/// The last segment of the partition in a reel.
+/// The last log file of the partition in a spool segment.
 pub fn segment(reel: &Path) -> PathBuf {
     reel.join(LOG.as_str()).join("0").join(format!("{:020}.seg", 0))
 }
@@ -413,7 +413,7 @@ pub fn segment(reel: &Path) -> PathBuf {
 pub fn image_of(spool: &Path, image: &Path) {
     for reel in reels(spool) {
         let copy = image.join(LOG.as_str()).join(CELL.to_string()).join(reel.file_name().unwrap());
-        // It comes last when a reel is made: what was there before it was read here is there for good.
+        // It comes last when a spool segment is made: what was there before it was read here is there for good.
         let identity = fs::read(reel.join("CLUSTER"));
         copy_files(&reel, &copy);
         match identity {

@@ -36,7 +36,7 @@ pub fn certificate_for(dir: &Path, name: &str, hosts: &[&str], days: &str) {
     assert!(output.status.success(), "{}", String::from_utf8_lossy(&output.stderr));
 }
 
-/// What the fake knows; shared by its voters.
+/// The state of the fake agent-state, shared by its voters.
 #[derive(Clone, Default)]
 pub struct Fake(Arc<Mutex<State>>);
 
@@ -59,7 +59,7 @@ pub struct State {
     pub traceparent: String,
 }
 
-/// What a request meets.
+/// A fault injected into a request.
 pub enum Trouble {
     /// It is refused before anything happens.
     Refused(Status),
