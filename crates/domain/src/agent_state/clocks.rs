@@ -6,7 +6,7 @@
 
 use crate::vocabulary::{Millis, Timestamp};
 
-/// What the other voters' clocks say of this one.
+/// The result of comparing this clock with the other voters' clocks.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Verdict {
     /// It is not too far ahead.
@@ -52,8 +52,8 @@ pub fn judge(offsets: &[Millis], voter_count: usize, skew_max: Millis) -> Option
 
 /// How far a time that is about to be stamped is ahead of what a comparison covers; `None` when it is covered.
 ///
-/// The clock agreed when it said `agreed_at`, which was `elapsed` ago by a clock that nobody can set. What it says now must
-/// not be more than `skew_max` beyond that: else it was set ahead since, and must be compared again before it counts.
+/// The clock agreed when it said `agreed_at`, which was `elapsed` ago by the monotonic clock. What it says now must not be more
+/// than `skew_max` beyond that: else it was set ahead since, and must be compared again before it counts.
 pub fn jumped(agreed_at: Timestamp, elapsed: Millis, now: Timestamp, skew_max: Millis) -> Option<Millis> {
     let by = now.since(agreed_at + elapsed);
     (by > skew_max).then_some(by)

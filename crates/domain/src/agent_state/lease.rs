@@ -2,10 +2,10 @@
 
 use crate::vocabulary::{Cell, Epoch, NodeId, Timestamp};
 
-/// What is known of a resource.
+/// The lease state of a resource.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub struct Lease {
-    /// Who owns it, if anybody.
+    /// The current holder, if any.
     pub holding: Option<Holding>,
     /// The last grant or renewal, of whomever.
     pub renewed_at: Option<Timestamp>,

@@ -75,15 +75,16 @@ pub const STEADY_AFTER: Millis = Millis::from_secs(60);
 /// More changes of presence within [`STEADY_AFTER`] are told: no person means that many.
 pub const CHANGE_COUNT_MAX: usize = 6;
 
-/// How long a reservation may stay unconfirmed after its media node lost or renewed its lease. Then it ends as
-/// `media_lost`: long enough for the node to come back and say what became of each contact, or for another to take it over,
-/// short enough that nobody is kept from work.
+/// How long a reservation may stay unconfirmed after its media node lost or renewed its lease. Then it ends as `media_lost`: long
+/// enough for the node to come back and say what became of each contact, or for another to take it over, short enough that agents
+/// are not kept from work.
 pub const UNCONFIRMED_GRACE: Millis = Millis::from_secs(10);
 
 /// The longest an offer may hold an agent.
 pub const RESERVATION_LEN_MAX: Millis = Millis::from_secs(600);
 
-/// Wishes at one Raft index, at most. Tokens are made of the index and the wish's place: see [`token`].
+/// Reservation requests at one Raft index, at most. Tokens are made of the index and the reservation request's place: see
+/// [`token`].
 pub const WISH_COUNT_MAX: usize = 1024;
 
 /// Agents held for one contact at a time, at most: each is a call that media makes.
@@ -129,8 +130,8 @@ pub const REASON_SIGNED_IN: &str = "signed in";
 /// Why an agent was signed out whom the directory no longer knows.
 pub const REASON_RETIRED: &str = "no longer in the directory";
 
-/// The fence of the reservation granted to wish number `ordinal` (from 0) at Raft index `index`:
-/// `index · 1024 + ordinal`. Unique, never zero (Raft indexes of commands begin at 1), and later is higher.
+/// The fence of the reservation granted to reservation request number `ordinal` (from 0) at Raft index `index`: `index · 1024 +
+/// ordinal`. Unique, never zero (Raft indexes of commands begin at 1), and later is higher.
 pub const fn token(index: u64, ordinal: usize) -> u64 {
     index * WISH_COUNT_MAX as u64 + ordinal as u64
 }

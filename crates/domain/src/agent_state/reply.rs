@@ -6,7 +6,7 @@ use crate::vocabulary::{AgentId, Channel, Epoch, Millis, NodeId, OfferId, Sessio
 /// The answer to a command: done, or why not. A rejection changes nothing but the time.
 pub type Reply = Result<Done, Rejection>;
 
-/// What was done. The arm follows from the action.
+/// The result of an accepted command. The variant follows from the action.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Done {
     /// The session that is live.
@@ -51,7 +51,7 @@ pub enum Done {
     DeviceForgotten,
     /// The roster is at least of that revision.
     RosterDefined,
-    /// One answer a wish, in the same order.
+    /// One answer per reservation request, in the same order.
     Reserved {
         /// The answers.
         answers: Vec<WishAnswer>,
@@ -91,7 +91,7 @@ pub enum Done {
     FeatureLevelRaised,
 }
 
-/// The answer to one wish.
+/// The answer to one reservation request.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct WishAnswer {
     /// The offer.
@@ -106,7 +106,7 @@ pub enum Rejection {
     /// The directory knows no such agent.
     #[error("the directory knows no agent {agent_id}")]
     UnknownAgent {
-        /// Who was named.
+        /// The agent named in the command.
         agent_id: AgentId,
     },
     /// The directory knows no such queue.
@@ -192,7 +192,7 @@ pub enum Rejection {
     /// The operator lists the reasons, and this is none of them.
     #[error("the directory knows no such reason")]
     UnknownReason,
-    /// The agent talks to nobody.
+    /// The agent is not in a conversation.
     #[error("agent is not talking")]
     NotTalking,
     /// The queue's wrap-up ends at its deadline and not before.
@@ -204,7 +204,7 @@ pub enum Rejection {
     /// There is no end that could be put off.
     #[error("wrap-up has no deadline")]
     WrapUpOpenEnded,
-    /// The queue lets nobody take that long.
+    /// The queue does not allow an extension that long.
     #[error("wrap-up can be extended by {} ms more at most", left.0)]
     WrapUpExtensionTooLong {
         /// By how much it still can.
@@ -231,7 +231,7 @@ pub enum Rejection {
     /// The agent has enough devices.
     #[error("agent has too many devices")]
     TooManyDevices,
-    /// Whoever asks is not the owner of the resource, or no longer.
+    /// The requester does not hold the resource's lease, or no longer does.
     #[error("epoch of {resource} is not current")]
     StaleEpoch {
         /// The resource.
@@ -263,7 +263,7 @@ pub enum Rejection {
         /// The outcome asked for.
         outcome: ReleaseOutcome,
     },
-    /// Somebody else owns the resource.
+    /// Another process holds the resource's lease.
     #[error("lease is held by {holder}")]
     LeaseHeld {
         /// Who.

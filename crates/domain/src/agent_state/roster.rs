@@ -8,30 +8,30 @@ use super::{FEATURE_LEVEL_CHANNELS, REASON_MISSED};
 use crate::facts::WrapUpMode;
 use crate::vocabulary::{AgentId, Cell, Channels, Millis, QueueId};
 
-/// What the machine needs of the directory.
+/// The part of the directory that the state machine needs.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub struct Roster {
     /// The directory revision it is of. A lower one than known changes nothing.
     pub revision: u64,
-    /// Who may sign in, and the cell each serves.
+    /// The agents that may sign in, and the cell each serves.
     pub agents: BTreeMap<AgentId, Cell>,
     /// What follows a contact or a missed offer.
     pub queues: BTreeMap<QueueId, QueuePolicy>,
     /// Why an agent may be not ready by its own or a supervisor's word, and how long at most; zero for no limit. Any word
     /// will do when none is listed.
     pub reasons: BTreeMap<String, Millis>,
-    /// What agents serve; whoever is not among them serves one call at a time.
+    /// The channels of each agent; an agent that is not listed serves one call at a time.
     pub channels: BTreeMap<AgentId, Channels>,
 }
 
-/// What happens to an agent after a contact or a missed offer of a queue.
+/// A queue's rules for wrap-up and missed offers.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub struct QueuePolicy {
     /// After-contact work; zero for none.
     pub wrap_up: Millis,
     /// After this many offers missed in a row the agent becomes not ready; zero for never.
     pub miss_count_max: u32,
-    /// Who ends after-contact work, and whether there is any.
+    /// Whether there is after-contact work, and how it ends.
     pub wrap_up_mode: WrapUpMode,
     /// Whether the agent must say what the contact came to.
     pub wrap_up_code_required: bool,

@@ -21,7 +21,7 @@ pub struct State {
     pub last_index: u64,
     /// Facts made at that index so far.
     pub fact_count: u32,
-    /// Wishes answered at that index so far, granted or not.
+    /// Reservation requests answered at that index so far, granted or not.
     pub wish_count: u32,
     /// Facts up to this Raft index are in the agents log.
     pub published: u64,
@@ -94,8 +94,8 @@ impl OutboxFact {
     }
 }
 
-/// What changed since it was last taken, so that a store writes only that. A key that is no longer in the state was
-/// removed.
+/// The keys that changed since the set was last taken, so that a store writes only those. A key that is no longer in the state
+/// was removed.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub struct Touched {
     /// Whether the roster changed.

@@ -1,4 +1,4 @@
-//! What a planned definition takes over from decisions that were made after it and count before it.
+//! Rebases a scheduled definition onto changes that were made after it but take effect before it.
 
 use crate::facts::{
     Agent, ApiKey, BlocklistEntry, Calendar, Company, Flow, Number, Operator, Person, Queue, Script, Skill,

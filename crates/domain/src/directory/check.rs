@@ -24,7 +24,7 @@ use crate::vocabulary::{Cell, CompanyId, Millis, Timestamp};
 /// The longest name accepted, in bytes.
 pub(super) const NAME_LEN_MAX: usize = 200;
 
-/// What the rules look at, and what they found.
+/// The inputs of the validation rules, and the problems that they found.
 struct Check<'a> {
     directory: &'a Directory,
     wanted: &'a Wanted,

@@ -395,7 +395,7 @@ fn announcement_text(it: &Announcement) -> String {
     format!("{} after {}{every}", it.prompt, span_text(it.after_ms))
 }
 
-/// A destination with its numbers whole: whoever plans a change wants to read it.
+/// A destination with its numbers unmasked, because the operator who plans a change needs to read them.
 fn place_text(to: &Destination) -> String {
     let it = match to {
         Destination::Callback(it) => it,

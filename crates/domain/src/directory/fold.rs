@@ -139,8 +139,8 @@ impl Directory {
         trunks.find(|trunk| trunk_id.is_none_or(|wanted| trunk.trunk_id == *wanted))
     }
 
-    /// Whether agents may call a number outside, or hand callers on to it: the rule with the longest beginning decides.
-    /// Numbers without a rule are refused, so that no agent and no stolen phone calls numbers that cost.
+    /// Whether agents may call an external number, or transfer to it: the rule with the longest prefix decides. Numbers without a
+    /// rule are refused, so that neither an agent nor a stolen phone can call expensive numbers.
     pub fn may_call(&self, number: &PhoneNumber, at: Timestamp) -> bool {
         self.call_rule(number, at) == Some(true)
     }
@@ -165,7 +165,7 @@ impl Directory {
         self.companies.get(company_id.as_str(), at)
     }
 
-    /// Whether the contacts of a company wait in a cell. One that is not defined is wherever somebody asks.
+    /// Whether the contacts of a company wait in a cell. An undefined company counts as being in every cell.
     pub fn is_in_cell(&self, company_id: &CompanyId, cell: Cell, at: Timestamp) -> bool {
         self.company(company_id, at).is_none_or(|company| company.cell == cell)
     }
@@ -195,7 +195,7 @@ impl Directory {
         self.calendars.all(at)
     }
 
-    /// Whether a calendar is open. One that is not defined is closed: nobody said that anybody is there.
+    /// Whether a calendar is open. An undefined calendar is closed, because it has no opening hours.
     pub fn open(&self, calendar_id: &CalendarId, at: Timestamp) -> bool {
         self.calendar(calendar_id, at).is_some_and(|calendar| calendar.open_at(at).unwrap_or(false))
     }
@@ -220,7 +220,7 @@ impl Directory {
         self.flows.all(at)
     }
 
-    /// Who owns a dialled number, and where its contacts begin.
+    /// The company that owns a dialled number, and where its contacts begin.
     pub fn number(&self, number: &PhoneNumber, at: Timestamp) -> Option<&Number> {
         self.numbers.get(number.reveal(), at)
     }

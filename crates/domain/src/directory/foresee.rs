@@ -1,4 +1,4 @@
-//! What an order would do, also to the revisions that are planned for later.
+//! Previews a configuration change, including its effect on revisions that are scheduled for later.
 
 use super::check::check;
 use super::describe::{difference, difference_again};
@@ -9,7 +9,7 @@ use super::{
 use crate::facts::{DefinitionKind, DirectoryFact};
 use crate::vocabulary::Timestamp;
 
-/// What an order would do.
+/// The preview of a configuration change.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub struct Foreseen {
     /// From when it would count.
@@ -22,7 +22,7 @@ pub struct Foreseen {
     pub notices: Vec<Problem>,
 }
 
-/// What is planned for an instant.
+/// A revision that is scheduled for a given time.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Planned {
     /// The last revision of that date.

@@ -1,4 +1,4 @@
-//! What may be a mistake in a wanted configuration, though it can be applied.
+//! Warnings about likely mistakes in a desired configuration that is valid and can be applied.
 
 use std::collections::BTreeMap;
 
@@ -6,9 +6,9 @@ use super::{Problem, Wanted};
 use crate::facts::Queue;
 use crate::vocabulary::{Cell, Channel, Clause, level_of};
 
-/// Queues, and steps of their plans, that need what nobody can do: agents may be defined later, and until then their contacts
-/// wait in vain. Guarantees of more agents than there are: each company then gets a part of its own. Prices for what billing does
-/// not measure.
+/// Queues, and steps of their plans, that require skills that no agent has: agents may be defined later, and until then their
+/// contacts wait in vain. Guarantees of more agents than there are: each company then gets a part of its own. Prices for what
+/// billing does not measure.
 pub fn notices(wanted: &Wanted) -> Vec<Problem> {
     let mut notices = Vec::new();
     for placed in &wanted.queues {

@@ -1,4 +1,4 @@
-//! What an operator says about calls to numbers outside.
+//! Configuration of calls to external numbers.
 
 use expect_test::expect;
 
@@ -177,7 +177,7 @@ fn a_number_outside_needs_a_trunk_and_what_comes_behind_it_is_looked_at_too() {
     );
 }
 
-/// Whoever is sent to a flow comes to its queue.
+/// A contact that is sent to a flow reaches that flow's queue.
 #[test]
 fn a_flow_is_part_of_the_way_round() {
     let exit = |when, flow: &str| {

@@ -105,7 +105,7 @@ pub enum GrantScope {
     OwnAgent,
 }
 
-/// What a role or an API key may do. Whatever is not listed is denied.
+/// The permissions of a role or an API key. Whatever is not listed is denied.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Grant {
     /// The permissions.

@@ -1,4 +1,4 @@
-//! What a wanted configuration would change.
+//! Computes the changes that a desired configuration would make.
 
 use std::collections::BTreeSet;
 
@@ -8,7 +8,7 @@ use super::{Directory, Problem, Wanted};
 use crate::facts::{DefinitionKind, DirectoryFact};
 use crate::vocabulary::Timestamp;
 
-/// What happens to a definition.
+/// The kind of change to a definition.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub enum ChangeKind {
     /// It is new.
@@ -50,7 +50,7 @@ impl Change {
     }
 }
 
-/// What a wanted configuration would change, and the facts that would change it.
+/// The changes that a desired configuration would make, and the facts that would make them.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub struct Plan {
     /// The differences: what is removed first, then in the order of the facts.

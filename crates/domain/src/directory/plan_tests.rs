@@ -1,4 +1,4 @@
-//! What a wanted configuration changes, and which ones are refused.
+//! The changes that a desired configuration makes, and which configurations are rejected.
 
 use expect_test::{Expect, expect};
 

@@ -107,7 +107,7 @@ fn a_plan_without_an_end_and_overflows_in_a_circle_are_refused() {
     );
 }
 
-/// Who overflows into a queue that overflows on comes to an end, and queues may share where they overflow into.
+/// A chain of overflows is allowed if it ends, and several queues may overflow into the same one.
 #[test]
 fn overflows_may_meet_and_go_on() {
     let mut wanted = good();
@@ -271,7 +271,7 @@ fn a_ring_that_adds_nobody_or_too_many_is_refused() {
             companies[0].queues[0].ring.most: with one more each time it is from 2 to 32
         "#]],
     );
-    // An offer rings for 15 s here: nobody would be added before it is over.
+    // An offer rings for 15 s here: no phone would be added before it is over.
     refused(
         1,
         15,
@@ -334,7 +334,7 @@ fn what_nobody_would_hear_is_not_announced() {
     );
 }
 
-/// It can be applied, agents may come; whoever applies it is told.
+/// It can be applied, since agents may be added later; the operator gets a notice.
 #[test]
 fn a_skill_that_nobody_has_is_noticed() {
     let mut wanted = good();

@@ -48,7 +48,7 @@ impl Principal for Person {
     }
 }
 
-/// What made a revision.
+/// The origin of a revision.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
 enum RevisionSource {
     #[default]

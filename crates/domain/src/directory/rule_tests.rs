@@ -1,4 +1,4 @@
-//! What an operator says about the rules of its agents: reasons, wrap-up, missed offers.
+//! Configuration of agent rules: not-ready reasons, wrap-up, missed offers.
 
 use expect_test::expect;
 

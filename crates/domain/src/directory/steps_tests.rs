@@ -1,4 +1,4 @@
-//! What an operator says about the steps of flows.
+//! Configuration of the IVR steps of flows.
 
 use expect_test::expect;
 

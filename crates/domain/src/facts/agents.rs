@@ -63,8 +63,8 @@ facts! {
         },
         /// The agent answered: the reservation has no deadline any more.
         ReservationAccepted { agent_id: AgentId, offer_id: OfferId, contact_id: ContactId, token: u64 },
-        /// The contact is on hold: one of the two makes the other wait. When `consulting`, the caller waits while the agent
-        /// talks to a colleague or to a number outside.
+        /// The contact is on hold: one of the two makes the other wait. When `consulting`, the caller waits while the agent talks
+        /// to a colleague or to an external number.
         ReservationHeld {
             agent_id: AgentId,
             offer_id: OfferId,
@@ -144,7 +144,7 @@ facts! {
     some resource: String;
 }
 
-/// What a supervisor makes of an agent.
+/// The presence that a supervisor forces on an agent.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub enum ForcedPresence {
     /// It takes contacts.

@@ -18,7 +18,7 @@ facts! {
         /// An INVITE was taken in. CSTA: ServiceInitiated.
         ContactArrived {
             contact_id: ContactId,
-            /// `None` when nobody owns the dialled number.
+            /// `None` when no company owns the dialled number.
             company_id: Option<CompanyId>,
             caller: Option<PhoneNumber>,
             dialled: Option<PhoneNumber>,
@@ -28,7 +28,8 @@ facts! {
             directory_revision: u64,
             forwarded_by: Option<PhoneNumber>,
         },
-        /// What a contact is about that nobody called for: something written, or a callback that somebody arranged. Behind its arrival.
+        /// The subject of a contact that did not start with a call: a digital contact, or a scheduled callback. Follows its
+        /// arrival.
         ContactDescribed { contact_id: ContactId, about: About },
         /// The business hours were looked up.
         BusinessHoursChecked { contact_id: ContactId, calendar_id: CalendarId, open: bool },
@@ -57,7 +58,7 @@ facts! {
             /// When the wait began for ranking; never later than the fact.
             enqueued_at: Timestamp,
             required_skills: Vec<Clause>,
-            /// Who calls, as far as the same caller of the same company can be known again.
+            /// Identifies the caller just enough to recognise a repeat caller of the same company.
             caller_digest: Option<CallerDigest>,
             node_id: NodeId,
             /// Whose contact it is.
@@ -69,7 +70,7 @@ facts! {
         OfferAlerting { contact_id: ContactId, offer_id: OfferId, agent_id: AgentId, leg_id: LegId },
         /// The agent's device refused (SIP 4xx–6xx other than our own cancel).
         OfferDeclined { contact_id: ContactId, offer_id: OfferId, agent_id: AgentId, sip_status: u16 },
-        /// Nobody answered before the offer's deadline. Also called RONA.
+        /// The agent did not answer before the offer's deadline. Also called RONA.
         OfferUnanswered { contact_id: ContactId, offer_id: OfferId, agent_id: AgentId, rang_ms: Millis },
         /// The offer could not be carried out: device unreachable, stale token, unknown contact here.
         OfferFailed { contact_id: ContactId, offer_id: OfferId, agent_id: AgentId, reason: OfferFailure },
@@ -145,11 +146,11 @@ facts! {
             company_id: CompanyId,
             queue_id: QueueId,
             leg_id: LegId,
-            /// `None` for a number outside.
+            /// `None` for an external number.
             offer_id: Option<OfferId>,
             agent_id: Option<AgentId>,
         },
-        /// An agent handed the caller on, to a queue, a colleague or a number outside.
+        /// An agent transferred the caller to a queue, a colleague or an external number.
         ContactTransferred {
             contact_id: ContactId,
             company_id: CompanyId,
@@ -186,7 +187,7 @@ facts! {
             /// The language in which the caller hears prompts from here on. Empty when it stays.
             language: String,
         },
-        /// A number outside is called for the contact, which has left its queue.
+        /// An external number is called for the contact, which has left its queue.
         OutsideCalled { contact_id: ContactId, company_id: CompanyId, leg_id: LegId, number: PhoneNumber },
         /// Caller and number hear each other.
         OutsideConnected {
@@ -226,7 +227,7 @@ facts! {
             terms: CallbackTerms,
             /// From when on it is called; at once when absent.
             due_at: Option<Timestamp>,
-            /// Who calls it, if that was promised.
+            /// The agent that makes the callback, if one was promised.
             owner: Option<Owner>,
         },
         /// An agent calls a customer, who is the contact's caller. The facts of one attempt of a callback follow.
@@ -315,7 +316,7 @@ facts! {
     each contact_id: ContactId;
 }
 
-/// What a contact is about, in the words of whoever opened it. The text itself stays where it is.
+/// A contact's subject, as its author described it. The message text itself stays in the source system.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub struct About {
     /// How it reaches an agent.
@@ -326,7 +327,7 @@ pub struct About {
     pub subject: String,
     /// Where the agent works on it.
     pub link: String,
-    /// Who opened it.
+    /// The person or program that opened it.
     pub author: String,
 }
 
@@ -356,12 +357,12 @@ impl OfferFailure {
     ];
 }
 
-/// Why a number outside was not reached: a caller who was called back, or somebody a caller was sent to.
+/// Why an outbound call failed: a callback, or a transfer to an external number.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub enum CallFailure {
     /// It was busy.
     Busy,
-    /// Nobody answered in time.
+    /// The called party did not answer in time.
     Unanswered,
     /// The call was refused: no such number, not allowed, or not now.
     Refused,
@@ -406,13 +407,13 @@ pub enum FlowOutReason {
     MediaLost,
     /// The cluster drained.
     Drained,
-    /// A step of the plan sent it on, or somebody did.
+    /// A step of the plan sent it on, or an operator did.
     Overflowed,
-    /// Somebody had the queue take in nobody.
+    /// An operator drained the queue, so it accepts no contacts.
     QueueDrained,
-    /// Nobody can do what it needs, and the plan says leave.
+    /// No agent has the required skills, and the plan says to leave.
     NobodyCan,
-    /// Nobody who could serve it takes contacts or has one, and the plan says leave.
+    /// No qualified agent is ready or handling a contact, and the plan says to leave.
     NobodyReady,
     /// The caller pressed a key that leads out.
     ExitKey,

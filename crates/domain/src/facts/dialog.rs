@@ -1,4 +1,4 @@
-//! What a media node must know of a party's SIP dialog to go on with a call that another node had.
+//! The state of a party's SIP dialog that a media node needs to take a call over from another node.
 
 use std::fmt;
 

@@ -56,12 +56,12 @@ facts! {
             secret: String,
             minted_at: Timestamp,
         },
-        /// A person signed out: the pass is void before its time.
+        /// A person signed out: the session token is revoked before it expires.
         PassEnded {
             pass_id: String,
             expires_at: Timestamp,
         },
-        /// All passes of a person that were made up to this instant are void.
+        /// All session tokens of a person that were issued up to this instant are revoked.
         PersonSignedOut {
             login: String,
             signed_out_at: Timestamp,
@@ -86,7 +86,7 @@ pub struct SiteShare {
     pub percent: u32,
 }
 
-/// What kinds of definition there are.
+/// The kinds of definition in the directory.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 #[allow(missing_docs, reason = "each is the definition of that name")]
 pub enum DefinitionKind {
@@ -154,13 +154,13 @@ pub struct Operator {
     pub time_zone: String,
     /// Why its agents may be not ready; any word will do when none is listed.
     pub not_ready_reasons: Vec<NotReadyReason>,
-    /// How many may wait in a cell, whoever's; zero for `CELL_WAITING_COUNT_MAX`.
+    /// The most contacts that may wait in a cell, over all companies; zero for `CELL_WAITING_COUNT_MAX`.
     pub waiting_count_max: u32,
-    /// Where calls to numbers outside go; the first unless another is named.
+    /// Where calls to external numbers go; the first unless another is named.
     pub trunks: Vec<Trunk>,
-    /// Whose clock counts for numbers outside; the operator's own for all that none of these begins.
+    /// The time zones of external numbers, by prefix; the operator's own zone applies where no prefix matches.
     pub number_zones: Vec<NumberZone>,
-    /// Which numbers outside agents may call and hand callers on to. None that no rule begins.
+    /// The external numbers that agents may call and transfer to. A number that matches no rule's prefix is refused.
     pub call_rules: Vec<CallRule>,
     /// Whether client companies see agents by number alone.
     pub agents_unnamed: bool,
@@ -380,7 +380,7 @@ impl WrapUpMode {
     }
 }
 
-/// What a contact goes through: hours, greeting, steps, queue with music, agent, survey.
+/// A call flow: opening hours, greeting, IVR steps, queue with music, agent, survey.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Flow {
     /// Its id.

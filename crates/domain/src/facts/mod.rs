@@ -42,10 +42,10 @@ pub use trunk::*;
 
 use crate::vocabulary::{Cell, ContactId, Epoch, EventId, InputPosition, LogName, Position, Timestamp};
 
-/// What is known of every fact besides what it says.
+/// The metadata that every fact carries.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Meta {
-    /// Names the fact for ever: a function of its log, stream and sequence where replays must agree, else minted.
+    /// Names the fact for ever: a function of its log, stream and sequence where replays must agree, else generated.
     pub event_id: EventId,
     /// The partition it is in.
     pub cell: Cell,
@@ -79,7 +79,7 @@ pub struct Recorded<F> {
 pub struct Delivered<F> {
     /// Where it stands.
     pub position: Position,
-    /// Who wrote it: the resource whose lease fences the writer, as `routing/0` or `media/nod_x`.
+    /// The writer: the resource whose lease fences the writer, as `routing/0` or `media/nod_x`.
     pub lane: String,
     /// What it says.
     pub outcome: Outcome<F>,

@@ -55,7 +55,7 @@ impl ApiKey {
     }
 }
 
-/// What a person may do. `directory::Grant` has the permissions of each role.
+/// A person's role. `directory::Grant` has the permissions of each role.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Role {
     /// Everything.

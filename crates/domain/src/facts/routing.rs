@@ -26,9 +26,9 @@ facts! {
             place: u32,
             /// What changes while it waits; the queue's definition as it came.
             plan: QueuePlan,
-            /// Who calls; only where a queue of its company offers callers to whom they talked to last.
+            /// Identifies the caller; set only if a queue of the company uses last-agent routing.
             caller_digest: Option<CallerDigest>,
-            /// Who gets it before anybody else.
+            /// The preferred agent, which is offered the contact first.
             wanted: Option<WantedAgent>,
         },
         /// Something of a waiting contact's plan took effect: a step, or a change of priority by ageing.
@@ -45,8 +45,8 @@ facts! {
             /// Since it came to the queue.
             waited_ms: Millis,
         },
-        /// Somebody decided that a waiting contact is served otherwise from now on: by its queue as it is defined now, with
-        /// another priority, or in another queue.
+        /// An operator changed how a waiting contact is served: by its queue as it is defined now, with another priority, or in
+        /// another queue.
         ContactReplanned {
             contact_id: ContactId,
             queue_id: QueueId,
@@ -61,7 +61,7 @@ facts! {
             author: String,
             reason: String,
         },
-        /// Somebody decided that one agent gets a waiting contact before anybody else.
+        /// A waiting contact was given a preferred agent, which is offered it first.
         AgentWanted {
             contact_id: ContactId,
             queue_id: QueueId,
@@ -109,8 +109,8 @@ facts! {
         OfferEnded { contact_id: ContactId, offer_id: OfferId, agent_id: AgentId, end: OfferEnd },
         /// The contact left the queue, or the visit it was turned away from is over.
         ContactDequeued { contact_id: ContactId, queue_id: QueueId, visit: u32, reason: DequeueReason },
-        /// A contact was not queued, because there was no room for it, its queue takes in nobody, or is served by nobody; or it waits no
-        /// longer, because nobody serves it any more. Its media node is told to send it on, or to end it.
+        /// A contact was not queued because there was no room, or its queue is drained or has no agent to serve it; or it left
+        /// the queue because no agent serves it any more. Its media node is told to send it on, or to end it.
         ContactTurnedAway {
             contact_id: ContactId,
             queue_id: QueueId,
@@ -130,7 +130,7 @@ facts! {
             callback_id: ContactId,
             caller_digest: Option<CallerDigest>,
         },
-        /// Somebody decided whether a queue takes in contacts, and offers them.
+        /// An operator changed whether a queue accepts and offers contacts.
         QueueSwitched {
             queue_id: QueueId,
             company_id: CompanyId,
@@ -151,9 +151,9 @@ facts! {
 pub enum QueueMode {
     /// It does both.
     Open,
-    /// Who waits keeps its place and is offered to nobody; others may still join.
+    /// Waiting contacts keep their places and are not offered; new ones may still join.
     Paused,
-    /// Who waits is served; others are turned away.
+    /// Waiting contacts are served; new ones are turned away.
     Drained,
 }
 
@@ -279,7 +279,7 @@ impl OpenedReason {
 pub enum OfferEnd {
     /// The agent refused.
     Declined,
-    /// Nobody answered in time.
+    /// The agent did not answer in time.
     Unanswered,
     /// The caller left or was taken elsewhere.
     Withdrawn,

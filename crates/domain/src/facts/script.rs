@@ -1,8 +1,8 @@
-//! What agents see of a client company at their desks: its scripts, and what its contacts can come to.
+//! A client company's agent scripts and wrap-up codes, as shown on the agent desktop.
 
 use crate::vocabulary::{CompanyId, QueueId, ScriptId};
 
-/// What agents say and ask in contacts of a company.
+/// An agent script: what agents say and ask in a company's contacts.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Script {
     /// Its id.
@@ -17,7 +17,7 @@ pub struct Script {
     pub text: String,
 }
 
-/// What a contact can come to.
+/// A wrap-up (disposition) code: one possible outcome of a contact.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct WrapUpCode {
     /// The word that is stored.

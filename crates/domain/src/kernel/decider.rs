@@ -4,9 +4,9 @@ use crate::vocabulary::Timestamp;
 
 /// A thing whose rules say yes or no to commands, and whose state is the fold of its facts.
 pub trait Decider: Default {
-    /// What somebody asks for, imperative.
+    /// A request, named in the imperative.
     type Command;
-    /// What happened, past tense.
+    /// An event, named in the past tense.
     type Event;
     /// Why not.
     type Rejection;

@@ -15,7 +15,7 @@ use std::hash::{BuildHasherDefault, Hash, Hasher};
 #[derive(Clone)]
 pub struct Index<K, V>(HashMap<K, V, BuildHasherDefault<Mixed>>);
 
-/// A hash of a few multiplications, the same in every process. Whoever calls cannot choose the ids that are looked up.
+/// A hash of a few multiplications, the same in every process. Callers cannot choose the ids that are looked up.
 #[derive(Default)]
 struct Mixed(u64);
 

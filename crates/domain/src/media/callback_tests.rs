@@ -464,7 +464,7 @@ fn a_node_that_stops_leaves_the_promise_to_who_comes_next() {
     );
 }
 
-/// The caller has talked to a number outside, which fulfils the promise.
+/// The caller has talked to an external number, which fulfils the promise.
 #[test]
 fn whoever_was_put_through_outside_is_not_called_back_when_the_node_is_lost() {
     let outside = Outside {

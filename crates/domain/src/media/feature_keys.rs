@@ -1,4 +1,5 @@
-//! The keys with which an agent handles a call from any phone. A command begins with `*`; other keys are for the other side.
+//! DTMF feature codes, with which an agent controls a call from any phone. A command begins with `*`; other digits are for the
+//! other side.
 
 use super::input::RecordingWish;
 use crate::vocabulary::{Key, Millis};
@@ -8,10 +9,10 @@ const PAUSE_MAX: Millis = Millis(5_000);
 /// A number has 15 digits at most (ITU-T E.164), behind a prefix.
 const DIGIT_COUNT_MAX: usize = 20;
 
-/// What an agent wants. Digits name a colleague's phone, a queue's number or a number outside.
+/// An agent's DTMF feature command. Digits name a colleague's phone, a queue's number or an external number.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum KeyCommand {
-    /// `*1`, digits, `#`: hands the caller on.
+    /// `*1`, digits, `#`: transfers the caller.
     Transfer(String),
     /// `*2`, digits, `#`: calls another person while the caller waits.
     Consult(String),
@@ -27,7 +28,7 @@ pub enum KeyCommand {
     Unknown,
 }
 
-/// What one key is.
+/// How one DTMF digit is treated: passed on, buffered, or completing a command.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Pressed {
     /// It is for the other side.

@@ -102,8 +102,8 @@ pub enum Input {
         /// The offer that the agent had answered.
         offer_id: OfferId,
     },
-    /// A number outside answered, refused or hung up. The number is the caller's, for a callback, or one that the
-    /// caller was sent to.
+    /// An external number answered, refused or hung up. The number is the caller's, for a callback, or one that the caller was
+    /// sent to.
     Called {
         /// The leg of the call.
         leg_id: LegId,
@@ -134,8 +134,7 @@ pub enum Input {
     /// An agent calls a customer: a callback that is due now, with the agent as its owner. Always the first input of
     /// such a contact.
     Placed(Box<Opened>),
-    /// The log has a written contact of this node that has not ended. Always the first input when the node goes on
-    /// with it.
+    /// The log has a digital contact of this node that has not ended. Always the first input when the node goes on with it.
     Reopened(Box<Reopened>),
     /// The log has a contact of this node whose caller waits for a callback. Always the first input when the node
     /// goes on with it.
@@ -163,12 +162,12 @@ pub enum Input {
     MediaTimeout,
     /// The grace period of a shutdown is over.
     Drain,
-    /// Agent-state ended the session of the agent that has a written contact. The contact goes back to its queue.
+    /// Agent-state ended the session of the agent that has a digital contact. The contact goes back to its queue.
     GivenBack {
         /// The offer by which the agent had the contact.
         offer_id: OfferId,
     },
-    /// The company no longer wants a written contact or a callback, or an agent a call that it placed.
+    /// The company no longer wants a digital contact or a callback, or an agent a call that it placed.
     Closed,
     /// Nothing but time passed.
     Tick,
@@ -197,7 +196,7 @@ pub struct Invited {
     pub plan: Plan,
 }
 
-/// What the directory and the state of the node say about an arriving call.
+/// How to treat an arriving call, according to the directory and the node's state.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Plan {
     /// Refuse the call without answering it.
@@ -261,7 +260,7 @@ impl Service {
     }
 }
 
-/// What happened to a call to a number outside.
+/// The progress of a call to an external number.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum CallSignal {
     /// The number answered.
@@ -272,7 +271,7 @@ pub enum CallSignal {
     HungUp,
 }
 
-/// A number outside to which a caller is sent.
+/// An external number to which a caller is sent.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Outside {
     /// The id for the leg of the call.
@@ -287,18 +286,18 @@ pub struct Outside {
     pub otherwise: Onward,
 }
 
-/// Where an agent hands a caller on to.
+/// The target of a transfer.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Target {
     /// A queue of the same company.
     Queue(QueueId),
     /// A colleague.
     Agent(AgentId),
-    /// A number outside.
+    /// An external number.
     Number(PhoneNumber),
 }
 
-/// An agent hands a caller on without having talked to the target.
+/// A blind transfer by an agent.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Transfer {
     /// The target, for the log.
@@ -316,7 +315,7 @@ pub struct Transfer {
 pub enum Consulted {
     /// A colleague, whom routing reserves.
     Agent(AgentId),
-    /// A number outside.
+    /// An external number.
     Number {
         /// The id for the leg of the call.
         leg_id: LegId,
@@ -325,7 +324,7 @@ pub enum Consulted {
     },
 }
 
-/// What an agent wants of the recording of its conversation.
+/// An agent's command for the recording of its conversation.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum RecordingWish {
     /// One begins.
@@ -351,11 +350,11 @@ pub struct Opened {
     pub about: About,
     /// The revision of the directory that media read.
     pub directory_revision: u64,
-    /// The callback that was arranged. `None` for a written contact.
+    /// The callback that was arranged. `None` for a digital contact.
     pub callback: Option<Box<Promise>>,
 }
 
-/// A written contact, as the log has it.
+/// A digital contact, as the log has it.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Reopened {
     /// The contact.
@@ -421,7 +420,7 @@ pub enum Onward {
     Queue(Box<QueueTerms>),
     /// To another flow.
     Flow(Box<Service>),
-    /// To a number outside.
+    /// To an external number.
     Outside(Box<Outside>),
     /// Back to its place in the queue. The caller hangs up and is called back.
     Callback(Box<Promise>),

@@ -1,4 +1,4 @@
-//! What the facts say about the lines of a contact, so that another media node can go on with them.
+//! The state of a contact's legs, folded from its facts, so that another media node can take them over.
 
 use std::collections::BTreeMap;
 
@@ -16,7 +16,7 @@ pub(super) struct Lines {
     answered: BTreeMap<LegId, (SipDialog, Timestamp)>,
     /// The leg of each agent that has heard the caller.
     agents: BTreeMap<OfferId, LegId>,
-    /// The number outside that was called last.
+    /// The external number that was called last.
     pub number: Option<PhoneNumber>,
     /// The parties of the conversation that hold the other one.
     pub held_by: Vec<Party>,

@@ -55,16 +55,16 @@ pub struct LiveContact {
     pub(super) kept: Option<Kept>,
     /// What the contact is about, if no call began it.
     pub(super) about: Option<About>,
-    /// For a written contact: its last queue, the number of that visit, and the agent that took the contact there.
+    /// For a digital contact: its last queue, the number of that visit, and the agent that took the contact there.
     written: Option<(QueueId, u32, Option<AgentId>)>,
     /// What another node needs to go on with the call.
     pub(super) lines: Lines,
 }
 
-/// How long a written contact waits for the agent that had it, after its media node was lost.
+/// How long a digital contact waits for the agent that had it, after its media node was lost.
 pub const HAD_BEFORE: Millis = Millis(600_000);
 
-/// Where a written contact was.
+/// Where a digital contact was.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Written {
     /// The queue where the contact waited last.
@@ -106,7 +106,7 @@ pub(super) struct Visit {
     since: Timestamp,
 }
 
-/// A number outside that rings, or talks to the caller.
+/// An external number that rings, or talks to the caller.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(super) struct Outside {
     pub leg_id: LegId,
@@ -157,7 +157,7 @@ impl LiveContact {
         self.about.as_ref()
     }
 
-    /// Where a written contact was. `None` for a call. A written contact is not lost with its node.
+    /// Where a digital contact was. `None` for a call. A digital contact is not lost with its node.
     pub fn written(&self) -> Option<Written> {
         self.about.as_ref().filter(|about| about.channel != Channel::Voice)?;
         let (queue_id, visit, agent_id) = self.written.clone()?;

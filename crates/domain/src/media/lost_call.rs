@@ -1,4 +1,4 @@
-//! What becomes of a contact whose media node is gone. Another node goes on with a call if the facts have what it needs.
+//! Failover of a contact whose media node is gone. Another node continues a call if the facts contain what it needs.
 //!
 //! The lease of the lost node decides which node that is: one node at a time has it. The fence of that lease ends what
 //! the lost node may still write.
@@ -9,7 +9,7 @@ use crate::vocabulary::{
     AgentId, Channel, ContactId, FlowId, LegId, NodeId, OfferId, Party, PhoneNumber, QueueId, Timestamp,
 };
 
-/// What becomes of a contact whose media node is gone.
+/// The failover action for a contact whose media node is gone.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Fate {
     /// The next node invites the parties again, and the call goes on.
@@ -70,7 +70,7 @@ pub enum OtherSide {
         /// The agent's dialog.
         dialog: SipDialog,
     },
-    /// A number outside.
+    /// An external number.
     Outside {
         /// The number's leg.
         leg_id: LegId,

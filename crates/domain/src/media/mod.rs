@@ -11,14 +11,14 @@
 //!    ring, and one agent answers.
 //! 5. `contact/talking.rs`: caller and agent talk, one of them may hold the other, and the contact ends.
 //!
-//! An agent may consult another person and bring the three together (`contact/consulting.rs`), or hand the caller on
-//! (`contact/transferring.rs`). What they say to the caller may be recorded (`contact/recording.rs`), and supervisors may
-//! listen or take the caller over (`contact/listening.rs`).
+//! An agent may consult another party and start a conference (`contact/consulting.rs`), or transfer the caller
+//! (`contact/transferring.rs`). The conversation may be recorded (`contact/recording.rs`), and supervisors may monitor, whisper,
+//! barge or take the caller over (`contact/listening.rs`).
 //!
-//! Other ways out of a queue are in `contact/leaving.rs`: to another queue or flow, to a number outside
-//! (`contact/outside.rs`), to a callback (`contact/calling_back.rs`) or to voicemail (`contact/voicemail.rs`).
-//! Contacts that no call began are in `contact/opened.rs`. `dialling.rs` says whom an agent may call and for which queue,
-//! `contact/placing.rs` how such a call differs from a callback, and `feature_keys.rs` what an agent's keys mean.
+//! Other ways out of a queue are in `contact/leaving.rs`: to another queue or flow, to an external number (`contact/outside.rs`),
+//! to a callback (`contact/calling_back.rs`) or to voicemail (`contact/voicemail.rs`). Contacts that no call began are in
+//! `contact/opened.rs`. `dialling.rs` says whom an agent may call and for which queue, `contact/placing.rs` how such a call
+//! differs from a callback, and `feature_keys.rs` what an agent's keys mean.
 //!
 //! When a media node fails, another one goes on with its calls (`lost_call.rs`, `contact/taking_over.rs`).
 //!

@@ -1,4 +1,4 @@
-//! Contacts that no call began: letters, chats and arranged callbacks.
+//! Contacts that no call began: e-mails, chats and arranged callbacks.
 
 use expect_test::{Expect, expect};
 
@@ -85,7 +85,7 @@ fn a_letter_waits_is_laid_on_a_desk_and_is_done_when_its_agent_says_so() {
     );
 }
 
-/// An agent has as long for a letter as its queue allows. Then the next agent is asked.
+/// An agent has as long for an e-mail as its queue allows. Then the next agent is asked.
 #[test]
 fn a_letter_that_nobody_takes_goes_back_and_one_that_is_closed_is_over() {
     check(

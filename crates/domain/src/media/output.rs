@@ -13,7 +13,7 @@ pub enum Line {
     Caller,
     /// That of the agent with this offer.
     Agent(OfferId),
-    /// That of a number outside.
+    /// The leg of an external number.
     Outside(LegId),
 }
 
@@ -143,7 +143,7 @@ pub enum Output {
         /// The leg of the call.
         leg_id: LegId,
     },
-    /// Call a number outside, to which the caller is sent.
+    /// Call an external number, to which the caller is sent.
     CallOutside {
         /// The id for the leg of the call.
         leg_id: LegId,
@@ -152,24 +152,24 @@ pub enum Output {
         /// The trunk to call through. `None` for the operator's first trunk.
         trunk_id: Option<TrunkId>,
     },
-    /// Let the caller and a number outside hear each other.
+    /// Let the caller and an external number hear each other.
     JoinOutside {
-        /// The leg of the number outside.
+        /// The leg of the external number.
         leg_id: LegId,
     },
-    /// End the call to a number outside, whether it rings or was answered.
+    /// End the call to an external number, whether it rings or was answered.
     HangUpOutside {
         /// The leg of the call.
         leg_id: LegId,
     },
-    /// Call a number outside for an agent. The caller waits.
+    /// Call an external number for an agent. The caller waits.
     CallAside {
         /// The id for the leg of the call.
         leg_id: LegId,
         /// The number to call.
         number: PhoneNumber,
     },
-    /// Let these, and nobody else, hear each other.
+    /// Connect the audio of exactly these legs.
     Connect(Vec<Line>),
     /// Tell agent-state that the agent talks to another person while the caller waits. Media repeats this as a hold.
     Consulting {

@@ -1,4 +1,4 @@
-//! Callers who are sent on: through another flow, or to a number outside.
+//! Callers who are sent on: through another flow, or to an external number.
 
 use expect_test::expect;
 

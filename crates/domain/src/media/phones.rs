@@ -1,4 +1,4 @@
-//! What media knows from the agents log: where each agent is called, and which reservations are live.
+//! Media's view of the agents log: where each agent is called, and which reservations are live.
 
 use std::collections::BTreeMap;
 

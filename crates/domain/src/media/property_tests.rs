@@ -196,7 +196,7 @@ pub(super) struct Story {
     talking: Vec<OfferId>,
     /// A colleague rings (`false`) or talks to the agent (`true`).
     consulting: Option<bool>,
-    /// A number outside rings (`false`) or talks to the caller (`true`).
+    /// An external number rings (`false`) or talks to the caller (`true`).
     outside: Option<bool>,
     /// The prompt that is playing.
     said: Option<String>,
@@ -306,7 +306,7 @@ impl Story {
     }
 }
 
-/// What the phones of the agents and the caller are told.
+/// The signalling sent to the phones of the agents and the caller.
 #[derive(Default)]
 struct Wire {
     invited: Vec<OfferId>,
@@ -323,7 +323,7 @@ struct Wire {
     closed: u32,
     /// The node's next run goes on with the contact.
     suspended: u32,
-    /// A written contact: no phone may ring.
+    /// A digital contact: no phone may ring.
     written: bool,
 }
 

@@ -1,4 +1,4 @@
-//! What a contact has to know before it can go on with a flow, and what media answers.
+//! The lookups that a contact needs before it can continue a flow, and media's answers.
 
 use super::input::Onward;
 use crate::vocabulary::{CalendarId, Destination, Millis};
@@ -35,7 +35,7 @@ pub enum Answer {
     Customer(Option<Customer>),
 }
 
-/// What a program of the company says about a caller.
+/// The result of a CRM lookup for a caller.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub struct Customer {
     /// The word that decides about the way.

@@ -1,5 +1,5 @@
-//! What callers are told about their place in a queue and their wait. Each is put together from a few prompts, so that a centre can
-//! record them itself. Words that depend on a number stand in one prompt with it.
+//! Announcements of queue position and expected wait. Each is put together from a few prompts, so that a centre can record them
+//! itself. Words that depend on a number stand in one prompt with it.
 
 use crate::vocabulary::Millis;
 

@@ -1,4 +1,4 @@
-//! What the directory says, as far as one contact needs it: its queue, its flow, and where it can go on to.
+//! Resolves a contact's queue, flow and next destinations from the directory.
 
 use super::input::{Onward, Outside, QueueTerms, Service};
 use crate::directory::Directory;
@@ -14,14 +14,14 @@ const CLOSED_COUNT_MAX: u32 = 20;
 pub struct Ways<'a> {
     directory: &'a Directory,
     at: Timestamp,
-    /// Gives the ids of legs to numbers outside.
+    /// Gives the ids of legs to external numbers.
     leg: &'a dyn Fn() -> LegId,
     /// How many closed flows led here.
     closed_count: u32,
 }
 
 impl<'a> Ways<'a> {
-    /// The directory at `at`. `leg` gives a new id for each leg to a number outside.
+    /// The directory at `at`. `leg` gives a new id for each leg to an external number.
     pub fn new(directory: &'a Directory, at: Timestamp, leg: &'a dyn Fn() -> LegId) -> Self {
         Self { directory, at, leg, closed_count: 0 }
     }

@@ -1,5 +1,4 @@
-//! What the router does with each fact of the contacts log: a contact comes to a queue, an offer ends, a
-//! contact leaves.
+//! How the router handles each fact of the contacts log: a contact comes to a queue, an offer ends, a contact leaves.
 
 use super::engine::{Cause, Router, Timer};
 use super::queue::promised::called_off;

@@ -49,7 +49,7 @@ pub struct Router {
     /// How many facts this owner has named; `offer_count` counts its offers.
     fact_count: u64,
     pub(crate) offer_count: u64,
-    /// Wishes that agent-state has not answered.
+    /// Reservation requests that agent-state has not answered.
     pub(crate) pending: Pending,
     /// Queue places reserved for contacts on their way to another queue.
     pub(crate) underway: Underway,
@@ -79,7 +79,7 @@ enum Phase {
     Live,
 }
 
-/// What the router waits for.
+/// The router's timers.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub(crate) enum Timer {
     /// An offer lapses, because the router has heard nothing of it.
@@ -106,7 +106,7 @@ pub(crate) enum Timer {
     DirectoryChanges,
 }
 
-/// What led to a fact.
+/// The event and the trace that caused a fact.
 #[derive(Clone)]
 pub(crate) struct Cause {
     pub event_id: Option<EventId>,

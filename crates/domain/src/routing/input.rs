@@ -1,4 +1,4 @@
-//! What the router is told, and what it asks of its shell, the process around it.
+//! The router's inputs, and its requests to its shell, the process around it.
 
 use crate::facts::{AgentFact, ContactFact, DirectoryFact, Outcome, RoutingFact, WayOut};
 use crate::vocabulary::{
@@ -53,9 +53,9 @@ pub enum Input {
     /// The input logs are read up to where they ended when the partition was taken. The router begins to make
     /// decisions.
     CaughtUp,
-    /// Agent-state has answered the wishes of a turn.
+    /// Agent-state has answered the reservation requests of a turn.
     ReservationsAnswered {
-        /// For each wish, the token of the reservation or the code of the refusal.
+        /// For each reservation request, the token of the reservation or the code of the refusal.
         answers: Vec<(OfferId, Result<u64, String>)>,
     },
     /// The media node will call the agent's device.

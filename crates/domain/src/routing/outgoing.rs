@@ -1,4 +1,4 @@
-//! What the router has put out, on its way to the log and to the other services.
+//! The router's outputs, on their way to the log and to the other services.
 //!
 //! A contact's visit makes three outcomes, and phones wait for only one of them: the outcome with the offer.
 //! The others may be held back and join a later outcome. One record with several outcomes costs the log and

@@ -16,7 +16,7 @@ pub struct Announcement {
     pub prompt: String,
 }
 
-/// What an announcement can tell that no single prompt has.
+/// A variable part of an announcement, which no single prompt contains.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Spoken {
     /// The caller's place in the queue.

@@ -36,7 +36,7 @@ impl CallbackTerms {
 /// Whose phone rings first when a caller is called back.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Default)]
 pub enum CalledFirst {
-    /// An agent answers, and hears the caller's phone ring: nobody who picks up waits.
+    /// The agent answers first and hears the caller's phone ring, so a caller who picks up never waits.
     #[default]
     Agent,
     /// The caller's, once an agent could be had: who picks up waits at the front of the queue, and no agent for a phone.
@@ -56,7 +56,7 @@ impl CalledFirst {
     }
 }
 
-/// A part of each day, by the clock where somebody is who is called. Minutes since midnight.
+/// A daily time window in the called party's local time. Minutes since midnight.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub struct CallingHours {
     /// The first.
@@ -110,7 +110,7 @@ fn instant(day: Date, minute: u16, zone: TimeZone) -> Option<Timestamp> {
     Some(Timestamp(zoned.timestamp().as_millisecond()))
 }
 
-/// What a caller was promised.
+/// The callback that a caller was promised.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Promise {
     /// Where it is called.
@@ -136,7 +136,7 @@ mod tests {
             ("Europe/Berlin", "2026-03-02T12:00:00Z", "2026-03-02T12:00:00Z"),
             ("Europe/Berlin", "2026-03-02T06:59:59Z", "2026-03-02T07:00:00Z"),
             ("Europe/Berlin", "2026-03-02T20:00:00Z", "2026-03-03T07:00:00Z"),
-            // The same instant, for somebody else.
+            // The same instant, in another time zone.
             ("America/New_York", "2026-03-02T12:00:00Z", "2026-03-02T13:00:00Z"),
             ("Asia/Tokyo", "2026-03-02T12:00:00Z", "2026-03-02T23:00:00Z"),
             // The night the clocks go forward is an hour shorter.

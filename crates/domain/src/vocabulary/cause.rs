@@ -3,13 +3,13 @@
 /// A side of a contact.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Party {
-    /// Who called.
+    /// The caller.
     Caller,
-    /// Who serves.
+    /// The agent.
     Agent,
     /// Trunkline itself: a flow's end, a refusal, a shutdown.
     System,
-    /// Somebody at a number outside to whom the caller was sent.
+    /// The party at an external number to which the caller was transferred.
     Outside,
 }
 
@@ -26,11 +26,11 @@ pub enum ContactEndCause {
     Closed,
     /// The caller is on the blocklist.
     Blocked,
-    /// Nobody owns the dialled number.
+    /// No company owns the dialled number.
     UnknownNumber,
     /// The cluster could not take the contact now.
     Overloaded,
-    /// The flow sent the contact away: queue full, nobody signed in, waited too long.
+    /// The flow sent the contact away: queue full, no agent signed in, waited too long.
     FlowedOut,
     /// The media node that held the contact was lost.
     MediaLost,

@@ -14,7 +14,7 @@ pub enum Channel {
     Voice,
     /// A conversation in writing that waits for each answer.
     Chat,
-    /// A letter that is answered once.
+    /// An e-mail that is answered once.
     Email,
     /// Work without anybody at the other end.
     Task,
@@ -55,7 +55,7 @@ pub struct ChannelRule {
 /// Why rules are none.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
 pub enum ChannelsError {
-    /// Who serves nothing of a channel does not name it.
+    /// An agent that does not serve a channel must omit it.
     #[error("{0} has capacity 0; leave the channel out instead")]
     NoCapacity(Channel),
     /// More than a person can do.
@@ -74,7 +74,7 @@ pub enum ChannelsError {
     /// More of the same is a matter of the capacity.
     #[error("{0} is interrupted by itself; that is what its capacity is for")]
     ByItself(Channel),
-    /// It would be offered to nobody.
+    /// Its contacts would never be offered.
     #[error("{channel} is interrupted by {by}, which the agent does not serve")]
     NotServed {
         /// The channel.
@@ -84,7 +84,7 @@ pub enum ChannelsError {
     },
 }
 
-/// What an agent serves. By default one call at a time and nothing else.
+/// The channels that an agent serves. By default one call at a time and nothing else.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Channels(BTreeMap<Channel, ChannelRule>);
 

@@ -18,10 +18,10 @@ pub struct Exit {
     pub to: Destination,
 }
 
-/// What opens a way out.
+/// The trigger of a queue exit.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum ExitCause {
-    /// Nobody serves the contact.
+    /// No agent serves the contact.
     Unserved(Unserved),
     /// The caller presses this key.
     Key(Key),
@@ -31,15 +31,15 @@ pub enum ExitCause {
     WaitedTooLong,
 }
 
-/// How much is missing for somebody to serve a contact. Whatever is so is also so of all behind it: of whom nobody can, nobody
-/// is signed in.
+/// How far a contact is from being served. Each variant implies the later ones: if no agent is qualified, no qualified agent is
+/// signed in.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Unserved {
-    /// Nobody of the directory can do what it needs.
+    /// No agent in the directory has the required skills.
     NobodyCan,
-    /// Nobody of those who can is signed in.
+    /// No qualified agent is signed in.
     NobodySignedIn,
-    /// Nobody of those who can has a contact or could be given one: all are paused, or have no telephone.
+    /// No qualified agent is handling a contact or could be offered one: all are paused, or have no phone.
     NobodyReady,
 }
 
@@ -50,7 +50,7 @@ pub enum Destination {
     Queue(QueueId),
     /// Another flow, from its beginning: hours, greeting, queue; there too with the time it has waited.
     Flow(FlowId),
-    /// Somebody at a number outside.
+    /// An external number.
     Number(Box<OutsideNumber>),
     /// The caller hangs up, keeps its place and is called back when its turn has come.
     Callback(Box<CallbackTerms>),
@@ -63,10 +63,10 @@ pub enum Destination {
     },
 }
 
-/// A number that is called for a contact, and where the contact goes when nobody answers there.
+/// An external number that is dialled for a contact, and where the contact goes if the call is not answered.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
 pub struct OutsideNumber {
-    /// Who is called.
+    /// The number to dial.
     pub number: PhoneNumber,
     /// Through which trunk; the operator's first when absent.
     pub trunk_id: Option<TrunkId>,

@@ -1,4 +1,4 @@
-//! The steps of a flow, which a caller takes between the greeting and the queue: menus, digits, branches.
+//! The IVR steps of a flow, between the greeting and the queue: menus, digit collection, branches.
 
 use std::fmt;
 
@@ -22,7 +22,7 @@ pub struct FlowStep {
     pub otherwise: Way,
 }
 
-/// What happens in a step, and what can come out.
+/// The action of an IVR step, and its possible outcomes.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Act {
     /// The caller hears a prompt. Nothing comes out.

@@ -49,8 +49,8 @@ const ORDER: [u8; 256] = {
 
 /// The first characters of a name as one number, in the order of names. `None` when a character may not be in a name.
 ///
-/// Ids are compared at each step through a map of who waits. Their texts lie anywhere in memory; with the head beside the key hardly
-/// one of them is looked at. Of a minted name it is the time, to the millisecond, and a bit of chance.
+/// Ids are compared at each step through a map of who waits. Their texts lie anywhere in memory; with the head beside the key
+/// hardly one of them is looked at. Of a generated name it is the time, to the millisecond, and a bit of chance.
 fn head_of(name: &str) -> Option<u64> {
     let (first, rest) = name.as_bytes().split_at(name.len().min(HEAD_LEN));
     let mut head = 0;
@@ -90,7 +90,7 @@ macro_rules! ids {
                 Ok(Self { head, text: Arc::from(text) })
             }
 
-            /// An id from the part after the prefix: a slug of the operator's, or what the mint made.
+            /// An id from the part after the prefix: a slug of the operator's, or a generated name.
             ///
             /// # Errors
             /// When a character is outside the alphabet.
@@ -158,7 +158,7 @@ ids! {
     ItemId "itm";
     /// One party's connection.
     LegId "leg";
-    /// One process's identity for leases: minted at its first start, kept with its data.
+    /// One process's identity for leases: generated at its first start, kept with its data.
     NodeId "nod";
     /// One contact proposed to one agent; also the name of the reservation behind it.
     OfferId "ofr";

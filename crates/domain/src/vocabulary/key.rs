@@ -1,4 +1,4 @@
-//! The keys of a phone.
+//! DTMF digits.
 
 use std::fmt;
 

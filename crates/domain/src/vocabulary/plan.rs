@@ -9,7 +9,7 @@ pub const STEPS_MAX: usize = 20;
 /// The priorities that can be given; ageing may lead beyond.
 pub const PRIORITIES: std::ops::RangeInclusive<i32> = -1000..=1000;
 
-/// What is attached to a contact when it comes to a queue. The queue's definition may change afterwards; the contact keeps
+/// The routing plan that a contact gets when it enters a queue. The queue's definition may change afterwards; the contact keeps
 /// its plan until it is planned anew.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Default)]
 pub struct QueuePlan {
@@ -21,17 +21,17 @@ pub struct QueuePlan {
     pub ageing: Option<Ageing>,
     /// What else changes, by time of waiting; ascending.
     pub steps: Vec<Step>,
-    /// Whom it gets of those who could serve it.
+    /// How its agent is selected among the qualified ones.
     pub selection: Selection,
     /// At how many agents' phones it rings at once.
     pub ring: Ring,
-    /// Whether whoever its caller talked to last gets it first.
+    /// Last-agent routing: whether the agent that the caller last talked to is offered the contact first.
     pub last_agent: Option<LastAgent>,
     /// Whether agents may take who waits here out of turn.
     pub pullable: bool,
     /// The ways out besides those of the steps, each cause once.
     pub exits: Vec<Exit>,
-    /// How whoever waits here reaches an agent.
+    /// The channel on which this queue's contacts reach an agent.
     pub channel: Channel,
 }
 
@@ -46,7 +46,7 @@ pub struct Ageing {
     pub most: u32,
 }
 
-/// What changes when a contact has waited for so long.
+/// A change that applies once a contact has waited for a given time.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Default)]
 pub struct Step {
     /// Since it came to the queue; longer than that of the step before.
@@ -59,10 +59,10 @@ pub struct Step {
     pub to: Option<Destination>,
 }
 
-/// Who is chosen among those who are available and can serve a contact. Ties go by id.
+/// How an agent is selected among those that are available and qualified for a contact. Ties are broken by id.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Hash, Default)]
 pub struct Selection {
-    /// Who fulfils the first of these comes first, then who fulfils the second, and so on; then everybody else.
+    /// Agents that meet the first of these clauses come first, then those that meet the second, and so on; then all others.
     pub prefer: Vec<Clause>,
     /// Among those that are equal so far.
     pub strategy: SelectionStrategy,
@@ -73,26 +73,26 @@ pub struct Selection {
 /// How one is chosen among equals.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Default)]
 pub enum SelectionStrategy {
-    /// Who is idle longest.
+    /// The longest-idle agent.
     #[default]
     LongestIdle,
-    /// Who answered the fewest contacts since it signed in, then who is idle longest.
+    /// The agent that answered the fewest contacts since signing in, then the longest idle.
     FewestContacts,
-    /// Who talked least since it signed in, then who is idle longest.
+    /// The agent with the least talk time since signing in, then the longest idle.
     LeastTalkTime,
-    /// Whoever was offered a contact longest ago, of whatever queue: one after the other. Remembered over restarts.
+    /// The agent whose last offer, from any queue, is the oldest. The order survives restarts.
     RoundRobin,
-    /// Whoever chance names, by the contact's id: the same for everybody who decides.
+    /// A pseudo-random agent, seeded by the contact's id, so that every router makes the same choice.
     Random,
     /// The first by id.
     Linear,
-    /// Who has the highest levels of the skills that are named in the need, then who is idle longest.
+    /// The agent with the highest levels in the required skills, then the longest idle.
     MostSkilled,
-    /// Who has the fewest skills, so that those who have many stay free, then who is idle longest.
+    /// The agent with the fewest skills, so that multi-skilled agents stay free, then the longest idle.
     FewestSkills,
 }
 
-/// What idle time is counted from.
+/// The event from which idle time is counted.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Default)]
 pub enum IdleBasis {
     /// Since it could take a contact: a pause begins it anew.
@@ -266,7 +266,7 @@ mod tests {
         }
     }
 
-    /// Whoever wakes at each change, and at no other time, misses nothing.
+    /// A timer that fires at each change, and at no other time, misses nothing.
     #[test]
     fn nothing_changes_between_the_changes() {
         let (plan, need) = (plan(), clauses("skl_a >= 7"));

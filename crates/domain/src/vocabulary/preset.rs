@@ -22,7 +22,7 @@
 
 use super::{IdleBasis, Millis, RINGS_MAX, Ring, SelectionStrategy};
 
-/// What a name of a strategy stands for.
+/// The settings that a named strategy stands for.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
 pub struct Preset {
     /// How one is chosen among equals.

@@ -1,4 +1,4 @@
-//! Whether and how calls are recorded and listened to.
+//! Call recording policies and supervisor monitoring modes.
 
 /// Whether a queue records the conversations of its callers.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Default)]
@@ -54,7 +54,7 @@ impl RecordingEnd {
     }
 }
 
-/// Who hears a supervisor that listens to a conversation.
+/// The monitoring mode: which parties hear the supervisor.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Listening {
     /// Neither side.

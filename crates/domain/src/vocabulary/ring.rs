@@ -5,7 +5,7 @@ use super::Millis;
 /// Phones that ring for one contact at once, at most.
 pub const RINGS_MAX: u32 = 32;
 
-/// At how many phones a contact rings: at some from the beginning, and at more the longer nobody answers.
+/// How many phones ring for a contact: some from the start, and more the longer it stays unanswered.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Ring {
     /// From the beginning.

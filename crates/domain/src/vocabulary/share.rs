@@ -28,7 +28,7 @@ pub enum Claim {
     AboveQuota,
 }
 
-/// What had no room for a contact that was turned away.
+/// The capacity limit that caused a contact to be turned away.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Default)]
 pub enum Room {
     /// Its queue.

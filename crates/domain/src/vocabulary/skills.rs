@@ -17,7 +17,7 @@ use std::str::FromStr;
 
 use super::SkillId;
 
-/// The highest level of a skill; the lowest is 1. Who lacks a skill is at level 0.
+/// The highest level of a skill; the lowest is 1. An agent without the skill is at level 0.
 pub const LEVEL_MAX: u8 = 10;
 /// Conditions of one clause, at most.
 pub const CONDITIONS_MAX: usize = 20;
@@ -101,7 +101,7 @@ impl SkillLevel {
 }
 
 impl Condition {
-    /// Whether it holds of somebody with these levels; 0 of a skill that is lacking.
+    /// Whether an agent with these skill levels meets the clause; a missing skill has level 0.
     pub fn holds(&self, level_of: impl Fn(&SkillId) -> u8) -> bool {
         (self.level_min..=self.level_max).contains(&level_of(&self.skill_id)) != self.negated
     }
@@ -128,7 +128,7 @@ impl Clause {
     }
 }
 
-/// The level of a skill among those somebody has; 0 when it is lacking.
+/// An agent's level in a skill; 0 if the agent lacks it.
 pub fn level_of(skills: &[SkillLevel], skill_id: &SkillId) -> u8 {
     skills.iter().find(|skill| skill.skill_id == *skill_id).map_or(0, |skill| skill.level)
 }

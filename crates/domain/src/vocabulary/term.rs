@@ -1,4 +1,4 @@
-//! The terms of service that a company agreed on with the operator. Reports compare them with what happened.
+//! The SLA terms that a company agreed on with the operator. Reports compare them with what happened.
 
 use super::{CalendarId, Millis, QueueId};
 
@@ -45,7 +45,7 @@ impl Term {
     }
 }
 
-/// What a term measures.
+/// The metric of an SLA term.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub enum TermMetric {
     /// The share of visits that were served in time.

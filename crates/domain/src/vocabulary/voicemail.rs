@@ -1,4 +1,4 @@
-//! Messages that callers leave instead of being served.
+//! Voicemail: messages that callers leave instead of being served.
 
 use super::Millis;
 

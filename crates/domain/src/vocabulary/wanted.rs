@@ -13,7 +13,8 @@ pub const REMEMBERED_MAX: Millis = Millis(90 * 86_400_000);
 /// How long a contact waits for one agent alone, at most.
 pub const WANTED_MS_MAX: Millis = Millis(3_600_000);
 
-/// Whoever a caller talked to last gets it again, if that agent can be had. Part of a queue's plan.
+/// Last-agent routing: a contact goes to the agent that its caller last talked to, if that agent is available. Part of a queue's
+/// plan.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub struct LastAgent {
     /// How long ago they talked, at most.
@@ -47,7 +48,7 @@ pub struct WantedAgent {
 }
 
 impl WantedAgent {
-    /// Whether the contact is the agent's next, whoever else waits for it.
+    /// Whether the contact is the agent's next, ahead of any other waiting contact.
     pub fn comes_next(&self) -> bool {
         !matches!(self.because, WantedBecause::LastAgent | WantedBecause::Owner)
     }
@@ -63,9 +64,9 @@ impl WantedAgent {
 pub enum WantedBecause {
     /// Its caller talked to this agent last.
     LastAgent,
-    /// Somebody decided whose contact it is.
+    /// The contact was assigned to this agent as its owner.
     Owner,
-    /// Somebody pushed it to this agent.
+    /// The contact was pushed to this agent.
     Pushed,
     /// This agent took it out of turn.
     Pulled,
@@ -95,7 +96,7 @@ impl WantedBecause {
 
 /// Says which callers of one company are the same, without their number. A company's callers cannot be found among another's.
 ///
-/// Personal data all the same: there are so few telephone numbers that whoever has the digest can try them all. So it is
+/// Personal data all the same: there are so few telephone numbers that the digest can be reversed by trying them all. So it is
 /// written only where it is needed, and `Debug` does not print it.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub struct CallerDigest(NonZeroU64);

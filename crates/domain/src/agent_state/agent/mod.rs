@@ -24,7 +24,7 @@ pub use slots::Slot;
 pub use steadiness::Steadiness;
 pub use wrap_up::WrapUp;
 
-/// What is known of an agent.
+/// The state of an agent.
 ///
 /// Invariants: without a session no slot is taken; a taken slot means the presence is [`Presence::Ready`]; no two slots are
 /// under one offer, and no two reservations for one contact.
@@ -54,7 +54,7 @@ pub struct Agent {
     pub sequence: u64,
 }
 
-/// What an agent does, derived.
+/// An agent's current activity, derived from its state.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 #[allow(missing_docs, reason = "the words of the lexicon")]
 pub enum Activity {
@@ -68,7 +68,7 @@ pub enum Activity {
 }
 
 impl Agent {
-    /// An agent nobody has heard of yet.
+    /// An agent with no history yet.
     pub fn new(agent_id: AgentId, cell: Cell, now: Timestamp) -> Self {
         Self {
             agent_id,
@@ -191,7 +191,7 @@ pub(super) struct Moment<'a> {
     pub feature_level: u32,
     /// What happened, in order.
     pub facts: Vec<AgentFact>,
-    /// Whether nobody else sees a difference.
+    /// Whether the change is invisible to other clients.
     pub unseen: bool,
 }
 

@@ -49,7 +49,7 @@ impl Presence {
     }
 }
 
-/// What becomes of an agent once contact and wrap-up are over, instead of ready.
+/// The presence that an agent gets instead of ready once contact and wrap-up are over.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Next {
     /// It takes no contacts.
@@ -59,7 +59,7 @@ pub enum Next {
         /// How long from then on; zero until said otherwise.
         duration: Millis,
     },
-    /// Its session ends, without wrap-up: a supervisor said so, and whoever is sent away writes nothing down.
+    /// Its session ends without wrap-up: a supervisor signed the agent out, and a signed-out agent enters no wrap-up data.
     SignedOut {
         /// Why.
         reason: String,
@@ -201,7 +201,7 @@ impl Agent {
         Ok(())
     }
 
-    /// Nobody is ready whose desktop is gone, not by a supervisor's word either: the contact would meet an empty chair.
+    /// An agent whose desktop is gone cannot become ready, even when a supervisor forces it: its contacts would go unanswered.
     fn present(&self) -> Result<(), Rejection> {
         if self.lost() { Err(Rejection::SessionLost) } else { Ok(()) }
     }

@@ -20,10 +20,10 @@ pub struct Reservation {
     pub routing_epoch: Epoch,
     /// How far it is.
     pub stage: Stage,
-    /// Set when the media node lost or renewed its lease: when the reservation ends unless somebody says how before, or takes it
-    /// over.
+    /// Set when the media node lost or renewed its lease: when the reservation ends unless a node first reports its outcome or
+    /// takes it over.
     pub unconfirmed_until: Option<Timestamp>,
-    /// The media node that carries the contact since it took it over; that of the wish when nobody did.
+    /// The media node that took the contact over; if none did, the node in the reservation request still has it.
     pub taken_over_by: Option<NodeId>,
     /// Whether the agent asked for wrap-up while it talked.
     pub wrap_up_requested: bool,
@@ -36,7 +36,7 @@ pub struct Reservation {
 /// How far a reservation is.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Stage {
-    /// The device is to ring, until the wish's deadline.
+    /// The device is to ring, until the reservation request's deadline.
     Offered,
     /// The agent answered and is with the contact; there is no deadline any more.
     Connected,
@@ -155,7 +155,7 @@ impl Agent {
         let sent_away = matches!(self.next, Some(Next::SignedOut { .. }));
         let lost = self.lost();
         let wrap_up = policy.wrap_up_after(moment.at, held.wrap_up_requested);
-        // Nobody is there who could end what has no end.
+        // With the desktop lost, the agent could not end an open-ended wrap-up.
         let begins = |ends_at: &Option<Timestamp>| works && !sent_away && !(lost && ends_at.is_none());
         if let Some(ends_at) = wrap_up.filter(begins) {
             self.slots[place] = Slot::WrapUp(self.start_wrap_up(held, ends_at, moment));

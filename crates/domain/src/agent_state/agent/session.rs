@@ -52,8 +52,7 @@ impl Session {
 }
 
 impl Agent {
-    /// Another session is to begin: a lost one in which nothing goes on stands in nobody's way, for its desktop may have been
-    /// replaced.
+    /// Ends a lost, idle session so that a new one can begin: the agent's desktop may have been replaced.
     pub(in crate::agent_state) fn make_way(&mut self, for_session: &SessionId, moment: &mut Moment<'_>) {
         let other = self.session.as_ref().is_some_and(|live| live.session_id != *for_session);
         if other && self.lost() && !self.busy() {
@@ -95,7 +94,7 @@ impl Agent {
         Ok((session_id, 0))
     }
 
-    /// The desktop is there. After a loss that alone makes nobody ready: a person must be there too, and say so.
+    /// Handles a heartbeat of the desktop. After a loss, a heartbeat alone does not make the agent ready: the agent must say so.
     pub(in crate::agent_state) fn keep_session(
         &mut self,
         session_id: &SessionId,
@@ -110,9 +109,9 @@ impl Agent {
         Ok(session.deadline())
     }
 
-    /// Nothing was heard of the desktop for too long: the session is lost, and later it is over. It is not over while the
-    /// agent is held for a call, for the phone may well be there and ends it. What is written has nothing but the desktop: whoever
-    /// waits for an answer is given back.
+    /// Handles a heartbeat timeout: the session is first lost, and later ended. It does not end while the agent is reserved for a
+    /// call, because the phone may still be there to end that call. Digital contacts depend on the desktop alone, so those that
+    /// wait for an answer are given back.
     pub(super) fn expire_session(&mut self, moment: &mut Moment<'_>) {
         let Some(lease) = self.session.as_mut().and_then(|session| session.lease.as_mut()) else { return };
         lease.expires_at = moment.at + LOST_SESSION_LEN_MAX;
@@ -130,8 +129,8 @@ impl Agent {
         }
     }
 
-    /// A contact goes on, and the agent takes none after it; wrap-up that only the agent could end is over, for nobody is
-    /// there to end it. A pause goes on, and no longer ends by itself: time alone makes nobody ready who may be gone.
+    /// The current contact continues, and the agent takes none after it. Open-ended wrap-up ends, because the agent is not there
+    /// to end it. A pause continues and no longer expires: a timer must not make an absent agent ready.
     fn lose_session(&mut self, moment: &mut Moment<'_>) {
         let Some(session) = &self.session else { return };
         let (agent_id, session_id) = (self.agent_id.clone(), session.session_id.clone());
@@ -151,7 +150,7 @@ impl Agent {
         self.become_not_ready(reason, Millis::ZERO, moment);
     }
 
-    /// The deadline of a session is put off by a time in which nobody could have been heard.
+    /// Extends a session's deadline by a period in which no heartbeat could have been received.
     pub(in crate::agent_state) fn spare_session(&mut self, by: Millis, moment: &mut Moment<'_>) {
         moment.unseen = true;
         if let Some(lease) = self.session.as_mut().and_then(|session| session.lease.as_mut()) {

@@ -141,7 +141,7 @@ impl Agent {
         }
         let capacity = channels.capacity(channel);
         let same = || self.slots.iter().filter(|it| it.channel() == channel);
-        // Who is busy in its only slot is told with what, whatever else stands against it.
+        // If the agent's only slot is busy, the rejection says with what, whatever other reasons apply.
         if let Some(last) = same().next_back().filter(|_| same().count() as u32 >= capacity.max(1)) {
             return Some(match last {
                 _ if capacity > 1 => Rejection::ChannelFull { channel, capacity },

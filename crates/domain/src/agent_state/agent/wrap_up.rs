@@ -115,7 +115,7 @@ impl Agent {
         wrap_up.ok_or(Rejection::NotInWrapUp)
     }
 
-    /// Whatever only the agent could end is over: a supervisor's word counts at once, and not when somebody comes back.
+    /// Ends every open-ended wrap-up: a supervisor's command takes effect at once, not when the agent returns.
     pub(super) fn end_open_wrap_ups(&mut self, moment: &mut Moment<'_>) {
         let open: Vec<OfferId> =
             self.wrap_ups().filter(|it| it.ends_at.is_none()).map(|it| it.offer_id.clone()).collect();

@@ -112,7 +112,7 @@ impl Machine {
         self.unconfirm_node(turn, resource, at);
     }
 
-    /// Puts the deadline of every lease off by a time in which nobody could have renewed it, and those of sessions too.
+    /// Extends the deadline of every lease and session by a period in which none could have been renewed.
     pub(super) fn spare_leases(&mut self, by: Millis) {
         if by <= Millis::ZERO {
             return;

@@ -23,7 +23,7 @@ mod reservations;
 #[derive(Debug, Clone, Default)]
 pub struct Machine {
     state: State,
-    /// Who is held for a contact: exactly the reservations in `state.agents`. More than one only while it rings at many.
+    /// The agents reserved for a contact: exactly the reservations in `state.agents`. More than one only while it rings at many.
     held: BTreeMap<ContactId, BTreeSet<AgentId>>,
     /// The next deadline of every agent and lease that has one.
     timers: Timers<Due>,
@@ -90,7 +90,7 @@ impl Machine {
     /// Applies one command of the entry at a Raft index. Indexes never fall; the commands of one entry are applied in
     /// order with the same index.
     ///
-    /// `term` is that of the entry. Between the last command of one term and the first of the next nobody led and no
+    /// `term` is that of the entry. Between the last command of one term and the first of the next there was no leader and no
     /// renewal could be heard: that time does not count against leases.
     pub fn apply(&mut self, index: u64, term: u64, command: Command) -> Reply {
         let Command { command_id, proposed_at, traceparent, action } = command;

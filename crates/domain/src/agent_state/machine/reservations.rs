@@ -132,8 +132,8 @@ impl Machine {
         Ok(Done::HoldKnown)
     }
 
-    /// Of all who want a contact whose node is lost the first has it. The end of the grace is as final: what is over by then is
-    /// taken over by nobody.
+    /// The first node to ask takes over a contact whose node is lost. The end of the grace period is equally final: a reservation
+    /// that has ended by then cannot be taken over.
     #[allow(clippy::too_many_arguments, reason = "the fields of one action")]
     pub(super) fn take_over(
         &mut self,
@@ -241,8 +241,8 @@ impl Machine {
         if count >= RING_COUNT_MAX { Err(Rejection::RingFull) } else { Ok(()) }
     }
 
-    /// Somebody has the contact: all others it rings at are free again, by the same command, so that nobody answers a
-    /// caller who is talking.
+    /// One agent has accepted the contact: the same command frees all other ringing agents, so that none answers a caller who is
+    /// already talking.
     fn stop_ringing(&mut self, turn: &mut Turn, contact_id: &ContactId, winner: &AgentId) {
         let others = self.held.get(contact_id).into_iter().flatten().filter(|it| *it != winner);
         let (others, now): (Vec<AgentId>, _) = (others.cloned().collect(), self.state.now);

@@ -155,7 +155,7 @@ fn the_table_of_rejections_is_what_the_machine_says() {
 /// The resource, the lease of which is looked at.
 const RESOURCE: &str = "billing/0";
 
-/// The states a lease can be in for whoever asks, which is `nod_x`; its epoch is 4, and its deadline before all others.
+/// The states a lease can be in for the requesting node, `nod_x`; its epoch is 4, and its deadline before all others.
 fn lease_states() -> Vec<(&'static str, Vec<Step>)> {
     let held_by = |holder| {
         let (resource, ttl, address) = (RESOURCE.to_owned(), Millis(60_000), String::new());

@@ -149,7 +149,7 @@ fn define_roster(revision: u64, names: &[&str]) -> Action {
     })
 }
 
-/// Ben has one call, two chats that a call may interrupt, and two letters that anything may; everybody else has one call.
+/// Ben has one call, two chats that a call may interrupt, and two e-mails that anything may; everybody else has one call.
 fn served_by(name: &str) -> Channels {
     use Channel::{Chat, Email, Voice};
     let rule = |channel, capacity, by: &[Channel]| ChannelRule {
@@ -174,8 +174,8 @@ fn list_reasons() -> Action {
     Action::DefineRoster(Roster { reasons, ..roster })
 }
 
-/// As [`define_roster`], with the modes of its queues moved on by some places: what a revision changes under whoever wraps
-/// up just now.
+/// As [`define_roster`], with the modes of its queues moved on by some places: a revision that changes the rules for agents that
+/// are in wrap-up.
 fn change_modes(revision: u64, by: usize) -> Action {
     let Action::DefineRoster(mut roster) = define_roster(revision, &["anna", "ben"]) else { unreachable!() };
     for policy in roster.queues.values_mut() {

@@ -228,7 +228,7 @@ fn invariants(machine: &Machine) {
     }
 }
 
-/// Wrap-up without an end can be finished by whoever says what it came to, whatever modes the next revision gives the queues.
+/// An agent can finish open-ended wrap-up by giving a wrap-up code, whatever modes the next revision gives the queues.
 fn can_be_finished(machine: &Machine, agent_id: &AgentId) {
     let (now, index, term) = (machine.state().now, machine.state().last_index, machine.state().last_term);
     let revision = machine.state().roster.revision + 1;
@@ -250,7 +250,7 @@ fn can_be_finished(machine: &Machine, agent_id: &AgentId) {
     }
 }
 
-/// What an agent's facts say it does: the shadow that [`well_formed`] folds.
+/// An agent's state according to its facts: the shadow that [`well_formed`] folds.
 #[derive(Debug, Default)]
 struct Shadow {
     sequence: u64,
@@ -261,7 +261,7 @@ struct Shadow {
     devices: BTreeSet<DeviceId>,
 }
 
-/// What the facts say of one slot.
+/// The state of one slot according to the facts.
 #[derive(Debug, Default)]
 struct Taken {
     channel: Channel,

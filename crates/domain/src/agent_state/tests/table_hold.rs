@@ -73,7 +73,7 @@ fn who_may_put_a_contact_on_hold_and_when() {
     }
 }
 
-/// Whoever waits on the line is with the contact: what ends or follows a conversation does so on hold as well.
+/// An agent with a caller on hold is still handling the contact: what ends or follows a conversation does so on hold as well.
 #[test]
 fn a_contact_on_hold_is_a_conversation_in_every_other_respect() {
     check(

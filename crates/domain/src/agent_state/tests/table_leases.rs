@@ -321,7 +321,7 @@ fn time_in_which_nobody_led_does_not_count_against_a_lease() {
         world.apply(acquire_for("billing/0", "nod_a", 3_000)).unwrap();
         world.now = 1_010;
         world.apply(renew("billing/0", "nod_a", 4)).unwrap();
-        // The leader dies; somebody leads again after an hour, and hears from the owner two seconds later.
+        // The leader dies; a new one is elected after an hour, and hears from the owner two seconds later.
         (world.term, world.now) = (term_of_the_rest, 3_601_010);
         world.apply(Action::Expire).unwrap();
         world.now += 2_000;

@@ -171,7 +171,7 @@ fn a_contact_goes_on_without_the_desktop_and_none_comes_after_it() {
     );
 }
 
-/// Work that is paid by its time must not run on because nobody is there to end it.
+/// Work that is paid by time must not run on because the agent is not there to end it.
 #[test]
 fn wrap_up_that_only_the_agent_could_end_is_over_when_its_desktop_is_gone() {
     let wrapping_up = leased_and(&[
@@ -221,7 +221,7 @@ fn wrap_up_that_only_the_agent_could_end_does_not_begin_once_its_desktop_is_gone
     );
 }
 
-/// Time alone makes nobody ready who may be gone: the desktop that is back may stand before an empty chair.
+/// A timer must not make an absent agent ready: the desktop may be back while the agent is not.
 #[test]
 fn a_pause_goes_on_without_the_desktop_and_no_longer_ends_by_itself() {
     let paused = leased_and(&[(1_000, go_not_ready("anna", 7_000))]);
@@ -365,7 +365,7 @@ fn a_lost_session_that_holds_only_what_is_written_ends_and_gives_it_back() {
     );
 }
 
-/// The desktop is broken and another one is there: its agent must not wait for a session that nobody can keep.
+/// The desktop broke and was replaced: its agent must not wait for a session that can no longer be kept alive.
 #[test]
 fn another_desktop_takes_over_from_a_lost_one_in_which_nothing_is_held() {
     let lost = leased_and(&[(6_000, Action::Expire)]);
@@ -415,7 +415,7 @@ fn a_sign_of_life_is_seen_only_when_the_session_was_lost() {
     assert_eq!(seen(&mut world, 9_600, keep_session("anna")), (true, false));
 }
 
-/// While nobody leads, nobody can be heard of.
+/// Without a leader, no heartbeat can be received.
 #[test]
 fn the_time_without_a_leader_does_not_count_against_a_session() {
     let mut world = World::new();

@@ -171,7 +171,7 @@ fn blanks_are_no_code() {
     );
 }
 
-/// A queue's policy may change while somebody wraps up by the one before.
+/// A queue's policy may change while an agent is in wrap-up under the previous one.
 #[test]
 fn wrap_up_without_an_end_can_be_finished_also_where_it_is_forced_by_now() {
     // From mandatory to the mode before it.

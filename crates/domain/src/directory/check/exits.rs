@@ -7,16 +7,16 @@ use crate::facts::{Flow, Queue};
 use crate::vocabulary::{Act, Channel, CompanyId, Destination, EXITS_MAX, Exit, ExitCause, Millis, Way};
 
 const DAY: Millis = Millis(86_400_000);
-/// What a caller's message may be bounded to: a sentence, and what somebody will still listen to.
+/// The range of a voicemail's length limit: from one sentence to the longest message that is still listened to.
 const VOICEMAIL_MS_MAX_MIN: Millis = Millis(5_000);
 const VOICEMAIL_MS_MAX_MAX: Millis = Millis(600_000);
 
-/// Who goes a way, as far as the rules are concerned.
+/// A contact that takes an exit, as far as the checks need to know it.
 #[derive(Clone, Copy)]
 struct Leaving<'a> {
     company_id: &'a CompanyId,
     channel: Channel,
-    /// Whether the caller chose the way by a key: nobody else is there to say that it wants to be called back.
+    /// Whether the caller chose the exit with a DTMF digit: only a caller can ask for a callback.
     pressed: bool,
 }
 

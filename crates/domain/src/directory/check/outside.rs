@@ -1,4 +1,4 @@
-//! Rules about calls to numbers outside: trunks, whose clock counts, and what callers are promised who are called back.
+//! Checks for outbound calls: trunks, the time zones of external numbers, and callback terms.
 
 use std::collections::BTreeSet;
 

@@ -10,7 +10,7 @@ use crate::vocabulary::{CalendarId, Cell, Channel, CompanyId, Millis, PRIORITIES
 
 const HOUR: Millis = Millis(3_600_000);
 const DAY: Millis = Millis(86_400_000);
-/// A letter may have longer than a caller.
+/// An e-mail may have longer than a call.
 const WEEK: Millis = Millis(7 * DAY.0);
 const PROMPT_LEN_MAX: usize = 100;
 const REASON_LEN_MAX: usize = 200;
@@ -286,7 +286,7 @@ impl Check<'_> {
     }
 }
 
-/// Whether a reason is a word that somebody can read, say and type again.
+/// Whether a reason is a word that a person can read, say and type again.
 fn reads(reason: &str) -> bool {
     !reason.is_empty() && reason.trim() == reason && reason.len() <= REASON_LEN_MAX
 }

@@ -6,7 +6,7 @@ use crate::facts::Company;
 use crate::vocabulary::{Millis, Term, TermMetric};
 
 const HOUR: Millis = Millis(3_600_000);
-/// A letter may wait longer than a caller.
+/// An e-mail may wait longer than a caller.
 const WEEK: Millis = Millis(7 * 24 * HOUR.0);
 /// A report lists them all.
 const TERM_COUNT_MAX: usize = 100;

@@ -1,4 +1,4 @@
-//! What is in force when.
+//! Which definitions are in force at which time.
 
 use super::*;
 use crate::facts::OpeningSpan;

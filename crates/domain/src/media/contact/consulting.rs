@@ -1,5 +1,5 @@
-//! An agent calls another person while the caller waits: a colleague or a number outside. The agent may then bring the
-//! three together, leave the caller to that person, or go back to the caller.
+//! Consultation: an agent calls a colleague or an external number while the caller waits. The agent may then start a three-way
+//! conference, complete a warm transfer, or return to the caller.
 
 use super::calling_back::Place;
 use super::outside::Stage as Outward;
@@ -36,7 +36,7 @@ pub(super) struct Aside {
 pub(super) enum Whom {
     /// A colleague. `round` is the phone that rings, `offer` the one by which the colleague answered.
     Colleague { agent_id: AgentId, visit: u32, round: Round, offer: Option<Offer> },
-    /// A number outside.
+    /// An external number.
     Number { leg_id: LegId, number: PhoneNumber },
 }
 
@@ -143,7 +143,7 @@ impl Contact {
         }
     }
 
-    /// Whether the person has answered whom the agent has called. `None` when the agent has called nobody.
+    /// Whether the consulted party has answered. `None` when there is no consultation.
     pub fn consults(&self) -> Option<bool> {
         match &self.phase {
             Phase::Talking { aside: Some(aside), .. } => Some(aside.answered()),
@@ -415,7 +415,7 @@ impl Contact {
             Whom::Colleague { offer, .. } => offer.clone(),
             Whom::Number { .. } => None,
         };
-        // A number outside is on the line since it answered, a colleague talks to the caller from now on.
+        // An external number is on the line since it answered, a colleague talks to the caller from now on.
         aside.stage = Stage::Joined(if theirs.is_some() { now } else { since });
         let joined = self.call.as_ref().map(|call| ContactFact::ContactJoined {
             contact_id: call.contact_id.clone(),

@@ -1,4 +1,4 @@
-//! The ways out of a queue that lead to no agent.
+//! Queue exits: the ways to leave a queue without reaching an agent.
 
 use super::calling_back::Place;
 use super::{Contact, End, Phase, Then, Timer};
@@ -65,7 +65,7 @@ impl Contact {
         if self.is_away() && !matches!(to, Onward::Queue(_)) {
             return self.later(now, reason);
         }
-        // A written contact has no line on which a prompt could be heard or a number called.
+        // A digital contact has no line on which a prompt could be heard or a number called.
         let to = if self.is_written() && !matches!(to, Onward::Queue(_)) { Onward::end() } else { to };
         if to == Onward::end() {
             let flow_out = Some(reason);

@@ -1,4 +1,4 @@
-//! Supervisors listen to a conversation, and take callers over from agents.
+//! Supervisors monitor a conversation, whisper or barge, and take callers over from agents.
 //!
 //! A caller is taken over as if its agent had consulted the supervisor and left, but the two go on talking until
 //! agent-state has reserved the supervisor and the supervisor has answered.

@@ -56,7 +56,7 @@ pub struct Contact {
     recordings: Recordings,
 }
 
-/// What the contact keeps in every phase.
+/// The state that a contact has in every phase.
 #[derive(Debug)]
 struct Call {
     contact_id: ContactId,
@@ -68,9 +68,9 @@ struct Call {
     callback: Option<Callback>,
     /// The agent that the contact waits for first.
     owner: Option<Owner>,
-    /// Whether this is a written contact: an agent reads it, and it never has a line.
+    /// Whether this is a digital contact: an agent reads it, and it never has a line.
     written: bool,
-    /// Whether an agent has handed the caller on. A queue then admits the contact however full it is.
+    /// Whether an agent has transferred the caller. A queue then admits the contact however full it is.
     transferred: bool,
     /// What the steps of flows left.
     walked: Walked,
@@ -104,7 +104,7 @@ enum Phase {
     Promised(Place),
     /// Media calls the caller back. `waits` is the agent that already waits on the line.
     CallingBack { place: Place, leg_id: LegId, since: Timestamp, waits: Option<Waits> },
-    /// A number outside rings, or talks to the caller.
+    /// An external number rings, or talks to the caller.
     Outside { place: Place, outside: Box<Outside>, stage: Stage },
     /// The caller leaves a message. `end` is set once the message is being written to disk; the contact ends when
     /// that is done.
@@ -115,7 +115,7 @@ enum Phase {
     Over,
 }
 
-/// What comes after a prompt.
+/// The action that follows a prompt.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 enum Then {
     /// The flow's queue, as this visit. `enqueued_at` is set when the contact has already waited in another queue.
@@ -258,7 +258,7 @@ impl Engine for Contact {
 
 /// Arrival, answer and prompts.
 impl Contact {
-    /// Whether the caller talks to an agent or to a number outside.
+    /// Whether the caller talks to an agent or to an external number.
     pub fn is_connected(&self) -> bool {
         matches!(self.phase, Phase::Talking { .. } | Phase::Outside { .. })
     }

@@ -1,8 +1,8 @@
-//! Contacts that no call began: written ones, which an agent reads, and callbacks that were arranged.
+//! Contacts that do not start with a call: digital contacts, and scheduled callbacks.
 //!
-//! A written contact has no line. Its offers stand at the agent's desk until the agent takes one. Otherwise it is
-//! treated like a call. It outlives its media node: the node's next run gives it its place in the queue again, and
-//! offers it first to the agent that had it.
+//! A digital contact has no line. Its offers stand at the agent's desk until the agent takes one. Otherwise it is treated like a
+//! call. It outlives its media node: the node's next run gives it its place in the queue again, and offers it first to the agent
+//! that had it.
 
 use super::calling_back::{Callback, Place, leg_of};
 use super::{Call, Contact, End, Phase, Timers, Walked};
@@ -96,7 +96,7 @@ impl Contact {
         self.queue_again(now, Place { service, visit: 0, enqueued_at: due_at }, due_at);
     }
 
-    /// Goes on with a written contact that the log has.
+    /// Goes on with a digital contact that the log has.
     pub(super) fn reopened(&mut self, now: Timestamp, reopened: Reopened) {
         let Reopened { contact_id, node_id, service, visit, enqueued_at, owner } = reopened;
         let (Phase::New, Some(leg_id)) = (&self.phase, leg_of(&contact_id, 0)) else { return };
@@ -119,7 +119,7 @@ impl Contact {
         self.begin_visit(now, service, visit + 1, enqueued_at);
     }
 
-    /// Offers a written contact: it stands at the agent's desk, and no phone rings.
+    /// Offers a digital contact: it stands at the agent's desk, and no phone rings.
     pub(super) fn lay_out(&mut self, now: Timestamp, offer: super::Offer) {
         let (Phase::Queued { round, .. }, Some(call)) = (&mut self.phase, &self.call) else { return };
         let alerting = ContactFact::OfferAlerting {
@@ -156,7 +156,7 @@ impl Contact {
         self.close(now, facts);
     }
 
-    /// The agent's session has ended: a written contact goes back to its place in the queue.
+    /// The agent's session has ended: a digital contact goes back to its place in the queue.
     pub(super) fn given_back(&mut self, now: Timestamp, offer_id: &OfferId) {
         if !self.is_written()
             || !matches!(&self.phase, Phase::Talking { offer, .. } if offer.offer_id == *offer_id)
@@ -193,7 +193,7 @@ impl Contact {
         Some((place, offer))
     }
 
-    /// The node stops. A written contact does not end: the node's next run goes on with it.
+    /// The node stops. A digital contact does not end: the node's next run goes on with it.
     pub(super) fn put_away(&mut self, now: Timestamp) {
         if matches!(self.phase, Phase::New | Phase::Over) {
             return;

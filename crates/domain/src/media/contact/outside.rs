@@ -1,4 +1,4 @@
-//! Calls to a number outside, through a trunk, for a caller that has left its queue.
+//! Calls to an external number, through a trunk, for a caller that has left its queue.
 
 use super::calling_back::Place;
 use super::{Contact, End, Phase, Timer};

@@ -1,6 +1,6 @@
 //! The recording of a conversation: by the rule of its queue, or because the agent asks for it.
 //!
-//! A recording goes on while the caller talks to agents, also when they hand the caller on to each other. It ends when the
+//! A recording goes on while the caller talks to agents, also when they transfer the caller to each other. It ends when the
 //! caller goes to a queue or to a number outside.
 
 use super::{Contact, Phase};

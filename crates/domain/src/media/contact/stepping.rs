@@ -1,5 +1,5 @@
-//! A caller takes the steps of a flow: hears prompts, chooses by keys, types digits. Then it goes to the flow's queue, or where a step
-//! leads. Behind the agent there may be a survey, which is a flow as well.
+//! The IVR: a caller hears prompts, chooses from DTMF menus and enters digits. The contact then goes to the flow's queue, or
+//! where a step leads. A survey may follow the conversation; it is a flow as well.
 
 use super::calling_back::Place;
 use super::consulting::disconnected;
@@ -46,7 +46,7 @@ enum Doing {
     Asking { number: u32 },
 }
 
-/// What the steps of flows leave with a contact.
+/// The data that IVR steps have collected for a contact.
 #[derive(Debug, Default)]
 pub(super) struct Walked {
     /// Steps taken.

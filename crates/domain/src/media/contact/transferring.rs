@@ -1,4 +1,4 @@
-//! An agent hands the caller on without having talked to the target: to a queue, to a colleague, or to a number outside.
+//! Blind transfer: to a queue, a colleague or an external number.
 //!
 //! A caller for a colleague waits in the queue that it came from, and that colleague is offered it before all others.
 
@@ -11,7 +11,7 @@ use crate::media::output::Output;
 use crate::vocabulary::{Channel, Party, RecordingEnd, Timestamp};
 
 impl Call {
-    /// The fact that an agent handed the caller on.
+    /// The fact that an agent transferred the caller.
     fn transferred_to(&self, service: &Service, offer: &Offer, target: &Target) -> ContactFact {
         let (mut to_queue_id, mut to_agent_id, mut to_number) = (None, None, None);
         match target.clone() {

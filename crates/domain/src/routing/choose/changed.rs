@@ -1,5 +1,5 @@
-//! What an input changed for the next turn: which contacts seek an agent now, and which agents are available
-//! now. The router tells the pools before each turn.
+//! The dirty set that an input leaves for the next turn: which contacts seek an agent now, and which agents are available now.
+//! The router tells the pools before each turn.
 
 use std::collections::BTreeSet;
 
@@ -21,7 +21,7 @@ use crate::vocabulary::{AgentId, ContactId, Millis, Timestamp};
 /// How long the router keeps a contact from an agent who missed it, when the contact's queue was never defined.
 const REOFFER_AFTER_DEFAULT: Millis = Millis(30_000);
 
-/// What the next turn has to look at.
+/// The dirty set: everything that the next turn must re-examine.
 #[derive(Debug, Default)]
 pub(crate) struct Touched {
     /// The directory changed, or the router has just caught up.
@@ -156,8 +156,7 @@ impl Router {
                 // No fact says that a phone's registration has run out, so a timer wakes the router then.
                 let until = view.and_then(AgentView::reachable_until);
                 let timer = Timer::Unreachable(agent_id);
-                // A registration that has already run out needs no timer. Its agent may still be available
-                // for written contacts.
+                // A registration that has already run out needs no timer. Its agent may still be available for digital contacts.
                 let until = until.filter(|until| *until > self.now);
                 if let Some(until) = until.filter(|until| self.timers.get(&timer) != Some(*until)) {
                     self.timers.set(timer, until);

@@ -34,7 +34,7 @@ use crate::vocabulary::{AgentId, Channel, ContactId, SelectionStrategy};
 /// With more fresh agents than this, a turn looks at all fronts instead of the fronts of each agent.
 const FRESH_MAX: usize = 16;
 
-/// What may find a match now and could not in the last turn.
+/// The contacts, agents and groups that may match now and could not in the last turn.
 #[derive(Debug, Default)]
 pub(crate) struct Fresh {
     /// Look at every contact and every agent.
@@ -195,8 +195,8 @@ impl Pools {
         }
     }
 
-    /// The fronts of companies that may have agents again. This happens when an agent leaves a letter of one
-    /// company for a contact of another.
+    /// The fronts of companies that may have agents again. This happens when an agent leaves an e-mail of one company for a
+    /// contact of another.
     fn reopened(&mut self) -> Vec<Front> {
         let groups = self.shares.opened();
         let theirs = self.fronts.keys().filter(|(_, group)| groups.contains(group));

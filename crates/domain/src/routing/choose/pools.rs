@@ -21,8 +21,8 @@ use crate::vocabulary::{
 pub(crate) type AgentNo = u32;
 /// The number of a pool.
 pub(crate) type PoolNo = u32;
-/// What orders contacts that seek an agent. A contact for which fewer phones ring comes first; then the order
-/// of service decides.
+/// The sort key of contacts that seek an agent. A contact for which fewer phones ring comes first; then the order of service
+/// decides.
 pub(crate) type Ask = (u32, Rank);
 
 /// Every agent of the directory, and every contact that seeks one.

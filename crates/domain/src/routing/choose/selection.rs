@@ -14,8 +14,8 @@
 //! | most_skilled | levels of the skills that the contact needs, highest sum first; then idle since | Genesys `BEST` |
 //! | fewest_skills | number of skills, then idle since | – |
 //!
-//! Within each preferred group, agents with fewer contacts at hand come first. So chats are spread over the
-//! agents, and a free agent is called before one who would have to interrupt a letter.
+//! Within each preferred group, agents with fewer contacts at hand come first. So chats are spread over the agents, and a free
+//! agent is called before one who would have to interrupt an e-mail.
 //!
 //! The preferred groups of a queue (`prefer`) do what penalties, tiers and rings that are open from the start
 //! do in other products. Rings that open with time are steps of a plan.
@@ -25,7 +25,7 @@ use crate::vocabulary::{
     SkillLevel, Timestamp, level_of,
 };
 
-/// What a contact needs, and how its agent is selected.
+/// A contact's requirements, and how its agent is selected.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Hash, Default)]
 pub struct Want {
     /// The clauses that an agent must fulfil, every one.
@@ -36,7 +36,7 @@ pub struct Want {
     pub channel: Channel,
 }
 
-/// What selection looks at of a signed-in agent.
+/// The statistics of a signed-in agent that selection uses.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
 pub(crate) struct Stats {
     /// Since when the agent could take a contact. An offer that the agent missed puts it behind the others;
@@ -59,7 +59,7 @@ pub(crate) struct Stats {
     pub load: u8,
 }
 
-/// What never changes of an agent's place in a pool.
+/// The constant part of an agent's rank in a pool.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) struct Fixed {
     /// The preferred group of the agent, the most preferred first.

@@ -1,4 +1,4 @@
-//! Whose contacts come first where companies share agents.
+//! Which company's contacts come first where companies share agents.
 //!
 //! A company may have a guarantee of g agents, a quota of q agents and a hard limit of m agents; each may be
 //! absent. An agent is *at work* for a company while the router asks for it, while it is called or talks, and
@@ -51,7 +51,7 @@ pub(crate) type GroupNo = u32;
 /// The contacts of all companies without a share.
 pub(crate) const NO_SHARE: GroupNo = 0;
 
-/// What claims are compared by: the claim and, below a guarantee, the part of it that is reached, of 2³².
+/// The sort key of claims: the claim and, below a guarantee, the part of it that is reached, of 2³².
 pub(crate) type Precedence = (Claim, u32);
 
 /// Comes before all claims. A contact that is its agent's next has it.

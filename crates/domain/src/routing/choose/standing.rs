@@ -1,4 +1,4 @@
-//! How near an agent is to being offered a contact of each channel, whatever the contact needs.
+//! An agent's availability for each channel, regardless of a contact's requirements.
 
 use super::selection::Stats;
 use super::shares::{GroupNo, NO_SHARE};
@@ -141,7 +141,7 @@ impl Router {
             self.book.waiting(&offer.contact_id).map(|waiting| &waiting.company_id)
         };
         let asked_for = || self.pending.wish_for(agent_id).map(|wish| &wish.company_id);
-        // The latest contact counts. An agent who leaves a letter for a call works for the caller's company.
+        // The latest contact counts. An agent who leaves an e-mail for a call works for the caller's company.
         asked_for().or_else(called_for).or_else(|| view.at_work_for())
     }
 }

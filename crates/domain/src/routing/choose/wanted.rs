@@ -1,4 +1,4 @@
-//! Contacts that want one agent: the agent their caller talked to last, or the agent they belong to.
+//! Contacts with a preferred agent: the agent their caller talked to last, or their owner.
 //!
 //! For a time, no other agent gets such a contact, as long as waiting for its agent makes sense. After that,
 //! any agent who can serve the contact may get it. The contact's place in the queue never changes.

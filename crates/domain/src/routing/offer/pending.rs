@@ -1,4 +1,4 @@
-//! Wishes that agent-state has not answered yet. They keep the router from planning the same contact or agent
+//! Reservation requests that agent-state has not answered yet. They keep the router from planning the same contact or agent
 //! twice.
 
 use crate::facts::PassedOver;
@@ -6,26 +6,26 @@ use crate::kernel::Index;
 use crate::routing::input::Wish;
 use crate::vocabulary::{AgentId, Claim, ContactId, OfferId};
 
-/// A wish that agent-state has not answered.
+/// A reservation request that agent-state has not answered.
 #[derive(Debug, Clone)]
 pub(crate) struct Asked {
     pub wish: Wish,
     /// The number of the contact's queue visit.
     pub visit: u32,
-    /// Why the other agents were passed over, as of the turn that made the wish.
+    /// Why the other agents were passed over, as of the turn that made the reservation request.
     pub passed_over: Vec<PassedOver>,
     /// How the contacts of the company stood in that turn.
     pub claim: Claim,
 }
 
-/// The wishes that agent-state has not answered. A restart forgets them. Agent-state's deadline then ends a
+/// The reservation requests that agent-state has not answered. A restart forgets them. Agent-state's deadline then ends a
 /// reservation that was granted in vain.
 #[derive(Debug, Default)]
 pub(crate) struct Pending {
     by_offer: Index<OfferId, Asked>,
-    /// How many wishes are about each contact.
+    /// How many reservation requests are about each contact.
     contacts: Index<ContactId, u32>,
-    /// The wish that is about each agent.
+    /// The reservation request that is about each agent.
     agents: Index<AgentId, OfferId>,
 }
 
@@ -61,7 +61,7 @@ impl Pending {
         self.agents.contains_key(agent_id)
     }
 
-    /// The wish that is about an agent.
+    /// The reservation request that is about an agent.
     pub(crate) fn wish_for(&self, agent_id: &AgentId) -> Option<&Wish> {
         self.by_offer.get(self.agents.get(agent_id)?).map(|asked| &asked.wish)
     }

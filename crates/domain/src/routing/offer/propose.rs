@@ -22,7 +22,7 @@ const AGENT_KEPT_BACK: Millis = Millis(1_000);
 const BUSY_AGENT_KEPT_BACK: Millis = Millis(5_000);
 /// How long an offer rings when its queue was never defined.
 const OFFER_TIMEOUT_DEFAULT: Millis = Millis(15_000);
-/// The most wishes of one turn. The rest come after the next answer.
+/// The most reservation requests of one turn. The rest come after the next answer.
 const WISHES_MAX: usize = 256;
 
 /// Refusals that are about the contact and not the agent. Agent-state would refuse any other agent too.
@@ -98,7 +98,7 @@ impl Router {
         !wanted.is_empty() && !self.touched.all
     }
 
-    /// The wish for a pair.
+    /// The reservation request for a matched pair.
     fn asked(&mut self, met: Met) -> Option<Asked> {
         let Met { contact_id, agent_id, passed_over, claim } = met;
         let Some(waiting) = self.book.waiting(&contact_id) else {
@@ -133,7 +133,7 @@ impl Router {
             .expect("a letter, digits and dashes, under 60 of them, are an id")
     }
 
-    /// Takes agent-state's answers to the wishes of a turn.
+    /// Takes agent-state's answers to the reservation requests of a turn.
     pub(crate) fn answered(&mut self, answers: Vec<(OfferId, Result<u64, String>)>) {
         for (offer_id, answer) in answers {
             let Some(asked) = self.pending.take(&offer_id) else { continue };

@@ -12,9 +12,8 @@
 //! A contact that is moved from another queue has its place from the moment its media node is told
 //! (`moving.rs`).
 //!
-//! A contact whose caller was promised a callback has its place already, and so has a written contact that
-//! comes back. The router takes them in even when their queue or company has no room, or the queue is
-//! drained.
+//! A contact whose caller was promised a callback has its place already, and so has a digital contact that comes back. The router
+//! takes them in even when their queue or company has no room, or the queue is drained.
 //!
 //! Turning a contact away costs two facts and a timer, however many contacts wait. It leaves nothing behind
 //! in memory (`state/left.rs`).

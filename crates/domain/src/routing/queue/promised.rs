@@ -1,4 +1,4 @@
-//! Callbacks that are called off: the caller has an earlier promise for the queue, or called again and was served.
+//! Cancels a callback when the caller already has one for the queue, or called again and was served.
 //!
 //! The contact of such a callback leaves its queue, and its media node ends it. If it is not in its queue at that
 //! moment, it is turned away when it comes back.

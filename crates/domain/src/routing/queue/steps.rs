@@ -1,4 +1,4 @@
-//! What changes for a contact the longer it waits: the steps and the ageing of its plan.
+//! The steps and the priority ageing of a queue plan, applied as a contact waits.
 
 use crate::facts::RoutingFact;
 use crate::routing::engine::{Cause, Router, Timer};

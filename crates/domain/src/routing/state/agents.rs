@@ -1,4 +1,4 @@
-//! What the agents log says about the agents of a cell.
+//! The state of a cell's agents, folded from the agents log.
 
 use std::collections::BTreeMap;
 

@@ -276,7 +276,7 @@ impl Book {
         self.keep_promises(contact_id, reason);
         let written = self.waiting.get(contact_id).is_some_and(|it| it.plan.channel != Channel::Voice);
         self.depart(contact_id, reason == DequeueReason::Answered, at);
-        // A written contact may be given back after days.
+        // A digital contact may be given back after days.
         let comes_back = written && reason == DequeueReason::Answered;
         self.left.remember(
             contact_id,

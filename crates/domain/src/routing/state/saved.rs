@@ -1,4 +1,4 @@
-//! The serial form of those words of the facts that the folded states keep.
+//! The serialised form of the facts' value types that the folded states keep.
 
 use crate::facts::{FlowOutReason, QueueMode, ReleaseOutcome, WayOut};
 

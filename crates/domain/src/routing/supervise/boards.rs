@@ -1,4 +1,4 @@
-//! What each queue looks like now, and which queues have changed since a client last looked.
+//! The live view of each queue, and which queues have changed since a client last looked.
 //!
 //! While a client watches, an input only marks the queues that it changes. The router puts the picture of a
 //! queue together when a client asks for it, once for any number of inputs. It uses numbers that are kept up

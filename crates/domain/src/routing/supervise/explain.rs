@@ -13,7 +13,7 @@ use crate::vocabulary::{
     AgentId, Clause, ContactId, Destination, SkillId, Timestamp, WantedAgent, WantedBecause,
 };
 
-/// What the router knows about a waiting contact.
+/// The router's explanation of why a contact waits.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Explanation<'a> {
     /// The contact.
@@ -38,7 +38,7 @@ pub struct Explanation<'a> {
     pub share: ShareView,
 }
 
-/// What keeps a contact waiting. If several reasons hold, the router names the first it finds.
+/// The reason why a contact waits. If several reasons hold, the router names the first it finds.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Why {
     /// The contact is being offered: phones ring.

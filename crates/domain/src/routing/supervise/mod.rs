@@ -1,4 +1,4 @@
-//! What people see of the queues, and what they order.
+//! Supervision: views of the queues, and supervisor commands.
 //!
 //! `boards.rs` shows the queues, `explain.rs` says why a contact still waits, `expected.rs` estimates for how long, and
 //! `orders.rs` carries out what an operator decides.

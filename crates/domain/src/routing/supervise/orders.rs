@@ -1,6 +1,5 @@
-//! What an operator orders: a new plan for waiting contacts, another priority, another queue, one agent
-//! first, or a place before all others; and to pause, drain or open a queue. Each order is recorded as a fact
-//! with its author and reason.
+//! Supervisor commands: a new plan for waiting contacts, another priority, another queue, one agent first, or a place before all
+//! others; and to pause, drain or open a queue. Each command is recorded as a fact with its author and reason.
 
 use crate::facts::{OpenedReason, QueueMode, RoutingFact};
 use crate::kernel::Engine;
@@ -22,13 +21,13 @@ pub const REASON_LEN_MAX: usize = 200;
 pub struct Order {
     /// What the person decides.
     pub what: Decided,
-    /// Who decides: 1 to [`AUTHOR_LEN_MAX`] bytes.
+    /// The author of the command: 1 to [`AUTHOR_LEN_MAX`] bytes.
     pub author: String,
     /// Why: 1 to [`REASON_LEN_MAX`] bytes.
     pub reason: String,
 }
 
-/// What a person can decide.
+/// An action that a supervisor can take.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Decided {
     /// Contacts that wait in this queue and are not leaving it are served as the queue is defined now.

@@ -1,4 +1,4 @@
-//! What queues look like, and which of them have changed.
+//! Live views of queues, and which of them have changed.
 
 use super::bench::*;
 use super::*;

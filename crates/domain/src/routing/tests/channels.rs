@@ -9,8 +9,7 @@ use crate::facts::*;
 use crate::kernel::Engine;
 use crate::vocabulary::*;
 
-/// Queues for calls, chats and letters. Each agent takes two chats at once, and leaves a letter for a call or
-/// a chat.
+/// Queues for calls, chats and e-mails. Each agent takes two chats at once, and leaves an e-mail for a call or a chat.
 fn office(agents: &[&str]) -> Bench {
     let rule = |channel, capacity, interrupted_by: &[Channel]| ChannelRule {
         channel,
@@ -69,7 +68,7 @@ fn a_call_interrupts_a_letter_and_a_letter_does_not_interrupt_a_call() {
     bench.comes_to("calls", "c1");
     assert!(bench.told().ends_with("→ reserve agt_anna for ctc_c1 until 15010: ofr_r0-1-2\n"));
     bench.has("anna", "r0-1-2", "c1", Channel::Voice, 2);
-    // While Anna talks she gets nothing, though she has room for two more letters.
+    // While Anna talks she gets nothing, though she has room for two more e-mails.
     bench.comes_to("letters", "l2");
     bench.comes_to("chats", "h1");
     assert_eq!(bench.told(), "queued ctc_l2 at 1\nqueued ctc_h1 at 1\n");
@@ -112,7 +111,7 @@ fn a_chat_goes_to_the_agent_with_fewer_chats_however_long_others_are_idle() {
     assert!(bench.told().contains("→ reserve agt_anna for ctc_h3"), "both have one, and she came first");
 }
 
-/// An offer of a letter may stand for minutes. No caller waits for its end.
+/// An offer of an e-mail may stand for minutes. No caller waits for its end.
 #[test]
 fn an_agent_who_is_only_offered_a_letter_can_still_be_called() {
     let mut bench = office(&["anna"]);

@@ -1,4 +1,4 @@
-//! What callers and agents of other systems complain of. Each test is named after what it prevents.
+//! Common complaints of callers and agents about other ACDs. Each test is named after what it prevents.
 //!
 //! The numbers are rows of the study of complaints that this product was built from. Complaints about the
 //! states of agents are tested in `agent_state/tests/complaints.rs`. Rows 6 and 7 are tested on real

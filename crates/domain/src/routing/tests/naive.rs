@@ -60,7 +60,7 @@ pub(crate) fn plan(router: &Router) -> Vec<Met> {
         let Seeker { contact_id, waiting, .. } = seekers[nth];
         let passed_over = passed_over(router, waiting, &agent_id, &taken);
         taken.insert(agent_id.clone());
-        // An agent who leaves a letter for this contact is no longer at work for the company of the letter.
+        // An agent who leaves an e-mail for this contact is no longer at work for the company of the e-mail.
         let before = router.agents.get(&agent_id).and_then(|view| router.at_work_for(&agent_id, view));
         if let Some(count) = before.and_then(|company_id| at_work.get_mut(company_id)) {
             *count -= 1;

@@ -27,7 +27,7 @@ pub(crate) fn queues(which: u16) -> &'static [&'static str] {
     if shared(which) { &COMPANIES } else { &COMPANIES[..1] }
 }
 
-/// What each agent serves: only calls, or written contacts too.
+/// What each agent serves: only calls, or digital contacts too.
 pub(crate) fn channels(which: u16) -> Vec<ChannelRule> {
     use Channel::{Chat, Email, Voice};
     let rule = |channel, capacity, interrupted_by: &[Channel]| ChannelRule {

@@ -1,4 +1,4 @@
-//! What changes for a waiting contact: head start, tier, ageing and steps.
+//! Head start, tier, ageing and plan steps of a waiting contact.
 
 use super::bench::*;
 use crate::facts::{DefinitionKind, DirectoryFact};

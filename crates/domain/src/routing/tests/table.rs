@@ -1,4 +1,4 @@
-//! What the router is told, and what it does then, line by line. Each test tells one story.
+//! Table tests: the router's inputs and expected outputs, line by line. Each test is one scenario.
 
 use expect_test::{Expect, expect};
 
