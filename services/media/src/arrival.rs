@@ -1,4 +1,4 @@
-//! A contact arrives: what its task needs to begin, and how media finds that out from a caller's INVITE.
+//! A contact's arrival: the inputs that its task starts with, and how media derives them from a caller's INVITE.
 
 use std::sync::PoisonError;
 
@@ -24,7 +24,7 @@ use crate::sip::stack::{Peer, ServerTransaction, lock};
 use crate::stream::FactStream;
 use crate::trace::Trace;
 
-/// What a contact's task needs to begin.
+/// The inputs with which a contact's task starts.
 pub(crate) struct Arrival {
     /// The contact's id and cell, and the number of its next fact.
     pub stream: FactStream,
@@ -69,7 +69,7 @@ pub(crate) struct Held {
     pub on_hold: bool,
 }
 
-/// What the directory says about a call.
+/// The result of the directory lookup for a call.
 struct Found {
     plan: Plan,
     cell: Cell,

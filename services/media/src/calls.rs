@@ -1,4 +1,4 @@
-//! Answers agents' desktops: they make calls, hand callers on, consult others, and bring three together.
+//! The call control API for agents' desktops: dial, transfer, consult and conference.
 
 use std::sync::{Arc, PoisonError};
 

@@ -161,7 +161,7 @@ impl Colleagues {
                 transaction.responder.respond(Message::response(&transaction.request, 486, "trunkline"));
             }
             Letter::Drain => return Break(503),
-            // Any other letter is about a caller, and there is none.
+            // Any other message is about a caller, and there is none.
             _ => {}
         }
         Continue(())

@@ -1,14 +1,13 @@
 //! The task that owns one contact, from its first input to its end.
 //!
-//! The task reads the contact's letters one after the other. For each it asks [`Contact`], the pure state machine,
-//! what to do, and does that in order. It records facts before it does what depends on them.
+//! The task reads the contact's messages one after the other. For each it asks [`Contact`], the pure state machine, what to do,
+//! and does that in order. It records facts before it does what depends on them.
 //!
-//! What the task does to phones and audio is in [`effects`], [`outside`] and [`voicemail`]; what phones and agents'
-//! desks say is read in [`signalling`] and [`desk`]. What agents do with their callers is in [`consulting`], and the
-//! second calls of their phones in [`second`]. [`recording`] says which lines a recording hears, and
-//! [`listening`] lets supervisors listen. [`regaining`] brings back the parties of a call whose media node was lost.
-//! [`steps`] answers what the steps of a flow ask. [`dialling`] has the call of a phone that dials a customer, and
-//! [`keypad`] the commands that agents type.
+//! The task's effects on phones and audio are in [`effects`], [`outside`] and [`voicemail`]; input from phones and agents'
+//! desktops is handled in [`signalling`] and [`desk`]. Transfers and consultations are in [`consulting`], and the second calls of
+//! their phones in [`second`]. [`recording`] selects the legs to record, and [`listening`] lets supervisors monitor, whisper and
+//! barge. [`regaining`] reconnects the parties of a call whose media node was lost. [`steps`] answers the lookups of IVR steps.
+//! [`dialling`] handles an agent's outbound call, and [`keypad`] agents' DTMF feature codes.
 
 mod consulting;
 mod desk;
@@ -114,7 +113,7 @@ struct ContactTask {
     outbox: mpsc::Sender<Letter>,
     caller: CallerLeg,
     caller_number: Option<String>,
-    /// Whether nobody is shown that number.
+    /// The caller withheld the number, so it is never displayed.
     withheld: bool,
     withheld_numbers: WithheldNumbers,
     dialled: Option<String>,
@@ -124,9 +123,9 @@ struct ContactTask {
     /// The language in which the caller hears prompts. Empty for the one that has no folder of its own.
     language: String,
     agents: BTreeMap<OfferId, AgentLeg>,
-    /// Calls to numbers outside that are not answered yet.
+    /// Calls to external numbers that are not answered yet.
     calls_outside: BTreeMap<LegId, CallOutside>,
-    /// The leg of the number outside that the caller was sent to.
+    /// The leg of the external number that the caller was sent to.
     outside: Option<OutsideLeg>,
     /// The second call of the phone of the caller's agent.
     second: Option<SecondCall>,
@@ -143,7 +142,7 @@ struct ContactTask {
     trace: Trace,
     /// The caller's last key.
     last_key: Option<(Key, KeySource, Timestamp)>,
-    /// Inputs that came from the contact's own effects. The engine takes them before the next letter.
+    /// Inputs that came from the contact's own effects. The engine takes them before the next message.
     again: VecDeque<Input>,
     last_at: Timestamp,
     closed: bool,
@@ -283,7 +282,7 @@ impl ContactTask {
 
     /// `told` when a client waits for the result.
     async fn go_on(&mut self, at: Timestamp, input: Input, told: bool) -> Result<(), Fenced> {
-        // A letter may carry the time at which it was written. Time within a contact never goes back.
+        // A message may carry the time at which it was written. Time within a contact never goes back.
         self.last_at = self.last_at.max(at);
         self.engine.handle(self.last_at, input);
         loop {

@@ -1,5 +1,5 @@
-//! Asks a program of a company who calls. The address comes from the configuration document, so that a document could make this node
-//! ask any machine near it: addresses that are not public need a setting of the node.
+//! CRM lookup: asks a company's system about a caller. The URL comes from the configuration document, which could thus make this
+//! node call any host near it (SSRF): addresses that are not public must be allowed by a setting of the node.
 
 use std::io;
 use std::net::{IpAddr, SocketAddr};
@@ -32,7 +32,7 @@ const WORD_LEN_MAX: usize = 40;
 type Resolver = BoxCloneSyncService<Name, std::vec::IntoIter<SocketAddr>, io::Error>;
 type Https = Client<HttpsConnector<HttpConnector<Resolver>>, Full<Bytes>>;
 
-/// What the program is told.
+/// The request of a CRM lookup.
 #[derive(Debug, Serialize)]
 pub(crate) struct Asked {
     pub contact_id: String,
@@ -44,7 +44,7 @@ pub(crate) struct Asked {
     pub digits: Option<String>,
 }
 
-/// What the program answers. Other keys are ignored.
+/// The response of a CRM lookup. Other keys are ignored.
 #[derive(Debug, Default, Deserialize)]
 #[serde(default)]
 struct Answered {

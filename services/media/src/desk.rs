@@ -1,5 +1,5 @@
-//! Answers agents' desks and other programs: they open written contacts and callbacks, and agents take, refuse and
-//! finish them.
+//! The API for agents' desktops and other clients: they open digital contacts and callbacks, and agents accept, decline and
+//! complete them.
 
 use std::sync::{Arc, PoisonError};
 

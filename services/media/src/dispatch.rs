@@ -1,4 +1,4 @@
-//! Brings what comes from outside to its contact: SIP requests from the network, and events from the media plane.
+//! Dispatches external input to its contact: SIP requests from the network, and events from the media plane.
 
 use std::sync::Arc;
 

@@ -91,8 +91,7 @@ fn know_agents(node: &Node, outcome: &Outcome<AgentFact>) -> Vec<NodeId> {
         } = &fact.fact
             && let Some(contact) = node.contact(contact_id)
         {
-            // The phone of a call's agent hangs up by itself. For a written contact only this fact tells that the
-            // agent is gone.
+            // The phone of a call's agent hangs up by itself. For a digital contact only this fact tells that the agent is gone.
             let given_back = Letter::GivenBack { offer_id: offer_id.clone() };
             tokio::spawn(async move { drop(contact.send(given_back).await) });
         }

@@ -34,7 +34,7 @@ pub(crate) struct Generation {
 }
 
 struct Lane {
-    /// Locked for reading until what was sent is durable. Whoever locks it for writing therefore cuts nothing off.
+    /// Read-locked until the sent records are durable, so taking the write lock never interrupts an append.
     writer: Arc<tokio::sync::RwLock<SpooledWriter<ContactFact>>>,
     /// Facts that wait for the next record. The lock is held until that record has its place in the log, so no later
     /// fact overtakes them.

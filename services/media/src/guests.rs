@@ -1,4 +1,4 @@
-//! The contacts that a node has, and whether it has room for another contact of a company.
+//! The registry of a node's contacts, and whether it has room for another contact of a company.
 //!
 //! When companies share the nodes, the last eighth of a node's room is for companies that have less than an even part
 //! of it. So a company whose number is flooded with calls fills seven eighths of the node, and callers of other

@@ -1,4 +1,4 @@
-//! What a media node must know from the logs before it takes calls, each with a snapshot.
+//! The state that a media node must fold from the logs before it takes calls, each part with a snapshot.
 
 use std::collections::BTreeMap;
 

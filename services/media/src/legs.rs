@@ -1,4 +1,4 @@
-//! The legs of a contact: the caller's dialog, and the calls to agents' phones and to numbers outside.
+//! The legs of a contact: the caller's dialog, and the calls to agents' phones and to external numbers.
 
 use std::net::{IpAddr, SocketAddr};
 use std::sync::{Arc, OnceLock};
@@ -312,7 +312,7 @@ pub(crate) struct AgentLeg {
     pub acked: bool,
 }
 
-/// The party at a number outside.
+/// The party at an external number.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Whom {
     /// The caller, who is called back.
@@ -321,7 +321,7 @@ pub(crate) enum Whom {
     Other,
 }
 
-/// A call to a number outside that is not answered yet.
+/// A call to an external number that is not answered yet.
 pub(crate) struct CallOutside {
     pub whom: Whom,
     pub session: Session,

@@ -1,4 +1,4 @@
-//! What a contact's task is told, and by which part of the node.
+//! The messages that a contact's task receives, and which part of the node sends each.
 //!
 //! Each contact has an inbox of [`Letter`]s. The task that owns the contact reads them one after the other, so
 //! nothing else changes the contact.
@@ -15,7 +15,7 @@ use crate::sip::dialog::Dialog;
 use crate::sip::message::Message;
 use crate::sip::stack::{ServerSignal, ServerTransaction};
 
-/// Letters that may wait for one contact. A SIP request beyond this is answered 500.
+/// Messages that may wait for one contact. A SIP request beyond this is answered 500.
 pub(crate) const INBOX_LEN_MAX: usize = 256;
 
 /// One thing that a contact's task is told.
@@ -81,7 +81,7 @@ pub(crate) enum Letter {
     Drain,
 }
 
-/// What became of an offer.
+/// The reply to an offer.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum OfferReply {
     /// The contact took it. Facts tell how it ends.
@@ -95,7 +95,7 @@ pub(crate) enum OfferReply {
 pub(crate) enum Called {
     /// The phone of the agent that this offer is for.
     Agent(OfferId),
-    /// A number outside, on this leg.
+    /// An external number, on this leg.
     Outside(LegId),
     /// The phone of a supervisor that listens, or of one of two colleagues.
     Side(LegId),
@@ -110,7 +110,7 @@ impl fmt::Display for Called {
     }
 }
 
-/// What a phone did that media calls.
+/// The progress of a call that media makes to a phone.
 pub(crate) enum PhoneSignal {
     /// The trunk has the call (100).
     Trying,
@@ -128,7 +128,7 @@ pub(crate) enum PhoneSignal {
     Gone,
 }
 
-/// What an agent or a program does to a contact that is no call.
+/// An action of an agent or an API client on a digital contact.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) enum Deed {
     /// This agent takes the contact.
@@ -143,10 +143,10 @@ pub(crate) enum Deed {
     Nothing,
 }
 
-/// What an agent does with the caller it talks to.
+/// An agent's call control command, such as a transfer or a consultation.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) enum Handling {
-    /// Hands the caller on. `note` is for the next agent.
+    /// Transfers the caller. `note` is for the next agent.
     Transfer { target: Target, note: String },
     /// Calls another person while the caller waits.
     Consult(Target),

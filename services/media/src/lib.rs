@@ -20,13 +20,13 @@
 //!    caller and the agent.
 //! 7. One side hangs up: `contact_task/signalling.rs` reads the BYE, and the contact's last facts are recorded.
 //!
-//! An agent hands its caller on or consults others from a desktop (`calls.rs`) or from its phone (`phone_calls.rs`);
+//! An agent transfers its caller or consults others from a desktop (`calls.rs`) or from its phone (`phone_calls.rs`);
 //! `contact_task/consulting.rs` does it. An agent without a caller calls customers (`placing.rs`) and colleagues
 //! (`colleagues.rs`) in the same two ways.
 //!
-//! Other entrances: `registrar.rs` registers agents' phones, `desk.rs` opens written contacts and callbacks, and
-//! `voicemail/` keeps callers' messages, `recordings/` those conversations that a queue has recorded. `service.rs` starts and stops all of this. When the node takes its lease,
-//! `recovery.rs` ends the calls that were lost and goes on with the other contacts.
+//! Other entrances: `registrar.rs` registers agents' phones, `desk.rs` opens digital contacts and callbacks, and `voicemail/`
+//! keeps callers' messages, `recordings/` those conversations that a queue has recorded. `service.rs` starts and stops all of
+//! this. When the node takes its lease, `recovery.rs` ends the calls that were lost and goes on with the other contacts.
 //!
 //! The modules form layers: a module uses only those below it. `node.rs` is in the middle: it has what all contacts
 //! share, and `letter.rs` has what a contact can be told.

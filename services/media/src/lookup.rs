@@ -1,4 +1,4 @@
-//! What this node's copy of the directory says about a contact that comes to a queue or goes on.
+//! Lookups in this node's copy of the directory, for a contact that enters a queue or moves on.
 
 use std::sync::PoisonError;
 

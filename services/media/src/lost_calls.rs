@@ -1,4 +1,4 @@
-//! Makes a contact again out of the facts of a call whose media node was lost.
+//! Rebuilds a contact from the facts of a call whose media node was lost.
 
 use std::sync::PoisonError;
 
@@ -30,7 +30,7 @@ pub(crate) struct Lost<'a> {
     pub at: Timestamp,
 }
 
-/// What this node does with a contact of a lost node.
+/// This node's failover action for a contact of a lost node.
 pub(crate) enum Next {
     /// It goes on with the call. The receiver is closed once the call's facts are this node's.
     GoOn(Box<Arrival>, oneshot::Receiver<()>),

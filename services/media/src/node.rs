@@ -1,5 +1,5 @@
-//! What all contacts of a media node share: its settings and clients, its copy of the directory, its phones, and
-//! where each contact is reached.
+//! The state that all contacts of a media node share: its settings and clients, its copy of the directory, its phones, and where
+//! each contact is reached.
 
 use std::collections::BTreeMap;
 use std::net::IpAddr;

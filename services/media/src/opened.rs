@@ -1,4 +1,4 @@
-//! Opens contacts that no caller's call began: written ones, callbacks that were arranged, and agents' calls.
+//! Opens contacts that do not start with an inbound call: digital contacts, scheduled callbacks, and agents' outbound calls.
 
 use std::sync::{Arc, PoisonError};
 
@@ -30,7 +30,7 @@ pub(crate) struct Order {
     pub company_id: CompanyId,
     pub queue_id: QueueId,
     pub about: About,
-    /// The callback that was arranged. `None` for a written contact.
+    /// The callback that was arranged. `None` for a digital contact.
     pub callback: Option<Arranged>,
 }
 

@@ -1,4 +1,4 @@
-//! Calls that agents' phones make: beside a caller, or to a customer or a colleague.
+//! Calls that agents' phones make: a consultation while a caller waits, or a call to a customer or a colleague.
 //!
 //! An INVITE comes from an agent's phone when From names the agent and the phone is registered at the INVITE's address.
 //! The phone has to give its password, so that no stranger calls at the operator's cost.

@@ -46,7 +46,7 @@ impl NotPlaced {
     }
 }
 
-/// What agent-state says of an agent that calls or is called.
+/// The presence, from agent-state, of an agent that calls or is called.
 #[derive(Debug, PartialEq, Eq)]
 pub(crate) enum Presence {
     SignedOut,

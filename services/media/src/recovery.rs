@@ -1,4 +1,4 @@
-//! How an ownership of this node's lane begins.
+//! Recovers this node's contacts when it takes ownership of its lane.
 //!
 //! The node drains what an earlier ownership left in the spool, fences its lane in every cell and folds it. It goes on with
 //! the contacts of an earlier run of this node: it invites the parties of each call again. Calls that cannot go on end. After
@@ -32,9 +32,9 @@ pub(crate) fn lane(node: &Node) -> String {
     format!("media/{}", node.platform.node_id)
 }
 
-/// Opens the lane under a new lease. The contacts of `stilled` go on. Returns the other contacts that go on: calls, callers
-/// that wait for a callback, and written contacts. Every contact that cannot go on ends once, as lost. Calls go on only in the
-/// `first` ownership of this run: a later one finds calls that this run has hung up on.
+/// Opens the lane under a new lease. The contacts of `stilled` go on. Returns the other contacts that go on: calls, callers that
+/// wait for a callback, and digital contacts. Every contact that cannot go on ends once, as lost. Calls go on only in the `first`
+/// ownership of this run: a later one finds calls that this run has hung up on.
 ///
 /// # Errors
 /// When the log cannot be read or written, or when the spool of an earlier ownership cannot be drained. The spool is drained
@@ -71,7 +71,7 @@ pub(crate) async fn begin(
     }
 }
 
-/// What an earlier ownership left.
+/// The contacts recovered from an earlier tenure.
 #[derive(Default)]
 struct Left {
     /// Contacts that go on.

@@ -1,4 +1,4 @@
-//! The names that contacts have in the systems they come from, such as a ticket's number.
+//! External references: the ids that contacts have in their source systems, such as a ticket's number.
 
 use std::collections::BTreeMap;
 

@@ -21,7 +21,7 @@ const PHONE_COUNT_MAX: usize = 5;
 /// The longest registration of a phone on a TCP or TLS connection, in s.
 const FLOW_EXPIRES_S_MAX: u32 = 540;
 
-/// What a REGISTER asks for.
+/// The operation that a REGISTER requests.
 enum Wish {
     /// The list of registered phones.
     Query,

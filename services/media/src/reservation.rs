@@ -1,4 +1,4 @@
-//! What media asks and tells agent-state about the reservation of an agent.
+//! Media's requests and reports to agent-state about an agent's reservation.
 //!
 //! Media tells agent-state one thing at a time about a reservation, and repeats it until agent-state has decided.
 //! Otherwise a hold could arrive after its end, and the agent would stay on hold for the rest of the call.
@@ -37,7 +37,7 @@ pub(crate) struct Reservation {
 /// The state of a reservation.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Standing {
-    /// The agent talks to the caller, or has the written contact.
+    /// The agent talks to the caller, or has the digital contact.
     Connected,
     /// One party holds the other.
     OnHold,

@@ -1,5 +1,4 @@
-//! Contacts that an earlier ownership of this node had, and that go on: callers who wait for a callback, and written
-//! contacts.
+//! Contacts that an earlier ownership of this node had, and that go on: callers who wait for a callback, and digital contacts.
 
 use std::sync::PoisonError;
 
@@ -63,7 +62,7 @@ pub(crate) fn service_of(
     })
 }
 
-/// Goes on with a written contact. For [`HAD_BEFORE`] it waits for the agent that had it.
+/// Goes on with a digital contact. For [`HAD_BEFORE`] it waits for the agent that had it.
 fn reopen(node: &Node, contact_id: &ContactId, live: &LiveContact, at: Timestamp) -> Option<Arrival> {
     let Written { queue_id, visit, enqueued_at, agent_id } = live.written()?;
     let (service, shown_as) = {

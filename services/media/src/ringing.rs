@@ -1,4 +1,4 @@
-//! Calls to phones and to numbers outside: the INVITE, what comes of it, and the way of later requests.
+//! Calls to phones and to external numbers: the INVITE, what comes of it, and the way of later requests.
 
 use std::sync::Arc;
 

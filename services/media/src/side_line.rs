@@ -1,4 +1,4 @@
-//! A line to a phone that is no party of a contact: that of a supervisor that listens, or of one of two colleagues.
+//! A leg to a phone that is not a party of a contact: that of a monitoring supervisor, or of one of two colleagues.
 //!
 //! The node does not refresh the session of such a line. A phone that wants a session timer makes the refreshes.
 

@@ -1,4 +1,4 @@
-//! Which sites take calls, and what this one leaves to another.
+//! Which sites take calls, and which calls this site leaves to another.
 //!
 //! Media nodes ask each other how they are. A site that cannot be asked is lost, for this one, and everything is taken here
 //! that arrives here. The rules are in `trunkline_domain::directory::Traffic`.
@@ -33,7 +33,7 @@ const DIGIT_COUNT: usize = 8;
 /// How many refused phones are remembered. The oldest are forgotten first.
 const PHONE_COUNT_MAX: usize = 10_000;
 
-/// What a node knows of the sites.
+/// A node's view of the sites.
 #[derive(Default)]
 pub(crate) struct Sites {
     /// Since when this site takes calls, and when it last did.

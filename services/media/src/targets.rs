@@ -1,4 +1,4 @@
-//! Whom an agent's phone means by what it dials, or names in a REFER.
+//! Resolves what an agent's phone dials, or names in a REFER, to a target.
 
 use std::sync::PoisonError;
 
@@ -10,13 +10,13 @@ use crate::numbers;
 use crate::sip::dialog::Dialog;
 use crate::sip::fields::{Uri, unescape};
 
-/// Whom a URI means that an agent's phone calls: a colleague by the name of the phone, a queue by one of its numbers, or
-/// a number outside.
+/// Resolves a URI that an agent's phone calls: to a colleague by the phone's name, a queue by one of its numbers, or an external
+/// number.
 pub(crate) fn target_of(node: &Node, uri: &str, at: Timestamp) -> Option<Target> {
     target_named(node, &Uri::parse(uri)?.user, at)
 }
 
-/// Whom a name or digits mean that an agent has typed.
+/// Resolves a name or digits that an agent has typed.
 pub(crate) fn target_named(node: &Node, user: &str, at: Timestamp) -> Option<Target> {
     let directory = node.directory.read().unwrap_or_else(PoisonError::into_inner);
     if let Some(agent) = directory.agent_by_sip_user(user, at) {

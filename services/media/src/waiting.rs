@@ -1,4 +1,4 @@
-//! Asks routing how a caller waits, so that the caller can be told.
+//! Asks routing for a caller's queue position and expected wait, for announcements.
 
 use std::time::Duration;
 

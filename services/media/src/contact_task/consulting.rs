@@ -1,5 +1,5 @@
-//! What an agent does with the caller it talks to: hands the caller on, consults another person, brings the three
-//! together. The rules about numbers outside are checked here, before any INVITE.
+//! Blind transfer, consultation, warm transfer and three-way conference. The rules for external numbers are checked here, before
+//! any INVITE.
 
 use std::sync::PoisonError;
 
@@ -14,7 +14,7 @@ use super::{ContactTask, Fenced};
 use crate::legs::Session;
 use crate::letter::{Handling, NotDone};
 
-/// How long a number outside rings to which a caller was handed on.
+/// How long an external number rings after a transfer.
 const RINGS_FOR: Millis = Millis(30_000);
 
 impl ContactTask {
@@ -38,7 +38,7 @@ impl ContactTask {
         }
     }
 
-    /// What an agent's wish means to the contact.
+    /// Converts an agent's call control command to the contact's input.
     ///
     /// # Errors
     /// Why it cannot be done.
@@ -157,7 +157,7 @@ impl ContactTask {
     /// Calls a number for an agent. The caller hears music meanwhile.
     pub(super) fn call_aside(&mut self, leg_id: LegId, number: &PhoneNumber) {
         let session = self.session_beside(self.caller.session.as_ref(), self.near_trunk(None).as_ref());
-        // The company's own number is shown: the number outside may call back there.
+        // The company's own number is shown: the external number may call back there.
         self.call_other(leg_id, number, self.dialled.clone(), session.ok());
     }
 

@@ -1,4 +1,4 @@
-//! What agents and programs do to a contact that is no call: take it, refuse it, finish it, close it.
+//! Actions of agents and API clients on a digital contact: accept, decline, complete, close.
 
 use tokio::sync::oneshot;
 use trunkline_domain::media::Input;

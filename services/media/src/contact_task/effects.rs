@@ -1,4 +1,4 @@
-//! What a contact does to the phones of its caller and its agents, and to their audio.
+//! A contact's effects on the phones of its caller and its agents, and on their audio.
 
 use std::sync::Arc;
 

@@ -1,4 +1,4 @@
-//! The line of an agent's phone, and the commands that the agent types on it.
+//! The leg of an agent's phone, and the DTMF feature codes that the agent types on it.
 
 use tracing::info;
 use trunkline_domain::media::{FeatureKeys, KeyCommand, Pressed, REFUSED};
@@ -10,7 +10,7 @@ use crate::plane::LegHandle;
 use crate::sip::stack::lock;
 use crate::targets::target_named;
 
-/// What the agent has typed.
+/// The DTMF digits that the agent has typed towards a feature code.
 #[derive(Default)]
 pub(super) struct Keypad {
     /// Keys that came as INFO. The media plane reads those in the audio, because it must keep them from the other side.

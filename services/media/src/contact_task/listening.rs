@@ -1,5 +1,5 @@
-//! Supervisors who listen to a conversation. Media calls the supervisor's own phone, and mixes it into the conversation:
-//! unheard, heard by the agent alone, or by both sides. A supervisor may also take the caller over.
+//! Supervisor monitoring. Media calls the supervisor's own phone and mixes it into the conversation: silent monitoring, whisper
+//! (heard by the agent alone) or barge (heard by both sides). A supervisor may also take the caller over.
 
 use tracing::{debug, info};
 use trunkline_domain::facts::ContactFact;

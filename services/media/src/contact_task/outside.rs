@@ -1,5 +1,5 @@
-//! Calls to numbers outside, through a trunk: callbacks, and calls to people to whom a caller is sent. An answered
-//! callback becomes the caller's leg.
+//! Calls to external numbers, through a trunk: callbacks, and calls to people to whom a caller is sent. An answered callback
+//! becomes the caller's leg.
 
 use std::sync::{Arc, PoisonError};
 
@@ -93,7 +93,7 @@ impl ContactTask {
         self.call(Whom::Other, leg_id, number, None, shown, session);
     }
 
-    /// Lets the caller and the number outside hear each other.
+    /// Lets the caller and the external number hear each other.
     pub(super) fn join_outside(&self, leg_id: &LegId) {
         let outside = self.outside.as_ref().filter(|leg| leg.leg_id == *leg_id);
         let (Some(caller), Some(outside)) = (&self.caller.session, outside) else { return };
@@ -104,7 +104,7 @@ impl ContactTask {
         self.said(self.node.plane.bridge(caller.media.handle, outside.session.media.handle), "bridge");
     }
 
-    /// Closes the ports of the number outside.
+    /// Closes the ports of the external number.
     pub(super) async fn free_outside(&mut self) {
         if let Some(OutsideLeg { dialog, session, .. }) = self.outside.take() {
             self.node.unexpect(&dialog.call_id, &dialog.local_tag);
@@ -193,7 +193,7 @@ impl ContactTask {
         self.calls_outside.insert(leg_id, call);
     }
 
-    /// Lets whoever waits for the answer hear the carrier's own audio, such as an announcement (RFC 3960).
+    /// Plays the carrier's early media, such as an announcement, to the party that waits for the answer (RFC 3960).
     fn hear_early(&mut self, leg_id: &LegId, body: &[u8]) {
         let waits = match self.engine.consults() {
             Some(_) => self.engine.talks_with().and_then(|agent_id| self.engine.held_by(agent_id)).cloned(),
@@ -219,7 +219,7 @@ impl ContactTask {
         }
     }
 
-    /// Ends a call to a number outside, however far it has come.
+    /// Ends a call to an external number, however far it has come.
     pub(super) async fn hang_up_outside(&mut self, leg_id: &LegId) {
         if let Some(call) = self.calls_outside.get_mut(leg_id) {
             call.given_up = true;
@@ -232,7 +232,7 @@ impl ContactTask {
         }
     }
 
-    /// A number outside rang, answered or refused.
+    /// An external number rang, answered or refused.
     pub(super) async fn outside_signal(
         &mut self,
         leg_id: LegId,

@@ -1,4 +1,4 @@
-//! Brings each letter to the part of the contact's task that it is for.
+//! Brings each message to the part of the contact's task that it is for.
 
 use trunkline_domain::media::Input;
 

@@ -1,4 +1,4 @@
-//! The recording of a contact's conversation: which lines it hears.
+//! The recording of a contact's conversation: which legs it captures.
 
 use tracing::error;
 use trunkline_domain::media::{Input, RecordingRefusal};
@@ -56,7 +56,7 @@ impl ContactTask {
         self.mix_listeners();
     }
 
-    /// Lets the recording hear the caller and those who talk to the caller, and nobody else.
+    /// Feeds the recording with the caller's leg and the legs that talk to the caller, and no others.
     pub(super) fn hear_lines(&mut self) {
         let joined: Vec<LegHandle> = self.joined_listeners().collect();
         let Some(taped) = &mut self.taped else { return };

@@ -1,4 +1,4 @@
-//! The parties of a call whose media node was lost are invited again, in their old dialogs.
+//! Failover: re-INVITEs the parties of a call whose media node was lost, in their old dialogs.
 
 use std::sync::{Arc, PoisonError};
 use std::time::Duration;

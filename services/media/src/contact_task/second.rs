@@ -1,5 +1,5 @@
-//! An agent's phone has a second call while its caller waits, and hands the caller on with REFER (RFC 3515), also to the
-//! person of the second call (Replaces, RFC 3891).
+//! Transfers from an agent's phone: it makes a second call while its caller waits, and transfers the caller with REFER (RFC
+//! 3515), possibly to the party of the second call (Replaces, RFC 3891).
 
 use tracing::{debug, info};
 use trunkline_domain::media::{Input, Target};
@@ -149,7 +149,7 @@ impl ContactTask {
         }
     }
 
-    /// An agent's phone hands the caller on.
+    /// An agent's phone transfers the caller.
     pub(super) async fn refer(
         &mut self,
         request: &Message,

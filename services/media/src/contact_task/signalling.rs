@@ -1,4 +1,4 @@
-//! What the phones of a contact say: requests inside their dialogs, and what becomes of their calls.
+//! SIP signalling from a contact's phones: in-dialog requests, and the progress of calls to them.
 
 use tokio::sync::mpsc;
 use tracing::info;
@@ -89,7 +89,7 @@ impl ContactTask {
                     responder.respond(answer(200));
                     return self.agent_pressed(arrived_at, &offer_id, key).await;
                 }
-                // Media passes a key on to nobody, so it takes one only where the key means something to the queue.
+                // Media does not forward DTMF digits, so it accepts one only where the digit means something to the queue.
                 match info::key_of(&request).filter(|_| party == Party::Caller && !self.engine.is_connected())
                 {
                     Some(key) => {
@@ -159,8 +159,8 @@ impl ContactTask {
         self.turn(now, Input::Direction { by: party, held }).await
     }
 
-    /// Whether a party may hold the other side or hand the caller on: the caller, and the agent that has it. A person whom
-    /// that agent has called may do neither.
+    /// Whether a party may hold the other side or transfer the caller: the caller and its agent may. A consulted party may do
+    /// neither.
     pub(super) fn may_hold(&self, party: Party, offer_id: Option<&OfferId>) -> bool {
         let own = self.engine.talks_with().and_then(|agent_id| self.engine.held_by(agent_id));
         party == Party::Caller || (offer_id.is_some() && offer_id == own)

@@ -1,4 +1,4 @@
-//! What a contact asks while its caller takes the steps of a flow, and what the caller hears in its language.
+//! The lookups that a contact makes during the IVR steps of a flow, and the prompts in the caller's language.
 
 use std::sync::{Arc, PoisonError};
 
@@ -14,7 +14,7 @@ use crate::letter::Letter;
 const LANGUAGE_DEFAULT: &str = "en";
 
 impl ContactTask {
-    /// Answers the contact's question: at once, or by a letter when a program has to be asked.
+    /// Answers the contact's lookup: at once, or by a message when it needs a CRM lookup.
     pub(super) fn ask(&mut self, number: u32, question: Question) {
         let answer = match question {
             Question::Way(to) => {

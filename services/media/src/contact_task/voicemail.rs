@@ -1,4 +1,4 @@
-//! The message that a contact's caller leaves.
+//! Records the voicemail that a contact's caller leaves.
 
 use tokio::sync::mpsc;
 use tracing::error;

@@ -1,5 +1,5 @@
-//! Finds out which keys the other side of a leg presses. Keys come as telephone-events (RFC 4733). Each press is
-//! reported once, even when its packets are lost, repeated or late.
+//! DTMF detection on a leg. Digits arrive as telephone-events (RFC 4733). Each press is reported once, even when its packets are
+//! lost, repeated or late.
 //!
 //! One press sends several packets. Each has the key and how long it has lasted, and the last one comes three times
 //! with the end bit (§2.5.1.4). All have the timestamp at which the press began, so the first packet that arrives

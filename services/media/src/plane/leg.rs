@@ -95,7 +95,7 @@ impl Tally {
     }
 }
 
-/// What the other side takes.
+/// The audio format that the remote side accepts.
 #[derive(Clone, Copy)]
 struct Format {
     codec: Codec,

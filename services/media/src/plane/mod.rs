@@ -159,7 +159,7 @@ impl RemoteMedia {
     }
 }
 
-/// What the media plane reports.
+/// An event of the media plane.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum PlaneEvent {
     /// A prompt has ended.

@@ -1,4 +1,4 @@
-//! What a leg plays: a prompt once, or music over and over, with one packet every 20 ms.
+//! Playback on a leg: a prompt once, or music in a loop, with one packet every 20 ms.
 
 use std::sync::Arc;
 use std::time::{Duration, Instant};

@@ -1,4 +1,4 @@
-//! What a leg sends: one unbroken RTP stream, whatever feeds it.
+//! A leg's outgoing audio: one continuous RTP stream, whatever its source.
 
 use std::time::Instant;
 

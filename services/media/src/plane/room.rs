@@ -1,4 +1,4 @@
-//! Three or more legs that hear each other. Every 20 ms each leg gets the sum of what the others said.
+//! The conference mixer for three or more legs. Every 20 ms each leg gets the sum of the others' audio.
 
 use std::collections::VecDeque;
 use std::time::{Duration, Instant};
@@ -15,7 +15,7 @@ const WAITING_LEN_MAX: usize = 6 * FRAME_LEN;
 /// When the thread is later than this, it skips the time it missed.
 const CATCH_UP_MAX: Duration = Duration::from_millis(200);
 
-/// Who hears a leg in a room.
+/// The legs that hear a leg in a mixer.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Audience {
     /// All others.

@@ -1,4 +1,4 @@
-//! Finds keys in the audio of a side that cannot send them as telephone-events: each is a sum of two tones (ITU-T Q.23).
+//! In-band DTMF detection, for a peer that cannot send telephone-events: each digit is a sum of two tones (ITU-T Q.23).
 //!
 //! A tone and the pause behind it last 40 ms each or longer (ITU-T Q.24), so two blocks of audio in a row say the same. Speech has
 //! more than two frequencies, and the two of a key hold nearly all of its energy.

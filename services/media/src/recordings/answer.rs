@@ -1,4 +1,4 @@
-//! Gives recordings to the gateway.
+//! Serves recordings to the gateway.
 
 use std::pin::Pin;
 use std::sync::Arc;

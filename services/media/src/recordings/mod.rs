@@ -1,8 +1,8 @@
-//! Recordings of conversations. The media plane hears both sides, `track.rs` puts them beside each other in time, and
-//! `sealed.rs` encrypts them. `shelf.rs` keeps what is finished, in a folder or a bucket.
+//! Call recording. The media plane captures both sides, `track.rs` aligns them in time, and `sealed.rs` encrypts them. `shelf.rs`
+//! stores finished recordings in a folder or a bucket.
 //!
-//! No audio thread waits for the disk: each recording has a task that writes every two seconds. If the process is killed, what
-//! is on disk until then is a recording: the next run of the node puts it on the shelf.
+//! No audio thread waits for the disk: each recording has a task that writes every two seconds. If the process is killed, what is
+//! on disk until then is a recording: the next run of the node puts it into the recording store.
 
 pub(crate) mod answer;
 mod sealed;

@@ -29,7 +29,7 @@ const PART_LEN_MAX: usize = 16 << 20;
 /// The keys of all companies: each is made of this one and the company's id.
 pub(crate) struct MasterKey([u8; 32]);
 
-/// What opens one recording, together with its salt.
+/// The key material that, with the salt, decrypts one recording.
 #[derive(Clone)]
 pub(crate) struct Key {
     company: Prk,

@@ -1,5 +1,5 @@
-//! Where recordings are kept. One that is under way is on the disk of its node; a finished one goes to the place of the
-//! settings, and is deleted there when its company no longer keeps it.
+//! The recording store. A recording in progress is on the disk of its node; a finished one moves to the configured location, and
+//! is deleted there when its company's retention period ends.
 
 use std::collections::BTreeSet;
 use std::fmt;
@@ -26,7 +26,7 @@ use crate::voicemail::on_disk;
 
 /// How often what could not be moved is tried again.
 const AGAIN_AFTER: Duration = Duration::from_secs(30);
-/// How often the shelf is searched for recordings that are no longer kept.
+/// How often the recording store is searched for recordings that are no longer kept.
 const TIDIED_EVERY: Duration = Duration::from_secs(6 * 3_600);
 /// Names of expired recordings that are held in memory at a time.
 const TIDY_BATCH_LEN: usize = 10_000;
@@ -110,7 +110,7 @@ pub(crate) struct Shelf(Arc<Inner>);
 
 struct Inner {
     master: MasterKey,
-    /// Recordings that are not on the shelf yet.
+    /// Recordings that are not in the store yet.
     desk: PathBuf,
     place: Arc<dyn Place>,
     /// Those that are being written.
@@ -119,7 +119,7 @@ struct Inner {
 }
 
 impl Shelf {
-    /// The shelf of a node with this directory.
+    /// The recording store of a node with this directory.
     ///
     /// # Errors
     /// When the key cannot be read or made.

@@ -1,4 +1,4 @@
-//! Puts both sides of a conversation beside each other in time, as µ-law with two channels.
+//! Aligns both sides of a conversation in time, as µ-law with two channels.
 
 use std::collections::{BTreeMap, VecDeque};
 use std::time::{Duration, Instant};
@@ -19,7 +19,7 @@ pub(super) enum Side {
     Others,
 }
 
-/// What was said and is not written yet.
+/// Buffered audio that is not yet written to the recording.
 pub(super) struct Track {
     begins_at: Instant,
     /// How late packets may come. Others are placed when they come.

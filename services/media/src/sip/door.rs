@@ -1,9 +1,8 @@
-//! The first check of every message from the network. The door answers a message, drops it with a reason, or passes
-//! it on.
+//! The first check of every message from the network. The validator answers a message, drops it with a reason, or passes it on.
 //!
-//! The transaction layer silently drops messages that it cannot parse (ADR 0004). The door finds those first, so that
-//! every request that can be answered is answered. It refuses unknown methods, other SIP versions, missing or
-//! repeated headers, unknown URI schemes, required extensions and merged requests.
+//! The transaction layer silently drops messages that it cannot parse (ADR 0004). The validator finds those first, so that every
+//! request that can be answered is answered. It refuses unknown methods, other SIP versions, missing or repeated headers, unknown
+//! URI schemes, required extensions and merged requests.
 
 use std::collections::{BTreeMap, VecDeque};
 use std::net::SocketAddr;
@@ -17,7 +16,7 @@ use super::reliable;
 /// The methods that we answer, for the `Allow` header.
 pub const ALLOW: &str = "INVITE, ACK, BYE, CANCEL, OPTIONS, REGISTER, INFO, UPDATE, REFER, PRACK";
 
-/// Whether a peer may require an extension of a request. A phone may hand a caller on to replace a call of its own, but no call
+/// Whether a peer may require an extension of a request. A phone may transfer a caller to replace a call of its own, but no call
 /// that comes in replaces another.
 fn supported(method: Option<&Method>, extension: &str) -> bool {
     match extension.to_ascii_lowercase().as_str() {
@@ -47,7 +46,7 @@ pub enum Verdict {
     Drop(&'static str),
 }
 
-/// The door, with the requests of the last 32 s.
+/// The validator, with the requests of the last 32 s.
 #[derive(Debug, Default)]
 pub struct Door {
     branches: BTreeMap<String, String>,

@@ -1,4 +1,4 @@
-//! Finds the way to a peer: from the text of a URI, by its name, or on a connection that is open.
+//! Resolves how to reach a peer: from the text of a URI, by its name, or over an open connection.
 
 use std::net::SocketAddr;
 use std::sync::Arc;

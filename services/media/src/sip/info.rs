@@ -1,4 +1,4 @@
-//! Keys that phones and carriers send as INFO instead of in the audio. No standard describes the two forms; both are
+//! DTMF digits that phones and carriers send as SIP INFO instead of in the audio. No standard describes the two forms; both are
 //! what the devices of several makers send.
 //!
 //! ```text

@@ -1,4 +1,4 @@
-//! How messages travel, and the other sides that they travel to.
+//! SIP transports, and the peers that messages are sent to.
 
 use std::net::SocketAddr;
 use std::sync::Arc;

@@ -1,5 +1,5 @@
-//! The way to the network. A message that comes in passes the [`Door`] and reaches its transaction. A request that
-//! goes out gets a Via.
+//! The SIP stack's interface to the network. A message that comes in passes the [`Door`] and reaches its transaction. A request
+//! that goes out gets a Via.
 //!
 //! One task reads each UDP socket, and one task reads each TCP or TLS connection. A task hands a message to the transaction
 //! layer before it reads the next one, so a flood fills the kernel's buffers and not our memory.
@@ -75,7 +75,7 @@ pub struct ServerTransaction {
     pub signals: mpsc::UnboundedReceiver<ServerSignal>,
 }
 
-/// What happens to a request after its arrival.
+/// An event of a server transaction after its request arrived.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum ServerSignal {
     /// The sender cancelled the request. The CANCEL is answered, and the request still needs its final response.

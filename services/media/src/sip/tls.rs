@@ -54,7 +54,7 @@ impl SipTlsConfig {
     }
 }
 
-/// What connections are made with.
+/// The current TLS configurations for clients and servers.
 #[derive(Clone)]
 struct Current {
     client: Arc<ClientConfig>,

@@ -239,7 +239,7 @@ fn serve(shared: &Arc<Shared>, mut transaction: Transaction) -> Option<ServerTra
     Some(ServerTransaction { arrived_at: shared.clock.now(), request, source, responder, signals: receiver })
 }
 
-/// Where a request came from. Over TCP and TLS that is the other end of the connection; over UDP the door wrote it into the
+/// Where a request came from. Over TCP and TLS that is the other end of the connection; over UDP the validator wrote it into the
 /// Via.
 fn source_of(shared: &Shared, transaction: &Transaction, request: &Message) -> Peer {
     if let Some(SipConnection::Channel(channel)) = &transaction.connection {

@@ -1,4 +1,4 @@
-//! Calls a number through one trunk after the other, until one of them has it.
+//! Dials a number through each trunk in turn, until one of them takes the call.
 
 use std::sync::Arc;
 
@@ -32,7 +32,7 @@ pub(crate) struct Route {
     pub offer: String,
 }
 
-/// What became of one trunk.
+/// The result of trying one trunk.
 enum Attempt {
     /// The contact has been told how the call went.
     Over,
@@ -40,7 +40,7 @@ enum Attempt {
     Next,
 }
 
-/// A call to a number outside.
+/// A call to an external number.
 pub(crate) struct CallThrough {
     pub node: Arc<Node>,
     pub called: Called,
@@ -139,7 +139,7 @@ impl CallThrough {
             if passes && !last && !cancelled {
                 return Attempt::Next;
             }
-            // When the contact is over, `call_phone` hangs up: nobody takes the signal out of the closed channel.
+            // When the contact is over, `call_phone` hangs up: the closed channel has no receiver for the signal.
             if let Err(unsent) = contact.send(Letter::Phone { called: called.clone(), signal, at }).await
                 && let Letter::Phone { signal: PhoneSignal::Answered { dialog, .. }, .. } = unsent.0
             {

@@ -1,4 +1,4 @@
-//! Keeps the trunks: asks each one whether it is there (OPTIONS), and registers the accounts whose carriers want that.
+//! Monitors the trunks with OPTIONS pings, and registers the accounts whose carriers require it.
 
 use std::collections::BTreeMap;
 use std::sync::atomic::Ordering;

@@ -1,5 +1,4 @@
-//! The trunks as this media node finds them: which of them answer, which one the next call goes through, and the way
-//! there.
+//! The trunks as this media node sees them: which are reachable, which one takes the next call, and the route to it.
 
 pub(crate) mod account;
 mod calling;
@@ -31,7 +30,7 @@ pub(crate) fn uri_at(user: &str, address: &str) -> String {
     format!("sip:{user}{at}{host}{}", transport.unwrap_or_default())
 }
 
-/// What a node knows of its trunks.
+/// The state of a node's trunks.
 #[derive(Default)]
 pub(crate) struct Trunks {
     silent: BTreeSet<TrunkId>,

@@ -1,4 +1,4 @@
-//! Gives callers' messages to the gateway.
+//! Serves voicemail to the gateway.
 
 use std::sync::Arc;
 

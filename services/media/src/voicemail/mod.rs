@@ -1,5 +1,5 @@
-//! Messages that callers leave. The media plane hears the caller, `tape.rs` finds each packet's place in time, and
-//! `file.rs` writes the audio to this node's disk.
+//! Voicemail. The media plane captures the caller, `tape.rs` finds each packet's place in time, and `file.rs` writes the audio to
+//! this node's disk.
 //!
 //! No audio thread waits for the disk: each recording has a task that writes the packets, in larger batches when the
 //! disk is slow. If the process is killed, the audio on disk is still a message: the next ownership finds it.
@@ -140,7 +140,7 @@ impl Recorder {
                 break;
             }
         }
-        // The contact may be waiting for this task to end, and then reads no letters.
+        // The contact may be waiting for this task to end, and then reads no messages.
         tokio::select! {
             biased;
             () = self.stop.cancelled() => {}

@@ -1,4 +1,4 @@
-//! Brings audio of files to the rate of telephones, without the whistling that left-out samples would make.
+//! Resamples audio files to the telephone rate, without aliasing.
 
 use super::g711::CLOCK_HZ;
 

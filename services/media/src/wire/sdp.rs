@@ -49,7 +49,7 @@ pub enum Profile {
     Either,
 }
 
-/// What both sides have agreed on.
+/// The audio parameters negotiated by SDP offer and answer.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Agreed {
     /// The address on which the other side receives audio. `0.0.0.0` is the old way to hold (RFC 3264 §8.4).

@@ -167,7 +167,7 @@ impl Window {
     }
 }
 
-/// What is derived from a master key (RFC 3711 §4.3).
+/// The session keys derived from a master key (RFC 3711 §4.3).
 struct SessionKeys {
     cipher: Aes128Enc,
     /// The salt, moved to its place in a counter.

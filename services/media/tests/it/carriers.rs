@@ -1,4 +1,4 @@
-//! What carriers do beside plain calls, over real sockets.
+//! Carrier features beyond plain calls, over real sockets.
 
 use crate::support;
 
@@ -13,7 +13,7 @@ use trunkline_media::MediaConfig;
 use trunkline_media::sip::message::{Message, Method};
 use trunkline_runtime::event_log::ReadFrom;
 
-/// A world whose callers reach a number outside with the key 3, through the trunk at `address`.
+/// A world whose callers reach an external number with the key 3, through the trunk at `address`.
 async fn world_with_trunk(address: String) -> World {
     let world = World::new().await;
     let number = OutsideNumber {

@@ -1,4 +1,4 @@
-//! What becomes of conversations when their node loses its lease, and gets another one.
+//! Calls on a node that loses its lease and acquires a new one.
 
 use crate::support;
 

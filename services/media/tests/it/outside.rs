@@ -1,4 +1,4 @@
-//! Callers are sent to a number outside, over real sockets.
+//! Callers are sent to an external number, over real sockets.
 
 use crate::support;
 

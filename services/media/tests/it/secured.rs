@@ -128,7 +128,7 @@ async fn a_phone_whose_tls_connection_has_ended_is_not_waited_for() {
     world.fact("OfferFailed").await;
 }
 
-/// A queue that callers leave for a number outside with 3, through a trunk at `sips:localhost`.
+/// A queue that callers leave for an external number with 3, through a trunk at `sips:localhost`.
 async fn world_with_carrier(listener: &TcpListener) -> World {
     let world = World::new().await;
     let number = OutsideNumber {

@@ -1,4 +1,4 @@
-//! A dialog in a fact, so that another media node can go on with it.
+//! Stores a dialog in a fact, so that another media node can take it over.
 
 use trunkline_domain::facts::SipDialog;
 

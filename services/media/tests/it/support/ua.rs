@@ -251,7 +251,7 @@ impl Ua {
     }
 }
 
-/// What messages travel on.
+/// The transport that carries the SIP messages.
 enum Line {
     Udp(UdpSocket),
     Stream {
