@@ -66,8 +66,8 @@ impl Effects {
         self.under_way.spawn(async move {
             tokio::select! {
                 biased;
-                // Before the question: a process that was stopped wakes up here, in the middle of a retry perhaps, when
-                // somebody else owns the partition.
+                // Polled before the request: a process that was stopped wakes up here, in the middle of a retry perhaps, when
+                // another process owns the partition.
                 () = tenure.over() => {}
                 () = question => {}
             }
@@ -252,7 +252,7 @@ fn answers_of(answers: Vec<agent_state::ReservationAnswer>) -> Answers {
     answers.into_iter().filter_map(answer).collect()
 }
 
-/// A turn refused as a whole is refused wish by wish.
+/// When a whole turn is refused, each of its reservation requests is refused.
 fn refused_all(wishes: &[Wish], status: &Status) -> Answers {
     let reason = grpc::reason_of(status).unwrap_or("REFUSED").to_owned();
     tracing::warn!(%status, "agent-state refused a turn of reservations");
@@ -315,7 +315,7 @@ mod tests {
     async fn a_question_ends_with_the_lease_and_none_is_put_after_it() {
         let (data, (clock, hand)) = (tempfile::tempdir().unwrap(), Clock::manual(NOW));
         let (mut effects, mut answered) = effects(&clock, data.path());
-        // Somebody is there, and takes no connection.
+        // The node listens, but accepts no connection.
         let node = TcpListener::bind("127.0.0.1:0").unwrap();
         node.set_nonblocking(true).unwrap();
         let address = node.local_addr().unwrap().to_string();

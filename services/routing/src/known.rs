@@ -1,4 +1,4 @@
-//! What a new owner must know of a cell: the state that is folded from the logs, with a snapshot.
+//! The state that a new owner recovers for a cell: folded from the logs, with a snapshot.
 
 use trunkline_domain::facts::{Outcome, RoutingFact};
 use trunkline_domain::kernel::{Engine, Projection};

@@ -20,12 +20,12 @@ enum Step {
     Do(Deed),
 }
 
-/// Deeds in line behind the appends they stand on. The owner does not wait for the disk: it goes on deciding, and many
+/// Effects queued behind the appends that they depend on. The owner does not wait for the disk: it goes on deciding, and many
 /// appends share one flush.
 #[derive(Default)]
 pub(crate) struct Line {
     steps: VecDeque<Step>,
-    /// How many of them are deeds.
+    /// How many of them are effects.
     deed_count: usize,
 }
 
@@ -39,7 +39,7 @@ impl Line {
         self.steps.push_back(Step::Do(Box::new(deed)));
     }
 
-    /// The same of a deed that stands on no append: it waits only for the deeds before it.
+    /// The same for an effect that depends on no append: it waits only for the effects before it.
     pub(crate) fn put_free(
         &mut self,
         effects: &mut Effects,
@@ -48,7 +48,7 @@ impl Line {
         if self.deed_count == 0 { deed(effects) } else { self.put(deed) }
     }
 
-    /// The same of a deed that need not wait for the log, as long as the log keeps up.
+    /// The same for an effect that need not wait for the log, as long as the log keeps up.
     pub(crate) fn put_ahead(
         &mut self,
         effects: &mut Effects,

@@ -25,7 +25,7 @@ use crate::watch::Teller;
 
 /// Answers of agent-state and media that may wait for the owner.
 const ANSWERS_MAX: usize = 1024;
-/// Appends and deeds that may wait for the disk; until there is room, the owner takes nothing in.
+/// Appends and effects that may wait for the disk; until there is room, the owner takes nothing in.
 const LINE_MAX: usize = 2048;
 
 /// The lease and the lane of a cell's one writer.
@@ -108,7 +108,7 @@ pub(crate) async fn own(
                     Some(Deed::Order(order, reply)) => {
                         let answer = owner.router.order(clock.now(), &order);
                         owner.carry_out().await?;
-                        // Whoever gave it hears of it when it is durable.
+                        // The client gets its reply once the command is durable.
                         owner.outgoing.let_go();
                         owner.send_out().await?;
                         owner.line.put(move |_| drop(reply.send(answer)));

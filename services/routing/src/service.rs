@@ -25,19 +25,19 @@ const ASKS_MAX: usize = 64;
 /// How long a question waits for an owner that is busy.
 const ANSWER_TIME_MAX: Duration = Duration::from_secs(1);
 
-/// Somebody wants to know.
+/// A query from a client.
 pub(crate) enum Ask {
     /// The queues of a company, or of all.
     Queues(Option<CompanyId>, oneshot::Sender<Vec<pb::QueueView>>),
     /// Why a contact waits; nothing when it does not.
     Explain(ContactId, oneshot::Sender<Option<pb::ExplainContactResponse>>),
-    /// Somebody decides; answered once that is durable.
+    /// A supervisor command; answered once it is durable.
     Order(Order, oneshot::Sender<Result<u32, OrderRefused>>),
-    /// Somebody watches the queues from now on.
+    /// A client starts watching the queues.
     Watch(oneshot::Sender<Watched>),
 }
 
-/// What is left to the owner, because it changes something.
+/// A request that the owner must run itself, because it changes state.
 pub(crate) enum Deed {
     /// To be carried out; answered once that is durable.
     Order(Order, oneshot::Sender<Result<u32, OrderRefused>>),
@@ -46,7 +46,7 @@ pub(crate) enum Deed {
 }
 
 impl Ask {
-    /// Answers from the router's state, or gives back what is to be done. Whoever asked may have gone.
+    /// Answers a query from the router's state, or returns the command to run. The client may be gone.
     pub(crate) fn answer(self, router: &Router) -> Option<Deed> {
         match self {
             Self::Order(order, reply) => return Some(Deed::Order(order, reply)),

@@ -22,9 +22,9 @@ use trunkline_runtime::telemetry::Telemetry;
 use crate::known::{Known, input_of};
 use crate::trace::Traces;
 
-/// Records of the contacts log kept for whoever takes over. When there are so many, the contacts log is read no further
-/// until the own log consumed some: a reader that stands still costs nobody anything, and goes on from where it is. An
-/// owner at work says at least every 1,024 records what it consumed, so this many wait only when nobody owns.
+/// Records of the contacts log that a standby buffers for its takeover. At this limit it stops reading the contacts log until the
+/// routing log shows some as consumed: a paused reader costs nothing, and resumes where it stopped. An active owner records its
+/// consumed position at least every 1,024 records, so the limit is reached only when the cell has no owner.
 const BACKLOG_MAX: usize = 16_384;
 
 /// A cell's logs, folded without deciding anything.
@@ -38,7 +38,7 @@ pub(crate) struct Warm {
     state: Folded,
 }
 
-/// What an owner begins with.
+/// The state with which a new owner starts.
 pub(crate) struct TakenOver {
     pub router: Router,
     pub traces: Traces,

@@ -126,7 +126,7 @@ impl Traces {
         }
     }
 
-    /// Spans for the wishes of one turn, each under its contact's visit; to be ended when agent-state has answered.
+    /// Spans for the reservation requests of one turn, each under its contact's visit; to be ended when agent-state has answered.
     pub(crate) fn reserve(&mut self, wishes: &[Wish]) -> Vec<Span> {
         let mut spans = Vec::with_capacity(wishes.len());
         for wish in wishes {
@@ -149,7 +149,7 @@ impl Traces {
         self.visit(contact_id, "")
     }
 
-    /// Forgets turns whose wishes came to nothing: a grant for a caller who had gone.
+    /// Forgets turns whose reservation requests came to nothing: a grant for a caller who had gone.
     pub(crate) fn forget_turn(&mut self, offer_id: &OfferId) {
         self.turns.remove(offer_id);
     }

@@ -68,15 +68,15 @@ impl Told {
     }
 }
 
-/// What the owner of a cell does for those who watch its queues.
+/// Publishes a cell's queues to the clients that watch them.
 pub(crate) struct Teller {
     epoch: Epoch,
-    /// The board, and the last version of it; nothing while nobody watches.
+    /// The board and its latest version; `None` while there are no watchers.
     board: Option<(Arc<Board>, watch::Sender<u64>)>,
     looked_at: Instant,
     /// When it looks again.
     due: Option<Instant>,
-    /// Since when nobody watches.
+    /// When the last watcher left.
     alone_since: Option<Instant>,
 }
 
@@ -85,7 +85,7 @@ impl Teller {
         Self { epoch, board: None, looked_at: Instant::now(), due: None, alone_since: None }
     }
 
-    /// Somebody watches from now on.
+    /// Adds a watcher.
     pub(crate) fn join(&mut self, router: &mut Router) -> Watched {
         self.alone_since = None;
         if let Some((board, versions)) = &self.board {
@@ -133,7 +133,7 @@ impl Teller {
     }
 }
 
-/// One cell as somebody watches it; it ends with its owner.
+/// One watcher's view of a cell; it ends with the cell's owner.
 pub(crate) struct Watched {
     board: Arc<Board>,
     versions: watch::Receiver<u64>,
@@ -237,7 +237,7 @@ impl Watcher {
         if !whole && queues.is_empty() && gone.is_empty() {
             return false;
         }
-        // Whoever hears everything knows of none that are gone.
+        // A watcher that gets a full snapshot needs no list of removed queues.
         gone.retain(|_| !whole);
         self.waiting = parts(&queues, gone, whole, self.position());
         true

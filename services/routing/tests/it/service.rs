@@ -273,7 +273,7 @@ async fn a_restart_in_the_middle_of_an_offer_loses_nothing() {
     let offer = floor.next_offer().await;
     process.stop().await;
     floor.hand.advance(Millis(10));
-    // While nobody routes, somebody else comes.
+    // While no router runs, another contact and an agent arrive.
     floor.queues("three").await;
     floor.agent_state.comes("bert").await;
     let process = floor.start("routing").await;

@@ -62,7 +62,7 @@ async fn a_standby_is_ready_with_a_remark_and_says_at_once_that_it_does_not_own(
     let queues = first.client.clone().list_queues(ListQueuesRequest::default()).await.unwrap().into_inner();
     assert_eq!(queues.queues[0].waiting_count, 1);
 
-    // Who owns cannot be known while agent-state does not answer.
+    // The owner is unknown while agent-state does not answer.
     floor.agent_state.state().busy = true;
     floor.hand.advance(Millis(10_000));
     is_unready(&second.health, "nobody grants the lease routing/0: too many commands wait").await;
@@ -99,7 +99,7 @@ async fn when_the_owner_dies_the_standby_serves_in_the_order_of_waiting() {
 
     let died_at = Instant::now();
     first.kill().await;
-    // While nobody owns, somebody else comes, and somebody who could serve.
+    // While the cell has no owner, another contact arrives, and an agent that could serve it.
     floor.queues("three").await;
     floor.agent_state.comes("anna").await;
     let mut order = Vec::new();
@@ -215,7 +215,7 @@ async fn an_owner_whose_clock_stood_still_has_no_effect_and_comes_back_as_a_stan
     let next = floor.next_offer().await;
     assert_eq!((next.contact_id.as_str(), next.routing_epoch), ("ctc_two", new));
     second.stop().await;
-    // It looks again in a while, by its own clock, and nobody's clock is ahead.
+    // It looks again in a while, by its own clock, and no clock is ahead.
     floor.hand.advance(Millis(10_000));
     hand.set(floor.hand.now());
     let last = floor.next_offer().await;

@@ -11,7 +11,7 @@ use trunkline_proto::contacts::v1::FlowOutReason as Reason;
 use trunkline_proto::routing::v1 as api;
 use trunkline_runtime::grpc::reason_of;
 
-/// What one who watches knows.
+/// A watching client's view of the queues.
 #[derive(Default)]
 struct Board {
     queues: BTreeMap<String, api::QueueView>,

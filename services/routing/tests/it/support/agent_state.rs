@@ -26,20 +26,20 @@ pub struct State {
     clock: Clock,
     /// Epochs and tokens are made of it.
     pub index: u64,
-    /// Who owns `routing/0`, and since which index.
+    /// The owner of `routing/0`, and since which index.
     pub owner: Option<(String, u64)>,
     /// When that lapses.
     expires_at: Timestamp,
-    /// Whoever wants the lease is told that there is no room for the question.
+    /// Lease requests are rejected as overloaded.
     pub busy: bool,
-    /// Whoever asks gets the lease, and the one before is told nothing.
+    /// Every request is granted the lease, and the previous holder is not told.
     pub careless: bool,
-    /// Nobody gets the lease, and whoever has it loses it at the next renewal.
+    /// No request is granted the lease, and the holder loses it at the next renewal.
     pub withheld: bool,
     ready: BTreeSet<String>,
     /// Agent → offer, contact, token.
     pub held: BTreeMap<String, (String, String, u64)>,
-    /// Epoch and offer of every wish granted.
+    /// Epoch and offer of every reservation request granted.
     pub granted: Vec<(u64, String)>,
     /// Epochs whose turns were refused as a whole.
     pub refused: Vec<u64>,

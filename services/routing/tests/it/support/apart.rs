@@ -15,7 +15,7 @@ use trunkline_runtime::shutdown::Shutdown;
 
 use super::{Floor, PATIENCE, listener, timely};
 
-/// One run of the service, as a process of its own would be: at the machine's time, with the settings nobody changed.
+/// One run of the service, as a process of its own would be: at the machine's time, with default settings.
 pub struct Apart {
     pub health: Health,
     pub client: RoutingServiceClient<Channel>,

@@ -67,7 +67,7 @@ pub struct Process {
     pub client: RoutingServiceClient<Channel>,
 }
 
-/// A log written by somebody else.
+/// A log written by another service.
 pub struct Told<F> {
     writer: FactWriter<F>,
     pen: Pen,
