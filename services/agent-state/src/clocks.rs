@@ -25,8 +25,8 @@ const ROUND: Duration = Duration::from_secs(1);
 const ROUND_SOON: Duration = Duration::from_millis(100);
 /// How long the rest is waited for then, once a majority has answered: a voter that says nothing must not hold up a start.
 const GRACE: Duration = Duration::from_millis(50);
-/// How long a replica that has just started waits for a majority to tell its clocks. Then it may stand for election all the same: voters of
-/// an older version tell nothing, and without a majority nobody is elected anyway.
+/// How long a replica that has just started waits for a majority to tell its clocks. Then it may stand for election all the same:
+/// voters of an older version tell nothing, and without a majority no leader is elected anyway.
 const UNHEARD_AFTER: Duration = Duration::from_secs(2);
 /// The longest a sleeper goes without looking at the time again.
 const LOOK_AGAIN: Duration = Duration::from_secs(1);
@@ -56,10 +56,10 @@ fn seconds(span: Millis) -> String {
     format!("{}.{} s", tenths / 10, tenths % 10)
 }
 
-/// What is known of this clock.
+/// Whether this replica's clock is trusted.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Trust {
-    /// Nobody else votes, so there is nothing to compare with.
+    /// There is no other voter, so there is nothing to compare with.
     Alone,
     /// It was not compared since the start.
     Waits,
@@ -199,7 +199,7 @@ impl Clocks {
     /// Takes a comparison into account; returns what was known before it.
     fn compared(&self, compared: &Compared, began: &Began) -> Trust {
         let before = self.trust();
-        // Who was found ahead comes back only well within the bound, so that a clock at the bound does not flutter.
+        // A clock that was found ahead is trusted again only well within the bound, so that a clock at the bound does not flap.
         let skew_max = match before {
             Trust::Off { .. } => Millis(self.0.skew_max.0 / 2),
             _ => self.0.skew_max,
@@ -235,7 +235,7 @@ fn millis(span: Duration) -> Millis {
     Millis(i64::try_from(span.as_millis()).unwrap_or(i64::MAX))
 }
 
-/// What the others told in one round.
+/// The clock offsets that the other voters reported in one round.
 struct Compared {
     offsets: Vec<Millis>,
     voter_count: usize,
@@ -316,7 +316,7 @@ mod tests {
         (Clocks::new(clock, Arc::new(move || afresh.clone()), SKEW_MAX), hand)
     }
 
-    /// One round in which every other voter's clock stands at `theirs`, or nobody answers.
+    /// One round in which every other voter's clock stands at `theirs`, or no voter answers.
     fn round(clocks: &Clocks, others: usize, theirs: Option<i64>, waited: Duration) -> Trust {
         let began = Began { at: Instant::now(), told: clocks.now(), wall: clocks.wall(), waited };
         let offsets = theirs.map_or(Vec::new(), |at| vec![Timestamp(at).since(began.wall); others]);
@@ -344,7 +344,7 @@ mod tests {
         // The machine's own time goes on meanwhile.
         let jumped = |by: Millis| (3_590_000..=3_600_200).contains(&by.0);
         assert!(matches!(clocks.stamp(), Err(ClockError::Jumped { by }) if jumped(by)));
-        // Who cannot ask goes on in doubt.
+        // A replica that cannot reach the others keeps distrusting its clock.
         round(&clocks, 2, None, UNHEARD_AFTER);
         assert!(matches!(clocks.stamp(), Err(ClockError::Jumped { by }) if jumped(by)));
         round(&clocks, 2, Some(1_000), Duration::ZERO);

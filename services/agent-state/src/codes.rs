@@ -1,6 +1,7 @@
-//! What contacts of each company can come to, as the leader last read it in the directory.
+//! The wrap-up codes of each company, as the leader last read them in the directory.
 //!
-//! The leader's door looks at it, not the machine: a code that was taken stays good in every replay.
+//! The leader checks them when it validates a request, not in the state machine: a code that was accepted stays valid in every
+//! replay.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Arc, PoisonError, RwLock};

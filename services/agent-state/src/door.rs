@@ -1,4 +1,4 @@
-//! The door: checks requests and turns them into commands, replies into responses, and rejections into statuses.
+//! Validates requests and converts them into commands, replies into responses, and rejections into statuses.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -384,7 +384,7 @@ fn resource(it: String) -> Result<String, DoorError> {
     Ok(it)
 }
 
-/// Which cells a command's facts would go to, beyond those of agents already known: the door refuses what no log has.
+/// Which cells a command's facts would go to, beyond those of agents already known: validation refuses a cell that no log has.
 pub fn highest_cell(action: &Action) -> Cell {
     match action {
         Action::DefineRoster(roster) => roster.agents.values().copied().max().unwrap_or_default(),
@@ -393,7 +393,7 @@ pub fn highest_cell(action: &Action) -> Cell {
     }
 }
 
-/// The answers to wishes.
+/// The answers to reservation requests.
 pub fn answers(answers: Vec<WishAnswer>) -> Vec<api::ReservationAnswer> {
     let answer = |it: WishAnswer| match it.granted {
         Ok(token) => {
@@ -414,7 +414,7 @@ pub fn unexpected(done: &Done) -> Status {
     Status::internal("reply does not belong to the command")
 }
 
-/// The status of a rejection at `now`; that of a lease which somebody has says who, and for how long yet.
+/// The status for a rejection at `now`. For a held lease it names the holder and the time left.
 pub fn rejected(rejection: &Rejection, now: Timestamp) -> Status {
     let mut status = refuse(&Refused(rejection));
     if let Rejection::LeaseHeld { holder, expires_at } = rejection {

@@ -36,7 +36,7 @@ pub struct Leading {
     pub term: u64,
     /// The cluster's logs.
     pub log: SharedLog,
-    /// What contacts can come to, for the door.
+    /// The wrap-up codes, for request validation.
     pub codes: Codes,
     /// Ids for the leader's own commands.
     pub mint: Mint,

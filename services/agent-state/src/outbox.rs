@@ -31,7 +31,7 @@ use crate::raft::ProposeError;
 pub const LANE: &str = "agents";
 /// Facts taken out of the state at once.
 const TAKE_COUNT_MAX: usize = 1024;
-/// How long facts that nobody waits for may wait for the next ones: who reads the log is woken once for all of them.
+/// How long non-urgent facts may be held back for batching, so that the log's readers are woken once for all of them.
 const HELD_MAX: Duration = Duration::from_millis(25);
 /// The pause before the state is told again what is published.
 const TELL_AGAIN: Duration = Duration::from_millis(500);

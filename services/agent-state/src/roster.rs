@@ -1,4 +1,4 @@
-//! What the leader makes of the directory: the roster that the machine needs, and the phones of agents.
+//! The leader's projection of the directory: the roster that the machine needs, and the phones of agents.
 //!
 //! The directory changes at once, and agents are at work. An agent that it no longer names stays in the roster until its call
 //! is over. A queue that it no longer names stays for good: contacts may wait there, and be served, long after.

@@ -1,4 +1,4 @@
-//! The gRPC service: passes every command through the door, then through Raft.
+//! The gRPC service: validates every command, then passes it through Raft.
 
 use futures::StreamExt;
 use futures::stream::BoxStream;
@@ -114,8 +114,8 @@ impl Service {
     }
 }
 
-/// An answer of whoever was asked, which names another leader if there is one: who takes it for the leader's would bring the
-/// next command here.
+/// Builds a response that names the leader if that is another replica. Otherwise the client would take this replica for the
+/// leader and send its next command here.
 pub(crate) fn naming<T>(leader: Option<String>, answer: T) -> Response<T> {
     let mut response = Response::new(answer);
     if let Some(Ok(leader)) = leader.map(MetadataValue::try_from) {

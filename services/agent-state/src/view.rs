@@ -13,7 +13,7 @@ pub fn all_agents(state: &State) -> Vec<api::AgentView> {
     state.roster.agents.keys().map(|agent_id| agent_view(agent_id, state)).collect()
 }
 
-/// Those of these agents that there are, by id; everybody when nobody is named.
+/// The named agents that exist, by id; all agents if none is named.
 pub fn agents_of(only: &BTreeSet<AgentId>, state: &State) -> Vec<api::AgentView> {
     if only.is_empty() {
         return all_agents(state);

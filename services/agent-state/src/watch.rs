@@ -33,7 +33,7 @@ struct Watcher {
     applied: watch::Receiver<u64>,
     changes: Changes,
     stale_ok: bool,
-    /// Of whom is told; of everybody when nobody is named.
+    /// The agents to report; all if empty.
     only: BTreeSet<AgentId>,
     /// The index of the last message; `None` before the first.
     told: Option<u64>,
@@ -63,7 +63,7 @@ pub fn watch(
         after_index: request.after_index,
         waiting: VecDeque::new(),
     };
-    // At once, so that whoever asked looks for the leader before it takes this for an answer.
+    // Fail at once, so that the client looks for the leader instead of taking this for an answer.
     watcher.stale()?;
     Ok(unfold(Some(watcher), async |watcher| {
         let mut watcher = watcher?;

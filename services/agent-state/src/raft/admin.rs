@@ -58,7 +58,7 @@ impl Admin {
         }
     }
 
-    /// Makes a change to its end, whether or not whoever asked still waits.
+    /// Runs a change to completion, even if the client stops waiting.
     async fn whole<T: Send + 'static, F>(&self, change: impl FnOnce(Consensus) -> F) -> Result<T, Status>
     where
         F: Future<Output = Result<T, ChangeError>> + Send + 'static,

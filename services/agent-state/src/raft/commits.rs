@@ -76,7 +76,7 @@ mod tests {
         send(Some(2), Some(1));
         assert_eq!(of(sent.next().await), Some((Some(1), None)));
         assert_eq!(of(sent.next().await), Some((Some(2), Some(1))));
-        // Said already: somebody asks whether the follower is there.
+        // The commit index was already sent, so this is a heartbeat.
         send(None, Some(1));
         assert_eq!(of(sent.next().await), Some((None, Some(1))));
         send(None, Some(2));

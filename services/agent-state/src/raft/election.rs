@@ -6,8 +6,8 @@
 //! that deposes a working leader. A leader that no majority answers stops its heartbeats (check-quorum, §6.2).
 //! Otherwise, if it could send but not receive, the others would follow it for ever.
 //!
-//! What is absent: any influence on the result. openraft decides it: its voters respect the lease of a leader that they
-//! have heard from, and refuse a candidate that has less of the log.
+//! This module has no influence on the result. openraft decides it: its voters respect the lease of a leader that they have heard
+//! from, and refuse a candidate that has less of the log.
 
 use std::convert::Infallible;
 use std::hash::{BuildHasher, RandomState};
@@ -28,7 +28,7 @@ const LOOK_EVERY: Duration = Duration::from_millis(50);
 /// At least how long an election is waited for before the next: two round trips with a write to a slow disk.
 const OUTCOME_TIME_MIN: Duration = Duration::from_millis(150);
 
-/// When a leader was last heard of, or somebody was given a vote. Cheap to clone; clones are the same.
+/// When this replica last heard from a leader or granted a vote. Cheap to clone; clones share their state.
 #[derive(Clone)]
 pub struct Pulse(Arc<Mutex<Instant>>);
 
@@ -56,7 +56,8 @@ impl Pulse {
 /// How long who waits.
 #[derive(Debug, Clone, Copy)]
 pub struct Timing {
-    /// A leader not heard of for so long is missed. Also its lease: before, nobody gives a vote to another.
+    /// A leader that is silent for this long counts as missing. This is also its lease: until then, no voter votes for another
+    /// candidate.
     pub silent_max: Duration,
     /// How often a leader says that it is there.
     beat_every: Duration,
@@ -134,7 +135,7 @@ impl Consensus {
             let patience = self.timing.silent_max + self.timing.chance();
             tokio::time::sleep_until(self.pulse.last() + patience).await;
             if self.pulse.silent() < patience || self.leaving.load(Ordering::Relaxed) {
-                // It was heard of meanwhile; or somebody else had better stand.
+                // The leader was heard from meanwhile; or this replica is leaving, and another should stand.
                 tokio::time::sleep(Duration::from_millis(1)).await;
                 continue;
             }
@@ -149,9 +150,9 @@ impl Consensus {
         }
     }
 
-    /// Whether a majority of the voters, this one included, has heard of no leader for longer than its lease, and has no more
-    /// of the log than this one. Who stood with less would be refused, and leave a term behind that the right one has to
-    /// get past.
+    /// Whether a majority of the voters, this one included, has heard of no leader for longer than its lease, and has no more of
+    /// the log than this one. A candidate with a shorter log would be refused, and leave a higher term that the right candidate
+    /// has to overtake.
     async fn wanted(&self, asker: &mut Asker) -> bool {
         let Some(others) = self.others() else { return false };
         let (own, silent_max) = (self.log_end(), self.timing.silent_max);
@@ -161,7 +162,7 @@ impl Consensus {
         enough(&asker.ask_all(&others, Duration::ZERO, enough).await)
     }
 
-    /// Waits until somebody leads, for no longer than an election takes.
+    /// Waits until there is a leader, for no longer than an election takes.
     async fn outcome(&self) {
         let mut metrics = self.raft.metrics();
         let term = metrics.borrow_watched().current_term;
@@ -230,7 +231,7 @@ mod tests {
             (2, vec![], false),
             (2, vec![(misses, (4, 90))], true),
             (2, vec![(misses, (4, 89))], true),
-            // Whoever has more of the log is the one to stand; a later term counts for more than a longer log.
+            // The voter with the most up-to-date log should stand; a later term counts for more than a longer log.
             (2, vec![(misses, (4, 91))], false),
             (2, vec![(misses, (5, 1))], false),
             (2, vec![(misses, (3, 900))], true),

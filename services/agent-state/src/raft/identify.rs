@@ -21,7 +21,7 @@ use crate::clocks::Clocks;
 /// that a voter that says nothing holds up no election.
 pub const ANSWER_TIME_MAX: Duration = Duration::from_millis(400);
 
-/// What a replica is in its term.
+/// A replica's role in its term.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Role {
     /// It follows a leader, or waits for one.
@@ -34,7 +34,7 @@ pub enum Role {
     Learner,
 }
 
-/// Who answered.
+/// The identity of the replica that answered.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Identity {
     /// The replica.
@@ -54,7 +54,7 @@ pub struct Told {
     pub term: u64,
     /// What it is in that term.
     pub role: Role,
-    /// Who leads as far as it knows.
+    /// The leader, as far as it knows.
     pub leader: Option<u64>,
     /// For how long it has heard of no leader; `None` when it is of a version that does not tell.
     pub silent: Option<Duration>,
@@ -68,14 +68,14 @@ pub struct Told {
     pub members: Vec<Member>,
     /// The highest level of rules it takes part in.
     pub feature_level: u32,
-    /// The site it runs at; empty where nobody said.
+    /// The site it runs at; empty if none is configured.
     pub site: String,
 }
 
 /// Asks who answers at an address, at most for `time_max`. `wall` reads the clock its own is compared with.
 ///
 /// # Errors
-/// When nobody answers in time, or somebody of another cluster.
+/// When no replica answers in time, or the one that answers belongs to another cluster.
 pub async fn identify(
     cluster: &str,
     address: &str,

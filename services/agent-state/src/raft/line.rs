@@ -1,4 +1,4 @@
-//! Sends entries to one follower over one long-lived call.
+//! Replicates entries to one follower over one long-lived gRPC stream.
 //!
 //! A separate call for each request costs as much again as its content: headers on both sides, and a new HTTP/2 stream.
 //! Each request is answered before the next is sent, and any failure ends the call, because a late answer must not be
@@ -26,7 +26,7 @@ struct Call {
 }
 
 impl Line {
-    /// To whoever answers this client.
+    /// A stream to the replica behind this client.
     pub fn new(client: RaftServiceClient<Channel>) -> Self {
         Self { client, call: None, apart: false }
     }
@@ -99,7 +99,7 @@ impl Call {
         mut self,
         request: api::AppendStreamRequest,
     ) -> Result<(Self, api::AppendStreamResponse), Status> {
-        // Nobody reads them any more: why is among the answers.
+        // If the send fails the stream is closed, and the response stream has the reason.
         drop(self.requests.unbounded_send(request));
         let answer = self.answers.message().await?;
         let answer = answer.ok_or_else(|| Status::unavailable("the replica has ended the call"))?;

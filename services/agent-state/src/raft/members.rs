@@ -41,7 +41,7 @@ pub enum ChangeError {
     /// Another change or a hand-over is under way.
     #[error("another change of the members is under way")]
     UnderWay,
-    /// Nobody answers where the replica should.
+    /// No replica answers at the address.
     #[error("no replica of this cluster answers at {address}: {cause}")]
     Silent {
         /// Where.
@@ -76,7 +76,7 @@ pub enum ChangeError {
     /// It has a vote already.
     #[error("{0} votes; remove it first, and add it with an empty data directory")]
     Votes(u64),
-    /// Nobody has this id.
+    /// No member has this id.
     #[error("no member of the cluster has the node id {0}")]
     Unknown(u64),
     /// Without it there would be none.
@@ -93,7 +93,7 @@ pub enum ChangeError {
         /// How many of them answer.
         answering: usize,
     },
-    /// Nobody can lead in place of this replica.
+    /// No other voter can lead in place of this replica.
     #[error("no other voter can lead now: {0}")]
     NoSuccessor(String),
     /// No majority confirmed it in time.
@@ -202,7 +202,7 @@ impl Consensus {
         Ok((node_id, self.catch_up(node_id).await))
     }
 
-    /// Who answers at an address, if its program can belong to this cluster.
+    /// Identifies the replica at an address, if its program can join this cluster.
     async fn newcomer(&self, address: &str) -> Result<Identity, ChangeError> {
         let identity = identify(&self.cluster, address, false, ANSWER_TIME_MAX, || self.clocks.wall()).await;
         let identity = identity
@@ -216,7 +216,7 @@ impl Consensus {
         Ok(identity)
     }
 
-    /// Makes whoever answers at an address a member there: a learner, if it was none.
+    /// Records the replica at an address as a member with that address: as a learner, if it was not a member yet.
     async fn take_in(&self, newcomer: &Identity, address: &str) -> Result<(), ChangeError> {
         let node_id = newcomer.node_id;
         match self.members().into_iter().find(|it| it.node_id == node_id) {
@@ -305,7 +305,7 @@ impl Consensus {
     fn ensure_leads(&self) -> Result<(), ChangeError> {
         let standing = self.standing();
         match standing.leader {
-            // Cut off, the others have another by now, and whoever asks is to look for it.
+            // This leader is partitioned off: the others have elected another by now, and the client must look for it.
             Leader::Me { .. } if standing.deserted => Err(ChangeError::NotLeader { leader: String::new() }),
             Leader::Me { .. } => Ok(self.clocks.trust().permits()?),
             Leader::Other { address } => Err(ChangeError::NotLeader { leader: address }),
@@ -314,7 +314,7 @@ impl Consensus {
         }
     }
 
-    /// Hands the leadership over, because this replica is about to be removed: whoever asked is sent to the new leader.
+    /// Transfers leadership because this replica is about to be removed; the client is redirected to the new leader.
     async fn resign(&self) -> ChangeError {
         match self.hand_over_in_turn(None).await {
             Ok(handed) => ChangeError::NotLeader { leader: handed.address },
@@ -325,7 +325,7 @@ impl Consensus {
     /// Commits a change, through the joint set of voters where there is one.
     async fn change(&self, change: ChangeMembers<u64, BasicNode>) -> Result<(), ChangeError> {
         let raft = self.raft.clone();
-        // A task of its own: half a change must not be left because nobody waits for it any more.
+        // A separate task, so that a cancelled request cannot leave the change half done.
         let changed = tokio::spawn(async move { raft.change_membership(change, false).await });
         match tokio::time::timeout(CHANGE_TIME_MAX, changed).await {
             Ok(Ok(Ok(_))) => Ok(()),
@@ -349,7 +349,7 @@ impl Consensus {
         }
     }
 
-    /// Who votes, by id.
+    /// The ids of the voters.
     pub(super) fn voters(&self) -> BTreeSet<u64> {
         let metrics = self.raft.metrics();
         let metrics = metrics.borrow_watched();
@@ -376,7 +376,7 @@ impl Consensus {
             }
             match tokio::time::timeout_at(until, changes.changed()).await {
                 Ok(true) => {}
-                // Whoever was never heard of has nothing, however short the log is.
+                // A member that never answered counts as too far behind, however short the log is.
                 Ok(false) | Err(_) => return behind_count.max(BEHIND_COUNT_MAX + 1),
             }
         }

@@ -68,7 +68,7 @@ pub enum ConsensusError {
     Form(String),
 }
 
-/// Who leads, as far as this replica knows.
+/// The leader, as far as this replica knows.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Leader {
     /// This replica, in this term.
@@ -81,7 +81,7 @@ pub enum Leader {
         /// The address, as in the membership.
         address: String,
     },
-    /// Nobody.
+    /// No leader is known.
     Nobody,
     /// This replica has stopped for good and must be started again.
     Stopped(String),
@@ -100,7 +100,7 @@ impl Leader {
 /// Where a replica stands.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Standing {
-    /// Who leads.
+    /// The current leader.
     pub leader: Leader,
     /// The replica that leads, as far as this one knows.
     pub leader_id: Option<u64>,
@@ -220,7 +220,7 @@ impl Consensus {
             propose_time_max: time_max,
         };
         if consensus.alone() {
-            // Nobody else can vote: no need to wait for a time-out.
+            // This is the only voter: no need to wait for a time-out.
             consensus.raft.trigger().elect(false).await?;
         }
         Ok(consensus)
@@ -268,8 +268,8 @@ impl Consensus {
     /// The time to stamp into a command that is about to be proposed here.
     ///
     /// # Errors
-    /// [`ProposeError::Clock`] when this replica must not lead because of its clock; [`ProposeError::NotLeader`] when
-    /// somebody else leads instead.
+    /// [`ProposeError::Clock`] when this replica must not lead because of its clock; [`ProposeError::NotLeader`] when another
+    /// replica leads instead.
     pub fn stamp(&self) -> Result<Timestamp, ProposeError> {
         self.clocks.stamp().map_err(|error| match self.standing().leader {
             Leader::Other { address } => ProposeError::NotLeader { leader: address },
@@ -298,7 +298,7 @@ impl Consensus {
         Admin(self.clone())
     }
 
-    /// Proposes somebody's command and waits for the index of its entry and what applying it answered.
+    /// Proposes a client's command and waits for the index of its entry and the result of applying it.
     ///
     /// # Errors
     /// See [`ProposeError`].
@@ -321,7 +321,7 @@ impl Consensus {
         }
     }
 
-    /// Has a command taken along in the next entry, or soon in one of its own; nobody hears what comes of it.
+    /// Adds a command to the next entry, or soon to an entry of its own. Its result is discarded.
     pub fn take_along(&self, command: api::LoggedCommand) {
         self.proposer.take_along(command);
     }

@@ -39,14 +39,14 @@ pub const MESSAGE_BYTES_MAX: usize = 32 << 20;
 const CHUNK_BYTES: usize = 1 << 20;
 /// The shortest deadline of a message: openraft's heartbeat deadline is too tight for a busy machine of two cores.
 const DEADLINE_MIN: Duration = Duration::from_millis(500);
-/// A connection on which nobody has answered for so long is made anew.
+/// A connection that has been silent for this long is reopened.
 const GIVEN_UP_AFTER: Duration = Duration::from_secs(2);
 
 /// How long a voter may leave everything unanswered before a line says so: a message that is late, or a restart that is
 /// over at once, is nothing to tell.
 const SILENT_AFTER: Duration = Duration::from_secs(2);
 
-/// What becomes of an append request.
+/// The result of an append request.
 type Appended = Result<StreamAppendResult<TypeConfig>, RPCError<TypeConfig>>;
 
 /// Makes a connection to each replica.
@@ -55,7 +55,7 @@ pub struct Peers {
     pub cluster: String,
     /// This replica.
     pub node_id: u64,
-    /// Who answers.
+    /// Which peers are reachable.
     pub reach: Reach,
 }
 
@@ -87,7 +87,7 @@ impl RaftNetworkFactory<TypeConfig> for Peers {
     }
 }
 
-/// A client of whoever answers at an address.
+/// A client of the replica at an address.
 pub fn client(address: &str) -> RaftServiceClient<Channel> {
     RaftServiceClient::new(grpc::channel_given_up_after(Identity::AgentState, address, GIVEN_UP_AFTER))
         .max_decoding_message_size(MESSAGE_BYTES_MAX)
@@ -155,7 +155,7 @@ impl Peer {
             let data = state[offset..end].to_vec();
             let chunk = Chunk { vote, meta: meta.clone(), offset: offset as u64, data, done };
             let answer = self.send_chunk(chunk, option).await?;
-            // Whoever stands in a higher term takes none of it.
+            // A replica in a higher term accepts none of it.
             if done || answer.vote > vote {
                 return Ok(answer);
             }
@@ -236,7 +236,7 @@ impl RaftNetworkV2<TypeConfig> for Peer {
     }
 }
 
-/// Who answers, and what was said of it. Cheap to clone; clones are the same.
+/// Which peers are reachable, and what was logged about each. Cheap to clone; clones share their state.
 #[derive(Clone, Default)]
 pub struct Reach(Arc<Mutex<BTreeMap<String, Voter>>>);
 
@@ -248,7 +248,7 @@ pub struct Waits {
 }
 
 impl Reach {
-    /// A question goes out to whoever answers at an address.
+    /// Notes that a request was sent to the replica at an address.
     pub fn ask(&self, address: &str) -> Waits {
         Waits { reach: self.clone(), address: address.to_owned(), over: false }
     }
@@ -289,7 +289,7 @@ impl Drop for Waits {
     }
 }
 
-/// What is known of the voter at one address.
+/// The reachability of the voter at one address.
 struct Voter {
     /// When it answered last; when it was asked first, if it never did.
     since: Instant,
@@ -298,7 +298,7 @@ struct Voter {
     told: bool,
 }
 
-/// What there is to say of a voter.
+/// A voter's reachability, to be logged.
 #[derive(Debug, PartialEq, Eq)]
 enum Said {
     /// It answers again.

@@ -18,11 +18,11 @@ use super::types::{Applied, Proposed, Raft, TypeConfig};
 use super::waiting::{Lines, Pace, Party};
 use crate::clocks::ClockError;
 
-/// Commands that may wait, at most and at least. When one more comes somebody is refused, see [`Lines`].
+/// Upper and lower bound on the length of the proposal queue. When it is full, a command is rejected; see [`Lines`].
 const WAITING_COUNT_MAX: usize = 4096;
 const WAITING_COUNT_MIN: usize = 256;
-/// Between these, as many as are decided in this time: half of what an attempt of a client may take. Who waited longer would have
-/// gone before it was told.
+/// Between these, as many as are decided in this time: half of what an attempt of a client may take. After a longer wait the
+/// client would time out before the reply.
 const WAIT_MAX: Duration = Duration::from_secs(1);
 /// Commands in one entry.
 const BATCH_COUNT_MAX: usize = 256;
@@ -82,7 +82,7 @@ impl Waiting {
     }
 }
 
-/// A command nobody waits for, which is no reason for an entry of its own: it goes along with the next one.
+/// A command whose result is not awaited. It does not justify an entry of its own, and is added to the next one.
 #[derive(Default)]
 struct Rider {
     command: std::sync::Mutex<Option<api::LoggedCommand>>,
@@ -128,7 +128,7 @@ impl Room {
         self.lines.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// Lets a command in; whoever has to leave for it is told when to come again.
+    /// Queues a command. If that evicts a command, its client is told when to retry.
     fn join(&self, party: Party, command_id: &str, waiting: Waiting) {
         let (refused, again_after) = {
             let (lines, pace) = &mut *self.lines();
@@ -153,8 +153,8 @@ impl Room {
         lines.narrow(pace.count_in(WAIT_MAX).clamp(WAITING_COUNT_MIN, WAITING_COUNT_MAX));
     }
 
-    /// Whose turn it is, if there is room for it. Whoever has given up meanwhile is passed over: nothing was taken, and if it
-    /// asks again it has its place.
+    /// The next command, if it fits. Commands whose clients have given up are skipped: nothing was accepted, and a retry keeps
+    /// its place.
     fn next(&self, size: &mut Size) -> Option<Waiting> {
         let (lines, _) = &mut *self.lines();
         while let Some(next) = lines.next() {
@@ -170,7 +170,7 @@ impl Room {
     }
 }
 
-/// Closes the room when nobody can come any more.
+/// Closes the proposal queue when no more commands can arrive.
 struct Entrance(Arc<Room>);
 
 impl Drop for Entrance {
@@ -193,14 +193,14 @@ impl Proposer {
         Self { room: Arc::new(Entrance(room)), rider }
     }
 
-    /// Has a command taken along in the next entry, or in one of its own when none comes soon. It takes the place of one
-    /// that waits still. Nobody hears what comes of it.
+    /// Adds a command to the next entry, or to an entry of its own if none comes soon. It replaces a deferred command that is
+    /// still waiting. Its result is discarded.
     pub fn take_along(&self, command: api::LoggedCommand) {
         *self.rider.seat() = Some(command);
         self.rider.came.notify_one();
     }
 
-    /// Proposes somebody's command and waits for the index of its entry and what applying it answered.
+    /// Proposes a client's command and waits for the index of its entry and the result of applying it.
     ///
     /// # Errors
     /// See [`ProposeError`].
@@ -246,7 +246,7 @@ async fn run(writer: Writer, turn: Turn, room: Arc<Room>, rider: Arc<Rider>) {
     }
 }
 
-/// What one entry holds already.
+/// The size of the entry that is being filled.
 #[derive(Default)]
 struct Size {
     bytes: usize,
@@ -286,7 +286,7 @@ impl Writer {
                 debug_assert_eq!(answers.len(), replies.len(), "one answer a command");
                 for (reply, answer) in replies.into_iter().zip(answers) {
                     match (reply, answer) {
-                        // Whoever asked may have gone; the command counts all the same.
+                        // The client may be gone; the command takes effect regardless.
                         (Some(reply), answer) => drop(reply.send(Ok((index, answer)))),
                         (None, Ok(_)) => {}
                         (None, Err(rejection)) => {

@@ -11,11 +11,11 @@ use tokio::time::Instant;
 
 use super::types::Metrics;
 
-/// What is known of the majority. Cheap to clone; clones are the same.
+/// Tracks whether a majority is reachable. Cheap to clone; clones share their state.
 #[derive(Clone)]
 pub struct Quorum {
     silent_max: Duration,
-    /// The term this replica leads in and nobody has answered it yet, and since when.
+    /// The term in which this replica leads without any follower's answer yet, and since when.
     unheard: Arc<Mutex<Option<(u64, Instant)>>>,
 }
 

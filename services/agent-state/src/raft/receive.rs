@@ -22,7 +22,7 @@ use super::types::{Raft, SnapshotMeta, TypeConfig, Vote};
 /// How long the disk is waited for. A leader that has heard nothing by then sends the snapshot anew.
 const VOTE_TIME_MAX: Duration = Duration::from_secs(2);
 
-/// What is on its way. Cheap to clone; clones are the same.
+/// Receives a snapshot in chunks. Cheap to clone; clones share their state.
 #[derive(Clone, Default)]
 pub struct Receiver {
     begun: Arc<std::sync::Mutex<Option<Partial>>>,
@@ -37,7 +37,7 @@ struct Partial {
     state: Vec<u8>,
 }
 
-/// What the sender is told.
+/// The response to the snapshot's sender.
 pub type Answer = Result<SnapshotResponse<TypeConfig>, RaftError<TypeConfig>>;
 
 impl Receiver {

@@ -1,4 +1,4 @@
-//! Hands the leadership over to another voter, without the pause of an election.
+//! Transfers leadership to another voter, without the pause of an election.
 //!
 //! openraft's voters refuse every candidate for a time after they last heard from their leader, and an election alone
 //! would have to wait for that. The leader's permission removes this wait (Ongaro's dissertation, §3.10 and §4.2.3):
@@ -11,8 +11,8 @@
 //! openraft's own `trigger().transfer_leader()` is not used. After that call its leader takes no more commands, even if
 //! no voter takes over.
 //!
-//! What is absent: a way to become leader without the votes of a majority, and any step that goes wrong when a message
-//! is lost. The worst case is an election as after the leader's death, without the wait for its lease.
+//! No replica becomes leader without the votes of a majority, and every step tolerates a lost message. The worst case is an
+//! election as after the leader's death, without the wait for its lease.
 
 use std::sync::atomic::Ordering;
 use std::time::Duration;
@@ -35,7 +35,7 @@ const LEAVE_TIME_MAX: Duration = Duration::from_millis(1_500);
 /// How long the voter that is asked may take to answer: it waits for its disk.
 const TAKE_OVER_TIME_MAX: Duration = Duration::from_millis(500);
 
-/// Who leads after a hand-over.
+/// The result of a leadership transfer.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct HandedOver {
     /// The replica.
@@ -44,7 +44,7 @@ pub struct HandedOver {
     pub address: String,
     /// Whether it led before.
     pub led_before: bool,
-    /// For how long nobody took commands.
+    /// How long no replica accepted commands.
     pub paused: Duration,
 }
 
@@ -54,7 +54,7 @@ pub enum TakeOverError {
     /// Its clock.
     #[error(transparent)]
     Clock(#[from] crate::clocks::ClockError),
-    /// It follows somebody else.
+    /// It follows another leader.
     #[error("it does not follow {0} in term {1}")]
     OtherLeader(u64, u64),
     /// It lacks entries.
@@ -94,8 +94,8 @@ impl Consensus {
         self.hand_over_in_turn(to).await
     }
 
-    /// Before this replica stops: it takes the leadership over from nobody any more, and hands it over if it has it. Bounded
-    /// by about a second, whatever comes of it.
+    /// Prepares this replica to stop: it no longer takes over leadership, and transfers it if it leads. Takes at most about a
+    /// second, whatever the result.
     ///
     /// # Errors
     /// See [`ChangeError`]: the others will elect.
@@ -122,7 +122,7 @@ impl Consensus {
                 true => self.ask_to_take_over(node_id, &address, term, until).await,
                 false => Err("it lacks the end of the log".to_owned()),
             };
-            // Who did not answer in time may have begun all the same.
+            // A successor that did not answer in time may have started its election anyway.
             if let Err(why) = asked
                 && self.leads_in(term)
             {
@@ -244,7 +244,7 @@ impl Consensus {
     }
 }
 
-/// What a replica sees of the others.
+/// A replica's view of its peers.
 struct Seen<'a> {
     own: u64,
     metrics: &'a super::types::Metrics,

@@ -24,28 +24,28 @@ pub type Entry = alias::EntryOf<TypeConfig>;
 pub type LeaderId = alias::CommittedLeaderIdOf<TypeConfig>;
 /// Term, leader and index of an entry.
 pub type LogId = alias::LogIdOf<TypeConfig>;
-/// Who this replica votes for.
+/// This replica's vote.
 pub type Vote = alias::VoteOf<TypeConfig>;
-/// Who belongs to the cluster, and since which entry.
+/// The cluster's membership, and the entry that set it.
 pub type StoredMembership = alias::StoredMembershipOf<TypeConfig>;
-/// What a replica tells of itself.
+/// A replica's Raft metrics.
 pub type Metrics = openraft::RaftMetrics<TypeConfig>;
 /// Follows [`Metrics`].
 pub type MetricsReceiver = alias::WatchReceiverOf<TypeConfig, Metrics>;
 /// A snapshot.
 pub type Snapshot = alias::SnapshotOf<TypeConfig, SnapshotData>;
-/// What a snapshot is of, for openraft.
+/// openraft's snapshot metadata.
 pub type BareSnapshotMeta = alias::SnapshotMetaOf<TypeConfig>;
-/// What openraft is told when the disk fails.
+/// The error that openraft gets when the disk fails.
 pub type StorageError = openraft::StorageError<TypeConfig>;
 
-/// What a snapshot is of, as it is on disk and between replicas. openraft 0.10 knows of no id; ours carries the checksum of
-/// the state.
+/// Snapshot metadata, as stored on disk and sent between replicas. openraft 0.10 knows of no id; ours carries the checksum of the
+/// state.
 #[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize)]
 pub struct SnapshotMeta {
     /// The last entry it holds.
     pub last_log_id: Option<LogId>,
-    /// Who belongs to the cluster, as of that entry.
+    /// The cluster's membership as of that entry.
     pub last_membership: StoredMembership,
     /// See [`crate::store::snapshot::id`].
     pub snapshot_id: String,
@@ -86,7 +86,7 @@ impl std::fmt::Display for Proposed {
     }
 }
 
-/// What applying an entry answered: one reply a command; empty for openraft's own entries.
+/// The result of applying an entry: one reply per command; empty for openraft's own entries.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub struct Applied(pub Vec<Reply>);
 

@@ -17,7 +17,7 @@ const REMEMBERED_PER_PLACE: usize = 4;
 pub enum Party {
     /// This replica itself, or who came by no connection.
     Own,
-    /// Whoever is at the other end of this connection.
+    /// The client at the other end of this connection.
     Peer(SocketAddr),
 }
 
@@ -27,7 +27,7 @@ pub struct Lines<T> {
     lines: BTreeMap<Party, BTreeMap<u64, T>>,
     count: usize,
     count_max: usize,
-    /// Who was served last.
+    /// The party that was served last.
     served: Option<Party>,
     places: Places,
 }
@@ -64,7 +64,7 @@ impl<T> Lines<T> {
         self.take(longest, |line| line.pop_last())
     }
 
-    /// Has no more than so many wait from now on. Who waits already may stay.
+    /// Lowers the queue's limit. Commands that are already queued may stay.
     pub fn narrow(&mut self, count_max: usize) {
         self.count_max = count_max;
     }

@@ -70,11 +70,11 @@ pub fn decode<T: Wire>(bytes: &[u8]) -> Result<T, CodecError> {
     if input.bytes.is_empty() { Ok(value) } else { Err(CodecError::Long(input.bytes.len())) }
 }
 
-/// What is left to read.
+/// The bytes that remain to be decoded.
 pub struct Input<'a> {
     /// The bytes.
     pub bytes: &'a [u8],
-    /// Of whoever wrote them.
+    /// The format version that they were written in.
     pub version: u8,
 }
 

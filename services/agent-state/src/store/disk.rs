@@ -74,7 +74,7 @@ pub trait DiskFile: Send {
     /// # Errors
     /// When the disk refuses.
     fn set_len(&mut self, len: u64) -> io::Result<()>;
-    /// Makes its bytes and its length durable. After a failure nobody knows what is: there is no second try.
+    /// Makes its bytes and its length durable. After a failure the state on disk is unknown, so there is no retry.
     ///
     /// # Errors
     /// When the disk refuses.

@@ -37,7 +37,7 @@ impl Feed {
         *self = Self::beginning_at(index);
     }
 
-    /// Who changed behind an index; `None` when that is no longer known.
+    /// The agents that changed after an index; `None` when that is no longer known.
     pub fn after(&self, index: u64) -> Option<BTreeSet<AgentId>> {
         let known = index >= self.since;
         let newer = self.changes.iter().rev().take_while(|(at, _)| *at > index);

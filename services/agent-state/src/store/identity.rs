@@ -38,7 +38,7 @@ pub fn read(disk: &dyn Disk, dir: &Path) -> Result<Option<Identity>, StoreError>
     let bytes = disk.read(&path).map_err(io_error("read", &path))?;
     let found = || {
         let text = str::from_utf8(&bytes).ok()?;
-        // Zero means nobody on the wire.
+        // On the wire, zero means no node.
         let id_of = |digits: &str| digits.parse().ok().filter(|id| *id != 0);
         if let Some(id) = id_of(text.trim()) {
             return Some(Identity::Bare(id));

@@ -74,7 +74,7 @@ impl RaftLogStorage<TypeConfig> for Wal {
 async fn durably(wal: &Wal, record: Record) -> Result<(), io::Error> {
     let (told, durable) = oneshot::channel();
     let done = Box::new(move |result: io::Result<()>| {
-        // Whoever waited may have gone; the record is durable all the same.
+        // The waiting task may have gone; the record is durable all the same.
         let _ = told.send(result);
     });
     Wal::write(wal, vec![record], true, done).map_err(io::Error::other)?;

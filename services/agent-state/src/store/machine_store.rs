@@ -34,7 +34,7 @@ use crate::raft::types::{
 #[derive(Clone)]
 pub struct MachineStore(Arc<Owned>);
 
-/// What ends with the last of the clones.
+/// The resources that are released when the last clone is dropped.
 struct Owned {
     shared: Arc<Shared>,
     keeper: Keeper,
@@ -61,7 +61,7 @@ pub struct View {
     pub machine: Machine,
     /// The last entry applied.
     pub last_applied: Option<LogId>,
-    /// Who belongs to the cluster, as of that entry.
+    /// The cluster's membership as of that entry.
     pub membership: StoredMembership,
     /// Which agents changed lately.
     pub feed: Feed,
@@ -148,7 +148,7 @@ impl MachineStore {
         Ok((meta, bytes))
     }
 
-    /// Applies committed entries whose answers nobody waits for.
+    /// Applies committed entries and discards their replies.
     ///
     /// # Errors
     /// When one cannot be read, or the state not be written.
@@ -157,7 +157,7 @@ impl MachineStore {
         self.apply(futures::stream::iter(entries)).await
     }
 
-    /// Keeps an error for whoever ends the process; gives what openraft is told.
+    /// Stores an error for the task that ends the process, and returns the error to give to openraft.
     fn fail(&self, error: StoreError) -> io::Error {
         let told = io::Error::other(error_chain(&error));
         self.0.failure.note(error);

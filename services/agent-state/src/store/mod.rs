@@ -134,9 +134,9 @@ fn io_error<'a>(action: &'static str, path: &'a Path) -> impl Fn(std::io::Error)
     move |source| StoreError::Io { action, path: path.to_owned(), source }
 }
 
-/// What a replica keeps, open.
+/// A replica's open storage.
 pub struct Store {
-    /// Who this replica is.
+    /// This replica's node id.
     pub node_id: u64,
     /// Votes and entries.
     pub wal: Wal,
@@ -258,7 +258,7 @@ pub fn promises(
     let wal = Wal::open_on(disk.clone(), &wal_dir, wal_segment_bytes)?;
     let node_id = match identity {
         Some(Identity::Checked(id) | Identity::Bare(id)) => id,
-        // Zero means nobody on the wire.
+        // On the wire, zero means no node.
         None if *wal.memory() == Memory::default() => minted.max(1),
         None => return Err(StoreError::NotANodeId { path: dir.join("node_id") }),
     };

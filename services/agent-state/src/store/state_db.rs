@@ -26,15 +26,15 @@ const AMPLIFICATION_MAX: u64 = 16;
 /// of a batch only after its end. They leave holes in the heap, which cost a rebuilt replica 30 MiB until its next start.
 const FIRST_BATCH_LEN_MAX: usize = 256;
 
-/// How long a lock that somebody has is waited for.
+/// How long to wait for a lock that another process holds.
 const UNLOCKED_WITHIN: Duration = Duration::from_secs(5);
 
-/// What the database holds besides the rows.
+/// The database's metadata, stored beside the rows.
 #[derive(Debug, Clone, Default, PartialEq)]
 pub struct Meta {
     /// The last entry applied.
     pub last_applied: Option<LogId>,
-    /// Who belongs to the cluster, as of that entry.
+    /// The cluster's membership as of that entry.
     pub membership: StoredMembership,
 }
 
@@ -218,7 +218,7 @@ impl From<CodecError> for Unloaded {
     }
 }
 
-/// Opens it, and waits a moment for whoever has it open to be gone: a process that has just ended may still hold its lock.
+/// Opens the database, waiting briefly for its lock: a process that has just ended may still hold its lock.
 fn open_unlocked(dir: &Path) -> sled::Result<sled::Db> {
     let began = std::time::Instant::now();
     loop {
@@ -232,7 +232,7 @@ fn open_unlocked(dir: &Path) -> sled::Result<sled::Db> {
     }
 }
 
-/// sled says of a lock that somebody has it in its own words, or as the system does.
+/// sled reports a held lock either with its own message or with the operating system's error.
 fn locked(error: &io::Error) -> bool {
     let text = error.to_string();
     text.contains("could not acquire lock") || text.contains("WouldBlock")

@@ -63,7 +63,7 @@ async fn the_child_fills_the_disk_of_one() {
     let dir = std::env::var_os(CHILD).expect("the parent test names a folder");
     let (place, left) = (number(PLACE), number(LEFT));
     let mut group = Group::start(Path::new(&dir), 1_000).await;
-    // Who is first in the list forms the cluster and leads it.
+    // The first replica in the list forms the cluster and leads it.
     assert_eq!(group.leader().await, 0);
     group.client.define_roster(roster(1)).await.unwrap();
     group.client.sign_in(sign_in("agt_anna")).await.unwrap();

@@ -35,7 +35,7 @@ fn pause(reason: &str) -> api::GoNotReadyRequest {
     api::GoNotReadyRequest { agent_id: ANNA.to_owned(), reason: reason.to_owned(), ..Default::default() }
 }
 
-/// Who holds newer rules back, or is down for a day, must not keep agents out.
+/// A voter that holds newer rules back, or is down for a day, must not keep agents out.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn one_voter_of_an_older_program_holds_back_what_it_does_not_know_and_nothing_else() {
     let dir = tempfile::tempdir().unwrap();
@@ -90,7 +90,7 @@ async fn who_does_not_know_the_rules_that_hold_becomes_no_voter() {
             async move { RaftAdminServiceClient::new(channel).add_voter(request).await }
         };
         let status = client.follow(attempt).await.unwrap_err();
-        // It may not have opened its door yet.
+        // It may not be listening yet.
         (reason_of(&status) != Some("REPLICA_SILENT")).then_some(status)
     })
     .await;

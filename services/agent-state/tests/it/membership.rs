@@ -16,10 +16,10 @@ use trunkline_runtime::agent_state_client::{AgentStateClient, LEADER_KEY};
 use trunkline_runtime::grpc::{channel, reason_of};
 
 const CLUSTER: &str = "trunkline";
-/// How long a command waits for a quorum where nobody knows that there is none (`propose_timeout_ms`).
+/// How long a command waits for a quorum before its loss is detected (`propose_timeout_ms`).
 const COMMAND_TIME: Duration = Duration::from_millis(3_000);
 
-/// What operators ask, sent to whoever leads.
+/// Sends admin requests to the current leader.
 struct Operator<'a>(&'a AgentStateClient);
 
 impl Operator<'_> {
@@ -190,7 +190,7 @@ async fn voters_are_added_removed_and_replaced_under_load_and_nothing_acknowledg
         assert_eq!((added.node_id, added.voter_count), (new.node_id, 4));
     }
 
-    // The leader goes: somebody else leads before.
+    // Removing the leader transfers leadership first.
     assert_eq!(group.leader().await, fourth);
     let removed = operator.remove(chosen).await.unwrap();
     assert_eq!(removed, api::RemoveVoterResponse { removed: true, voter_count: 3 });
@@ -313,7 +313,7 @@ async fn a_learner_follows_the_log_without_a_vote_until_it_is_added_as_a_voter()
         assert_eq!(operator.add_learner(&group.peers[fourth]).await.unwrap().node_id, learner);
     }
 
-    // It has what was decided since, and nobody else that is told so votes with it.
+    // The learner has everything committed since, and does not count as a voter.
     group.client.acquire_lease(acquire("media/nod_x", "nod_x")).await.unwrap();
     group.agree().await;
     let told = group.identity(fourth).await;
@@ -325,7 +325,7 @@ async fn a_learner_follows_the_log_without_a_vote_until_it_is_added_as_a_voter()
     assert_eq!(reason_of(&refusal), Some("NOT_LEADER"));
     assert_eq!(refused(operator.transfer(learner).await).1, "UNKNOWN_MEMBER", "it cannot lead");
 
-    // Another change of the voters leaves it a learner. Whoever is asked tells how each member is.
+    // Another change of the voters leaves it a learner. Any replica reports the status of every member.
     let leads = group.leader().await;
     let gone = (leads + 1) % 3;
     operator.remove(group.identity(gone).await.node_id).await.unwrap();
@@ -385,7 +385,7 @@ async fn whoever_has_no_quorum_says_so_at_once_and_shows_what_it_knew_when_that_
     for place in others {
         group.stop(place).await;
     }
-    // The leader finds out, and from then on nobody waits for as long as a command may take.
+    // The leader finds out, and from then on no command waits for the full timeout.
     until("no quorum", async || timed(&group, leads).await.0.filter(|reason| reason == "NO_QUORUM")).await;
     for _ in 0..5 {
         let (reason, took) = timed(&group, leads).await;

@@ -6,7 +6,7 @@ use trunkline_agent_state::door;
 use trunkline_agent_state::store::snapshot::{decode_state, encode_state};
 use trunkline_domain::agent_state::{Action, Activity, Command, FEATURE_LEVEL, Machine, State};
 
-/// What a program left behind.
+/// The stored data of an earlier version of the program.
 struct Version {
     wal: &'static str,
     state: &'static str,

@@ -327,7 +327,7 @@ async fn every_rejection_has_its_code_and_reason() {
         let status = answer.expect_err(reason);
         assert_eq!((status.code(), reason_of(&status)), (code, Some(reason)), "row {row}: {status:?}");
     }
-    // Each wish is answered alone.
+    // Each reservation request is answered alone.
     for (agent, contact, expires_at, reason) in [
         ("agt_anna", "two", 20_000, "ALREADY_RESERVED"),
         ("agt_ben", "two", 20_000, "NOT_READY"),
@@ -336,7 +336,7 @@ async fn every_rejection_has_its_code_and_reason() {
         let answered = client.reserve_agents(reserve(agent, contact, routing, expires_at)).await.unwrap();
         assert_eq!((answered.answers[0].token, answered.answers[0].refusal.as_str()), (0, reason));
     }
-    // Ready, and without a phone. Nobody would be reserved for a media node that is not there, whichever rules hold.
+    // Ready, and without a phone. No agent would be reserved for a media node that is not there, whichever rules hold.
     client.go_ready(go_ready("agt_ben")).await.unwrap();
     let mut gone = reserve("agt_ben", "two", routing, 20_000);
     gone.wishes[0].node_id = "nod_gone".to_owned();

@@ -144,13 +144,13 @@ fn the_room_behind_the_last_record_is_no_part_of_the_log() {
     let (len, room) = (cut[0].1.len(), whole[0].1.len());
     assert!(len < room, "{len} of {room} bytes are records");
     assert_eq!(reopened(&whole).unwrap(), memory);
-    // A bit of it that flips belongs to nobody.
+    // A flipped bit there belongs to no record.
     for at in [len, len + 3, len + 17, (len + room) / 2, room - 1] {
         let mut flipped = whole.clone();
         flipped[0].1[at] ^= 1;
         assert_eq!(reopened(&flipped).unwrap(), memory, "byte {at}");
     }
-    // Whoever ends in order leaves none.
+    // A clean shutdown leaves none.
     drop(wal);
     assert_eq!(files_with_room(&disk), cut);
 }

@@ -97,7 +97,7 @@ async fn a_board_hears_everything_once_then_changes_and_goes_on_behind_what_it_s
     group.client.go_ready(go_ready("agt_ben")).await.unwrap();
     board.until(&mut stale, "agt_ben", Ready).await;
 
-    // Who saw more than there is saw another cluster.
+    // A client with an index beyond the log's end was watching another cluster.
     let beyond = board.index + 1_000_000;
     let mut stream = Board::open(&group.peers[leader], beyond, false).await.unwrap();
     let told = stream.message().await.unwrap().unwrap();

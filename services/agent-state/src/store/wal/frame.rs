@@ -18,10 +18,10 @@ pub const HEADER_LEN: usize = 16;
 /// The largest payload, in bytes: a snapshot of the directory's roster fits many times.
 pub const PAYLOAD_LEN_MAX: usize = 64 << 20;
 
-/// What is logged.
+/// A record of the write-ahead log.
 #[derive(Debug, Clone, PartialEq)]
 pub enum Record {
-    /// Whom this replica votes for.
+    /// This replica's vote.
     Vote(Vote),
     /// An entry, at the index behind the last one.
     Entry(Entry),
@@ -35,10 +35,10 @@ pub enum Record {
     Checkpoint(Checkpoint),
 }
 
-/// What a log comes to, but for its entries.
+/// The state of the write-ahead log, without its entries.
 #[derive(Debug, Clone, PartialEq, Default)]
 pub struct Checkpoint {
-    /// Whom this replica votes for.
+    /// This replica's vote.
     pub vote: Option<Vote>,
     /// The last entry forgotten.
     pub purged: Option<LogId>,

@@ -61,7 +61,7 @@ pub enum WalError {
         /// What does not fit.
         reason: String,
     },
-    /// It was found damaged before, and nobody has removed the mark.
+    /// It was found damaged before, and the mark has not been removed.
     #[error("write-ahead log is quarantined, see {}: {reason}", path.display())]
     Quarantined {
         /// The mark.

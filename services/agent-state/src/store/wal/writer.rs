@@ -24,7 +24,7 @@ const ROOM_MIN: u64 = 4 << 10;
 /// Told once, when the records are durable or never will be.
 pub type Done = Box<dyn FnOnce(io::Result<()>) + Send>;
 
-/// What the writer is asked.
+/// A request to the writer.
 pub enum Job {
     /// Write these records.
     Write {
@@ -32,7 +32,7 @@ pub enum Job {
         records: Vec<Record>,
         /// Whether `done` waits for them to be durable, or only for them to be written.
         sync: bool,
-        /// Who waits.
+        /// The callback that receives the result.
         done: Done,
     },
     /// End.
@@ -153,7 +153,7 @@ impl Writer {
             }
             self.finish(&mut bytes, sync, &mut waiting);
         }
-        // For the last seal, which nobody waits for.
+        // For the last seal, which no task waits for.
         if self.failed.is_none()
             && let Err(error) = self.finish_file()
         {

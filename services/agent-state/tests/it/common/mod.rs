@@ -226,7 +226,7 @@ impl Group {
         .await
     }
 
-    /// Who answers in a place.
+    /// The identity of the replica at a position in the group.
     pub async fn identity(&self, place: usize) -> Identity {
         until("answer", async || {
             let time_max = Duration::from_secs(1);

@@ -13,7 +13,7 @@ use super::platter::Image;
 /// A file, whatever it is called.
 pub type Inode = usize;
 
-/// What was done, in order.
+/// A recorded disk operation.
 #[derive(Debug, Clone)]
 pub enum Op {
     MakeDir(PathBuf),
@@ -49,7 +49,7 @@ pub enum Op {
     Mark(Mark),
 }
 
-/// What was promised meanwhile.
+/// A progress marker between disk operations, such as an acknowledgement.
 #[derive(Debug, Clone, Copy)]
 pub enum Mark {
     /// So many records were handed over.
@@ -62,7 +62,7 @@ pub enum Mark {
     Applied(LogId),
 }
 
-/// What goes wrong.
+/// An injected disk fault.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Fault {
     /// The process ends: nothing it does from here on happens.
@@ -161,12 +161,12 @@ impl SimDisk {
         now.struck.take()
     }
 
-    /// Keeps whoever writes next waiting until [`SimDisk::release`].
+    /// Blocks the next write until [`SimDisk::release`].
     pub fn hold(&self) {
         self.now().held = true;
     }
 
-    /// Waits until somebody waits.
+    /// Waits until a write is blocked.
     pub fn wait_blocked(&self) {
         let mut now = self.now();
         while now.blocked == 0 {

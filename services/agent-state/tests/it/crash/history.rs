@@ -19,7 +19,7 @@ use super::disk::{Fault, Mark, Op, SimDisk};
 use super::oracle::{Oracle, place};
 use super::platter::{Image, Luck, Platter, Word};
 
-/// What was tried.
+/// Counts of the cases that were run.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub struct Tally {
     pub histories: u64,
@@ -34,7 +34,7 @@ pub struct Tally {
     pub faults: u64,
     /// Bits flipped.
     pub flips: u64,
-    /// Of them, those that were refused; the others hit what nobody was promised.
+    /// The flips that were detected and refused; the others hit bytes that were never acknowledged.
     pub refused: u64,
 }
 
@@ -173,7 +173,7 @@ impl History {
         let (told, heard) = mpsc::channel();
         let disk = self.disk.clone();
         let done = move |result: std::io::Result<()>| {
-            // A process that is dead tells nobody, whatever its last sync came to.
+            // A killed process acknowledges nothing, whatever the result of its last sync.
             if sync && result.is_ok() && disk.struck() != Some(Fault::Kill) {
                 disk.mark(Mark::Acknowledged(count));
             }

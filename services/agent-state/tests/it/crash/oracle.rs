@@ -27,7 +27,7 @@ pub fn place(root: &Path) -> PathBuf {
     root.join("agent-state")
 }
 
-/// What was tried, and what was promised.
+/// The writes that were issued, and those that were acknowledged.
 #[derive(Clone)]
 pub struct Oracle {
     records: Vec<Record>,
@@ -37,7 +37,7 @@ pub struct Oracle {
     issued: usize,
     /// How many must be.
     acknowledged: usize,
-    /// Who the replica is, once it knows.
+    /// The replica's node id, once it has one.
     pub node_id: Option<u64>,
     /// What the newest snapshot is of that was acknowledged.
     pub snapshot: Option<LogId>,

@@ -91,7 +91,7 @@ pub struct Platter {
 }
 
 impl Platter {
-    /// The platter of a disk made of an image.
+    /// A simulated disk with the contents of an image.
     pub fn of(root: &Path, image: &Image, disk: &SimDisk) -> Self {
         let mut dirs = BTreeMap::from([(root.to_owned(), Directory::default())]);
         let mut files = BTreeMap::new();
