@@ -24,7 +24,7 @@ const OVERLAP_MAX: Millis = Millis(31 * 24 * 3_600_000);
 /// How keys that are made here begin.
 const KEY_PREFIX: &str = "tk_";
 
-/// What is asked of people and keys.
+/// A request that concerns people or API keys.
 pub(crate) enum Wish {
     /// A change by its author.
     Change { author: String, change: AccessChange },
@@ -277,7 +277,7 @@ fn login_of(text: &str) -> String {
     text.trim().to_lowercase()
 }
 
-/// What requests say of a person, as far as it must be understood.
+/// The fields of a person in a request that need parsing.
 struct Said<'a> {
     login: &'a str,
     role: i32,

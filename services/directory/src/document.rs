@@ -1,4 +1,4 @@
-//! The operator's document: what the whole configuration shall be, in YAML.
+//! The operator's configuration document: the whole desired configuration, in YAML.
 //!
 //! A document states everything: what it leaves out is removed. Its keys are defined in `schema.rs`, from which also the
 //! [`reference`] comes; `docs/configuration.md` has an example. A key that is not there is refused, with its line.
@@ -43,7 +43,7 @@ pub fn reference() -> impl Iterator<Item = &'static Part> {
         .chain(schema::FLOW_PARTS)
 }
 
-/// What a document says, and where it says it.
+/// A parsed document: the desired state, and the source location of each part.
 #[derive(Debug)]
 pub struct Document {
     /// What the configuration shall be.

@@ -24,7 +24,7 @@ const LANE: &str = "directory/0";
 /// Everything of the directory is in this partition.
 const CELL: Cell = Cell(0);
 
-/// Owns the directory whenever nobody else does, until shutdown begins.
+/// Owns the directory whenever no other process does, until shutdown begins.
 pub(crate) async fn run(platform: &Platform, ttl: Millis, address: &str, gate: &Gate, shutdown: &Shutdown) {
     let health = platform.health.component("directory");
     let seat = Seat { resource: LANE.to_owned(), address: address.to_owned(), ttl };
@@ -247,7 +247,7 @@ impl Owner<'_> {
         self.see(position).await.map(Ok)
     }
 
-    /// Makes a pass void. Asked again, it says the same again.
+    /// Revokes a session token. Idempotent.
     async fn end_pass(
         &mut self,
         pass_id: String,

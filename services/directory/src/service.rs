@@ -1,4 +1,4 @@
-//! The gRPC face: reads documents, hands them to the owner, and says what came of it.
+//! The gRPC service: parses documents, passes them to the owner, and returns the result.
 
 use std::sync::Arc;
 
@@ -109,7 +109,7 @@ pub async fn run(
     Ok(served?)
 }
 
-/// What the owner is asked.
+/// A request to the directory's owner.
 pub(crate) enum Ask {
     /// What an order would change.
     Plan { order: Box<Order>, answer: Answer<Planned> },
@@ -117,7 +117,7 @@ pub(crate) enum Ask {
     Apply { order: Box<Order>, answer: Answer<Planned> },
     /// What is planned for later.
     List { answer: Answer<Vec<core::Planned>> },
-    /// To make a pass void.
+    /// Revokes a session token.
     EndPass { pass_id: String, expires_at: Timestamp, answer: Answer<()> },
     /// To change a person or a key; the answer is the person's login or the key's name.
     Access { wish: Wish, traceparent: String, answer: Answer<String> },
@@ -155,7 +155,7 @@ impl Order {
     }
 }
 
-/// What came of a plan or an apply: the revision, the changes or the problems, and what else to know.
+/// The result of a plan or an apply: the revision, the changes or the problems, and any notices.
 pub(crate) struct Planned {
     pub revision: u64,
     pub result: Result<Vec<core::Change>, Vec<PlacedProblem>>,
@@ -239,7 +239,7 @@ struct Sent {
     traceparent: String,
 }
 
-/// What came of it, for an answer.
+/// The result of a plan or an apply, converted for the response.
 struct Came {
     revision: u64,
     changes: Vec<pb::Change>,
@@ -419,7 +419,7 @@ impl DirectoryService for Api {
     }
 }
 
-/// How a pass is called: as the mint names things.
+/// Whether a text has the form of a session token's id, which is a generated name.
 fn is_pass_id(text: &str) -> bool {
     text.len() == 26 && text.bytes().all(|b| b.is_ascii_digit() || b.is_ascii_lowercase())
 }

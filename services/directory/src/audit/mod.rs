@@ -1,7 +1,7 @@
-//! The audit log: writes what processes noted, in one chain, and answers who did what (docs/adr/0026).
+//! The audit log: writes the entries of all processes into one chain, and answers queries (docs/adr/0026).
 //!
-//! The process that owns the directory owns the audit log too, under a lease of its own. So a log that is away or damaged
-//! keeps nobody from changing the configuration.
+//! The process that owns the directory owns the audit log too, under a lease of its own. So a log that is unavailable or damaged
+//! does not block configuration changes.
 
 mod register;
 mod scribe;

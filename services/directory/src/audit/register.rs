@@ -1,4 +1,4 @@
-//! What is kept in memory of the audit log: where its entries are, and when each person and key was there last.
+//! The in-memory index of the audit log: where its entries are, and when each person and API key was last active.
 
 use std::collections::BTreeMap;
 

@@ -1,4 +1,4 @@
-//! The steps of flows, as a document says them.
+//! The IVR steps of flows in a configuration document.
 
 use serde_saphyr::Spanned;
 use trunkline_domain::vocabulary::{

@@ -31,7 +31,7 @@ pub const NEEDED: &str = "needed";
 /// Without the key, what it says is not there.
 pub const NOTHING: &str = "–";
 
-/// What stands in a part for a key that is not there. For a needed key that is a value without a place.
+/// The placeholder for a missing key. For a required key it is a value without a source location.
 pub(super) trait Absent {
     fn absent() -> Self;
 }

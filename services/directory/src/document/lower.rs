@@ -1,4 +1,4 @@
-//! From the document's shape to core types: every scalar is understood, or is a problem with its place.
+//! Converts the parsed document to core types: every scalar is either understood or reported as a problem with its location.
 //!
 //! A value that cannot be understood is replaced by a stand-in, so that all problems are found in one go; a document
 //! with a problem never leaves this module.

@@ -1,4 +1,4 @@
-//! How numbers outside are called, as a document says it.
+//! Outbound calling in a configuration document.
 
 use trunkline_domain::facts::{CallRule, NumberPlan, NumberZone, Rewrite, Trunk};
 use trunkline_domain::vocabulary::{

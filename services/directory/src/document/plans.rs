@@ -1,4 +1,4 @@
-//! How a queue serves who waits, as a document says it.
+//! Queue plans in a configuration document.
 
 use serde_saphyr::Spanned;
 use trunkline_domain::vocabulary::{

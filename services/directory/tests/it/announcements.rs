@@ -1,4 +1,4 @@
-//! What a document says to who waits.
+//! Queue announcements in a configuration document.
 use crate::common;
 
 use common::{GOOD, told};

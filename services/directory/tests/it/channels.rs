@@ -1,4 +1,4 @@
-//! What a document says of the channels an agent serves.
+//! An agent's channels in a configuration document.
 use crate::common;
 
 use common::{GOOD, told};

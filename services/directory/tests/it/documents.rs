@@ -1,4 +1,4 @@
-//! What a document says, and what is told about a bad one: line, column and reason.
+//! Parsing of configuration documents, and the errors for a bad one: line, column and reason.
 use crate::common;
 
 use common::{GOOD, problems, told};

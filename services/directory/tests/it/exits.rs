@@ -1,4 +1,4 @@
-//! What a document says of the ways out of a queue, and where each of its mistakes is told.
+//! Queue exits in a configuration document, and the location reported for each mistake.
 use crate::common;
 
 use common::{GOOD, told};

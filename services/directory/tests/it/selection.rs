@@ -1,4 +1,4 @@
-//! What a document says of whom a queue's contacts are offered to, and at how many phones they ring.
+//! Agent selection in a configuration document, and how many phones ring for a contact.
 use crate::common;
 
 use common::{GOOD, told};
@@ -27,7 +27,7 @@ fn a_queue_says_at_how_many_phones_its_contacts_ring() {
     .assert_eq(&told(&saying("ring: { at_once: 1, most: 4 }")));
 }
 
-/// Who brings a queue along keeps the word it had there; what is said besides counts more.
+/// A queue migrated from another system may keep that system's name for its strategy; explicit settings override the preset.
 #[test]
 fn a_strategy_may_be_called_what_others_call_it() {
     let plan = |text: &str| {

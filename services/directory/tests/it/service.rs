@@ -193,7 +193,7 @@ async fn an_owner_whose_lane_has_a_newer_epoch_acknowledges_nothing_and_begins_a
     let world = World::new();
     let process = world.start().await;
     process.apply(GOOD, 0).await.unwrap();
-    // Somebody with a later lease opened the lane: what this owner appends from now on is void.
+    // A writer with a later lease opened the lane: what this owner appends from now on is void.
     let fence = Record {
         lane: "directory/0".to_owned(),
         epoch: Epoch(1_000),

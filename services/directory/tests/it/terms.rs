@@ -1,4 +1,4 @@
-//! What a document says of agreed terms, of retention and of agents' names.
+//! SLA terms, retention and agents' names in a configuration document.
 
 use expect_test::{Expect, expect};
 use trunkline_directory::document::Document;

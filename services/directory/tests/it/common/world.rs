@@ -31,7 +31,7 @@ pub const NOW: Timestamp = Timestamp(1_793_577_600_000);
 /// Long enough for any machine; reached only when a test fails.
 pub const PATIENCE: Duration = Duration::from_secs(60);
 
-/// What outlives the process.
+/// The test environment, which outlives a restart of the service.
 pub struct World {
     pub data: tempfile::TempDir,
     pub agent_state: Fake,
