@@ -1,4 +1,4 @@
-//! Notes who did what, for the audit log. The schemas say which calls are noted: those with the option `audited`.
+//! Records API calls in the audit log. The schemas say which: those with the option `audited`.
 
 use std::collections::HashMap;
 use std::net::IpAddr;
@@ -47,7 +47,7 @@ impl Actor {
     }
 }
 
-/// What the gateway notes.
+/// The gateway's writer of the audit log.
 pub(crate) struct Audit {
     trail: AuditTrail,
     /// When the use of each key was noted last.

@@ -1,4 +1,4 @@
-//! What the edge adds to answers: compression, and leave for pages of other sites to ask with a key.
+//! Middleware for responses: compression, and CORS for pages of other origins that use an API key.
 
 use std::time::Duration;
 

@@ -1,4 +1,4 @@
-//! Tells a client by a tag that an answer is still the one it has.
+//! Entity tags, which tell a client that its cached response is still current.
 
 use axum::response::{IntoResponse, Response};
 use http::header::{ETAG, IF_NONE_MATCH};

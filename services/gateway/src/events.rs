@@ -36,7 +36,7 @@ pub(crate) fn resume(message: &mut DynamicMessage, headers: &HeaderMap) -> Resul
     let Some(field) = field.filter(|field| !message.has_field(field)) else { return Ok(()) };
     let text = last.to_str().ok().map(str::trim);
     let place = match field.kind() {
-        // Who sent it knows what it is.
+        // A string position is opaque here; the service that issued it interprets it.
         Kind::String => text.map(|text| Value::String(text.to_owned())),
         _ => text.and_then(|text| text.parse().ok()).map(Value::U64),
     };

@@ -169,7 +169,7 @@ pub enum GatewayError {
     Listen(#[source] std::io::Error),
 }
 
-/// What every request needs.
+/// The state that all requests share.
 struct Gateway {
     surface: Surface,
     openapi: Bytes,

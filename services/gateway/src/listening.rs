@@ -1,4 +1,4 @@
-//! Passes the messages of a stream on for as long as its client may hear them.
+//! Forwards the messages of a stream for as long as its client is authorised.
 
 use std::time::Duration;
 
@@ -15,7 +15,7 @@ use crate::visitor::Visitor;
 /// How often a silent stream looks whether its client may still listen.
 const LOOK_EVERY: Duration = Duration::from_secs(1);
 
-/// What comes next for a client.
+/// The next item of a client's stream.
 pub(crate) enum Heard {
     Message(DynamicMessage),
     /// The service ended the stream, or the gateway ends, or the client may hear something else than before: it asks again.

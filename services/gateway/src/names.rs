@@ -1,4 +1,4 @@
-//! What a company's key reads of agents: the names of those who served its contacts, and numbers instead of all others.
+//! Masks agents for a company's API key: it sees the names of agents that served its contacts, and numbers for all others.
 //!
 //! The facts of a contact also tell which agents were passed over, and those may serve other companies alone. An operator
 //! may show companies nothing but numbers. An agent's number says nothing about the agent and never changes.

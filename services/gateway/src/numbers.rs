@@ -1,4 +1,4 @@
-//! What readers see of telephone numbers: the last two digits. The schemas say which texts may be one.
+//! Masks telephone numbers but for their last two digits. The schemas mark the fields that may hold one.
 
 use std::collections::BTreeSet;
 use std::sync::LazyLock;

@@ -238,7 +238,7 @@ mod tests {
         }
         paths.sort();
         assert_eq!(paths, surface.paths());
-        // Counted in the schemas' text, by nobody's parser.
+        // Counted in the schemas' text, independently of any parser.
         let schemas = std::path::Path::new(env!("CARGO_MANIFEST_DIR")).join("../../proto/trunkline");
         assert_eq!(paths.len(), annotations(&schemas));
     }

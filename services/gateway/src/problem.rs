@@ -32,7 +32,7 @@ impl Problem {
         }
     }
 
-    /// No key, or one nobody knows.
+    /// The API key is missing or unknown.
     pub(crate) fn unauthenticated() -> Self {
         Self::new(
             StatusCode::UNAUTHORIZED,
@@ -41,7 +41,7 @@ impl Problem {
         )
     }
 
-    /// The pass of a person counts no more.
+    /// The person's session token is no longer valid.
     pub(crate) fn signed_out() -> Self {
         Self::new(StatusCode::UNAUTHORIZED, "SIGNED_OUT", "this session is over: sign in again")
     }

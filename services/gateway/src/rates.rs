@@ -1,4 +1,4 @@
-//! Bounds how often each client asks: so many requests a second, and as many at once after a pause.
+//! Rate limit per client: a number of requests a second, with a burst of the same size.
 
 use std::collections::HashMap;
 

@@ -1,4 +1,4 @@
-//! Signs people in through identity providers: sends them there, and takes them back.
+//! OpenID Connect sign-in: redirects people to an identity provider, and handles its callback.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -36,7 +36,7 @@ pub(crate) struct Start {
     to: String,
 }
 
-/// What the provider sends a person back with.
+/// The query parameters of the provider's redirect back to the gateway.
 #[derive(Deserialize)]
 pub(crate) struct Back {
     #[serde(default)]

@@ -1,4 +1,4 @@
-//! Signs people in and out: `/session`. A signed-in person has a pass in a cookie (docs/adr/0018).
+//! Signs people in and out: `/session`. A signed-in person has a session token in a cookie (docs/adr/0018).
 
 use std::collections::BTreeSet;
 use std::net::IpAddr;
@@ -30,7 +30,7 @@ use crate::visitor::{COOKIE_NAME, Peer, cookie, cookie_named, from_portal, maske
 
 /// Passwords checked at a time: each takes a core and 19 MiB or more.
 const CHECKS_MAX: usize = 2;
-/// How often and how long the gateway looks whether it has heard of a pass that it has ended.
+/// How often and how long the gateway polls its copy of the directory for a revocation that it has made.
 const HEARD_EVERY: Duration = Duration::from_millis(5);
 const HEARD_WITHIN: Duration = Duration::from_secs(2);
 
@@ -39,7 +39,7 @@ const ID_TOKEN_COOKIE: &str = "trunkline_id_token";
 /// A longer token is not kept: nginx refuses a response with more than 4 kB of headers.
 const ID_TOKEN_BYTES_MAX: usize = 2_800;
 
-/// What a person typed, or the link that the person followed.
+/// The credentials of a sign-in: a password or a sign-in link.
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields, untagged)]
 enum SignIn {
@@ -62,7 +62,7 @@ struct LinkFor {
     login: String,
 }
 
-/// What the gateway keeps of sign-ins. None of it outlives the process.
+/// The gateway's sign-in state. None of it outlives the process.
 pub(crate) struct SignIns {
     attempts: Mutex<Attempts>,
     checks: Semaphore,
@@ -145,7 +145,7 @@ pub(crate) async fn delete(
     if id_token.is_some() {
         keep_id_token(&gateway, &mut response, "");
     }
-    // Also when a copy of the pass stays valid: this browser forgets it.
+    // Also when a copy of the session token stays valid: this browser forgets it.
     set_cookie(&mut response, &headers, "", Millis::ZERO);
     response
 }
@@ -244,7 +244,7 @@ fn entered(
     Ok(response)
 }
 
-/// Signs a person in: puts a pass into the response, and notes it for the audit log.
+/// Signs a person in: puts a session token into the response, and notes it for the audit log.
 pub(crate) fn enter(
     gateway: &Gateway,
     headers: &HeaderMap,
@@ -317,7 +317,7 @@ async fn by_link(gateway: &Gateway, link: &str) -> Result<String, Problem> {
 /// The hash of no one's password.
 static NOBODY: LazyLock<String> = LazyLock::new(|| password::hash("").unwrap_or_default());
 
-/// Ends a pass at every gateway. One that counts no more has ended already.
+/// Revokes a session token at every gateway. A token that is no longer valid needs no revoking.
 async fn end(gateway: &Gateway, kind: PassKind, text: &str) -> Result<(), Problem> {
     let counts = || {
         let (keys, now) = (gateway.keys.read(), gateway.platform.clock.now());

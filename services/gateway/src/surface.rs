@@ -30,7 +30,7 @@ pub enum SurfaceError {
     },
 }
 
-/// Who answers an RPC.
+/// The service that answers an RPC.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum Service {
     AgentState,
@@ -111,7 +111,7 @@ enum Part {
 /// The values a path binds: field name and text, in order.
 pub(crate) type Bound = Vec<(String, String)>;
 
-/// What a path leads to.
+/// The result of matching a path against the routes.
 pub(crate) enum Found<'a> {
     Route(&'a Route, Bound),
     /// There is something, under these methods.

@@ -11,7 +11,7 @@ use crate::surface::{Body, Bound, Route};
 /// How deep a dotted query parameter may go.
 const QUERY_DEPTH_MAX: usize = 8;
 
-/// Makes the request of a route. What the path binds cannot be said again elsewhere; what nobody knows is refused.
+/// Builds the request of a route. A field that the path binds cannot be set again elsewhere; unknown fields are rejected.
 pub(crate) fn request(
     route: &Route,
     bound: &Bound,

@@ -57,7 +57,7 @@ impl Replicas {
                     self.last.store(place, Ordering::Relaxed);
                     return Ok(answer.into_inner());
                 }
-                // Nobody there, or a standby.
+                // The instance is down, or is a standby.
                 Err(status) if status.code() == Code::Unavailable => refused = status,
                 Err(status) => return Err(status),
             }
@@ -180,7 +180,7 @@ impl Upstreams {
         }
     }
 
-    /// Has the directory write down that a pass is void.
+    /// Has the directory record that a session token is revoked.
     ///
     /// # Errors
     /// As of [`Upstreams::call`].

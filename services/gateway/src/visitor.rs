@@ -16,7 +16,7 @@ use crate::problem::Problem;
 use crate::surface::Route;
 use crate::{Gateway, names, numbers, roles};
 
-/// The cookie with the pass of a person.
+/// The cookie with the session token of a person.
 pub(crate) const COOKIE_NAME: &str = "trunkline_session";
 /// The header that pages of the portal send and pages from elsewhere cannot.
 const PORTAL: &str = "x-trunkline-portal";
@@ -35,7 +35,7 @@ pub(crate) struct Visitor {
     pub(crate) actor: Actor,
     /// What services on other machines are shown: the client's key, or the gateway's word for a person.
     pub(crate) credential: Option<HeaderValue>,
-    /// The pass of a person, and its text.
+    /// The session token of a person, and its text.
     pub(crate) pass: Option<(Pass, String)>,
 }
 
@@ -174,7 +174,7 @@ pub(crate) fn masked(caller: &Caller, keys: &Keys, at: Timestamp) -> bool {
     matches!(caller, Caller::Person(person) if person.role == Role::Reader) && !shown()
 }
 
-/// The pass in a request's cookies.
+/// The session token in a request's cookies.
 pub(crate) fn cookie(headers: &HeaderMap) -> Option<&str> {
     cookie_named(headers, COOKIE_NAME)
 }

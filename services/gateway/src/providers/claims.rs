@@ -14,7 +14,7 @@ use super::config::role_of;
 /// The longest login, in bytes, as the directory takes one.
 const LOGIN_LEN_MAX: usize = 100;
 
-/// What a provider said of a person.
+/// The claims that an identity provider made about a person.
 pub(crate) type Claims = Map<String, Value>;
 
 /// Adds the user information to the claims of the ID token, which take precedence.
@@ -80,7 +80,7 @@ fn said<'a>(meanings: &'a BTreeMap<String, String>, word: &'a String) -> Option<
     if meanings.is_empty() { Some(word) } else { meanings.get(word) }
 }
 
-/// What the person is called here: an address or a name, or else the subject, of which nobody has another.
+/// The person's login: an e-mail address or a user name, or else the subject, which is unique.
 fn login(claims: &Claims, subject: &str) -> String {
     let plain = |it: char| it.is_alphanumeric() || matches!(it, '.' | '_' | '-' | '+' | '@');
     let names = ["email", "preferred_username"].into_iter().flat_map(|claim| texts(claims, claim));

@@ -67,7 +67,7 @@ type Party = Client<
     EndpointMaybeSet,
 >;
 
-/// Why a provider signs nobody in now.
+/// Why an identity provider cannot sign users in at the moment.
 #[derive(Debug, thiserror::Error)]
 pub(crate) enum ProviderError {
     #[error("the identity provider does not answer: {0}")]
@@ -76,7 +76,7 @@ pub(crate) enum ProviderError {
     Refused(String),
 }
 
-/// What must come back with the person. It waits in the person's browser.
+/// The state of a pending sign-in, kept in the person's browser until the provider redirects back.
 #[derive(Debug, Clone, Serialize, Deserialize)]
 pub(crate) struct Begun {
     pub(crate) provider: String,
@@ -97,7 +97,7 @@ pub(crate) struct Provider {
     metadata: Mutex<Option<ProviderMetadataWithLogout>>,
 }
 
-/// What a provider answers, once it has.
+/// The future of a provider's HTTP response.
 type Answer = Pin<Box<dyn Future<Output = Result<http::Response<Vec<u8>>, https::HttpsError>> + Send>>;
 
 impl Provider {
