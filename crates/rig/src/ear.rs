@@ -13,7 +13,7 @@ use crate::unix_ms;
 const FRAME_LEN: usize = 160;
 const HEADER_LEN: usize = 12;
 
-/// What was heard.
+/// The audio that was received.
 #[derive(Debug, Clone, Default)]
 pub struct Heard {
     /// Packets, with the Unix time of their arrival in ms and their payload type and payload.

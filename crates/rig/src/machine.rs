@@ -1,4 +1,4 @@
-//! What a figure was measured on.
+//! Describes the machine on which a figure was measured.
 
 use std::fs::read_to_string;
 use std::path::Path;

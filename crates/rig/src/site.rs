@@ -1,6 +1,6 @@
 //! Three sites on one machine.
 //!
-//! What runs at a site has a group of its own. A firewall tells by it which packets come from there ([`Way`]).
+//! The processes of a site run in a group of their own, by which a firewall recognises their packets ([`Way`]).
 
 use std::process::Command;
 
@@ -12,7 +12,7 @@ pub const SITES: [&str; 3] = ["north", "south", "west"];
 const GROUP: u32 = 7_001;
 const TABLE: &str = "inet trunkline_sites";
 
-/// What no longer passes between a site and the others.
+/// The direction in which traffic between a site and the others is blocked.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Way {
     /// Nothing passes.

@@ -16,7 +16,7 @@ pub struct Trunkline {
     pub data: PathBuf,
 }
 
-/// What a command printed, and how it ended.
+/// A command's output and exit code.
 #[derive(Debug, Clone)]
 pub struct Output {
     /// The exit code; -1 when ended by a signal.

@@ -1,4 +1,4 @@
-//! What is asked of the voters of agent-state together.
+//! Queries over all voters of agent-state.
 
 use serde_json::Value;
 

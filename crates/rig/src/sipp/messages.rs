@@ -1,4 +1,4 @@
-//! What sipp's logs say.
+//! Parses sipp's logs.
 
 use std::collections::BTreeMap;
 
