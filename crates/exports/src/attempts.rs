@@ -9,7 +9,7 @@ const AGAIN_AFTER_MS: [i64; 8] =
 /// Characters kept of a reason.
 const REASON_LENGTH_MAX: usize = 300;
 
-/// What became of a delivery so far. It is stored in this form: names stay.
+/// The progress of a delivery. It is stored in this form, so the field names must not change.
 #[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize)]
 pub struct Attempts {
     /// How many were made.

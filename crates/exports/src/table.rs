@@ -2,7 +2,7 @@
 
 use jiff::tz::TimeZone;
 
-/// What a column holds. Each file format writes it in its own type.
+/// A column's data type. Each file format writes it in its own type.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Kind {
     /// Text, as the user wrote it.
@@ -65,7 +65,7 @@ impl Column {
     }
 }
 
-/// What a file is made of, but for its rows.
+/// The description of an exported table, without its rows.
 #[derive(Debug, Clone)]
 pub struct Table {
     /// What it is called: the name of a spreadsheet's page. 1 to 20 letters, digits or underscores.

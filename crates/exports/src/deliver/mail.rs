@@ -58,8 +58,8 @@ impl std::fmt::Debug for MailServer {
     }
 }
 
-/// What goes with the file. Each recipient gets a letter of their own: recipients do not see each other, and one wrong
-/// address does not keep the others from theirs.
+/// The e-mail that carries the file. Each recipient gets a separate one: recipients do not see each other, and one wrong address
+/// does not block delivery to the others.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Letter {
     to: Address,
@@ -68,7 +68,7 @@ pub struct Letter {
     id: String,
 }
 
-/// Why there is no such letter.
+/// Why an e-mail cannot be built.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum LetterError {
     /// Of the recipient.
@@ -82,7 +82,7 @@ pub enum LetterError {
     Id,
 }
 
-/// Why the letter did not arrive.
+/// Why the e-mail did not arrive.
 #[derive(Debug, thiserror::Error)]
 pub enum MailError {
     /// The file cannot be read.
@@ -100,7 +100,7 @@ pub enum MailError {
     /// The sender is none.
     #[error("{0:?} is no sender")]
     Sender(String),
-    /// The letter cannot be put together.
+    /// The e-mail cannot be put together.
     #[error("could not put the mail together")]
     Message(#[from] lettre::error::Error),
     /// The server cannot be reached, or refused.
@@ -139,7 +139,7 @@ fn address(text: &str) -> Result<Address, LetterError> {
 }
 
 impl Letter {
-    /// A letter to one recipient. A letter that is sent again has the same `id`, so that servers know it.
+    /// An e-mail to one recipient. An e-mail that is sent again has the same `id`, so that servers know it.
     ///
     /// # Errors
     /// When a part of it could be taken for something else.

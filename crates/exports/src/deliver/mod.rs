@@ -33,7 +33,7 @@ pub enum Target<'a> {
     Folder(&'a std::path::Path),
     /// An object of this bucket. One of the same name is replaced.
     Bucket(&'a Bucket),
-    /// A letter with the file, by this server.
+    /// An e-mail with the file, by this server.
     Mail(&'a MailServer, &'a Letter),
 }
 

@@ -110,7 +110,7 @@ pub struct Written {
     pub byte_count: u64,
 }
 
-/// What every format does. `write` gets rows that fit the table.
+/// The interface of every file format. `write` gets rows that fit the table.
 trait RowWriter: Send {
     fn write(&mut self, number: u64, row: &[Value]) -> Result<(), WriteError>;
     fn finish(self: Box<Self>) -> Result<File, WriteError>;
