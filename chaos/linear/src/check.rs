@@ -18,15 +18,15 @@ use crate::history::{Fate, Operation};
 /// Configurations that the search of one key may visit, unless said otherwise.
 pub const CONFIGURATION_COUNT_MAX: usize = 2_000_000;
 
-/// What one machine, asked one thing at a time, would answer.
+/// The sequential specification: the replies of one machine that runs one operation at a time.
 pub trait Model {
-    /// What splits the state into parts that never touch each other.
+    /// The key that partitions the state into independent parts.
     type Key: Ord + Clone + Display;
     /// The state of one key.
     type State: Clone + Eq + Hash + Debug;
-    /// What may be asked.
+    /// A request.
     type Call: Debug;
-    /// What may be answered.
+    /// A reply.
     type Reply: Debug;
 
     /// The state of a key before anybody asked anything.
@@ -48,7 +48,7 @@ pub trait Model {
 /// An operation on a model.
 pub type OperationOf<M> = Operation<<M as Model>::Key, <M as Model>::Call, <M as Model>::Reply>;
 
-/// What is to be said of a history.
+/// The result of checking a history.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Verdict {
     /// There is an order.

@@ -17,7 +17,7 @@ use crate::model::{Activity, AgentCall, Call, Ending, Key, LeaseCall, Mark, Op, 
 const CALL_TIME_MAX: Duration = Duration::from_millis(500);
 /// So often the same command is sent again, at most, by a client that wants to know what became of it.
 const ASKED_COUNT_MAX: u32 = 3;
-/// Wishes at one Raft index, by which tokens are made: see `trunkline_domain::agent_state::token`.
+/// Reservation requests at one Raft index, by which tokens are made: see `trunkline_domain::agent_state::token`.
 const TOKENS_AT_INDEX: u64 = 1024;
 /// How long leases are asked for, in ms: the longest there is.
 pub const TTL_MS: i64 = 300_000;
@@ -44,7 +44,7 @@ impl Names {
         format!("{prefix}l{}-{}", self.history, mark.0)
     }
 
-    /// The mark in a name; a name that is not of this history is an answer that nobody can have asked for.
+    /// The mark in a name; a name that is not of this history is a reply that no request can have caused.
     fn mark(self, prefix: &str, text: &str) -> Result<Mark, Failure> {
         let own = format!("{prefix}l{}-", self.history);
         let mark = text.strip_prefix(&own).and_then(|mark| mark.parse().ok());
@@ -60,7 +60,7 @@ impl Names {
     }
 }
 
-/// What all clients of a history have in common.
+/// The configuration that all clients of a history share.
 #[derive(Debug, Clone)]
 pub struct Setting {
     /// Names.
@@ -81,7 +81,7 @@ pub struct Setting {
 pub struct Client {
     number: u32,
     setting: Setting,
-    /// Follows the leader from whoever led last.
+    /// Follows the leader, starting from the last known one.
     group: AgentStateClient,
     /// Each begins at one voter, whether or not it leads: a deposed leader is asked too.
     voters: Vec<AgentStateClient>,
@@ -92,7 +92,7 @@ pub struct Client {
 pub struct Manner {
     /// Which voter is asked first; that which led last when `None`.
     pub first: Option<usize>,
-    /// Whether a command that nobody answered is sent again, with the same command id.
+    /// Whether an unanswered command is sent again, with the same command id.
     pub insists: bool,
 }
 
@@ -151,7 +151,7 @@ impl Client {
         u64::try_from(self.setting.began.elapsed().as_nanos()).unwrap_or(u64::MAX)
     }
 
-    /// A read that nobody answered had no effect.
+    /// An unanswered read had no effect.
     async fn read(&self, via: &AgentStateClient, called_at: u64) -> Result<Vec<Op>, Failure> {
         let call = Call::Agent(AgentCall::Read);
         let operation = |agent, fate, index| Operation {
@@ -383,7 +383,7 @@ impl Client {
                 let holder = holder.ok_or_else(|| Silence::Odd(odd("acquire_lease", status)))?;
                 Ok((Reply::HeldBy(holder), None))
             }
-            // The door's, which no call here may run into.
+            // Validation errors, which no call here may cause.
             Some("INVALID_ARGUMENT" | "UNKNOWN_CELL") | None => Err(Silence::Odd(odd("a command", status))),
             Some(reason) => Ok((Reply::Refused(reason.to_owned()), None)),
         }

@@ -5,7 +5,7 @@
 
 use serde::{Deserialize, Serialize};
 
-/// What became of an operation, as far as whoever made it knows.
+/// The result of an operation, as far as its client knows.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Fate<R> {
@@ -18,14 +18,14 @@ pub enum Fate<R> {
     },
     /// It is known to have had no effect, and tells nothing.
     Fail,
-    /// Nobody answered: it may take effect at any instant after it was called, or never.
+    /// No reply came: it may take effect at any instant after it was called, or never.
     Unknown,
 }
 
 /// One thing that one client did to one key.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Operation<K, C, R> {
-    /// Who. A client waits for one operation before it begins the next, unless nobody answered.
+    /// The client. It waits for one operation before it begins the next, unless no reply came.
     pub client: u32,
     /// What it is about. Operations on different keys never touch the same state.
     pub key: K,

@@ -7,14 +7,14 @@ use std::str::FromStr;
 use crate::history::Fate;
 use crate::model::{AgentCall, Call, Key, LeaseCall, Op, Reply};
 
-/// What is put in.
+/// The fault to plant in a history.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Plant {
     /// A read shows a session whose end had been acknowledged before.
     StaleRead,
     /// A lease that was granted, and that its holder never gave back, is not there.
     LostWrite,
-    /// A lease is granted while somebody else has it.
+    /// A lease is granted while another client holds it.
     DoubleGrant,
 }
 
@@ -100,7 +100,7 @@ fn lost_write(history: &[Op]) -> Option<(usize, Reply)> {
     Some((place, Reply::Refused("STALE_EPOCH".to_owned())))
 }
 
-/// Somebody kept it afterwards under the epoch it had before.
+/// Finds a refused acquire after which the holder kept the lease under its earlier epoch.
 fn double_grant(history: &[Op]) -> Option<(usize, Reply)> {
     let on = |key: Key| history.iter().filter(move |it| it.key == key);
     for (place, denied) in history.iter().enumerate() {

@@ -28,7 +28,7 @@ const FEATURE_LEVEL: u32 = 3;
 /// How long wrap-up lasts unless it is finished, in ms: a year.
 const WRAP_UP_MS: i64 = 365 * 24 * 3600 * 1000;
 
-/// What a history is made of.
+/// The parameters of a history.
 #[derive(Debug, Clone, Copy)]
 pub struct Shape {
     /// Clients and keys.
@@ -189,7 +189,7 @@ async fn ask(
     Ok(told)
 }
 
-/// A wish that was asked for more than once may be answered with the token of another time.
+/// A reservation request that was asked for more than once may be answered with the token of another time.
 fn forget_ambiguous(history: &mut [Op]) {
     let mut asked = std::collections::BTreeMap::new();
     for operation in history.iter() {

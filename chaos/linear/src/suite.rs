@@ -22,7 +22,7 @@ const ANSWERED_PERCENT_MIN: u64 = 80;
 const SETTINGS: &[&str] =
     &["agent_state.snapshot_every=500", "agent_state.log_keep=300", "agent_state.wal_segment_bytes=131072"];
 
-/// What is run.
+/// The parameters of a test suite.
 #[derive(Debug, Clone)]
 pub struct Suite {
     /// How many histories.
@@ -37,7 +37,7 @@ pub struct Suite {
     pub plant: Option<Plant>,
 }
 
-/// What is to be said of one history.
+/// The result of checking one history.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Judgement {
     /// There is an order.

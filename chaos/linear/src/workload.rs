@@ -23,7 +23,7 @@ impl Default for Width {
     }
 }
 
-/// What one client asks, made up from chance and from what it and the others were told.
+/// Generates one client's requests from random numbers and from the replies that it and the other clients received.
 #[derive(Debug)]
 pub struct Workload {
     client: u32,
@@ -132,7 +132,7 @@ impl Workload {
             }
             (68..84, Some((offer, token))) => AgentCall::Release { offer, token, ending: self.ending() },
             _ => match self.chance.pick(&offers) {
-                // The same wish again, whatever became of it.
+                // The same reservation request again, whatever became of it.
                 Some((offer, _)) if self.chance.one_in(6) => AgentCall::Reserve { offer: *offer },
                 _ => {
                     let offer = self.mark();

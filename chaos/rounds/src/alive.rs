@@ -1,4 +1,4 @@
-//! What no fault may lose although no caller is on the line: a letter that waits, and a promised callback.
+//! Contacts that no fault may lose although no caller is on the line: a waiting e-mail, and a promised callback.
 
 use serde_json::{Value, json};
 use trunkline_loadtest::plan::COMPANIES;
@@ -18,7 +18,7 @@ const CHANGES: [(&str, &str); 2] = [
     ),
 ];
 
-/// A letter that no agent serves, and a callback that is due tomorrow.
+/// An e-mail that no agent serves, and a callback that is due tomorrow.
 pub struct Alive {
     company: Rest,
     letter: String,

@@ -69,7 +69,7 @@ pub enum Whom {
     Site,
 }
 
-/// What is done.
+/// The action of a fault.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Deed {
     /// Nothing.

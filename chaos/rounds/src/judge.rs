@@ -36,7 +36,7 @@ pub struct Before {
     taken_count: usize,
 }
 
-/// What the round brought home.
+/// The observations recorded during a round.
 pub struct Told {
     pub fault: &'static Fault,
     /// The names of the processes that were hit.
@@ -56,7 +56,7 @@ pub struct Told {
 /// that it could not harm, and how often the round was repeated.
 pub const HEAD: &str = "round                        seconds  calls     up  silence ms repeats  verdict";
 
-/// What is said of a round.
+/// The result of a round.
 pub struct Outcome {
     told: Told,
     seconds: u64,
@@ -171,7 +171,7 @@ pub async fn judge(scene: &Scene, before: &Before, told: Told, began: Instant) -
             doubled.push(format!("{name} is {} contacts", of_call.len()));
         }
         let Some(contact) = of_call.first() else {
-            // What was refused at the door is no contact; what was answered is one.
+            // A call that was refused on arrival is no contact; an answered one is.
             match call.final_status() {
                 Some(200) if unwritten(call) => {}
                 Some(200) => left.push(format!("{name} was answered and is no contact")),

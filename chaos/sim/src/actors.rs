@@ -9,7 +9,7 @@ use crate::message::{Address, Message};
 use crate::turn::Turn;
 use crate::voter::Voter;
 
-/// Who acts, apart from what they see and the chance they take.
+/// The simulated actors, without their view of the world and their random numbers.
 pub(crate) struct Actors<'a> {
     pub(crate) voters: &'a mut BTreeMap<u32, Voter>,
     pub(crate) medias: &'a mut [Media],

@@ -21,7 +21,7 @@ pub enum Bug {
     BridgeUnasked,
     /// The leader does not keep time.
     NeverExpire,
-    /// A lease is granted though somebody holds it.
+    /// A lease is granted though another process holds it.
     GrantHeldLease,
     /// The leader writes the current epoch into a command, whatever the owner's was.
     FillInEpoch,
@@ -41,7 +41,7 @@ pub enum Bug {
     NeverRecover,
     /// A media node that comes back ends what other nodes have.
     RecoverOthers,
-    /// A contact that rings at many goes on ringing when somebody has answered.
+    /// A contact that rings at several phones keeps ringing after one agent has answered.
     RingOn,
     /// An agent's rules of what it serves at once are not looked at.
     ServeAnything,

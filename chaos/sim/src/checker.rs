@@ -61,7 +61,7 @@ pub(crate) struct Checker {
     agree: ReplicasAgree,
 }
 
-/// What is told of every committed command.
+/// The checks that see every committed command.
 #[derive(Debug, Default)]
 struct Watch {
     issued: BTreeMap<CommandId, Action>,
@@ -94,7 +94,7 @@ impl Checker {
         self.reference.machine.state()
     }
 
-    /// Who votes, as of the last committed entry.
+    /// The voters, as of the last committed entry.
     pub(crate) fn members(&self) -> &BTreeSet<u32> {
         &self.reference.members
     }
@@ -163,7 +163,7 @@ impl Checker {
         self.watch.one_reservation.bridge(contact_id, token).map_err(of(one_reservation::NAME))
     }
 
-    /// A media node calls somebody who was promised it.
+    /// A media node starts a promised callback.
     pub(crate) fn called_back(&self, contact_id: &ContactId) -> Checked {
         let history = self.watch.facts.history();
         promises_are_kept::called(history, contact_id).map_err(of(promises_are_kept::INVARIANT.name))

@@ -21,10 +21,10 @@ use crate::turn::{Phase, Turn};
 /// Between two looks at whether the roster should change, in ticks of clients: one in so many.
 const CHANGES: u32 = 6;
 
-/// How long a number outside rings.
+/// How long an external number rings.
 pub(crate) const RINGS_FOR: Millis = Millis(1_500);
 
-/// What it says, and whether agent-state was told.
+/// The simulated directory: its content, and whether agent-state has received it.
 #[derive(Debug)]
 pub(crate) struct Directory {
     agents: Vec<(AgentId, Cell)>,
@@ -84,8 +84,8 @@ impl Directory {
     }
 }
 
-/// What an agent serves at once: every other one has calls alone, the rest also two chats that a call may interrupt, and a
-/// letter that both may.
+/// What an agent serves at once: every other one has calls alone, the rest also two chats that a call may interrupt, and an
+/// e-mail that both may.
 pub(crate) fn served(agent_id: &AgentId) -> Channels {
     use Channel::{Chat, Email, Voice};
     let last = agent_id.as_str().bytes().last().unwrap_or_default();
@@ -109,7 +109,7 @@ pub(crate) fn any_ring(chance: &mut Chance) -> Ring {
 /// What the directory log says, once and for all: a queue, another that it overflows into, and every agent.
 pub(crate) fn definitions(agents: &[(AgentId, Cell)], rings: [Ring; 2]) -> Outcome<DirectoryFact> {
     let step = |after_ms| Step { after_ms: Millis(after_ms), ..Step::default() };
-    // Who waits long comes sooner, and at last goes where nobody ages.
+    // A waiting contact gains priority, and finally overflows to a queue without ageing.
     let ageing = QueuePlan {
         ageing: Some(Ageing { every_ms: Millis(2_000), by: 1, most: 4 }),
         steps: vec![
@@ -166,7 +166,7 @@ fn flow(name: &str, greeting_prompt: &str, queue: &str) -> DirectoryFact {
     })
 }
 
-/// Keys lead to a callback, by either order of calling, to somebody outside, through another flow, and to a message.
+/// DTMF digits lead to a callback (agent first or caller first), to an external number, through another flow, and to voicemail.
 fn exits_of_main() -> Vec<Exit> {
     let rest = Destination::Queue(id("que_rest"));
     vec![
@@ -179,7 +179,7 @@ fn exits_of_main() -> Vec<Exit> {
     ]
 }
 
-/// Here, whoever finds everybody paused for a while is told so and hung up on, and nobody waits for long.
+/// Here a caller who finds all agents paused for a while hears an announcement and is disconnected, and no caller waits for long.
 fn exits_of_rest() -> Vec<Exit> {
     let nobody = Destination::End { prompt: "nobody".to_owned() };
     vec![

@@ -51,7 +51,7 @@ pub(crate) enum Fault {
     NodeHearsLate,
 }
 
-/// What is over.
+/// A fault that is healed.
 #[derive(Debug, Clone)]
 pub(crate) enum Mended {
     Heard(Address),
@@ -308,7 +308,7 @@ impl World {
         self.chance.pick(&up).copied()
     }
 
-    /// Whoever leads in the highest term.
+    /// The leader of the highest term.
     fn leader(&self) -> Option<u32> {
         self.voters.values().filter(|it| it.leads()).max_by_key(|it| it.term()).map(|it| it.id)
     }
@@ -356,7 +356,7 @@ impl World {
             voter.disk = Disk::founding(&members);
             let back = self.later(50, 400);
             self.agenda.at(back, Event::Start { voter: lost });
-            // Found where the others do not have everything either: with whoever lags a voter that forgot is a majority.
+            // The bug shows when another voter lags too: a voter that lost its disk forms a majority with the lagging one.
             if let Some(leader) = self.leader() {
                 self.crash_for_a_while(leader);
             }
@@ -402,11 +402,11 @@ impl World {
         Some(())
     }
 
-    /// Whoever owns the routed cell is suspended, mostly for longer than its lease. Every other time it hears nothing of
-    /// agent-state for a while when it wakes up, and goes on as the owner for what it takes for the rest of its lease.
+    /// Suspends the owner of the routed cell, mostly for longer than its lease. Every other time it hears nothing of agent-state
+    /// for a while when it wakes up, and goes on as the owner for what it believes is the rest of its lease.
     fn suspend_owner(&mut self) -> Option<()> {
         let now = self.agenda.now();
-        // Who sleeps already would sleep twice, and take its lease for its own for as long as both together.
+        // A process that is already suspended would be suspended twice, and believe in its lease for both periods together.
         let awake = |at: u32| self.paused.get(&Address::Partition(at)).is_none_or(|until| *until <= now);
         let owns = |(at, it): (usize, &Partition)| it.router().is_some() && awake(at as u32);
         let at = self.partitions.iter().enumerate().position(owns)?;

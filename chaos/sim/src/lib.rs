@@ -47,7 +47,7 @@ use crate::world::World;
 /// How long the storm lasts, unless said otherwise.
 pub const STORM: Millis = Millis(14_000);
 
-/// What to simulate.
+/// The parameters of a simulation run.
 #[derive(Debug, Clone, Copy)]
 pub struct Plan {
     /// All chance comes from it.
@@ -76,7 +76,7 @@ impl Plan {
     }
 }
 
-/// What came of a run.
+/// The result of a run.
 #[derive(Debug, Clone)]
 pub struct Report {
     /// What was run.
@@ -92,7 +92,7 @@ pub struct Report {
 }
 
 impl Report {
-    /// What to tell whoever has to look: nothing when every promise was kept.
+    /// The failure report; `None` when every invariant held.
     pub fn failure(&self) -> Option<String> {
         let Violation { invariant, message } = self.violation.as_ref()?;
         let (seed, after, again) = (self.plan.seed, self.elapsed, self.plan.again());

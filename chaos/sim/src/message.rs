@@ -14,7 +14,7 @@ use trunkline_runtime::event_log::Record;
 
 use crate::voter::disk::{Entry, Snapshot};
 
-/// Somebody that sends and receives.
+/// The address of an actor that sends and receives messages.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum Address {
     Voter(u32),
@@ -137,7 +137,7 @@ pub(crate) struct Kept {
     pub(crate) outcome: Outcomes,
 }
 
-/// What a record says, of whichever log.
+/// The decoded content of a record of any log.
 #[derive(Debug, Clone)]
 pub(crate) enum Outcomes {
     Agents(Rc<Outcome<AgentFact>>),
@@ -169,7 +169,7 @@ impl fmt::Display for Outcomes {
     }
 }
 
-/// What the real router tells a media node.
+/// A command from the real router to a media node.
 #[derive(Debug, Clone)]
 pub(crate) enum Routed {
     Offer(OfferCommand),

@@ -26,7 +26,7 @@ pub(crate) struct Net {
     conns: BTreeMap<u64, Option<Timestamp>>,
 }
 
-/// What becomes of a message.
+/// When a message is delivered, if at all, and when its duplicate is.
 #[derive(Debug, Default)]
 pub(crate) struct Route {
     /// When it arrives, if it does.

@@ -14,7 +14,7 @@ use crate::event_log::EventLog;
 use crate::message::{Address, Message};
 use crate::voter::disk::Entry;
 
-/// One turn. `now` is true time, which nobody in the simulation can read but as far as its own clock is right.
+/// One turn. `now` is true time, which an actor sees only through its own, possibly wrong, clock.
 pub(crate) struct Turn<'a> {
     pub(crate) now: Timestamp,
     pub(crate) chance: &'a mut Chance,
@@ -35,7 +35,7 @@ impl Turn<'_> {
     }
 }
 
-/// What is asked of the world, or told to whoever checks.
+/// An actor's request to the simulated world, or its report to the checker.
 #[derive(Debug)]
 pub(crate) enum Effect {
     Send {
@@ -110,7 +110,7 @@ pub(crate) struct Sight {
     pub(crate) directory: Rc<Outcome<DirectoryFact>>,
     /// What is defined by it.
     pub(crate) defined: Directory,
-    /// Who waits on a blind media node.
+    /// The contacts that wait on a blind media node.
     pub(crate) waiting: Vec<(ContactId, NodeId)>,
     /// Agents who served a contact in the probe.
     pub(crate) served: BTreeSet<AgentId>,
@@ -133,6 +133,6 @@ pub(crate) enum Phase {
     Calm,
     /// Each agent is offered a contact.
     Probe,
-    /// Nobody asks for anything.
+    /// Clients send no requests.
     Quiet,
 }

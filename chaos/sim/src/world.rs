@@ -34,7 +34,7 @@ const PROCESS_COUNT: u32 = 2;
 const BLIND: Cell = Cell(1);
 /// Between two ticks of all clients.
 const CLIENT_TICK: Millis = Millis(100);
-/// What can happen.
+/// An event of the simulation.
 #[derive(Debug)]
 pub(crate) enum Event {
     Deliver { from: Address, to: Address, message: Message },
@@ -63,7 +63,7 @@ pub(crate) struct World {
     pub(crate) directory: Directory,
     pub(crate) logs: EventLog,
     pub(crate) sight: Sight,
-    /// Who does nothing before a time.
+    /// The suspended actors, and when each resumes.
     pub(crate) paused: BTreeMap<Address, Timestamp>,
     pub(crate) slow_disks: BTreeSet<u32>,
     /// A voter that lost its disk, and the one that replaces it.
@@ -159,7 +159,7 @@ impl World {
             Event::Tick { voter, .. } | Event::Synced { voter, .. } => Some(Address::Voter(*voter)),
             _ => None,
         };
-        // Whoever is stopped finds everything when it goes on, in order.
+        // A suspended actor receives all its events, in order, when it resumes.
         if let Some(until) = actor.and_then(|it| self.paused.get(&it)).filter(|until| now < **until) {
             self.agenda.at(*until, event);
             return Ok(());
@@ -229,7 +229,7 @@ impl World {
         self.trace.say(now, format_args!("voter {id} crashes, {lost} writes lost"));
     }
 
-    /// Gives somebody a turn and does what it asks for.
+    /// Runs one turn of an actor and carries out its effects.
     fn act(
         &mut self,
         who: Address,

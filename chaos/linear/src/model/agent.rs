@@ -7,7 +7,7 @@ use super::{Answer, Mark, Reply, refused};
 /// So many offers missed in a row make an agent not ready; the workload's queue says so.
 pub const MISS_COUNT_MAX: u32 = 2;
 
-/// What may be asked about an agent.
+/// An operation on an agent.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum AgentCall {
@@ -74,7 +74,7 @@ pub enum Ending {
     MediaLost,
 }
 
-/// What an agent does.
+/// An agent's activity.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 #[allow(missing_docs, reason = "the words of the lexicon")]
@@ -131,7 +131,7 @@ pub struct Agent {
 #[derive(Debug, Clone, PartialEq, Eq, Hash)]
 struct Held {
     offer: Mark,
-    /// `None` while nobody was told.
+    /// `None` until a client has seen the token.
     token: Option<u64>,
     accepted: bool,
     on_hold: bool,
@@ -155,7 +155,7 @@ impl Agent {
         }
     }
 
-    /// The state afterwards, where a new token is one that nobody was told, and what would be answered.
+    /// The next state, in which no client has seen a new token yet, and the expected reply.
     pub(super) fn answer(&self, call: &AgentCall) -> (Self, Answer) {
         let mut after = self.clone();
         let answer = match *call {

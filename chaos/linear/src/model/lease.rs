@@ -4,7 +4,7 @@ use serde::{Deserialize, Serialize};
 
 use super::{Answer, Reply, refused};
 
-/// What may be asked about a lease. The holder is the client that asks.
+/// An operation on a lease. The holder is the requesting client.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum LeaseCall {
@@ -22,7 +22,7 @@ pub enum LeaseCall {
     },
 }
 
-/// Who has a lease.
+/// A lease and its holder.
 #[derive(Debug, Clone, PartialEq, Eq, Hash, Default)]
 pub struct Lease {
     /// The client, and its epoch when anybody was told.
@@ -46,7 +46,7 @@ impl Lease {
         }
     }
 
-    /// The state afterwards, where a new epoch is one that nobody was told, and what would be answered.
+    /// The next state, in which no client has seen a new epoch yet, and the expected reply.
     pub(super) fn answer(&self, client: u32, call: &LeaseCall) -> (Self, Answer) {
         let mut after = self.clone();
         let current = |epoch: u64| self.holding == Some((client, Some(epoch)));

@@ -43,7 +43,7 @@ impl fmt::Debug for Mark {
     }
 }
 
-/// What an operation is about, by its number within the history.
+/// The agent or lease that an operation concerns, by its number within the history.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Key {
@@ -62,7 +62,7 @@ impl fmt::Display for Key {
     }
 }
 
-/// What may be asked.
+/// A request.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Call {
@@ -72,7 +72,7 @@ pub enum Call {
     Lease(LeaseCall),
 }
 
-/// What may be answered.
+/// A reply.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Reply {
@@ -88,7 +88,7 @@ pub enum Reply {
     Seen(Seen),
     /// The epoch of the lease.
     Epoch(u64),
-    /// Somebody else has the lease: which client.
+    /// Another client holds the lease.
     HeldBy(u32),
     /// Why not, by its code.
     Refused(String),
@@ -142,14 +142,14 @@ impl Model for AgentState {
     }
 }
 
-/// What the model would answer.
+/// The reply that the model expects.
 #[derive(Debug, Clone, PartialEq, Eq)]
 enum Answer {
     /// Exactly this.
     Just(Reply),
     /// A token above all that were told.
     NewToken,
-    /// The token of a live reservation, which nobody was told.
+    /// The token of a live reservation, which no client has seen.
     HiddenToken,
     /// An epoch above all that were told.
     NewEpoch,

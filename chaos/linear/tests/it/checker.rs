@@ -240,7 +240,7 @@ fn an_agent_is_not_reserved_twice() {
               fits nowhere: [4.000..9.000 ms] client 1: Agent(Reserve { offer: #7 }) -> Token(70); here it would be answered Refused("ALREADY_RESERVED")"#]],
     );
     passes(&[ready.to_vec(), vec![first, ok(2, 5, 8, reserve(8), no("ALREADY_RESERVED"))]].concat());
-    // A grant that nobody heard of holds the agent too; asked for again, its token is told.
+    // A grant whose reply was lost also reserves the agent; a retry returns its token.
     let unheard = [ready.to_vec(), vec![unknown(1, 4, reserve(7))]].concat();
     let held = ok(2, 10, 11, reserve(8), no("ALREADY_RESERVED"));
     let told = [ok(1, 12, 13, reserve(7), Reply::Token(70)), ok(1, 14, 15, accept(7, 70), Reply::Done)];

@@ -45,7 +45,7 @@ async fn histories_under_faults_are_linearizable_and_what_is_planted_into_them_i
     });
     let passed = passed.await.unwrap_or_else(|failure| panic!("{failure}"));
     assert_eq!(passed, histories, "see the lines above");
-    // Otherwise the faults hit nobody, or the clients met with nothing.
+    // Otherwise the faults affected no operation, or the clients never conflicted.
     assert!(unknown > 0, "every operation was answered");
     assert!(planted >= 2 * histories, "only {planted} histories had room for what is planted");
     for line in lines {

@@ -1,4 +1,4 @@
-//! The faults for voters. Each deed injects one fault, waits until a new reservation succeeds, and repairs the fault.
+//! The faults for voters. Each function injects one fault, waits until a new reservation succeeds, and repairs the fault.
 
 use std::fs::{self, File};
 use std::io::Write;
@@ -30,7 +30,7 @@ const FOLLOWER_ALONE: &str = "follower alone";
 /// How long a voter may take to notice that its disk is full.
 const NOTICED_WITHIN: Duration = Duration::from_secs(20);
 
-/// What is done.
+/// The fault to inject into the voters.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Deed {
     KillLeader,

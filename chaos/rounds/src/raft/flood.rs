@@ -24,7 +24,7 @@ const MEASURED_FOR: Duration = Duration::from_secs(10);
 const MEASURED_BY: usize = 128;
 /// So much more is asked for then.
 const TIMES_THE_PEAK: u64 = 2;
-/// Reservations under way at once, at most: what is beyond was offered to nobody, and is counted.
+/// The most reservations in flight at once; any beyond that are not sent, and are counted.
 const UNDER_WAY_MAX: usize = 4_096;
 /// How often the next ones are begun.
 const BEGUN_EVERY: Duration = Duration::from_millis(5);

@@ -23,7 +23,7 @@ pub struct Fact {
     pub what: What,
 }
 
-/// What it says.
+/// The kind of a fact.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub enum What {
     Reserved {

@@ -64,7 +64,7 @@ pub struct Load {
     over: AtomicBool,
     probe_count: AtomicU32,
     deals: Mutex<Vec<Deal>>,
-    /// Clients, and whoever finds out what became of a probe.
+    /// The clients, and the tasks that find out the results of probes.
     tasks: Mutex<JoinSet<Result<(), Failure>>>,
 }
 

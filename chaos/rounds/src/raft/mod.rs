@@ -1,6 +1,6 @@
-//! Rounds of the voters of agent-state alone. Each round has at least three voter processes, sixteen clients that
-//! reserve and release agents, and one [deed](deeds::Deed) that strikes the voters again and again. The round then
-//! compares the answers that clients received with the facts.
+//! Rounds of the voters of agent-state alone. Each round has at least three voter processes, sixteen clients that reserve and
+//! release agents, and one [fault](deeds::Deed) that strikes the voters again and again. The round then compares the answers that
+//! clients received with the facts.
 
 mod deeds;
 mod disks;
@@ -52,7 +52,7 @@ struct Bar {
 
 /// What the failover of one leader may take.
 const FAILOVER: Bar = Bar { p99_us: 2_000_000, max_us: 10_000_000 };
-/// What it may take where a majority is away for a while, by the deed itself.
+/// What it may take where a majority is away for a while, because of the fault itself.
 const AWAY: Bar = Bar { p99_us: 10_000_000, max_us: 20_000_000 };
 
 /// Every kind there is.
@@ -157,7 +157,7 @@ pub struct Options {
     pub program: PathBuf,
     /// Where data and logs go; emptied first.
     pub dir: PathBuf,
-    /// How often its deed is done.
+    /// How often its fault is injected.
     pub times: usize,
     pub seed: u64,
     /// How long a pause or a partition lasts at most.
@@ -165,7 +165,7 @@ pub struct Options {
     pub voter_count: usize,
 }
 
-/// What is said of the round.
+/// The result of the round.
 pub struct Outcome {
     /// Promises that did not hold, with what was found.
     pub failed: Failed,
@@ -182,7 +182,7 @@ impl Outcome {
     }
 }
 
-/// Goes where the deeds of these rounds can be done; the program may begin again for it.
+/// Enters an environment in which the faults of these rounds can be injected; the program may restart for it.
 ///
 /// # Errors
 /// When this machine does not let us.
@@ -195,7 +195,7 @@ pub fn enter(rounds: &[Options], faults: &[&Fault]) -> Result<(), Failure> {
     }
 }
 
-/// Does the deed so many times, and looks at everything.
+/// Injects the fault the given number of times, and runs all checks.
 ///
 /// # Errors
 /// When the round cannot be begun, or its logs not be read.

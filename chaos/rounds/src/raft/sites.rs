@@ -1,7 +1,7 @@
 //! A site of three is cut off: its voters are a minority, whichever of them leads.
 //!
-//! Those elsewhere go on, within the time of a failover. Those cut off must say that there is no quorum, and soon: whoever
-//! asks them is to turn to another site. They may tell what they know, and that it is old.
+//! Replicas at the other sites go on, within the time of a failover. The partitioned replicas must report that there is no
+//! quorum, and soon: their clients must turn to another site. They may serve reads that are marked as stale.
 
 use std::time::{Duration, Instant};
 
@@ -82,7 +82,7 @@ pub async fn lose(stage: &mut Stage) -> Struck {
     Ok((at, kind))
 }
 
-/// What one that is cut off answered.
+/// The answers of a partitioned replica.
 #[derive(Debug, Default)]
 struct Asked {
     /// How often it said that there is no quorum.

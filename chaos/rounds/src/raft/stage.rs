@@ -1,4 +1,4 @@
-//! The voters of a round, their clients, and what every deed needs of both.
+//! The voters of a round, their clients, and what every fault needs of both.
 
 use std::path::PathBuf;
 use std::sync::Arc;
@@ -33,7 +33,7 @@ pub struct Stage {
     pub dir: PathBuf,
     /// How long a pause or a partition lasts at most.
     pub span_max: Duration,
-    /// What a deed says of itself.
+    /// The notes that a fault records.
     pub notes: Vec<Value>,
 }
 

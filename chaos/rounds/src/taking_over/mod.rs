@@ -43,7 +43,7 @@ const OPERATOR_KEY: &str = trunkline_loadtest::plan::OPERATOR_KEY;
 /// The number that is called; of those kept free for films.
 const DIALLED: &str = "+493023125500";
 
-/// What is said of the round.
+/// The result of the round.
 pub struct Outcome {
     /// The length of the round.
     pub seconds: u64,

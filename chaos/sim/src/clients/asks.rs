@@ -11,7 +11,7 @@ use crate::turn::{Effect, Turn};
 
 /// How long an answer is waited for.
 const ANSWER_TIME_MAX: (i64, i64) = (350, 700);
-/// Before another voter is asked, when nobody is known to lead.
+/// Before another voter is asked, when no leader is known.
 const PAUSE: Millis = Millis(80);
 
 /// The commands of one client.
@@ -57,7 +57,7 @@ impl Asks {
         self.open.clear();
     }
 
-    /// Forgets those, which nobody waits for any more.
+    /// Drops the matching requests, whose replies are no longer awaited.
     pub(crate) fn drop_those(&mut self, which: impl Fn(&Action) -> bool) {
         self.open.retain(|_, it| !which(&it.action));
     }

@@ -11,7 +11,7 @@ use crate::turn::Turn;
 const TTL: Millis = Millis(2_500);
 /// Between two renewals.
 const RENEW_EVERY: Millis = Millis(700);
-/// Between two tries for one that somebody else has.
+/// The retry interval for a lease that another process holds.
 const ACQUIRE_EVERY: Millis = Millis(600);
 /// For how long one of its commands is asked for.
 const PATIENCE: Millis = Millis(3_000);

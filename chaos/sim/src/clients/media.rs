@@ -77,7 +77,7 @@ impl Media {
         Self { node_id, asks, lease, epoch: None, calls, contact_count, untold }
     }
 
-    /// Who waits here.
+    /// The contacts that wait on this node.
     pub(crate) fn waiting(&self) -> impl Iterator<Item = &ContactId> {
         let waits = |call: &Call| matches!(call.stage, Stage::Waiting { .. });
         self.calls.iter().filter(move |(_, call)| waits(call)).map(|(id, _)| id)
@@ -105,7 +105,7 @@ impl Media {
         }
     }
 
-    /// Whoever is connected is cut off; under the next epoch it is said how each ended.
+    /// When the epoch changes, connected calls are cut off; their outcomes are reported under the next epoch.
     fn look_at_lease(&mut self) {
         let epoch = self.lease.epoch();
         if self.epoch == epoch {

@@ -15,7 +15,7 @@ use super::{Asks, Lease};
 use crate::message::{Address, Message, Offer};
 use crate::turn::{Phase, Turn};
 
-/// For how long a turn's wishes are asked for.
+/// For how long a turn's reservation requests are asked for.
 const PATIENCE: Millis = Millis(3_000);
 
 /// One process that can own a partition.

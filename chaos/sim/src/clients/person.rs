@@ -8,7 +8,7 @@ use crate::message::{Message, NotLeader};
 use crate::turn::{Phase, Turn};
 use trunkline_domain::agent_state::Reply;
 
-/// How long somebody waits for an answer before doing something else.
+/// How long a person waits for an answer before doing something else.
 const PATIENCE: Millis = Millis(2_500);
 
 /// How long a session lasts without a sign of life.
@@ -51,7 +51,7 @@ impl Person {
         let storm = turn.sight.phase == Phase::Storm;
         let action = if storm { self.whim(turn) } else { self.duty(turn) };
         self.next_at = turn.now + if storm { Millis(turn.chance.between(200, 2_200)) } else { Millis(400) };
-        // Who gives up does not know whether the command will take effect.
+        // A client that times out does not know whether the command will take effect.
         let patience = (storm && turn.chance.happens(300)).then_some(PATIENCE);
         self.asks.ask(action, patience, turn);
     }

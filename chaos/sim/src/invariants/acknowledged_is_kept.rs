@@ -19,7 +19,7 @@ pub(crate) struct AcknowledgedIsKept {
     entries: Vec<Rc<Entry>>,
     answers: BTreeMap<CommandId, Reply>,
     acknowledged: BTreeMap<CommandId, Reply>,
-    /// Those whose answers nobody keeps: each time they are taken anew.
+    /// Commands whose replies are not stored for deduplication: each retry is applied anew.
     unkept: BTreeSet<CommandId>,
 }
 

@@ -18,7 +18,7 @@ const READY_WITHIN: Millis = Millis(30_000);
 /// Until each has served a contact.
 const SERVED_WITHIN: Millis = Millis(20_000);
 
-/// Who is not ready yet.
+/// An agent that is not ready yet.
 pub(crate) fn unusable<'a>(state: &State, agents: &'a [(AgentId, Cell)]) -> Option<&'a AgentId> {
     let ready = |id: &AgentId| state.agents.get(id).is_some_and(|it| it.activity() == Activity::Ready);
     agents.iter().map(|(id, _)| id).find(|id| !ready(id))

@@ -44,7 +44,7 @@ impl DeadlinesAreKept {
         }
     }
 
-    /// While nothing fails, what is due happens soon, also when nobody asks for anything.
+    /// While nothing fails, what is due happens soon, even when no client sends a command.
     pub(crate) fn now(machine: &Machine, phase: Phase, now: Timestamp) -> Verdict {
         match machine.next_deadline() {
             Some(at) if phase >= Phase::Probe && at + BOUND < now => {

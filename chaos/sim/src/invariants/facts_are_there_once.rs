@@ -28,7 +28,7 @@ const OF_THE_LOG: [Invariant; 5] = [
     work_seconds_add_up::INVARIANT,
 ];
 
-/// What was decided, and a reader of every cell.
+/// The committed facts, and a reader of every cell.
 #[derive(Debug, Default)]
 pub(crate) struct FactsAreThereOnce {
     decided: BTreeMap<EventId, OutboxFact>,

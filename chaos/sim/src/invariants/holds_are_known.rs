@@ -12,8 +12,8 @@ use super::Verdict;
 
 pub(crate) const NAME: &str = "holds_are_known";
 
-/// Compares the two logs. A contact that a blind media node had is in neither; of one whose node was lost for a moment nobody
-/// knows what agent-state was told.
+/// Compares the two logs. A contact that a blind media node had is in neither; for one whose node was briefly lost, it is unknown
+/// what agent-state was told.
 pub(crate) fn end(history: &History) -> Verdict {
     let mut held_by: BTreeMap<&ContactId, BTreeSet<Party>> = BTreeMap::new();
     for seen in history.contact_facts() {

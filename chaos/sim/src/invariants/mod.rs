@@ -33,5 +33,5 @@ pub(crate) struct Committed<'a> {
     pub(crate) repeated: bool,
 }
 
-/// What an invariant says.
+/// The result of checking an invariant.
 pub(crate) type Verdict = Result<(), String>;

@@ -12,7 +12,7 @@ use super::{Committed, Verdict};
 
 pub(crate) const NAME: &str = "one_effect";
 
-/// What can begin only once, and what was decided: each comes from one command of one client.
+/// The sessions and offers that may begin only once, and those that were decided: each comes from one command of one client.
 #[derive(Debug, Default)]
 pub(crate) struct OneEffect {
     sessions: BTreeSet<SessionId>,

@@ -15,7 +15,7 @@ use crate::directory::served;
 
 pub(crate) const NAME: &str = "one_reservation";
 
-/// What an agent has a slot for.
+/// An occupied slot of an agent.
 #[derive(Debug)]
 struct Taken {
     channel: Channel,

@@ -12,7 +12,7 @@ use crate::turn::Applied;
 
 pub(crate) const NAME: &str = "replicas_agree";
 
-/// What the committed log led to, by index.
+/// The state that the committed log produced, by index.
 #[derive(Debug, Default)]
 pub(crate) struct ReplicasAgree {
     prints: Vec<u64>,

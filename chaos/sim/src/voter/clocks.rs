@@ -10,7 +10,7 @@ const SKEW_MAX: Millis = Millis(5_000);
 /// Between two comparisons.
 const ROUND: Millis = Millis(1_000);
 
-/// What is known of this voter's clock. True time serves as the monotonic clock, which nobody can set.
+/// The state of this voter's clock check. True time serves as the monotonic clock.
 #[derive(Debug, Default)]
 pub(crate) struct Clocks {
     /// What this clock said when a round began that it passed, and when that was.

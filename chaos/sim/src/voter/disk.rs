@@ -23,7 +23,7 @@ pub(crate) enum Payload {
     /// Begins a term.
     Blank,
     Commands(Vec<Command>),
-    /// Who votes from here on.
+    /// The voters from this entry on.
     Members(BTreeSet<u32>),
 }
 
@@ -49,7 +49,7 @@ pub(crate) enum Write {
     Snapshot(Rc<Snapshot>),
 }
 
-/// What is on a disk.
+/// The contents of a simulated disk.
 #[derive(Debug, Clone, Default)]
 pub(crate) struct Image {
     pub(crate) term: u64,
@@ -87,7 +87,7 @@ impl Image {
         self.entries.iter().skip(at).take(count_max).cloned().collect()
     }
 
-    /// Who votes, by the newest entry that says so, and the index of that entry.
+    /// The voters according to the newest membership entry, and the index of that entry.
     pub(crate) fn members(&self) -> (BTreeSet<u32>, u64) {
         for entry in self.entries.iter().rev() {
             if let Payload::Members(members) = &entry.payload {

@@ -29,7 +29,7 @@ pub(super) struct Leading {
     pub(super) peers: BTreeMap<u32, Peer>,
     /// Commands of the next entry.
     waiting: Vec<(Command, Origin)>,
-    /// Whom to answer when the entry of an index is applied.
+    /// The clients to answer when the entry at an index is applied.
     pending: BTreeMap<u64, Vec<Origin>>,
     beat_at: Timestamp,
     expire_at: Timestamp,
@@ -43,7 +43,7 @@ pub(super) struct Peer {
     pub(super) heard_at: Timestamp,
 }
 
-/// Who waits for a command.
+/// The sender that waits for a command's reply.
 #[derive(Debug, Clone)]
 pub(super) enum Origin {
     Client(Address, CommandId),
@@ -230,7 +230,7 @@ impl Voter {
         }
     }
 
-    /// A name nobody else gives.
+    /// Generates a unique command id.
     pub(super) fn mint(&mut self) -> CommandId {
         self.minted += 1;
         CommandId::from_name(&format!("v{}-{}", self.id, self.minted)).expect("letters, digits and a dash")

@@ -80,7 +80,7 @@ impl Voter {
         }
     }
 
-    /// A higher term was heard of: whoever led or stood follows.
+    /// On seeing a higher term, a leader or candidate becomes a follower.
     pub(super) fn see_term(&mut self, term: u64, turn: &mut Turn<'_>) {
         if term > self.term() {
             self.write(Write::Vote { term, voted_for: None });

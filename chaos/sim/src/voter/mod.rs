@@ -30,7 +30,7 @@ use crate::turn::{Effect, Turn};
 
 /// Between two ticks of a voter.
 pub(crate) const TICK: Millis = Millis(60);
-/// The shortest and the longest silence of a leader before somebody else stands.
+/// The range of the election timeout.
 const ELECTION: (i64, i64) = (600, 1_200);
 
 /// A voter, up or down.
@@ -68,7 +68,7 @@ enum Role {
     Leader(Box<Leading>),
 }
 
-/// What waits for the disk.
+/// An action that is deferred until the disk has synced.
 #[derive(Debug)]
 enum Deferred {
     Send(Address, Box<Message>),

@@ -14,7 +14,7 @@ pub(crate) struct Replica {
     pub(crate) machine: Machine,
     /// Index and term of the last entry applied.
     pub(crate) applied: (u64, u64),
-    /// Who votes, as of that entry.
+    /// The voters as of that entry.
     pub(crate) members: BTreeSet<u32>,
 }
 
@@ -75,7 +75,7 @@ impl Replica {
             }
         }
         self.applied = (entry.index, entry.term);
-        // Nobody writes rows from it here.
+        // The simulation has no store that writes the dirty rows.
         drop(self.machine.take_touched());
         replies
     }

@@ -174,7 +174,8 @@ impl Voter {
             let sample = sampled.then(|| Box::new(self.replica.machine.state().clone()));
             turn.effects.push(Effect::Applied(Applied { entry: Rc::clone(&entry), print, sample }));
             self.reply(next, &replies, turn);
-            // Who dies here does nothing more, and leaves no snapshot of what nobody saw it apply.
+            // A voter that crashes here does nothing more, and leaves no snapshot of entries that the checker did not see
+            // applied.
             if matches!(turn.effects.last(), Some(Effect::Die)) {
                 return;
             }

@@ -249,7 +249,7 @@ fn translated(reply: core::Reply) -> Reply {
     }
 }
 
-/// What is wrong with a group.
+/// The bug to simulate in a group.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Flaw {
     /// Nothing.
@@ -258,7 +258,7 @@ pub enum Flaw {
     StaleRead,
     /// What was acknowledged may be forgotten.
     LostWrite,
-    /// What somebody has may be granted to somebody else.
+    /// A lease or an agent that one client holds may be granted to another.
     DoubleGrant,
 }
 

@@ -54,7 +54,7 @@ impl Call {
         }
     }
 
-    /// Somebody dials, and hangs up at `patience` unless served by then.
+    /// A caller dials, and hangs up at `patience` unless served by then.
     pub(super) fn invited(
         contact_id: ContactId,
         node_id: NodeId,
@@ -81,7 +81,7 @@ impl Call {
         call
     }
 
-    /// Whether it goes on though nobody is on the line: the caller is to be called back.
+    /// Whether the contact continues without a caller on the line, because a callback is pending.
     pub(super) fn away(&self) -> bool {
         self.contact.outlives_its_node()
     }
@@ -121,7 +121,7 @@ impl Call {
         self.plans.push((at, input));
     }
 
-    /// Nobody waits any longer: whoever is on the line and has not been served hangs up.
+    /// Ends all waiting: a caller who is on the line and has not been served hangs up.
     pub(super) fn hurry(&mut self, now: Timestamp) {
         if self.away() {
             return;
@@ -133,7 +133,7 @@ impl Call {
         }
     }
 
-    /// A phone rings: it answers, refuses, cannot be reached, or nobody comes.
+    /// A phone rings: it answers, refuses, cannot be reached, or rings unanswered.
     pub(super) fn ring(&mut self, now: Timestamp, offer_id: &OfferId, eager: bool, chance: &mut Chance) {
         let alerting_at = now + Millis(chance.between(20, 200));
         let then = alerting_at + Millis(chance.between(50, if eager { 150 } else { 2_200 }));

@@ -80,7 +80,7 @@ impl Tenant<'_> {
             Output::RequestAccept { .. } | Output::Hold { .. } | Output::Release { .. } => {
                 return self.ask(call, output, turn);
             }
-            // Sounds, and the other ends of dialogs: nobody here would notice.
+            // Audio and the remote ends of dialogs, which the simulation does not model.
             Output::RingCaller
             // No node takes calls over here.
             | Output::Regain(_)

@@ -37,13 +37,13 @@ pub(crate) struct Node {
     untold: VecDeque<Action>,
     call_count: u64,
     life: u32,
-    /// Whom of the routers it obeys.
+    /// The routers whose commands it accepts.
     owners: RoutingOwners,
     /// Until when it hears nothing new of the agents log.
     late_until: Timestamp,
     /// The phone that rang for a call that was over.
     rang_on: Option<String>,
-    /// The agent who waits for somebody who is not called any more.
+    /// The agent that still waits for a callback that is no longer being dialled.
     kept: Option<String>,
 }
 
@@ -85,7 +85,7 @@ impl Node {
         self.late_until = until;
     }
 
-    /// A phone that rings for somebody who talks with another agent, or for nobody any more.
+    /// A phone that still rings for a contact that another agent has answered, or that is gone.
     pub(crate) fn rings_on(&self) -> Option<String> {
         let calls = self.tenure.iter().flat_map(|it| &it.calls);
         let talking = calls.filter(|(_, call)| call.bridged).find_map(|(id, call)| {
@@ -99,7 +99,7 @@ impl Node {
         self.kept.clone()
     }
 
-    /// Whether nobody is on the line and everything is written down.
+    /// Whether no caller is on the line and all facts are written.
     pub(crate) fn idle(&self) -> bool {
         self.tenure.as_ref().is_some_and(|it| it.recovered && it.calls.is_empty() && it.lane.all_durable())
     }

@@ -12,12 +12,13 @@ use crate::directory::RINGS_FOR;
 #[derive(Debug)]
 pub(super) struct Kept {
     offer_id: OfferId,
-    /// When nobody rings any more.
+    /// When the ringing times out.
     until: Timestamp,
 }
 
 impl Call {
-    /// Calls the caller back, for whom an agent may wait. Who is reached does not wait for ever, and may ask for it again.
+    /// Dials a callback, for which an agent may be waiting. A caller who is reached has limited patience, and may ask for another
+    /// callback.
     pub(super) fn call_back(
         &mut self,
         now: Timestamp,
@@ -34,7 +35,7 @@ impl Call {
         }
     }
 
-    /// Calls somebody for the caller, who may be there, and hangs up after a while.
+    /// Dials an external number for the caller. The external party may answer, and hangs up after a while.
     pub(super) fn call_outside(&mut self, now: Timestamp, leg_id: &LegId, chance: &mut Chance) {
         if let Some(answered_at) = self.dial(now, leg_id, chance) {
             let (leg_id, signal) = (leg_id.clone(), CallSignal::HungUp);
@@ -43,7 +44,7 @@ impl Call {
         }
     }
 
-    /// A number outside answers, is busy, refuses, cannot be reached, or rings on. Gives when it answers.
+    /// An external number answers, is busy, refuses, cannot be reached, or rings on. Gives when it answers.
     fn dial(&mut self, now: Timestamp, leg_id: &LegId, chance: &mut Chance) -> Option<Timestamp> {
         let at = now + Millis(chance.between(50, 1_200));
         let signal = match chance.below(100) {
@@ -57,7 +58,7 @@ impl Call {
         (signal == CallSignal::Answered).then_some(at)
     }
 
-    /// A call to a number outside is ended, however far it has come: nothing more is heard of it.
+    /// A call to an external number is ended, however far it has come: nothing more is heard of it.
     pub(super) fn hang_up(&mut self, called: &LegId) {
         self.plans.retain(|(_, input)| !matches!(input, Input::Called { leg_id, .. } if leg_id == called));
     }
@@ -72,7 +73,7 @@ impl Call {
         });
     }
 
-    /// The agent who waited hears the caller, or nobody any more and is free.
+    /// The waiting agent is connected to the caller, or is released.
     pub(super) fn lets_go(&mut self, offer_id: &OfferId) {
         self.kept = self.kept.take().filter(|it| it.offer_id != *offer_id);
     }

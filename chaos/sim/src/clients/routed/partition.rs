@@ -1,7 +1,7 @@
 //! A process that can own the routed cell: the real router, fed from the logs.
 //!
-//! What is absent: the router decides nothing before it has read its own log up to its fence and the others to their
-//! ends, and no effect happens before the outcome that it depends on is in the log.
+//! Invariants: the router decides nothing before it has read its own log up to its fence and the others to their ends, and no
+//! effect happens before the outcome that it depends on is in the log.
 
 use std::collections::{BTreeMap, VecDeque};
 use std::rc::Rc;
@@ -102,7 +102,7 @@ impl Partition {
         self.lease.tick(&mut self.asks, turn);
         let epoch = self.lease.epoch();
         if self.tenure.as_ref().map(|it| it.epoch) != epoch {
-            // What an earlier tenure had under way belongs to nobody any more.
+            // Requests that an earlier tenure had in flight are dropped.
             self.tenure = epoch.map(|epoch| Tenure::begin(epoch, turn));
             self.asks.drop_those(|action| {
                 matches!(action, Action::ReserveAgents { .. } | Action::ReleaseReservation { .. })

@@ -35,7 +35,7 @@ impl Reader {
             }
             let kept = logs.records(self.log, self.cell).get(self.next)?;
             match self.fence.judge(&kept.record) {
-                // Whoever checks says so; a reader must not go on.
+                // The checker reports the gap; a reader must not go past it.
                 Verdict::Gap { .. } => return None,
                 Verdict::Counts => {
                     self.next += 1;

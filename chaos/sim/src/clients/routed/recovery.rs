@@ -15,7 +15,7 @@ use crate::message::Outcomes;
 use crate::turn::{Effect, Turn};
 
 impl Tenure {
-    /// Closes in the log what an earlier ownership left open, and goes on with whoever was promised a callback.
+    /// Closes in the log what an earlier ownership left open, and resumes pending callbacks.
     pub(super) fn recover(
         &mut self,
         node_id: &NodeId,
@@ -45,7 +45,7 @@ impl Tenure {
     }
 }
 
-/// Who has not ended, by the log.
+/// The contacts that have not ended, according to the log.
 fn left_open(node_id: &NodeId, opened_at: Position, turn: &Turn<'_>) -> LiveContacts {
     let (mut reader, mut live) = (Reader::new(LogName::Contacts, CELL), LiveContacts::default());
     while let Some((_, kept)) = reader.next(turn.logs, Some(opened_at)) {
