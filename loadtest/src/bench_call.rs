@@ -44,7 +44,7 @@ struct Case {
     bar: Option<Bar>,
 }
 
-/// What a case is to come to, from the fact that queues a contact to the INVITE.
+/// The latency target of a case, from the fact that queues a contact to the INVITE.
 #[derive(Debug, Clone, Copy, serde::Serialize)]
 struct Bar {
     p50_us: u64,
@@ -108,7 +108,7 @@ const IDLE: Duration = Duration::from_secs(3);
 /// Between two lots of calls, until what they set off is over.
 const PAUSE: Duration = Duration::from_secs(1);
 
-/// What a bench is made of.
+/// The options of a benchmark.
 #[derive(Debug, Clone)]
 pub struct Options {
     /// What is measured.

@@ -81,7 +81,7 @@ pub struct Engagement {
     pub wrap_up_ms: i64,
 }
 
-/// What a run left in the logs.
+/// The history that a run left in the logs.
 #[derive(Debug, Clone, Default)]
 pub struct History {
     /// By SIP Call-ID of the caller's leg.

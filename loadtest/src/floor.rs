@@ -207,7 +207,7 @@ where
     }
 }
 
-/// The token of the one wish of a request; `None` when it was refused.
+/// The token of the one reservation request of a request; `None` when it was refused.
 pub fn token(answer: &api::ReserveAgentsResponse) -> Option<u64> {
     answer.answers.first().map(|it| it.token).filter(|token| *token > 0)
 }

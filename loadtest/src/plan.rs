@@ -76,7 +76,7 @@ pub const UNKNOWN: DemoNumber = DemoNumber { number: "+493023125999", company: "
 /// Callers who hear busy: the first everywhere, the second at Borealis.
 pub const BLOCKED: [&str; 2] = ["+491713920066", "+491713920067"];
 
-/// What a caller means to do.
+/// A caller's planned behaviour.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Intent {
     /// Talk until the agent hangs up.

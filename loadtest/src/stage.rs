@@ -23,7 +23,7 @@ const GENTLE: Duration = Duration::from_secs(6);
 /// After so many of them the phones register again: a registration lasts for an hour.
 const REGISTERED_CALLS: usize = 300;
 
-/// What a run is made of.
+/// The options of a run.
 #[derive(Debug, Clone)]
 pub struct Options {
     /// The `trunkline` program.
@@ -56,7 +56,7 @@ pub struct Stage {
     options: Options,
 }
 
-/// What sipp and the callers' ears brought home.
+/// The results collected from sipp and from the callers' audio probes.
 #[derive(Debug, Clone, Default)]
 pub struct Evidence {
     /// By the plan's order.

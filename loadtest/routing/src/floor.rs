@@ -23,7 +23,7 @@ pub struct Size {
     pub waiting: usize,
     pub skills: usize,
     pub queues: usize,
-    /// How many may wait; zero for as many as may when nobody says so.
+    /// The most contacts that may wait; zero for the default limit.
     pub room: u32,
 }
 
@@ -59,7 +59,7 @@ pub struct Logs {
 }
 
 impl Logs {
-    /// A router that owns a cell of this size, every agent of which is ready and nobody waits.
+    /// A router that owns a cell of this size, with every agent ready and no contact waiting.
     pub fn begin(size: Size, dice: &mut Dice) -> (Router, Self) {
         let skills: Vec<SkillId> = (0..size.skills).map(|nth| id(&format!("skl_{nth:03}"))).collect();
         let mut some = |count: usize| {

@@ -47,14 +47,14 @@ const QUEUES: usize = 200;
 const SIZES: [(usize, usize, usize); 3] =
     [(1, 10_000, 2_000), (10, 100_000, 20_000), (100, 1_000_000, 200_000)];
 
-/// Who waits when the measuring begins.
+/// The contacts that wait when the measurement begins.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 enum Case {
     Queueing,
     Idle,
 }
 
-/// What a round came to.
+/// The measurements of a round.
 struct Round {
     inputs: u64,
     spent: Duration,
@@ -144,7 +144,7 @@ impl Cell {
         self.give(input);
     }
 
-    /// Who has talked longest ends.
+    /// Ends the oldest conversation.
     fn ends(&mut self) {
         if let Some(talk) = self.talks.pop_front() {
             self.logs.ends(&talk).into_iter().for_each(|input| self.give(input));

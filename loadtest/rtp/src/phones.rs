@@ -15,7 +15,7 @@ const WARM_UP: Duration = Duration::from_secs(1);
 /// The two sides of all calls.
 pub struct Phones([UdpSocket; 2]);
 
-/// What was measured.
+/// The measurements of a run.
 pub struct Talk {
     /// Packets that the phones sent.
     pub sent: u64,
@@ -34,7 +34,7 @@ impl Talk {
     }
 }
 
-/// What is counted while calls talk.
+/// The counters that run during the calls.
 struct Counts {
     sent: AtomicU64,
     /// For each side and call.

@@ -40,7 +40,7 @@ impl Way {
     }
 }
 
-/// What became of the calls of a case.
+/// The outcomes of the calls of a case.
 #[derive(Debug, Default, PartialEq, Eq)]
 pub(super) struct Calls {
     /// Contacts that arrived.

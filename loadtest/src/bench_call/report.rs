@@ -68,7 +68,7 @@ struct Hop {
     spread: Spread,
 }
 
-/// What was measured around a case.
+/// The resource usage measured during a case.
 #[derive(Debug)]
 pub(super) struct Around {
     /// CPU time by service, in ms a call.

@@ -64,7 +64,7 @@ fn all_ticks() -> Vec<u64> {
     withheld::ticks().into_iter().next().unwrap_or_default()
 }
 
-/// What a hypervisor gave to others while something here wanted to run, and all time, in ticks.
+/// CPU steal time and total CPU time, in ticks.
 #[derive(Debug, Clone, Copy)]
 pub(super) struct Stolen(u64, u64);
 

@@ -19,7 +19,7 @@ const AT_ONCE: usize = 64;
 /// So few that snapshots are made while the floor fills, each of a larger state.
 const SETTINGS: &[&str] = &["agent_state.snapshot_every=1000"];
 
-/// What may be needed.
+/// Limits on memory, snapshot time and restart time.
 #[derive(Debug, Clone, Copy, Serialize)]
 struct Needs {
     /// The most resident memory of any voter at any time, in MiB.

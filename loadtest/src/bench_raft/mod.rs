@@ -1,11 +1,10 @@
 //! Measures a reservation, beside a compare-and-swap of etcd on the same machine and disk.
 //!
-//! Our group has three voter processes, each with its write-ahead log and `fdatasync`. Each of many tasks has its own
-//! agent and repeats one turn: `ReserveAgents` with one wish, then `ReleaseReservation`. The peer is three members of
-//! etcd with its defaults. It has as many tasks, each with its own key, and one turn is two transactions that put a
-//! value if the key was not written since. Either turn makes two entries durable at a majority, and etcd's transactions
-//! have as many bytes as our commands. `per_s` is turns a second. The durations cover only the reservation, from before
-//! the call until its answer.
+//! Our group has three voter processes, each with its write-ahead log and `fdatasync`. Each of many tasks has its own agent and
+//! repeats one turn: `ReserveAgents` with one reservation request, then `ReleaseReservation`. The peer is three members of etcd
+//! with its defaults. It has as many tasks, each with its own key, and one turn is two transactions that put a value if the key
+//! was not written since. Either turn makes two entries durable at a majority, and etcd's transactions have as many bytes as our
+//! commands. `per_s` is turns a second. The durations cover only the reservation, from before the call until its answer.
 //!
 //! In both cases the clients use one connection to the leader. Both groups run all the time and are measured in turns,
 //! round by round, so that changes of the disk's speed affect both. The results are the medians of the rounds, and the
@@ -39,7 +38,7 @@ const ROUND: Duration = Duration::from_secs(3);
 /// etcd writes to its database behind its answers, every 100 ms: that belongs to its own round.
 const AFTERMATH: Duration = Duration::from_millis(250);
 
-/// What a bench is made of.
+/// The options of a benchmark.
 #[derive(Debug, Clone)]
 pub struct Options {
     /// The `trunkline` program.

@@ -16,9 +16,9 @@ use super::*;
 const FILLING_COUNT: usize = 100_000;
 const ARRIVAL_COUNT: usize = 200_000;
 const ARRIVAL_COUNT_LONG: usize = 1_000_000;
-/// As a media node's courier puts them together when many come.
+/// As a media node's forwarder puts them together when many come.
 const RECORD_FACTS: usize = 500;
-/// Records of the flood between two calls of somebody else.
+/// Records of the flood between two calls of another company.
 const BETWEEN: usize = 4;
 
 struct Flood {
@@ -28,7 +28,7 @@ struct Flood {
     company: CompanyId,
     came: usize,
     turned_away: usize,
-    /// What an input of somebody else took, and how often it allocated.
+    /// The time and the allocation count of each input of another company.
     others: Vec<(Duration, u64)>,
 }
 
@@ -45,7 +45,7 @@ impl Flood {
         self.handle(Input::Contacts { position: Position(position), outcome })
     }
 
-    /// Contacts come for whom there is nobody; who is turned away is hung up on, as its media node is told.
+    /// Contacts arrive for which no agent is free; a rejected contact is disconnected, as its media node is told.
     fn comes(&mut self) {
         let (queue_id, _) = self.logs.queues[0].clone();
         let call = Call {
@@ -70,7 +70,7 @@ impl Flood {
         self.record(gone);
     }
 
-    /// Somebody else's contact comes, is given an agent by the same input, and hangs up.
+    /// Another company's contact comes, is given an agent by the same input, and hangs up.
     fn somebody_else_comes(&mut self) {
         let input = self.logs.arrives(&mut self.dice);
         let (mut took, mut outputs) = (Duration::ZERO, Vec::with_capacity(8));
@@ -97,7 +97,7 @@ impl Flood {
         }
     }
 
-    /// The median of what somebody else's inputs took, and of how often they allocated, since this was last asked.
+    /// The median time and allocation count of other companies' inputs since the last call of this function.
     fn noticed(&mut self) -> (Duration, u64) {
         let others = std::mem::take(&mut self.others);
         let (mut took, mut counts): (Vec<Duration>, Vec<u64>) = others.into_iter().unzip();
