@@ -8,7 +8,7 @@ use rustix::io::Errno;
 
 use crate::Failure;
 
-/// A directory is this run's until it is dropped, or the process ends however it may.
+/// An exclusive lock on a directory, held until it is dropped or the process ends in any way.
 #[derive(Debug)]
 pub struct Alone(#[expect(dead_code, reason = "holds the lock")] File);
 

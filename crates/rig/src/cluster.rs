@@ -74,7 +74,7 @@ pub struct Cluster {
     pub brokers: Brokers,
 }
 
-/// A cluster that is ended, the hard way, when this is dropped.
+/// A guard that kills its cluster when it is dropped.
 #[derive(Debug)]
 pub struct Held {
     cluster: Cluster,

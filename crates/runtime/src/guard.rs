@@ -46,7 +46,7 @@ const KNOWN_WITHIN: Duration = Duration::from_millis(500);
 /// The pause before the directory log is read again after a failure.
 const AGAIN_AFTER: Duration = Duration::from_secs(1);
 
-/// Whose key an RPC needs.
+/// The kind of API key that an RPC requires.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Needs {
     /// An operator's.

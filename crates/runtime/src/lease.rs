@@ -48,7 +48,7 @@ pub fn tell_holder(refusal: &mut Status, holder: &NodeId, left: Millis) {
     refusal.metadata_mut().insert(LEFT_KEY, MetadataValue::from(left.0));
 }
 
-/// Why a try did not give the lease.
+/// Why an attempt to acquire the lease failed.
 #[derive(Debug, Clone)]
 pub enum Denied {
     /// Another process holds it.

@@ -14,7 +14,7 @@ const ALPHABET: &[u8; 32] = b"0123456789abcdefghjkmnpqrstvwxyz";
 /// Bits of chance behind the 48 bits of milliseconds.
 const RANDOM_MASK: u128 = (1 << 80) - 1;
 
-/// Makes names that are unique without asking anybody, and that sort by the time they were made.
+/// Generates names that are unique without coordination, and that sort by creation time.
 ///
 /// A name is a ULID in lower case: 26 characters, 48 bits of Unix milliseconds and 80 random bits. Within one generator they
 /// strictly increase, even when the clock stands or is set back: then the last name is counted up by one.

@@ -74,7 +74,7 @@ impl Pass {
     }
 }
 
-/// The keys of passes, and the passes that ended before their time: a fold of the directory log.
+/// The signing keys of session tokens, and the revoked tokens: a fold of the directory log.
 #[derive(Default)]
 pub struct Passes {
     /// Each with the time from which it is used, in order.

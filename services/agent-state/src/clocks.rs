@@ -118,7 +118,7 @@ struct Shared {
     wanted: Notify,
 }
 
-/// Gives a clock of this machine that knows nothing of what others of it told before.
+/// Creates a clock of this machine that is independent of the times that earlier ones returned.
 pub type Afresh = Arc<dyn Fn() -> Clock + Send + Sync>;
 
 impl Clocks {
@@ -241,7 +241,7 @@ struct Compared {
     voter_count: usize,
 }
 
-/// How things stood when a round began.
+/// The clock readings at the start of a round.
 struct Began {
     at: Instant,
     told: Timestamp,

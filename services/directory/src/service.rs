@@ -170,7 +170,7 @@ impl Planned {
     }
 }
 
-/// The way to the owner: open while this process owns the directory.
+/// The request channel to the owner: open while this process owns the directory.
 #[derive(Clone)]
 pub(crate) struct Gate(Arc<watch::Sender<Option<mpsc::Sender<Ask>>>>);
 

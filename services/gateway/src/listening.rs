@@ -25,7 +25,7 @@ pub(crate) enum Heard {
     Failed(Status),
 }
 
-/// Whether a client may go on listening.
+/// Whether a client is still authorised for its stream.
 enum Still {
     Yes,
     SignedOut,

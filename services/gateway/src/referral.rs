@@ -28,7 +28,7 @@ const AWAY_MAX: Millis = Millis(600_000);
 const HEARD_EVERY: Duration = Duration::from_millis(5);
 const HEARD_WITHIN: Duration = Duration::from_secs(2);
 
-/// Where a person wants to sign in, and which view to see then.
+/// The identity provider to sign in with, and the view to open afterwards.
 #[derive(Deserialize)]
 pub(crate) struct Start {
     provider: String,

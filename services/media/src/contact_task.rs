@@ -156,7 +156,7 @@ struct ContactTask {
     claimed: Option<oneshot::Sender<()>>,
 }
 
-/// Agents that took the contact at their desks, and wait for agent-state to grant it.
+/// Agents that accepted the contact on their desktops, and wait for agent-state to grant it.
 type Takes = BTreeMap<OfferId, (AgentId, oneshot::Sender<Result<(), NotDone>>)>;
 
 async fn run(

@@ -54,7 +54,7 @@ struct Answered {
     priority: i32,
 }
 
-/// Asks programs of companies.
+/// The HTTP client for CRM lookups in companies' systems.
 pub(crate) struct Customers {
     client: OnceLock<Result<Https, String>>,
     allowed: Arc<[Network]>,

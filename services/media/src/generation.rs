@@ -21,7 +21,7 @@ use trunkline_runtime::spool::{SpoolError, SpooledWriter};
 /// its readers as much as one with several.
 const HELD_MAX: Duration = Duration::from_millis(20);
 
-/// The right to write this node's facts.
+/// Writes this node's facts under its lease.
 pub(crate) struct Generation {
     /// One lane for each cell, in order.
     lanes: Vec<Lane>,
@@ -41,7 +41,7 @@ struct Lane {
     held: Mutex<Vec<Recorded<ContactFact>>>,
 }
 
-/// An ownership between two leases. Contacts that want to record something wait. When this is dropped, they end.
+/// A writer that is paused between two leases. Contacts that want to record a fact wait. When this is dropped, they end.
 pub(crate) struct Stilled {
     pub generation: Arc<Generation>,
     pub since: Instant,

@@ -18,7 +18,7 @@ use crate::sip::stack::{ServerSignal, ServerTransaction};
 /// Messages that may wait for one contact. A SIP request beyond this is answered 500.
 pub(crate) const INBOX_LEN_MAX: usize = 256;
 
-/// One thing that a contact's task is told.
+/// A message to a contact's task.
 pub(crate) enum Letter {
     /// A party sent a request inside its dialog.
     Request(ServerTransaction),

@@ -11,7 +11,7 @@ use trunkline_runtime::snapshots::{Fold, Until};
 
 use crate::trace::Contexts;
 
-/// The router before it decides, and the traces of what goes on.
+/// The recovered router before it makes decisions, and the trace contexts of its live contacts.
 pub struct Known {
     pub(crate) router: Router,
     pub(crate) contexts: Contexts,

@@ -8,7 +8,7 @@ use trunkline_runtime::event_log::{AppendTicket, LogError};
 
 use crate::effects::Effects;
 
-/// Something to be done once everything before it is durable.
+/// An effect that runs once everything before it is durable.
 type Deed = Box<dyn FnOnce(&mut Effects) + Send>;
 
 /// How long an append may be under way before offers wait for it too: so much of what telephones rang for could be missing in the log

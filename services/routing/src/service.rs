@@ -58,8 +58,8 @@ impl Ask {
     }
 }
 
-/// Where questions to one cell's owner are put: open while the cell is owned here, so that a standby says at once that it
-/// is none. Cheap to clone; clones are the same.
+/// The request channel to one cell's owner. It is open only while this process owns the cell, so that a standby refuses at once.
+/// Cheap to clone; clones share the channel.
 #[derive(Clone, Default)]
 pub(crate) struct Desk(Arc<Mutex<Option<mpsc::Sender<Ask>>>>);
 

@@ -344,7 +344,7 @@ impl Action {
     }
 }
 
-/// Which of a client's words a command is.
+/// A command's position in its client's sequence of commands.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub struct Said {
     /// The session it was said in; any when the client does not say.

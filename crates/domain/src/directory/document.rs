@@ -25,7 +25,7 @@ pub struct WantedContract {
     pub dated: bool,
 }
 
-/// Everything that shall be defined. What is left out is retired.
+/// The desired state: every definition that shall exist. Omitted ones are retired.
 #[derive(Debug, Clone, PartialEq, Eq)]
 #[allow(missing_docs, reason = "each is the definitions of that name")]
 pub struct Wanted {

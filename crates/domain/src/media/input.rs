@@ -310,7 +310,7 @@ pub struct Transfer {
     pub note: String,
 }
 
-/// A person whom an agent calls while the caller waits.
+/// The party that an agent consults while the caller waits.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Consulted {
     /// A colleague, whom routing reserves.
@@ -337,7 +337,7 @@ pub enum RecordingWish {
     End,
 }
 
-/// A contact that no call began.
+/// A contact that did not start with an inbound call.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Opened {
     /// The id that media gave the contact.

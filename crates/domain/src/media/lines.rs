@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use crate::facts::{ContactFact, Recorded, SipDialog};
 use crate::vocabulary::{LegId, OfferId, Party, PhoneNumber, Timestamp};
 
-/// The lines of one contact, folded from its facts.
+/// The legs of one contact, folded from its facts.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub(super) struct Lines {
     /// The caller's number.

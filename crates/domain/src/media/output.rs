@@ -6,7 +6,7 @@ use crate::vocabulary::{
     AgentId, CompanyId, ContactEndCause, Destination, LegId, Millis, OfferId, PhoneNumber, Timestamp, TrunkId,
 };
 
-/// A line of a contact.
+/// Identifies a leg of a contact.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Line {
     /// The caller's.

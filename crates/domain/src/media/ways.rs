@@ -9,7 +9,7 @@ use crate::vocabulary::{Destination, ExitCause, FlowId, LegId, PhoneNumber, Prom
 /// bound holds whatever the directory says.
 const CLOSED_COUNT_MAX: u32 = 20;
 
-/// The directory at one instant.
+/// Resolves destinations in the directory as of one instant.
 #[derive(Clone, Copy)]
 pub struct Ways<'a> {
     directory: &'a Directory,

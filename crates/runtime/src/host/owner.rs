@@ -309,7 +309,7 @@ impl<I: Fn(Idle)> Holder<'_, I> {
     }
 }
 
-/// The pause after the next failure.
+/// The backoff to apply after the next failure.
 struct Pause(Duration);
 
 impl Pause {

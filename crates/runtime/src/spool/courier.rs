@@ -66,7 +66,7 @@ enum Purpose {
     Drain,
 }
 
-/// The owner of a lane's order.
+/// The task that orders a lane's records and sends them to the log or the spool.
 pub(super) struct Courier {
     lane: Lane,
     purpose: Purpose,

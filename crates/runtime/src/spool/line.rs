@@ -17,7 +17,7 @@ const PAUSE_MAX: Duration = Duration::from_secs(1);
 /// How long a log whose buffer is full is left alone, unless it acknowledges something.
 const LATER_PAUSE: Duration = Duration::from_millis(5);
 
-/// How the line stands.
+/// The state of a lane's sender.
 enum Standing {
     /// It takes the record behind the last one sent.
     Open,
@@ -57,7 +57,7 @@ pub(super) enum Sent {
     Failed(LogError),
 }
 
-/// The way of one lane into the log.
+/// Sends one lane's records to the log.
 pub(super) struct Line {
     lane: Lane,
     log: SharedLog,

@@ -36,7 +36,7 @@ pub(crate) trait Source: Send + 'static {
     fn part(&self, nth: u64) -> Result<Option<Vec<u8>>, String>;
 }
 
-/// A file that is on its way.
+/// A file that is still being downloaded.
 pub struct Coming {
     path: PathBuf,
     file: File,

@@ -24,7 +24,7 @@ const HANDSHAKE: u8 = 0x16;
 /// The pause after the system could not take a connection, as without a free file handle.
 const PAUSE: Duration = Duration::from_millis(50);
 
-/// A connection.
+/// A TCP connection, with or without TLS.
 pub enum Line {
     /// Anything on the way can read it.
     Open(TcpStream),

@@ -45,7 +45,7 @@ pub struct Identity {
     pub told: Option<Told>,
 }
 
-/// Where a replica stands, and how its clock differs.
+/// A peer's Raft status and clock offset.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Told {
     /// How far its clock is ahead of the one it was asked by; negative when it is behind.
@@ -133,7 +133,7 @@ pub fn majority_of(others: &[String]) -> impl Fn(&[(String, Told)]) -> bool + us
     move |told| (told.len() + 1) * 2 > voter_count
 }
 
-/// Asks the other voters again and again, over connections that are kept.
+/// Polls the other voters over persistent connections.
 pub struct Asker {
     cluster: String,
     clocks: Clocks,

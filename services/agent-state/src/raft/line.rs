@@ -12,7 +12,7 @@ use tonic::{Code, Request, Status, Streaming};
 use trunkline_proto::agent_state::v1 as api;
 use trunkline_proto::agent_state::v1::raft_service_client::RaftServiceClient;
 
-/// The call to one follower, made when it is needed.
+/// The replication stream to one follower, opened on demand.
 pub struct Line {
     client: RaftServiceClient<Channel>,
     call: Option<Call>,

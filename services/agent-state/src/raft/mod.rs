@@ -97,7 +97,7 @@ impl Leader {
     }
 }
 
-/// Where a replica stands.
+/// A replica's Raft status.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Standing {
     /// The current leader.

@@ -240,7 +240,7 @@ impl RaftNetworkV2<TypeConfig> for Peer {
 #[derive(Clone, Default)]
 pub struct Reach(Arc<Mutex<BTreeMap<String, Voter>>>);
 
-/// A question on its way. Dropped, it is one that was not answered in time.
+/// A request in flight. Dropping it counts as a timeout.
 pub struct Waits {
     reach: Reach,
     address: String,

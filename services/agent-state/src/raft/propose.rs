@@ -116,7 +116,7 @@ pub struct Proposer {
     rider: Arc<Rider>,
 }
 
-/// Where commands wait for the next entry.
+/// The queue of commands that wait for the next entry.
 struct Room {
     lines: std::sync::Mutex<(Lines<Waiting>, Pace)>,
     came: Notify,
@@ -180,7 +180,7 @@ impl Drop for Entrance {
     }
 }
 
-/// Whose turn it is to write: one entry is under way at a time, and none while the leadership is handed over.
+/// The write lock: one entry is in flight at a time, and none during a leadership transfer.
 pub type Turn = Arc<Mutex<()>>;
 
 impl Proposer {

@@ -21,7 +21,7 @@ pub enum Party {
     Peer(SocketAddr),
 }
 
-/// Commands that wait, in lines.
+/// Waiting commands, in one queue for each party.
 #[derive(Debug)]
 pub struct Lines<T> {
     lines: BTreeMap<Party, BTreeMap<u64, T>>,

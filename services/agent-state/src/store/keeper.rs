@@ -12,7 +12,7 @@ use std::time::Duration;
 /// more, which takes a small part of it.
 const KEEP_EVERY: Duration = Duration::from_secs(1);
 
-/// Wakes the thread. Dropped, it ends it and waits until it has ended.
+/// The handle that wakes the thread. Dropping it stops and joins the thread.
 pub struct Keeper {
     bell: Arc<Bell>,
     thread: Option<JoinHandle<()>>,

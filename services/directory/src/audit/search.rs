@@ -17,7 +17,7 @@ const PAGE_SIZE_MAX: usize = 1_000;
 /// Chunks that one request reads. A search for something rare goes on with the next page.
 const CHUNKS_MAX: usize = 60;
 
-/// Which entries are wanted.
+/// The filter of an audit log search.
 struct Wanted {
     from: Timestamp,
     to: Timestamp,

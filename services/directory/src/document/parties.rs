@@ -11,7 +11,7 @@ use super::schema::{self, Text};
 const UNTAXED: [(&str, &str); 5] =
     [("reverse_charge", "AE"), ("export", "G"), ("exempt", "E"), ("zero", "Z"), ("outside_scope", "O")];
 
-/// What sellers and companies have in common.
+/// The details that sellers and companies have in common.
 struct Particulars<'a> {
     address: Option<&'a Spanned<schema::Address>>,
     vat_id: Option<&'a Text>,

@@ -9,7 +9,7 @@ use crate::letter::NotDone;
 use crate::plane::LegHandle;
 use crate::recordings::Recording;
 
-/// A recording, and the lines that it hears.
+/// An active recording, and the legs that it captures.
 pub(super) struct Taped {
     recording: Recording,
     number: u32,

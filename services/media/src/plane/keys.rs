@@ -23,7 +23,7 @@ use crate::wire::rtp::Header;
 /// This limits how many keys a peer can report.
 const APART_MIN: Duration = Duration::from_millis(40);
 
-/// The latest packets of a press.
+/// Detects DTMF digits by tracking the latest packets of a key press.
 #[derive(Debug, Default)]
 pub(super) struct Keys(Option<Run>);
 
@@ -65,7 +65,7 @@ impl Keys {
     }
 }
 
-/// Reads an agent's commands out of the keys of its leg.
+/// Reads an agent's feature codes from the DTMF digits of its leg.
 #[derive(Debug, Default)]
 pub(super) struct Commands {
     keys: FeatureKeys,

@@ -36,7 +36,7 @@ impl Audience {
     }
 }
 
-/// The legs that hear each other.
+/// Mixes the audio of the legs in a conference.
 pub(super) struct Room {
     members: Vec<Member>,
     /// When the next packets are due.

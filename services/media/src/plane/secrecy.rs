@@ -5,7 +5,7 @@ use std::ops::Range;
 use crate::wire::sdes::Keys;
 use crate::wire::srtp::{Opener, Refusal, Sealer};
 
-/// The keys of a leg, and how far both streams have come under them.
+/// A leg's SRTP keys, and the state of both streams under them.
 pub(super) struct Secrecy {
     keys: Keys,
     sealer: Sealer,

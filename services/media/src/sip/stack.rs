@@ -115,7 +115,7 @@ pub struct ClientTransaction {
     pub responses: mpsc::UnboundedReceiver<Message>,
 }
 
-/// Says whether an INVITE from outside the trunks may come in.
+/// Says whether an INVITE from outside the trunks is admitted.
 type Admits = Box<dyn Fn(&Message, &Peer) -> bool + Send + Sync>;
 
 /// The stack. Clones share the same sockets, which close when the token is cancelled.

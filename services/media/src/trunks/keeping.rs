@@ -28,7 +28,7 @@ const REGISTERED_FOR_S: i64 = 600;
 /// The pause after a refused registration.
 const REFUSED_PAUSE: Millis = Millis(60_000);
 
-/// One trunk, as this task has it.
+/// A trunk, with the times of its next OPTIONS ping and registration.
 struct Kept {
     trunk: Trunk,
     asked_again_at: Timestamp,

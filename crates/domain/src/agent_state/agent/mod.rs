@@ -181,7 +181,7 @@ impl Agent {
     }
 }
 
-/// One instant in an agent's life: by which rules it is decided, and what is told of it.
+/// The context of one decision about an agent: the time, the rules in force, and the facts that it produces.
 pub(super) struct Moment<'a> {
     /// When.
     pub at: Timestamp,

@@ -38,7 +38,7 @@ enum Due {
     Lease(String),
 }
 
-/// One application: where its facts go.
+/// The context of applying one command: its Raft index, term and trace.
 struct Turn {
     index: u64,
     term: u64,

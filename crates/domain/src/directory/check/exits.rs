@@ -20,7 +20,7 @@ struct Leaving<'a> {
     pressed: bool,
 }
 
-/// Where one may go from each place, by id.
+/// The destinations reachable from each queue or flow, by id.
 type Ways<'a> = BTreeMap<&'a str, BTreeSet<&'a str>>;
 
 impl Check<'_> {

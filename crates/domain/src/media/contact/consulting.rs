@@ -21,7 +21,7 @@ pub(super) const RINGS_FOR: Millis = Millis(45_000);
 /// How long a caller waits for the colleague to whom it was handed on, before other agents of the queue may get it.
 pub const HANDED_ON_FOR: Millis = Millis(60_000);
 
-/// The person whom the agent has called.
+/// A consultation: the party that the agent has called, and the state of that call.
 #[derive(Debug)]
 pub(super) struct Aside {
     whom: Whom,

@@ -24,7 +24,7 @@ impl Recordings {
     }
 }
 
-/// The recording that goes on.
+/// The recording in progress.
 #[derive(Debug, Clone, Copy)]
 struct Live {
     since: Timestamp,

@@ -23,7 +23,7 @@ const ANSWER_WITHIN: Millis = Millis(2_000);
 /// What agents read about a caller has at most so many characters.
 const NOTE_LEN_MAX: usize = 200;
 
-/// A caller on its way through the steps of a flow.
+/// A caller's progress through the IVR steps of a flow.
 #[derive(Debug)]
 pub(super) struct Walk {
     service: Box<Service>,

@@ -49,7 +49,7 @@ pub(crate) struct Pools {
     watches: Watches,
 }
 
-/// The agents among whom a contact seeks.
+/// The agents among which a contact's match is sought.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum Among {
     /// Every agent who can serve it.

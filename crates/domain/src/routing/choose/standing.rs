@@ -35,7 +35,7 @@ impl Nearness {
     }
 }
 
-/// How a signed-in agent stands.
+/// A signed-in agent's availability for each channel, and its selection statistics.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) struct Standing {
     /// How near the agent is to a contact of each channel, in the order of [`Channel::ALL`].

@@ -37,7 +37,7 @@ const ABOUT_CONTACT: [&str; 8] = [
     "OUTBOX_FULL",
 ];
 
-/// A pair that a turn has made.
+/// A contact and an agent that a turn has matched.
 #[derive(Debug, PartialEq, Eq)]
 pub(crate) struct Met {
     pub contact_id: ContactId,

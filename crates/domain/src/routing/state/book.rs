@@ -17,7 +17,7 @@ use crate::vocabulary::{
     WantedAgent, WantedBecause,
 };
 
-/// Everything that routing's log says.
+/// The state folded from routing's own log.
 #[derive(Debug, Clone, Default)]
 pub struct Book {
     waiting: Index<ContactId, Box<Waiting>>,

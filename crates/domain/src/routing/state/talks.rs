@@ -47,7 +47,7 @@ impl Talks {
     }
 }
 
-/// The contacts that want one agent, by agent.
+/// The contacts that have a preferred agent, by agent.
 #[derive(Debug, Clone, Default)]
 pub(crate) struct Wants(BTreeMap<AgentId, BTreeSet<ContactId>>);
 

@@ -16,7 +16,7 @@ pub const AUTHOR_LEN_MAX: usize = 128;
 /// The longest reason of an order, in bytes.
 pub const REASON_LEN_MAX: usize = 200;
 
-/// A person's decision.
+/// A supervisor's command, with its author and reason.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Order {
     /// What the person decides.

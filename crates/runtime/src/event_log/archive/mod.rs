@@ -38,7 +38,7 @@ use crate::snapshots::Snapshots;
 const TRIES: u32 = 6;
 const PAUSE: Duration = Duration::from_millis(100);
 
-/// Where pieces are kept. Paths are relative, with `/` between their parts.
+/// The storage backend of the archive's pieces. Paths are relative, with `/` between their parts.
 #[async_trait]
 pub trait Place: Send + Sync + 'static {
     /// The names of everything in a folder; none when there is no such folder.

@@ -101,7 +101,7 @@ impl ClientContext for Voice {
 
 impl ConsumerContext for Voice {}
 
-/// Asks brokers about topics and offsets. Its questions block, so each has a thread for as long.
+/// Queries brokers for topics and offsets. The calls block, so each runs on a thread of its own.
 #[derive(Clone)]
 pub struct Asker {
     client: Arc<Mutex<AskingClient>>,

@@ -15,7 +15,7 @@ use super::client::Voice;
 use super::partition::Partition;
 use super::threads;
 
-/// A producer. A thread brings its reports for as long as anybody holds it, and ends it.
+/// A shared producer. A thread polls its delivery reports while any handle exists, and then closes it.
 pub type Line = Arc<BaseProducer<Reports>>;
 
 /// How long the thread of the reports listens before it looks whether anybody still holds the producer. The client asks

@@ -21,7 +21,7 @@ const GROUP_BYTES_MAX: usize = 4 << 20;
 const ROOM_MAX: u64 = 1 << 20;
 const ROOM_MIN: u64 = 4 << 10;
 
-/// Told once, when the records are durable or never will be.
+/// Called once, when the records are durable or have failed.
 pub type Done = Box<dyn FnOnce(io::Result<()>) + Send>;
 
 /// A request to the writer.
