@@ -74,8 +74,11 @@ const BOUNDS = /^(Contact(Connected|Joined|Disconnected|Ended)|Leg|WrapUp|Consul
 
 /** `counted` are the seconds that a price counts, in order. */
 export function story(facts: Fact[], contact: Kind, counted: Span[]): Sentence[] {
+  // Routing never queued an imported call, so its request for the queue stands in.
+  const routed = facts.some((fact) => fact.name === 'ContactQueued');
   const sentences = facts.flatMap((fact): Sentence[] => {
-    const id = sentenceOf(fact, contact);
+    const standsIn = !routed && fact.name === 'ContactQueueRequested';
+    const id = sentenceOf(standsIn ? { ...fact, name: 'ContactQueued' } : fact, contact);
     return id ? [{ fact, id }] : [];
   });
   const mark = (at: number, charge: MessageId) => {
