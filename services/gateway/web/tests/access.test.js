@@ -133,8 +133,8 @@ test('names stay text', async () => {
   assert.match(await page.getByLabel('Client').textContent(), /<img src=x/);
   await page.goto(`/queues/${QUEUE}`);
   await page.getByRole('heading', { name: FORMULA }).waitFor();
-  await page.goto('/floor');
-  await page.getByRole('cell', { name: MARKUP }).first().waitFor();
+  await page.goto(`/${COMPANY}/wall`);
+  await page.getByRole('heading', { name: MARKUP }).waitFor();
   assert.equal(await page.locator('img').count(), 0);
   assert.deepEqual(troubles, []);
 });

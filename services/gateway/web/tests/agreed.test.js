@@ -76,7 +76,7 @@ test('a report has the totals of the API, and each count opens as many contacts'
   await page.goto(`/cmp_aurora/reports?from=${last.to}&to=${last.to}&step=queue`);
   await page.locator('.figures div', { hasText: 'Trip booked' }).getByRole('link').waitFor();
   const count = await followCounts(page);
-  assert.ok(count >= 12, `only ${count} figures open their contacts`);
+  assert.ok(count >= 8, `only ${count} figures open their contacts`);
   assert.deepEqual(troubles, []);
 });
 

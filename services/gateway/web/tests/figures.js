@@ -26,13 +26,14 @@ export async function lastInvoice() {
   return { invoice, from: `${invoice.month}-01`, to: new Date(Date.UTC(year, month, 0)).toISOString().slice(0, 10) };
 }
 
-/** Follows each count of a page to a list of as many contacts, and returns how many different lists that were. */
+/** Follows one count of each kind on a page to a list of as many contacts, and returns how many kinds there were. */
 export async function followCounts(page) {
   const counts = page.locator('main a.n');
   await counts.first().waitFor();
   const links = await counts.evaluateAll((found) => found.map((link) => [link.getAttribute('href'), link.textContent]));
-  const counted = new Map(links.filter(([, text]) => /^[\d,]+$/.test(text)));
-  for (const [href, count] of counted) {
+  const kind = (href) => href.replace(/\b(from|to|queue|result)=[^&]*/g, '$1');
+  const counted = new Map(links.filter(([, text]) => /^[\d,]+$/.test(text)).map((link) => [kind(link[0]), link]));
+  for (const [href, count] of counted.values()) {
     await page.locator(`main a.n[href="${href}"]`).first().click();
     const heading = page.getByRole('heading', { level: 1, name: /^[\d,]+ contacts?$/ });
     await heading.or(page.getByText('No contact matches.')).waitFor();

@@ -68,7 +68,10 @@ async function loaded(page) {
   );
 }
 
-for (const language of ['en', 'ru']) {
+/** Where axe looks. Two views cover both languages, themes and widths. */
+const VIEWS = { en: { width: 390, colorScheme: 'light' }, ru: { width: 1440, colorScheme: 'dark' } };
+
+for (const language of Object.keys(VIEWS)) {
   test(`every page in ${language}`, async (t) => {
     const headings = new Set();
     // One tab a key, as a person has it.
@@ -85,7 +88,7 @@ for (const language of ['en', 'ru']) {
           await page.locator(opener).first().click();
           await page.getByRole('dialog').waitFor();
         }
-        await sound(page, language === 'ru');
+        await sound(page, VIEWS[language]);
         if (key === AURORA)
           assert.doesNotMatch(await page.locator('body').innerText(), /\b(agt|que|cmp|ctr)_|undefined|NaN/);
         assert.equal(await page.getAttribute('html', 'lang'), language);

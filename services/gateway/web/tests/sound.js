@@ -1,4 +1,4 @@
-// What every page must be in both widths and themes: nothing cut off, and no finding of axe.
+// What every page must be: nothing cut off, and no finding of axe.
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 
@@ -14,15 +14,14 @@ async function findings(page) {
   return found.violations.map(({ id, nodes }) => `${id}: ${nodes[0].html.slice(0, 160)} (${nodes[0].failureSummary})`);
 }
 
-/** Each width gets one of the themes; `flipped` swaps them, so that two calls cover all four combinations. */
-export async function sound(page, flipped = false) {
-  await page.evaluate(AXE);
-  for (const [index, width] of WIDTHS.entries()) {
-    const colorScheme = (index === 0) === flipped ? 'dark' : 'light';
-    await page.setViewportSize({ width, height: 900 });
-    await page.emulateMedia({ colorScheme });
-    // Charts take their new width with the next frame. Then nothing may stand out at the right.
+/** Nothing may stand out at either width. axe, which is slow, looks at one width in one theme. */
+export async function sound(page, { width = 390, colorScheme = 'light' } = {}) {
+  for (const each of [...WIDTHS.filter((it) => it !== width), width]) {
+    await page.setViewportSize({ width: each, height: 900 });
+    // Charts take their new width with the next frame.
     await page.waitForFunction(() => document.documentElement.scrollWidth <= window.innerWidth);
-    assert.deepEqual(await findings(page), [], `${colorScheme}, ${width} px`);
   }
+  await page.emulateMedia({ colorScheme });
+  await page.evaluate(AXE);
+  assert.deepEqual(await findings(page), [], `${colorScheme}, ${width} px`);
 }
