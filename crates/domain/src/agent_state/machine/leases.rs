@@ -113,6 +113,7 @@ impl Machine {
     }
 
     /// Extends the deadline of every lease and session by a period in which none could have been renewed.
+    /// Without this a slow election would end every media lease, and with it every call.
     pub(super) fn spare_leases(&mut self, by: Millis) {
         if by <= Millis::ZERO {
             return;

@@ -8,8 +8,8 @@
 //!
 //! A producer has up to [`WINDOW`] unacknowledged records, sent one by one. Further records wait here until none is
 //! under way, and then go in one burst. librdkafka would not send them earlier, and its thread would meanwhile ask
-//! again and again whether it may. That takes a whole core for each partition and slows the broker down further
-//! (docs/bugs-found.md, 3).
+//! again and again whether it may. That takes a whole core for each partition and slows the broker down further.
+//! `./dev chaos run pause-all-brokers` shows it in the processor time.
 
 use std::collections::{BTreeSet, VecDeque};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
