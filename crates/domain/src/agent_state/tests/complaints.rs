@@ -1,8 +1,6 @@
 //! Common complaints of agents and supervisors about other systems. Each is a test, named after what it prevents.
 //!
-//! The row numbers refer to a study of such complaints. Some rows need more than one machine.
-//! `services/agent-state/tests/it/three.rs` and `services/trunkline/tests/it/kill.rs` cover rows 6 and 7 with real
-//! processes. Row 16 is about recordings, which this state does not hold.
+//! `services/agent-state/tests/it/three.rs` and `services/trunkline/tests/it/kill.rs` test restarts with real processes.
 
 use super::*;
 use crate::facts::AgentFact;
@@ -36,7 +34,7 @@ impl World {
     }
 }
 
-/// Row 1: an agent locked in "incall" whom a call's lost end left busy for good.
+/// Prevents: an agent locked in "incall" whom a call's lost end left busy for good.
 #[test]
 fn nobody_is_locked_in_a_call_whose_end_never_comes() {
     let mut world = World::after(&talking());
@@ -49,7 +47,7 @@ fn nobody_is_locked_in_a_call_whose_end_never_comes() {
     assert_eq!(world.does("anna"), Activity::Ready);
 }
 
-/// Row 2: agents stuck in "reserved" when a contact rang at many and the round ended in the middle.
+/// Prevents: agents stuck in "reserved" when a contact rang at many and the round ended in the middle.
 #[test]
 fn nobody_stays_reserved_when_a_ring_at_many_ends_however_it_ends() {
     let rings = |name: &str| Wish { ring_many: true, ..wish(name, "c", "main", 20_000) };
@@ -80,7 +78,7 @@ fn nobody_stays_reserved_when_a_ring_at_many_ends_however_it_ends() {
     }
 }
 
-/// Row 3: a dead call that is shown as answered, and a ghost call to an agent whose caller has gone.
+/// Prevents: a dead call that is shown as answered, and a ghost call to an agent whose caller has gone.
 #[test]
 fn a_late_leg_of_a_call_that_is_over_is_refused_before_anybody_hears_anything() {
     let mut world = World::after(&offered());
@@ -89,7 +87,7 @@ fn a_late_leg_of_a_call_that_is_over_is_refused_before_anybody_hears_anything() 
     assert_eq!(world.does("anna"), Activity::Ready);
 }
 
-/// Row 4: two agents who answered the same caller.
+/// Prevents: two agents who answered the same caller.
 #[test]
 fn two_agents_never_answer_one_contact() {
     let ready =
@@ -102,7 +100,7 @@ fn two_agents_never_answer_one_contact() {
     assert_eq!(answers, [Ok(Done::Accepted), Err(Rejection::NoSuchReservation)]);
 }
 
-/// Row 5: one agent offered two calls, or credited with another's.
+/// Prevents: one agent offered two calls, or credited with another's.
 #[test]
 fn one_agent_is_never_offered_two_calls_and_an_answer_is_credited_by_its_token_alone() {
     let mut world = World::after(&offered());
@@ -112,7 +110,7 @@ fn one_agent_is_never_offered_two_calls_and_an_answer_is_credited_by_its_token_a
     assert_eq!(world.offer(1_400, "anna", "other"), Err("ALREADY_RESERVED"));
 }
 
-/// Row 6: a queue that cannot run on two nodes, since two would give the same agent away.
+/// Prevents: a queue that cannot run on two nodes, since two would give the same agent away.
 #[test]
 fn of_two_nodes_that_take_themselves_for_the_router_only_the_owner_reserves() {
     let mut world = World::after(&ready());
@@ -129,7 +127,7 @@ fn of_two_nodes_that_take_themselves_for_the_router_only_the_owner_reserves() {
     assert!(matches!(world.at(800, current), Ok(Done::Reserved { answers }) if answers[0].granted.is_ok()));
 }
 
-/// Row 7: every agent free after a restart, also those who talk; a pause without its reason.
+/// Prevents: every agent free after a restart, also those who talk; a pause without its reason.
 #[test]
 fn after_a_restart_who_talked_talks_and_a_pause_has_its_reason() {
     let away = [(100, sign_in("ben")), (200, go_not_ready("ben", 60_000))];
@@ -144,7 +142,7 @@ fn after_a_restart_who_talked_talks_and_a_pause_has_its_reason() {
     assert_eq!(restarted.next_deadline(), world.machine.next_deadline(), "and its end still comes");
 }
 
-/// Row 8: after a restart the wrong agent was busy, with the call of another.
+/// Prevents: after a restart the wrong agent was busy, with the call of another.
 #[test]
 fn after_a_restart_nobody_is_busy_with_the_contact_of_another() {
     let ben = [(100, sign_in("ben")), (200, go_ready("ben"))];
@@ -155,7 +153,7 @@ fn after_a_restart_nobody_is_busy_with_the_contact_of_another() {
     assert_eq!(other.offer(2_600, "ben", "c"), Err("ALREADY_RESERVED"), "ben's slot, not anna's contact");
 }
 
-/// Row 13: who passed a call on after two minutes had the hour that it took, and no wrap-up.
+/// Prevents: who passed a call on after two minutes had the hour that it took, and no wrap-up.
 #[test]
 fn who_passes_a_contact_on_has_its_own_time_of_it_and_its_own_wrap_up() {
     let mut world = World::after(&[
@@ -188,7 +186,7 @@ fn who_passes_a_contact_on_has_its_own_time_of_it_and_its_own_wrap_up() {
     assert_eq!(talked, BTreeMap::from([("agt_anna", 120_000), ("agt_ben", 3_600_000)]));
 }
 
-/// Row 17: wrap-up that ended early or was skipped, since the queues an agent is in each have a clock for it.
+/// Prevents: wrap-up that ended early or was skipped, since the queues an agent is in each have a clock for it.
 #[test]
 fn wrap_up_lasts_as_its_queue_says_whatever_other_queues_do() {
     let mut world = World::after(&wrapping_up());
@@ -200,7 +198,7 @@ fn wrap_up_lasts_as_its_queue_says_whatever_other_queues_do() {
     assert_eq!(world.does("anna"), Activity::Ready);
 }
 
-/// Row 18: an agent thrown out for ever after missed calls.
+/// Prevents: an agent thrown out for ever after missed calls.
 #[test]
 fn who_missed_too_many_is_told_why_and_is_back_by_itself() {
     let mut world = World::after(&ready());
@@ -219,7 +217,7 @@ fn who_missed_too_many_is_told_why_and_is_back_by_itself() {
     assert_eq!(world.does("anna"), Activity::Ready);
 }
 
-/// Row 19: "next state" lost, or a status switched every three seconds for two hours.
+/// Prevents: "next state" lost, or a status switched every three seconds for two hours.
 #[test]
 fn what_an_agent_asked_for_during_a_contact_is_kept_and_a_presence_that_flips_is_told() {
     let mut world = World::after(&talking());
@@ -238,7 +236,7 @@ fn what_an_agent_asked_for_during_a_contact_is_kept_and_a_presence_that_flips_is
     assert_eq!(other.machine.state().outbox.values().filter(unsteady).count(), 1, "once, and no more");
 }
 
-/// Row 20: available and not registered, or inactive and still rung.
+/// Prevents: available and not registered, or inactive and still rung.
 #[test]
 fn who_cannot_be_called_or_takes_no_contacts_is_not_rung_from_that_instant_on() {
     let mut world = World::after(&ready());
@@ -251,7 +249,7 @@ fn who_cannot_be_called_or_takes_no_contacts_is_not_rung_from_that_instant_on() 
     assert_eq!(world.offer(5_000, "anna", "c"), Err("UNREACHABLE"), "its registration ended at that instant");
 }
 
-/// Row 22: a chat that stays with an agent who is gone, for ever.
+/// Prevents: a chat that stays with an agent who is gone, for ever.
 #[test]
 fn a_chat_does_not_stay_with_an_agent_whose_desktop_is_gone_and_a_call_does() {
     let chat = Wish { channel: Channel::Chat, ..wish("ben", "chat", "main", 20_000) };
@@ -284,7 +282,7 @@ fn a_chat_does_not_stay_with_an_agent_whose_desktop_is_gone_and_a_call_does() {
     assert_eq!(world.does("ben"), Activity::SignedOut);
 }
 
-/// Row 23: more at once than an agent serves, and a place that became free and was not filled: the fourth chat was passed over, and
+/// Prevents: more at once than an agent serves, and a place that became free and was not filled: the fourth chat was passed over, and
 /// the fifth taken.
 #[test]
 fn a_slot_that_is_free_is_filled_at_once_by_whoever_is_first_and_by_nobody_else() {

@@ -59,7 +59,7 @@ fn an_agent_has_as_many_contacts_of_a_channel_as_it_serves_and_no_more() {
     }
 }
 
-/// Peers §4, row 23: a fourth chat skipped and the fifth taken.
+/// Prevents: a fourth chat skipped and the fifth taken.
 #[test]
 fn a_slot_that_is_freed_takes_the_next_contact_and_one_turn_never_gives_more_than_there_are() {
     let chats: Vec<Wish> = ["a", "b", "c"].map(|contact| written("ben", contact, Channel::Chat)).into();

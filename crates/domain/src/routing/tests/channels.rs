@@ -78,7 +78,7 @@ fn a_call_interrupts_a_letter_and_a_letter_does_not_interrupt_a_call() {
     assert!(bench.told().ends_with("→ reserve agt_anna for ctc_h1 until 15010: ofr_r0-1-3\n"));
 }
 
-/// Row 23 of the study of complaints: the fourth chat is skipped and the fifth is taken, or an agent gets
+/// Prevents: the fourth chat is skipped and the fifth is taken, or an agent gets
 /// more chats than it has room for.
 #[test]
 fn a_free_slot_goes_to_the_chat_that_waits_longest_and_to_no_other() {

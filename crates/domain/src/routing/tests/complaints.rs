@@ -1,8 +1,7 @@
 //! Common complaints of callers and agents about other ACDs. Each test is named after what it prevents.
 //!
-//! The numbers are rows of the study of complaints that this product was built from. Complaints about the
-//! states of agents are tested in `agent_state/tests/complaints.rs`. Rows 6 and 7 are tested on real
-//! processes in `services/routing/tests/it/standby.rs` and `services/trunkline/tests/it/kill.rs`.
+//! The rules of agent-state test the complaints about agents' states. `services/routing/tests/it/standby.rs` and
+//! `services/trunkline/tests/it/kill.rs` test restarts with real processes.
 
 use std::collections::BTreeSet;
 
@@ -22,7 +21,7 @@ fn offered(bench: &Bench) -> Vec<(String, String)> {
     offers.collect()
 }
 
-/// Row 3: a call that is over rings an agent all the same.
+/// Prevents: a call that is over rings an agent all the same.
 #[test]
 fn no_phone_rings_for_a_caller_who_hangs_up_before_the_reservation_is_granted() {
     let mut bench = Bench::new(1, vec![queue(QUEUE), agent("anna", &[])]);
@@ -35,7 +34,7 @@ fn no_phone_rings_for_a_caller_who_hangs_up_before_the_reservation_is_granted() 
     assert_eq!(offered(&bench), []);
 }
 
-/// Row 5: an agent is offered a second contact while the first still rings.
+/// Prevents: an agent is offered a second contact while the first still rings.
 #[test]
 fn two_queues_do_not_offer_two_contacts_to_one_agent() {
     let mut bench = Bench::new(1, vec![queue(QUEUE), queue("other"), agent("anna", &[])]);
@@ -47,7 +46,7 @@ fn two_queues_do_not_offer_two_contacts_to_one_agent() {
     assert_eq!(offered(&bench), [("ctc_c1".to_owned(), "agt_anna".to_owned())]);
 }
 
-/// Rows 7 to 9: after a restart, the system guesses which callers wait, in which order, and which agents are
+/// Prevents: after a restart, the system guesses which callers wait, in which order, and which agents are
 /// busy.
 #[test]
 fn two_thousand_waiting_contacts_keep_their_order_over_a_restart() {
@@ -82,7 +81,7 @@ fn two_thousand_waiting_contacts_keep_their_order_over_a_restart() {
     assert_eq!(offered(&bench), [(before[0].to_string(), "agt_anna".to_owned())]);
 }
 
-/// Row 18: the same agent is rung again and again for the call it did not take.
+/// Prevents: the same agent is rung again and again for the call it did not take.
 #[test]
 fn an_agent_that_missed_a_contact_is_not_rung_for_it_again_at_once() {
     let mut bench = Bench::new(1, vec![queue(QUEUE), agent("anna", &[])]);
@@ -99,7 +98,7 @@ fn an_agent_that_missed_a_contact_is_not_rung_for_it_again_at_once() {
     assert!(bench.told().contains("→ reserve agt_anna for ctc_c1"));
 }
 
-/// Row 23: an agent becomes free and gets no call, though callers wait.
+/// Prevents: an agent becomes free and gets no call, though callers wait.
 #[test]
 fn an_agent_who_becomes_free_gets_the_first_waiting_contact_at_once() {
     let mut bench = Bench::new(1, vec![queue(QUEUE), agent("anna", &[])]);
@@ -113,7 +112,7 @@ fn an_agent_who_becomes_free_gets_the_first_waiting_contact_at_once() {
     assert!(bench.told().starts_with("→ reserve agt_anna for ctc_c2"), "without any time passing");
 }
 
-/// Row 24: a flood takes everything down. Here the queue turns away what is too much, and records each
+/// Prevents: a flood takes everything down. Here the queue turns away what is too much, and records each
 /// reason.
 #[test]
 fn a_flooded_queue_holds_as_many_contacts_as_it_may_and_turns_the_others_away() {
@@ -127,7 +126,7 @@ fn a_flooded_queue_holds_as_many_contacts_as_it_may_and_turns_the_others_away() 
     assert_eq!(turned_away, 19_900);
 }
 
-/// Row 25: one agent who does not answer, or one caller whom no agent can serve, holds up all callers behind.
+/// Prevents: one agent who does not answer, or one caller whom no agent can serve, holds up all callers behind.
 #[test]
 fn a_contact_behind_one_that_no_agent_can_serve_is_served() {
     let definitions = vec![queue(QUEUE), agent("anna", &["german"]), agent("ben", &["german"])];
@@ -144,7 +143,7 @@ fn a_contact_behind_one_that_no_agent_can_serve_is_served() {
     assert_eq!(offered(&bench), pairs.map(|(contact, agent)| (contact.to_owned(), agent.to_owned())));
 }
 
-/// Row 25: of thirteen waiting callers, the eighth is connected.
+/// Prevents: of thirteen waiting callers, the eighth is connected.
 #[test]
 fn contacts_are_served_in_the_order_they_came() {
     let mut bench = Bench::new(1, vec![queue(QUEUE), agent("anna", &[])]);
@@ -167,7 +166,7 @@ fn contacts_are_served_in_the_order_they_came() {
     assert_eq!(served, (1..=13).map(|nth| format!("ctc_c{nth:02}")).collect::<Vec<_>>());
 }
 
-/// Row 30: a caller is taken out of the queue for an agent who is not there, and put back nowhere.
+/// Prevents: a caller is taken out of the queue for an agent who is not there, and put back nowhere.
 #[test]
 fn a_contact_whose_offer_fails_keeps_its_place() {
     let mut bench = Bench::new(1, vec![queue(QUEUE), agent("anna", &[])]);

@@ -104,7 +104,7 @@ fn the_log_has_no_digest_of_callers_whose_company_does_not_ask_for_it() {
     assert_eq!((digests(QueuePlan::default()), digests(last_agent(false))), (0, 1));
 }
 
-/// Row 22 of the study of complaints: a caller is held for an agent who is not there.
+/// Prevents: a caller is held for an agent who is not there.
 #[test]
 fn a_contact_does_not_wait_for_an_agent_who_cannot_serve_it_now() {
     for (before, why) in [
@@ -283,7 +283,7 @@ fn owned(mut fact: ContactFact, agent: &str, until: Timestamp) -> ContactFact {
     fact
 }
 
-/// Row 21 of the study of complaints: the caller was promised Ben, and gets whichever agent is free.
+/// Prevents: the caller was promised Ben, and gets whichever agent is free.
 #[test]
 fn a_contact_promised_an_agent_waits_while_the_agent_is_away_and_comes_first_afterwards() {
     let mut bench = Bench::new(1, vec![queue(QUEUE), agent("anna", &[]), agent("ben", &[])]);
