@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use trunkline_chaos::History;
-use trunkline_domain::agent_state::{Action, Command, Done, Machine, OutboxKey, Reply, State};
+use trunkline_domain::agent_state::{Action, Command, CommandResult, Machine, OutboxKey, Reply, State};
 use trunkline_domain::facts::{AgentFact, ContactFact, DirectoryFact, LogFact, Outcome, RoutingFact};
 use trunkline_domain::kernel::StateHash;
 use trunkline_domain::routing::Router;
@@ -278,11 +278,11 @@ fn count(it: &Committed<'_>, tally: &mut Tally) {
         tally.one("commands under a stale epoch");
     }
     match it.reply {
-        Ok(Done::Reserved { answers }) => {
+        Ok(CommandResult::Reserved { answers }) => {
             let refused = answers.iter().filter(|answer| answer.granted.is_err()).count();
             tally.many("wishes refused", refused as u64);
         }
-        Ok(Done::Accepted) if it.facts.len() > 1 => tally.one("ringing ended by an answer"),
+        Ok(CommandResult::Accepted) if it.facts.len() > 1 => tally.one("ringing ended by an answer"),
         Ok(_) => {}
         Err(_) => tally.one("commands rejected"),
     }
@@ -365,7 +365,7 @@ fn outcome_name(outcome: &'static str) -> &'static str {
 
 fn say(now: Timestamp, index: u64, command: &Command, reply: &Reply, trace: &mut Trace) {
     let why = match reply {
-        Ok(Done::Reserved { answers }) => {
+        Ok(CommandResult::Reserved { answers }) => {
             let granted = answers.iter().filter(|answer| answer.granted.is_ok()).count();
             return trace.say(
                 now,

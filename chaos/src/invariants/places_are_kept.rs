@@ -6,7 +6,7 @@
 use std::collections::BTreeMap;
 
 use trunkline_domain::facts::{ContactFact, FlowOutReason, RoutingFact};
-use trunkline_domain::vocabulary::{ContactId, Room, Timestamp};
+use trunkline_domain::vocabulary::{CapacityLimit, ContactId, Timestamp};
 
 use super::{Invariant, Violation};
 use crate::history::History;
@@ -66,7 +66,7 @@ fn taken(history: &History) -> Vec<Violation> {
             seen.fact
             && promised.get(contact_id).is_some_and(|left| left < visit)
             && way_out.reason == FlowOutReason::QueueFull
-            && *room != Room::Cell
+            && *room != CapacityLimit::Cell
         {
             let message = format!("{waiting_count} have taken its place in visit {visit}");
             found.push(Violation::at(INVARIANT.name, seen.place, contact_id, message));

@@ -14,7 +14,7 @@ use trunkline_domain::facts::{
     Activity, BillingFact, ContactFact, Contract, FlowOutReason, Measure, Price, PricedPer, UsageUnit,
 };
 use trunkline_domain::kernel::Projection;
-use trunkline_domain::reporting::{Figures, Handlings, Reporting, Scope, stays};
+use trunkline_domain::reporting::{Figures, HandlingIndex, Reporting, Scope, stays};
 use trunkline_domain::vocabulary::{CompanyId, ContactId, OfferId, Timestamp};
 
 use super::{Invariant, Violation};
@@ -47,7 +47,7 @@ pub fn check(history: &History) -> Vec<Violation> {
         let offers = served.get(contact_id).map_or(&[][..], Vec::as_slice);
         let was = if offers.is_empty() { "never served" } else { "served" };
         let mut figures = Figures::default();
-        figures.add_contact(&stays(record, &Handlings::default(), end.at), Scope::COMPANY);
+        figures.add_contact(&stays(record, &HandlingIndex::default(), end.at), Scope::COMPANY);
         if figures.work.handled_count != u64::from(!offers.is_empty()) {
             let message = format!("{was}, and handled {} times in reports", figures.work.handled_count);
             found.push(Violation::of(INVARIANT.name, contact_id, message));

@@ -6,7 +6,7 @@ use trunkline_domain::facts::{
     self, AgentFact, ContactFact, DirectoryFact, LogFact, Meta, Outcome, Recorded, ReleaseOutcome, WrapUpMode,
 };
 use trunkline_domain::kernel::Engine;
-use trunkline_domain::routing::{ExpectedWait, Input, Output, Router, Wish};
+use trunkline_domain::routing::{ExpectedWait, Input, Output, ReservationRequest, Router};
 use trunkline_domain::vocabulary::{
     self, AgentId, Channel, Clause, CompanyId, ContactEndCause, ContactId, DeviceId, Epoch, EventId, IdError,
     LegId, Millis, NodeId, OfferId, Party, Position, QueueId, QueuePlan, SessionId, SkillId, SkillLevel,
@@ -331,7 +331,7 @@ impl Cell {
     }
 
     /// Agent-state grants all: an agent that routing asks for is free.
-    fn grant(&mut self, wishes: Vec<Wish>) -> Vec<Input> {
+    fn grant(&mut self, wishes: Vec<ReservationRequest>) -> Vec<Input> {
         let mut answers = Vec::new();
         let mut reserved = Vec::new();
         for wish in wishes {

@@ -7,7 +7,7 @@ use std::time::{Duration, Instant};
 use serde_json::json;
 use trunkline_billing::alone::price_all;
 use trunkline_domain::facts::{ContactFact, DirectoryFact, Outcome};
-use trunkline_domain::samples::{Pen, revision};
+use trunkline_domain::samples::{FactRecorder, revision};
 use trunkline_domain::vocabulary::{Cell, ContactEndCause, Epoch};
 use trunkline_proto::convert::WireFact;
 use trunkline_runtime::clock::Clock;
@@ -31,7 +31,7 @@ pub async fn run(dir: &Path, calls: u64) -> Result<(), Failure> {
     let (log, _) = EmbeddedLog::open(EmbeddedOptions::new(dir.join("log"), "bench", 1))?;
     let log: SharedLog = Arc::new(log);
     let (mut directory, _) = FactWriter::open(&log, Cell(0), "directory/0", Epoch(1)).await?;
-    let mut pen = Pen::default();
+    let mut pen = FactRecorder::default();
     say(&mut directory, &mut pen, 0, company()).await?;
     let began = Instant::now();
     write(&log, calls).await?;
@@ -75,7 +75,7 @@ pub async fn run(dir: &Path, calls: u64) -> Result<(), Failure> {
 
 async fn say<F: WireFact>(
     writer: &mut FactWriter<F>,
-    pen: &mut Pen,
+    pen: &mut FactRecorder,
     at: i64,
     facts: impl IntoIterator<Item = F>,
 ) -> Result<(), Failure> {
@@ -89,7 +89,7 @@ async fn write(log: &SharedLog, calls: u64) -> Result<(), Failure> {
     let (mut writer, _) = FactWriter::<ContactFact>::open(log, Cell(0), "media/nod_one", Epoch(1)).await?;
     let mut facts = Vec::new();
     // A pen for each record: it remembers every stream, and each call is in one record alone.
-    let mut pen = Pen::default();
+    let mut pen = FactRecorder::default();
     for n in 0..calls {
         let (call, talked) = call(n);
         let at = BEGIN + i64::try_from(n * (DAY_MS - 600_000) / calls)?;
@@ -100,7 +100,7 @@ async fn write(log: &SharedLog, calls: u64) -> Result<(), Failure> {
             let outcome =
                 Outcome { epoch: writer.epoch(), consumed: Vec::new(), facts: std::mem::take(&mut facts) };
             writer.append(&outcome)?.await?;
-            pen = Pen::default();
+            pen = FactRecorder::default();
         }
     }
     Ok(())

@@ -11,7 +11,7 @@ use trunkline_domain::facts::{
     Surcharge, SurchargeHours, Tariff, WorkSpan,
 };
 use trunkline_domain::kernel::Projection;
-use trunkline_domain::samples::{self, Call, Pen, euros, revision};
+use trunkline_domain::samples::{self, Call, FactRecorder, euros, revision};
 use trunkline_domain::vocabulary::{ContactEndCause, Millis, Timestamp};
 
 use crate::{Failure, per_second, tell};
@@ -77,7 +77,7 @@ pub fn company() -> [DirectoryFact; 3] {
 }
 
 fn terms() -> Terms {
-    let (mut terms, mut pen) = (Terms::default(), Pen::default());
+    let (mut terms, mut pen) = (Terms::default(), FactRecorder::default());
     let facts = company().into_iter().chain([DirectoryFact::ContractDefined(contract())]);
     facts.for_each(|fact| terms.fold(&pen.write(0, fact)));
     terms
@@ -90,7 +90,7 @@ pub fn call(n: u64) -> (Call, i64) {
 }
 
 fn work(count: u64) -> Vec<Work> {
-    let (mut talks, mut pen) = (Talks::default(), Pen::default());
+    let (mut talks, mut pen) = (Talks::default(), FactRecorder::default());
     let mut all = Vec::new();
     for n in 0..count {
         let (call, talked) = call(n);

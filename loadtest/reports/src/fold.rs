@@ -4,7 +4,7 @@ use std::path::Path;
 
 use serde_json::json;
 use trunkline_domain::facts::{AgentFact, ContactFact, LogFact, Outcome, Recorded, ReleaseOutcome};
-use trunkline_domain::samples::{self, Call, Pen, id, signed_in};
+use trunkline_domain::samples::{self, Call, FactRecorder, id, signed_in};
 use trunkline_domain::vocabulary::{Cell, ContactEndCause, Epoch, Millis, Timestamp};
 use trunkline_proto::convert::WireFact;
 use trunkline_runtime::clock::Clock;
@@ -23,14 +23,14 @@ const RECORD_LEN: u64 = 50;
 /// Writes facts of one log.
 struct Scribe<F> {
     writer: FactWriter<F>,
-    pen: Pen,
+    pen: FactRecorder,
     facts: Vec<Recorded<F>>,
 }
 
 impl<F: WireFact + LogFact> Scribe<F> {
     async fn open(log: &SharedLog, lane: &str) -> Result<Self, Failure> {
         let (writer, _) = FactWriter::open(log, Cell(0), lane, Epoch(1)).await?;
-        Ok(Self { writer, pen: Pen::default(), facts: Vec::new() })
+        Ok(Self { writer, pen: FactRecorder::default(), facts: Vec::new() })
     }
 
     fn say(&mut self, at: i64, facts: impl IntoIterator<Item = F>) {

@@ -8,7 +8,7 @@ use std::sync::Arc;
 use std::time::Instant;
 
 use trunkline_domain::facts::{DirectoryFact, Outcome, Queue};
-use trunkline_domain::samples::{self, Pen, id, revision};
+use trunkline_domain::samples::{self, FactRecorder, id, revision};
 use trunkline_domain::vocabulary::{Cell, Epoch};
 use trunkline_reporting::ReportingConfig;
 use trunkline_runtime::clock::Clock;
@@ -39,7 +39,7 @@ pub async fn describe(dir: &Path) -> Result<(), Failure> {
         let queue = |n| Queue::new(id(&format!("que_{company}-{n}")), id(&format!("cmp_c{company}")));
         facts.extend((0..QUEUES).map(|n| DirectoryFact::QueueDefined(queue(n))));
     }
-    let outcome = Outcome { epoch: writer.epoch(), ..Pen::default().outcome(0, facts) };
+    let outcome = Outcome { epoch: writer.epoch(), ..FactRecorder::default().outcome(0, facts) };
     writer.append(&outcome)?.await?;
     Ok(())
 }

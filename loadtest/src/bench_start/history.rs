@@ -5,7 +5,7 @@ use std::collections::VecDeque;
 use trunkline_domain::facts::{
     AgentFact, ContactFact, DequeueReason, LogFact, Outcome, Recorded, ReleaseOutcome, RoutingFact,
 };
-use trunkline_domain::samples::{self, Call, Pen, id, signed_in, signed_out};
+use trunkline_domain::samples::{self, Call, FactRecorder, id, signed_in, signed_out};
 use trunkline_domain::vocabulary::{
     AgentId, Cell, ContactEndCause, Epoch, EventId, InputPosition, LogName, Position, Timestamp,
 };
@@ -34,7 +34,7 @@ const QUEUES: [(&str, &str); 3] =
 /// Writes one log.
 struct Scribe<F> {
     writer: FactWriter<F>,
-    pen: Pen,
+    pen: FactRecorder,
     under_way: VecDeque<AppendTicket>,
     last: Option<Position>,
 }
@@ -42,7 +42,7 @@ struct Scribe<F> {
 impl<F: WireFact + LogFact> Scribe<F> {
     async fn open(log: &SharedLog, lane: &str, epoch: u64) -> Result<Self, Failure> {
         let opened = FactWriter::open(log, Cell(0), lane, Epoch(epoch)).await.map_err(Failure::new)?;
-        Ok(Self { writer: opened.0, pen: Pen::default(), under_way: VecDeque::new(), last: None })
+        Ok(Self { writer: opened.0, pen: FactRecorder::default(), under_way: VecDeque::new(), last: None })
     }
 
     /// Writes the facts of one decision.
@@ -150,7 +150,7 @@ pub async fn write(log: &SharedLog, count: u64) -> Result<(), Failure> {
             });
             routing.write(Vec::new(), read.into_iter().collect()).await?;
             // Streams of calls that are over are needed no more.
-            (contacts.pen, routing.pen) = (Pen::default(), Pen::default());
+            (contacts.pen, routing.pen) = (FactRecorder::default(), FactRecorder::default());
         }
     }
     shifts.reach(at + SHIFT_MS, &mut agents).await?;

@@ -1,7 +1,7 @@
 //! Converts the facts of the contacts log.
 
 use trunkline_domain::facts::{About, CallFailure, ContactFact, FlowOutReason, OfferFailure, SipDialog};
-use trunkline_domain::vocabulary::{ContactEndCause, Listening, Owner, Party, RecordingEnd};
+use trunkline_domain::vocabulary::{ContactEndCause, MonitorMode, Owner, Party, RecordingEnd};
 
 use super::plan::plain;
 use super::{DecodeError, Field};
@@ -180,7 +180,7 @@ values!(FlowOutReason as wire::FlowOutReason [
     QueueFull, NobodySignedIn, WaitedTooLong, MediaLost, Drained, Overflowed, QueueDrained, NobodyCan,
     NobodyReady, ExitKey, CallbackPromised, CallbackBegun, CallbackFailed, CalledOff
 ]);
-values!(Listening as wire::Listening [Silent, ToAgent, ToBoth]);
+values!(MonitorMode as wire::Listening [Silent, ToAgent, ToBoth]);
 values!(RecordingEnd as wire::RecordingEnd [Over, Stopped, Cut, MediaLost]);
 values!(CallFailure as wire::CallFailure [Busy, Unanswered, Refused, Unreachable, TakenBack]);
 

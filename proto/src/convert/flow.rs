@@ -1,6 +1,6 @@
 //! Converts the steps of flows.
 
-use trunkline_domain::vocabulary::{Act, Asking, FlowStep, NumberOf, StepWay, Way};
+use trunkline_domain::vocabulary::{Asking, FlowStep, NumberOf, StepAction, StepTarget, StepWay};
 
 use super::{DecodeError, Field};
 use crate::directory::v1 as wire;
@@ -37,19 +37,19 @@ impl Field for Vec<FlowStep> {
     }
 }
 
-fn target(way: &Way) -> wire::FlowTarget {
+fn target(way: &StepTarget) -> wire::FlowTarget {
     let target = match way {
-        Way::Step(name) => Some(Target::Step(name.clone())),
-        Way::To(to) => to.to_wire().map(Target::To),
+        StepTarget::Step(name) => Some(Target::Step(name.clone())),
+        StepTarget::To(to) => to.to_wire().map(Target::To),
     };
     wire::FlowTarget { target }
 }
 
-fn read_target(wire: Option<wire::FlowTarget>, field: &'static str) -> Result<Way, DecodeError> {
+fn read_target(wire: Option<wire::FlowTarget>, field: &'static str) -> Result<StepTarget, DecodeError> {
     let target = wire.ok_or(DecodeError::Missing { field })?.target;
     match target.ok_or(DecodeError::UnknownArm { field: "FlowTarget.target" })? {
-        Target::Step(name) => Ok(Way::Step(name)),
-        Target::To(to) => Field::from_wire(Some(to), "FlowTarget.to").map(Way::To),
+        Target::Step(name) => Ok(StepTarget::Step(name)),
+        Target::To(to) => Field::from_wire(Some(to), "FlowTarget.to").map(StepTarget::To),
     }
 }
 
@@ -62,44 +62,44 @@ fn read_asked(it: wire::FlowAsking) -> Result<Asking, DecodeError> {
     Ok(Asking { prompt: it.prompt, wait_ms, tries: it.try_count })
 }
 
-fn act(act: &Act) -> WireAct {
+fn act(act: &StepAction) -> WireAct {
     match act {
-        Act::Say { prompt } => WireAct::SayPrompt(prompt.clone()),
-        Act::Menu(asking) => WireAct::Menu(asked(asking)),
-        Act::Digits { asking, count_min, count_max, secret } => WireAct::Digits(wire::FlowDigits {
+        StepAction::Say { prompt } => WireAct::SayPrompt(prompt.clone()),
+        StepAction::Menu(asking) => WireAct::Menu(asked(asking)),
+        StepAction::Digits { asking, count_min, count_max, secret } => WireAct::Digits(wire::FlowDigits {
             asking: Some(asked(asking)),
             digit_count_min: *count_min,
             digit_count_max: *count_max,
             secret: *secret,
         }),
-        Act::Hours { calendar_id } => WireAct::HoursCalendarId(calendar_id.to_wire()),
-        Act::Language { language } => WireAct::Language(language.clone()),
-        Act::Priority { by } => WireAct::Priority(*by),
-        Act::Number { of } => WireAct::Number(of.to_wire()),
-        Act::Lookup { url, wait_ms } => {
+        StepAction::Hours { calendar_id } => WireAct::HoursCalendarId(calendar_id.to_wire()),
+        StepAction::Language { language } => WireAct::Language(language.clone()),
+        StepAction::Priority { by } => WireAct::Priority(*by),
+        StepAction::Number { of } => WireAct::Number(of.to_wire()),
+        StepAction::Lookup { url, wait_ms } => {
             WireAct::Lookup(wire::FlowLookup { url: url.clone(), wait_ms: wait_ms.0 })
         }
     }
 }
 
-fn read_act(act: WireAct) -> Result<Act, DecodeError> {
+fn read_act(act: WireAct) -> Result<StepAction, DecodeError> {
     Ok(match act {
-        WireAct::SayPrompt(prompt) => Act::Say { prompt },
-        WireAct::Menu(asking) => Act::Menu(read_asked(asking)?),
-        WireAct::Digits(it) => Act::Digits {
+        WireAct::SayPrompt(prompt) => StepAction::Say { prompt },
+        WireAct::Menu(asking) => StepAction::Menu(read_asked(asking)?),
+        WireAct::Digits(it) => StepAction::Digits {
             asking: read_asked(it.asking.ok_or(DecodeError::Missing { field: "FlowDigits.asking" })?)?,
             count_min: it.digit_count_min,
             count_max: it.digit_count_max,
             secret: it.secret,
         },
         WireAct::HoursCalendarId(id) => {
-            Act::Hours { calendar_id: Field::from_wire(id, "FlowStep.hours_calendar_id")? }
+            StepAction::Hours { calendar_id: Field::from_wire(id, "FlowStep.hours_calendar_id")? }
         }
-        WireAct::Language(language) => Act::Language { language },
-        WireAct::Priority(by) => Act::Priority { by },
-        WireAct::Number(of) => Act::Number { of: Field::from_wire(of, "FlowStep.number")? },
+        WireAct::Language(language) => StepAction::Language { language },
+        WireAct::Priority(by) => StepAction::Priority { by },
+        WireAct::Number(of) => StepAction::Number { of: Field::from_wire(of, "FlowStep.number")? },
         WireAct::Lookup(it) => {
-            Act::Lookup { url: it.url, wait_ms: Field::from_wire(it.wait_ms, "FlowLookup.wait_ms")? }
+            StepAction::Lookup { url: it.url, wait_ms: Field::from_wire(it.wait_ms, "FlowLookup.wait_ms")? }
         }
     })
 }

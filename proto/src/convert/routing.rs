@@ -5,7 +5,7 @@ use trunkline_domain::facts::{
     RoutingFact, WayOut,
 };
 use trunkline_domain::vocabulary::{
-    Channel, Claim, Destination, QueuePlan, Room, WantedAgent, WantedBecause,
+    CapacityLimit, Channel, Claim, Destination, QueuePlan, WantedAgent, WantedBecause,
 };
 
 use super::plan::{of_first_kind, plain, selects_as_ever};
@@ -66,7 +66,7 @@ fn version_of(fact: &RoutingFact) -> u32 {
             if *plan == QueuePlan::default() && plain(required_skills) { 1 } else { 2 }
         }
         RoutingFact::OfferMade { claim, .. } if *claim != Claim::InOrder => 3,
-        RoutingFact::ContactTurnedAway { room, .. } if *room != Room::Queue => 3,
+        RoutingFact::ContactTurnedAway { room, .. } if *room != CapacityLimit::Queue => 3,
         RoutingFact::OfferMade { passed_over, .. } => {
             let versions = passed_over.iter().map(|it| match it.reason {
                 PassedOverReason::AnotherWanted => 3,
@@ -111,7 +111,7 @@ values!(WantedBecause as wire::WantedBecause [LastAgent, Owner, Pushed, Pulled, 
 values!(QueueMode as wire::QueueMode [Open, Paused, Drained]);
 values!(DequeueReason as wire::DequeueReason [Answered, Abandoned, FlowedOut, Ended, Promised]);
 since_ever!(Claim as wire::Claim: InOrder, BelowGuarantee, AboveQuota);
-since_ever!(Room as wire::Room: Queue, Company, Cell);
+since_ever!(CapacityLimit as wire::Room: Queue, Company, Cell);
 
 fn ended(reason: FlowOutReason) -> WayOut {
     WayOut { reason, to: Destination::end() }

@@ -1,7 +1,7 @@
 //! Describes the facts of the contacts log.
 
 use trunkline_domain::facts::{ContactFact as Fact, OfferFailure};
-use trunkline_domain::vocabulary::{CalledFirst, Channel, Listening, Party, PhoneNumber};
+use trunkline_domain::vocabulary::{CalledFirst, Channel, MonitorMode, Party, PhoneNumber};
 
 use super::{all_of, clock, seconds, short, words};
 
@@ -151,9 +151,9 @@ pub(super) fn contact(fact: &Fact) -> String {
         }
         Fact::ListeningBegan { agent_id, heard_by, .. } => {
             let heard = match heard_by {
-                Listening::Silent => "unheard",
-                Listening::ToAgent => "heard by the agent",
-                Listening::ToBoth => "heard by both",
+                MonitorMode::Silent => "unheard",
+                MonitorMode::ToAgent => "heard by the agent",
+                MonitorMode::ToBoth => "heard by both",
             };
             format!("{} listens, {heard}", short(agent_id))
         }

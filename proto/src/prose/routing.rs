@@ -1,7 +1,7 @@
 //! Describes the facts of the routing log.
 
 use trunkline_domain::facts::{DequeueReason, FlowOutReason, OfferEnd, RoutingFact as Fact};
-use trunkline_domain::vocabulary::{Claim, Room, WantedAgent, WantedBecause};
+use trunkline_domain::vocabulary::{CapacityLimit, Claim, WantedAgent, WantedBecause};
 
 use super::contacts::failure;
 use super::{all_of, clock, seconds, short, words};
@@ -83,9 +83,9 @@ pub(super) fn routing(fact: &Fact) -> String {
         Fact::ContactTurnedAway { queue_id, waiting_count, way_out, room, .. } => {
             let queue = short(queue_id);
             let there = match room {
-                Room::Queue => "wait there",
-                Room::Company => "of its company wait",
-                Room::Cell => "wait in its cell",
+                CapacityLimit::Queue => "wait there",
+                CapacityLimit::Company => "of its company wait",
+                CapacityLimit::Cell => "wait in its cell",
             };
             match way_out.reason {
                 FlowOutReason::QueueDrained => format!("turned away from {queue}, which is drained"),

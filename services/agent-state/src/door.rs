@@ -5,8 +5,8 @@ use std::collections::{BTreeMap, BTreeSet};
 use prost::Message;
 use tonic::Status;
 use trunkline_domain::agent_state::{
-    Action, Command, Device, Done, FEATURE_LEVEL, Force, QueuePolicy, Rejection, Roster, Said, Wish,
-    WishAnswer, WrapUpDraft,
+    Action, Command, CommandResult, CommandSequence, Device, FEATURE_LEVEL, ForcedState, QueuePolicy,
+    Rejection, Roster, Wish, WishAnswer, WrapUpDraft,
 };
 use trunkline_domain::vocabulary::{
     AgentId, Cell, Channels, ChannelsError, Epoch, IdError, Millis, Timestamp,
@@ -292,15 +292,15 @@ fn force(it: api::ForcePresenceRequest) -> Result<Action, DoorError> {
     let reason = required(it.reason, "reason", REASON_LEN_MAX)?;
     let duration = span(it.duration_ms, "duration_ms")?;
     let force = match presence {
-        api::PresenceWanted::NotReady => Force::NotReady {
+        api::PresenceWanted::NotReady => ForcedState::NotReady {
             reason: required(it.not_ready_reason, "not_ready_reason", REASON_LEN_MAX)?,
             duration,
         },
         _ if duration > Millis::ZERO || !it.not_ready_reason.is_empty() => {
             return Err(DoorError::Field { field: "presence", problem: "is not NOT_READY" });
         }
-        api::PresenceWanted::Ready => Force::Ready,
-        api::PresenceWanted::SignedOut => Force::SignedOut,
+        api::PresenceWanted::Ready => ForcedState::Ready,
+        api::PresenceWanted::SignedOut => ForcedState::SignedOut,
         api::PresenceWanted::Unspecified => {
             return Err(DoorError::Field { field: "presence", problem: "is not a known presence" });
         }
@@ -325,12 +325,12 @@ fn wish(it: api::ReservationWish) -> Result<Wish, DoorError> {
 }
 
 /// Which of a client's words a command is. A count means nothing outside its session.
-fn said(session_id: &str, sequence: u64) -> Result<Said, DoorError> {
+fn said(session_id: &str, sequence: u64) -> Result<CommandSequence, DoorError> {
     let session_id = if_said(session_id, "session_id")?;
     if sequence > 0 && session_id.is_none() {
         return Err(DoorError::Field { field: "session_id", problem: "is missing beside client_sequence" });
     }
-    Ok(Said { session_id, sequence })
+    Ok(CommandSequence { session_id, sequence })
 }
 
 /// The ids that a question names, each once.
@@ -409,7 +409,7 @@ pub fn answers(answers: Vec<WishAnswer>) -> Vec<api::ReservationAnswer> {
 }
 
 /// A reply that does not belong to the action: a bug, told as one.
-pub fn unexpected(done: &Done) -> Status {
+pub fn unexpected(done: &CommandResult) -> Status {
     tracing::error!(?done, "reply does not belong to the command");
     Status::internal("reply does not belong to the command")
 }

@@ -274,7 +274,7 @@ fn index_of(event_id: &EventId) -> Option<u64> {
 
 #[cfg(test)]
 mod tests {
-    use trunkline_domain::samples::{self, Pen};
+    use trunkline_domain::samples::{self, FactRecorder};
     use trunkline_runtime::event_log::{EmbeddedLog, EmbeddedOptions};
 
     use super::*;
@@ -285,7 +285,7 @@ mod tests {
         let (log, _) = EmbeddedLog::open(EmbeddedOptions::new(dir.path(), "test", 1)).unwrap();
         let log: SharedLog = std::sync::Arc::new(log);
         let (mut writer, _) = FactWriter::<AgentFact>::open(&log, Cell(0), LANE, Epoch(100)).await.unwrap();
-        let mut outcome = Pen::default().outcome(0, [samples::signed_in(&samples::id("agt_anna"))]);
+        let mut outcome = FactRecorder::default().outcome(0, [samples::signed_in(&samples::id("agt_anna"))]);
         outcome.epoch = writer.epoch();
         outcome.facts[0].meta.event_id = samples::id("evt_a0-500-0");
         writer.append(&outcome).unwrap().await.unwrap();

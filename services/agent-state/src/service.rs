@@ -4,7 +4,7 @@ use futures::StreamExt;
 use futures::stream::BoxStream;
 use tonic::metadata::MetadataValue;
 use tonic::{Request, Response, Status};
-use trunkline_domain::agent_state::{Done, Rejection};
+use trunkline_domain::agent_state::{CommandResult, Rejection};
 use trunkline_domain::vocabulary::AgentId;
 use trunkline_proto::agent_state::v1 as api;
 use trunkline_proto::agent_state::v1::agent_state_service_server::AgentStateService;
@@ -52,7 +52,7 @@ impl Origin {
 
 impl Service {
     /// Puts a request through Raft and waits for what applying it answered.
-    async fn ask(&self, name: &'static str, from: Origin, action: Logged) -> Result<Done, Status> {
+    async fn ask(&self, name: &'static str, from: Origin, action: Logged) -> Result<CommandResult, Status> {
         let Origin { party, traceparent } = from;
         let proposed_at_ms = self.consensus.stamp().map_err(|error| unanswered(&error))?.0;
         let traced = !traceparent.is_empty();
@@ -152,7 +152,7 @@ pub(crate) fn unanswered(error: &ProposeError) -> Status {
     }
 }
 
-/// A command without anything to compute: its request goes in, its arm of [`Done`] comes out.
+/// A command without anything to compute: its request goes in, its arm of [`CommandResult`] comes out.
 macro_rules! command {
     ($self:ident, $request:ident, $action:ident, $name:literal, $done:pat => $response:expr) => {{
         let from = Origin::of(&$request);
@@ -178,7 +178,7 @@ impl AgentStateService for Service {
             request.session_id = self.mint.session().to_string();
         }
         match self.ask("sign_in", from, Logged::SignIn(request)).await? {
-            Done::SignedIn { session_id, client_sequence } => {
+            CommandResult::SignedIn { session_id, client_sequence } => {
                 let session_id = session_id.to_string();
                 Ok(Response::new(api::SignInResponse { session_id, client_sequence }))
             }
@@ -190,7 +190,7 @@ impl AgentStateService for Service {
         &self,
         request: Request<api::KeepSessionRequest>,
     ) -> Result<Response<api::KeepSessionResponse>, Status> {
-        command!(self, request, KeepSession, "keep_session", Done::SessionKept { expires_at } =>
+        command!(self, request, KeepSession, "keep_session", CommandResult::SessionKept { expires_at } =>
             api::KeepSessionResponse { expires_at_ms: expires_at.map_or(0, |at| at.0) })
     }
 
@@ -198,7 +198,7 @@ impl AgentStateService for Service {
         &self,
         request: Request<api::SignOutRequest>,
     ) -> Result<Response<api::SignOutResponse>, Status> {
-        command!(self, request, SignOut, "sign_out", Done::SignedOut { session_id } =>
+        command!(self, request, SignOut, "sign_out", CommandResult::SignedOut { session_id } =>
             api::SignOutResponse { session_id: session_id.to_string() })
     }
 
@@ -206,21 +206,21 @@ impl AgentStateService for Service {
         &self,
         request: Request<api::GoReadyRequest>,
     ) -> Result<Response<api::GoReadyResponse>, Status> {
-        command!(self, request, GoReady, "go_ready", Done::Ready => api::GoReadyResponse {})
+        command!(self, request, GoReady, "go_ready", CommandResult::Ready => api::GoReadyResponse {})
     }
 
     async fn go_not_ready(
         &self,
         request: Request<api::GoNotReadyRequest>,
     ) -> Result<Response<api::GoNotReadyResponse>, Status> {
-        command!(self, request, GoNotReady, "go_not_ready", Done::NotReady => api::GoNotReadyResponse {})
+        command!(self, request, GoNotReady, "go_not_ready", CommandResult::NotReady => api::GoNotReadyResponse {})
     }
 
     async fn force_presence(
         &self,
         request: Request<api::ForcePresenceRequest>,
     ) -> Result<Response<api::ForcePresenceResponse>, Status> {
-        command!(self, request, ForcePresence, "force_presence", Done::Forced => api::ForcePresenceResponse {})
+        command!(self, request, ForcePresence, "force_presence", CommandResult::Forced => api::ForcePresenceResponse {})
     }
 
     async fn finish_wrap_up(
@@ -229,7 +229,7 @@ impl AgentStateService for Service {
     ) -> Result<Response<api::FinishWrapUpResponse>, Status> {
         let api::FinishWrapUpRequest { agent_id, offer_id, wrap_up_code, .. } = request.get_ref();
         self.check_code(agent_id, offer_id, wrap_up_code)?;
-        command!(self, request, FinishWrapUp, "finish_wrap_up", Done::WrapUpFinished =>
+        command!(self, request, FinishWrapUp, "finish_wrap_up", CommandResult::WrapUpFinished =>
             api::FinishWrapUpResponse {})
     }
 
@@ -237,7 +237,7 @@ impl AgentStateService for Service {
         &self,
         request: Request<api::RequestWrapUpRequest>,
     ) -> Result<Response<api::RequestWrapUpResponse>, Status> {
-        command!(self, request, RequestWrapUp, "request_wrap_up", Done::WrapUpRequested =>
+        command!(self, request, RequestWrapUp, "request_wrap_up", CommandResult::WrapUpRequested =>
             api::RequestWrapUpResponse {})
     }
 
@@ -245,7 +245,7 @@ impl AgentStateService for Service {
         &self,
         request: Request<api::ExtendWrapUpRequest>,
     ) -> Result<Response<api::ExtendWrapUpResponse>, Status> {
-        command!(self, request, ExtendWrapUp, "extend_wrap_up", Done::WrapUpExtended { ends_at } =>
+        command!(self, request, ExtendWrapUp, "extend_wrap_up", CommandResult::WrapUpExtended { ends_at } =>
             api::ExtendWrapUpResponse { ends_at_ms: ends_at.0 })
     }
 
@@ -253,7 +253,7 @@ impl AgentStateService for Service {
         &self,
         request: Request<api::NoteContactRequest>,
     ) -> Result<Response<api::NoteContactResponse>, Status> {
-        command!(self, request, NoteContact, "note_contact", Done::ContactNoted => api::NoteContactResponse {})
+        command!(self, request, NoteContact, "note_contact", CommandResult::ContactNoted => api::NoteContactResponse {})
     }
 
     async fn save_wrap_up_draft(
@@ -262,7 +262,7 @@ impl AgentStateService for Service {
     ) -> Result<Response<api::SaveWrapUpDraftResponse>, Status> {
         let api::SaveWrapUpDraftRequest { agent_id, offer_id, wrap_up_code, .. } = request.get_ref();
         self.check_code(agent_id, offer_id, wrap_up_code)?;
-        command!(self, request, SaveWrapUpDraft, "save_wrap_up_draft", Done::DraftSaved =>
+        command!(self, request, SaveWrapUpDraft, "save_wrap_up_draft", CommandResult::DraftSaved =>
             api::SaveWrapUpDraftResponse {})
     }
 
@@ -336,7 +336,7 @@ impl AgentStateService for Service {
         &self,
         request: Request<api::RegisterDeviceRequest>,
     ) -> Result<Response<api::RegisterDeviceResponse>, Status> {
-        command!(self, request, RegisterDevice, "register_device", Done::DeviceKnown =>
+        command!(self, request, RegisterDevice, "register_device", CommandResult::DeviceKnown =>
             api::RegisterDeviceResponse {})
     }
 
@@ -344,7 +344,7 @@ impl AgentStateService for Service {
         &self,
         request: Request<api::UnregisterDeviceRequest>,
     ) -> Result<Response<api::UnregisterDeviceResponse>, Status> {
-        command!(self, request, UnregisterDevice, "unregister_device", Done::DeviceForgotten =>
+        command!(self, request, UnregisterDevice, "unregister_device", CommandResult::DeviceForgotten =>
             api::UnregisterDeviceResponse {})
     }
 
@@ -352,7 +352,7 @@ impl AgentStateService for Service {
         &self,
         request: Request<api::DefineRosterRequest>,
     ) -> Result<Response<api::DefineRosterResponse>, Status> {
-        command!(self, request, DefineRoster, "define_roster", Done::RosterDefined =>
+        command!(self, request, DefineRoster, "define_roster", CommandResult::RosterDefined =>
             api::DefineRosterResponse {})
     }
 
@@ -360,7 +360,7 @@ impl AgentStateService for Service {
         &self,
         request: Request<api::ReserveAgentsRequest>,
     ) -> Result<Response<api::ReserveAgentsResponse>, Status> {
-        command!(self, request, ReserveAgents, "reserve_agents", Done::Reserved { answers } =>
+        command!(self, request, ReserveAgents, "reserve_agents", CommandResult::Reserved { answers } =>
             api::ReserveAgentsResponse { answers: door::answers(answers) })
     }
 
@@ -368,7 +368,7 @@ impl AgentStateService for Service {
         &self,
         request: Request<api::AcceptReservationRequest>,
     ) -> Result<Response<api::AcceptReservationResponse>, Status> {
-        command!(self, request, AcceptReservation, "accept_reservation", Done::Accepted =>
+        command!(self, request, AcceptReservation, "accept_reservation", CommandResult::Accepted =>
             api::AcceptReservationResponse {})
     }
 
@@ -376,7 +376,7 @@ impl AgentStateService for Service {
         &self,
         request: Request<api::HoldReservationRequest>,
     ) -> Result<Response<api::HoldReservationResponse>, Status> {
-        command!(self, request, HoldReservation, "hold_reservation", Done::HoldKnown =>
+        command!(self, request, HoldReservation, "hold_reservation", CommandResult::HoldKnown =>
             api::HoldReservationResponse {})
     }
 
@@ -384,7 +384,7 @@ impl AgentStateService for Service {
         &self,
         request: Request<api::TakeOverReservationRequest>,
     ) -> Result<Response<api::TakeOverReservationResponse>, Status> {
-        command!(self, request, TakeOverReservation, "take_over_reservation", Done::TakenOver =>
+        command!(self, request, TakeOverReservation, "take_over_reservation", CommandResult::TakenOver =>
             api::TakeOverReservationResponse {})
     }
 
@@ -392,7 +392,7 @@ impl AgentStateService for Service {
         &self,
         request: Request<api::ReleaseReservationRequest>,
     ) -> Result<Response<api::ReleaseReservationResponse>, Status> {
-        command!(self, request, ReleaseReservation, "release_reservation", Done::Released { released } =>
+        command!(self, request, ReleaseReservation, "release_reservation", CommandResult::Released { released } =>
             api::ReleaseReservationResponse { released })
     }
 
@@ -401,7 +401,7 @@ impl AgentStateService for Service {
         request: Request<api::AcquireLeaseRequest>,
     ) -> Result<Response<api::AcquireLeaseResponse>, Status> {
         command!(self, request, AcquireLease, "acquire_lease",
-        Done::LeaseAcquired { epoch, expires_at, previous_renewed_at } => api::AcquireLeaseResponse {
+        CommandResult::LeaseAcquired { epoch, expires_at, previous_renewed_at } => api::AcquireLeaseResponse {
             epoch: epoch.0,
             expires_at_ms: expires_at.0,
             previous_renewed_at_ms: previous_renewed_at.map_or(0, |at| at.0),
@@ -412,7 +412,7 @@ impl AgentStateService for Service {
         &self,
         request: Request<api::RenewLeaseRequest>,
     ) -> Result<Response<api::RenewLeaseResponse>, Status> {
-        command!(self, request, RenewLease, "renew_lease", Done::LeaseRenewed { expires_at } =>
+        command!(self, request, RenewLease, "renew_lease", CommandResult::LeaseRenewed { expires_at } =>
             api::RenewLeaseResponse { expires_at_ms: expires_at.0 })
     }
 
@@ -420,7 +420,7 @@ impl AgentStateService for Service {
         &self,
         request: Request<api::ReleaseLeaseRequest>,
     ) -> Result<Response<api::ReleaseLeaseResponse>, Status> {
-        command!(self, request, ReleaseLease, "release_lease", Done::LeaseReleased =>
+        command!(self, request, ReleaseLease, "release_lease", CommandResult::LeaseReleased =>
             api::ReleaseLeaseResponse {})
     }
 }

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use trunkline_domain::agent_state::{Activity, Agent, Holding, Next, Presence, Slot, State};
+use trunkline_domain::agent_state::{Activity, Agent, Holding, NextPresence, Presence, Slot, State};
 use trunkline_domain::vocabulary::{AgentId, Channels};
 use trunkline_proto::agent_state::v1 as api;
 use trunkline_proto::common::v1::Channel;
@@ -55,12 +55,12 @@ fn seen(agent: &Agent) -> api::AgentView {
         _ => (String::new(), None),
     };
     let next = agent.next.as_ref().map(|next| match next {
-        Next::NotReady { reason, duration } => api::NextPresence {
+        NextPresence::NotReady { reason, duration } => api::NextPresence {
             presence: api::PresenceWanted::NotReady.into(),
             reason: reason.clone(),
             duration_ms: duration.0,
         },
-        Next::SignedOut { reason } => api::NextPresence {
+        NextPresence::SignedOut { reason } => api::NextPresence {
             presence: api::PresenceWanted::SignedOut.into(),
             reason: reason.clone(),
             duration_ms: 0,

@@ -2,8 +2,8 @@
 
 use tokio::sync::oneshot;
 use trunkline_domain::billing::{
-    Books, CostEntry, Document, InvoiceError, InvoiceLine, Ledger, LineCredit, Month, Objection, Refused,
-    Settled, Terms, Unpriced, month_again, pinned_terms,
+    CostEntry, DisputeClaim, Document, InvoiceError, InvoiceInputs, InvoiceLine, Ledger, LineCredit, Month,
+    Refused, Settled, Terms, Unpriced, month_again, pinned_terms,
 };
 use trunkline_domain::vocabulary::{CompanyId, DisputeId, InvoiceId};
 
@@ -19,7 +19,7 @@ pub(crate) enum Order {
     /// To give a part of one back.
     Credit { invoice_id: InvoiceId, credits: Vec<LineCredit>, reason: String, request_key: String },
     /// To open a dispute.
-    Object(Objection),
+    Object(DisputeClaim),
     /// To answer one.
     Answer { dispute_id: DisputeId, credited_micros: i64, answer: String },
     /// To take one back.
@@ -97,8 +97,8 @@ impl Folio {
     }
 
     /// The books to decide from.
-    pub fn books<'a>(&'a self, terms: &'a Terms, without_figures: bool) -> Books<'a> {
-        Books {
+    pub fn books<'a>(&'a self, terms: &'a Terms, without_figures: bool) -> InvoiceInputs<'a> {
+        InvoiceInputs {
             terms,
             ledger: &self.ledger,
             settled: &self.settled,

@@ -1,7 +1,7 @@
 //! Decisions about suspended work. The owner of the cell writes them, because it numbers the facts of the company.
 
 use tokio::sync::oneshot;
-use trunkline_domain::billing::{Release, Unreleased, release};
+use trunkline_domain::billing::{Release, ReleaseRejection, release};
 use trunkline_domain::facts::BillingFact;
 use trunkline_domain::vocabulary::{CompanyId, ItemId, Millis};
 
@@ -30,7 +30,7 @@ pub(crate) struct Releasing {
     pub company_id: CompanyId,
     pub item_id: ItemId,
     pub release: Release,
-    pub answer: oneshot::Sender<Result<Released, Unreleased>>,
+    pub answer: oneshot::Sender<Result<Released, ReleaseRejection>>,
 }
 
 impl Owner<'_> {
@@ -51,7 +51,7 @@ impl Owner<'_> {
             match release(&self.terms, &waiting.work, &company_id, &decision, now) {
                 Err(refused) => Err(refused),
                 Ok(facts) => {
-                    let released = facts.iter().find_map(Released::of).ok_or(Unreleased::Unknown);
+                    let released = facts.iter().find_map(Released::of).ok_or(ReleaseRejection::Unknown);
                     let facts = facts.into_iter().map(|fact| {
                         // A part of a session may belong to another company, in whose stream it has a place of its own.
                         let sequence = sequences.entry(fact.company_id().clone()).or_default();
@@ -66,7 +66,7 @@ impl Owner<'_> {
                 }
             }
         } else {
-            Err(Unreleased::Unknown)
+            Err(ReleaseRejection::Unknown)
         };
         // A caller that has gone asks again and finds it.
         let _ = answer.send(settled);

@@ -16,7 +16,7 @@ use trunkline_domain::facts::{
     Agent, AgentFact, BillingFact, ContactFact, Contract, DirectoryFact, Outcome, Recorded, ReleaseOutcome,
     UsageUnit,
 };
-use trunkline_domain::samples::{self, Call, Pen, euros, id, revision, signed_in, signed_out};
+use trunkline_domain::samples::{self, Call, FactRecorder, euros, id, revision, signed_in, signed_out};
 use trunkline_domain::vocabulary::{Cell, CompanyId, ContactEndCause, Epoch, LogName, Millis, Timestamp};
 use trunkline_proto::billing::v1::billing_service_server::BillingService;
 use trunkline_proto::billing::v1::{
@@ -55,13 +55,13 @@ fn call(n: u32) -> Call {
 /// Writes one log under one epoch.
 struct Scribe<F> {
     writer: FactWriter<F>,
-    pen: Pen,
+    pen: FactRecorder,
 }
 
 impl<F: WireFact> Scribe<F> {
     async fn open(log: &SharedLog, lane: &str) -> Self {
         let (writer, _) = FactWriter::open(log, Cell(0), lane, Epoch(1)).await.unwrap();
-        Self { writer, pen: Pen::default() }
+        Self { writer, pen: FactRecorder::default() }
     }
 
     async fn write(&mut self, at: i64, facts: impl IntoIterator<Item = F>) {

@@ -23,7 +23,7 @@ use std::collections::BTreeMap;
 use serde_saphyr::budget::BudgetBreach;
 use serde_saphyr::options::{DuplicateKeyPolicy, MergeKeyPolicy};
 use serde_saphyr::{DefaultMessageFormatter, Location, MessageFormatter};
-use trunkline_domain::directory::{Problem, Wanted};
+use trunkline_domain::directory::{DesiredState, Problem};
 
 pub use draft::read_contract;
 pub use keys::{Key, NEEDED, NOTHING, Part};
@@ -47,7 +47,7 @@ pub fn reference() -> impl Iterator<Item = &'static Part> {
 #[derive(Debug)]
 pub struct Document {
     /// What the configuration shall be.
-    pub wanted: Wanted,
+    pub wanted: DesiredState,
     places: Places,
 }
 

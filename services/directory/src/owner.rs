@@ -1,7 +1,7 @@
 //! The owner of the directory: takes the lease, folds its own log, and appends one outcome a revision.
 
 use tonic::Status;
-use trunkline_domain::directory::{AccessChange, AccessRejection, Directory, Foreseen, Rejection};
+use trunkline_domain::directory::{AccessChange, AccessRejection, ChangePreview, Directory, Rejection};
 use trunkline_domain::facts::{DirectoryFact, LogFact, Meta, Outcome, Recorded};
 use trunkline_domain::kernel::Decider;
 use trunkline_domain::vocabulary::{Cell, Epoch, EventId, Millis, Position, Timestamp};
@@ -131,7 +131,7 @@ impl Owner<'_> {
     fn plan(&self, order: &Order) -> Result<Planned, Status> {
         let revision = self.state.directory().revision();
         match self.state.directory().foresee(self.platform.clock.now(), &order.command) {
-            Ok(Foreseen { changes, notices, .. }) => {
+            Ok(ChangePreview { changes, notices, .. }) => {
                 Ok(Planned { revision, result: Ok(changes), notices: order.place(&notices) })
             }
             Err(Rejection::Problems(problems)) => {

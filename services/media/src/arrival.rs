@@ -5,7 +5,7 @@ use std::sync::PoisonError;
 use tokio::sync::oneshot;
 use trunkline_domain::directory::Directory;
 use trunkline_domain::facts::NumberPlan;
-use trunkline_domain::media::{Input, Invited, Plan, Service, Ways, shown_as};
+use trunkline_domain::media::{DestinationResolver, IncomingCall, Input, Plan, Service, shown_as};
 use trunkline_domain::vocabulary::{
     AgentId, Cell, CompanyId, ContactEndCause, Millis, NodeId, OfferId, PhoneNumber, Timestamp,
 };
@@ -146,7 +146,7 @@ pub(crate) fn arrive(node: &Node, transaction: ServerTransaction) -> Arrival {
         Plan::Serve(service) => Some(service.company_id.clone()),
         Plan::Refuse { .. } => None,
     };
-    let invited = Invited {
+    let invited = IncomingCall {
         contact_id: contact_id.clone(),
         node_id: node.platform.node_id.clone(),
         leg_id: node.platform.mint.leg(),
@@ -218,7 +218,7 @@ fn look_up(
     let flow = directory.flow(&flow_id, at);
     let queue = flow.and_then(|flow| directory.queue(&flow.queue_id, at));
     let (Some(flow), Some(queue)) = (flow, queue) else { return unknown() };
-    let service = Ways::new(directory, at, &|| mint.leg()).service(company, flow, queue);
+    let service = DestinationResolver::new(directory, at, &|| mint.leg()).service(company, flow, queue);
     let shown_as = shown_as(company, queue);
     let service = Service { ring_ms: Millis(ring_ms), ..service };
     Found { plan: Plan::Serve(Box::new(service)), cell: company.cell, shown_as }

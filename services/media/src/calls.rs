@@ -5,7 +5,7 @@ use std::sync::{Arc, PoisonError};
 use tokio::sync::oneshot;
 use tonic::{Request, Response, Status};
 use trunkline_domain::media::{CallFor, DialRefusal, RecordingWish, Target, queues_to_call_for};
-use trunkline_domain::vocabulary::{AgentId, ContactId, Listening, PhoneNumber};
+use trunkline_domain::vocabulary::{AgentId, ContactId, MonitorMode, PhoneNumber};
 use trunkline_proto::agent_state::v1::{AgentActivity, ListAgentsRequest};
 use trunkline_proto::contacts::v1 as wire;
 use trunkline_proto::media::v1 as api;
@@ -177,9 +177,9 @@ impl CallService for Calls {
         let api::ListenToCallRequest { contact_id, agent_id, heard_by } = request.into_inner();
         let (contact_id, agent_id): (ContactId, AgentId) = (id(&contact_id)?, id(&agent_id)?);
         let heard_by = match wire::Listening::try_from(heard_by) {
-            Ok(wire::Listening::Unspecified | wire::Listening::Silent) => Listening::Silent,
-            Ok(wire::Listening::ToAgent) => Listening::ToAgent,
-            Ok(wire::Listening::ToBoth) => Listening::ToBoth,
+            Ok(wire::Listening::Unspecified | wire::Listening::Silent) => MonitorMode::Silent,
+            Ok(wire::Listening::ToAgent) => MonitorMode::ToAgent,
+            Ok(wire::Listening::ToBoth) => MonitorMode::ToBoth,
             Err(_) => return Err(refused("NO_ACTION", "heard_by is not one of its words")),
         };
         let contact = self.0.contact(&contact_id).ok_or_else(|| gone(&contact_id))?;

@@ -110,7 +110,7 @@ impl Fold for KnownContacts {
 #[cfg(test)]
 mod tests {
     use trunkline_domain::kernel::{restored, saved};
-    use trunkline_domain::samples::{Pen, call, id, leased, registered};
+    use trunkline_domain::samples::{FactRecorder, call, id, leased, registered};
     use trunkline_domain::vocabulary::{ContactEndCause, Position};
 
     use super::*;
@@ -118,7 +118,7 @@ mod tests {
     #[test]
     fn a_state_comes_back_whole() {
         let (mut agents, mut contacts) = (KnownAgents::new(Cell(0)), KnownContacts::new(Cell(0)));
-        let (one, two, mut pen) = (call("one"), call("two"), Pen::default());
+        let (one, two, mut pen) = (call("one"), call("two"), FactRecorder::default());
         let node_id = id("nod_one");
         let facts = vec![registered(&one.agent_id, &node_id), leased(&node_id, 1, "m:1"), one.reserved()];
         let (position, lane) = (Position(0), "media/nod_one".to_owned());
@@ -144,7 +144,7 @@ mod tests {
 
     #[test]
     fn a_contact_is_in_the_lane_of_the_node_that_wrote_about_it_last() {
-        let (mut contacts, mut pen) = (KnownContacts::new(Cell(0)), Pen::default());
+        let (mut contacts, mut pen) = (KnownContacts::new(Cell(0)), FactRecorder::default());
         let (one, two) = (call("one"), call("two"));
         let mut write = |lane: &str, facts: Vec<ContactFact>| {
             let outcome = pen.outcome(1, facts);

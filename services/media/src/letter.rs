@@ -7,8 +7,8 @@ use std::fmt;
 
 use tokio::sync::{mpsc, oneshot};
 use trunkline_domain::facts::FlowOutReason;
-use trunkline_domain::media::{Answer, KeyCommand, Line, Offer, Onward, RecordingWish, Target};
-use trunkline_domain::vocabulary::{AgentId, CompanyId, Key, LegId, Listening, Millis, OfferId, Timestamp};
+use trunkline_domain::media::{Answer, KeyCommand, LegRef, NextDestination, Offer, RecordingWish, Target};
+use trunkline_domain::vocabulary::{AgentId, CompanyId, Key, LegId, Millis, MonitorMode, OfferId, Timestamp};
 
 use crate::plane::LegHandle;
 use crate::sip::dialog::Dialog;
@@ -39,14 +39,14 @@ pub(crate) enum Letter {
     /// Routing withdraws an offer.
     CancelOffer { offer_id: OfferId, reply: oneshot::Sender<()> },
     /// Routing sends the contact out of its queue. Answered once the facts of that are durable.
-    Leave { visit: u32, reason: FlowOutReason, to: Onward, reply: oneshot::Sender<()> },
+    Leave { visit: u32, reason: FlowOutReason, to: NextDestination, reply: oneshot::Sender<()> },
     /// An agent at its desk, or the program that opened the contact, does something to it. Answered once the facts of
     /// that are durable.
     Desk { deed: Deed, reply: oneshot::Sender<Result<(), NotDone>> },
     /// An agent does something with the caller it talks to. Answered once the facts of that are durable.
     Handling { agent_id: AgentId, handling: Handling, reply: oneshot::Sender<Result<(), NotDone>> },
     /// A supervisor listens, or is heard by others than before. Answered once the phone rings, or the change is in the log.
-    Listen { agent_id: AgentId, heard_by: Listening, reply: oneshot::Sender<Result<(), NotDone>> },
+    Listen { agent_id: AgentId, heard_by: MonitorMode, reply: oneshot::Sender<Result<(), NotDone>> },
     /// A supervisor takes the caller over from its agent. Answered once the facts of that are durable.
     TakeCaller { supervisor_id: AgentId, reply: oneshot::Sender<Result<(), NotDone>> },
     /// The phone of the agent that has the contact calls another person.
@@ -62,13 +62,13 @@ pub(crate) enum Letter {
     /// Agent-state granted or refused an agent's answer.
     Accept { offer_id: OfferId, granted: bool },
     /// The final response to a re-INVITE of a party whose media node was lost. `None` when none came.
-    Regained { line: Line, answer: Option<Box<Message>> },
+    Regained { line: LegRef, answer: Option<Box<Message>> },
     /// The final response of a party to a re-INVITE that refreshes the session. `None` when none came.
-    Refreshed { line: Line, answer: Option<Box<Message>> },
+    Refreshed { line: LegRef, answer: Option<Box<Message>> },
     /// Another node has taken the contact over.
     TakenOver,
     /// A party no longer knows the call.
-    Gone(Line),
+    Gone(LegRef),
     /// The ACK of a party's re-INVITE without an offer: the answer to ours is in it.
     LateAnswer(Box<Message>),
     /// The answer to the contact's question with this number.

@@ -3,7 +3,7 @@
 use std::sync::PoisonError;
 
 use trunkline_domain::facts::{Company, Queue};
-use trunkline_domain::media::{Onward, QueueTerms, Service, Ways, shown_as};
+use trunkline_domain::media::{DestinationResolver, NextDestination, QueueTerms, Service, shown_as};
 use trunkline_domain::vocabulary::Destination;
 
 use crate::node::Node;
@@ -12,10 +12,10 @@ impl Node {
     /// The way to a destination, now.
     ///
     /// # Errors
-    /// As of [`Ways::onward`].
-    pub fn onward(&self, to: &Destination, caller: Option<&str>) -> Result<Onward, String> {
+    /// As of [`DestinationResolver::onward`].
+    pub fn onward(&self, to: &Destination, caller: Option<&str>) -> Result<NextDestination, String> {
         let directory = self.directory.read().unwrap_or_else(PoisonError::into_inner);
-        Ways::new(&directory, self.now(), &|| self.platform.mint.leg()).onward(to, caller)
+        DestinationResolver::new(&directory, self.now(), &|| self.platform.mint.leg()).onward(to, caller)
     }
 }
 

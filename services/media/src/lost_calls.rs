@@ -5,7 +5,7 @@ use std::sync::PoisonError;
 use tokio::sync::oneshot;
 use trunkline_domain::agent_state::UNCONFIRMED_GRACE;
 use trunkline_domain::facts::SipDialog;
-use trunkline_domain::media::{Fate, Input, LiveContact, LostCall, OtherSide, TakenOver};
+use trunkline_domain::media::{FailoverAction, Input, LiveContact, LostCall, OtherSide, TakenOver};
 use trunkline_domain::vocabulary::{ContactId, Millis, NodeId, Party, Timestamp};
 
 use crate::arrival::{Arrival, Held, OtherLeg};
@@ -45,9 +45,9 @@ impl Lost<'_> {
     pub fn next(&self, node: &Node) -> Next {
         let now = node.now();
         match self.live.fate(now) {
-            Fate::Stays => Next::Leave,
-            Fate::Ends(dialogs) => Next::End(dialogs),
-            Fate::GoesOn(call) => {
+            FailoverAction::Stays => Next::Leave,
+            FailoverAction::Ends(dialogs) => Next::End(dialogs),
+            FailoverAction::GoesOn(call) => {
                 let mut dialogs = vec![call.dialog.clone()];
                 if let OtherSide::Agent { dialog, .. } | OtherSide::Outside { dialog, .. } = &call.other {
                     dialogs.push(dialog.clone());

@@ -5,7 +5,7 @@ use std::sync::{Arc, PoisonError};
 use tokio::sync::oneshot;
 use trunkline_domain::directory::Directory;
 use trunkline_domain::facts::{About, Company, Queue};
-use trunkline_domain::media::{Input, Opened};
+use trunkline_domain::media::{Input, OpenedContact};
 use trunkline_domain::vocabulary::{
     CallbackTerms, Channel, CompanyId, ContactId, Owner, PhoneNumber, Promise, QueueId, Timestamp,
 };
@@ -113,7 +113,7 @@ impl Node {
             });
             let promise = promise.transpose()?;
             let (service, shown_as) = service_without_flow(company, queue);
-            let opened = Opened {
+            let opened = OpenedContact {
                 contact_id: contact_id.clone(),
                 node_id: self.platform.node_id.clone(),
                 service: Box::new(service),

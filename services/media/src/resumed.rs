@@ -3,7 +3,8 @@
 use std::sync::PoisonError;
 
 use trunkline_domain::media::{
-    HAD_BEFORE, Input, Kept, LiveContact, Reopened, Resumed, Service, Ways, Written, shown_as,
+    DestinationResolver, DigitalContactState, HAD_BEFORE, Input, LiveContact, PendingCallback,
+    ReopenedContact, ResumedCallback, Service, shown_as,
 };
 use trunkline_domain::vocabulary::{ContactId, FlowId, Owner, QueueId, Timestamp};
 
@@ -25,9 +26,9 @@ pub(crate) fn resume(
 ) -> Option<Arrival> {
     let Some(kept) = live.kept().cloned() else { return reopen(node, contact_id, live, at) };
     let (service, shown_as) = service_of(node, kept.flow_id.as_ref(), &kept.queue_id, at)?;
-    let Kept { visit, enqueued_at, promise, promised_at, called_count, missed_count, .. } = kept;
+    let PendingCallback { visit, enqueued_at, promise, promised_at, called_count, missed_count, .. } = kept;
     let caller_number = Some(promise.number.clone());
-    let resumed = Resumed {
+    let resumed = ResumedCallback {
         contact_id: contact_id.clone(),
         node_id: node.platform.node_id.clone(),
         service: Box::new(service),
@@ -57,20 +58,23 @@ pub(crate) fn service_of(
             let flow = directory.last_flow(flow_id, at)?;
             let company = directory.last_company(&flow.company_id, at)?;
             let leg = || node.platform.mint.leg();
-            (Ways::new(&directory, at, &leg).service(company, flow, queue), shown_as(company, queue))
+            (
+                DestinationResolver::new(&directory, at, &leg).service(company, flow, queue),
+                shown_as(company, queue),
+            )
         }
     })
 }
 
 /// Goes on with a digital contact. For [`HAD_BEFORE`] it waits for the agent that had it.
 fn reopen(node: &Node, contact_id: &ContactId, live: &LiveContact, at: Timestamp) -> Option<Arrival> {
-    let Written { queue_id, visit, enqueued_at, agent_id } = live.written()?;
+    let DigitalContactState { queue_id, visit, enqueued_at, agent_id } = live.written()?;
     let (service, shown_as) = {
         let directory = node.directory.read().unwrap_or_else(PoisonError::into_inner);
         let queue = directory.last_queue(&queue_id, at)?;
         service_without_flow(directory.last_company(&queue.company_id, at)?, queue)
     };
-    let reopened = Reopened {
+    let reopened = ReopenedContact {
         contact_id: contact_id.clone(),
         node_id: node.platform.node_id.clone(),
         service: Box::new(service),

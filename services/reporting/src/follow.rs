@@ -169,7 +169,7 @@ impl Traced for ContactFact {
 mod tests {
     use std::sync::Arc;
 
-    use trunkline_domain::samples::{Pen, id, signed_in, signed_out};
+    use trunkline_domain::samples::{FactRecorder, id, signed_in, signed_out};
     use trunkline_domain::vocabulary::{AgentId, Epoch, LogName, Timestamp};
     use trunkline_runtime::event_log::{EmbeddedLog, EmbeddedOptions};
     use trunkline_runtime::facts::FactWriter;
@@ -188,7 +188,8 @@ mod tests {
         let (log, _) = EmbeddedLog::open(EmbeddedOptions::new(dir.path().join("log"), "test", 1)).unwrap();
         let log: SharedLog = Arc::new(log);
         let (mut writer, _) = FactWriter::<AgentFact>::open(&log, Cell(0), "agents", Epoch(1)).await.unwrap();
-        let (mut pen, team) = (Pen::default(), (0..AGENTS).map(|it| id::<AgentId>(&format!("agt_a{it}"))));
+        let (mut pen, team) =
+            (FactRecorder::default(), (0..AGENTS).map(|it| id::<AgentId>(&format!("agt_a{it}"))));
         let team: Vec<AgentId> = team.collect();
         let day_ms = 86_400_000;
         for facts in [(0, signed_in as fn(&AgentId) -> AgentFact), (DAYS * day_ms, signed_out)] {

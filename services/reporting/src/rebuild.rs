@@ -9,7 +9,7 @@ use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
-use trunkline_domain::reporting::{Leaving, Stay, stays};
+use trunkline_domain::reporting::{CountedVisit, VisitExit, stays};
 use trunkline_domain::vocabulary::{CompanyId, Millis, Timestamp};
 use trunkline_runtime::health::Component;
 use trunkline_runtime::platform::Platform;
@@ -86,11 +86,11 @@ struct Sums {
 }
 
 impl Sums {
-    fn add(&mut self, stay: &Stay) {
+    fn add(&mut self, stay: &CountedVisit) {
         let it = &stay.measured;
         self.entered += 1;
-        self.answered += u64::from(it.leaving == Leaving::Answered);
-        self.abandoned += u64::from(it.leaving == Leaving::Abandoned);
+        self.answered += u64::from(it.leaving == VisitExit::Answered);
+        self.abandoned += u64::from(it.leaving == VisitExit::Abandoned);
         self.waited_ms += it.waited_ms().0;
         self.worked_ms += (it.talk_ms + it.hold_ms + it.wrap_up_ms).0;
     }

@@ -8,7 +8,9 @@ use tokio::sync::mpsc;
 use tokio::task::JoinSet;
 use tonic::{Code, Request, Status};
 use trunkline_domain::facts::{FlowOutReason, WayOut};
-use trunkline_domain::routing::{Input, OfferCommand, OfferRefusal, ReleaseCommand, TurnAwayCommand, Wish};
+use trunkline_domain::routing::{
+    Input, OfferCommand, OfferRefusal, ReleaseCommand, ReservationRequest, TurnAwayCommand,
+};
 use trunkline_domain::vocabulary::{Cell, Destination, Epoch, OfferId};
 use trunkline_proto::agent_state::v1 as agent_state;
 use trunkline_proto::common::v1::Channel;
@@ -75,7 +77,7 @@ impl Effects {
     }
 
     /// Asks for the reservations of one turn, under one command id until agent-state answers.
-    pub(crate) fn reserve(&mut self, wishes: Vec<Wish>, spans: Vec<Span>) {
+    pub(crate) fn reserve(&mut self, wishes: Vec<ReservationRequest>, spans: Vec<Span>) {
         let request = agent_state::ReserveAgentsRequest {
             command_id: self.mint.command().to_string(),
             cell: self.cell.0,
@@ -227,7 +229,7 @@ fn media_request<T>(message: T, traceparent: &str) -> Request<T> {
     request
 }
 
-fn wish(wish: &Wish) -> agent_state::ReservationWish {
+fn wish(wish: &ReservationRequest) -> agent_state::ReservationWish {
     agent_state::ReservationWish {
         offer_id: wish.offer_id.to_string(),
         agent_id: wish.agent_id.to_string(),
@@ -253,7 +255,7 @@ fn answers_of(answers: Vec<agent_state::ReservationAnswer>) -> Answers {
 }
 
 /// When a whole turn is refused, each of its reservation requests is refused.
-fn refused_all(wishes: &[Wish], status: &Status) -> Answers {
+fn refused_all(wishes: &[ReservationRequest], status: &Status) -> Answers {
     let reason = grpc::reason_of(status).unwrap_or("REFUSED").to_owned();
     tracing::warn!(%status, "agent-state refused a turn of reservations");
     wishes.iter().map(|wish| (wish.offer_id.clone(), Err(reason.clone()))).collect()

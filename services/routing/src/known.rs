@@ -86,14 +86,14 @@ pub(crate) fn input_of(source: Source) -> Option<Input> {
 mod tests {
     use trunkline_domain::facts::{Delivered, DequeueReason, FlowOutReason, OfferEnd, WayOut};
     use trunkline_domain::kernel::{restored, saved};
-    use trunkline_domain::samples::{Call, Pen, call, id, leased, registered, signed_in};
-    use trunkline_domain::vocabulary::{CallerDigest, Destination, Room};
+    use trunkline_domain::samples::{Call, FactRecorder, call, id, leased, registered, signed_in};
+    use trunkline_domain::vocabulary::{CallerDigest, CapacityLimit, Destination};
 
     use super::*;
 
     #[test]
     fn a_state_comes_back_whole() {
-        let (mut known, mut pen) = (Known::new(Cell(0)), Pen::default());
+        let (mut known, mut pen) = (Known::new(Cell(0)), FactRecorder::default());
         let caller = |name, digest| Call { caller_digest: CallerDigest::new(digest), ..call(name) };
         let (one, two, three, four) = (call("one"), caller("two", 2), caller("three", 3), call("four"));
         let away = RoutingFact::ContactTurnedAway {
@@ -103,7 +103,7 @@ mod tests {
             node_id: four.node_id.clone(),
             waiting_count: 0,
             way_out: WayOut { reason: FlowOutReason::QueueFull, to: Destination::end() },
-            room: Room::Queue,
+            room: CapacityLimit::Queue,
         };
         let own = [
             vec![one.queued(), two.queued(), three.queued()],

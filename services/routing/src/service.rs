@@ -11,7 +11,7 @@ use tokio::sync::mpsc::error::TrySendError;
 use tokio::sync::{mpsc, oneshot};
 use tonic::{Request, Response, Status};
 use trunkline_domain::facts::QueueMode;
-use trunkline_domain::routing::{Decided, Order, OrderRefused, Router};
+use trunkline_domain::routing::{OrderRefused, Router, SupervisorAction, SupervisorCommand};
 use trunkline_domain::vocabulary::{CompanyId, ContactId, Millis};
 use trunkline_proto::routing::v1 as pb;
 use trunkline_proto::routing::v1::routing_service_server::RoutingService;
@@ -32,7 +32,7 @@ pub(crate) enum Ask {
     /// Why a contact waits; nothing when it does not.
     Explain(ContactId, oneshot::Sender<Option<pb::ExplainContactResponse>>),
     /// A supervisor command; answered once it is durable.
-    Order(Order, oneshot::Sender<Result<u32, OrderRefused>>),
+    Order(SupervisorCommand, oneshot::Sender<Result<u32, OrderRefused>>),
     /// A client starts watching the queues.
     Watch(oneshot::Sender<Watched>),
 }
@@ -40,7 +40,7 @@ pub(crate) enum Ask {
 /// A request that the owner must run itself, because it changes state.
 pub(crate) enum Deed {
     /// To be carried out; answered once that is durable.
-    Order(Order, oneshot::Sender<Result<u32, OrderRefused>>),
+    Order(SupervisorCommand, oneshot::Sender<Result<u32, OrderRefused>>),
     /// To be told of changes.
     Watch(oneshot::Sender<Watched>),
 }
@@ -126,8 +126,8 @@ impl Queues {
     }
 
     /// Has an order carried out by the owner of the partition it is about.
-    async fn order(&self, what: Decided, author: String, reason: String) -> Result<u32, Status> {
-        let order = Order { what, author, reason };
+    async fn order(&self, what: SupervisorAction, author: String, reason: String) -> Result<u32, Status> {
+        let order = SupervisorCommand { what, author, reason };
         let (mut refused, mut away) = (None, None);
         for desk in &self.0 {
             let order = order.clone();
@@ -161,7 +161,7 @@ impl RoutingService for Queues {
         request: Request<pb::ReplanQueueRequest>,
     ) -> Result<Response<pb::ReplanQueueResponse>, Status> {
         let pb::ReplanQueueRequest { queue_id, author, reason } = request.into_inner();
-        let contact_count = self.order(Decided::Replan(id(&queue_id)?), author, reason).await?;
+        let contact_count = self.order(SupervisorAction::Replan(id(&queue_id)?), author, reason).await?;
         Ok(Response::new(pb::ReplanQueueResponse { contact_count }))
     }
 
@@ -170,7 +170,7 @@ impl RoutingService for Queues {
         request: Request<pb::PauseQueueRequest>,
     ) -> Result<Response<pb::PauseQueueResponse>, Status> {
         let pb::PauseQueueRequest { queue_id, author, reason } = request.into_inner();
-        self.order(Decided::Switch(id(&queue_id)?, QueueMode::Paused), author, reason).await?;
+        self.order(SupervisorAction::Switch(id(&queue_id)?, QueueMode::Paused), author, reason).await?;
         Ok(Response::new(pb::PauseQueueResponse {}))
     }
 
@@ -179,7 +179,7 @@ impl RoutingService for Queues {
         request: Request<pb::DrainQueueRequest>,
     ) -> Result<Response<pb::DrainQueueResponse>, Status> {
         let pb::DrainQueueRequest { queue_id, author, reason } = request.into_inner();
-        self.order(Decided::Switch(id(&queue_id)?, QueueMode::Drained), author, reason).await?;
+        self.order(SupervisorAction::Switch(id(&queue_id)?, QueueMode::Drained), author, reason).await?;
         Ok(Response::new(pb::DrainQueueResponse {}))
     }
 
@@ -188,7 +188,7 @@ impl RoutingService for Queues {
         request: Request<pb::ResumeQueueRequest>,
     ) -> Result<Response<pb::ResumeQueueResponse>, Status> {
         let pb::ResumeQueueRequest { queue_id, author, reason } = request.into_inner();
-        self.order(Decided::Switch(id(&queue_id)?, QueueMode::Open), author, reason).await?;
+        self.order(SupervisorAction::Switch(id(&queue_id)?, QueueMode::Open), author, reason).await?;
         Ok(Response::new(pb::ResumeQueueResponse {}))
     }
 
@@ -197,7 +197,7 @@ impl RoutingService for Queues {
         request: Request<pb::ReprioritiseContactRequest>,
     ) -> Result<Response<pb::ReprioritiseContactResponse>, Status> {
         let pb::ReprioritiseContactRequest { contact_id, priority, author, reason } = request.into_inner();
-        self.order(Decided::Reprioritise(id(&contact_id)?, priority), author, reason).await?;
+        self.order(SupervisorAction::Reprioritise(id(&contact_id)?, priority), author, reason).await?;
         Ok(Response::new(pb::ReprioritiseContactResponse {}))
     }
 
@@ -206,7 +206,7 @@ impl RoutingService for Queues {
         request: Request<pb::MoveContactRequest>,
     ) -> Result<Response<pb::MoveContactResponse>, Status> {
         let pb::MoveContactRequest { contact_id, queue_id, author, reason } = request.into_inner();
-        self.order(Decided::Move(id(&contact_id)?, id(&queue_id)?), author, reason).await?;
+        self.order(SupervisorAction::Move(id(&contact_id)?, id(&queue_id)?), author, reason).await?;
         Ok(Response::new(pb::MoveContactResponse {}))
     }
 
@@ -215,7 +215,7 @@ impl RoutingService for Queues {
         request: Request<pb::WantAgentRequest>,
     ) -> Result<Response<pb::WantAgentResponse>, Status> {
         let it = request.into_inner();
-        let what = Decided::Want {
+        let what = SupervisorAction::Want {
             contact_id: id(&it.contact_id)?,
             agent_id: id(&it.agent_id)?,
             for_ms: wanted_for(it.for_ms),
@@ -231,7 +231,7 @@ impl RoutingService for Queues {
     ) -> Result<Response<pb::PushContactResponse>, Status> {
         let it = request.into_inner();
         let (contact_id, agent_id) = (id(&it.contact_id)?, id(&it.agent_id)?);
-        let what = Decided::Push { contact_id, agent_id, for_ms: wanted_for(it.for_ms) };
+        let what = SupervisorAction::Push { contact_id, agent_id, for_ms: wanted_for(it.for_ms) };
         self.order(what, it.author, it.reason).await?;
         Ok(Response::new(pb::PushContactResponse {}))
     }
@@ -241,7 +241,7 @@ impl RoutingService for Queues {
         request: Request<pb::PullContactRequest>,
     ) -> Result<Response<pb::PullContactResponse>, Status> {
         let pb::PullContactRequest { contact_id, agent_id, author, reason } = request.into_inner();
-        let what = Decided::Pull { contact_id: id(&contact_id)?, agent_id: id(&agent_id)? };
+        let what = SupervisorAction::Pull { contact_id: id(&contact_id)?, agent_id: id(&agent_id)? };
         self.order(what, author, reason).await?;
         Ok(Response::new(pb::PullContactResponse {}))
     }

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use trunkline_domain::facts::{DequeueReason, OfferEnd, Recorded, RoutingFact};
 use trunkline_domain::kernel::Projection;
-use trunkline_domain::routing::Wish;
+use trunkline_domain::routing::ReservationRequest;
 use trunkline_domain::saved_records;
 use trunkline_domain::vocabulary::{ContactId, OfferId, Timestamp};
 use trunkline_runtime::telemetry::names::{self, attribute, span};
@@ -127,7 +127,7 @@ impl Traces {
     }
 
     /// Spans for the reservation requests of one turn, each under its contact's visit; to be ended when agent-state has answered.
-    pub(crate) fn reserve(&mut self, wishes: &[Wish]) -> Vec<Span> {
+    pub(crate) fn reserve(&mut self, wishes: &[ReservationRequest]) -> Vec<Span> {
         let mut spans = Vec::with_capacity(wishes.len());
         for wish in wishes {
             let turn = self.telemetry.span(span::RESERVE, &self.visit(&wish.contact_id, ""));

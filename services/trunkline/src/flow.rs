@@ -10,10 +10,10 @@ use trunkline_domain::directory::{ApplyRevision, Directory, problems};
 use trunkline_domain::facts::{ContactFact, Flow};
 use trunkline_domain::kernel::{Decider, Engine, replay};
 use trunkline_domain::media::{
-    Answer, Contact, Customer, Input, Invited, Output, Plan, Question, Ways, shown_as,
+    Answer, Contact, Customer, DestinationResolver, IncomingCall, Input, Output, Plan, Question, shown_as,
 };
 use trunkline_domain::vocabulary::{
-    Act, ContactId, FlowId, FlowStep, Key, LegId, Millis, NodeId, PhoneNumber, Timestamp,
+    ContactId, FlowId, FlowStep, Key, LegId, Millis, NodeId, PhoneNumber, StepAction, Timestamp,
 };
 
 use crate::Failure;
@@ -123,9 +123,9 @@ impl Player<'_> {
         };
         println!("{} of {}", flow.flow_id, shown_as(company, queue));
         let leg = leg(0);
-        let service = Ways::new(directory, now, &|| leg.clone()).service(company, flow, queue);
+        let service = DestinationResolver::new(directory, now, &|| leg.clone()).service(company, flow, queue);
         let name = "the names are ids";
-        let invited = Invited {
+        let invited = IncomingCall {
             contact_id: ContactId::from_name("try").expect(name),
             node_id: NodeId::from_name("try").expect(name),
             leg_id: leg.clone(),
@@ -203,7 +203,9 @@ impl Player<'_> {
                 self.serial += 1;
                 let leg = leg(self.serial);
                 let leg = || leg.clone();
-                match Ways::new(self.directory, self.now, &leg).onward(to, Some(self.caller.reveal())) {
+                match DestinationResolver::new(self.directory, self.now, &leg)
+                    .onward(to, Some(self.caller.reveal()))
+                {
                     Ok(way) => Answer::Way(Some(Box::new(way))),
                     Err(missing) => {
                         println!("cannot go to {to}: {missing}");
@@ -243,7 +245,7 @@ fn asked(question: &str) -> Result<String, Failure> {
 
 fn may_press(step: &FlowStep) -> String {
     match &step.act {
-        Act::Digits { count_min, count_max, .. } => {
+        StepAction::Digits { count_min, count_max, .. } => {
             format!("{}: types {count_min} to {count_max} digits", step.name)
         }
         _ => {

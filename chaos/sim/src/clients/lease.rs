@@ -1,6 +1,6 @@
 //! A lease as its holder sees it: by the holder's own clock, counted from the time of the request.
 
-use trunkline_domain::agent_state::{Action, Done};
+use trunkline_domain::agent_state::{Action, CommandResult};
 use trunkline_domain::vocabulary::{Epoch, Millis, NodeId, Timestamp};
 
 use super::Asks;
@@ -87,7 +87,7 @@ impl Lease {
     pub(crate) fn hear(&mut self, answered: &Answered, turn: &Turn<'_>) {
         let Answered { action, asked_at, reply } = answered;
         match (action, reply) {
-            (_, Ok(Done::LeaseAcquired { epoch, previous_renewed_at, .. })) => {
+            (_, Ok(CommandResult::LeaseAcquired { epoch, previous_renewed_at, .. })) => {
                 let held = Held { epoch: *epoch, until: *asked_at + TTL, renew_at: *asked_at + RENEW_EVERY };
                 if turn.now < held.until {
                     self.held = Some(held);

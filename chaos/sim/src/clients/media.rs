@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use trunkline_domain::agent_state::{Action, Done, Reply};
+use trunkline_domain::agent_state::{Action, CommandResult, Reply};
 use trunkline_domain::facts::ReleaseOutcome;
 use trunkline_domain::vocabulary::{AgentId, ContactId, Epoch, Millis, NodeId, OfferId, Timestamp};
 
@@ -260,7 +260,9 @@ impl Media {
                 self.calls.retain(
                     |_, call| !matches!(&call.stage, Stage::Ending { offer } if offer.offer_id == offer_id),
                 );
-                if outcome == ReleaseOutcome::Completed && reply == Ok(Done::Released { released: true }) {
+                if outcome == ReleaseOutcome::Completed
+                    && reply == Ok(CommandResult::Released { released: true })
+                {
                     turn.effects.push(Effect::Served { agent_id });
                 }
             }

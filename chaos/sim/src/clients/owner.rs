@@ -4,7 +4,7 @@
 //! It deliberately reads no log. It therefore requests agents who are not ready, for contacts that are gone, and
 //! continues under its epoch for as long as its own clock allows.
 
-use trunkline_domain::agent_state::{Action, Done, Wish};
+use trunkline_domain::agent_state::{Action, CommandResult, Wish};
 use trunkline_domain::facts::ReleaseOutcome;
 use trunkline_domain::vocabulary::{
     AgentId, Cell, Channel, CompanyId, ContactId, Epoch, Millis, NodeId, OfferId, QueueId, Timestamp,
@@ -171,7 +171,9 @@ impl Owner {
         let Some(answered) = self.asks.hear(command_id, answer, turn) else { return };
         self.lease.hear(&answered, turn);
         let Answered { action, reply, .. } = answered;
-        if let (Action::ReserveAgents { wishes, .. }, Ok(Done::Reserved { answers })) = (action, reply) {
+        if let (Action::ReserveAgents { wishes, .. }, Ok(CommandResult::Reserved { answers })) =
+            (action, reply)
+        {
             for (wish, answer) in wishes.into_iter().zip(answers) {
                 if let Ok(token) = answer.granted {
                     self.granted(wish, token, turn);

@@ -1,6 +1,6 @@
 //! An agent at a desk: signs in and out, takes breaks, changes devices, and tries again when no voter answers.
 
-use trunkline_domain::agent_state::{Action, Device, Done, Force, Rejection, Said};
+use trunkline_domain::agent_state::{Action, CommandResult, CommandSequence, Device, ForcedState, Rejection};
 use trunkline_domain::vocabulary::{AgentId, CommandId, DeviceId, Millis, NodeId, SessionId, Timestamp};
 
 use super::Asks;
@@ -23,7 +23,7 @@ pub(crate) struct Person {
     signed_in: bool,
     session_count: u64,
     /// The live session, as far as the desktop knows, and the number of what it said last in it.
-    said: Said,
+    said: CommandSequence,
     next_at: Timestamp,
 }
 
@@ -35,7 +35,7 @@ impl Person {
             asks,
             signed_in: false,
             session_count: 0,
-            said: Said::default(),
+            said: CommandSequence::default(),
             next_at: Timestamp(0),
         }
     }
@@ -79,11 +79,11 @@ impl Person {
                 Action::ExtendWrapUp { agent_id, offer_id: None, span }
             }
             108..112 => {
-                let rest = Force::NotReady { reason: "break".to_owned(), duration: Millis(1_000) };
+                let rest = ForcedState::NotReady { reason: "break".to_owned(), duration: Millis(1_000) };
                 let force = match turn.chance.below(3) {
-                    0 => Force::Ready,
+                    0 => ForcedState::Ready,
                     1 => rest,
-                    _ => Force::SignedOut,
+                    _ => ForcedState::SignedOut,
                 };
                 Action::ForcePresence {
                     agent_id,
@@ -111,9 +111,9 @@ impl Person {
     }
 
     /// The next of the desktop's words; of a session it does not know it does not count them.
-    fn says(&mut self) -> Said {
+    fn says(&mut self) -> CommandSequence {
         if self.said.session_id.is_none() {
-            return Said::default();
+            return CommandSequence::default();
         }
         self.said.sequence += 1;
         self.said.clone()
@@ -156,18 +156,18 @@ impl Person {
     fn answered(&mut self, command_id: CommandId, answer: Result<Reply, NotLeader>, turn: &mut Turn<'_>) {
         let Some(answered) = self.asks.hear(command_id, answer, turn) else { return };
         match (answered.action, answered.reply) {
-            (Action::SignIn { .. }, Ok(Done::SignedIn { session_id, client_sequence })) => {
+            (Action::SignIn { .. }, Ok(CommandResult::SignedIn { session_id, client_sequence })) => {
                 self.signed_in = true;
-                self.said = Said { session_id: Some(session_id), sequence: client_sequence };
+                self.said = CommandSequence { session_id: Some(session_id), sequence: client_sequence };
             }
             // A desktop that was opened twice, or whose first sign-in it was not told of.
             (_, Err(Rejection::AlreadySignedIn { session_id } | Rejection::WrongSession { session_id })) => {
                 self.signed_in = true;
-                self.said = Said { session_id: Some(session_id), sequence: 0 };
+                self.said = CommandSequence { session_id: Some(session_id), sequence: 0 };
             }
             (_, Err(Rejection::OutOfOrder { seen })) => self.said.sequence = seen,
             (Action::SignOut { .. }, Ok(_)) | (_, Err(Rejection::NotSignedIn)) => {
-                (self.signed_in, self.said) = (false, Said::default());
+                (self.signed_in, self.said) = (false, CommandSequence::default());
             }
             _ => {}
         }

@@ -5,7 +5,7 @@
 
 use std::collections::BTreeMap;
 
-use trunkline_domain::agent_state::{Action, Done, Lease};
+use trunkline_domain::agent_state::{Action, CommandResult, Lease};
 use trunkline_domain::facts::ReleaseOutcome;
 use trunkline_domain::vocabulary::Epoch;
 
@@ -18,8 +18,8 @@ pub(crate) const NAME: &str = "stale_epochs_are_void";
 pub(crate) fn committed(it: &Committed<'_>) -> Verdict {
     let Some(issued) = it.issued.filter(|_| !it.repeated) else { return Ok(()) };
     let done = match it.reply {
-        Ok(Done::Reserved { answers }) => answers.iter().any(|answer| answer.granted.is_ok()),
-        Ok(Done::Released { released }) => *released,
+        Ok(CommandResult::Reserved { answers }) => answers.iter().any(|answer| answer.granted.is_ok()),
+        Ok(CommandResult::Released { released }) => *released,
         Ok(_) => true,
         Err(_) => false,
     };

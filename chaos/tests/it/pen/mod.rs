@@ -11,8 +11,9 @@ use trunkline_domain::facts::{
 use trunkline_domain::kernel::Projection;
 use trunkline_domain::samples::{self, Call, id, phone, revision, signed_in};
 use trunkline_domain::vocabulary::{
-    AgentId, CallbackTerms, CalledFirst, CallingHours, Cell, ContactEndCause, ContactId, Destination, Epoch,
-    InputPosition, LogName, Millis, NodeId, Position, QueueId, QueuePlan, Ring, Room, Step, Timestamp,
+    AgentId, CallbackTerms, CalledFirst, CallingHours, CapacityLimit, Cell, ContactEndCause, ContactId,
+    Destination, Epoch, InputPosition, LogName, Millis, NodeId, Position, QueueId, QueuePlan, Ring, Step,
+    Timestamp,
 };
 
 pub const CELL: Cell = Cell(0);
@@ -45,7 +46,7 @@ pub fn call(c: u32, o: u32, a: u32) -> Call {
 #[derive(Default)]
 pub struct Pen {
     pub history: History,
-    facts: samples::Pen,
+    facts: samples::FactRecorder,
     positions: BTreeMap<LogName, u64>,
 }
 
@@ -231,7 +232,7 @@ pub fn turned_away(n: u32, visit: u32) -> RoutingFact {
         node_id: node(),
         waiting_count: 5,
         way_out: WayOut { reason: FlowOutReason::QueueFull, to: Destination::end() },
-        room: Room::Queue,
+        room: CapacityLimit::Queue,
     }
 }
 pub fn offer_made(c: u32, o: u32, a: u32) -> RoutingFact {

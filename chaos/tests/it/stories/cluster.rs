@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use trunkline_chaos::History;
 use trunkline_domain::agent_state::{
-    Action, Command, Device, Done, FEATURE_LEVEL, Machine, OutboxKey, Reply, Said, Wish,
+    Action, Command, CommandResult, CommandSequence, Device, FEATURE_LEVEL, Machine, OutboxKey, Reply, Wish,
 };
 use trunkline_domain::billing::{Engagements, Talks, Terms, rate};
 use trunkline_domain::directory::Directory;
@@ -12,7 +12,7 @@ use trunkline_domain::facts::{AgentFact, Delivered, Outcome, ReleaseOutcome};
 use trunkline_domain::kernel::{Engine, Projection};
 use trunkline_domain::media::{Input, Offer};
 use trunkline_domain::routing::{self, OfferRefusal, Router};
-use trunkline_domain::samples::{Pen, id};
+use trunkline_domain::samples::{FactRecorder, id};
 use trunkline_domain::vocabulary::{
     AgentId, Cell, ContactId, Epoch, InputPosition, LogName, Millis, Position, Timestamp,
 };
@@ -44,7 +44,7 @@ pub struct Cluster {
     pub directory: Directory,
     pub machine: Machine,
     pub node: MediaNode,
-    pub pen: Pen,
+    pub pen: FactRecorder,
     /// The contacts whose audio was bridged to an agent: "served", by the effect and not by any fact.
     pub bridged: BTreeSet<ContactId>,
     router: Router,
@@ -67,7 +67,7 @@ impl Cluster {
             directory: Directory::default(),
             machine: Machine::default(),
             node: MediaNode::default(),
-            pen: Pen::default(),
+            pen: FactRecorder::default(),
             bridged: BTreeSet::new(),
             router: Router::new(Cell(0)),
             routing_epoch: Epoch(0),
@@ -130,7 +130,7 @@ impl Cluster {
         for action in [
             Action::RegisterDevice { agent_id: agent_id.clone(), device_id, device },
             Action::SignIn { agent_id: agent_id.clone(), session_id, site_id: None, lease: Millis::ZERO },
-            Action::GoReady { agent_id: agent_id.clone(), said: Said::default() },
+            Action::GoReady { agent_id: agent_id.clone(), said: CommandSequence::default() },
         ] {
             self.apply(action).unwrap();
         }
@@ -194,7 +194,9 @@ impl Cluster {
     pub fn acquire(&mut self, resource: &str, holder: &str) -> (Epoch, Option<Timestamp>) {
         let (resource, address) = (resource.to_owned(), format!("{holder}:1"));
         match self.apply(Action::AcquireLease { resource, holder: id(holder), ttl: LEASE_TTL, address }) {
-            Ok(Done::LeaseAcquired { epoch, previous_renewed_at, .. }) => (epoch, previous_renewed_at),
+            Ok(CommandResult::LeaseAcquired { epoch, previous_renewed_at, .. }) => {
+                (epoch, previous_renewed_at)
+            }
             other => panic!("{other:?}"),
         }
     }
@@ -207,7 +209,7 @@ impl Cluster {
     /// Applies a request, and answers those whose sender waits. Others may be rejected, as they are in a cluster.
     fn request(&mut self, action: Action) {
         match (self.apply(action.clone()), action) {
-            (Ok(Done::Reserved { answers }), _) => {
+            (Ok(CommandResult::Reserved { answers }), _) => {
                 let answers = answers
                     .into_iter()
                     .map(|it| (it.offer_id, it.granted.map_err(|why| why.code().to_owned())));
@@ -309,7 +311,7 @@ pub fn append<F>(log: &mut Vec<(Cell, Delivered<F>)>, lane: &str, outcome: Outco
     position
 }
 
-fn reservation_request(it: routing::Wish) -> Wish {
+fn reservation_request(it: routing::ReservationRequest) -> Wish {
     Wish {
         offer_id: it.offer_id,
         agent_id: it.agent_id,

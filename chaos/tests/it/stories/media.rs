@@ -6,7 +6,8 @@ use trunkline_domain::agent_state::{Action, Reservation, UNCONFIRMED_GRACE};
 use trunkline_domain::facts::{ContactFact, Outcome, ReleaseOutcome, SipDialog};
 use trunkline_domain::kernel::{Engine, Projection};
 use trunkline_domain::media::{
-    Contact, Fate, Input, LiveContact, LiveContacts, OtherSide, Output, Resumed, TakenOver, with_dialogs,
+    Contact, FailoverAction, Input, LiveContact, LiveContacts, OtherSide, Output, ResumedCallback, TakenOver,
+    with_dialogs,
 };
 use trunkline_domain::routing;
 use trunkline_domain::samples::id;
@@ -214,7 +215,7 @@ impl Cluster {
             if !closed.is_empty() {
                 self.record(lost_at, closed);
             }
-            let resumed = Resumed {
+            let resumed = ResumedCallback {
                 contact_id: id.clone(),
                 node_id: node_id(),
                 service: setup::service(&self.directory, &kept.queue_id),
@@ -228,7 +229,9 @@ impl Cluster {
             return self.start_contact(id, Input::Resumed(Box::new(resumed)));
         }
         let call = match contact.fate(self.now) {
-            Fate::GoesOn(call) if self.now.since(lost_at) <= LAPSES_AFTER + UNCONFIRMED_GRACE => *call,
+            FailoverAction::GoesOn(call) if self.now.since(lost_at) <= LAPSES_AFTER + UNCONFIRMED_GRACE => {
+                *call
+            }
             _ => return self.record(lost_at, contact.lost(id, lost_at, None)),
         };
         let mut token = 0;

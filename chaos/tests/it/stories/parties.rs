@@ -3,8 +3,8 @@
 use trunkline_domain::agent_state::{Action, Activity, WrapUpDraft};
 use trunkline_domain::facts::{About, CallFailure};
 use trunkline_domain::media::{
-    CallSignal, Consulted, HANDED_ON_FOR, Input, Invited, Opened, Output, Plan, Target, Transfer,
-    placed_terms,
+    CallSignal, ConsultedParty, HANDED_ON_FOR, IncomingCall, Input, OpenedContact, Output, Plan, Target,
+    Transfer, placed_terms,
 };
 use trunkline_domain::samples::{id, phone};
 use trunkline_domain::vocabulary::{
@@ -28,7 +28,7 @@ impl Cluster {
         let first = if self.random.percent(15) {
             let (terms, owner) = placed_terms(self.free_agent(), self.now);
             let promise = Promise { due_at: Some(self.now), owner: Some(owner), ..setup::promise(terms) };
-            Input::Placed(Box::new(Opened {
+            Input::Placed(Box::new(OpenedContact {
                 contact_id: contact_id.clone(),
                 node_id: node_id(),
                 service,
@@ -37,7 +37,7 @@ impl Cluster {
                 callback: Some(Box::new(promise)),
             }))
         } else {
-            Input::Invited(Box::new(Invited {
+            Input::Invited(Box::new(IncomingCall {
                 contact_id: contact_id.clone(),
                 node_id: node_id(),
                 sip_call_id: leg_id.to_string(),
@@ -142,8 +142,8 @@ impl Cluster {
                 let owner = Owner { agent_id: colleague.clone()?, until: self.now + HANDED_ON_FOR };
                 Some(transfer(Target::Agent(colleague?), queue_id, Some(owner)))
             }
-            63..80 => Some(Input::Consult(Consulted::Agent(colleague?))),
-            80..83 => Some(Input::Consult(Consulted::Number {
+            63..80 => Some(Input::Consult(ConsultedParty::Agent(colleague?))),
+            80..83 => Some(Input::Consult(ConsultedParty::Number {
                 leg_id: self.node.new_leg(),
                 number: phone("+4940555123"),
             })),

@@ -3,7 +3,7 @@
 use trunkline_domain::agent_state::{QueuePolicy, Roster};
 use trunkline_domain::directory::Directory;
 use trunkline_domain::facts::{Contract, DirectoryFact, Measure, Price, Queue, Tariff};
-use trunkline_domain::media::{Onward, QueueTerms, Service};
+use trunkline_domain::media::{NextDestination, QueueTerms, Service};
 use trunkline_domain::samples::{self, euros, id, phone};
 use trunkline_domain::vocabulary::{
     AgentId, CallbackTerms, CalledFirst, CallingHours, Cell, Destination, Exit, ExitCause, Key, Millis,
@@ -103,11 +103,11 @@ pub fn promise(terms: CallbackTerms) -> Promise {
     Promise { number: phone("+4930111222"), time_zone: "UTC".to_owned(), terms, due_at: None, owner: None }
 }
 
-pub fn onward(directory: &Directory, to: Destination) -> Onward {
+pub fn onward(directory: &Directory, to: Destination) -> NextDestination {
     match to {
-        Destination::Queue(queue_id) => Onward::Queue(Box::new(service(directory, &queue_id).queue)),
-        Destination::Callback(terms) => Onward::Callback(Box::new(promise(*terms))),
-        Destination::End { prompt } => Onward::End { prompt },
+        Destination::Queue(queue_id) => NextDestination::Queue(Box::new(service(directory, &queue_id).queue)),
+        Destination::Callback(terms) => NextDestination::Callback(Box::new(promise(*terms))),
+        Destination::End { prompt } => NextDestination::End { prompt },
         other => panic!("no queue here leads to {other:?}"),
     }
 }

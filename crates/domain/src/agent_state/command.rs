@@ -52,14 +52,14 @@ pub enum Action {
         /// Why, for the timesheet.
         reason: String,
         /// Which of the client's words it is.
-        said: Said,
+        said: CommandSequence,
     },
     /// Takes contacts from now on, or after the contact or wrap-up under way.
     GoReady {
         /// Who.
         agent_id: AgentId,
         /// Which of the client's words it is.
-        said: Said,
+        said: CommandSequence,
     },
     /// Takes no contacts from now on, or from the end of the contact and wrap-up under way.
     GoNotReady {
@@ -70,14 +70,14 @@ pub enum Action {
         /// How long, counted from when it takes effect; zero until said otherwise.
         duration: Millis,
         /// Which of the client's words it is.
-        said: Said,
+        said: CommandSequence,
     },
     /// A supervisor decides for the agent; what is said is taken as if the agent had said it, but for a live contact.
     ForcePresence {
         /// Who.
         agent_id: AgentId,
         /// What the agent is to be.
-        force: Force,
+        force: ForcedState,
         /// The author of the command.
         author: String,
         /// Why.
@@ -305,7 +305,7 @@ impl Action {
             | Self::RequestWrapUp { .. }
             | Self::ExtendWrapUp { .. } => 1,
             Self::SignOut { said, .. } | Self::GoReady { said, .. } | Self::GoNotReady { said, .. } => {
-                u32::from(*said != Said::default())
+                u32::from(*said != CommandSequence::default())
             }
             Self::FinishWrapUp { offer_id, code, .. } => u32::from(offer_id.is_some() || !code.is_empty()),
             Self::HoldReservation { consulting: true, .. } => FEATURE_LEVEL_CONSULT,
@@ -338,7 +338,7 @@ impl Action {
             self,
             Self::SignIn { .. }
                 | Self::GoReady { .. }
-                | Self::ForcePresence { force: Force::Ready, .. }
+                | Self::ForcePresence { force: ForcedState::Ready, .. }
                 | Self::ReserveAgents { .. }
         )
     }
@@ -346,7 +346,7 @@ impl Action {
 
 /// A command's position in its client's sequence of commands.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
-pub struct Said {
+pub struct CommandSequence {
     /// The session it was said in; any when the client does not say.
     pub session_id: Option<SessionId>,
     /// The client's own count of what it said in this session; zero when it does not count.
@@ -355,7 +355,7 @@ pub struct Said {
 
 /// The state that a supervisor forces on an agent.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub enum Force {
+pub enum ForcedState {
     /// It takes contacts.
     Ready,
     /// It takes none.
@@ -369,7 +369,7 @@ pub enum Force {
     SignedOut,
 }
 
-impl Force {
+impl ForcedState {
     /// Without the details.
     pub fn presence(&self) -> ForcedPresence {
         match self {

@@ -19,15 +19,15 @@ mod state;
 mod tests;
 
 pub use agent::{
-    Activity, Agent, Next, PauseLimit, Presence, Reservation, Session, SessionLease, Slot, Stage, Steadiness,
-    WrapUp, WrapUpDraft,
+    Activity, Agent, NextPresence, PauseLimit, Presence, Reservation, Session, SessionLease, Slot, Stage,
+    Steadiness, WrapUp, WrapUpDraft,
 };
-pub use command::{Action, Command, Device, Force, Said, Wish};
+pub use command::{Action, Command, CommandSequence, Device, ForcedState, Wish};
 pub use lease::{Holding, Lease, cell_of_resource};
 pub use machine::Machine;
-pub use reply::{Done, Rejection, Reply, WishAnswer};
+pub use reply::{CommandResult, Rejection, Reply, WishAnswer};
 pub use roster::{QueuePolicy, Roster};
-pub use state::{Answer, OutboxFact, OutboxKey, State, Touched};
+pub use state::{Answer, DirtyKeys, OutboxFact, OutboxKey, State};
 
 use crate::vocabulary::{Millis, RINGS_MAX};
 

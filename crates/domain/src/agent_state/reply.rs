@@ -4,11 +4,11 @@ use crate::facts::ReleaseOutcome;
 use crate::vocabulary::{AgentId, Channel, Epoch, Millis, NodeId, OfferId, SessionId, Timestamp};
 
 /// The answer to a command: done, or why not. A rejection changes nothing but the time.
-pub type Reply = Result<Done, Rejection>;
+pub type Reply = Result<CommandResult, Rejection>;
 
 /// The result of an accepted command. The variant follows from the action.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub enum Done {
+pub enum CommandResult {
     /// The session that is live.
     SignedIn {
         /// Its id.

@@ -3,7 +3,7 @@
 use std::borrow::Cow;
 use std::collections::BTreeMap;
 
-use super::agent::Next;
+use super::agent::NextPresence;
 use super::{FEATURE_LEVEL_CHANNELS, REASON_MISSED};
 use crate::facts::WrapUpMode;
 use crate::vocabulary::{AgentId, Cell, Channels, Millis, QueueId};
@@ -94,8 +94,8 @@ impl QueuePolicy {
     }
 
     /// What becomes of an agent that missed too many offers.
-    pub(super) fn missed(&self) -> Next {
+    pub(super) fn missed(&self) -> NextPresence {
         let reason = if self.miss_reason.is_empty() { REASON_MISSED } else { &self.miss_reason };
-        Next::NotReady { reason: reason.to_owned(), duration: self.miss_return }
+        NextPresence::NotReady { reason: reason.to_owned(), duration: self.miss_return }
     }
 }

@@ -97,7 +97,7 @@ impl OutboxFact {
 /// The keys that changed since the set was last taken, so that a store writes only those. A key that is no longer in the state
 /// was removed.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
-pub struct Touched {
+pub struct DirtyKeys {
     /// Whether the roster changed.
     pub roster: bool,
     /// Agents.
@@ -113,7 +113,7 @@ pub struct Touched {
     pub outbox: BTreeSet<OutboxKey>,
 }
 
-impl Touched {
+impl DirtyKeys {
     /// Adds what changed after it.
     pub fn add(&mut self, later: Self) {
         let Self { roster, agents, seen, leases, answers, outbox } = later;

@@ -12,7 +12,7 @@ use crate::vocabulary::{Exact, Timestamp};
 
 /// How well an agreed term was kept in the month.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Kept {
+pub struct TermResult {
     /// The name of the term.
     pub term: String,
     /// What was agreed, in hundredths of a percent.
@@ -23,7 +23,7 @@ pub struct Kept {
     pub more_is_better: bool,
 }
 
-impl Kept {
+impl TermResult {
     /// What was reached, rounded half-up to hundredths of a percent. For display: credits use the exact fraction.
     pub fn reached_basis_points(&self) -> i64 {
         let (above, below) = (u128::from(self.reached.0), u128::from(self.reached.1.max(1)));
@@ -226,7 +226,7 @@ fn top_up_to(minimum: Option<Exact>, elsewhere_micros: i64, sheets: &mut [Sheet]
 }
 
 /// The exact fraction of the charges at risk that a credit takes off or a bonus adds, and whether its cap applies.
-fn share_of(credit: &Credit, kept: &Kept) -> Option<(Exact, bool)> {
+fn share_of(credit: &Credit, kept: &TermResult) -> Option<(Exact, bool)> {
     let (whole, denominator) = (i128::from(WHOLE), i128::from(kept.reached.1.max(1)));
     // Distances are in basis points times the denominator, which keeps them whole numbers.
     let above = i128::from(kept.reached.0) * whole - i128::from(kept.target_basis_points) * denominator;

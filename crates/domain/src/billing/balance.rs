@@ -128,8 +128,8 @@ impl WorkBalance {
         }
         for work in work {
             let charges = charges_of(work);
-            let timed: Vec<Spent> =
-                charges.iter().filter(|(timed, _)| *timed).map(|(_, charge)| Spent::of(charge)).collect();
+            let timed: Vec<TimeSplit> =
+                charges.iter().filter(|(timed, _)| *timed).map(|(_, charge)| TimeSplit::of(charge)).collect();
             if !timed.is_empty() {
                 self.add_timed(&timed);
                 continue;
@@ -162,7 +162,7 @@ impl WorkBalance {
 
     /// Adds a piece of work that prices by time are for. Several may share it, as one for the first minute and one for the rest. What
     /// none of them charges is free for the reasons of the one that charges most.
-    fn add_timed(&mut self, timed: &[Spent]) {
+    fn add_timed(&mut self, timed: &[TimeSplit]) {
         let Some(most) = timed.iter().max_by_key(|it| it.charged) else { return };
         let charged = timed.iter().map(|it| it.charged).sum::<i64>().min(most.measured);
         if charged > 0 {
@@ -181,7 +181,7 @@ impl WorkBalance {
 }
 
 /// What a price made of the measured time of a piece of work: `measured = charged + free`.
-struct Spent {
+struct TimeSplit {
     measured: i64,
     charged: i64,
     /// What rounding added to the charged time.
@@ -189,7 +189,7 @@ struct Spent {
     free: BTreeMap<Free, i64>,
 }
 
-impl Spent {
+impl TimeSplit {
     fn of(charge: &Charge) -> Self {
         let mut free = charge.free.clone();
         // What is free each month is taken off the rounded time: at most all that was measured.

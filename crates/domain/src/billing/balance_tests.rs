@@ -5,7 +5,7 @@ use proptest::prelude::*;
 use super::tests::{DAY, call, charge, company, contract, defined};
 use super::*;
 use crate::facts::{Contract, Measure, Price, ReleaseOutcome, Steps, Tariff, UsageUnit};
-use crate::samples::{self, Call, Pen, euros};
+use crate::samples::{self, Call, FactRecorder, euros};
 use crate::vocabulary::{ContactEndCause, Millis};
 
 /// One call a quarter of an hour: its ring, talk, hold and wrap-up in milliseconds.
@@ -13,7 +13,8 @@ type Story = (i64, i64, i64, i64);
 
 /// The work of calls that an agent answered one after the other, over the end of January.
 fn work(stories: &[Story]) -> Vec<Work> {
-    let (mut pen, mut talks, mut engagements) = (Pen::default(), Talks::default(), Engagements::default());
+    let (mut pen, mut talks, mut engagements) =
+        (FactRecorder::default(), Talks::default(), Engagements::default());
     let mut work = Vec::new();
     for (n, (ring, talk, hold, wrap_up)) in (1..).zip(stories) {
         let begin = 31 * DAY - 3_600_000 - 900_000 * (stories.len() as i64 / 2 - i64::from(n));

@@ -4,7 +4,7 @@
 
 use std::collections::{BTreeMap, VecDeque};
 
-use super::adjust::{Kept, ServiceBasis, close};
+use super::adjust::{ServiceBasis, TermResult, close};
 use super::bands::apply;
 use super::month::Month;
 use super::proration::{Days, VersionSpan};
@@ -37,7 +37,7 @@ pub struct Billable<'a> {
     /// The work, in any order. Each entry is priced as a contact of its own.
     pub usage: &'a [Usage],
     /// How the agreed terms were kept.
-    pub kept: &'a [Kept],
+    pub kept: &'a [TermResult],
     /// What was charged before in the period of the minimum, as in earlier months of a quarter.
     pub spent_micros: i64,
 }
@@ -72,7 +72,7 @@ pub(super) struct Version<'a> {
     pub counts: (Timestamp, Timestamp),
     /// The work of the whole month. Each entry is priced as one, and has its segments in the order in which they began.
     pub contacts: &'a [&'a [Usage]],
-    pub kept: &'a [Kept],
+    pub kept: &'a [TermResult],
 }
 
 /// A month under one tariff.

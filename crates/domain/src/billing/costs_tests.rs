@@ -4,7 +4,7 @@ use super::tests::{DAY, call, charge, company, defined};
 use super::*;
 use crate::facts::{AgentFact, BillingFact, Contract, Measure, Price, ReleaseOutcome, Tariff};
 use crate::kernel::Projection;
-use crate::samples::{self, Pen, euros};
+use crate::samples::{self, FactRecorder, euros};
 use crate::vocabulary::{Channel, Currency, Exact, Money, Timestamp};
 
 fn dollars(amount: &str) -> Money {
@@ -41,7 +41,7 @@ fn record(terms: &Terms, ledger: &mut Ledger, costs: &[CostEntry]) -> Result<usi
     let recorded = |it: &_| ledger.measured(it).cloned();
     let facts = record_costs(terms, recorded, &company(), &costs, Timestamp(5 * DAY));
     let facts = facts.map_err(|(place, error)| format!("{place}: {error}"))?;
-    let mut pen = Pen::default();
+    let mut pen = FactRecorder::default();
     facts.iter().for_each(|fact| ledger.fold(&pen.write(5 * DAY, fact.clone())));
     Ok(facts.len())
 }
@@ -104,7 +104,7 @@ fn a_cost_that_cannot_be_charged_is_refused_with_its_place() {
 /// An agent serves a call and a letter.
 #[test]
 fn a_written_contact_is_a_message_and_a_call_is_none() {
-    let (mut pen, mut engagements) = (Pen::default(), Engagements::default());
+    let (mut pen, mut engagements) = (FactRecorder::default(), Engagements::default());
     let mut work = Vec::new();
     for (n, channel) in [(1, Channel::Voice), (2, Channel::Email)] {
         let contact = call(n);
@@ -137,7 +137,7 @@ fn a_written_contact_is_a_message_and_a_call_is_none() {
 
 #[test]
 fn a_call_that_the_customer_did_not_answer_is_no_served_contact() {
-    let (mut pen, mut engagements) = (Pen::default(), Engagements::default());
+    let (mut pen, mut engagements) = (FactRecorder::default(), Engagements::default());
     let mut work = Vec::new();
     for (n, outcome) in [(1, ReleaseOutcome::Completed), (2, ReleaseOutcome::CallerGone)] {
         let (contact, at) = (call(n), DAY + i64::from(n) * 60_000);
@@ -164,7 +164,7 @@ fn a_call_that_the_customer_did_not_answer_is_no_served_contact() {
 fn an_unanswered_call_is_no_contact_after_wrap_up_or_the_loss_of_its_node() {
     use crate::facts::{AgentFact, ContactFact, FlowOutReason};
 
-    let (mut pen, mut engagements, mut work) = (Pen::default(), Engagements::default(), Vec::new());
+    let (mut pen, mut engagements, mut work) = (FactRecorder::default(), Engagements::default(), Vec::new());
     // The second agent still waits for the customer when the node is lost; the third has talked.
     for (n, outcome) in
         [(1, ReleaseOutcome::CallerGone), (2, ReleaseOutcome::MediaLost), (3, ReleaseOutcome::MediaLost)]

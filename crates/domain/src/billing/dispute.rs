@@ -21,7 +21,7 @@ const OPEN_COUNT_MAX: usize = 1_000;
 
 /// What a company objects to.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Objection {
+pub struct DisputeClaim {
     /// The invoice.
     pub invoice_id: InvoiceId,
     /// The line.
@@ -57,7 +57,7 @@ pub struct Dispute {
     /// Whose.
     pub company_id: CompanyId,
     /// To what; `claimed_micros` is the amount in any case.
-    pub objection: Objection,
+    pub objection: DisputeClaim,
     /// In what it is claimed.
     pub claimed: Money,
     /// The first of the items that it is about.
@@ -104,7 +104,7 @@ impl Projection for Disputes {
                 evidence,
                 evidence_count,
             } if !self.disputes.contains_key(dispute_id) => {
-                let objection = Objection {
+                let objection = DisputeClaim {
                     invoice_id: invoice_id.clone(),
                     line_id: line_id.clone(),
                     contact_id: contact_id.clone(),
@@ -236,11 +236,11 @@ pub fn object(
     documents: &Documents,
     disputes: &Disputes,
     company_id: &CompanyId,
-    objection: &Objection,
+    objection: &DisputeClaim,
     mut evidence: Vec<RatedItem>,
     dispute_id: &DisputeId,
 ) -> Result<Decision<DisputeId>, Refused> {
-    let Objection { invoice_id, line_id, contact_id, claim, claimed_micros } = objection;
+    let DisputeClaim { invoice_id, line_id, contact_id, claim, claimed_micros } = objection;
     let invoice = correctable(documents, company_id, invoice_id)?;
     check_text("claim", claim, TEXT_LEN_MAX)?;
     let line =

@@ -2,10 +2,10 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use super::kept::Reached;
 use super::measured::MeasuredWork;
 use super::month::Month;
 use super::rating::amount;
+use super::term_results::TermResults;
 use crate::facts::{BillingFact, Recorded, ReportFact, UsageUnit};
 use crate::kernel::{Projection, SetHash, StateHash, StateHasher};
 use crate::vocabulary::{
@@ -86,7 +86,7 @@ pub struct Ledger {
     unrated_at: BTreeMap<ItemId, Timestamp>,
     released: BTreeMap<ItemId, Released>,
     /// Of the reports log, for credits and bonuses. No part of the digest.
-    reached: Reached,
+    reached: TermResults,
 }
 
 impl Projection for Ledger {
@@ -208,7 +208,7 @@ impl Ledger {
         self.reached.fold(fact);
     }
 
-    pub(super) fn reached(&self) -> &Reached {
+    pub(super) fn reached(&self) -> &TermResults {
         &self.reached
     }
 

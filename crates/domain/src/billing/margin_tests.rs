@@ -6,7 +6,7 @@ use crate::facts::{
     Combined, DirectoryFact, Operator, PaidTime, PayRule, Surcharge, SurchargeHours, UsageUnit,
 };
 use crate::kernel::Projection;
-use crate::samples::{self, Pen, euros, id, revision};
+use crate::samples::{self, FactRecorder, euros, id, revision};
 use crate::vocabulary::{AgentId, CompanyId, Currency, Millis, Money, Timestamp};
 
 const HOUR: i64 = 3_600_000;
@@ -53,7 +53,7 @@ fn time(agent: &str, at: i64, company_id: Option<&str>, paused: bool, minutes: i
 
 /// A conversation of half an hour that begins a quarter before the hour.
 fn talk(at: i64) -> Ledger {
-    let (mut pen, mut talks) = (Pen::default(), Talks::default());
+    let (mut pen, mut talks) = (FactRecorder::default(), Talks::default());
     talks.fold(&pen.write(at, call(1).connected()));
     charge(&terms(vec![pay()]), talks.fold(&pen.write(at + HOUR / 2, call(1).disconnected())))
 }

@@ -5,10 +5,10 @@ use std::sync::Arc;
 
 use super::bill::{Bill, BillLine, LineKind};
 use super::breakdown::Breakdown;
-use super::kept::Service;
 use super::ledger::Ledger;
 use super::quantity::Portion;
 use super::surcharge::{Surcharges, WHOLE};
+use super::term_results::Service;
 use super::terms::Terms;
 use super::usage::{Usage, UsageKind};
 use crate::facts::{

@@ -14,6 +14,7 @@ mod bands;
 mod bill;
 mod breakdown;
 mod busy;
+mod caller_time;
 mod costs;
 #[cfg(test)]
 mod costs_tests;
@@ -23,9 +24,7 @@ mod going_on;
 mod increments;
 mod invoice;
 mod issue;
-mod kept;
 mod ledger;
-mod line;
 mod margin;
 #[cfg(test)]
 mod margin_tests;
@@ -51,6 +50,7 @@ mod surcharge;
 mod talks;
 #[cfg(test)]
 mod tariff_tests;
+mod term_results;
 mod terms;
 #[cfg(test)]
 mod tests;
@@ -63,20 +63,20 @@ mod work;
 #[cfg(test)]
 mod work_tests;
 
-pub use adjust::{Kept, ServiceBasis};
+pub use adjust::{ServiceBasis, TermResult};
 pub use balance::{WorkBalance, work_balance};
 pub use bill::{Balance, Bill, BillLine, Billable, LineKind, RatingError, bill, bill_contacts};
 pub use breakdown::Breakdown;
 pub use costs::{CostEntry, CostError, cost_item, name_costs, record_costs};
-pub use dispute::{Dispute, DisputeState, Disputes, Objection, answer, evidence, object, withdraw};
+pub use dispute::{Dispute, DisputeClaim, DisputeState, Disputes, answer, evidence, object, withdraw};
 pub use going_on::going_on;
 pub use increments::billed;
 pub use invoice::{
     Invoice, InvoiceError, invoice, invoice_of, measured_items, measured_items_of, month_at, running_invoice,
 };
 pub use issue::{
-    ALREADY_CREDITED, Books, CARRIED_SUFFIX, Decision, Document, Documents, Draft, LineCredit, Problem,
-    Refused, Settled, cancel, correction_cause, credit, draft, issue, month_again, pinned_terms,
+    ALREADY_CREDITED, CARRIED_SUFFIX, Decision, Document, Documents, Draft, InvoiceInputs, LineCredit,
+    Problem, Refused, Settled, cancel, correction_cause, credit, draft, issue, month_again, pinned_terms,
 };
 pub use ledger::{Entry, EntryKind, Item, Ledger, Released, UnratedItem, state_hash_of};
 pub use margin::{AgentTime, Margin, MarginError, MarginHour, margin};
@@ -85,7 +85,7 @@ pub use month::Month;
 pub use proration::Days;
 pub use quantity::{Charge, Free, Portion};
 pub use rating::{amount, rate};
-pub use release::{Release, Unreleased, release};
+pub use release::{Release, ReleaseRejection, release};
 pub use segments::{invoiced_items, round_per_contact};
 pub use staff::Staff;
 pub use surcharge::{Surcharges, WHOLE};

@@ -7,13 +7,13 @@ use crate::facts::{
     Price, ReportFact, Tariff, UsageUnit,
 };
 use crate::kernel::Projection;
-use crate::samples::{self, Pen, euros, id, revision, signed_in, signed_out};
+use crate::samples::{self, FactRecorder, euros, id, revision, signed_in, signed_out};
 use crate::vocabulary::{ContactEndCause, Millis, Party, Term, TermMetric, TermPeriod, Timestamp};
 
 const HOUR: i64 = 3_600_000;
 const TERM: &str = "80 % within 20 s";
 
-fn paying(tariff: Tariff) -> (Terms, Pen) {
+fn paying(tariff: Tariff) -> (Terms, FactRecorder) {
     defined([(0, Contract { tariff: Some(Box::new(tariff)), ..samples::contract("aurora") })])
 }
 
@@ -124,7 +124,7 @@ fn without_an_agent() -> Vec<Work> {
         byte_count: 1,
         sha256: String::new(),
     };
-    let (mut pen, mut talks) = (Pen::default(), Talks::default());
+    let (mut pen, mut talks) = (FactRecorder::default(), Talks::default());
     let story = [
         (0, call.arrived()),
         (4_000, prompt(4_000)),
@@ -171,7 +171,7 @@ fn time_without_an_agent_costs_what_a_tariff_says_and_nothing_else() {
 #[test]
 fn a_session_that_goes_on_counts_until_now_and_once() {
     let (terms, _) = defined([(0, contract(UsageUnit::SignedInTime, "36", 3600, (1, 1), "0"))]);
-    let (mut pen, mut engagements) = (Pen::default(), Engagements::default());
+    let (mut pen, mut engagements) = (FactRecorder::default(), Engagements::default());
     let midnight = 31 * DAY - HOUR;
     engagements.fold(&pen.outcome(midnight - 9 * HOUR, [signed_in(&call(1).agent_id)]));
     let totals = |engagements: &Engagements, ledger: &Ledger, now| {
@@ -197,7 +197,7 @@ fn a_session_that_goes_on_counts_until_now_and_once() {
 #[test]
 fn a_first_version_looks_back_only_if_it_says_so() {
     let talk = |at: i64| {
-        let (mut pen, mut talks) = (Pen::default(), Talks::default());
+        let (mut pen, mut talks) = (FactRecorder::default(), Talks::default());
         talks.fold(&pen.write(at, call(1).connected()));
         talks.fold(&pen.write(at + 60_000, call(1).disconnected()))
     };

@@ -7,7 +7,7 @@ use crate::facts::{
     Tariff, UsageUnit,
 };
 use crate::kernel::Projection;
-use crate::samples::{self, Pen, euros, id, revision, signed_in, signed_out};
+use crate::samples::{self, FactRecorder, euros, id, revision, signed_in, signed_out};
 use crate::vocabulary::{CompanyId, ContactEndCause, Millis, Timestamp};
 
 const HOUR: i64 = 3_600_000;
@@ -19,31 +19,32 @@ fn hours(price: &str) -> Contract {
 
 /// The shift of an agent.
 fn shift(from: i64, to: i64) -> Vec<Work> {
-    let (mut pen, mut engagements) = (Pen::default(), Engagements::default());
+    let (mut pen, mut engagements) = (FactRecorder::default(), Engagements::default());
     engagements.fold(&pen.outcome(from, [signed_in(&call(1).agent_id)]));
     engagements.fold(&pen.outcome(to, [signed_out(&call(1).agent_id)]))
 }
 
 fn talk(from: i64, to: i64) -> Vec<Work> {
-    let (mut pen, mut talks) = (Pen::default(), Talks::default());
+    let (mut pen, mut talks) = (FactRecorder::default(), Talks::default());
     talks.fold(&pen.write(from, call(1).connected()));
     talks.fold(&pen.write(to, call(1).disconnected()))
 }
 
 /// Item, company, version, measured and billed seconds.
-type Told = (String, String, u32, i64, i64);
+type RatedPart = (String, String, u32, i64, i64);
 
-fn told(ledger: &Ledger) -> Vec<Told> {
+fn told(ledger: &Ledger) -> Vec<RatedPart> {
     let item = |it: &Item| {
         let (item, company) = (it.item_id.to_string(), it.company_id.to_string());
         (item, company, it.contract_version, it.measured_ms.0 / 1000, it.billed_ms.0 / 1000)
     };
-    let mut items: Vec<(Timestamp, Told)> = ledger.items().map(|it| (it.occurred_at, item(it))).collect();
+    let mut items: Vec<(Timestamp, RatedPart)> =
+        ledger.items().map(|it| (it.occurred_at, item(it))).collect();
     items.sort();
     items.into_iter().map(|(_, it)| it).collect()
 }
 
-fn row(item: &str, company: &str, version: u32, measured: i64, billed: i64) -> Told {
+fn row(item: &str, company: &str, version: u32, measured: i64, billed: i64) -> RatedPart {
     (item.to_owned(), company.to_owned(), version, measured, billed)
 }
 
@@ -151,7 +152,8 @@ fn a_tariff_charges_what_the_agent_did() {
     let tariff = Tariff { prices: vec![minutes, sales], ..Tariff::default() };
     let contract = Contract { tariff: Some(Box::new(tariff)), ..samples::contract("aurora") };
     let (terms, _) = defined([(0, contract)]);
-    let (mut pen, mut engagements, mut talks) = (Pen::default(), Engagements::default(), Talks::default());
+    let (mut pen, mut engagements, mut talks) =
+        (FactRecorder::default(), Engagements::default(), Talks::default());
     let mut work = Vec::new();
     for (n, code) in [(1, "sale"), (2, "")] {
         let (call, at) = (call(n), DAY + i64::from(n) * HOUR);

@@ -26,7 +26,7 @@ pub struct Release {
 
 /// Why work is not released.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
-pub enum Unreleased {
+pub enum ReleaseRejection {
     /// There is no such suspended work.
     #[error("no suspended work of the company has this item")]
     Unknown,
@@ -64,10 +64,10 @@ pub fn release(
     company_id: &CompanyId,
     release: &Release,
     now: Timestamp,
-) -> Result<Vec<BillingFact>, Unreleased> {
+) -> Result<Vec<BillingFact>, ReleaseRejection> {
     let reason = release.reason.trim();
     if reason.is_empty() || reason.chars().count() > REASON_LEN_MAX {
-        return Err(Unreleased::Reason);
+        return Err(ReleaseRejection::Reason);
     }
     let released = |charged, measured_ms, occurred_at| BillingFact::WorkReleased {
         item_id: work.item_id.clone(),
@@ -82,17 +82,17 @@ pub fn release(
         return Ok(vec![released(false, work.measured.unwrap_or_default(), work.ended_at)]);
     };
     if work.measured.is_ok() {
-        return Err(Unreleased::AwaitsContract);
+        return Err(ReleaseRejection::AwaitsContract);
     }
     if to <= from || now < to || to.since(from) > BEFORE_MAX {
-        return Err(Unreleased::Times);
+        return Err(ReleaseRejection::Times);
     }
     if work.ended_at < from || from + BEFORE_MAX < work.ended_at {
-        return Err(Unreleased::Elsewhen { began_at: from, ended_at: work.ended_at });
+        return Err(ReleaseRejection::Elsewhen { began_at: from, ended_at: work.ended_at });
     }
     let rated = rate(terms, &stated(work, from, to));
     if rated.is_empty() {
-        return Err(Unreleased::NoPrice);
+        return Err(ReleaseRejection::NoPrice);
     }
     Ok(std::iter::once(released(true, to.since(from), to)).chain(rated).collect())
 }

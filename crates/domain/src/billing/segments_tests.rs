@@ -5,7 +5,7 @@ use super::*;
 use crate::facts::{
     AgentFact, Boundary, Contract, Measure, Price, PricedPer, ReleaseOutcome, Steps, Tariff, UsageUnit,
 };
-use crate::samples::{self, Call, Pen, euros, id};
+use crate::samples::{self, Call, FactRecorder, euros, id};
 use crate::vocabulary::{Millis, Timestamp};
 
 /// Midnight before 1 February 1970 in Berlin.
@@ -28,7 +28,7 @@ fn talks(answers: i64, leaves: i64, code: &'static str) -> Part {
 }
 
 fn work(at: i64, parts: &[Part]) -> Vec<Work> {
-    let (mut pen, mut engagements, mut work) = (Pen::default(), Engagements::default(), Vec::new());
+    let (mut pen, mut engagements, mut work) = (FactRecorder::default(), Engagements::default(), Vec::new());
     for (nth, part) in parts.iter().enumerate() {
         let (offer_id, agent_id) = (id(&format!("ofr_{nth}")), id(&format!("agt_{nth}")));
         let call = Call { offer_id, agent_id, queue_id: id(part.queue), ..call(1) };

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use super::line::Line;
+use super::caller_time::CallerTime;
 use super::work::{Contradiction, Mark, Work, bounds, causes, item_id, measure};
 use crate::facts::{ContactFact, FlowOutReason, Meta, Recorded, UsageUnit};
 use crate::vocabulary::{AgentId, Channel, CompanyId, ContactId, Millis, OfferId};
@@ -17,7 +17,7 @@ pub struct Talks {
 struct LiveContact {
     sequence: u64,
     talks: BTreeMap<OfferId, Talk>,
-    line: Line,
+    line: CallerTime,
 }
 
 #[derive(Debug, Clone, PartialEq, Eq)]

@@ -7,7 +7,7 @@ use crate::facts::{
     Agent, BillingFact, ContactFact, Contract, DefinitionKind, DirectoryFact, Recorded, UsageUnit,
 };
 use crate::kernel::Projection;
-use crate::samples::{self, Call, Pen, euros, id, revision, signed_in, signed_out};
+use crate::samples::{self, Call, FactRecorder, euros, id, revision, signed_in, signed_out};
 use crate::vocabulary::{CompanyId, ContactEndCause, Currency, ItemId, Millis, Money, Timestamp};
 
 pub(super) const DAY: i64 = 86_400_000;
@@ -41,8 +41,8 @@ pub(super) fn contract(
 }
 
 /// What there is, with contracts that became known at these times; and the pen that said so.
-pub(super) fn defined(contracts: impl IntoIterator<Item = (i64, Contract)>) -> (Terms, Pen) {
-    let mut pen = Pen::default();
+pub(super) fn defined(contracts: impl IntoIterator<Item = (i64, Contract)>) -> (Terms, FactRecorder) {
+    let mut pen = FactRecorder::default();
     let mut terms = Terms::default();
     let anna = Agent { team_company_id: Some(company()), ..samples::agent("anna") };
     let mut facts = vec![
@@ -64,7 +64,7 @@ fn directory(contracts: impl IntoIterator<Item = (i64, Contract)>) -> Terms {
 
 /// What billing does with work, without a log: rate what the ledger does not know, and fold it.
 pub(super) fn charge(terms: &Terms, work: impl IntoIterator<Item = Work>) -> Ledger {
-    let mut pen = Pen::default();
+    let mut pen = FactRecorder::default();
     let mut ledger = Ledger::default();
     for work in work {
         if !ledger.contains(&work.item_id) {
@@ -82,7 +82,7 @@ fn invoice(terms: &Terms, ledger: &Ledger, month: &str) -> Invoice {
 
 /// Conversations of these lengths in milliseconds, all in January 1970.
 fn calls(terms: &Terms, lengths: impl IntoIterator<Item = i64>) -> Ledger {
-    let mut pen = Pen::default();
+    let mut pen = FactRecorder::default();
     let mut talks = Talks::default();
     let mut work = Vec::new();
     for (n, ms) in (1..).zip(lengths) {
@@ -156,7 +156,7 @@ fn a_month_is_charged_up_to_its_minimum_and_no_further() {
 #[test]
 fn a_session_is_charged_to_the_company_of_the_team_once_it_ends() {
     let terms = directory([(0, contract(UsageUnit::SignedInTime, "21.50", 3600, (60_000, 60_000), "0"))]);
-    let mut pen = Pen::default();
+    let mut pen = FactRecorder::default();
     let mut engagements = Engagements::default();
     let mut work = engagements.fold(&pen.outcome(DAY, [signed_in(&call(1).agent_id)]));
     assert!(work.is_empty());
@@ -171,7 +171,7 @@ fn a_session_is_charged_to_the_company_of_the_team_once_it_ends() {
 #[test]
 fn facts_that_contradict_each_other_are_said_and_not_charged() {
     let talk = directory([(0, contract(UsageUnit::TalkTime, "1", 60, (1, 1), "0"))]);
-    let mut pen = Pen::default();
+    let mut pen = FactRecorder::default();
     let mut talks = Talks::default();
     let never_began = talks.fold(&pen.write(DAY, call(1).disconnected()));
     talks.fold(&pen.write(DAY, call(2).connected()));
@@ -203,7 +203,7 @@ fn work_is_priced_by_the_version_that_was_in_force_and_known_or_not_at_all() {
     // Version 1 from day 2, known from day 0; version 2 from day 5, but signed on day 7.
     let terms = directory([(0, versioned(1, 2, "1")), (7 * DAY, versioned(2, 5, "2"))]);
     let priced_at = |at: i64| {
-        let mut pen = Pen::default();
+        let mut pen = FactRecorder::default();
         let mut talks = Talks::default();
         talks.fold(&pen.write(at - 60_000, call(1).connected()));
         let ledger = charge(&terms, talks.fold(&pen.write(at, call(1).disconnected())));
@@ -297,7 +297,7 @@ proptest! {
         choices in proptest::collection::vec((any::<u8>(), any::<bool>()), 1..40),
     ) {
         let terms = directory([(0, contract(UsageUnit::TalkTime, "0.37", 60, (30_000, 6_000), "3"))]);
-        let mut pen = Pen::default();
+        let mut pen = FactRecorder::default();
         let mut streams = Vec::new();
         for (n, (kind, ms)) in (1..).zip(stories) {
             let (begin, end) = (DAY + i64::from(n), DAY + i64::from(n) + ms);
@@ -322,7 +322,7 @@ proptest! {
 #[test]
 fn a_fact_of_billing_counts_once_however_often_it_comes() {
     let terms = directory([(0, contract(UsageUnit::TalkTime, "1", 60, (1, 1), "0"))]);
-    let mut pen = Pen::default();
+    let mut pen = FactRecorder::default();
     let mut talks = Talks::default();
     talks.fold(&pen.write(DAY, call(1).connected()));
     let work = talks.fold(&pen.write(DAY + 60_000, call(1).disconnected()));

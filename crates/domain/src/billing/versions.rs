@@ -4,12 +4,12 @@ use std::collections::BTreeSet;
 
 use super::bill::{ContractMonth, LineKind, Version, bill_versions};
 use super::invoice::{InvoiceError, rated_micros};
-use super::kept::Service;
 use super::ledger::Ledger;
 use super::measured::Charged;
 use super::month::Month;
 use super::proration::VersionSpan;
 use super::segments::{invoiced_items, usage_by_contact, with_margin};
+use super::term_results::Service;
 use super::terms::Terms;
 use super::usage::{Usage, served_at};
 use crate::facts::{Contract, Measure, MinimumPeriod, PricedPer};

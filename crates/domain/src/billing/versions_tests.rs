@@ -7,7 +7,7 @@ use crate::facts::{
     FiguresPublished, Measure, Minimum, MinimumPeriod, Price, ReleaseOutcome, ReportFact, Tariff, UsageUnit,
 };
 use crate::kernel::Projection;
-use crate::samples::{self, Pen, euros, revision};
+use crate::samples::{self, FactRecorder, euros, revision};
 use crate::vocabulary::{Millis, Money, Term, TermMetric, TermPeriod, Timestamp};
 
 const HOUR: i64 = 3_600_000;
@@ -65,7 +65,7 @@ fn credited(tariff: Tariff) -> Tariff {
 
 struct Case {
     terms: Terms,
-    pen: Pen,
+    pen: FactRecorder,
     ledger: Ledger,
 }
 

@@ -3,7 +3,7 @@
 use super::tests::call;
 use super::*;
 use crate::facts::{Activity, AgentFact, ReleaseOutcome, UsageUnit};
-use crate::samples::{Pen, id, signed_out};
+use crate::samples::{FactRecorder, id, signed_out};
 
 #[test]
 fn work_is_talk_hold_and_wrap_up_and_never_ringing() {
@@ -93,7 +93,7 @@ fn work_is_talk_hold_and_wrap_up_and_never_ringing() {
         ),
     ];
     for (name, story, expected) in cases {
-        let mut pen = Pen::default();
+        let mut pen = FactRecorder::default();
         let mut engagements = Engagements::default();
         let mut work = Vec::new();
         for (at, facts) in story {
@@ -106,7 +106,7 @@ fn work_is_talk_hold_and_wrap_up_and_never_ringing() {
 
 #[test]
 fn calls_of_one_record_are_over_when_they_were_released() {
-    let (first, second, mut pen) = (call(1), call(2), Pen::default());
+    let (first, second, mut pen) = (call(1), call(2), FactRecorder::default());
     let mut session = pen.outcome(0, vec![first.reserved()]);
     for (at, fact) in [
         (5, first.accepted()),

@@ -1,10 +1,10 @@
 //! Changes of people and keys, one at a time, as the portal makes them. Each is a revision that counts at once.
 //!
 //! A document states everything, and would undo them. So what the portal changed last is marked as kept, and
-//! [`Wanted::keep`] takes it over into each document. It also leaves out what was revoked.
+//! [`DesiredState::keep`] takes it over into each document. It also leaves out what was revoked.
 
 use super::revocations::Credential;
-use super::{Directory, Placed, Problem, Wanted};
+use super::{DesiredState, Directory, Located, Problem};
 use crate::facts::{ApiKey, DefinitionKind, DirectoryFact, Person, Role};
 use crate::vocabulary::{Millis, Timestamp};
 
@@ -220,7 +220,7 @@ impl Directory {
     }
 }
 
-impl Wanted {
+impl DesiredState {
     /// Takes over what the portal changed last: people and keys with all that is said of them, and passwords that people
     /// chose. Leaves out revoked keys and removed people. Says where the document wants something else.
     pub fn keep(&mut self, directory: &Directory, now: Timestamp) -> Vec<Problem> {
@@ -249,7 +249,7 @@ impl Wanted {
                 }
                 None if known.kept => {
                     let path = format!("person {}", known.login);
-                    self.people.push(Placed { path, wanted: known.clone() });
+                    self.people.push(Located { path, wanted: known.clone() });
                 }
                 _ => {}
             }
@@ -266,7 +266,7 @@ impl Wanted {
                 }
                 None => {
                     let path = format!("api_key {}", known.name);
-                    self.api_keys.push(Placed { path, wanted: known.clone() });
+                    self.api_keys.push(Located { path, wanted: known.clone() });
                 }
             }
         }
@@ -277,7 +277,7 @@ impl Wanted {
     /// Leaves out each key and person with a revoked credential. One that is in force with others stays as it is.
     fn drop_revoked(&mut self, directory: &Directory, now: Timestamp) -> Vec<Problem> {
         let mut notices = Vec::new();
-        self.api_keys.retain_mut(|Placed { path, wanted }| {
+        self.api_keys.retain_mut(|Located { path, wanted }| {
             let Some((_, at)) = directory.revocations.find(wanted) else { return true };
             let reason = format!(
                 "the secret of key {} was revoked on {at} and stays revoked: delete the entry, or give it a new secret",
@@ -287,7 +287,7 @@ impl Wanted {
             let known = directory.api_keys(now).find(|it| it.name == wanted.name);
             known.inspect(|known| wanted.clone_from(known)).is_some()
         });
-        self.people.retain_mut(|Placed { path, wanted }| {
+        self.people.retain_mut(|Located { path, wanted }| {
             let Some((credential, at)) = directory.revocations.find(wanted) else { return true };
             let known = directory.person(&wanted.login, now);
             let (what, remedy) = match credential {
@@ -327,15 +327,15 @@ mod tests {
 
     const NOW: Timestamp = Timestamp(1_000_000);
 
-    fn wanted() -> Wanted {
+    fn wanted() -> DesiredState {
         let people = vec![
             placed("people[0]", person("ada", Role::Administrator)),
             placed("people[1]", person("ines", Role::Reader)),
         ];
-        Wanted { people, ..good() }
+        DesiredState { people, ..good() }
     }
 
-    fn apply(directory: &mut Directory, wanted: Wanted) {
+    fn apply(directory: &mut Directory, wanted: DesiredState) {
         let command = ApplyRevision {
             wanted: Some(wanted),
             withdraws: None,

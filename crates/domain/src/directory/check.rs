@@ -2,8 +2,8 @@
 
 mod contracts;
 mod exits;
+mod external;
 mod invoice_profile;
-mod outside;
 mod parties;
 mod pay;
 mod people;
@@ -18,7 +18,7 @@ mod terms;
 
 use std::collections::BTreeMap;
 
-use super::{Directory, Placed, Problem, Wanted, WantedContract};
+use super::{DesiredState, Directory, Located, Problem, WantedContract};
 use crate::vocabulary::{Cell, CompanyId, Millis, Timestamp};
 
 /// The longest name accepted, in bytes.
@@ -27,7 +27,7 @@ pub(super) const NAME_LEN_MAX: usize = 200;
 /// The inputs of the validation rules, and the problems that they found.
 struct Check<'a> {
     directory: &'a Directory,
-    wanted: &'a Wanted,
+    wanted: &'a DesiredState,
     effective_at: Timestamp,
     cell_count: u32,
     /// Whether nothing is known of what was applied before.
@@ -38,7 +38,7 @@ struct Check<'a> {
 /// Every problem, by place in the document's order of kinds.
 pub(super) fn check(
     directory: &Directory,
-    wanted: &Wanted,
+    wanted: &DesiredState,
     effective_at: Timestamp,
     cell_count: u32,
 ) -> Vec<Problem> {
@@ -47,7 +47,7 @@ pub(super) fn check(
 
 /// Every problem that a document has by itself, whatever cluster it is meant for: how many cells there are and which
 /// versions of contracts are agreed is not known.
-pub fn problems(wanted: &Wanted, now: Timestamp) -> Vec<Problem> {
+pub fn problems(wanted: &DesiredState, now: Timestamp) -> Vec<Problem> {
     let directory = &Directory::default();
     let (cell_count, problems) = (u32::MAX, Vec::new());
     Check { directory, wanted, effective_at: now, cell_count, alone: true, problems }.all()
@@ -103,7 +103,7 @@ impl<'a> Check<'a> {
     }
 
     /// Finds keys used twice among definitions of one kind; `at` is the field that holds the key.
-    fn unique<T>(&mut self, of: &[Placed<T>], at: &str, what: &str, key: impl Fn(&T) -> String) {
+    fn unique<T>(&mut self, of: &[Located<T>], at: &str, what: &str, key: impl Fn(&T) -> String) {
         let mut first: BTreeMap<String, &str> = BTreeMap::new();
         let mut found = Vec::new();
         for placed in of {

@@ -8,7 +8,7 @@ use crate::vocabulary::Timestamp;
 
 /// A definition and where it stands in its document.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Placed<T> {
+pub struct Located<T> {
     /// As `companies[0].queues[1]`; a field of it is `companies[0].queues[1].offer_timeout`.
     pub path: String,
     /// What is wanted.
@@ -28,20 +28,20 @@ pub struct WantedContract {
 /// The desired state: every definition that shall exist. Omitted ones are retired.
 #[derive(Debug, Clone, PartialEq, Eq)]
 #[allow(missing_docs, reason = "each is the definitions of that name")]
-pub struct Wanted {
-    pub operator: Placed<Operator>,
-    pub skills: Vec<Placed<Skill>>,
-    pub calendars: Vec<Placed<Calendar>>,
-    pub companies: Vec<Placed<Company>>,
-    pub queues: Vec<Placed<Queue>>,
-    pub flows: Vec<Placed<Flow>>,
-    pub numbers: Vec<Placed<Number>>,
-    pub agents: Vec<Placed<Agent>>,
-    pub contracts: Vec<Placed<WantedContract>>,
-    pub api_keys: Vec<Placed<ApiKey>>,
-    pub blocklist: Vec<Placed<BlocklistEntry>>,
-    pub people: Vec<Placed<Person>>,
-    pub scripts: Vec<Placed<Script>>,
+pub struct DesiredState {
+    pub operator: Located<Operator>,
+    pub skills: Vec<Located<Skill>>,
+    pub calendars: Vec<Located<Calendar>>,
+    pub companies: Vec<Located<Company>>,
+    pub queues: Vec<Located<Queue>>,
+    pub flows: Vec<Located<Flow>>,
+    pub numbers: Vec<Located<Number>>,
+    pub agents: Vec<Located<Agent>>,
+    pub contracts: Vec<Located<WantedContract>>,
+    pub api_keys: Vec<Located<ApiKey>>,
+    pub blocklist: Vec<Located<BlocklistEntry>>,
+    pub people: Vec<Located<Person>>,
+    pub scripts: Vec<Located<Script>>,
 }
 
 /// One reason why a document cannot be applied.
@@ -55,13 +55,13 @@ pub struct Problem {
     pub other: Option<String>,
 }
 
-impl Wanted {
+impl DesiredState {
     /// Everything but contracts, each with its place, as the facts that would define it: by kind in order of dependency,
     /// then as written.
     pub(super) fn definitions(&self) -> Vec<(&str, DirectoryFact)> {
         fn all<'a, T: Clone>(
             into: &mut Vec<(&'a str, DirectoryFact)>,
-            of: &'a [Placed<T>],
+            of: &'a [Located<T>],
             fact: impl Fn(T) -> DirectoryFact,
         ) {
             into.extend(of.iter().map(|placed| (placed.path.as_str(), fact(placed.wanted.clone()))));

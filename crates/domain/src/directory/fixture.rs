@@ -6,8 +6,8 @@ pub(super) use crate::samples::company;
 use crate::samples::{self, euros, id, phone};
 use crate::vocabulary::*;
 
-pub(super) fn placed<T>(path: &str, wanted: T) -> Placed<T> {
-    Placed { path: path.to_owned(), wanted }
+pub(super) fn placed<T>(path: &str, wanted: T) -> Located<T> {
+    Located { path: path.to_owned(), wanted }
 }
 
 pub(super) fn queue(of: &str, name: &str) -> Queue {
@@ -52,14 +52,14 @@ pub(super) fn contract(of: &str, name: &str, version: u32) -> WantedContract {
 }
 
 /// Two companies, each with a queue, a flow, a number and a contract; two agents.
-pub(super) fn good() -> Wanted {
+pub(super) fn good() -> DesiredState {
     let key = |name: &str, digit: &str, company_id| ApiKey {
         name: name.to_owned(),
         key_sha256: digit.repeat(64),
         company_id,
         ..ApiKey::default()
     };
-    Wanted {
+    DesiredState {
         operator: placed("operator", samples::operator()),
         skills: vec![placed("skills[0]", Skill { skill_id: id("skl_german"), name: "German".to_owned() })],
         calendars: vec![placed(

@@ -6,7 +6,7 @@ pub(super) mod names;
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
 
-use super::carry::Carry;
+use super::rebase::Rebase;
 use super::revocations::Revocations;
 use super::traffic::Traffic;
 use super::versions::{Table, Versions};
@@ -359,7 +359,7 @@ impl Directory {
 
     /// The keys in force of one kind that is not contracts, for what is no longer wanted.
     pub(super) fn keys(&self, kind: DefinitionKind, at: Timestamp) -> Vec<String> {
-        fn owned<T: Carry + fmt::Debug>(table: &Table<T>, at: Timestamp) -> Vec<String> {
+        fn owned<T: Rebase + fmt::Debug>(table: &Table<T>, at: Timestamp) -> Vec<String> {
             table.entries(at).map(|(key, _)| key.to_owned()).collect()
         }
         match kind {

@@ -2,7 +2,7 @@
 
 use std::ops::RangeInclusive;
 
-use super::{Problem, Wanted};
+use super::{DesiredState, Problem};
 use crate::facts::LegalParty;
 
 /// The characters that a PDF prints without further fonts. A test of billing compares this list with the fonts.
@@ -23,7 +23,7 @@ pub const BUILT_IN_CHARACTERS: &[RangeInclusive<u32>] = &[
 
 /// A notice for each seller, invoiced company and contract with such text. It is no problem: billing may have a font for it, and the
 /// XML needs none.
-pub(super) fn font_notices(wanted: &Wanted) -> Vec<Problem> {
+pub(super) fn font_notices(wanted: &DesiredState) -> Vec<Problem> {
     let mut texts: Vec<(String, Vec<&String>)> = Vec::new();
     for (index, seller) in wanted.operator.wanted.sellers.iter().enumerate() {
         let printed = party_texts(&seller.party).into_iter().chain([&seller.account.holder]);

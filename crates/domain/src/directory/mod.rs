@@ -1,32 +1,32 @@
 //! The configuration of an operator: what is defined, from when, by whom.
 //!
 //! [`Directory`] is the fold of the directory log that every service keeps; it answers "what was in force at this
-//! instant". Changes begin as a [`Wanted`] configuration; [`plan`] compares it with what is, and the directory decides on
+//! instant". Changes begin as a [`DesiredState`] configuration; [`plan`] compares it with what is, and the directory decides on
 //! [`ApplyRevision`]: the facts of one revision, or every reason why not.
 
 mod access;
 mod agent_numbers;
 mod calendar;
-mod carry;
 mod check;
 mod describe;
 mod document;
 #[cfg(test)]
+mod external_tests;
+#[cfg(test)]
 mod fixture;
 mod fold;
-mod foresee;
 mod invoice_fonts;
 mod notices;
-#[cfg(test)]
-mod outside_tests;
 mod permission;
 mod plan;
 #[cfg(test)]
 mod plan_tests;
 #[cfg(test)]
 mod planned_tests;
+mod preview;
 #[cfg(test)]
 mod queue_plan_tests;
+mod rebase;
 mod revision;
 mod revocations;
 #[cfg(test)]
@@ -42,14 +42,14 @@ pub use agent_numbers::AgentNumbers;
 pub use calendar::{CalendarError, day_start, parse_date};
 pub use check::problems;
 pub use describe::{percent_text, span_text};
-pub use document::{Placed, Problem, Wanted, WantedContract};
+pub use document::{DesiredState, Located, Problem, WantedContract};
 pub use fold::Directory;
 pub use fold::names::{DisplayName, Names, WrapUpCodeName};
-pub use foresee::{Foreseen, Planned};
 pub use invoice_fonts::BUILT_IN_CHARACTERS;
 pub use notices::notices;
 pub use permission::{Grant, GrantScope, Permission};
 pub use plan::{Change, ChangeKind, Plan, plan};
+pub use preview::{ChangePreview, Planned};
 pub use revision::{ApplyRevision, Rejection};
 pub use revocations::PROVIDER_AUTHOR;
 pub use sounds::{Sound, sounds};

@@ -2,14 +2,14 @@
 
 use std::collections::BTreeMap;
 
-use super::{Problem, Wanted};
+use super::{DesiredState, Problem};
 use crate::facts::Queue;
 use crate::vocabulary::{Cell, Channel, Clause, level_of};
 
 /// Queues, and steps of their plans, that require skills that no agent has: agents may be defined later, and until then their
 /// contacts wait in vain. Guarantees of more agents than there are: each company then gets a part of its own. Prices for what
 /// billing does not measure.
-pub fn notices(wanted: &Wanted) -> Vec<Problem> {
+pub fn notices(wanted: &DesiredState) -> Vec<Problem> {
     let mut notices = Vec::new();
     for placed in &wanted.queues {
         let (path, queue) = (&placed.path, &placed.wanted);
@@ -38,7 +38,7 @@ pub fn notices(wanted: &Wanted) -> Vec<Problem> {
 }
 
 /// A cell's guarantees that are more than its agents, at the company with which they become so.
-fn guaranteed_too_many(wanted: &Wanted) -> Vec<Problem> {
+fn guaranteed_too_many(wanted: &DesiredState) -> Vec<Problem> {
     let mut guaranteed: BTreeMap<Cell, u32> = BTreeMap::new();
     let mut notices = Vec::new();
     for placed in &wanted.companies {
@@ -57,7 +57,7 @@ fn guaranteed_too_many(wanted: &Wanted) -> Vec<Problem> {
     notices
 }
 
-fn somebody_can(wanted: &Wanted, queue: &Queue, required: &[Clause]) -> bool {
+fn somebody_can(wanted: &DesiredState, queue: &Queue, required: &[Clause]) -> bool {
     let company = wanted.companies.iter().find(|it| it.wanted.company_id == queue.company_id);
     let cell = company.map(|company| company.wanted.cell);
     wanted.agents.iter().map(|placed| &placed.wanted).any(|agent| {

@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use super::check::check;
 use super::describe::{difference, summary};
-use super::{Directory, Problem, Wanted};
+use super::{DesiredState, Directory, Problem};
 use crate::facts::{DefinitionKind, DirectoryFact};
 use crate::vocabulary::Timestamp;
 
@@ -80,7 +80,7 @@ impl Plan {
 /// Every reason why the wanted configuration cannot be applied, by place.
 pub fn plan(
     directory: &Directory,
-    wanted: &Wanted,
+    wanted: &DesiredState,
     effective_at: Timestamp,
     cell_count: u32,
 ) -> Result<Plan, Vec<Problem>> {

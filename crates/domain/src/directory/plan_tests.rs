@@ -12,7 +12,7 @@ use crate::vocabulary::*;
 const NOW: Timestamp = Timestamp(1_000_000);
 
 /// The directory after a wanted configuration was applied from `at` on.
-pub(super) fn applied(mut directory: Directory, wanted: &Wanted, at: Timestamp) -> Directory {
+pub(super) fn applied(mut directory: Directory, wanted: &DesiredState, at: Timestamp) -> Directory {
     let plan = plan(&directory, wanted, at, 1).unwrap();
     let revision = directory.revision() + 1;
     let facts = std::iter::once(samples::revision(revision, at.0)).chain(plan.facts);
@@ -22,7 +22,7 @@ pub(super) fn applied(mut directory: Directory, wanted: &Wanted, at: Timestamp) 
 
 /// Applies the good configuration at `NOW`, then asks for `change` of it 1 s later.
 #[track_caller]
-pub(super) fn check(change: impl FnOnce(&mut Wanted), expected: Expect) {
+pub(super) fn check(change: impl FnOnce(&mut DesiredState), expected: Expect) {
     let directory = applied(Directory::default(), &good(), NOW);
     let mut wanted = good();
     change(&mut wanted);
@@ -276,7 +276,7 @@ fn an_agreed_version_cannot_change() {
 #[test]
 fn a_new_version_counts_from_the_revision_unless_it_says_when() {
     let later = |at| {
-        move |it: &mut Wanted| {
+        move |it: &mut DesiredState| {
             let mut second = contract("aurora", "aurora", 2);
             second.contract.price.micros = 150_000;
             second.contract.effective_at = Timestamp(at);
@@ -348,7 +348,7 @@ fn one_unit_of_one_company_has_one_price_at_a_time() {
 #[test]
 fn a_contract_may_follow_a_retired_one_but_not_reach_back_into_it() {
     let instead = |at| {
-        move |it: &mut Wanted| {
+        move |it: &mut DesiredState| {
             let mut next = contract("aurora", "next", 1);
             next.contract.effective_at = Timestamp(at);
             next.dated = at != 0;

@@ -22,12 +22,16 @@ fn after(orders: impl IntoIterator<Item = (Timestamp, ApplyRevision)>) -> Direct
     directory
 }
 
-fn order(wanted: Option<Wanted>, effective_at: Option<Timestamp>, withdraws: Option<u64>) -> ApplyRevision {
+fn order(
+    wanted: Option<DesiredState>,
+    effective_at: Option<Timestamp>,
+    withdraws: Option<u64>,
+) -> ApplyRevision {
     let (author, source_sha256) = ("ada".to_owned(), "d".repeat(64));
     ApplyRevision { wanted, withdraws, author, effective_at, base_revision: 0, source_sha256, cell_count: 1 }
 }
 
-fn with(change: impl FnOnce(&mut Wanted)) -> Wanted {
+fn with(change: impl FnOnce(&mut DesiredState)) -> DesiredState {
     let mut wanted = good();
     change(&mut wanted);
     wanted
@@ -96,7 +100,11 @@ fn what_is_planned_is_listed_and_can_be_withdrawn_or_replaced() {
 
 /// A planned revision, a decision made after it that counts before, and what is in force when the planned one counts.
 #[track_caller]
-fn check(planned: fn(&mut Wanted), meanwhile: fn(&mut Wanted), then: impl Fn(&Directory) -> bool) {
+fn check(
+    planned: fn(&mut DesiredState),
+    meanwhile: fn(&mut DesiredState),
+    then: impl Fn(&Directory) -> bool,
+) {
     let directory = after([
         (NOW, order(Some(good()), None, None)),
         (NOW, order(Some(with(planned)), Some(LATER), None)),
@@ -161,7 +169,7 @@ fn a_planned_revision_changes_what_its_document_changed_and_nothing_else() {
     let skills = |it: &mut Agent, names: &[&str]| {
         it.skills = names.iter().map(|name| SkillLevel::whole(id(name))).collect();
     };
-    let english = |it: &mut Wanted| {
+    let english = |it: &mut DesiredState| {
         let skill = Skill { skill_id: id("skl_english"), name: "English".to_owned() };
         it.skills.push(placed("skills[1]", skill));
     };
@@ -211,7 +219,7 @@ fn what_a_planned_revision_does_to_a_change_is_told_and_one_that_breaks_it_refus
     });
     let directory =
         after([(NOW, order(Some(good()), None, None)), (NOW, order(Some(planned), Some(LATER), None))]);
-    let told = |wanted: Wanted| -> Vec<String> {
+    let told = |wanted: DesiredState| -> Vec<String> {
         let foreseen = directory.foresee(NOW, &order(Some(wanted), None, None)).unwrap();
         foreseen.notices.iter().map(|it| format!("{}: {}", it.path, it.reason)).collect()
     };

@@ -1,6 +1,6 @@
 //! The one command of the directory: apply a wanted configuration as its next revision.
 
-use super::{Directory, Foreseen, Problem, Wanted};
+use super::{ChangePreview, DesiredState, Directory, Problem};
 use crate::facts::DirectoryFact;
 use crate::kernel::Decider;
 use crate::vocabulary::Timestamp;
@@ -12,7 +12,7 @@ use crate::vocabulary::Timestamp;
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct ApplyRevision {
     /// What the configuration shall be; `None` to withdraw only.
-    pub wanted: Option<Wanted>,
+    pub wanted: Option<DesiredState>,
     /// A planned revision to withdraw first, with all others of its date.
     pub withdraws: Option<u64>,
     /// Its author.
@@ -50,7 +50,7 @@ impl Decider for Directory {
     /// a client that did not hear the answer, is no change and no conflict.
     fn decide(&self, now: Timestamp, command: ApplyRevision) -> Result<Vec<DirectoryFact>, Rejection> {
         let (revision, withdraws_only) = (self.revision(), command.wanted.is_none());
-        let Foreseen { effective_at, facts, .. } = self.foresee(now, &command)?;
+        let ChangePreview { effective_at, facts, .. } = self.foresee(now, &command)?;
         if facts.is_empty() {
             return Ok(Vec::new());
         }

@@ -6,8 +6,8 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::Debug;
 
-use super::carry::Carry;
-use super::versions::{Since, Table};
+use super::rebase::Rebase;
+use super::versions::{Table, VersionKey};
 use crate::facts::{ApiKey, Person};
 use crate::kernel::StateHasher;
 use crate::vocabulary::Timestamp;
@@ -25,7 +25,7 @@ pub(super) enum Credential {
 }
 
 /// A key or a person.
-pub(super) trait Principal: Carry + Debug {
+pub(super) trait Principal: Rebase + Debug {
     fn credentials(&self) -> Vec<Credential>;
 }
 
@@ -82,7 +82,7 @@ impl Revocations {
     }
 
     /// Folds the definition of a key. A rotation revokes the replaced secret, which lasts only for its overlap.
-    pub(super) fn define_key(&mut self, keys: &mut Table<ApiKey>, since: Since, key: &ApiKey) {
+    pub(super) fn define_key(&mut self, keys: &mut Table<ApiKey>, since: VersionKey, key: &ApiKey) {
         if self.source == RevisionSource::Administrator
             && let Some(replaced) = keys.get(&key.name, since.0).filter(|it| it.key_sha256 != key.key_sha256)
         {
@@ -93,7 +93,7 @@ impl Revocations {
     }
 
     /// Folds the definition of a person. Only an administrator brings a removed person back.
-    pub(super) fn define_person(&mut self, people: &mut Table<Person>, since: Since, person: &Person) {
+    pub(super) fn define_person(&mut self, people: &mut Table<Person>, since: VersionKey, person: &Person) {
         if self.source == RevisionSource::Administrator {
             for credential in person.credentials() {
                 self.revoked.remove(&credential);
@@ -106,7 +106,7 @@ impl Revocations {
 
     /// Folds a removal. One by an administrator revokes every credential that the key or person ever had, because an old
     /// document may have any of them.
-    pub(super) fn retire<T: Principal>(&mut self, table: &mut Table<T>, name: String, since: Since) {
+    pub(super) fn retire<T: Principal>(&mut self, table: &mut Table<T>, name: String, since: VersionKey) {
         if self.source == RevisionSource::Administrator {
             let credentials = table.stated(&name).flat_map(T::credentials).collect();
             self.revoke(table, &name, credentials, since.0);

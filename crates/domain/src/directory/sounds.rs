@@ -1,7 +1,7 @@
 //! The prompts and music that a configuration names. They are files on the media nodes.
 
-use super::Wanted;
-use crate::vocabulary::{Destination, Way, spoken};
+use super::DesiredState;
+use crate::vocabulary::{Destination, StepTarget, spoken};
 
 /// A file that callers are to hear.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
@@ -13,7 +13,7 @@ pub enum Sound {
 }
 
 /// Every prompt and music class that a configuration names, with the place where it does.
-pub fn sounds(wanted: &Wanted) -> Vec<(String, Sound)> {
+pub fn sounds(wanted: &DesiredState) -> Vec<(String, Sound)> {
     let mut sounds = Vec::new();
     let mut prompt = |path: String, name: &str| {
         // What media puts together itself has no file of that name.
@@ -46,7 +46,7 @@ pub fn sounds(wanted: &Wanted) -> Vec<(String, Sound)> {
             let at = format!("{path}.steps[{index}]");
             prompt(at.clone(), step.act.prompt());
             for (way, to) in step.all_ways() {
-                if let Way::To(to) = to {
+                if let StepTarget::To(to) = to {
                     on_the_way(&format!("{at}{way}.to"), to, &mut prompt);
                 }
             }

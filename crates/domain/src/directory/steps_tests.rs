@@ -10,31 +10,31 @@ fn asking() -> Asking {
     Asking { prompt: "menu".to_owned(), wait_ms: Millis(5_000), tries: 2 }
 }
 
-fn step(name: &str, act: Act, ways: &[(&str, Way)], otherwise: Way) -> FlowStep {
+fn step(name: &str, act: StepAction, ways: &[(&str, StepTarget)], otherwise: StepTarget) -> FlowStep {
     let ways = ways.iter().map(|(when, way)| StepWay { when: (*when).to_owned(), way: way.clone() });
     FlowStep { name: name.to_owned(), act, ways: ways.collect(), otherwise }
 }
 
-fn say(prompt: &str) -> Act {
-    Act::Say { prompt: prompt.to_owned() }
+fn say(prompt: &str) -> StepAction {
+    StepAction::Say { prompt: prompt.to_owned() }
 }
 
-fn to(name: &str) -> Way {
-    Way::Step(name.to_owned())
+fn to(name: &str) -> StepTarget {
+    StepTarget::Step(name.to_owned())
 }
 
-fn queue() -> Way {
-    Way::To(Destination::Queue(id("que_aurora")))
+fn queue() -> StepTarget {
+    StepTarget::To(Destination::Queue(id("que_aurora")))
 }
 
 #[test]
 fn steps_are_told_in_a_line_each() {
     check(
         |it| {
-            let menu = Act::Menu(asking());
+            let menu = StepAction::Menu(asking());
             it.flows[0].wanted.steps = vec![
                 step("choose", menu, &[("1", to("number")), ("9", to("choose"))], queue()),
-                step("number", Act::Number { of: NumberOf::Caller }, &[("+49", queue())], queue()),
+                step("number", StepAction::Number { of: NumberOf::Caller }, &[("+49", queue())], queue()),
             ];
         },
         expect![[r#"
@@ -61,7 +61,7 @@ fn every_step_is_reached_and_ends_and_leads_to_a_person() {
     );
     check(
         |it| {
-            let bye = Way::To(Destination::End { prompt: "bye".to_owned() });
+            let bye = StepTarget::To(Destination::End { prompt: "bye".to_owned() });
             it.flows[0].wanted.steps = vec![step("hello", say("hello"), &[], bye)];
         },
         expect![[r#"
@@ -74,31 +74,36 @@ fn every_step_is_reached_and_ends_and_leads_to_a_person() {
 fn a_step_waits_for_what_can_come_out_of_it() {
     check(
         |it| {
-            let digits = Act::Digits {
+            let digits = StepAction::Digits {
                 asking: Asking { tries: 0, ..asking() },
                 count_min: 5,
                 count_max: 4,
                 secret: true,
             };
-            let lookup = Act::Lookup { url: "ftp://x".to_owned(), wait_ms: Millis(60_000) };
+            let lookup = StepAction::Lookup { url: "ftp://x".to_owned(), wait_ms: Millis(60_000) };
             it.flows[0].wanted.steps = vec![
-                step("menu", Act::Menu(asking()), &[("17", queue()), ("1", to("nowhere"))], to("digits")),
+                step(
+                    "menu",
+                    StepAction::Menu(asking()),
+                    &[("17", queue()), ("1", to("nowhere"))],
+                    to("digits"),
+                ),
                 step("digits", digits, &[("4711", queue())], to("hours")),
                 step(
                     "hours",
-                    Act::Hours { calendar_id: id("cal_gone") },
+                    StepAction::Hours { calendar_id: id("cal_gone") },
                     &[("shut", queue())],
                     to("language"),
                 ),
                 step(
                     "language",
-                    Act::Language { language: "German".to_owned() },
+                    StepAction::Language { language: "German".to_owned() },
                     &[("de", queue())],
                     to("who"),
                 ),
                 step("who", lookup, &[("a b", queue())], to("who there")),
                 step("who there", say(""), &[], queue()),
-                step("menu", Act::Priority { by: 2_000 }, &[], queue()),
+                step("menu", StepAction::Priority { by: 2_000 }, &[], queue()),
             ];
             it.flows[0].wanted.survey_flow_id = Some(id("flw_aurora"));
         },

@@ -1,18 +1,18 @@
 //! Definitions of one kind, by key and effective date.
 //!
 //! A revision may be planned for later, and others may count before it. It consists of what it changes: whatever a later
-//! decision changed in the meantime stays changed ([`Carry`]), and what one removed stays removed.
+//! decision changed in the meantime stays changed ([`Rebase`]), and what one removed stays removed.
 
 use std::collections::BTreeMap;
 use std::fmt::Debug;
 use std::sync::Arc;
 
-use super::carry::Carry;
+use super::rebase::Rebase;
 use crate::kernel::StateHasher;
 use crate::vocabulary::Timestamp;
 
 /// From when a version counts, and the revision that made it; later revisions win at the same instant.
-pub(super) type Since = (Timestamp, u64);
+pub(super) type VersionKey = (Timestamp, u64);
 
 /// Every version of one definition. `None` is a removal.
 #[derive(Clone)]
@@ -20,7 +20,7 @@ pub(super) struct Versions<T> {
     /// As the revisions stated them, in the order of the decisions.
     stated: BTreeMap<u64, (Timestamp, Option<Arc<T>>)>,
     /// What counts from when.
-    counts: BTreeMap<Since, Option<Arc<T>>>,
+    counts: BTreeMap<VersionKey, Option<Arc<T>>>,
 }
 
 impl<T> Default for Versions<T> {
@@ -29,9 +29,9 @@ impl<T> Default for Versions<T> {
     }
 }
 
-impl<T: Carry> Versions<T> {
+impl<T: Rebase> Versions<T> {
     /// Adds what a revision states. The same again changes nothing.
-    pub(super) fn put(&mut self, (at, revision): Since, definition: Option<T>) {
+    pub(super) fn put(&mut self, (at, revision): VersionKey, definition: Option<T>) {
         self.stated.insert(revision, (at, definition.map(Arc::new)));
         match self.stated.last_key_value() {
             Some((last, (_, definition))) if *last == revision => {
@@ -69,7 +69,11 @@ impl<T: Carry> Versions<T> {
 }
 
 /// Adds the latest decision to what counts, also where an earlier one planned something for later.
-fn count<T: Carry>(counts: &mut BTreeMap<Since, Option<Arc<T>>>, since: Since, definition: &Option<Arc<T>>) {
+fn count<T: Rebase>(
+    counts: &mut BTreeMap<VersionKey, Option<Arc<T>>>,
+    since: VersionKey,
+    definition: &Option<Arc<T>>,
+) {
     let behind = (since.0, u64::MAX);
     let before = counts.range(..=behind).next_back().and_then(|(_, it)| it.clone());
     for (_, planned) in counts.range_mut(behind..) {
@@ -100,9 +104,9 @@ impl<T> Default for Table<T> {
     }
 }
 
-impl<T: Carry + Debug> Table<T> {
+impl<T: Rebase + Debug> Table<T> {
     /// Puts a version, or with `None` a removal, in its place. The same one again changes nothing.
-    pub(super) fn put(&mut self, key: String, since: Since, definition: Option<T>) {
+    pub(super) fn put(&mut self, key: String, since: VersionKey, definition: Option<T>) {
         self.by_key.entry(key).or_default().put(since, definition);
     }
 

@@ -3,8 +3,8 @@
 use super::{LogFact, SipDialog};
 use crate::vocabulary::{
     AgentId, CalendarId, CallbackTerms, CallerDigest, Channel, Clause, CompanyId, ContactEndCause, ContactId,
-    Destination, FlowId, Key, LegId, Listening, LogName, Millis, NodeId, OfferId, Owner, Party, PhoneNumber,
-    QueueId, RecordingEnd, Timestamp, Unserved,
+    Destination, FlowId, Key, LegId, LogName, Millis, MonitorMode, NodeId, OfferId, Owner, Party,
+    PhoneNumber, QueueId, RecordingEnd, Timestamp, Unserved,
 };
 
 facts! {
@@ -285,7 +285,7 @@ facts! {
             company_id: CompanyId,
             /// The agent that the supervisor is.
             agent_id: AgentId,
-            heard_by: Listening,
+            heard_by: MonitorMode,
         },
         /// The supervisor hung up before the conversation was over.
         ListeningEnded { contact_id: ContactId, agent_id: AgentId },

@@ -2,8 +2,8 @@
 
 use super::{LogFact, OfferFailure, WayOut};
 use crate::vocabulary::{
-    AgentId, CallerDigest, Claim, Clause, CompanyId, ContactId, Epoch, LogName, Millis, NodeId, OfferId,
-    QueueId, QueuePlan, Room, Timestamp, WantedAgent,
+    AgentId, CallerDigest, CapacityLimit, Claim, Clause, CompanyId, ContactId, Epoch, LogName, Millis,
+    NodeId, OfferId, QueueId, QueuePlan, Timestamp, WantedAgent,
 };
 
 facts! {
@@ -121,7 +121,7 @@ facts! {
             /// Why, and where it goes.
             way_out: WayOut,
             /// Where there was no room, if that is why.
-            room: Room,
+            room: CapacityLimit,
         },
         /// A callback was arranged for a certain time. Until then its contact is in no queue.
         CallbackArranged {

@@ -6,7 +6,7 @@
 //! [`saved_records`](crate::saved_records) and [`saved_choices`](crate::saved_choices) write the form of a type from the names of its
 //! fields. A field that is missing there does not compile.
 
-mod words;
+mod vocabulary;
 
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::hash::Hash;

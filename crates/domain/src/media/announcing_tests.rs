@@ -119,7 +119,7 @@ fn an_answer_bridges_at_once_whatever_is_being_said() {
 
 #[test]
 fn a_key_works_while_it_is_said_and_whoever_leaves_has_heard_its_beginning() {
-    let to_end = Input::Leave { visit: 1, reason: FlowOutReason::ExitKey, to: Onward::end() };
+    let to_end = Input::Leave { visit: 1, reason: FlowOutReason::ExitKey, to: NextDestination::end() };
     for (last, then) in [
         (
             to_end,
@@ -166,8 +166,11 @@ fn a_key_works_while_it_is_said_and_whoever_leaves_has_heard_its_beginning() {
 fn another_queue_says_its_own_from_when_the_contact_came_there() {
     let rest =
         QueueTerms { queue_id: "que_rest".parse().unwrap(), ..queue(vec![announcement(5_000, 0, "rest")]) };
-    let leave =
-        Input::Leave { visit: 1, reason: FlowOutReason::Overflowed, to: Onward::Queue(Box::new(rest)) };
+    let leave = Input::Leave {
+        visit: 1,
+        reason: FlowOutReason::Overflowed,
+        to: NextDestination::Queue(Box::new(rest)),
+    };
     check_told(
         vec![announcement(1_000, 10_000, "press_one")],
         &[

@@ -6,7 +6,7 @@ use super::tests::{answered, granted, id, line, offer, service};
 use super::*;
 use crate::facts::{CallFailure, FlowOutReason};
 use crate::kernel::{Engine, Projection};
-use crate::samples::Pen;
+use crate::samples::FactRecorder;
 use crate::vocabulary::*;
 
 pub(super) fn terms() -> CallbackTerms {
@@ -25,7 +25,7 @@ pub(super) fn terms() -> CallbackTerms {
 fn promised(terms: CallbackTerms) -> Input {
     let number = PhoneNumber::parse("+4930111111").unwrap();
     let promise = Promise { number, time_zone: "Europe/Berlin".to_owned(), terms, due_at: None, owner: None };
-    let to = Onward::Callback(Box::new(promise));
+    let to = NextDestination::Callback(Box::new(promise));
     Input::Leave { visit: 1, reason: FlowOutReason::ExitKey, to }
 }
 
@@ -299,7 +299,7 @@ fn an_agent_who_hangs_up_while_the_phone_rings_ends_the_call_and_not_the_promise
 fn nobody_is_sent_away_who_is_not_there_and_the_promise_has_an_end() {
     let away = |visit| {
         let reason = FlowOutReason::NobodySignedIn;
-        Input::Leave { visit, reason, to: Onward::End { prompt: "nobody".to_owned() } }
+        Input::Leave { visit, reason, to: NextDestination::End { prompt: "nobody".to_owned() } }
     };
     check(
         terms(),
@@ -467,14 +467,14 @@ fn a_node_that_stops_leaves_the_promise_to_who_comes_next() {
 /// The caller has talked to an external number, which fulfils the promise.
 #[test]
 fn whoever_was_put_through_outside_is_not_called_back_when_the_node_is_lost() {
-    let outside = Outside {
+    let outside = ExternalNumber {
         leg_id: id("leg_outside"),
         number: PhoneNumber::parse("+49305550900").unwrap(),
         trunk_id: None,
         ring_ms: Millis(20_000),
-        otherwise: Onward::end(),
+        otherwise: NextDestination::end(),
     };
-    let to = Onward::Outside(Box::new(outside));
+    let to = NextDestination::Outside(Box::new(outside));
     let service = Service { hours: None, greeting_prompt: String::new(), ..service() };
     let script = [
         (-5_000, super::tests::invited(Plan::Serve(Box::new(service)))),
@@ -490,7 +490,8 @@ fn whoever_was_put_through_outside_is_not_called_back_when_the_node_is_lost() {
 
 /// The outputs of a contact at each step of a script, and what the log says of it then.
 fn followed(script: &[(i64, Input)]) -> impl Iterator<Item = (Vec<Output>, LiveContacts)> {
-    let (mut contact, mut live, mut pen) = (Contact::default(), LiveContacts::default(), Pen::default());
+    let (mut contact, mut live, mut pen) =
+        (Contact::default(), LiveContacts::default(), FactRecorder::default());
     script.iter().map(move |(at, input)| {
         contact.handle(Timestamp(*at), input.clone());
         let outputs: Vec<Output> = std::iter::from_fn(|| contact.poll()).collect();
@@ -569,7 +570,7 @@ fn who_was_not_called_while_it_may_be_is_called_the_next_day() {
 /// Routing knows that the customer has an earlier promise, or was served meanwhile.
 #[test]
 fn a_callback_that_is_called_off_ends_without_a_call() {
-    let off = Input::Leave { visit: 2, reason: FlowOutReason::CallbackPromised, to: Onward::end() };
+    let off = Input::Leave { visit: 2, reason: FlowOutReason::CallbackPromised, to: NextDestination::end() };
     let told = story(terms(), &[(1_000, off), (600_000, offer_in(2, 1, 620_000)), (3_600_000, Input::Tick)]);
     assert!(
         told.contains("@1000 ContactFlowedOut {visit: 2")

@@ -15,7 +15,7 @@ pub(super) fn offer_in(visit: u32, number: u32, expires_at: i64) -> Input {
     Input::Offer(Box::new(Offer { agent_id: id("agt_ben"), visit, ..*offer }))
 }
 
-pub(super) fn transfer(to: Onward) -> Input {
+pub(super) fn transfer(to: NextDestination) -> Input {
     let target = Target::Queue(id("que_sales"));
     Input::Transfer(Box::new(Transfer { target, to, owner: None, note: String::new() }))
 }
@@ -51,7 +51,7 @@ fn story(script: &[(i64, Input)]) -> String {
 
 fn consult_ben() -> Vec<(i64, Input)> {
     vec![
-        (10_000, Input::Consult(Consulted::Agent(id("agt_ben")))),
+        (10_000, Input::Consult(ConsultedParty::Agent(id("agt_ben")))),
         (10_100, offer_in(2, 2, 25_000)),
         (10_200, Input::AgentAlerting { offer_id: offer_id(2) }),
         (14_000, Input::AgentAnswered { offer_id: offer_id(2) }),
@@ -62,7 +62,7 @@ fn consult_ben() -> Vec<(i64, Input)> {
 fn consult_number() -> Vec<(i64, Input)> {
     let (leg_id, number): (LegId, _) = (id("leg_outside"), PhoneNumber::parse("+49305550900").unwrap());
     vec![
-        (10_000, Input::Consult(Consulted::Number { leg_id: leg_id.clone(), number })),
+        (10_000, Input::Consult(ConsultedParty::Number { leg_id: leg_id.clone(), number })),
         (14_000, Input::Called { leg_id, signal: CallSignal::Answered }),
     ]
 }
@@ -76,7 +76,7 @@ fn then(mut script: Vec<(i64, Input)>, more: &[(i64, Input)]) -> Vec<(i64, Input
 fn an_agent_hands_the_caller_on_to_a_queue_a_colleague_or_a_number() {
     let queue = QueueTerms { queue_id: id("que_support"), ..service().queue };
     check(
-        &[(20_000, transfer(Onward::Queue(Box::new(queue))))],
+        &[(20_000, transfer(NextDestination::Queue(Box::new(queue))))],
         expect![[r#"
         @20000 ContactDisconnected {offer_id: ofr_1, talked_ms: 19000ms, by: Agent} + ContactTransferred {to_queue_id: Some(que_sales), to_agent_id: None, to_number: None} + ContactQueueRequested {queue_id: que_support, visit: 2, priority: 1, enqueued_at: @0, required_skills: [skl_sales], , keeps_place: true}
           > Music {class: "default"}
@@ -87,7 +87,7 @@ fn an_agent_hands_the_caller_on_to_a_queue_a_colleague_or_a_number() {
     let owner = Some(Owner { agent_id: id("agt_ben"), until: Timestamp(80_000) });
     let to_ben = Transfer {
         target: Target::Agent(id("agt_ben")),
-        to: Onward::Queue(Box::new(service().queue)),
+        to: NextDestination::Queue(Box::new(service().queue)),
         owner,
         note: "wants the blue one".to_owned(),
     };
@@ -101,14 +101,14 @@ fn an_agent_hands_the_caller_on_to_a_queue_a_colleague_or_a_number() {
     "#]],
     );
     let number = PhoneNumber::parse("+49305550900").unwrap();
-    let outside = Outside {
+    let outside = ExternalNumber {
         leg_id: id("leg_outside"),
         number: number.clone(),
         trunk_id: None,
         ring_ms: Millis(20_000),
-        otherwise: Onward::Queue(Box::new(service().queue)),
+        otherwise: NextDestination::Queue(Box::new(service().queue)),
     };
-    let (target, to) = (Target::Number(number), Onward::Outside(Box::new(outside)));
+    let (target, to) = (Target::Number(number), NextDestination::Outside(Box::new(outside)));
     let transfer = Transfer { target, to, owner: None, note: String::new() };
     check(
         &[(20_000, Input::Transfer(Box::new(transfer))), (40_000, Input::Tick)],

@@ -30,7 +30,7 @@ pub enum KeyCommand {
 
 /// How one DTMF digit is treated: passed on, buffered, or completing a command.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub enum Pressed {
+pub enum FeatureKeyMatch {
     /// It is for the other side.
     Passes,
     /// It is part of a command.
@@ -45,15 +45,15 @@ pub struct FeatureKeys(String);
 
 impl FeatureKeys {
     /// Takes a key, `pause` after the one before. `**` sends one `*` to the other side; among digits, `*` takes the command back.
-    pub fn press(&mut self, key: Key, pause: Millis) -> Pressed {
+    pub fn press(&mut self, key: Key, pause: Millis) -> FeatureKeyMatch {
         if pause > PAUSE_MAX {
             self.0.clear();
         }
         let typed = std::mem::take(&mut self.0);
         let (code, digits) = typed.split_at(typed.len().min(2));
-        Pressed::Command(match (code, key.as_str()) {
+        FeatureKeyMatch::Command(match (code, key.as_str()) {
             ("", "*") | ("*", "1" | "2") => return self.keep(typed, key),
-            ("", _) | ("*", "*") => return Pressed::Passes,
+            ("", _) | ("*", "*") => return FeatureKeyMatch::Passes,
             ("*", "0") => KeyCommand::Resume,
             ("*", "3") => KeyCommand::Join,
             ("*", "4") => KeyCommand::HandOver,
@@ -63,15 +63,15 @@ impl FeatureKeys {
             ("*", "9") => KeyCommand::Record(RecordingWish::End),
             ("*1", "#") => KeyCommand::Transfer(digits.to_owned()),
             ("*2", "#") => KeyCommand::Consult(digits.to_owned()),
-            ("*1" | "*2", "*") => return Pressed::Kept,
+            ("*1" | "*2", "*") => return FeatureKeyMatch::Kept,
             ("*1" | "*2", _) if digits.len() < DIGIT_COUNT_MAX => return self.keep(typed, key),
             _ => KeyCommand::Unknown,
         })
     }
 
-    fn keep(&mut self, typed: String, key: Key) -> Pressed {
+    fn keep(&mut self, typed: String, key: Key) -> FeatureKeyMatch {
         self.0 = typed + key.as_str();
-        Pressed::Kept
+        FeatureKeyMatch::Kept
     }
 }
 
@@ -85,9 +85,9 @@ mod tests {
         for (nth, key) in keys.split(' ').flat_map(|run| run.chars().enumerate()) {
             let pause = Millis(if nth == 0 { 5_001 } else { 5_000 });
             match reader.press(key.to_string().parse().unwrap(), pause) {
-                Pressed::Passes => told.push(key),
-                Pressed::Kept => {}
-                Pressed::Command(command) => told += &format!("<{command:?}>"),
+                FeatureKeyMatch::Passes => told.push(key),
+                FeatureKeyMatch::Kept => {}
+                FeatureKeyMatch::Command(command) => told += &format!("<{command:?}>"),
             }
         }
         told

@@ -1,7 +1,7 @@
 //! Everything that can happen to a contact, as the media service reports it.
 
 use super::lost_call::LostCall;
-use super::output::Line;
+use super::output::LegRef;
 use super::question::Answer;
 use crate::facts::{About, CallFailure, ContactFact, FlowOutReason};
 use crate::vocabulary::{
@@ -14,7 +14,7 @@ use crate::vocabulary::{
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Input {
     /// A caller's INVITE arrived, and media looked the number up in the directory. Always the first input of a call.
-    Invited(Box<Invited>),
+    Invited(Box<IncomingCall>),
     /// The caller acknowledged our 200.
     CallerAcked,
     /// The caller hung up (BYE).
@@ -66,7 +66,7 @@ pub enum Input {
         /// Why the contact leaves.
         reason: FlowOutReason,
         /// Where the contact goes.
-        to: Onward,
+        to: NextDestination,
     },
     /// The directory no longer has the destination of a way out.
     LeadsNowhere {
@@ -113,7 +113,7 @@ pub enum Input {
     /// The agent that has the caller hands it on. The agent's call ends.
     Transfer(Box<Transfer>),
     /// The agent that has the caller calls another person. The caller waits.
-    Consult(Consulted),
+    Consult(ConsultedParty),
     /// A supervisor takes the caller over from its agent.
     TakeCaller {
         /// The agent that the supervisor is.
@@ -130,21 +130,21 @@ pub enum Input {
     /// The recording has ended by itself: the disk takes no more, or it is as long as it may be.
     RecordingCut,
     /// A program opened a contact that no call began. Always the first input of such a contact.
-    Opened(Box<Opened>),
+    Opened(Box<OpenedContact>),
     /// An agent calls a customer: a callback that is due now, with the agent as its owner. Always the first input of
     /// such a contact.
-    Placed(Box<Opened>),
+    Placed(Box<OpenedContact>),
     /// The log has a digital contact of this node that has not ended. Always the first input when the node goes on with it.
-    Reopened(Box<Reopened>),
+    Reopened(Box<ReopenedContact>),
     /// The log has a contact of this node whose caller waits for a callback. Always the first input when the node
     /// goes on with it.
-    Resumed(Box<Resumed>),
+    Resumed(Box<ResumedCallback>),
     /// The log has a call whose media node was lost. Always the first input when a node goes on with it.
     TakenOver(Box<TakenOver>),
     /// A party answered or refused the INVITE of [`Output::Regain`](super::Output::Regain), or did not answer.
     Regained {
         /// The party's line.
-        line: Line,
+        line: LegRef,
         /// Whether the party answered.
         answered: bool,
     },
@@ -175,7 +175,7 @@ pub enum Input {
 
 /// An INVITE, and what the directory says about it now.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Invited {
+pub struct IncomingCall {
     /// The id that media gave the contact.
     pub contact_id: ContactId,
     /// The media node that holds the contact.
@@ -230,7 +230,7 @@ pub struct Service {
     /// The prompt when the flow is closed. Empty for none.
     pub closed_prompt: String,
     /// Where a closed flow leads after its prompt. `None` ends the contact.
-    pub closed_to: Option<Box<Onward>>,
+    pub closed_to: Option<Box<NextDestination>>,
     /// The music while the caller waits.
     pub music: String,
     /// The queue where the contact waits.
@@ -273,7 +273,7 @@ pub enum CallSignal {
 
 /// An external number to which a caller is sent.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Outside {
+pub struct ExternalNumber {
     /// The id for the leg of the call.
     pub leg_id: LegId,
     /// The number to call.
@@ -283,7 +283,7 @@ pub struct Outside {
     /// How long the number may ring.
     pub ring_ms: Millis,
     /// Where the contact goes when the number does not answer.
-    pub otherwise: Onward,
+    pub otherwise: NextDestination,
 }
 
 /// The target of a transfer.
@@ -303,7 +303,7 @@ pub struct Transfer {
     /// The target, for the log.
     pub target: Target,
     /// The way there.
-    pub to: Onward,
+    pub to: NextDestination,
     /// The colleague that gets the caller before all others.
     pub owner: Option<Owner>,
     /// What the agent says about the caller. Empty for nothing.
@@ -312,7 +312,7 @@ pub struct Transfer {
 
 /// The party that an agent consults while the caller waits.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub enum Consulted {
+pub enum ConsultedParty {
     /// A colleague, whom routing reserves.
     Agent(AgentId),
     /// An external number.
@@ -339,7 +339,7 @@ pub enum RecordingWish {
 
 /// A contact that did not start with an inbound call.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Opened {
+pub struct OpenedContact {
     /// The id that media gave the contact.
     pub contact_id: ContactId,
     /// The media node that holds the contact.
@@ -356,7 +356,7 @@ pub struct Opened {
 
 /// A digital contact, as the log has it.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Reopened {
+pub struct ReopenedContact {
     /// The contact.
     pub contact_id: ContactId,
     /// The media node that holds the contact now.
@@ -373,7 +373,7 @@ pub struct Reopened {
 
 /// A contact whose caller was promised a callback, as the log has it.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Resumed {
+pub struct ResumedCallback {
     /// The contact.
     pub contact_id: ContactId,
     /// The media node that holds the contact now.
@@ -415,13 +415,13 @@ pub struct TakenOver {
 
 /// Where a contact goes after its queue, with what the directory says about it.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub enum Onward {
+pub enum NextDestination {
     /// To another queue.
     Queue(Box<QueueTerms>),
     /// To another flow.
     Flow(Box<Service>),
     /// To an external number.
-    Outside(Box<Outside>),
+    Outside(Box<ExternalNumber>),
     /// Back to its place in the queue. The caller hangs up and is called back.
     Callback(Box<Promise>),
     /// To voicemail: the caller leaves a message, and the contact ends.
@@ -433,7 +433,7 @@ pub enum Onward {
     },
 }
 
-impl Onward {
+impl NextDestination {
     /// The end without a prompt.
     pub const fn end() -> Self {
         Self::End { prompt: String::new() }

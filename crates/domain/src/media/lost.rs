@@ -6,7 +6,7 @@ use std::collections::BTreeMap;
 use crate::facts::{About, CallFailure, ContactFact, FlowOutReason, Recorded};
 use crate::kernel::Projection;
 use crate::media::input::Voicemail;
-use crate::media::lines::Lines;
+use crate::media::legs::ContactLegs;
 use crate::vocabulary::{
     AgentId, Cell, Channel, CompanyId, ContactEndCause, ContactId, EventId, FlowId, LegId, Millis, NodeId,
     OfferId, Party, PhoneNumber, Promise, QueueId, RecordingEnd, Timestamp,
@@ -49,16 +49,16 @@ pub struct LiveContact {
     pub(super) consulting: Option<(AgentId, u32, Option<Timestamp>)>,
     /// The callback call that is under way, and when it began.
     pub(super) calling: Option<(LegId, Timestamp)>,
-    pub(super) outside: Option<Outside>,
+    pub(super) outside: Option<ExternalLeg>,
     /// The number of the recording that goes on, and when it began.
     pub(super) recording: Option<(u32, Timestamp)>,
-    pub(super) kept: Option<Kept>,
+    pub(super) kept: Option<PendingCallback>,
     /// What the contact is about, if no call began it.
     pub(super) about: Option<About>,
     /// For a digital contact: its last queue, the number of that visit, and the agent that took the contact there.
     written: Option<(QueueId, u32, Option<AgentId>)>,
     /// What another node needs to go on with the call.
-    pub(super) lines: Lines,
+    pub(super) lines: ContactLegs,
 }
 
 /// How long a digital contact waits for the agent that had it, after its media node was lost.
@@ -66,7 +66,7 @@ pub const HAD_BEFORE: Millis = Millis(600_000);
 
 /// Where a digital contact was.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Written {
+pub struct DigitalContactState {
     /// The queue where the contact waited last.
     pub queue_id: QueueId,
     /// The number of that visit.
@@ -79,7 +79,7 @@ pub struct Written {
 
 /// The promise to a caller that waits for a callback, and the caller's place in the queue.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Kept {
+pub struct PendingCallback {
     /// The flow that the contact came through. `None` when no call began the contact.
     pub flow_id: Option<FlowId>,
     /// The queue where the contact waited last.
@@ -108,7 +108,7 @@ pub(super) struct Visit {
 
 /// An external number that rings, or talks to the caller.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub(super) struct Outside {
+pub(super) struct ExternalLeg {
     pub leg_id: LegId,
     pub since: Timestamp,
     /// The company, queue and visit that the caller came from. `None` while the number rings.
@@ -148,7 +148,7 @@ impl LiveContact {
     }
 
     /// What the caller was promised. `None` once the caller has been connected.
-    pub fn kept(&self) -> Option<&Kept> {
+    pub fn kept(&self) -> Option<&PendingCallback> {
         self.kept.as_ref()
     }
 
@@ -158,10 +158,10 @@ impl LiveContact {
     }
 
     /// Where a digital contact was. `None` for a call. A digital contact is not lost with its node.
-    pub fn written(&self) -> Option<Written> {
+    pub fn written(&self) -> Option<DigitalContactState> {
         self.about.as_ref().filter(|about| about.channel != Channel::Voice)?;
         let (queue_id, visit, agent_id) = self.written.clone()?;
-        Some(Written { queue_id, visit, enqueued_at: self.enqueued_at?, agent_id })
+        Some(DigitalContactState { queue_id, visit, enqueued_at: self.enqueued_at?, agent_id })
     }
 
     /// The facts that close what was open when the node was lost at `at`. The contact goes on after them.
@@ -221,7 +221,7 @@ impl LiveContact {
             });
         }
         match &self.outside {
-            Some(Outside { leg_id, since, connected: Some((company_id, queue_id, visit)) }) => {
+            Some(ExternalLeg { leg_id, since, connected: Some((company_id, queue_id, visit)) }) => {
                 facts.push(ContactFact::OutsideDisconnected {
                     contact_id: contact_id.clone(),
                     company_id: company_id.clone(),
@@ -232,7 +232,7 @@ impl LiveContact {
                     by: Party::System,
                 });
             }
-            Some(Outside { leg_id, since, connected: None }) => facts.push(ContactFact::OutsideFailed {
+            Some(ExternalLeg { leg_id, since, connected: None }) => facts.push(ContactFact::OutsideFailed {
                 contact_id: contact_id.clone(),
                 leg_id: leg_id.clone(),
                 reason: CallFailure::TakenBack,
@@ -311,7 +311,7 @@ impl Projection for LiveContacts {
                     kept: None,
                     about: None,
                     written: None,
-                    lines: Lines::of(caller.clone()),
+                    lines: ContactLegs::of(caller.clone()),
                 },
             );
             return;
@@ -353,7 +353,7 @@ impl Projection for LiveContacts {
             } => {
                 let promised_at = due_at.unwrap_or(meta.occurred_at);
                 let called_count = live.kept.as_ref().map_or(0, |kept| kept.called_count);
-                live.kept = Some(Kept {
+                live.kept = Some(PendingCallback {
                     flow_id: live.flow_id.clone(),
                     queue_id: queue_id.clone(),
                     visit: *visit,
@@ -372,13 +372,13 @@ impl Projection for LiveContacts {
             }
             ContactFact::OutsideCalled { leg_id, .. } => {
                 let (leg_id, since) = (leg_id.clone(), meta.occurred_at);
-                live.outside = Some(Outside { leg_id, since, connected: None });
+                live.outside = Some(ExternalLeg { leg_id, since, connected: None });
             }
             ContactFact::OutsideConnected { company_id, queue_id, visit, leg_id, .. } => {
                 live.kept = None;
                 let connected = Some((company_id.clone(), queue_id.clone(), *visit));
                 let (leg_id, since) = (leg_id.clone(), meta.occurred_at);
-                live.outside = Some(Outside { leg_id, since, connected });
+                live.outside = Some(ExternalLeg { leg_id, since, connected });
             }
             ContactFact::OutsideFailed { .. } | ContactFact::OutsideDisconnected { .. } => {
                 live.outside = None;
@@ -470,8 +470,8 @@ crate::saved_records! {
         left, enqueued_at, talks, consulting, calling, outside, recording,
         kept, about, written, lines
     }
-    Kept { flow_id, queue_id, visit, enqueued_at, promise, promised_at, called_count, missed_count }
+    PendingCallback { flow_id, queue_id, visit, enqueued_at, promise, promised_at, called_count, missed_count }
     Visit { company_id, queue_id, number, since }
-    Outside { leg_id, since, connected }
+    ExternalLeg { leg_id, since, connected }
     Talk { company_id, queue_id, offer_id, agent_id, since }
 }

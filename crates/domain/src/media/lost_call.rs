@@ -11,7 +11,7 @@ use crate::vocabulary::{
 
 /// The failover action for a contact whose media node is gone.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub enum Fate {
+pub enum FailoverAction {
     /// The next node invites the parties again, and the call goes on.
     GoesOn(Box<LostCall>),
     /// The call ends. These are the dialogs of its parties.
@@ -85,18 +85,18 @@ pub enum OtherSide {
 
 impl LiveContact {
     /// What becomes of the contact when its node is gone. `now` is the time of the next node.
-    pub fn fate(&self, now: Timestamp) -> Fate {
+    pub fn fate(&self, now: Timestamp) -> FailoverAction {
         let written = self.about.as_ref().is_some_and(|about| about.channel != Channel::Voice);
         let caller = self.lines.caller_leg.as_ref();
         let dialog = caller.and_then(|leg_id| self.lines.dialog(leg_id, now));
         let (Some(leg_id), Some(dialog), None, false) = (caller, dialog, &self.kept, written) else {
-            return Fate::Stays;
+            return FailoverAction::Stays;
         };
         if self.lines.leaves_message {
-            return Fate::Stays;
+            return FailoverAction::Stays;
         }
         match self.other_side(now) {
-            Some((queue_id, other)) => Fate::GoesOn(Box::new(LostCall {
+            Some((queue_id, other)) => FailoverAction::GoesOn(Box::new(LostCall {
                 flow_id: self.flow_id.clone(),
                 queue_id,
                 visit: self.lines.visit_count,
@@ -114,7 +114,7 @@ impl LiveContact {
                 let agents = self.talks.iter().filter_map(|talk| self.lines.agent_leg(&talk.offer_id));
                 let legs = agents.chain(self.outside.iter().map(|it| &it.leg_id));
                 let others = legs.filter_map(|leg_id| self.lines.dialog(leg_id, now));
-                Fate::Ends(std::iter::once(dialog).chain(others).collect())
+                FailoverAction::Ends(std::iter::once(dialog).chain(others).collect())
             }
         }
     }

@@ -8,7 +8,7 @@ use super::tests::{answered, granted, id, invited, line, offer, service};
 use super::*;
 use crate::facts::{ContactFact, FlowOutReason, SipDialog};
 use crate::kernel::{Engine, Projection, restored, saved};
-use crate::samples::Pen;
+use crate::samples::FactRecorder;
 use crate::vocabulary::*;
 
 fn dialog(leg_id: &LegId) -> SipDialog {
@@ -30,7 +30,7 @@ fn dialog(leg_id: &LegId) -> SipDialog {
 
 /// What the next node begins with. `None` when it cannot go on with the contact.
 fn taken_over(lost: &LiveContact, service: Service, now: i64) -> Option<Input> {
-    let Fate::GoesOn(call) = lost.fate(Timestamp(now)) else { return None };
+    let FailoverAction::GoesOn(call) = lost.fate(Timestamp(now)) else { return None };
     Some(Input::TakenOver(Box::new(TakenOver {
         contact_id: id("ctc_1"),
         node_id: id("nod_2"),
@@ -44,10 +44,10 @@ fn taken_over(lost: &LiveContact, service: Service, now: i64) -> Option<Input> {
 
 /// A contact of one node after the other.
 #[derive(Default)]
-struct Lives {
+struct FailoverRun {
     contact: Contact,
     live: LiveContacts,
-    pen: Pen,
+    pen: FactRecorder,
     now: i64,
     /// The records of the present node.
     log: Vec<(Timestamp, Vec<ContactFact>)>,
@@ -55,7 +55,7 @@ struct Lives {
     answers: bool,
 }
 
-impl Lives {
+impl FailoverRun {
     /// Gives the contact an input, when its timers have had their turn. Returns what came out.
     fn give(&mut self, wait: i64, input: Input) -> Vec<Output> {
         let until = self.now + wait;
@@ -110,8 +110,8 @@ impl Lives {
 }
 
 /// A contact that waits from the beginning.
-fn begun(recording: RecordingRule) -> Lives {
-    let mut lives = Lives { answers: true, ..Lives::default() };
+fn begun(recording: RecordingRule) -> FailoverRun {
+    let mut lives = FailoverRun { answers: true, ..FailoverRun::default() };
     let mut plan = Service { hours: None, greeting_prompt: String::new(), ..service() };
     plan.queue.recording = recording;
     lives.give(0, invited(Plan::Serve(Box::new(plan))));
@@ -259,15 +259,15 @@ fn only_its_own_node_goes_on_with_a_contact_whose_dialogs_are_not_recorded() {
         *facts = with_dialogs(std::mem::take(facts), |_, _| None);
     }
     let lost = lives.die(usize::MAX, &mut Story::default()).expect("a live contact");
-    assert_eq!(lost.fate(Timestamp(1)), Fate::Stays);
+    assert_eq!(lost.fate(Timestamp(1)), FailoverAction::Stays);
 }
 
 #[test]
 fn a_caller_in_a_menu_is_let_go_and_one_that_leaves_a_message_keeps_its_node() {
-    let steps = || Onward::Flow(Box::new(super::stepping_tests::with_steps()));
+    let steps = || NextDestination::Flow(Box::new(super::ivr_tests::with_steps()));
     let message = VoicemailTerms { prompt: String::new(), length_ms_max: Millis(60_000) };
     for (to, prompts, stays) in
-        [(steps(), 1, false), (steps(), 0, false), (Onward::Voicemail(Box::new(message)), 0, true)]
+        [(steps(), 1, false), (steps(), 0, false), (NextDestination::Voicemail(Box::new(message)), 0, true)]
     {
         let mut lives = begun(RecordingRule::Never);
         lives.give(1_000, Input::Leave { visit: 1, reason: FlowOutReason::ExitKey, to });
@@ -276,25 +276,29 @@ fn a_caller_in_a_menu_is_let_go_and_one_that_leaves_a_message_keeps_its_node() {
         }
         let lost = lives.die(usize::MAX, &mut Story::default()).expect("a live contact");
         let fate = lost.fate(Timestamp(lives.now));
-        assert_eq!(fate == Fate::Stays, stays, "{fate:?}");
-        assert!(stays || matches!(fate, Fate::Ends(_)), "{fate:?}");
+        assert_eq!(fate == FailoverAction::Stays, stays, "{fate:?}");
+        assert!(stays || matches!(fate, FailoverAction::Ends(_)), "{fate:?}");
     }
 }
 
 #[test]
 fn what_the_flow_gave_a_caller_outlives_the_node() {
     let mut lives = begun(RecordingRule::Never);
-    let (mut flow, by) = (super::stepping_tests::with_steps(), -5);
+    let (mut flow, by) = (super::ivr_tests::with_steps(), -5);
     let step =
         |name: &str, act, otherwise| FlowStep { name: name.to_owned(), act, ways: Vec::new(), otherwise };
-    let queue = Way::To(Destination::Queue(service().queue.queue_id));
+    let queue = StepTarget::To(Destination::Queue(service().queue.queue_id));
     flow.steps = vec![
-        step("german", Act::Language { language: "de".to_owned() }, Way::Step("soon".to_owned())),
-        step("soon", Act::Priority { by }, queue),
+        step(
+            "german",
+            StepAction::Language { language: "de".to_owned() },
+            StepTarget::Step("soon".to_owned()),
+        ),
+        step("soon", StepAction::Priority { by }, queue),
     ];
     lives.give(
         1_000,
-        Input::Leave { visit: 1, reason: FlowOutReason::ExitKey, to: Onward::Flow(Box::new(flow)) },
+        Input::Leave { visit: 1, reason: FlowOutReason::ExitKey, to: NextDestination::Flow(Box::new(flow)) },
     );
     let lost = lives.die(usize::MAX, &mut Story::default()).expect("a live contact");
     let first = taken_over(&lost, service(), lives.now).expect("a call that can go on");
@@ -336,7 +340,7 @@ proptest! {
         if !greeted {
             plan.greeting_prompt.clear();
         }
-        let (mut lives, mut story) = (Lives::default(), Story::default());
+        let (mut lives, mut story) = (FailoverRun::default(), Story::default());
         let mut first = invited(Plan::Serve(Box::new(plan.clone())));
         for (steps, record_count, answers) in lives_of {
             lives.answers = answers;

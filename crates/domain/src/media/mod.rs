@@ -5,7 +5,7 @@
 //!
 //! 1. `contact/mod.rs`: the caller's INVITE arrives. The contact is refused or answered, and the caller hears the
 //!    greeting.
-//! 2. `contact/stepping.rs`: the caller takes the steps of the flow, such as menus.
+//! 2. `contact/ivr.rs`: the caller takes the steps of the flow, such as menus.
 //! 3. `contact/mod.rs`, `contact/announcing.rs`: the caller waits in a queue, and hears music and announcements.
 //! 4. `contact/offering.rs`, with `round.rs` and `offer_leg.rs`: routing offers the contact to agents, their phones
 //!    ring, and one agent answers.
@@ -13,14 +13,14 @@
 //!
 //! An agent may consult another party and start a conference (`contact/consulting.rs`), or transfer the caller
 //! (`contact/transferring.rs`). The conversation may be recorded (`contact/recording.rs`), and supervisors may monitor, whisper,
-//! barge or take the caller over (`contact/listening.rs`).
+//! barge or take the caller over (`contact/monitoring.rs`).
 //!
-//! Other ways out of a queue are in `contact/leaving.rs`: to another queue or flow, to an external number (`contact/outside.rs`),
-//! to a callback (`contact/calling_back.rs`) or to voicemail (`contact/voicemail.rs`). Contacts that no call began are in
+//! Other ways out of a queue are in `contact/leaving.rs`: to another queue or flow, to an external number (`contact/external.rs`),
+//! to a callback (`contact/callback.rs`) or to voicemail (`contact/voicemail.rs`). Contacts that no call began are in
 //! `contact/opened.rs`. `dialling.rs` says whom an agent may call and for which queue, `contact/placing.rs` how such a call
 //! differs from a callback, and `feature_keys.rs` what an agent's keys mean.
 //!
-//! When a media node fails, another one goes on with its calls (`lost_call.rs`, `contact/taking_over.rs`).
+//! When a media node fails, another one goes on with its calls (`lost_call.rs`, `contact/failover.rs`).
 //!
 //! Four folds tell a media node what it has to know: [`LiveContacts`] which contacts were lost when a node failed,
 //! [`Neighbours`] which node failed, [`Phones`] where agents are called, and [`RoutingOwners`] which routing owner media
@@ -33,21 +33,24 @@ mod callback_tests;
 #[cfg(test)]
 mod consulting_tests;
 mod contact;
+mod destinations;
 mod dialling;
+#[cfg(test)]
+mod digital_tests;
+#[cfg(test)]
+mod external_tests;
 mod feature_keys;
 mod input;
-mod lines;
+#[cfg(test)]
+mod ivr_tests;
+mod legs;
 mod lost;
 mod lost_call;
 #[cfg(test)]
 mod lost_call_tests;
 mod neighbours;
 mod offer_leg;
-#[cfg(test)]
-mod opened_tests;
 mod output;
-#[cfg(test)]
-mod outside_tests;
 mod owners;
 mod phones;
 #[cfg(test)]
@@ -62,31 +65,29 @@ mod round;
 mod round_tests;
 mod speech;
 #[cfg(test)]
-mod stepping_tests;
-#[cfg(test)]
 mod tests;
 #[cfg(test)]
 mod turn_away_tests;
 #[cfg(test)]
 mod voicemail_tests;
-mod ways;
 
 pub use contact::{
     Contact, HANDED_ON_FOR, QUIET, REFUSED, RecordingRefusal, SILENCE_MS_MAX, SupervisorRefusal, TONE_MS,
     VOICEMAIL_MS_MIN,
 };
+pub use destinations::{DestinationResolver, shown, shown_as};
 pub use dialling::{CallFor, DialRefusal, placed_terms, queue_to_call_for, queues_to_call_for, serves};
-pub use feature_keys::{FeatureKeys, KeyCommand, Pressed};
+pub use feature_keys::{FeatureKeyMatch, FeatureKeys, KeyCommand};
 pub use input::{
-    CallSignal, Consulted, Input, Invited, Offer, Onward, Opened, Outside, Plan, QueueTerms, RecordingWish,
-    Reopened, Resumed, Service, TakenOver, Target, Transfer, Voicemail,
+    CallSignal, ConsultedParty, ExternalNumber, IncomingCall, Input, NextDestination, Offer, OpenedContact,
+    Plan, QueueTerms, RecordingWish, ReopenedContact, ResumedCallback, Service, TakenOver, Target, Transfer,
+    Voicemail,
 };
-pub use lost::{HAD_BEFORE, Kept, LiveContact, LiveContacts, Written};
-pub use lost_call::{Fate, LostCall, OtherSide, with_dialogs};
+pub use lost::{DigitalContactState, HAD_BEFORE, LiveContact, LiveContacts, PendingCallback};
+pub use lost_call::{FailoverAction, LostCall, OtherSide, with_dialogs};
 pub use neighbours::Neighbours;
-pub use output::{Line, Output, with_rtp_counts};
+pub use output::{LegRef, Output, with_rtp_counts};
 pub use owners::RoutingOwners;
 pub use phones::{Phones, Reservation};
 pub use question::{Answer, Customer, Question};
 pub use speech::{LANGUAGES, place, texts, wait};
-pub use ways::{Ways, shown, shown_as};

@@ -57,10 +57,10 @@ pub(super) fn release(offer: &Offer, outcome: ReleaseOutcome) -> Output {
 
 /// Offers that have ended, oldest first.
 #[derive(Debug, Default)]
-pub(super) struct PastOffers(VecDeque<Past>);
+pub(super) struct PastOffers(VecDeque<EndedOffer>);
 
 #[derive(Debug)]
-struct Past {
+struct EndedOffer {
     offer_id: OfferId,
     /// Ends the reservation if agent-state's grant comes after the offer's end. `None` when there is no reservation
     /// to end.
@@ -85,7 +85,7 @@ impl PastOffers {
         if self.0.len() == PAST_OFFER_COUNT_MAX {
             self.0.pop_front();
         }
-        self.0.push_back(Past { offer_id, release, answered });
+        self.0.push_back(EndedOffer { offer_id, release, answered });
     }
 
     /// Ends a call that the agent answered while our CANCEL was on its way. The second time there is nothing left to

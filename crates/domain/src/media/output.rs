@@ -8,7 +8,7 @@ use crate::vocabulary::{
 
 /// Identifies a leg of a contact.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub enum Line {
+pub enum LegRef {
     /// The caller's.
     Caller,
     /// That of the agent with this offer.
@@ -84,7 +84,7 @@ pub enum Output {
     },
     /// Invite a party again in its old dialog. Its media node was lost. The answer comes back as
     /// [`Input::Regained`](super::Input::Regained).
-    Regain(Line),
+    Regain(LegRef),
     /// Call an agent's phone.
     InviteAgent {
         /// The offer that the phone is called for.
@@ -170,7 +170,7 @@ pub enum Output {
         number: PhoneNumber,
     },
     /// Connect the audio of exactly these legs.
-    Connect(Vec<Line>),
+    Connect(Vec<LegRef>),
     /// Tell agent-state that the agent talks to another person while the caller waits. Media repeats this as a hold.
     Consulting {
         /// The offer that the reservation is for.

@@ -1,7 +1,7 @@
 //! Calls that agents make to customers.
 
 use super::callback_tests::reached;
-use super::opened_tests::{folded, opened, tell};
+use super::digital_tests::{folded, opened, tell};
 use super::tests::{answered, granted, id, offer, offer_id};
 use super::*;
 use crate::facts::{CallFailure, ContactFact, FlowOutReason};
@@ -27,7 +27,7 @@ fn a_placed_call_is_tried_once_and_by_its_agent_alone() {
     let failed = |why| Input::Called { leg_id: id("leg_1-1"), signal: CallSignal::Failed(why) };
     let Input::Offer(to_anna) = offer(1, 15_000) else { panic!() };
     let to_ben = Input::Offer(Box::new(Offer { agent_id: id("agt_ben"), ..*to_anna }));
-    let to = Onward::Queue(Box::new(super::tests::service().queue));
+    let to = NextDestination::Queue(Box::new(super::tests::service().queue));
     let overflows = Input::Leave { visit: 1, reason: FlowOutReason::Overflowed, to };
     for (case, script, call_count, cause) in [
         ("they talk", rings(&[(40, reached(1)), (200_000, Input::CallerBye)]), 1, Completed),

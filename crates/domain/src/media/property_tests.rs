@@ -6,16 +6,16 @@ use super::tests::{invited, offer, offer_id, service};
 use super::*;
 use crate::facts::{CallFailure, ContactFact, FlowOutReason};
 use crate::kernel::{Engine, Projection, restored, saved};
-use crate::samples::Pen;
+use crate::samples::FactRecorder;
 use crate::vocabulary::*;
 
-fn leave(visit: u32, to: Onward) -> Input {
+fn leave(visit: u32, to: NextDestination) -> Input {
     Input::Leave { visit, reason: FlowOutReason::QueueFull, to }
 }
 
 /// How a contact begins.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-enum Begins {
+enum ContactStart {
     Called,
     Written,
     /// As an arranged callback.
@@ -42,12 +42,12 @@ fn promise(terms: CallbackTerms, due_at: Option<Timestamp>) -> Promise {
     Promise { number, time_zone: "Europe/Berlin".to_owned(), terms, due_at, owner: None }
 }
 
-fn called_back(terms: CallbackTerms) -> Onward {
-    Onward::Callback(Box::new(promise(terms, None)))
+fn called_back(terms: CallbackTerms) -> NextDestination {
+    NextDestination::Callback(Box::new(promise(terms, None)))
 }
 
-fn outside(otherwise: Onward) -> Onward {
-    Onward::Outside(Box::new(Outside {
+fn outside(otherwise: NextDestination) -> NextDestination {
+    NextDestination::Outside(Box::new(ExternalNumber {
         leg_id: "leg_outside".parse().unwrap(),
         number: PhoneNumber::parse("+49305550900").unwrap(),
         trunk_id: None,
@@ -107,17 +107,17 @@ pub(super) fn answered_at_once(output: &Output) -> Option<Input> {
     Some(Input::Leave { visit: *visit, reason: *reason, to: way_to(to) })
 }
 
-fn way_to(to: &Destination) -> Onward {
+fn way_to(to: &Destination) -> NextDestination {
     match to {
         Destination::Queue(_) => {
             let (exits, announcements) = (exits(), announcements());
-            Onward::Queue(Box::new(QueueTerms { exits, announcements, ..service().queue }))
+            NextDestination::Queue(Box::new(QueueTerms { exits, announcements, ..service().queue }))
         }
         Destination::Callback(terms) => called_back((**terms).clone()),
-        Destination::Flow(_) => Onward::Flow(Box::new(super::stepping_tests::with_steps())),
-        Destination::Number(_) => outside(Onward::end()),
-        Destination::Voicemail(terms) => Onward::Voicemail(terms.clone()),
-        Destination::End { prompt } => Onward::End { prompt: prompt.clone() },
+        Destination::Flow(_) => NextDestination::Flow(Box::new(super::ivr_tests::with_steps())),
+        Destination::Number(_) => outside(NextDestination::end()),
+        Destination::Voicemail(terms) => NextDestination::Voicemail(terms.clone()),
+        Destination::End { prompt } => NextDestination::End { prompt: prompt.clone() },
     }
 }
 
@@ -129,10 +129,10 @@ pub(super) fn input() -> impl Strategy<Value = Input> {
         1 => Just(Input::CallerFailed),
         1 => Just(Input::Drain),
         1 => Just(Input::MediaTimeout),
-        1 => (0u32..3).prop_map(|visit| leave(visit, Onward::end())),
-        1 => (0u32..3).prop_map(|visit| leave(visit, Onward::End { prompt: "bye".to_owned() })),
-        2 => (1u32..4).prop_map(|visit| leave(visit, Onward::Queue(Box::new(service().queue)))),
-        2 => (1u32..4).prop_map(|visit| leave(visit, outside(Onward::Queue(Box::new(service().queue))))),
+        1 => (0u32..3).prop_map(|visit| leave(visit, NextDestination::end())),
+        1 => (0u32..3).prop_map(|visit| leave(visit, NextDestination::End { prompt: "bye".to_owned() })),
+        2 => (1u32..4).prop_map(|visit| leave(visit, NextDestination::Queue(Box::new(service().queue)))),
+        2 => (1u32..4).prop_map(|visit| leave(visit, outside(NextDestination::Queue(Box::new(service().queue))))),
         4 => prop_oneof![
             3 => Just(CallSignal::Answered),
             1 => Just(CallSignal::Failed(CallFailure::Busy)),
@@ -141,7 +141,7 @@ pub(super) fn input() -> impl Strategy<Value = Input> {
             .prop_map(|signal| Input::Called { leg_id: "leg_outside".parse().unwrap(), signal }),
         4 => prop_oneof![0u8..5, Just(11)].prop_map(|event| Input::Key(Key::of_event(event).unwrap())),
         1 => Just(Input::VoicemailOver),
-        1 => (1u32..4).prop_map(|visit| leave(visit, Onward::Voicemail(Box::new(message())))),
+        1 => (1u32..4).prop_map(|visit| leave(visit, NextDestination::Voicemail(Box::new(message())))),
         6 => (1u32..4, prop_oneof![
             3 => Just(CallSignal::Answered),
             1 => Just(CallSignal::Failed(CallFailure::Busy)),
@@ -166,8 +166,8 @@ pub(super) fn input() -> impl Strategy<Value = Input> {
         // What the agent does with the caller.
         4 => (n.clone(), 2u32..4, 0i64..40_000).prop_map(|(n, visit, at)| super::consulting_tests::offer_in(visit, n, at)),
         3 => prop_oneof![
-            2 => Just(Consulted::Agent("agt_ben".parse().unwrap())),
-            1 => Just(Consulted::Number {
+            2 => Just(ConsultedParty::Agent("agt_ben".parse().unwrap())),
+            1 => Just(ConsultedParty::Number {
                 leg_id: "leg_outside".parse().unwrap(),
                 number: PhoneNumber::parse("+49305550900").unwrap(),
             }),
@@ -175,7 +175,7 @@ pub(super) fn input() -> impl Strategy<Value = Input> {
             .prop_map(Input::Consult),
         2 => prop_oneof![Just(Input::Join), Just(Input::HandOver), Just(Input::Resume)],
         2 => Just(Input::TakeCaller { supervisor_id: "agt_ben".parse().unwrap() }),
-        1 => prop_oneof![Just(Onward::Queue(Box::new(service().queue))), Just(outside(Onward::end()))]
+        1 => prop_oneof![Just(NextDestination::Queue(Box::new(service().queue))), Just(outside(NextDestination::end()))]
             .prop_map(super::consulting_tests::transfer),
         4 => prop_oneof![
             Just(RecordingWish::Begin), Just(RecordingWish::Pause), Just(RecordingWish::Resume), Just(RecordingWish::End)
@@ -404,12 +404,12 @@ proptest! {
         recording in prop::sample::select(&RecordingRule::ALL[..]),
         steps in prop::collection::vec((0i64..3_000, input()), 0..40),
         lost_behind in 0usize..60,
-        begins in prop_oneof![4 => Just(Begins::Called), 1 => Just(Begins::Written), 1 => Just(Begins::Arranged), 1 => Just(Begins::Placed)],
+        begins in prop_oneof![4 => Just(ContactStart::Called), 1 => Just(ContactStart::Written), 1 => Just(ContactStart::Arranged), 1 => Just(ContactStart::Placed)],
     ) {
         let mut plan = service();
         plan.ring_ms = Millis(ring_ms);
         plan.hours = Some(("cal_week".parse().unwrap(), open));
-        plan.closed_to = closed_leads_on.then(|| Box::new(Onward::Voicemail(Box::new(message()))));
+        plan.closed_to = closed_leads_on.then(|| Box::new(NextDestination::Voicemail(Box::new(message()))));
         plan.queue.wait_ms_max = Millis(20_000);
         plan.queue.exits = exits();
         plan.queue.recording = recording;
@@ -423,12 +423,12 @@ proptest! {
         let mut log = Vec::new();
         let mut now = 0;
         let first = match begins {
-            Begins::Called => invited(Plan::Serve(Box::new(plan))),
-            Begins::Placed => super::placing_tests::placed(),
-            Begins::Written => super::opened_tests::opened(None),
-            Begins::Arranged => super::opened_tests::opened(Some(promise(terms(CalledFirst::Agent), Some(Timestamp(900))))),
+            ContactStart::Called => invited(Plan::Serve(Box::new(plan))),
+            ContactStart::Placed => super::placing_tests::placed(),
+            ContactStart::Written => super::digital_tests::opened(None),
+            ContactStart::Arranged => super::digital_tests::opened(Some(promise(terms(CalledFirst::Agent), Some(Timestamp(900))))),
         };
-        wire.written = begins == Begins::Written;
+        wire.written = begins == ContactStart::Written;
         let script = std::iter::once((0, first))
             .chain(steps)
             .chain([(100, Input::Drain), (0, Input::Drain)]);
@@ -456,7 +456,7 @@ proptest! {
         // If the node fails after any fact, the facts of the loss close the story as well.
         let mut live = LiveContacts::default();
         let mut story = Story::default();
-        let mut pen = Pen::default();
+        let mut pen = FactRecorder::default();
         for (at, fact) in log.iter().take(lost_behind.max(1)) {
             live.fold(&pen.write(at.0, fact.clone()));
             // As from a snapshot taken here.
@@ -493,15 +493,22 @@ proptest! {
     }
 }
 
-fn reopened(contact_id: ContactId, written: Written) -> Input {
-    let Written { visit, enqueued_at, .. } = written;
+fn reopened(contact_id: ContactId, written: DigitalContactState) -> Input {
+    let DigitalContactState { visit, enqueued_at, .. } = written;
     let (node_id, service) = (NodeId::parse("nod_1").unwrap(), Box::new(service()));
-    Input::Reopened(Box::new(Reopened { contact_id, node_id, service, visit, enqueued_at, owner: None }))
+    Input::Reopened(Box::new(ReopenedContact {
+        contact_id,
+        node_id,
+        service,
+        visit,
+        enqueued_at,
+        owner: None,
+    }))
 }
 
-fn resumed(contact_id: ContactId, kept: Kept) -> Resumed {
-    let Kept { visit, enqueued_at, promise, promised_at, called_count, missed_count, .. } = kept;
-    Resumed {
+fn resumed(contact_id: ContactId, kept: PendingCallback) -> ResumedCallback {
+    let PendingCallback { visit, enqueued_at, promise, promised_at, called_count, missed_count, .. } = kept;
+    ResumedCallback {
         contact_id,
         node_id: "nod_1".parse().unwrap(),
         service: Box::new(service()),

@@ -1,6 +1,6 @@
 //! The lookups that a contact needs before it can continue a flow, and media's answers.
 
-use super::input::Onward;
+use super::input::NextDestination;
 use crate::vocabulary::{CalendarId, Destination, Millis};
 
 /// A question to the media service.
@@ -25,7 +25,7 @@ pub enum Question {
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Answer {
     /// The way. `None` when the directory no longer has the destination.
-    Way(Option<Box<Onward>>),
+    Way(Option<Box<NextDestination>>),
     /// Whether the calendar is open.
     Hours {
         /// Whether it is.

@@ -97,12 +97,12 @@ fn a_recording_goes_on_with_a_colleague_and_ends_where_the_caller_waits_again() 
     check(
         RecordingRule::Always,
         &[
-            (10_000, Input::Consult(Consulted::Agent(id("agt_ben")))),
+            (10_000, Input::Consult(ConsultedParty::Agent(id("agt_ben")))),
             (10_100, offer_in(2, 2, 25_000)),
             (14_000, Input::AgentAnswered { offer_id: offer_id(2) }),
             (14_000, Input::AcceptGranted { offer_id: offer_id(2) }),
             (20_000, Input::HandOver),
-            (30_000, transfer(Onward::Queue(Box::new(recorded(RecordingRule::Always).queue)))),
+            (30_000, transfer(NextDestination::Queue(Box::new(recorded(RecordingRule::Always).queue)))),
         ],
         expect![[r#"
               > AckAgent {offer_id: ofr_1}

@@ -169,7 +169,7 @@ fn a_caller_who_leaves_or_is_sent_on_ends_all_of_them() {
         "#]],
     );
     // While agent-state decides about an answer, the contact is not sent away.
-    let turned_away = Input::Leave { visit: 1, reason: FlowOutReason::QueueFull, to: Onward::end() };
+    let turned_away = Input::Leave { visit: 1, reason: FlowOutReason::QueueFull, to: NextDestination::end() };
     check(
         &[(30, answered(3)), (35, turned_away)],
         expect![[r#"
@@ -177,7 +177,7 @@ fn a_caller_who_leaves_or_is_sent_on_ends_all_of_them() {
               > RequestAccept {offer_id: ofr_3, agent_id: agt_cleo, token: 103}
         "#]],
     );
-    let to = Onward::Queue(Box::new(service().queue));
+    let to = NextDestination::Queue(Box::new(service().queue));
     check(
         &[(30, Input::Leave { visit: 1, reason: FlowOutReason::Overflowed, to })],
         expect![[r#"

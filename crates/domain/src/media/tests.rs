@@ -36,7 +36,7 @@ pub(super) fn service() -> Service {
 }
 
 pub(super) fn invited(plan: Plan) -> Input {
-    Input::Invited(Box::new(Invited {
+    Input::Invited(Box::new(IncomingCall {
         contact_id: id("ctc_1"),
         node_id: id("nod_1"),
         leg_id: id("leg_caller"),

@@ -8,7 +8,7 @@ use crate::facts::FlowOutReason;
 use crate::vocabulary::{Clause, Destination, Exit, ExitCause, Millis, QueueId, RecordingRule};
 
 fn turn_away(visit: u32) -> Input {
-    Input::Leave { visit, reason: FlowOutReason::QueueFull, to: Onward::end() }
+    Input::Leave { visit, reason: FlowOutReason::QueueFull, to: NextDestination::end() }
 }
 
 #[test]
@@ -75,7 +75,7 @@ fn overflow(visit: u32) -> Input {
         announcements: Vec::new(),
         recording: RecordingRule::Never,
     };
-    Input::Leave { visit, reason: FlowOutReason::Overflowed, to: Onward::Queue(Box::new(to)) }
+    Input::Leave { visit, reason: FlowOutReason::Overflowed, to: NextDestination::Queue(Box::new(to)) }
 }
 
 #[test]
@@ -117,7 +117,7 @@ fn an_overflow_begins_a_visit_of_another_queue_with_the_time_that_was_waited() {
 
 #[test]
 fn a_caller_may_be_told_that_nobody_is_there_before_the_end() {
-    let to = Onward::End { prompt: "nobody".to_owned() };
+    let to = NextDestination::End { prompt: "nobody".to_owned() };
     let leave = Input::Leave { visit: 1, reason: FlowOutReason::NobodySignedIn, to };
     check_queued(
         &[(10, leave.clone()), (20, leave.clone()), (900, Input::PromptFinished { played_ms: Millis(880) })],

@@ -6,15 +6,15 @@ use super::tests::{check, check_queued, id, line, service};
 use super::*;
 use crate::facts::FlowOutReason;
 use crate::kernel::Projection;
-use crate::samples::Pen;
+use crate::samples::FactRecorder;
 use crate::vocabulary::*;
 
-fn voicemail(prompt: &str) -> Onward {
+fn voicemail(prompt: &str) -> NextDestination {
     let length_ms_max = Millis(180_000);
-    Onward::Voicemail(Box::new(VoicemailTerms { prompt: prompt.to_owned(), length_ms_max }))
+    NextDestination::Voicemail(Box::new(VoicemailTerms { prompt: prompt.to_owned(), length_ms_max }))
 }
 
-fn goes(to: Onward) -> Input {
+fn goes(to: NextDestination) -> Input {
     Input::Leave { visit: 1, reason: FlowOutReason::ExitKey, to }
 }
 
@@ -126,7 +126,7 @@ fn who_hangs_up_while_it_is_told_what_to_do_leaves_no_message() {
 
 /// A caller outside the business hours.
 #[track_caller]
-fn check_closed(closed_prompt: &str, to: Onward, script: &[(i64, Input)], then: Expect) {
+fn check_closed(closed_prompt: &str, to: NextDestination, script: &[(i64, Input)], then: Expect) {
     let hours = Some((id("cal_week"), false));
     let (closed_prompt, closed_to) = (closed_prompt.to_owned(), Some(Box::new(to)));
     check(Service { hours, closed_prompt, closed_to, ..service() }, script, then);
@@ -166,7 +166,7 @@ fn a_closed_flow_may_lead_on() {
     let rest = QueueTerms { queue_id: id("que_rest"), ..service().queue };
     check_closed(
         "",
-        Onward::Queue(Box::new(rest)),
+        NextDestination::Queue(Box::new(rest)),
         &[(500, Input::CallerBye)],
         expect![[r#"
             @0 ContactArrived {caller: Some(+…11), dialled: Some(+…22), , sip_call_id: "abc", flow_id: Some(flw_main), directory_revision: 7, forwarded_by: None} + BusinessHoursChecked {calendar_id: cal_week, open: false} + LegAnswered {leg_id: leg_caller, party: Caller, agent_id: None}
@@ -189,7 +189,11 @@ fn a_message_that_a_closed_flow_leads_to_is_of_the_queue_that_was_left() {
         ..service()
     };
     check_queued(
-        &[(10, goes(Onward::Flow(Box::new(closed)))), (5_000, Input::CallerBye), (5_001, kept(4_400))],
+        &[
+            (10, goes(NextDestination::Flow(Box::new(closed)))),
+            (5_000, Input::CallerBye),
+            (5_001, kept(4_400)),
+        ],
         expect![[r#"
             @10 ContactFlowedOut {visit: 1, waited_ms: 10ms, reason: ExitKey} + FlowEntered {flow_id: flw_main} + BusinessHoursChecked {calendar_id: cal_week, open: false}
             @10 VoicemailBegun {company_id: cmp_acme}
@@ -205,7 +209,7 @@ fn a_message_that_a_closed_flow_leads_to_is_of_the_queue_that_was_left() {
 fn what_was_said_when_the_node_was_lost_is_a_message() {
     let mut contact = Contact::default();
     let mut live = LiveContacts::default();
-    let mut pen = Pen::default();
+    let mut pen = FactRecorder::default();
     let service = Service { hours: None, greeting_prompt: String::new(), ..service() };
     let invited = super::tests::invited(Plan::Serve(Box::new(service)));
     for (at, input) in [(0, invited), (10, goes(voicemail("")))] {

@@ -1,6 +1,6 @@
 //! Applies a definition of service level to single visits.
 
-use super::measured::{Leaving, Measured};
+use super::measured::{Measured, VisitExit};
 use crate::vocabulary::{Millis, ServiceLevel, Treatment};
 
 /// Whether a visit was served in time; `None` when it doesn't count. A visit that waits is not decided and doesn't count yet.
@@ -9,12 +9,12 @@ pub fn served_in_time(definition: &ServiceLevel, visit: &Measured) -> Option<boo
     let threshold = if own { definition.threshold_ms } else { visit.threshold_ms };
     let within = visit.waited_ms() <= threshold;
     let treatment = match visit.leaving {
-        Leaving::Waiting => return None,
-        Leaving::Answered => return Some(within),
-        Leaving::Abandoned if short(definition, visit) => return None,
-        Leaving::Abandoned => definition.abandons,
-        Leaving::CalledBack => definition.callbacks,
-        Leaving::FlowedOut => definition.flow_outs,
+        VisitExit::Waiting => return None,
+        VisitExit::Answered => return Some(within),
+        VisitExit::Abandoned if short(definition, visit) => return None,
+        VisitExit::Abandoned => definition.abandons,
+        VisitExit::CalledBack => definition.callbacks,
+        VisitExit::FlowedOut => definition.flow_outs,
     };
     match treatment {
         Treatment::Ignored => None,
@@ -26,7 +26,7 @@ pub fn served_in_time(definition: &ServiceLevel, visit: &Measured) -> Option<boo
 
 /// Whether the caller gave up so soon that the definition takes no account of it.
 pub fn short(definition: &ServiceLevel, visit: &Measured) -> bool {
-    visit.leaving == Leaving::Abandoned && visit.waited_ms() < definition.short_ms
+    visit.leaving == VisitExit::Abandoned && visit.waited_ms() < definition.short_ms
 }
 
 #[cfg(test)]
@@ -42,7 +42,7 @@ mod tests {
     const THRESHOLD: Millis = Millis::from_secs(20);
     const SHORT: Millis = Millis::from_secs(5);
 
-    fn visit(leaving: Leaving, waited_ms: i64) -> Measured {
+    fn visit(leaving: VisitExit, waited_ms: i64) -> Measured {
         Measured {
             left_at: Timestamp(waited_ms),
             leaving,
@@ -56,18 +56,18 @@ mod tests {
         for it in visits {
             let within = it.waited_ms() <= THRESHOLD;
             let count = match (it.leaving, within) {
-                (Leaving::Waiting, _) => continue,
-                (Leaving::Answered, true) => &mut tally.answered_within,
-                (Leaving::Answered, false) => &mut tally.answered_after,
-                (Leaving::Abandoned, true) => &mut tally.abandoned_within,
-                (Leaving::Abandoned, false) => &mut tally.abandoned_after,
-                (Leaving::CalledBack, true) => &mut tally.callback_within,
-                (Leaving::CalledBack, false) => &mut tally.callback_after,
-                (Leaving::FlowedOut, true) => &mut tally.flowed_out_within,
-                (Leaving::FlowedOut, false) => &mut tally.flowed_out_after,
+                (VisitExit::Waiting, _) => continue,
+                (VisitExit::Answered, true) => &mut tally.answered_within,
+                (VisitExit::Answered, false) => &mut tally.answered_after,
+                (VisitExit::Abandoned, true) => &mut tally.abandoned_within,
+                (VisitExit::Abandoned, false) => &mut tally.abandoned_after,
+                (VisitExit::CalledBack, true) => &mut tally.callback_within,
+                (VisitExit::CalledBack, false) => &mut tally.callback_after,
+                (VisitExit::FlowedOut, true) => &mut tally.flowed_out_within,
+                (VisitExit::FlowedOut, false) => &mut tally.flowed_out_after,
             };
             *count += 1;
-            tally.abandoned_short += u64::from(it.leaving == Leaving::Abandoned && it.waited_ms() < SHORT);
+            tally.abandoned_short += u64::from(it.leaving == VisitExit::Abandoned && it.waited_ms() < SHORT);
         }
         tally
     }
@@ -84,7 +84,7 @@ mod tests {
             visits in prop::collection::vec(
                 (
                     prop::sample::select(vec![
-                        Leaving::Waiting, Leaving::Answered, Leaving::Abandoned, Leaving::CalledBack, Leaving::FlowedOut,
+                        VisitExit::Waiting, VisitExit::Answered, VisitExit::Abandoned, VisitExit::CalledBack, VisitExit::FlowedOut,
                     ]),
                     // The bounds themselves, and what is beside them.
                     prop_oneof![0..40_000_i64, 4_999..=5_001_i64, 19_999..=20_001_i64],
@@ -103,13 +103,13 @@ mod tests {
     #[test]
     fn the_example_of_the_docs_comes_out() {
         let day = [
-            (80, Leaving::Answered, 20),
-            (8, Leaving::Answered, 21),
-            (3, Leaving::Abandoned, 4),
-            (1, Leaving::Abandoned, 20),
-            (4, Leaving::Abandoned, 21),
-            (3, Leaving::FlowedOut, 21),
-            (1, Leaving::CalledBack, 20),
+            (80, VisitExit::Answered, 20),
+            (8, VisitExit::Answered, 21),
+            (3, VisitExit::Abandoned, 4),
+            (1, VisitExit::Abandoned, 20),
+            (4, VisitExit::Abandoned, 21),
+            (3, VisitExit::FlowedOut, 21),
+            (1, VisitExit::CalledBack, 20),
         ];
         let visits: Vec<Measured> = day
             .into_iter()
@@ -132,7 +132,7 @@ mod tests {
     #[test]
     fn the_threshold_of_the_contract_goes_before_that_of_the_queue() {
         let contract = ServiceLevel { threshold_ms: Millis::from_secs(10), ..ServiceLevel::DEFAULT };
-        let late = visit(Leaving::Answered, 10_001);
+        let late = visit(VisitExit::Answered, 10_001);
         assert_eq!(served_in_time(&contract, &late), Some(false));
         assert_eq!(served_in_time(&ServiceLevel::DEFAULT, &late), Some(true));
     }

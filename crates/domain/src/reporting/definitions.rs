@@ -4,7 +4,7 @@
 use std::collections::BTreeMap;
 
 use super::agreements::Agreements;
-use super::stay::Stay;
+use super::stay::CountedVisit;
 use crate::facts::{DirectoryFact, Recorded};
 use crate::kernel::{Projection, StateHasher};
 use crate::vocabulary::{CompanyId, Millis, QueueId, Timestamp};
@@ -97,7 +97,7 @@ impl Definitions {
     }
 
     /// Sets the threshold that was in force for a visit when it began.
-    pub fn set_threshold(&self, stay: &mut Stay) {
+    pub fn set_threshold(&self, stay: &mut CountedVisit) {
         let it = &mut stay.measured;
         let threshold = self.service_level_threshold(&stay.company_id, &it.queue_id, it.entered_at);
         // Without a definition no wait is in time.
@@ -114,11 +114,11 @@ impl Definitions {
 mod tests {
     use super::*;
     use crate::facts::Company;
-    use crate::samples::{self, Pen, id, revision};
+    use crate::samples::{self, FactRecorder, id, revision};
 
     #[test]
     fn a_threshold_counts_from_its_date_whatever_was_planned_before_it_and_not_when_withdrawn() {
-        let (mut definitions, mut pen) = (Definitions::default(), Pen::default());
+        let (mut definitions, mut pen) = (Definitions::default(), FactRecorder::default());
         let mut say = |effective_at: i64, fact: DirectoryFact| {
             definitions.fold(&pen.write(0, revision(1, effective_at)));
             definitions.fold(&pen.write(0, fact));

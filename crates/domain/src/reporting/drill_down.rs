@@ -5,7 +5,7 @@ use std::ops::{Range, RangeInclusive};
 use super::definitions::Definitions;
 use super::figures::Figures;
 use super::scope::Scope;
-use super::stay::Stay;
+use super::stay::CountedVisit;
 use super::terms::{TermMeter, TermPart};
 use crate::facts::FlowOutReason;
 use crate::vocabulary::{AgentId, Millis, QueueId, Timestamp};
@@ -72,7 +72,7 @@ impl DrillDown {
     }
 
     /// Whether the figure counts the contact with these visits. Sets their thresholds.
-    pub fn counts(&mut self, stays: &mut [Stay]) -> bool {
+    pub fn counts(&mut self, stays: &mut [CountedVisit]) -> bool {
         stays.iter_mut().for_each(|stay| self.definitions.set_threshold(stay));
         let scope = Scope { queues: self.queue_id.as_slice(), agent_id: self.agent_id.as_ref() };
         let mut in_scope = scope.count(stays);

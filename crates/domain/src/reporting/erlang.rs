@@ -20,7 +20,7 @@ pub fn lines_needed(offered_load: f64, lost: f64) -> Option<u32> {
 
 /// What callers who never give up see, by Erlang C (M/M/n).
 #[derive(Debug, Clone, Copy, PartialEq)]
-pub struct Patient {
+pub struct ErlangC {
     agents: f64,
     offered_load: f64,
     handle_secs: f64,
@@ -28,7 +28,7 @@ pub struct Patient {
     pub wait_probability: f64,
 }
 
-impl Patient {
+impl ErlangC {
     /// `handle_secs` is the mean time an agent is taken by a contact, wrap-up included; positive.
     ///
     /// Source: `C = n·B / (n − A·(1 − B))` for `n > A`, with `B` by [`blocking`].
@@ -73,7 +73,7 @@ pub fn agents_needed(offered_load: f64, handle_secs: f64, target: f64, threshold
         return None;
     }
     least(above(offered_load), |agents| {
-        Patient::new(offered_load, agents, handle_secs).service_level(threshold_secs) >= target
+        ErlangC::new(offered_load, agents, handle_secs).service_level(threshold_secs) >= target
     })
 }
 
@@ -110,7 +110,7 @@ pub(super) fn least(first: u32, reaches: impl Fn(u32) -> bool) -> Option<u32> {
 
 /// What callers with finite patience see, by Erlang A (M/M/n+M).
 #[derive(Debug, Clone, Copy, PartialEq)]
-pub struct Impatient {
+pub struct ErlangA {
     arrivals: f64,
     /// How fast all agents together finish contacts.
     capacity: f64,
@@ -166,7 +166,7 @@ impl Series {
     }
 }
 
-impl Impatient {
+impl ErlangA {
     /// All arguments positive: contacts a second, mean handle time and mean patience in seconds. Takes a step for each agent and for
     /// each contact that arrives while one is patient.
     ///
@@ -258,7 +258,7 @@ mod tests {
         // 250 calls in 30 min of 210 s; agents, service level within 20 s in percent, mean wait in tenths of a second.
         let rows = [(30, 24, 2087), (31, 45, 747), (34, 82, 127), (36, 92, 49), (40, 99, 7), (42, 100, 3)];
         for (agents, percent, tenths) in rows {
-            let it = Patient::new(250.0 * 210.0 / 1800.0, agents, 210.0);
+            let it = ErlangC::new(250.0 * 210.0 / 1800.0, agents, 210.0);
             assert_eq!((it.service_level(20.0) * 100.0).round(), f64::from(percent), "{agents}");
             assert_eq!((it.mean_wait_secs().unwrap() * 10.0).round(), f64::from(tenths), "{agents}");
         }
@@ -266,7 +266,7 @@ mod tests {
 
     #[test]
     fn a_load_above_the_agents_has_no_mean_wait_and_no_service() {
-        let it = Patient::new(10.0, 10, 60.0);
+        let it = ErlangC::new(10.0, 10, 60.0);
         assert_eq!((it.stable(), it.wait_probability, it.service_level(20.0)), (false, 1.0, 0.0));
         assert_eq!((it.mean_wait_secs(), it.occupancy()), (None, 1.0));
         assert_eq!(agents_needed(10.0, 60.0, 1.0, 20.0), None);
@@ -274,7 +274,7 @@ mod tests {
 
     #[test]
     fn the_published_example_of_impatient_callers_comes_out() {
-        let it = Impatient::new(48.0 / 60.0, 60.0, 120.0, 50);
+        let it = ErlangA::new(48.0 / 60.0, 60.0, 120.0, 50);
         let shown = format!(
             "{:.6} {:.6} {:.4} {:.4}",
             it.abandon_probability, it.occupancy, it.mean_wait_secs, it.wait_probability
@@ -297,7 +297,7 @@ mod tests {
             (20, 300.0, 300.0, 60.0, 30.0, "0.6294984 0.8307081 0.6964963"),
         ];
         for (agents, an_hour, handle_secs, patience_secs, threshold, expected) in rows {
-            let it = Impatient::new(an_hour / 3600.0, handle_secs, patience_secs, agents);
+            let it = ErlangA::new(an_hour / 3600.0, handle_secs, patience_secs, agents);
             let it = it.served_within(threshold);
             assert_eq!(
                 format!("{:.7} {:.7} {:.7}", it.offered, it.answered, it.patient),
@@ -309,9 +309,9 @@ mod tests {
 
     #[test]
     fn endless_patience_is_erlang_c_and_in_the_long_run_every_answered_caller_was_answered() {
-        let (patient, it) = (Patient::new(10.0, 12, 180.0), Impatient::new(10.0 / 180.0, 180.0, 1e7, 12));
+        let (patient, it) = (ErlangC::new(10.0, 12, 180.0), ErlangA::new(10.0 / 180.0, 180.0, 1e7, 12));
         assert!((patient.service_level(20.0) - it.served_within(20.0).offered).abs() < 1e-4);
-        let it = Impatient::new(48.0 / 60.0, 60.0, 120.0, 45);
+        let it = ErlangA::new(48.0 / 60.0, 60.0, 120.0, 45);
         let late = it.served_within(3_600.0);
         assert!(
             (late.answered - 1.0).abs() < 1e-12
@@ -323,10 +323,10 @@ mod tests {
     #[test]
     fn a_load_far_above_or_below_the_agents_is_still_a_number() {
         // Ten calls a second for one agent, and one call an hour for 50,000.
-        let lost = Impatient::new(10.0, 300.0, 3_600.0, 1);
+        let lost = ErlangA::new(10.0, 300.0, 3_600.0, 1);
         assert!((lost.occupancy - 1.0).abs() < 1e-9 && lost.abandon_probability > 0.999, "{lost:?}");
         assert!(lost.served_within(20.0).offered < 1e-9);
-        let idle = Impatient::new(1.0 / 3_600.0, 60.0, 60.0, 50_000);
+        let idle = ErlangA::new(1.0 / 3_600.0, 60.0, 60.0, 50_000);
         assert_eq!((idle.wait_probability, idle.served_within(20.0).offered), (0.0, 1.0));
     }
 

@@ -3,10 +3,10 @@
 use std::collections::BTreeMap;
 
 use super::intervals::VisitCounts;
-use super::measured::Leaving;
+use super::measured::VisitExit;
 use super::scope::{Counted, Scope, WaitKind};
 use super::service_level::{Formula, Tally};
-use super::stay::Stay;
+use super::stay::CountedVisit;
 use super::work::Work;
 use crate::facts::FlowOutReason;
 use crate::vocabulary::{Millis, ServiceLevel};
@@ -63,13 +63,13 @@ pub struct Metric {
     pub denominator: u64,
 }
 
-fn count(counts: &mut VisitCounts, leaving: Leaving) {
+fn count(counts: &mut VisitCounts, leaving: VisitExit) {
     counts.entered += 1;
     match leaving {
-        Leaving::Waiting => counts.waiting += 1,
-        Leaving::Answered => counts.answered += 1,
-        Leaving::Abandoned => counts.abandoned += 1,
-        Leaving::CalledBack | Leaving::FlowedOut => counts.flowed_out += 1,
+        VisitExit::Waiting => counts.waiting += 1,
+        VisitExit::Answered => counts.answered += 1,
+        VisitExit::Abandoned => counts.abandoned += 1,
+        VisitExit::CalledBack | VisitExit::FlowedOut => counts.flowed_out += 1,
     }
 }
 
@@ -79,7 +79,7 @@ fn positive(span: Millis) -> u64 {
 
 impl Figures {
     /// Counts one contact for a scope, whenever its visits began. Their thresholds are set.
-    pub fn add_contact(&mut self, stays: &[Stay], scope: Scope<'_>) {
+    pub fn add_contact(&mut self, stays: &[CountedVisit], scope: Scope<'_>) {
         scope.count(stays).for_each(|it| self.add(&it));
     }
 
@@ -100,7 +100,7 @@ impl Figures {
         if let Some(reason) = counted.reason {
             *self.left.entry(reason).or_default() += 1;
         }
-        if it.leaving == Leaving::Waiting {
+        if it.leaving == VisitExit::Waiting {
             return;
         }
         let waited = it.waited_ms();
@@ -109,23 +109,23 @@ impl Figures {
         self.wait_ms_max = self.wait_ms_max.max(waited);
         let tally = &mut self.tally;
         match it.leaving {
-            Leaving::Waiting => {}
-            Leaving::Answered => {
+            VisitExit::Waiting => {}
+            VisitExit::Answered => {
                 self.answered_wait_ms = self.answered_wait_ms + waited;
                 self.answered_waits.push(short);
                 *(if within { &mut tally.answered_within } else { &mut tally.answered_after }) += 1;
             }
-            Leaving::Abandoned => {
+            VisitExit::Abandoned => {
                 self.abandoned_wait_ms = self.abandoned_wait_ms + waited;
                 self.abandoned_waits.push(short);
                 *(if within { &mut tally.abandoned_within } else { &mut tally.abandoned_after }) += 1;
                 tally.abandoned_short += u64::from(waited < SHORT_ABANDON);
             }
-            Leaving::CalledBack => {
+            VisitExit::CalledBack => {
                 self.other_wait_ms = self.other_wait_ms + waited;
                 *(if within { &mut tally.callback_within } else { &mut tally.callback_after }) += 1;
             }
-            Leaving::FlowedOut => {
+            VisitExit::FlowedOut => {
                 self.other_wait_ms = self.other_wait_ms + waited;
                 *(if within { &mut tally.flowed_out_within } else { &mut tally.flowed_out_after }) += 1;
             }

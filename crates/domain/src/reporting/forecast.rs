@@ -24,7 +24,7 @@ const DEVIATIONS: f64 = 1.281_551_565_544_6;
 
 /// What is known on a day of a period.
 #[derive(Debug, Clone, Copy, PartialEq)]
-pub struct Known<'a> {
+pub struct ForecastInput<'a> {
     /// Every day before today without a gap, the oldest first. Days without a visit are zero.
     pub days: &'a [Share],
     /// Today until now.
@@ -57,7 +57,7 @@ struct Weekday {
 }
 
 /// The ratio at the end of the period; `None` with fewer than [`DAY_COUNT_MIN`] days with calls.
-pub fn forecast(known: &Known) -> Option<Forecast> {
+pub fn forecast(known: &ForecastInput) -> Option<Forecast> {
     let begin = known.days.iter().position(|day| day.denominator > 0)?;
     let days = &known.days[begin.max(known.days.len().saturating_sub(DAY_COUNT_MAX))..];
     if days.iter().filter(|day| day.denominator > 0).count() < DAY_COUNT_MIN {
@@ -87,7 +87,7 @@ pub fn forecast(known: &Known) -> Option<Forecast> {
 }
 
 /// The weekday of a day is its place among the known ones modulo seven; today comes behind them.
-fn weekdays(days: &[Share], known: &Known) -> [Weekday; WEEK] {
+fn weekdays(days: &[Share], known: &ForecastInput) -> [Weekday; WEEK] {
     let mut weekdays = [Weekday::default(); WEEK];
     for (place, day) in days.iter().enumerate() {
         let it = &mut weekdays[place % WEEK];
@@ -124,9 +124,9 @@ mod tests {
     use super::*;
 
     /// Chance with a seed, by Marsaglia's xorshift.
-    struct Chance(u64);
+    struct Rng(u64);
 
-    impl Chance {
+    impl Rng {
         fn uniform(&mut self) -> f64 {
             self.0 ^= self.0 << 13;
             self.0 ^= self.0 >> 7;
@@ -160,7 +160,7 @@ mod tests {
 
     #[test]
     fn the_interval_holds_the_truth_about_as_often_as_it_says() {
-        let mut chance = Chance(0x5eed);
+        let mut chance = Rng(0x5eed);
         for (known_count, so_far_count, to_come) in
             [(20, 0, 29), (28, 10, 19), (56, 20, 9), (56, 28, 1), (40, 3, 3)]
         {
@@ -171,7 +171,8 @@ mod tests {
                 let (days, rest) = all.split_at(known_count);
                 let nothing = Share { numerator: 0, denominator: 0 };
                 let so_far = &days[known_count - so_far_count..];
-                let known = Known { days, today: nothing, so_far: sum(so_far), days_to_come: to_come };
+                let known =
+                    ForecastInput { days, today: nothing, so_far: sum(so_far), days_to_come: to_come };
                 let Some(expected) = forecast(&known) else { panic!("{known_count} days are enough") };
                 let end = sum(&[so_far, rest].concat());
                 let truth = end.numerator as f64 / end.denominator as f64;
@@ -198,7 +199,8 @@ mod tests {
         let week = [busy, busy, busy, busy, busy, closed, closed];
         let months: Vec<Share> = week.into_iter().cycle().take(70).collect();
         let expected = |days: &[Share]| {
-            forecast(&Known { days, today: closed, so_far: closed, days_to_come: 6 }).map(|it| it.middle)
+            forecast(&ForecastInput { days, today: closed, so_far: closed, days_to_come: 6 })
+                .map(|it| it.middle)
         };
         assert_eq!(expected(&months[..17]), None);
         assert_eq!(expected(&months[..18]), Some(0.8));
@@ -210,9 +212,9 @@ mod tests {
     fn a_period_that_is_over_is_certain_and_a_bad_morning_counts() {
         let day = |numerator, denominator| Share { numerator, denominator };
         let days: Vec<Share> = (0..28).map(|place| day(80 + place % 3, 100)).collect();
-        let over = Known { days: &days, today: day(50, 200), so_far: day(50, 200), days_to_come: 0 };
+        let over = ForecastInput { days: &days, today: day(50, 200), so_far: day(50, 200), days_to_come: 0 };
         assert_eq!(forecast(&over), Some(Forecast { low: 0.25, middle: 0.25, high: 0.25 }));
-        let morning = Known { today: day(0, 50), so_far: day(0, 50), ..over };
+        let morning = ForecastInput { today: day(0, 50), so_far: day(0, 50), ..over };
         let expected = forecast(&morning).unwrap();
         assert!((0.39..0.42).contains(&expected.middle) && expected.low < expected.middle, "{expected:?}");
     }

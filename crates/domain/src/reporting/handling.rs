@@ -68,14 +68,14 @@ impl Handling {
 
 /// The work of agents for contacts. Work that is over can be taken out; the digest stays the same.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
-pub struct Handlings {
+pub struct HandlingIndex {
     known: BTreeMap<ContactId, ContactHandlings>,
     /// What is not over, by agent.
     open: BTreeMap<AgentId, BTreeSet<(ContactId, OfferId)>>,
     taken_out: SetHash,
 }
 
-impl Handlings {
+impl HandlingIndex {
     /// Takes a fact of an agent into account that was not heard before.
     pub(super) fn fold(&mut self, fact: &AgentFact, at: Timestamp) {
         match fact {
@@ -174,7 +174,7 @@ impl Handlings {
         self.known.get(contact_id).is_none_or(|it| it.values().all(|handling| handling.over_at.is_some()))
     }
 
-    /// Takes out the work for a contact, which is over. `digest` is its [`Handlings::hash_of`].
+    /// Takes out the work for a contact, which is over. `digest` is its [`HandlingIndex::hash_of`].
     pub fn take_out(&mut self, contact_id: &ContactId, digest: &SetHash) {
         if self.known.remove(contact_id).is_some() {
             self.taken_out.merge(digest);

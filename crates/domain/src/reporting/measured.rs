@@ -4,7 +4,7 @@ use crate::vocabulary::{AgentId, Millis, QueueId, Timestamp};
 
 /// How a visit left its queue.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-pub enum Leaving {
+pub enum VisitExit {
     /// It has not: the caller waits.
     Waiting,
     /// An agent answered.
@@ -29,7 +29,7 @@ pub struct Measured {
     /// When its contact ended; while it lives, the time of the report.
     pub ended_at: Timestamp,
     /// How it left.
-    pub leaving: Leaving,
+    pub leaving: VisitExit,
     /// The agent who answered.
     pub agent_id: Option<AgentId>,
     /// The talk time of all its agents, without hold.
@@ -50,7 +50,7 @@ impl Measured {
             entered_at: at,
             left_at: at,
             ended_at: at,
-            leaving: Leaving::Waiting,
+            leaving: VisitExit::Waiting,
             agent_id: None,
             talk_ms: Millis::ZERO,
             hold_ms: Millis::ZERO,

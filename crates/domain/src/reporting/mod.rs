@@ -42,19 +42,19 @@ pub use contacts::{ContactEnd, ContactRecord, Contacts, LeftVoicemail, PromisedC
 pub use definition::{served_in_time, short};
 pub use definitions::{Definitions, Threshold};
 pub use drill_down::{DrillDown, DrillTarget, FIGURE_COUNTS, FigureCount};
-pub use erlang::{Impatient, Patient, ServedWithin, agents_needed, blocking, lines_needed};
+pub use erlang::{ErlangA, ErlangC, ServedWithin, agents_needed, blocking, lines_needed};
 pub use figures::{Figures, Metric, SHORT_ABANDON, WAIT_BOUNDS_SECS};
-pub use forecast::{COVERAGE, DAY_COUNT_MAX, DAY_COUNT_MIN, Forecast, Known, forecast};
-pub use handling::{ContactHandlings, Handling, Handlings, WrapUp};
+pub use forecast::{COVERAGE, DAY_COUNT_MAX, DAY_COUNT_MIN, Forecast, ForecastInput, forecast};
+pub use handling::{ContactHandlings, Handling, HandlingIndex, WrapUp};
 pub use intervals::{INTERVAL, IntervalCell, VisitCounts, interval_cells};
 pub use live::{LiveBoard, live_board};
-pub use measured::{Leaving, Measured};
+pub use measured::{Measured, VisitExit};
 pub use periods::{Period, PeriodError, STEP_COUNT_MAX, Step, StepSpan};
 pub use publish::{LATE_MS, Measurement, OPEN_MS_MAX, Outline, Published, RULES_VERSION, Span};
 pub use scope::{Counted, Scope, WaitKind};
 pub use service_level::{Formula, Share, Tally};
 pub use staffing::{Demand, Goal, Service, Staffing, StaffingError, staffing};
-pub use stay::{Stay, stays, stays_with};
+pub use stay::{CountedVisit, stays, stays_with};
 pub use terms::{
     JudgedPeriod, TermDay, TermExpected, TermMeter, TermPart, TermState, TermTally, TermValue, Verdict,
 };

@@ -3,7 +3,7 @@ use proptest::prelude::*;
 use super::publish::{LATE_MS, Measurement, OPEN_MS_MAX, Published, Span};
 use crate::facts::{Figure, FiguresPublished, LogFact, ReportFact};
 use crate::kernel::Projection;
-use crate::samples::{Pen, id};
+use crate::samples::{FactRecorder, id};
 use crate::vocabulary::{CompanyId, EventId, Millis, Timestamp};
 
 const HOUR: i64 = 3_600_000;
@@ -38,7 +38,7 @@ fn answered(count: u64) -> Measurement {
 }
 
 /// Records what was decided at that time, as the log would.
-fn record(published: &mut Published, pen: &mut Pen, at: Timestamp, fact: FiguresPublished) {
+fn record(published: &mut Published, pen: &mut FactRecorder, at: Timestamp, fact: FiguresPublished) {
     published.fold(&pen.write(at.0, ReportFact::FiguresPublished(fact)));
 }
 
@@ -68,7 +68,7 @@ fn a_day_is_published_when_its_late_facts_had_their_time_and_no_contact_goes_on(
 
 #[test]
 fn a_restatement_appears_exactly_when_a_published_figure_changes() {
-    let (mut published, mut pen, span) = (Published::default(), Pen::default(), day());
+    let (mut published, mut pen, span) = (Published::default(), FactRecorder::default(), day());
     let heard_to = span.to + LATE_MS;
     let first = span.decide(None, answered(3), heard_to, None).unwrap();
     record(&mut published, &mut pen, heard_to, first.clone());
@@ -120,7 +120,7 @@ fn a_figure_that_is_new_or_gone_is_corrected_from_or_to_nothing() {
 
 #[test]
 fn the_days_and_months_that_are_over_are_awaited_once_whatever_the_clocks_do() {
-    let (mut published, mut pen) = (Published::default(), Pen::default());
+    let (mut published, mut pen) = (Published::default(), FactRecorder::default());
     let awaited = |published: &Published, first_at, heard_to| {
         let first_at = |_| Some(at(first_at));
         let spans = published.awaited(&company(), "Europe/Berlin", first_at, at(heard_to)).unwrap();
@@ -160,7 +160,7 @@ fn a_company_with_years_of_calls_begins_with_the_last_two_months() {
 
 #[test]
 fn a_period_of_earlier_rules_is_measured_again_and_its_correction_names_the_change() {
-    let (mut published, mut pen, span) = (Published::default(), Pen::default(), day());
+    let (mut published, mut pen, span) = (Published::default(), FactRecorder::default(), day());
     let heard_to = span.to + LATE_MS;
     let first = span.decide(None, answered(3), heard_to, None).unwrap();
     assert_eq!(first.rule_change, "");
@@ -203,7 +203,7 @@ proptest! {
         let changed = corrected != figures;
 
         let publish = |figures: &[Figure], corrected: &[Figure]| {
-            let (mut published, mut pen) = (Published::default(), Pen::default());
+            let (mut published, mut pen) = (Published::default(), FactRecorder::default());
             let measured = |figures: &[Figure]| Measurement { figures: figures.to_vec(), open_since: None };
             let (mut facts, mut before) = (Vec::new(), None);
             for figures in [figures, figures, corrected, corrected] {

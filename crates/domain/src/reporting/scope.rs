@@ -5,8 +5,8 @@
 
 use std::collections::BTreeSet;
 
-use super::measured::{Leaving, Measured};
-use super::stay::Stay;
+use super::measured::{Measured, VisitExit};
+use super::stay::CountedVisit;
 use super::work::Work;
 use crate::contact::QueueEntry;
 use crate::facts::FlowOutReason;
@@ -64,7 +64,7 @@ impl<'a> Scope<'a> {
     }
 
     /// Counts the visits of one contact, given in order. Gives each kind of wait at most once.
-    pub fn count(self, stays: &[Stay]) -> impl Iterator<Item = Counted> + use<> {
+    pub fn count(self, stays: &[CountedVisit]) -> impl Iterator<Item = Counted> + use<> {
         let mut all: [Option<Counted>; 4] = Default::default();
         let (mut continued, mut earlier) = (None, Work::default());
         for stay in stays {
@@ -98,7 +98,7 @@ impl<'a> Scope<'a> {
     }
 
     /// Counts one contact for each of the scope's queues by itself. The queue is that of [`Counted::wait`].
-    pub fn count_by_queue(self, stays: &[Stay], mut each: impl FnMut(Counted)) {
+    pub fn count_by_queue(self, stays: &[CountedVisit], mut each: impl FnMut(Counted)) {
         for (index, stay) in stays.iter().enumerate() {
             let queue_id = &stay.measured.queue_id;
             if self.has_queue(queue_id) && stays[..index].iter().all(|it| it.measured.queue_id != *queue_id) {
@@ -108,7 +108,7 @@ impl<'a> Scope<'a> {
     }
 
     /// Counts one contact for each of the scope's agents by itself. Waits that no agent answered come with `None`.
-    pub fn count_by_agent(self, stays: &[Stay], mut each: impl FnMut(Option<&AgentId>, Counted)) {
+    pub fn count_by_agent(self, stays: &[CountedVisit], mut each: impl FnMut(Option<&AgentId>, Counted)) {
         let agents = stays.iter().flat_map(|stay| &stay.work).map(|(agent_id, _)| agent_id);
         for agent_id in agents.filter(|it| self.has_agent(it)).collect::<BTreeSet<_>>() {
             let own = Scope { queues: self.queues, agent_id: Some(agent_id) };
@@ -120,7 +120,7 @@ impl<'a> Scope<'a> {
     }
 
     /// The wait by which agreed terms judge a contact, with the handle time of all agents that it led to.
-    pub fn offered(self, stays: &[Stay]) -> Option<Measured> {
+    pub fn offered(self, stays: &[CountedVisit]) -> Option<Measured> {
         let mut counted = self.count(stays);
         let Counted { wait, mut work, .. } = counted.next().filter(|it| it.kind == WaitKind::Offered)?;
         counted.filter(|it| it.kind == WaitKind::Requeued).for_each(|it| work.merge(&it.work));
@@ -137,7 +137,7 @@ impl<'a> Scope<'a> {
 }
 
 impl Counted {
-    fn begin(kind: WaitKind, stay: &Stay) -> Self {
+    fn begin(kind: WaitKind, stay: &CountedVisit) -> Self {
         Self {
             kind,
             wait: stay.measured.clone(),
@@ -147,9 +147,9 @@ impl Counted {
         }
     }
 
-    fn extend(&mut self, stay: &Stay) -> &mut Self {
+    fn extend(&mut self, stay: &CountedVisit) -> &mut Self {
         // A callback that has reached its caller stays answered, even if the caller asks for another.
-        if self.kind != WaitKind::Callback || self.wait.leaving != Leaving::Answered {
+        if self.kind != WaitKind::Callback || self.wait.leaving != VisitExit::Answered {
             self.wait.left_at = stay.measured.left_at;
             self.wait.leaving = stay.measured.leaving;
             self.wait.agent_id.clone_from(&stay.measured.agent_id);

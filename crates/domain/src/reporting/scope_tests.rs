@@ -3,18 +3,18 @@
 use super::*;
 use crate::facts::{AgentFact, ContactFact, DirectoryFact, FlowOutReason, ReleaseOutcome};
 use crate::kernel::Projection;
-use crate::samples::{self, Call, Pen, id, revision, signed_in};
+use crate::samples::{self, Call, FactRecorder, id, revision, signed_in};
 use crate::vocabulary::{ContactEndCause, Millis};
 
 /// One contact of a company whose threshold is 20 s. Times are in seconds.
 struct Story {
     reporting: Reporting,
-    pen: Pen,
+    pen: FactRecorder,
 }
 
 impl Story {
     fn new() -> Self {
-        let mut it = Self { reporting: Reporting::default(), pen: Pen::default() };
+        let mut it = Self { reporting: Reporting::default(), pen: FactRecorder::default() };
         for fact in [revision(1, 0), DirectoryFact::CompanyDefined(samples::company("aurora"))] {
             it.reporting.definitions.fold(&it.pen.write(0, fact));
         }
@@ -42,7 +42,7 @@ impl Story {
         self.agents(secs + 10, [call.wrapped_up()]);
     }
 
-    fn stays(&self) -> Vec<Stay> {
+    fn stays(&self) -> Vec<CountedVisit> {
         let record = self.reporting.contacts.records().next().unwrap();
         let mut stays = stays(record, &self.reporting.agents.handlings, Timestamp(0));
         stays.iter_mut().for_each(|it| self.reporting.definitions.set_threshold(it));

@@ -3,7 +3,7 @@
 //! Callers who never give up are computed by Erlang C, others by Erlang A. Both take one group of agents who can all serve every
 //! contact, arrivals at random, and a load that stays the same for some time: a half-hour at most.
 
-use super::erlang::{Impatient, Patient, above, least};
+use super::erlang::{ErlangA, ErlangC, above, least};
 
 /// The most erlangs that staffing is computed for.
 pub const LOAD_MAX: f64 = 100_000.0;
@@ -131,7 +131,7 @@ impl Demand {
 
     fn service(&self, agents: u32, threshold_secs: f64) -> Service {
         let Some(patience_secs) = self.patience_secs else {
-            let it = Patient::new(self.load(), agents, self.handle_secs);
+            let it = ErlangC::new(self.load(), agents, self.handle_secs);
             let service_level = it.service_level(threshold_secs);
             return Service {
                 agents,
@@ -144,7 +144,7 @@ impl Demand {
                 occupancy: it.occupancy(),
             };
         };
-        let it = Impatient::new(self.arrivals_per_sec, self.handle_secs, patience_secs, agents);
+        let it = ErlangA::new(self.arrivals_per_sec, self.handle_secs, patience_secs, agents);
         let within = it.served_within(threshold_secs);
         Service {
             agents,

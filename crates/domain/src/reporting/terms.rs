@@ -10,13 +10,13 @@ use std::ops::Range;
 use super::agreements::TermVersion;
 use super::definition::{served_in_time, short};
 use super::definitions::Definitions;
-use super::forecast::{DAY_COUNT_MAX, Known, forecast};
+use super::forecast::{DAY_COUNT_MAX, ForecastInput, forecast};
 use super::intervals::INTERVAL;
-use super::measured::{Leaving, Measured};
+use super::measured::{Measured, VisitExit};
 use super::periods::{Period, PeriodError, Step, StepSpan};
 use super::scope::Scope;
 use super::service_level::Share;
-use super::stay::Stay;
+use super::stay::CountedVisit;
 use crate::facts::Calendar;
 use crate::vocabulary::{CompanyId, CountedWhen, Millis, Term, TermMetric, TermPeriod, Timestamp};
 
@@ -179,13 +179,13 @@ impl TermPart {
 
 /// What a visit adds above the line: 0 or 1 to a share, else milliseconds. `None` when the visit doesn't count.
 fn contribution(term: &Term, visit: &Measured) -> Option<u64> {
-    let (definition, answered) = (&term.service_level, visit.leaving == Leaving::Answered);
+    let (definition, answered) = (&term.service_level, visit.leaving == VisitExit::Answered);
     match term.metric {
         TermMetric::ServiceLevel | TermMetric::IntervalsKept => {
             served_in_time(definition, visit).map(u64::from)
         }
-        TermMetric::Abandonment if visit.leaving == Leaving::Waiting || short(definition, visit) => None,
-        TermMetric::Abandonment => Some(u64::from(visit.leaving == Leaving::Abandoned)),
+        TermMetric::Abandonment if visit.leaving == VisitExit::Waiting || short(definition, visit) => None,
+        TermMetric::Abandonment => Some(u64::from(visit.leaving == VisitExit::Abandoned)),
         TermMetric::AverageSpeedOfAnswer => answered.then(|| positive(visit.waited_ms())),
         TermMetric::AverageHandlingTime => {
             answered.then(|| positive(visit.talk_ms + visit.hold_ms + visit.wrap_up_ms))
@@ -298,14 +298,14 @@ impl TermMeter {
     }
 
     /// Adds one contact of the company, whose thresholds are set.
-    pub fn add_contact(&mut self, stays: &[Stay]) {
+    pub fn add_contact(&mut self, stays: &[CountedVisit]) {
         if let Some(wait) = self.wait_of(stays) {
             self.add(&wait);
         }
     }
 
     /// The wait by which the term judges a contact: its first in the term's queues.
-    pub(super) fn wait_of(&self, stays: &[Stay]) -> Option<Measured> {
+    pub(super) fn wait_of(&self, stays: &[CountedVisit]) -> Option<Measured> {
         let term = &self.versions[self.version_at(stays.first()?.measured.entered_at)].term;
         Scope { queues: &term.queues, agent_id: None }.offered(stays)
     }
@@ -448,7 +448,7 @@ impl TermMeter {
         let days: Vec<Share> = before.map(|day| self.measured(day.from, day.to)).collect();
         let days_to_come = self.days.iter().filter(|day| day.from >= tomorrow).count();
         let today = self.measured(today, tomorrow);
-        let found = forecast(&Known { days: &days, today, so_far, days_to_come })?;
+        let found = forecast(&ForecastInput { days: &days, today, so_far, days_to_come })?;
         // A share is at most the whole.
         let (unit, most) = if metric.share() { (10_000.0, 1.0) } else { (1.0, f64::MAX) };
         #[allow(

@@ -2,12 +2,12 @@ use expect_test::{Expect, expect};
 use proptest::prelude::*;
 
 use super::definitions::Definitions;
-use super::measured::{Leaving, Measured};
+use super::measured::{Measured, VisitExit};
 use super::periods::Period;
 use super::terms::{TermMeter, TermPart, TermState, TermValue, Verdict};
 use crate::facts::{Calendar, Company, DirectoryFact, OpeningSpan};
 use crate::kernel::Projection;
-use crate::samples::{self, Pen, id, revision};
+use crate::samples::{self, FactRecorder, id, revision};
 use crate::vocabulary::{CountedWhen, Millis, ServiceLevel, Term, TermMetric, TermPeriod, Timestamp};
 
 const HOUR: i64 = 3_600_000;
@@ -24,7 +24,7 @@ fn now() -> Timestamp {
 
 /// An operator in Berlin, office hours, and a company with these terms from each instant on.
 fn definitions(agreed: &[(Timestamp, Term)]) -> Definitions {
-    let (mut definitions, mut pen) = (Definitions::default(), Pen::default());
+    let (mut definitions, mut pen) = (Definitions::default(), FactRecorder::default());
     let weekdays = 1..=5;
     let office = Calendar {
         calendar_id: id("cal_office"),
@@ -56,9 +56,9 @@ fn measure(definitions: &Definitions, visits: &[Measured]) -> TermState {
     meter.state()
 }
 
-fn visit(entered_at: Timestamp, waited_secs: i64, leaving: Leaving) -> Measured {
+fn visit(entered_at: Timestamp, waited_secs: i64, leaving: VisitExit) -> Measured {
     let left_at = entered_at + Millis::from_secs(waited_secs);
-    let talk_ms = if leaving == Leaving::Answered { Millis::from_secs(100) } else { Millis::ZERO };
+    let talk_ms = if leaving == VisitExit::Answered { Millis::from_secs(100) } else { Millis::ZERO };
     let (ended_at, threshold_ms) = (left_at + talk_ms, Millis::from_secs(20));
     Measured { left_at, ended_at, leaving, talk_ms, threshold_ms, ..Measured::begun(id("que_a"), entered_at) }
 }
@@ -88,17 +88,17 @@ fn check(term: Term, visits: &[Measured], expected: Expect) {
 fn each_metric_is_measured_for_today_the_period_and_the_one_before() {
     let (today, yesterday) = (now() - Millis(HOUR), now() - Millis(DAY));
     let visits = [
-        visit(today, 10, Leaving::Answered),
-        visit(today, 40, Leaving::Answered),
-        visit(today, 3, Leaving::Abandoned),
-        visit(today, 90, Leaving::FlowedOut),
-        visit(yesterday, 20, Leaving::Answered),
-        visit(yesterday, 21, Leaving::Abandoned),
-        visit(now() - Millis::from_secs(100), 100, Leaving::Waiting),
-        visit(at("2026-11-30T22:59:59Z"), 5, Leaving::Answered),
+        visit(today, 10, VisitExit::Answered),
+        visit(today, 40, VisitExit::Answered),
+        visit(today, 3, VisitExit::Abandoned),
+        visit(today, 90, VisitExit::FlowedOut),
+        visit(yesterday, 20, VisitExit::Answered),
+        visit(yesterday, 21, VisitExit::Abandoned),
+        visit(now() - Millis::from_secs(100), 100, VisitExit::Waiting),
+        visit(at("2026-11-30T22:59:59Z"), 5, VisitExit::Answered),
         // After now, and before everything that is needed.
-        visit(now() + Millis(1), 0, Leaving::Answered),
-        visit(now() - Millis(80 * DAY), 0, Leaving::Answered),
+        visit(now() + Millis(1), 0, VisitExit::Answered),
+        visit(now() - Millis(80 * DAY), 0, VisitExit::Answered),
     ];
     let rows = [
         (TermMetric::ServiceLevel, expect!["today 1/3 = 3333, month 2/5 = 4000, before 1/1 = 10000: missed"]),
@@ -128,7 +128,7 @@ fn each_metric_is_measured_for_today_the_period_and_the_one_before() {
 fn a_rounded_figure_does_not_keep_a_term_that_the_exact_one_misses() {
     let visits = |in_time: usize| {
         let waited = (0..10_000).map(|nth| if nth < in_time { 1 } else { 60 });
-        waited.map(|secs| visit(now(), secs, Leaving::Answered)).collect::<Vec<_>>()
+        waited.map(|secs| visit(now(), secs, VisitExit::Answered)).collect::<Vec<_>>()
     };
     let agreed = Term { target_basis_points: 9_999, ..term(TermMetric::ServiceLevel) };
     check(
@@ -141,7 +141,7 @@ fn a_rounded_figure_does_not_keep_a_term_that_the_exact_one_misses() {
         &visits(9_999),
         expect!["today 9999/10000 = 9999, month 9999/10000 = 9999, before -: kept"],
     );
-    let thirds: Vec<_> = [1, 1, 60].map(|secs| visit(now(), secs, Leaving::Answered)).to_vec();
+    let thirds: Vec<_> = [1, 1, 60].map(|secs| visit(now(), secs, VisitExit::Answered)).to_vec();
     let agreed = Term { target_basis_points: 6_667, ..term(TermMetric::ServiceLevel) };
     check(agreed, &thirds, expect!["today 2/3 = 6667, month 2/3 = 6667, before -: missed"]);
 }
@@ -150,11 +150,11 @@ fn a_rounded_figure_does_not_keep_a_term_that_the_exact_one_misses() {
 fn a_visit_counts_only_in_its_queues_within_the_hours_and_when_the_contract_says() {
     let saturday = at("2026-12-12T11:00:00Z");
     let visits = [
-        visit(now() - Millis(HOUR), 1, Leaving::Answered),
-        visit(saturday, 1, Leaving::Answered),
+        visit(now() - Millis(HOUR), 1, VisitExit::Answered),
+        visit(saturday, 1, VisitExit::Answered),
         // 17:59:30 and 18:00 in Berlin.
-        visit(at("2026-12-14T16:59:30Z"), 60, Leaving::Answered),
-        visit(at("2026-12-14T17:00:00Z"), 60, Leaving::Answered),
+        visit(at("2026-12-14T16:59:30Z"), 60, VisitExit::Answered),
+        visit(at("2026-12-14T17:00:00Z"), 60, VisitExit::Answered),
     ];
     let office = Term { calendar_id: Some(id("cal_office")), ..term(TermMetric::ServiceLevel) };
     check(office, &visits, expect!["today 1/1 = 10000, month 1/2 = 5000, before -: missed"]);
@@ -163,7 +163,7 @@ fn a_visit_counts_only_in_its_queues_within_the_hours_and_when_the_contract_says
     let elsewhere = Term { queues: vec![id("que_b")], ..term(TermMetric::ServiceLevel) };
     check(elsewhere, &visits, expect!["today -, month -, before -: open"]);
     // Comes at 23:59:50 of the last of November, is answered at 00:00:15 and ends at 00:01:55.
-    let midnight = [visit(at("2026-11-30T22:59:50Z"), 25, Leaving::Answered)];
+    let midnight = [visit(at("2026-11-30T22:59:50Z"), 25, VisitExit::Answered)];
     for (counted_when, expected) in [
         (CountedWhen::Entered, expect!["today -, month -, before 0/1 = 0: open"]),
         (CountedWhen::Left, expect!["today -, month 0/1 = 0, before -: missed"]),
@@ -180,9 +180,9 @@ fn a_new_version_judges_what_comes_after_it() {
     let old = term(TermMetric::ServiceLevel);
     let new = Term { service_level: strict, target_basis_points: 9_000, ..old.clone() };
     let visits = [
-        visit(since - Millis(1), 15, Leaving::Answered),
-        visit(since, 15, Leaving::Answered),
-        visit(since, 5, Leaving::Answered),
+        visit(since - Millis(1), 15, VisitExit::Answered),
+        visit(since, 15, VisitExit::Answered),
+        visit(since, 5, VisitExit::Answered),
     ];
     let state = measure(&definitions(&[(Timestamp(5), old.clone()), (since, new)]), &visits);
     assert_eq!((state.version.number, state.version.since, state.threshold_ms.0), (2, since, 10_000));
@@ -198,7 +198,7 @@ fn the_end_of_the_period_is_foreseen_from_fourteen_days_of_calls() {
         let calls = (1..=count).flat_map(|day| (0..10).map(move |nth| (day, nth)));
         let waited = |nth: i64, day: i64| if nth < 8 + day % 2 { 5 } else { 60 };
         calls
-            .map(|(day, nth)| visit(now() - Millis(day * DAY), waited(nth, day), Leaving::Answered))
+            .map(|(day, nth)| visit(now() - Millis(day * DAY), waited(nth, day), VisitExit::Answered))
             .collect::<Vec<_>>()
     };
     let service_level = definitions(&[(Timestamp(0), term(TermMetric::ServiceLevel))]);
@@ -216,7 +216,8 @@ fn a_daily_term_is_judged_on_every_day_by_the_target_of_that_day() {
     let lenient = Term { target_ms: Millis::from_secs(60), ..daily.clone() };
     let definitions = definitions(&[(Timestamp(0), daily), (now() - Millis(2 * DAY), lenient)]);
     let waits = [(20, 90), (5, 40), (4, 30), (1, 40), (0, 5)];
-    let visits = waits.map(|(days_ago, secs)| visit(now() - Millis(days_ago * DAY), secs, Leaving::Answered));
+    let visits =
+        waits.map(|(days_ago, secs)| visit(now() - Millis(days_ago * DAY), secs, VisitExit::Answered));
     let state = measure(&definitions, &visits);
     let judged: Vec<_> =
         state.periods.iter().map(|it| (it.period.name.as_str(), it.verdict.as_str())).collect();
@@ -234,7 +235,7 @@ fn a_daily_term_is_judged_on_every_day_by_the_target_of_that_day() {
 fn a_past_period_has_its_own_verdict_however_long_it_is() {
     let definitions = definitions(&[(Timestamp(0), term(TermMetric::ServiceLevel))]);
     let visits = [("2026-02-10", 60), ("2026-10-05", 1), ("2026-10-06", 1), ("2026-12-01", 60)]
-        .map(|(day, secs)| visit(at(&format!("{day}T10:00:00Z")), secs, Leaving::Answered));
+        .map(|(day, secs)| visit(at(&format!("{day}T10:00:00Z")), secs, VisitExit::Answered));
     let verdicts = ["2026-10", "2026-11", "2026-01..2026-10"].map(|text| {
         let period = Period::parse(text, "Europe/Berlin", now()).unwrap();
         let mut meters =
@@ -250,7 +251,7 @@ fn a_past_period_has_its_own_verdict_however_long_it_is() {
 fn short_abandons_are_counted_beside_a_term_and_are_in_none_of_its_parts() {
     let service_level = ServiceLevel { short_ms: Millis::from_secs(5), ..ServiceLevel::DEFAULT };
     let definitions = definitions(&[(Timestamp(0), Term { service_level, ..term(TermMetric::Abandonment) })]);
-    let visits = [(4, Leaving::Abandoned), (5, Leaving::Abandoned), (1, Leaving::Answered)]
+    let visits = [(4, VisitExit::Abandoned), (5, VisitExit::Abandoned), (1, VisitExit::Answered)]
         .map(|(secs, leaving)| visit(now() - Millis(HOUR), secs, leaving));
     let state = measure(&definitions, &visits);
     assert_eq!((told(state.so_far), state.short_abandon_count), ("1/2 = 5000".to_owned(), 1));
@@ -268,7 +269,7 @@ proptest! {
     #[test]
     fn the_order_of_visits_and_how_they_are_shared_out_change_nothing(
         visits in prop::collection::vec(
-            (0..40 * DAY, 0..90_i64, prop::sample::select(vec![Leaving::Answered, Leaving::Abandoned, Leaving::CalledBack])),
+            (0..40 * DAY, 0..90_i64, prop::sample::select(vec![VisitExit::Answered, VisitExit::Abandoned, VisitExit::CalledBack])),
             0..80,
         ),
         metric in prop::sample::select(TermMetric::ALL.to_vec()),

@@ -6,7 +6,9 @@ use crate::facts::{
     AgentFact, Company, ContactFact, DirectoryFact, FlowOutReason, LogFact, Recorded, ReleaseOutcome,
 };
 use crate::kernel::{Projection, SetHash};
-use crate::samples::{self, Call, Pen, id, registered, revision, signed_in, signed_out, unregistered};
+use crate::samples::{
+    self, Call, FactRecorder, id, registered, revision, signed_in, signed_out, unregistered,
+};
 use crate::vocabulary::{AgentId, ContactEndCause, Millis};
 
 fn company() -> CompanyId {
@@ -62,7 +64,7 @@ fn report(
     agents: &[(i64, AgentFact)],
     directory: &[(i64, DirectoryFact)],
 ) -> Reporting {
-    let mut pen = Pen::default();
+    let mut pen = FactRecorder::default();
     let mut reporting = Reporting::default();
     for (at, fact) in contacts {
         reporting.contacts.fold(&pen.write(*at, fact.clone()));
@@ -225,7 +227,7 @@ fn a_contact_that_is_taken_out_and_put_back_changes_no_digest() {
     let contact_id = call(1, 1, 0).contact_id;
     let work = less.agents.handlings.of_contact(&contact_id).cloned().unwrap();
     assert!(less.agents.handlings.over(&contact_id));
-    less.agents.handlings.take_out(&contact_id, &Handlings::hash_of(&contact_id, &work));
+    less.agents.handlings.take_out(&contact_id, &HandlingIndex::hash_of(&contact_id, &work));
     let mut digest = SetHash::default();
     digest.add(&less.contacts.get(&contact_id).unwrap().state_hash());
     let record = less.contacts.take_out(&contact_id, &digest).unwrap();
@@ -372,7 +374,7 @@ proptest! {
         agent_ops in proptest::collection::vec((0_u8..9, 0_u8..3, 0_u8..3, 0_i64..5_000), 1..50),
         choices in proptest::collection::vec((any::<u8>(), any::<bool>()), 1..40),
     ) {
-        let mut pen = Pen::default();
+        let mut pen = FactRecorder::default();
         let mut now = 0;
         let mut contacts = Vec::new();
         for (op, n, visit, o, step) in contact_ops {

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use super::definitions::Definitions;
-use super::stay::Stay;
+use super::stay::CountedVisit;
 use crate::vocabulary::{CompanyId, Millis, QueueId, Timestamp};
 
 /// The thresholds of one company. Each queue is looked up once, and then remembered with the times at which it changes.
@@ -23,7 +23,7 @@ impl Definitions {
 
 impl Thresholds<'_> {
     /// Sets the threshold that was in force for a visit when it began.
-    pub fn set(&mut self, stay: &mut Stay) {
+    pub fn set(&mut self, stay: &mut CountedVisit) {
         let it = &mut stay.measured;
         let changes = match self.known.get(&it.queue_id) {
             Some(changes) => changes,

@@ -15,7 +15,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use super::handling::Handlings;
+use super::handling::HandlingIndex;
 use super::intervals::INTERVAL;
 use crate::facts::{AgentFact, Recorded};
 use crate::kernel::{Projection, StateHasher};
@@ -273,7 +273,7 @@ pub struct Agents {
     /// Time booked since the last [`Agents::take_quarters`].
     quarters: BTreeMap<(Timestamp, AgentId), Quarter>,
     /// What the agents did for each contact.
-    pub handlings: Handlings,
+    pub handlings: HandlingIndex,
     newest_at: Option<Timestamp>,
 }
 

@@ -4,7 +4,7 @@ use super::engine::{Cause, Router, Timer};
 use super::queue::promised::called_off;
 use super::queue::waiting::rank_of;
 use crate::facts::{ContactFact, DequeueReason, FlowOutReason, OfferEnd, Recorded, RoutingFact};
-use crate::vocabulary::{CallerDigest, ContactId, OfferId, QueuePlan, Room};
+use crate::vocabulary::{CallerDigest, CapacityLimit, ContactId, OfferId, QueuePlan};
 
 impl Router {
     pub(crate) fn contact_fact(&mut self, recorded: &Recorded<ContactFact>) {
@@ -94,7 +94,7 @@ impl Router {
             plan = plan.resumed(self.now.since(*enqueued_at));
         }
         if self.book.promises().settled(contact_id) {
-            let there = (Room::Queue, self.book.waiting_in(queue_id));
+            let there = (CapacityLimit::Queue, self.book.waiting_in(queue_id));
             return self.turn_away(contact_id, queue_id, *visit, node_id, (called_off(), there), cause);
         }
         let keeps_place = *keeps_place || self.book.keeps_place(contact_id);

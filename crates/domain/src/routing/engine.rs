@@ -2,15 +2,15 @@
 
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
-use super::choose::changed::Touched;
+use super::choose::dirty::DirtySet;
 use super::choose::pools::Pools;
 use super::choose::shares::Shares;
 use super::input::{Input, Output};
 use super::offer::live::LAPSE_AFTER;
 use super::offer::pending::Pending;
-use super::queue::moving::Underway;
+use super::queue::moving::PendingMoves;
 use super::state::agents::Agents;
-use super::state::book::Book;
+use super::state::book::RoutingState;
 use super::state::nodes::Nodes;
 use super::supervise::boards::Marked;
 use crate::directory::Directory;
@@ -33,7 +33,7 @@ const UNRECORDED_MAX: u64 = 1_024;
 pub struct Router {
     pub(crate) cell: Cell,
     pub(crate) now: Timestamp,
-    pub(crate) book: Book,
+    pub(crate) book: RoutingState,
     pub(crate) agents: Agents,
     pub(crate) nodes: Nodes,
     pub(crate) directory: Directory,
@@ -52,11 +52,11 @@ pub struct Router {
     /// Reservation requests that agent-state has not answered.
     pub(crate) pending: Pending,
     /// Queue places reserved for contacts on their way to another queue.
-    pub(crate) underway: Underway,
+    pub(crate) underway: PendingMoves,
     /// The contacts that seek an agent and the agents who are available, as of the last turn.
     pub(crate) pools: Pools,
     /// What has changed since the last turn.
-    pub(crate) touched: Touched,
+    pub(crate) touched: DirtySet,
     /// The queues that look different, for clients that watch them.
     pub(crate) marked: Marked,
     pub(crate) timers: Timers<Timer>,
@@ -129,7 +129,7 @@ impl Router {
         Self {
             cell,
             now: Timestamp(i64::MIN),
-            book: Book::default(),
+            book: RoutingState::default(),
             agents: Agents::default(),
             nodes: Nodes::default(),
             directory: Directory::default(),
@@ -141,9 +141,9 @@ impl Router {
             fact_count: 0,
             offer_count: 0,
             pending: Pending::default(),
-            underway: Underway::default(),
+            underway: PendingMoves::default(),
             pools: Pools::default(),
-            touched: Touched::default(),
+            touched: DirtySet::default(),
             marked: Marked::default(),
             timers: Timers::default(),
             found_live: BTreeSet::new(),
@@ -154,7 +154,7 @@ impl Router {
     }
 
     /// The waiting contacts and the live offers.
-    pub fn book(&self) -> &Book {
+    pub fn book(&self) -> &RoutingState {
         &self.book
     }
 

@@ -90,7 +90,7 @@ pub enum Output {
     /// Append to the routing log.
     Append(Outcome<RoutingFact>),
     /// Ask agent-state for the reservations of one turn. Retry under one command id until it answers.
-    Reserve(Vec<Wish>),
+    Reserve(Vec<ReservationRequest>),
     /// Tell the media node to call the agent. Retry until the offer's deadline.
     Offer(OfferCommand),
     /// Tell the media node once that the offer is over. If the node does not hear it, the deadline ends the
@@ -106,7 +106,7 @@ pub enum Output {
 /// One reservation that the router wants.
 #[derive(Debug, Clone, PartialEq, Eq)]
 #[allow(missing_docs, reason = "as in proto/trunkline/agent_state/v1, ReservationWish")]
-pub struct Wish {
+pub struct ReservationRequest {
     pub offer_id: OfferId,
     pub agent_id: AgentId,
     pub contact_id: ContactId,

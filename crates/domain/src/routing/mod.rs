@@ -35,7 +35,9 @@ mod tests;
 pub use choose::selection::Want;
 pub use choose::shares::ShareView;
 pub use engine::Router;
-pub use input::{Input, OfferCommand, OfferRefusal, Output, ReleaseCommand, TurnAwayCommand, Wish};
+pub use input::{
+    Input, OfferCommand, OfferRefusal, Output, ReleaseCommand, ReservationRequest, TurnAwayCommand,
+};
 pub use offer::live::LAPSE_AFTER;
 pub use offer::propose::PASSED_OVER_MAX;
 pub use outgoing::{HELD_MAX, Outgoing};
@@ -43,8 +45,10 @@ pub use queue::switches::Switch;
 pub use queue::turned_away::TELL_AGAIN_AFTER;
 pub use queue::waiting::{Rank, Waiting};
 pub use state::agents::{AgentView, Agents, HeldFor};
-pub use state::book::{Book, Offer, TurnedAway};
+pub use state::book::{Offer, RoutingState, TurnedAway};
 pub use supervise::boards::QueueBoard;
 pub use supervise::expected::{ExpectedWait, Pace};
-pub use supervise::explain::{Explanation, NextStep, Staffing, Why};
-pub use supervise::orders::{AUTHOR_LEN_MAX, Decided, Order, OrderRefused, REASON_LEN_MAX};
+pub use supervise::explain::{Explanation, NextStep, Staffing, WaitReason};
+pub use supervise::orders::{
+    AUTHOR_LEN_MAX, OrderRefused, REASON_LEN_MAX, SupervisorAction, SupervisorCommand,
+};

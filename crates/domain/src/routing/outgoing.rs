@@ -100,10 +100,10 @@ mod tests {
 
     #[test]
     fn an_outcome_waits_until_something_relies_on_it_and_a_reservation_waits_for_nothing() {
-        let mut bench = Bench::new(1, vec![queue(QUEUE), agent("anna", &[])]);
+        let mut bench = RouterFixture::new(1, vec![queue(QUEUE), agent("anna", &[])]);
         let mut outgoing = Outgoing::default();
         let mut seen = bench.outputs.len();
-        let mut put = |bench: &Bench, outgoing: &mut Outgoing| {
+        let mut put = |bench: &RouterFixture, outgoing: &mut Outgoing| {
             bench.outputs[seen..].iter().cloned().for_each(|output| outgoing.put(output));
             seen = bench.outputs.len();
         };

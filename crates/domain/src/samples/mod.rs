@@ -12,12 +12,12 @@
 mod agents;
 mod call;
 mod definitions;
-mod pen;
+mod recorder;
 
 pub use agents::*;
 pub use call::{Call, call};
 pub use definitions::*;
-pub use pen::{Pen, record};
+pub use recorder::{FactRecorder, record};
 
 use crate::vocabulary::IdError;
 

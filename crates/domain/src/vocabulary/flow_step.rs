@@ -15,16 +15,16 @@ pub struct FlowStep {
     /// Its name within the flow.
     pub name: String,
     /// What happens in it.
-    pub act: Act,
+    pub act: StepAction,
     /// Where the contact goes from here, by what came out.
     pub ways: Vec<StepWay>,
     /// Where it goes when none of them fits.
-    pub otherwise: Way,
+    pub otherwise: StepTarget,
 }
 
 /// The action of an IVR step, and its possible outcomes.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
-pub enum Act {
+pub enum StepAction {
     /// The caller hears a prompt. Nothing comes out.
     Say {
         /// Its name in the prompt library.
@@ -32,7 +32,7 @@ pub enum Act {
     },
     /// The caller presses a key, which comes out.
     Menu(Asking),
-    /// The caller types digits. [`Act::NOTHING`] comes out when it does not.
+    /// The caller types digits. [`StepAction::NOTHING`] comes out when it does not.
     Digits {
         /// How it is asked.
         asking: Asking,
@@ -43,7 +43,7 @@ pub enum Act {
         /// Whether the digits are written down nowhere.
         secret: bool,
     },
-    /// [`Act::OPEN`] or [`Act::CLOSED`] comes out, by a calendar.
+    /// [`StepAction::OPEN`] or [`StepAction::CLOSED`] comes out, by a calendar.
     Hours {
         /// The calendar.
         calendar_id: CalendarId,
@@ -63,7 +63,7 @@ pub enum Act {
         /// Which.
         of: NumberOf,
     },
-    /// A program of the company says what comes out. [`Act::FAILED`] does when it does not answer in time.
+    /// A program of the company says what comes out. [`StepAction::FAILED`] does when it does not answer in time.
     Lookup {
         /// Where it is asked.
         url: String,
@@ -101,12 +101,12 @@ pub struct StepWay {
     /// What has to come out.
     pub when: String,
     /// Where it leads.
-    pub way: Way,
+    pub way: StepTarget,
 }
 
 /// Where a contact goes after a step.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
-pub enum Way {
+pub enum StepTarget {
     /// Another step of the flow, by its name.
     Step(String),
     /// Out of the flow.
@@ -127,7 +127,7 @@ impl NumberOf {
     }
 }
 
-impl Act {
+impl StepAction {
     /// Comes out when a calendar is open.
     pub const OPEN: &'static str = "open";
     /// Comes out when a calendar is closed.
@@ -156,9 +156,9 @@ impl Act {
 
 impl FlowStep {
     /// The way that something leads which came out. Of a number, the longest beginning counts.
-    pub fn way(&self, outcome: &str) -> &Way {
+    pub fn way(&self, outcome: &str) -> &StepTarget {
         let fits = |it: &&StepWay| match self.act {
-            Act::Number { .. } => outcome.starts_with(&it.when),
+            StepAction::Number { .. } => outcome.starts_with(&it.when),
             _ => it.when == outcome,
         };
         let found = self.ways.iter().filter(fits).max_by_key(|it| it.when.len());
@@ -166,21 +166,21 @@ impl FlowStep {
     }
 
     /// Every way, with the place in the document of each.
-    pub fn all_ways(&self) -> impl Iterator<Item = (String, &Way)> {
+    pub fn all_ways(&self) -> impl Iterator<Item = (String, &StepTarget)> {
         let named = self.ways.iter().enumerate().map(|(index, it)| (format!(".on[{index}]"), &it.way));
         named.chain([(String::new(), &self.otherwise)])
     }
 
     /// The ways that a contact may go without its caller pressing a key.
-    pub fn ways_by_itself(&self) -> impl Iterator<Item = &Way> {
+    pub fn ways_by_itself(&self) -> impl Iterator<Item = &StepTarget> {
         let asks = self.act.asking().is_some();
-        let silent = matches!(self.act, Act::Digits { .. }).then(|| self.way(Act::NOTHING));
+        let silent = matches!(self.act, StepAction::Digits { .. }).then(|| self.way(StepAction::NOTHING));
         let decided = self.ways.iter().filter(move |_| !asks).map(|it| &it.way);
         decided.chain([silent.unwrap_or(&self.otherwise)])
     }
 }
 
-impl fmt::Display for Way {
+impl fmt::Display for StepTarget {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             Self::Step(name) => f.write_str(name),
@@ -194,16 +194,16 @@ impl fmt::Display for FlowStep {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "{}: ", self.name)?;
         match &self.act {
-            Act::Say { prompt } => write!(f, "say {prompt}")?,
-            Act::Menu(asking) => write!(f, "menu {}", asking.prompt)?,
-            Act::Digits { asking, count_min, count_max, .. } => {
+            StepAction::Say { prompt } => write!(f, "say {prompt}")?,
+            StepAction::Menu(asking) => write!(f, "menu {}", asking.prompt)?,
+            StepAction::Digits { asking, count_min, count_max, .. } => {
                 write!(f, "{count_min} to {count_max} digits {}", asking.prompt)?;
             }
-            Act::Hours { calendar_id } => write!(f, "hours {calendar_id}")?,
-            Act::Language { language } => write!(f, "language {language}")?,
-            Act::Priority { by } => write!(f, "priority {by:+}")?,
-            Act::Number { of } => write!(f, "number {}", of.as_str())?,
-            Act::Lookup { url, .. } => write!(f, "lookup {url}")?,
+            StepAction::Hours { calendar_id } => write!(f, "hours {calendar_id}")?,
+            StepAction::Language { language } => write!(f, "language {language}")?,
+            StepAction::Priority { by } => write!(f, "priority {by:+}")?,
+            StepAction::Number { of } => write!(f, "number {}", of.as_str())?,
+            StepAction::Lookup { url, .. } => write!(f, "lookup {url}")?,
         }
         if let Some(Asking { wait_ms, tries, .. }) = self.act.asking() {
             write!(f, " ({} s, {tries} times)", wait_ms.0 / 1_000)?;
@@ -222,13 +222,14 @@ impl fmt::Display for FlowStep {
 mod tests {
     use super::*;
 
-    fn step(act: Act, ways: &[&str]) -> FlowStep {
-        let way = |when: &&str| StepWay { when: (*when).to_owned(), way: Way::Step((*when).to_owned()) };
+    fn step(act: StepAction, ways: &[&str]) -> FlowStep {
+        let way =
+            |when: &&str| StepWay { when: (*when).to_owned(), way: StepTarget::Step((*when).to_owned()) };
         FlowStep {
             name: "one".to_owned(),
             act,
             ways: ways.iter().map(way).collect(),
-            otherwise: Way::To(Destination::end()),
+            otherwise: StepTarget::To(Destination::end()),
         }
     }
 
@@ -238,14 +239,14 @@ mod tests {
 
     #[test]
     fn the_longest_beginning_of_a_number_counts() {
-        let step = step(Act::Number { of: NumberOf::Caller }, &["+49", "+4930", "+4"]);
+        let step = step(StepAction::Number { of: NumberOf::Caller }, &["+49", "+4930", "+4"]);
         let led = |number: &str| step.way(number).to_string();
         assert_eq!([led("+493055"), led("+4989"), led("+43"), led("+33")], ["+4930", "+49", "+4", "the end"]);
     }
 
     #[test]
     fn other_outcomes_fit_as_a_whole() {
-        let step = step(Act::Menu(asking()), &["1", "12"]);
+        let step = step(StepAction::Menu(asking()), &["1", "12"]);
         assert_eq!([step.way("1").to_string(), step.way("2").to_string()], ["1", "the end"]);
         assert_eq!(step.to_string(), "one: menu menu (5 s, 3 times), 1 → 1, 12 → 12, otherwise the end");
     }
@@ -253,11 +254,11 @@ mod tests {
     #[test]
     fn a_silent_caller_goes_one_way_and_a_calendar_decides_by_itself() {
         let by_itself = |it: &FlowStep| it.ways_by_itself().map(ToString::to_string).collect::<Vec<_>>();
-        assert_eq!(by_itself(&step(Act::Menu(asking()), &["1"])), ["the end"]);
-        let digits = Act::Digits { asking: asking(), count_min: 1, count_max: 4, secret: false };
-        assert_eq!(by_itself(&step(digits.clone(), &[Act::NOTHING])), [Act::NOTHING]);
+        assert_eq!(by_itself(&step(StepAction::Menu(asking()), &["1"])), ["the end"]);
+        let digits = StepAction::Digits { asking: asking(), count_min: 1, count_max: 4, secret: false };
+        assert_eq!(by_itself(&step(digits.clone(), &[StepAction::NOTHING])), [StepAction::NOTHING]);
         assert_eq!(by_itself(&step(digits, &[])), ["the end"]);
-        let hours = Act::Hours { calendar_id: CalendarId::parse("cal_a").unwrap() };
-        assert_eq!(by_itself(&step(hours, &[Act::CLOSED])), [Act::CLOSED, "the end"]);
+        let hours = StepAction::Hours { calendar_id: CalendarId::parse("cal_a").unwrap() };
+        assert_eq!(by_itself(&step(hours, &[StepAction::CLOSED])), [StepAction::CLOSED, "the end"]);
     }
 }

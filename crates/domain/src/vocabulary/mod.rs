@@ -6,10 +6,10 @@ mod callback;
 mod cause;
 mod channel;
 mod country;
+mod dtmf;
 mod exit;
 mod flow_step;
 mod ids;
-mod key;
 mod log;
 mod money;
 mod percent;
@@ -31,10 +31,12 @@ pub use callback::{CallbackTerms, CalledFirst, CallingHours, Promise};
 pub use cause::{ContactEndCause, Party};
 pub use channel::{CAPACITY_MAX, Channel, ChannelRule, Channels, ChannelsError};
 pub use country::{country, iban_holds, vat_id_fault};
+pub use dtmf::{Key, KeyError};
 pub use exit::{Destination, EXITS_MAX, Exit, ExitCause, OutsideNumber, Unserved};
-pub use flow_step::{Act, Asking, DIGITS_MAX, FLOW_STEPS_MAX, FlowStep, NumberOf, StepWay, Way};
+pub use flow_step::{
+    Asking, DIGITS_MAX, FLOW_STEPS_MAX, FlowStep, NumberOf, StepAction, StepTarget, StepWay,
+};
 pub use ids::*;
-pub use key::{Key, KeyError};
 pub use log::{Cell, Epoch, InputPosition, LogName, Position};
 pub use money::{Currency, Exact, Money, MoneyError};
 pub use percent::percent;
@@ -43,9 +45,9 @@ pub use plan::{
     Ageing, IdleBasis, PRIORITIES, PlanState, QueuePlan, STEPS_MAX, Selection, SelectionStrategy, Step,
 };
 pub use preset::Preset;
-pub use recording::{Listening, RecordingEnd, RecordingRule};
+pub use recording::{MonitorMode, RecordingEnd, RecordingRule};
 pub use ring::{RINGS_MAX, Ring};
-pub use share::{CELL_WAITING_COUNT_MAX, Claim, Room, Share};
+pub use share::{CELL_WAITING_COUNT_MAX, CapacityLimit, Claim, Share};
 pub use skills::{CONDITIONS_MAX, Clause, Condition, LEVEL_MAX, SkillError, SkillLevel, level_of};
 pub use term::{CountedWhen, ServiceLevel, Term, TermMetric, TermPeriod, Treatment};
 pub use time::{Millis, Timestamp};

@@ -56,7 +56,7 @@ impl RecordingEnd {
 
 /// The monitoring mode: which parties hear the supervisor.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-pub enum Listening {
+pub enum MonitorMode {
     /// Neither side.
     Silent,
     /// The agent alone.
@@ -65,7 +65,7 @@ pub enum Listening {
     ToBoth,
 }
 
-impl Listening {
+impl MonitorMode {
     /// The word used in reports.
     pub const fn as_str(self) -> &'static str {
         match self {

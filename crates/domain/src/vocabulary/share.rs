@@ -30,7 +30,7 @@ pub enum Claim {
 
 /// The capacity limit that caused a contact to be turned away.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Default)]
-pub enum Room {
+pub enum CapacityLimit {
     /// Its queue.
     #[default]
     Queue,

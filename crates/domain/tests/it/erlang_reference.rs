@@ -4,7 +4,7 @@
 
 use std::path::PathBuf;
 
-use trunkline_domain::reporting::{Impatient, Patient, agents_needed, blocking};
+use trunkline_domain::reporting::{ErlangA, ErlangC, agents_needed, blocking};
 
 /// The rows of a table as numbers, without its head.
 fn rows(name: &str) -> Vec<Vec<f64>> {
@@ -45,7 +45,7 @@ fn erlang_b_agrees() {
 fn erlang_c_agrees() {
     for row in rows("erlang_c.csv") {
         let (calls, handle_secs, agents, threshold) = (row[0], row[1], count(row[2]), row[3]);
-        let it = Patient::new(calls * handle_secs / 1800.0, agents, handle_secs);
+        let it = ErlangC::new(calls * handle_secs / 1800.0, agents, handle_secs);
         same(it.occupancy(), row[5], "occupancy", &row);
         same(it.wait_probability, row[6], "chance of waiting", &row);
         same(it.service_level(threshold), row[7], "service level", &row);
@@ -57,7 +57,7 @@ fn erlang_c_agrees() {
 #[ignore = "needs the outside data"]
 fn erlang_a_agrees() {
     for row in rows("erlang_a.csv") {
-        let it = Impatient::new(row[0] / 1800.0, row[1], row[2], count(row[3]));
+        let it = ErlangA::new(row[0] / 1800.0, row[1], row[2], count(row[3]));
         same(it.wait_probability, row[5], "chance of waiting", &row);
         same(it.abandon_probability, row[6], "chance of giving up", &row);
         same(it.mean_wait_secs, row[7], "mean wait", &row);
@@ -73,8 +73,8 @@ fn the_number_of_agents_agrees() {
         let (load, handle_secs, target, threshold) = (row[0] * row[1] / 1800.0, row[1], row[2], row[3]);
         let agents = agents_needed(load, handle_secs, target, threshold).unwrap();
         assert_eq!(agents, count(row[4]), "{row:?}");
-        same(Patient::new(load, agents, handle_secs).service_level(threshold), row[5], "service level", &row);
-        let fewer = Patient::new(load, agents - 1, handle_secs).service_level(threshold);
+        same(ErlangC::new(load, agents, handle_secs).service_level(threshold), row[5], "service level", &row);
+        let fewer = ErlangC::new(load, agents - 1, handle_secs).service_level(threshold);
         same(fewer, row[6], "service level with one less", &row);
     }
 }

@@ -7,13 +7,13 @@ use std::collections::BTreeMap;
 use std::fmt::Write as _;
 
 use expect_test::{Expect, expect};
-use trunkline_domain::agent_state::{Action, Said, Wish};
+use trunkline_domain::agent_state::{Action, CommandSequence, Wish};
 use trunkline_domain::billing::{Engagements, Talks, Work};
 use trunkline_domain::facts::{About, CallFailure, ContactFact, Outcome, WrapUpMode};
 use trunkline_domain::kernel::{Engine, Projection};
 use trunkline_domain::media::*;
 use trunkline_domain::reporting::{Agents, Contacts};
-use trunkline_domain::samples::{Pen, id, phone};
+use trunkline_domain::samples::{FactRecorder, id, phone};
 use trunkline_domain::vocabulary::*;
 
 use crate::priced_as_modelled::priced_as_modelled;
@@ -45,7 +45,7 @@ impl Centre {
     /// A caller comes at 0 s, and Anna answers at 10 s.
     fn new() -> Self {
         let service = Service { flow_id: Some(id("flw_main")), ..Service::straight(id("cmp_acme"), terms()) };
-        let invited = Invited {
+        let invited = IncomingCall {
             contact_id: id("ctc_1"),
             node_id: id("nod_m"),
             leg_id: id("leg_caller"),
@@ -185,7 +185,7 @@ impl Centre {
         self.world.now += 10_000;
         self.world.ask(Action::Expire);
         for name in NAMES {
-            let said = Said::default();
+            let said = CommandSequence::default();
             self.world.ask(Action::SignOut { agent_id: agent(name), reason: String::new(), said });
         }
         let (mut sheets, mut engagements) = (Agents::default(), Engagements::default());
@@ -201,7 +201,8 @@ impl Centre {
             let outcome = Outcome { facts, ..trunkline_domain::samples::record(1, 1, []) };
             work.extend(engagements.fold(&outcome));
         }
-        let (mut pen, mut talks, mut contacts) = (Pen::default(), Talks::default(), Contacts::default());
+        let (mut pen, mut talks, mut contacts) =
+            (FactRecorder::default(), Talks::default(), Contacts::default());
         for (at, fact) in &self.log {
             let recorded = pen.write(at.0, fact.clone());
             work.extend(talks.fold(&recorded));
@@ -249,12 +250,12 @@ fn check(play: impl FnOnce(&mut Centre), then: Expect) {
     then.assert_eq(&centre.bill());
 }
 
-fn transfer(target: Target, to: Onward) -> Input {
+fn transfer(target: Target, to: NextDestination) -> Input {
     Input::Transfer(Box::new(Transfer { target, to, owner: None, note: String::new() }))
 }
 
-fn number(otherwise: Onward) -> Onward {
-    Onward::Outside(Box::new(Outside {
+fn number(otherwise: NextDestination) -> NextDestination {
+    NextDestination::Outside(Box::new(ExternalNumber {
         leg_id: id("leg_outside"),
         number: phone("+49305550900"),
         trunk_id: None,
@@ -268,14 +269,14 @@ fn outside(signal: CallSignal) -> Input {
 }
 
 fn ben() -> Input {
-    Input::Consult(Consulted::Agent(agent("ben")))
+    Input::Consult(ConsultedParty::Agent(agent("ben")))
 }
 
 #[test]
 fn handed_on_without_a_word_each_agent_has_its_own_talk() {
     check(
         |it| {
-            it.tell(70, transfer(Target::Agent(agent("ben")), Onward::Queue(Box::new(terms()))));
+            it.tell(70, transfer(Target::Agent(agent("ben")), NextDestination::Queue(Box::new(terms()))));
             it.answers(80, "ben");
             it.tell(110, Input::CallerBye);
         },
@@ -295,7 +296,7 @@ fn handed_on_without_a_word_each_agent_has_its_own_talk() {
 fn a_number_outside_talks_without_an_agent() {
     check(
         |it| {
-            it.tell(70, transfer(Target::Number(phone("+49305550900")), number(Onward::end())));
+            it.tell(70, transfer(Target::Number(phone("+49305550900")), number(NextDestination::end())));
             it.tell(80, outside(CallSignal::Answered));
             it.tell(110, Input::CallerBye);
         },
@@ -375,8 +376,9 @@ fn three_together_are_two_agents_who_talk() {
 
 #[test]
 fn a_number_outside_that_is_consulted_costs_its_own_time() {
-    let call =
-        || Input::Consult(Consulted::Number { leg_id: id("leg_outside"), number: phone("+49305550900") });
+    let call = || {
+        Input::Consult(ConsultedParty::Number { leg_id: id("leg_outside"), number: phone("+49305550900") })
+    };
     check(
         |it| {
             it.tell(70, call());
@@ -417,7 +419,7 @@ fn an_agent_that_calls_a_customer_works_while_it_rings_and_talks_from_the_answer
         let (placed, owner) = placed_terms(agent("anna"), Timestamp(0));
         let (number, time_zone) = (phone("+4930111111"), "UTC".to_owned());
         let promise = Promise { number, time_zone, terms: placed, due_at: None, owner: Some(owner) };
-        let mut centre = Centre::begun_by(Input::Placed(Box::new(Opened {
+        let mut centre = Centre::begun_by(Input::Placed(Box::new(OpenedContact {
             contact_id: id("ctc_1"),
             node_id: id("nod_m"),
             service: Box::new(Service::straight(id("cmp_acme"), terms())),

@@ -4,7 +4,7 @@ use trunkline_domain::billing::{Ledger, Month, Terms, Work, invoice, rate};
 use trunkline_domain::contact::ContactHistory;
 use trunkline_domain::facts::{ContactFact, Contract, DirectoryFact, Measure, Price, Tariff};
 use trunkline_domain::kernel::Projection;
-use trunkline_domain::samples::{self, Pen, euros, id, revision};
+use trunkline_domain::samples::{self, FactRecorder, euros, id, revision};
 use trunkline_domain::vocabulary::Timestamp;
 
 use crate::work_seconds::{NAMES, agent};
@@ -20,7 +20,7 @@ pub fn priced_as_modelled(log: &[(Timestamp, ContactFact)], work: &[Work]) {
     let prices = [Price::new("calls", Measure::Contacts, euros("1"))].into_iter().chain(results).collect();
     let tariff = Some(Box::new(Tariff { prices, ..Tariff::default() }));
     let contract = Contract { company_id: id("cmp_acme"), tariff, ..samples::contract("acme") };
-    let (mut pen, mut terms, mut ledger) = (Pen::default(), Terms::default(), Ledger::default());
+    let (mut pen, mut terms, mut ledger) = (FactRecorder::default(), Terms::default(), Ledger::default());
     let company = DirectoryFact::CompanyDefined(samples::company("acme"));
     for fact in [revision(1, 0), company, DirectoryFact::ContractDefined(contract)] {
         terms.fold(&pen.write(0, fact));

@@ -5,7 +5,8 @@ use std::collections::BTreeMap;
 
 use proptest::prelude::*;
 use trunkline_domain::agent_state::{
-    Action, Command, Device, FEATURE_LEVEL, Force, Machine, QueuePolicy, Roster, Said, Stage, Wish,
+    Action, Command, CommandSequence, Device, FEATURE_LEVEL, ForcedState, Machine, QueuePolicy, Roster,
+    Stage, Wish,
 };
 use trunkline_domain::facts::{AgentFact, ReleaseOutcome, WrapUpMode};
 use trunkline_domain::kernel::Projection;
@@ -117,16 +118,18 @@ impl World {
                 lease: if which < 100 { Millis::ZERO } else { Millis(1_000) + span },
             },
             (1, _) if which < 60 => {
-                Action::SignOut { agent_id, reason: "home".to_owned(), said: Said::default() }
+                Action::SignOut { agent_id, reason: "home".to_owned(), said: CommandSequence::default() }
             }
             (1, _) => Action::KeepSession { agent_id, session_id: SessionId::from_name(name).unwrap() },
-            (2..=4, _) => Action::GoReady { agent_id, said: Said::default() },
-            (5, _) => Action::GoNotReady { agent_id, reason, duration: span, said: Said::default() },
+            (2..=4, _) => Action::GoReady { agent_id, said: CommandSequence::default() },
+            (5, _) => {
+                Action::GoNotReady { agent_id, reason, duration: span, said: CommandSequence::default() }
+            }
             (6, _) => {
                 let force = match which % 3 {
-                    0 => Force::Ready,
-                    1 => Force::NotReady { reason, duration: span },
-                    _ => Force::SignedOut,
+                    0 => ForcedState::Ready,
+                    1 => ForcedState::NotReady { reason, duration: span },
+                    _ => ForcedState::SignedOut,
                 };
                 let (author, reason) = ("Ines".to_owned(), "must be".to_owned());
                 Action::ForcePresence { agent_id, force, author, reason }

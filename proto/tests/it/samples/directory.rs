@@ -7,8 +7,8 @@ use trunkline_domain::facts::{
 };
 use trunkline_domain::samples;
 use trunkline_domain::vocabulary::{
-    Act, Announcement, Asking, Cell, Channel, ChannelRule, CountedWhen, Destination, FlowStep, Millis,
-    NumberOf, QueuePlan, ServiceLevel, Share, StepWay, Term, TermMetric, TermPeriod, Treatment, Way,
+    Announcement, Asking, Cell, Channel, ChannelRule, CountedWhen, Destination, FlowStep, Millis, NumberOf,
+    QueuePlan, ServiceLevel, Share, StepAction, StepTarget, StepWay, Term, TermMetric, TermPeriod, Treatment,
 };
 
 use super::{
@@ -565,20 +565,20 @@ fn party(name: &str) -> LegalParty {
 fn flow_steps() -> Vec<FlowStep> {
     let asking = || Asking { prompt: "menu".to_owned(), wait_ms: Millis(5_000), tries: 3 };
     let acts = [
-        Act::Say { prompt: "hello".to_owned() },
-        Act::Menu(asking()),
-        Act::Digits { asking: asking(), count_min: 4, count_max: 10, secret: true },
-        Act::Hours { calendar_id: id("cal_berlin") },
-        Act::Language { language: "de".to_owned() },
-        Act::Priority { by: -5 },
-        Act::Number { of: NumberOf::Dialled },
-        Act::Lookup { url: "https://crm.example/callers".to_owned(), wait_ms: Millis(2_000) },
+        StepAction::Say { prompt: "hello".to_owned() },
+        StepAction::Menu(asking()),
+        StepAction::Digits { asking: asking(), count_min: 4, count_max: 10, secret: true },
+        StepAction::Hours { calendar_id: id("cal_berlin") },
+        StepAction::Language { language: "de".to_owned() },
+        StepAction::Priority { by: -5 },
+        StepAction::Number { of: NumberOf::Dialled },
+        StepAction::Lookup { url: "https://crm.example/callers".to_owned(), wait_ms: Millis(2_000) },
     ];
     let step = |(index, act)| FlowStep {
         name: format!("step-{index}"),
         act,
-        ways: vec![StepWay { when: "1".to_owned(), way: Way::Step(format!("step-{}", index + 1)) }],
-        otherwise: Way::To(Destination::Queue(id("que_aurora"))),
+        ways: vec![StepWay { when: "1".to_owned(), way: StepTarget::Step(format!("step-{}", index + 1)) }],
+        otherwise: StepTarget::To(Destination::Queue(id("que_aurora"))),
     };
     acts.into_iter().enumerate().map(step).collect()
 }

@@ -1,7 +1,7 @@
 //! Conversations that are recorded, and supervisors who listen to them.
 
 use trunkline_domain::facts::ContactFact;
-use trunkline_domain::vocabulary::{ContactId, Listening, Millis, Party, RecordingEnd};
+use trunkline_domain::vocabulary::{ContactId, Millis, MonitorMode, Party, RecordingEnd};
 
 use super::{Sample, id};
 
@@ -37,7 +37,7 @@ pub fn recorded() -> Vec<Sample<ContactFact>> {
                 contact_id: contact(),
                 company_id: id("cmp_aurora"),
                 agent_id: id("agt_vera"),
-                heard_by: Listening::ToAgent,
+                heard_by: MonitorMode::ToAgent,
             },
             "agt_vera listens, heard by the agent",
         ),

@@ -3,8 +3,8 @@ use trunkline_domain::facts::{
     QueueMode, RoutingFact, WayOut,
 };
 use trunkline_domain::vocabulary::{
-    AgentId, CallerDigest, Claim, ContactId, Destination, Epoch, Millis, OfferId, QueuePlan, Room, Timestamp,
-    WantedAgent, WantedBecause,
+    AgentId, CallerDigest, CapacityLimit, Claim, ContactId, Destination, Epoch, Millis, OfferId, QueuePlan,
+    Timestamp, WantedAgent, WantedBecause,
 };
 
 use super::{NOON, Sample, id, plan, plan_with_last_agent, ringing};
@@ -248,7 +248,7 @@ pub fn routing() -> Vec<Sample<RoutingFact>> {
                 node_id: id("nod_m1"),
                 waiting_count: 50,
                 way_out: WayOut { reason: FlowOutReason::QueueFull, to: Destination::end() },
-                room: Room::Queue,
+                room: CapacityLimit::Queue,
             },
             "turned away from que_aurora, 50 wait there",
         ),
@@ -261,7 +261,7 @@ pub fn routing() -> Vec<Sample<RoutingFact>> {
                 node_id: id("nod_m1"),
                 waiting_count: 7,
                 way_out: WayOut { reason: FlowOutReason::QueueDrained, to: Destination::end() },
-                room: Room::Queue,
+                room: CapacityLimit::Queue,
             },
             "turned away from que_aurora, which is drained",
         ),
@@ -274,7 +274,7 @@ pub fn routing() -> Vec<Sample<RoutingFact>> {
                 node_id: id("nod_m1"),
                 waiting_count: 20_000,
                 way_out: WayOut { reason: FlowOutReason::QueueFull, to: Destination::end() },
-                room: Room::Cell,
+                room: CapacityLimit::Cell,
             },
             "turned away from que_aurora, 20000 wait in its cell",
         ),
@@ -290,7 +290,7 @@ pub fn routing() -> Vec<Sample<RoutingFact>> {
                     reason: FlowOutReason::NobodySignedIn,
                     to: Destination::Queue(id("que_rest")),
                 },
-                room: Room::Queue,
+                room: CapacityLimit::Queue,
             },
             "turned away from que_aurora: nobody signed in, goes to que_rest",
         ),

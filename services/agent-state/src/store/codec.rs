@@ -8,9 +8,9 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use trunkline_domain::agent_state::{
-    Agent, Answer, Device, Done, Holding, Lease, Next, OutboxFact, OutboxKey, PauseLimit, Presence,
-    QueuePolicy, Rejection, Reservation, Roster, Session, SessionLease, Slot, Stage, Steadiness, Wish,
-    WishAnswer, WrapUp, WrapUpDraft,
+    Agent, Answer, CommandResult, Device, Holding, Lease, NextPresence, OutboxFact, OutboxKey, PauseLimit,
+    Presence, QueuePolicy, Rejection, Reservation, Roster, Session, SessionLease, Slot, Stage, Steadiness,
+    Wish, WishAnswer, WrapUp, WrapUpDraft,
 };
 use trunkline_domain::facts::{AgentFact, Outcome, ReleaseOutcome, WrapUpMode};
 use trunkline_domain::vocabulary::{
@@ -288,7 +288,7 @@ impl Wire for OutboxFact {
 }
 
 /// In version 1 an agent could only become not ready, and the arm was not said.
-impl Wire for Next {
+impl Wire for NextPresence {
     fn put(&self, out: &mut Vec<u8>) {
         match self {
             Self::NotReady { reason, duration } => {
@@ -506,7 +506,7 @@ choices! {
         1 Completed {} 2 Declined {} 3 Unanswered {} 4 CallerGone {} 5 Rescinded {} 6 Expired {} 7 Failed {}
         8 MediaLost {} 9 SignedOut {} 10 SessionLost {}
     }
-    Done {
+    CommandResult {
         1 SignedIn { session_id; 2: client_sequence }
         2 SignedOut { session_id }
         3 Ready {}

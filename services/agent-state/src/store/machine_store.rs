@@ -13,7 +13,7 @@ use futures::{Stream, TryStreamExt};
 use openraft::storage::{EntryResponder, RaftStateMachine};
 use openraft::{EntryPayload, OptionalSend, RaftSnapshotBuilder};
 use tokio::sync::watch;
-use trunkline_domain::agent_state::{Machine, Touched};
+use trunkline_domain::agent_state::{DirtyKeys, Machine};
 use trunkline_runtime::error_chain;
 
 use super::disk::SharedDisk;
@@ -66,7 +66,7 @@ pub struct View {
     /// Which agents changed lately.
     pub feed: Feed,
     /// What changed and is not in the database yet.
-    pub(super) unkept: Touched,
+    pub(super) unkept: DirtyKeys,
 }
 
 impl MachineStore {
@@ -272,7 +272,7 @@ impl RaftStateMachine<TypeConfig> for MachineStore {
         let mut db = self.0.db();
         let mut view = self.view();
         db.replace(&state, &stored).map_err(|error| self.fail(error))?;
-        view.unkept = Touched::default();
+        view.unkept = DirtyKeys::default();
         view.machine = Machine::from_state(state);
         view.last_applied = stored.last_applied;
         view.membership = stored.membership;

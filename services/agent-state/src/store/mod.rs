@@ -35,7 +35,7 @@ pub use self::state_db::StateDb;
 use self::wal::memory::Memory;
 use self::wal::{Wal, WalError};
 use crate::raft::types::LogId;
-use trunkline_domain::agent_state::{Machine, State, Touched};
+use trunkline_domain::agent_state::{DirtyKeys, Machine, State};
 
 /// Why a replica cannot use its disk.
 #[derive(Debug, thiserror::Error)]
@@ -191,7 +191,7 @@ impl Store {
             let index = |log_id: Option<LogId>| log_id.map_or(0, |it| it.index);
             return Err(StoreError::LogLost { applied: index(found_at), last: index(known) });
         }
-        let mut unkept = Touched::default();
+        let mut unkept = DirtyKeys::default();
         let (meta, state) = match (found, snapshot) {
             (Some(found), _) if found_at >= snapshot_at => found,
             (found, Some((meta, bytes))) => {

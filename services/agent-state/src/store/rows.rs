@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use trunkline_domain::agent_state::{FEATURE_LEVEL, OutboxKey, State, Touched};
+use trunkline_domain::agent_state::{DirtyKeys, FEATURE_LEVEL, OutboxKey, State};
 use trunkline_domain::vocabulary::{AgentId, CommandId, Timestamp};
 
 use super::codec::{self, CodecError, Wire};
@@ -52,8 +52,8 @@ impl Wire for Head {
 }
 
 /// All of a state, as if it had changed.
-pub fn everything(state: &State) -> Touched {
-    Touched {
+pub fn everything(state: &State) -> DirtyKeys {
+    DirtyKeys {
         roster: true,
         agents: state.agents.keys().cloned().collect(),
         seen: BTreeSet::new(),
@@ -69,7 +69,7 @@ pub fn rows(state: &State) -> Vec<Row> {
 }
 
 /// The rows that changed, `None` for those that are gone.
-pub fn changes(state: &State, touched: &Touched) -> Vec<(Vec<u8>, Option<Vec<u8>>)> {
+pub fn changes(state: &State, touched: &DirtyKeys) -> Vec<(Vec<u8>, Option<Vec<u8>>)> {
     let head = Head {
         now: state.now,
         last_term: state.last_term,

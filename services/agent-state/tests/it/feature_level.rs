@@ -7,7 +7,7 @@ use trunkline_agent_state::Config;
 use trunkline_agent_state::door;
 use trunkline_domain::agent_state::FEATURE_LEVEL;
 use trunkline_domain::facts::{Agent, DirectoryFact, NotReadyReason, Operator, Queue, WrapUpMode};
-use trunkline_domain::samples::{self, Pen, revision};
+use trunkline_domain::samples::{self, FactRecorder, revision};
 use trunkline_domain::vocabulary::{Cell, Epoch, Millis};
 use trunkline_proto::agent_state::v1 as api;
 use trunkline_proto::agent_state::v1::logged_command::Action as Logged;
@@ -28,7 +28,7 @@ async fn define_directory(log: &SharedLog) {
         DirectoryFact::AgentDefined(Agent { cell: Cell(1), ..samples::agent("anna") }),
     ];
     let (mut writer, _) = FactWriter::open(log, Cell(0), "directory", Epoch(1)).await.unwrap();
-    writer.append(&Pen::default().outcome(1, facts)).unwrap().await.unwrap();
+    writer.append(&FactRecorder::default().outcome(1, facts)).unwrap().await.unwrap();
 }
 
 fn pause(reason: &str) -> api::GoNotReadyRequest {

@@ -1,7 +1,7 @@
 //! Keeps the disputes about issued invoices.
 
 use tonic::Status;
-use trunkline_domain::billing::{Dispute, DisputeState, Objection, Refused};
+use trunkline_domain::billing::{Dispute, DisputeClaim, DisputeState, Refused};
 use trunkline_domain::vocabulary::{CompanyId, ContactId, DisputeId};
 use trunkline_proto::billing::v1::{
     self as wire, AnswerDisputeRequest, AnswerDisputeResponse, GetDisputeRequest, GetDisputeResponse,
@@ -42,7 +42,7 @@ pub(super) async fn open(bills: &Bills, request: OpenDisputeRequest) -> Result<O
         "" => None,
         text => Some(ContactId::parse(text).map_err(|error| bad_id(&error))?),
     };
-    let objection = Objection {
+    let objection = DisputeClaim {
         invoice_id: invoice(&request.invoice_id)?,
         line_id: request.line_id,
         contact_id,

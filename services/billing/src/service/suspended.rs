@@ -2,7 +2,7 @@
 
 use tokio::sync::oneshot;
 use tonic::Status;
-use trunkline_domain::billing::{Release, Unreleased};
+use trunkline_domain::billing::{Release, ReleaseRejection};
 use trunkline_domain::facts::UsageUnit;
 use trunkline_domain::vocabulary::{CompanyId, ItemId, Timestamp};
 use trunkline_proto::billing::v1::{
@@ -19,15 +19,15 @@ use crate::store::{Place, Waiting};
 const PAGE_SIZE_MAX: usize = 1_000;
 const PAGE_SIZE: usize = 100;
 
-fn refused(refusal: &Unreleased) -> Status {
+fn refused(refusal: &ReleaseRejection) -> Status {
     let (kind, reason) = match refusal {
-        Unreleased::Unknown => (RejectionKind::NotFound, "UNKNOWN_WORK"),
-        Unreleased::AwaitsContract => (RejectionKind::FailedPrecondition, "AWAITS_CONTRACT"),
-        Unreleased::NoPrice => (RejectionKind::FailedPrecondition, "NO_PRICE"),
-        Unreleased::Times | Unreleased::Elsewhen { .. } => {
+        ReleaseRejection::Unknown => (RejectionKind::NotFound, "UNKNOWN_WORK"),
+        ReleaseRejection::AwaitsContract => (RejectionKind::FailedPrecondition, "AWAITS_CONTRACT"),
+        ReleaseRejection::NoPrice => (RejectionKind::FailedPrecondition, "NO_PRICE"),
+        ReleaseRejection::Times | ReleaseRejection::Elsewhen { .. } => {
             (RejectionKind::InvalidArgument, "MALFORMED_TIMES")
         }
-        Unreleased::Reason => (RejectionKind::InvalidArgument, "MALFORMED_TEXT"),
+        ReleaseRejection::Reason => (RejectionKind::InvalidArgument, "MALFORMED_TEXT"),
     };
     status_of(kind, reason, refusal.to_string())
 }

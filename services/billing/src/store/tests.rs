@@ -4,7 +4,7 @@ use proptest::prelude::*;
 use trunkline_domain::billing::{Ledger, Month};
 use trunkline_domain::facts::{Activity, BillingFact, Delivered, Outcome, Recorded, UsageUnit, WorkSpan};
 use trunkline_domain::kernel::{Projection, StateHasher};
-use trunkline_domain::samples::{Pen, euros, id};
+use trunkline_domain::samples::{FactRecorder, euros, id};
 use trunkline_domain::vocabulary::{Cell, Channel, CompanyId, Epoch, Millis, Position, Timestamp};
 use trunkline_runtime::event_log::FenceState;
 use trunkline_runtime::host::sources::Mark;
@@ -91,7 +91,7 @@ proptest! {
     ) {
         let dir = tempfile::tempdir().unwrap();
         let store = Store::open(&dir.path().join("ledger.redb")).unwrap();
-        let (mut pen, mut memory) = (Pen::default(), Ledger::default());
+        let (mut pen, mut memory) = (FactRecorder::default(), Ledger::default());
         let facts: Vec<_> = facts.into_iter().map(|(kind, n, hours)| {
             let (at, fact) = fact(kind, n, hours);
             pen.write(at, fact)
@@ -122,7 +122,7 @@ proptest! {
 fn a_month_that_changed_is_not_settled_any_more() {
     let dir = tempfile::tempdir().unwrap();
     let store = Store::open(&dir.path().join("ledger.redb")).unwrap();
-    let (mut pen, company_id) = (Pen::default(), company(0));
+    let (mut pen, company_id) = (FactRecorder::default(), company(0));
     let definitions = StateHasher::new().finish();
     let months: BTreeMap<&str, (Timestamp, Timestamp)> = ["2026-03", "2026-04"]
         .into_iter()
@@ -157,7 +157,9 @@ fn a_store_of_version_1_keeps_its_items_and_forgets_its_settled_months() {
     let path = dir.path().join("ledger.redb");
     let store = Store::open(&path).unwrap();
     let (at, fact) = fact(0, 0, 10);
-    store.enter("ledger", Cell(0), &[record(1, &Pen::default().write(at, fact))], &[], &read(1)).unwrap();
+    store
+        .enter("ledger", Cell(0), &[record(1, &FactRecorder::default().write(at, fact))], &[], &read(1))
+        .unwrap();
     let definitions = StateHasher::new().finish();
     let settling =
         store.begin_settling(&company(0), "2026-03", (Timestamp(0), Timestamp(at)), &definitions).unwrap();

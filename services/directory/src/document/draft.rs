@@ -1,7 +1,7 @@
 //! A contract by itself, before it is agreed: what it would charge can be seen without a document around it.
 
 use serde_saphyr::Location;
-use trunkline_domain::directory::{Placed, Problem, Wanted, problems};
+use trunkline_domain::directory::{DesiredState, Located, Problem, problems};
 use trunkline_domain::facts::{Agent, Company, Contract, Operator, Queue};
 use trunkline_domain::vocabulary::{
     Cell, CompanyId, CountedWhen, Millis, ServiceLevel, Share, Term, TermMetric, TermPeriod, Timestamp,
@@ -36,7 +36,7 @@ pub fn read_contract(text: &str, time_zone: &str) -> Result<Contract, Vec<Placed
         return Err(places.place(&found));
     }
     let draft = contract.contract.clone();
-    let wanted = around(&draft, time_zone, Placed { path: PLACE.to_owned(), wanted: contract });
+    let wanted = around(&draft, time_zone, Located { path: PLACE.to_owned(), wanted: contract });
     let about = |it: &Problem| it.path.starts_with(PLACE);
     let found: Vec<Problem> = problems(&wanted, Timestamp(0)).into_iter().filter(about).collect();
     if found.is_empty() { Ok(draft) } else { Err(places.place(&found)) }
@@ -46,10 +46,10 @@ pub fn read_contract(text: &str, time_zone: &str) -> Result<Contract, Vec<Placed
 fn around(
     draft: &Contract,
     time_zone: &str,
-    contract: Placed<trunkline_domain::directory::WantedContract>,
-) -> Wanted {
-    fn placed<T>(wanted: T) -> Placed<T> {
-        Placed { path: "around".to_owned(), wanted }
+    contract: Located<trunkline_domain::directory::WantedContract>,
+) -> DesiredState {
+    fn placed<T>(wanted: T) -> Located<T> {
+        Located { path: "around".to_owned(), wanted }
     }
     let company_id = &draft.company_id;
     let tariff = draft.tariff.as_deref();
@@ -81,7 +81,7 @@ fn around(
     };
     let queues = tariff.into_iter().flat_map(|it| &it.prices).flat_map(|it| &it.queues);
     let agent_id = "agt_one".parse().expect("a prefix and plain letters are an id");
-    Wanted {
+    DesiredState {
         operator: placed(Operator {
             operator_id: "opr_draft".parse().expect("a prefix and plain letters are an id"),
             name: "Draft".to_owned(),

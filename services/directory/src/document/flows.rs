@@ -2,7 +2,7 @@
 
 use serde_saphyr::Spanned;
 use trunkline_domain::vocabulary::{
-    Act, Asking, Destination, FlowStep, Millis, NumberOf, QueueId, StepWay, Way,
+    Asking, Destination, FlowStep, Millis, NumberOf, QueueId, StepAction, StepTarget, StepWay,
 };
 
 use super::lower::{Lower, unplaced};
@@ -27,15 +27,15 @@ impl Lower {
         let steps = self.all(at, nodes, |it, at, node| {
             next += 1;
             let then = match names.get(next) {
-                Some(name) => Way::Step((*name).to_owned()),
-                None => Way::To(Destination::Queue(queue_id.clone())),
+                Some(name) => StepTarget::Step((*name).to_owned()),
+                None => StepTarget::To(Destination::Queue(queue_id.clone())),
             };
             it.flow_step(at, node, then)
         });
         unplaced(steps)
     }
 
-    fn flow_step(&mut self, at: &str, node: &schema::FlowStep, then: Way) -> FlowStep {
+    fn flow_step(&mut self, at: &str, node: &schema::FlowStep, then: StepTarget) -> FlowStep {
         let schema::FlowStep {
             name,
             say,
@@ -51,17 +51,19 @@ impl Lower {
             to,
         } = node;
         let mut acts = Vec::new();
-        acts.extend(say.as_ref().map(|it| Act::Say { prompt: self.text(at, "say", it) }));
+        acts.extend(say.as_ref().map(|it| StepAction::Say { prompt: self.text(at, "say", it) }));
         acts.extend(menu.as_ref().map(|it| self.one(format!("{at}.menu"), it, Self::menu).wanted));
         acts.extend(digits.as_ref().map(|it| self.one(format!("{at}.digits"), it, Self::digits).wanted));
-        acts.extend(hours.as_ref().map(|it| Act::Hours { calendar_id: self.id(at, "hours", it) }));
-        acts.extend(language.as_ref().map(|it| Act::Language { language: self.text(at, "language", it) }));
+        acts.extend(hours.as_ref().map(|it| StepAction::Hours { calendar_id: self.id(at, "hours", it) }));
+        acts.extend(
+            language.as_ref().map(|it| StepAction::Language { language: self.text(at, "language", it) }),
+        );
         acts.extend(
             priority
                 .as_ref()
-                .map(|it| Act::Priority { by: self.whole(at, "priority", Some(it), "a priority") }),
+                .map(|it| StepAction::Priority { by: self.whole(at, "priority", Some(it), "a priority") }),
         );
-        acts.extend(number.as_ref().map(|it| Act::Number {
+        acts.extend(number.as_ref().map(|it| StepAction::Number {
             of: self.word(at, "number", Some(it), &NumberOf::ALL, |it| it.as_str()),
         }));
         acts.extend(lookup.as_ref().map(|it| self.one(format!("{at}.lookup"), it, Self::lookup).wanted));
@@ -75,7 +77,7 @@ impl Lower {
         });
         FlowStep {
             name: self.text(at, "name", name),
-            act: acts.into_iter().next().unwrap_or(Act::Priority { by: 0 }),
+            act: acts.into_iter().next().unwrap_or(StepAction::Priority { by: 0 }),
             ways: unplaced(ways),
             otherwise: self.way(at, next.as_ref(), to.as_ref()).unwrap_or(then),
         }
@@ -86,11 +88,11 @@ impl Lower {
         at: &str,
         next: Option<&Text>,
         to: Option<&Spanned<schema::Destination>>,
-    ) -> Option<Way> {
+    ) -> Option<StepTarget> {
         match (next, to) {
             (None, None) => None,
-            (Some(next), None) => Some(Way::Step(self.text(at, "next", next))),
-            (None, Some(to)) => Some(Way::To(self.one(format!("{at}.to"), to, Self::place).wanted)),
+            (Some(next), None) => Some(StepTarget::Step(self.text(at, "next", next))),
+            (None, Some(to)) => Some(StepTarget::To(self.one(format!("{at}.to"), to, Self::place).wanted)),
             (Some(_), Some(_)) => {
                 self.problem(at.to_owned(), "a way leads to another step or out of the flow: say next or to");
                 None
@@ -112,13 +114,13 @@ impl Lower {
         }
     }
 
-    fn menu(&mut self, at: &str, node: &schema::Menu) -> Act {
-        Act::Menu(self.asking(at, node.prompt.as_ref(), node.wait.as_ref(), node.tries.as_ref()))
+    fn menu(&mut self, at: &str, node: &schema::Menu) -> StepAction {
+        StepAction::Menu(self.asking(at, node.prompt.as_ref(), node.wait.as_ref(), node.tries.as_ref()))
     }
 
-    fn digits(&mut self, at: &str, node: &schema::Digits) -> Act {
+    fn digits(&mut self, at: &str, node: &schema::Digits) -> StepAction {
         let count = "a number of digits: 1, 2, …";
-        Act::Digits {
+        StepAction::Digits {
             asking: self.asking(at, node.prompt.as_ref(), node.wait.as_ref(), node.tries.as_ref()),
             count_min: node.least.as_ref().map_or(1, |it| self.whole(at, "least", Some(it), count)),
             count_max: self.whole(at, "most", Some(&node.most), count),
@@ -126,8 +128,8 @@ impl Lower {
         }
     }
 
-    fn lookup(&mut self, at: &str, node: &schema::Lookup) -> Act {
-        Act::Lookup {
+    fn lookup(&mut self, at: &str, node: &schema::Lookup) -> StepAction {
+        StepAction::Lookup {
             url: self.text(at, "url", &node.url),
             wait_ms: self.span_or(at, "wait", node.wait.as_ref(), ANSWER_WITHIN),
         }

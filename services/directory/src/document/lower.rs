@@ -9,7 +9,7 @@ use std::str::FromStr;
 use md5::{Digest, Md5};
 use serde_saphyr::{Location, Spanned};
 use sha2::Sha256;
-use trunkline_domain::directory::{Placed, Problem, Wanted};
+use trunkline_domain::directory::{DesiredState, Located, Problem};
 use trunkline_domain::facts::{
     Agent, ApiKey, BlocklistEntry, Calendar, Company, Flow, NotReadyReason, Number, Operator, Queue, Skill,
     WrapUpMode,
@@ -50,7 +50,7 @@ pub(super) fn lower(document: &schema::Document) -> Result<Document, Vec<PlacedP
         .as_ref()
         .map(|node| lower.one("operator.number_plan".to_owned(), node, Lower::number_plan).wanted);
     let operator = lower.one("operator".to_owned(), operator, Lower::operator);
-    let mut wanted = Wanted {
+    let mut wanted = DesiredState {
         operator,
         skills: lower.all("skills", &document.skills, Lower::skill),
         calendars: lower.all("calendars", &document.calendars, Lower::calendar),
@@ -93,7 +93,7 @@ pub(super) fn lower(document: &schema::Document) -> Result<Document, Vec<PlacedP
 }
 
 /// What is wanted alone, where its own place is told with what is around it.
-pub(super) fn unplaced<T>(placed: Vec<Placed<T>>) -> Vec<T> {
+pub(super) fn unplaced<T>(placed: Vec<Located<T>>) -> Vec<T> {
     placed.into_iter().map(|it| it.wanted).collect()
 }
 
@@ -113,10 +113,10 @@ impl Lower {
         path: String,
         node: &Spanned<N>,
         read: impl FnOnce(&mut Self, &str, &N) -> T,
-    ) -> Placed<T> {
+    ) -> Located<T> {
         self.places.put(path.clone(), node.referenced);
         let wanted = read(self, &path, &node.value);
-        Placed { path, wanted }
+        Located { path, wanted }
     }
 
     pub(super) fn all<N, T>(
@@ -124,7 +124,7 @@ impl Lower {
         path: &str,
         nodes: &[Spanned<N>],
         mut read: impl FnMut(&mut Self, &str, &N) -> T,
-    ) -> Vec<Placed<T>> {
+    ) -> Vec<Located<T>> {
         nodes
             .iter()
             .enumerate()

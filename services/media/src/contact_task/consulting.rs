@@ -5,7 +5,8 @@ use std::sync::PoisonError;
 
 use tracing::info;
 use trunkline_domain::media::{
-    Consulted, HANDED_ON_FOR, Input, Line, Onward, Outside, QueueTerms, Target, Transfer,
+    ConsultedParty, ExternalNumber, HANDED_ON_FOR, Input, LegRef, NextDestination, QueueTerms, Target,
+    Transfer,
 };
 use trunkline_domain::vocabulary::{AgentId, Channel, LegId, Millis, Owner, PhoneNumber, Timestamp};
 
@@ -65,12 +66,12 @@ impl ContactTask {
             }
             Handling::Consult(Target::Agent(colleague)) => {
                 self.colleague(now, agent_id, &colleague)?;
-                Ok(Input::Consult(Consulted::Agent(colleague)))
+                Ok(Input::Consult(ConsultedParty::Agent(colleague)))
             }
             Handling::Consult(Target::Number(number)) => {
                 self.may_call(now, &number)?;
                 let leg_id = self.node.platform.mint.leg();
-                Ok(Input::Consult(Consulted::Number { leg_id, number }))
+                Ok(Input::Consult(ConsultedParty::Number { leg_id, number }))
             }
             Handling::Consult(Target::Queue(_)) => Err(NotDone::Refused(
                 "NOT_A_PERSON",
@@ -95,7 +96,7 @@ impl ContactTask {
         now: Timestamp,
         agent_id: &AgentId,
         target: &Target,
-    ) -> Result<(Onward, Option<Owner>), NotDone> {
+    ) -> Result<(NextDestination, Option<Owner>), NotDone> {
         let from = self.engine.queue().cloned().ok_or(NotDone::TooLate)?;
         match target {
             Target::Queue(queue_id) => {
@@ -104,23 +105,23 @@ impl ContactTask {
                 let ours = queue.filter(|it| Some(&it.company_id) == self.engine.company_id());
                 let queue = ours.filter(|it| it.plan.channel == Channel::Voice);
                 let queue = queue.ok_or(NotDone::Refused("UNKNOWN_QUEUE", "has no such queue for calls"))?;
-                Ok((Onward::Queue(Box::new(QueueTerms::of(queue))), None))
+                Ok((NextDestination::Queue(Box::new(QueueTerms::of(queue))), None))
             }
             Target::Agent(colleague) => {
                 self.colleague(now, agent_id, colleague)?;
                 let owner = Owner { agent_id: colleague.clone(), until: now + HANDED_ON_FOR };
-                Ok((Onward::Queue(Box::new(from)), Some(owner)))
+                Ok((NextDestination::Queue(Box::new(from)), Some(owner)))
             }
             Target::Number(number) => {
                 self.may_call(now, number)?;
-                let outside = Outside {
+                let outside = ExternalNumber {
                     leg_id: self.node.platform.mint.leg(),
                     number: number.clone(),
                     trunk_id: None,
                     ring_ms: RINGS_FOR,
-                    otherwise: Onward::Queue(Box::new(from)),
+                    otherwise: NextDestination::Queue(Box::new(from)),
                 };
-                Ok((Onward::Outside(Box::new(outside)), None))
+                Ok((NextDestination::Outside(Box::new(outside)), None))
             }
         }
     }
@@ -162,14 +163,14 @@ impl ContactTask {
     }
 
     /// Lets these lines, and no others, hear each other.
-    pub(super) async fn connect(&mut self, lines: &[Line]) {
-        if lines.contains(&Line::Caller) {
+    pub(super) async fn connect(&mut self, lines: &[LegRef]) {
+        if lines.contains(&LegRef::Caller) {
             // The agent is back with the caller, or has left it.
             self.end_second(480).await;
         } else {
             self.answer_second();
         }
-        let aside = !lines.contains(&Line::Caller);
+        let aside = !lines.contains(&LegRef::Caller);
         let mut legs = Vec::with_capacity(lines.len());
         for line in lines {
             let Some(session) = self.session_of(line, aside) else { return };
@@ -186,17 +187,17 @@ impl ContactTask {
 
     /// The audio of a line. `aside` when the agent talks past the caller: an agent that called from its phone does so on
     /// a line of its own.
-    fn session_of(&self, line: &Line, aside: bool) -> Option<&Session> {
+    fn session_of(&self, line: &LegRef, aside: bool) -> Option<&Session> {
         match line {
-            Line::Caller => self.caller.session.as_ref(),
-            Line::Agent(offer_id) => {
+            LegRef::Caller => self.caller.session.as_ref(),
+            LegRef::Agent(offer_id) => {
                 let second = self.second.as_ref().filter(|it| aside && it.offer_id == *offer_id);
                 match second {
                     Some(second) => Some(&second.session),
                     None => self.agents.get(offer_id)?.session.as_ref(),
                 }
             }
-            Line::Outside(leg_id) => {
+            LegRef::Outside(leg_id) => {
                 self.outside.as_ref().filter(|leg| leg.leg_id == *leg_id).map(|leg| &leg.session)
             }
         }

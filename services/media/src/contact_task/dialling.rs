@@ -1,7 +1,7 @@
 //! An agent's phone has dialled a customer. Its call becomes the agent's leg when routing offers the contact, and is
 //! answered when the customer answers.
 
-use trunkline_domain::media::{Input, Line};
+use trunkline_domain::media::{Input, LegRef};
 use trunkline_domain::vocabulary::{LegId, OfferId};
 
 use super::{ContactTask, Fenced};
@@ -81,7 +81,7 @@ impl ContactTask {
                 self.turn(now, Input::Closed).await
             }
             (ServerSignal::NeverAcked | ServerSignal::Gone, Some(offer_id)) => {
-                self.gone(now, Line::Agent(offer_id)).await
+                self.gone(now, LegRef::Agent(offer_id)).await
             }
             // RFC 3261 §9.2: after the final response a CANCEL changes nothing.
             _ => Ok(()),

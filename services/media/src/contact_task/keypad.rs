@@ -1,7 +1,7 @@
 //! The leg of an agent's phone, and the DTMF feature codes that the agent types on it.
 
 use tracing::info;
-use trunkline_domain::media::{FeatureKeys, KeyCommand, Pressed, REFUSED};
+use trunkline_domain::media::{FeatureKeyMatch, FeatureKeys, KeyCommand, REFUSED};
 use trunkline_domain::vocabulary::{AgentId, Key, OfferId, Timestamp};
 
 use super::{ContactTask, Fenced, SAME_PRESS};
@@ -50,7 +50,7 @@ impl ContactTask {
     ) -> Result<(), Fenced> {
         let pause = at.since(self.keypad.pressed_at.replace(at).unwrap_or(at));
         match (self.keypad.keys.press(key, pause), self.line_of(offer_id)) {
-            (Pressed::Command(command), Some(line)) => self.typed(at, line, command).await,
+            (FeatureKeyMatch::Command(command), Some(line)) => self.typed(at, line, command).await,
             _ => Ok(()),
         }
     }

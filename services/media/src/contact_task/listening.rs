@@ -4,7 +4,7 @@
 use tracing::{debug, info};
 use trunkline_domain::facts::ContactFact;
 use trunkline_domain::media::{Input, SupervisorRefusal};
-use trunkline_domain::vocabulary::{AgentId, LegId, Listening, OfferId, Timestamp};
+use trunkline_domain::vocabulary::{AgentId, LegId, MonitorMode, OfferId, Timestamp};
 
 use super::{ContactTask, Fenced};
 use crate::letter::{NotDone, PhoneSignal};
@@ -26,7 +26,7 @@ fn not_supervised(why: SupervisorRefusal) -> NotDone {
 /// A supervisor that listens, or whose phone rings.
 pub(super) struct Listener {
     agent_id: AgentId,
-    heard_by: Listening,
+    heard_by: MonitorMode,
     line: SideLine,
 }
 
@@ -36,7 +36,7 @@ impl ContactTask {
         &mut self,
         now: Timestamp,
         agent_id: &AgentId,
-        heard_by: Listening,
+        heard_by: MonitorMode,
     ) -> Result<Result<(), NotDone>, Fenced> {
         if let Some(listener) = self.listeners.iter_mut().find(|it| it.agent_id == *agent_id) {
             let (changed, listens) = (listener.heard_by != heard_by, listener.line.dialog.is_some());
@@ -83,7 +83,7 @@ impl ContactTask {
         Ok(true)
     }
 
-    fn call_listener(&mut self, agent_id: &AgentId, heard_by: Listening) -> Result<(), NotDone> {
+    fn call_listener(&mut self, agent_id: &AgentId, heard_by: MonitorMode) -> Result<(), NotDone> {
         let refused = |code, words| Err(NotDone::Refused(code, words));
         if let Some(why) = self.engine.refuses_listener(agent_id, self.listeners.len()) {
             return Err(not_supervised(why));
@@ -139,7 +139,7 @@ impl ContactTask {
         &mut self,
         at: Timestamp,
         agent_id: &AgentId,
-        heard_by: Listening,
+        heard_by: MonitorMode,
     ) -> Result<(), Fenced> {
         let Some(company_id) = self.engine.company_id().cloned().filter(|_| !self.closed) else {
             return Ok(());
@@ -159,9 +159,9 @@ impl ContactTask {
         let listening: Vec<(LegHandle, Audience)> = listening
             .map(|it| {
                 let audience = match it.heard_by {
-                    Listening::Silent => Audience::Nobody,
-                    Listening::ToAgent => Audience::One(agent),
-                    Listening::ToBoth => Audience::All,
+                    MonitorMode::Silent => Audience::Nobody,
+                    MonitorMode::ToAgent => Audience::One(agent),
+                    MonitorMode::ToBoth => Audience::All,
                 };
                 it.line.session.address(&self.node);
                 (it.line.session.media.handle, audience)
@@ -188,7 +188,7 @@ impl ContactTask {
     /// The lines of the supervisors that both sides hear.
     pub(super) fn joined_listeners(&self) -> impl Iterator<Item = LegHandle> {
         let joined =
-            self.listeners.iter().filter(|it| it.line.dialog.is_some() && it.heard_by == Listening::ToBoth);
+            self.listeners.iter().filter(|it| it.line.dialog.is_some() && it.heard_by == MonitorMode::ToBoth);
         joined.map(|it| it.line.session.media.handle)
     }
 

@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use trunkline_domain::media::{CallSignal, Input, Line};
+use trunkline_domain::media::{CallSignal, Input, LegRef};
 use trunkline_domain::vocabulary::{Party, Timestamp};
 
 use super::regaining::{TRIES, invite_again};
@@ -25,9 +25,9 @@ impl ContactTask {
 
     /// Refreshes the sessions that are due, and ends those that the other side did not refresh.
     pub(super) async fn refresh(&mut self, now: Timestamp) -> Result<(), Fenced> {
-        let agents = self.agents.keys().cloned().map(Line::Agent);
-        let outside = self.outside.iter().map(|leg| Line::Outside(leg.leg_id.clone()));
-        for line in std::iter::once(Line::Caller).chain(agents).chain(outside).collect::<Vec<_>>() {
+        let agents = self.agents.keys().cloned().map(LegRef::Agent);
+        let outside = self.outside.iter().map(|leg| LegRef::Outside(leg.leg_id.clone()));
+        for line in std::iter::once(LegRef::Caller).chain(agents).chain(outside).collect::<Vec<_>>() {
             let Some((dialog, _)) = self.party(&line) else { continue };
             let Some(refreshing) = dialog.refreshing.filter(|it| it.due_at <= now) else { continue };
             dialog.refreshing = Some(refreshing.again(now)).filter(|it| !it.theirs);
@@ -42,7 +42,7 @@ impl ContactTask {
         Ok(())
     }
 
-    async fn refresh_by_update(&mut self, line: Line, refreshing: Refreshing) {
+    async fn refresh_by_update(&mut self, line: LegRef, refreshing: Refreshing) {
         let (node, contact) = (Arc::clone(&self.node), self.outbox.clone());
         let Some((dialog, _)) = self.party(&line) else { return };
         let target = dialog.remote_target().to_owned();
@@ -61,7 +61,7 @@ impl ContactTask {
     }
 
     /// Refreshes the session with a side that takes no UPDATE. The answer comes as [`Letter::Refreshed`].
-    fn refresh_by_invite(&mut self, line: Line) {
+    fn refresh_by_invite(&mut self, line: LegRef) {
         let (node, contact) = (Arc::clone(&self.node), self.outbox.clone());
         let Some((dialog, session)) = self.party(&line) else { return };
         let (again, offer) = (dialog.clone(), session.offer());
@@ -73,7 +73,11 @@ impl ContactTask {
     }
 
     /// A party answered our re-INVITE.
-    pub(super) async fn refreshed(&mut self, line: Line, answer: Option<Box<Message>>) -> Result<(), Fenced> {
+    pub(super) async fn refreshed(
+        &mut self,
+        line: LegRef,
+        answer: Option<Box<Message>>,
+    ) -> Result<(), Fenced> {
         let now = self.node.now();
         let Some(answer) = answer.filter(|answer| !is_gone(answer)) else {
             return self.gone(now, line).await;
@@ -81,9 +85,9 @@ impl ContactTask {
         // After a refusal the session stays as it was.
         let held = self.hear_again(&line, &answer).await;
         let (by, offer_id) = match &line {
-            Line::Caller => (Party::Caller, None),
-            Line::Agent(offer_id) => (Party::Agent, Some(offer_id)),
-            Line::Outside(_) => (Party::Outside, None),
+            LegRef::Caller => (Party::Caller, None),
+            LegRef::Agent(offer_id) => (Party::Agent, Some(offer_id)),
+            LegRef::Outside(_) => (Party::Outside, None),
         };
         match held.filter(|_| self.may_hold(by, offer_id)) {
             Some(held) => self.turn(now, Input::Direction { by, held }).await,
@@ -92,11 +96,11 @@ impl ContactTask {
     }
 
     /// A party no longer knows the call, or did not refresh it in time.
-    pub(super) async fn gone(&mut self, now: Timestamp, line: Line) -> Result<(), Fenced> {
+    pub(super) async fn gone(&mut self, now: Timestamp, line: LegRef) -> Result<(), Fenced> {
         let input = match line.clone() {
-            Line::Caller => return self.turn(now, Input::CallerFailed).await,
-            Line::Agent(offer_id) => Input::AgentBye { offer_id },
-            Line::Outside(leg_id) => Input::Called { leg_id, signal: CallSignal::HungUp },
+            LegRef::Caller => return self.turn(now, Input::CallerFailed).await,
+            LegRef::Agent(offer_id) => Input::AgentBye { offer_id },
+            LegRef::Outside(leg_id) => Input::Called { leg_id, signal: CallSignal::HungUp },
         };
         let Some((dialog, _)) = self.party(&line) else { return Ok(()) };
         dialog.refreshing = None;
@@ -104,7 +108,7 @@ impl ContactTask {
         let (bye, dialog) = (dialog.request(Method::Bye), dialog.clone());
         let target = next_hop(&self.node, &dialog).await;
         self.node.stack.request(bye, target).await;
-        if let Line::Agent(offer_id) = &line
+        if let LegRef::Agent(offer_id) = &line
             && let Some(agent) = self.agents.get_mut(offer_id)
         {
             agent.dialog = None;

@@ -6,7 +6,7 @@ use std::time::Duration;
 use tokio::sync::mpsc;
 use tracing::info;
 use trunkline_domain::facts::SipDialog;
-use trunkline_domain::media::{Input, Line};
+use trunkline_domain::media::{Input, LegRef};
 use trunkline_domain::vocabulary::{LegId, Party};
 
 use super::{ContactTask, Fenced};
@@ -102,14 +102,14 @@ impl ContactTask {
     }
 
     /// The dialog and the audio of a party.
-    pub(super) fn party(&mut self, line: &Line) -> Option<(&mut Dialog, &mut Session)> {
+    pub(super) fn party(&mut self, line: &LegRef) -> Option<(&mut Dialog, &mut Session)> {
         match line {
-            Line::Caller => self.caller.dialog.as_mut().zip(self.caller.session.as_mut()),
-            Line::Agent(offer_id) => {
+            LegRef::Caller => self.caller.dialog.as_mut().zip(self.caller.session.as_mut()),
+            LegRef::Agent(offer_id) => {
                 let agent = self.agents.get_mut(offer_id)?;
                 agent.dialog.as_mut().zip(agent.session.as_mut())
             }
-            Line::Outside(leg_id) => {
+            LegRef::Outside(leg_id) => {
                 let leg = self.outside.as_mut().filter(|leg| leg.leg_id == *leg_id)?;
                 Some((&mut leg.dialog, &mut leg.session))
             }
@@ -117,7 +117,7 @@ impl ContactTask {
     }
 
     /// Invites a party again. The answer comes as [`Letter::Regained`].
-    pub(super) fn regain(&mut self, line: Line) {
+    pub(super) fn regain(&mut self, line: LegRef) {
         self.regaining += 1;
         let node = Arc::clone(&self.node);
         let Some((dialog, session)) = self.party(&line) else {
@@ -135,7 +135,11 @@ impl ContactTask {
     }
 
     /// A party answered or refused, or did not answer in time.
-    pub(super) async fn regained(&mut self, line: Line, answer: Option<Box<Message>>) -> Result<(), Fenced> {
+    pub(super) async fn regained(
+        &mut self,
+        line: LegRef,
+        answer: Option<Box<Message>>,
+    ) -> Result<(), Fenced> {
         let now = self.node.now();
         let held = match &answer {
             Some(answer) => self.hear_again(&line, answer).await,
@@ -145,8 +149,8 @@ impl ContactTask {
             let status = answer.and_then(|answer| answer.status());
             info!(contact_id = %self.stream.contact_id, ?status, "a party of a call that was taken over did not answer");
         }
-        let by = if line == Line::Caller { Party::Caller } else { Party::Agent };
-        let holds = matches!(line, Line::Caller | Line::Agent(_));
+        let by = if line == LegRef::Caller { Party::Caller } else { Party::Agent };
+        let holds = matches!(line, LegRef::Caller | LegRef::Agent(_));
         self.turn(now, Input::Regained { line, answered: held.is_some() }).await?;
         if let Some(held) = held.filter(|_| holds) {
             self.turn(now, Input::Direction { by, held }).await?;
@@ -159,7 +163,7 @@ impl ContactTask {
     }
 
     /// Takes a party's answer. Returns whether the party holds the other side, or `None` when it has no audio for us.
-    pub(super) async fn hear_again(&mut self, line: &Line, answer: &Message) -> Option<bool> {
+    pub(super) async fn hear_again(&mut self, line: &LegRef, answer: &Message) -> Option<bool> {
         let (node, now) = (Arc::clone(&self.node), self.node.now());
         let (dialog, session) = self.party(line)?;
         if !answer.status().is_some_and(|status| (200..300).contains(&status)) {

@@ -14,7 +14,7 @@
 
 use std::time::{Duration, Instant};
 
-use trunkline_domain::media::{FeatureKeys, KeyCommand, Pressed};
+use trunkline_domain::media::{FeatureKeyMatch, FeatureKeys, KeyCommand};
 use trunkline_domain::vocabulary::{Key, Millis};
 
 use crate::wire::rtp::Header;
@@ -79,10 +79,10 @@ impl Commands {
     pub(super) fn press(&mut self, now: Instant, key: Key) -> Option<KeyCommand> {
         let pause = now.saturating_duration_since(self.pressed_at.replace(now).unwrap_or(now));
         let pressed = self.keys.press(key, Millis(i64::try_from(pause.as_millis()).unwrap_or(i64::MAX)));
-        self.kept = pressed != Pressed::Passes;
+        self.kept = pressed != FeatureKeyMatch::Passes;
         match pressed {
-            Pressed::Command(command) => Some(command),
-            Pressed::Passes | Pressed::Kept => None,
+            FeatureKeyMatch::Command(command) => Some(command),
+            FeatureKeyMatch::Passes | FeatureKeyMatch::Kept => None,
         }
     }
 }

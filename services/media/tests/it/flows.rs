@@ -15,13 +15,13 @@ fn asking(prompt: &str) -> Asking {
     Asking { prompt: prompt.to_owned(), wait_ms: Millis(10_000), tries: 2 }
 }
 
-fn step(name: &str, act: Act, ways: &[(&str, Way)], otherwise: Way) -> FlowStep {
+fn step(name: &str, act: StepAction, ways: &[(&str, StepTarget)], otherwise: StepTarget) -> FlowStep {
     let ways = ways.iter().map(|(when, way)| StepWay { when: (*when).to_owned(), way: way.clone() });
     FlowStep { name: name.to_owned(), act, ways: ways.collect(), otherwise }
 }
 
-fn to(name: &str) -> Way {
-    Way::Step(name.to_owned())
+fn to(name: &str) -> StepTarget {
+    StepTarget::Step(name.to_owned())
 }
 
 /// Every step that was taken, with what came out.
@@ -57,13 +57,13 @@ async fn program() -> (String, tokio::sync::oneshot::Receiver<String>) {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn keys_digits_and_a_program_decide_how_a_caller_waits() {
     let (world, (url, asked)) = (World::new().await, program().await);
-    let queue = || Way::To(Destination::Queue(id("que_sales")));
-    let digits = Act::Digits { asking: asking("hello"), count_min: 2, count_max: 4, secret: false };
+    let queue = || StepTarget::To(Destination::Queue(id("que_sales")));
+    let digits = StepAction::Digits { asking: asking("hello"), count_min: 2, count_max: 4, secret: false };
     let steps_of_sales = vec![
-        step("choose", Act::Menu(asking("hello")), &[("1", to("number"))], queue()),
+        step("choose", StepAction::Menu(asking("hello")), &[("1", to("number"))], queue()),
         step("number", digits, &[], to("who")),
-        step("who", Act::Lookup { url, wait_ms: Millis(5_000) }, &[("gold", to("first"))], queue()),
-        step("first", Act::Priority { by: -5 }, &[], queue()),
+        step("who", StepAction::Lookup { url, wait_ms: Millis(5_000) }, &[("gold", to("first"))], queue()),
+        step("first", StepAction::Priority { by: -5 }, &[], queue()),
     ];
     let flow = Flow { steps: steps_of_sales, greeting_prompt: String::new(), ..flow("sales", "sales") };
     world.define(vec![revision(2, 0), DirectoryFact::FlowDefined(flow)]).await;
@@ -102,8 +102,8 @@ async fn keys_digits_and_a_program_decide_how_a_caller_waits() {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_caller_grades_the_conversation_when_the_agent_has_hung_up() {
     let world = World::new().await;
-    let end = || Way::To(Destination::End { prompt: "closed".to_owned() });
-    let grade = step("grade", Act::Menu(asking("hello")), &[("5", end())], end());
+    let end = || StepTarget::To(Destination::End { prompt: "closed".to_owned() });
+    let grade = step("grade", StepAction::Menu(asking("hello")), &[("5", end())], end());
     let survey = Flow { steps: vec![grade], greeting_prompt: String::new(), ..flow("survey", "sales") };
     let sales = Flow { survey_flow_id: Some(id("flw_survey")), ..flow("sales", "sales") };
     let flows = [survey, sales].map(DirectoryFact::FlowDefined);

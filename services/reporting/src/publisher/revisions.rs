@@ -351,7 +351,7 @@ fn mark_row(position: Position, fence: &FenceState, rounds: &Rounds) -> MarkRow 
 #[cfg(test)]
 mod tests {
     use trunkline_domain::reporting::{LATE_MS, Measurement, Span};
-    use trunkline_domain::samples::{Pen, id};
+    use trunkline_domain::samples::{FactRecorder, id};
 
     use super::*;
 
@@ -368,7 +368,7 @@ mod tests {
             to: Timestamp(86_400_000),
         };
         let figures = day.decide(None, Measurement::default(), day.to + LATE_MS, None).unwrap();
-        let outcome = Pen::default().outcome(0, [ReportFact::FiguresPublished(figures)]);
+        let outcome = FactRecorder::default().outcome(0, [ReportFact::FiguresPublished(figures)]);
         let delivered = Delivered { position: Position(1), lane: String::new(), outcome };
         revisions.write(Cell(0), &delivered, &FenceState::new(), Durability::Immediate).unwrap();
         revisions.take(Cell(0), &delivered, &FenceState::new(), Durability::Immediate).unwrap();

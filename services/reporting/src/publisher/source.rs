@@ -4,7 +4,8 @@ use std::collections::BTreeMap;
 
 use trunkline_domain::facts::Figure;
 use trunkline_domain::reporting::{
-    ContactRecord, Counted, Definitions, Figures, Measurement, Metric, Scope, Span, Stay, TermMeter, stays,
+    ContactRecord, Counted, CountedVisit, Definitions, Figures, Measurement, Metric, Scope, Span, TermMeter,
+    stays,
 };
 use trunkline_domain::vocabulary::{
     Cell, CompanyId, ContactId, InputPosition, LogName, QueueId, ServiceLevel, Timestamp,
@@ -151,11 +152,11 @@ fn figures(
     span: &Span,
     definitions: &Definitions,
     past: Option<&Past>,
-    here: &[Vec<Stay>],
+    here: &[Vec<CountedVisit>],
 ) -> Option<Vec<Figure>> {
     let mut thresholds = definitions.thresholds_of(&span.company_id);
     let mut sums: BTreeMap<Option<QueueId>, Figures> = BTreeMap::from([(None, Figures::default())]);
-    let mut add = |stays: &mut [Stay]| {
+    let mut add = |stays: &mut [CountedVisit]| {
         stays.iter_mut().for_each(|stay| thresholds.set(stay));
         let mut count = |queue_id: Option<QueueId>, it: &Counted| {
             if (span.from..span.to).contains(&it.wait.entered_at) {

@@ -1,14 +1,17 @@
 //! The figures of a month by which invoices give credits and bonuses: how the agreed terms were kept.
 
 use trunkline_domain::facts::Figure;
-use trunkline_domain::reporting::{Definitions, Share, Span, Stay, TermMeter};
+use trunkline_domain::reporting::{CountedVisit, Definitions, Share, Span, TermMeter};
 use trunkline_domain::vocabulary::Millis;
 
 use super::source::readable;
 use crate::store::Past;
 
 /// Copies of the visits of those contacts that belong to the company of a span.
-pub(super) fn of_company(contacts: &[Vec<Stay>], span: &Span) -> impl Iterator<Item = Vec<Stay>> {
+pub(super) fn of_company(
+    contacts: &[Vec<CountedVisit>],
+    span: &Span,
+) -> impl Iterator<Item = Vec<CountedVisit>> {
     contacts.iter().filter(|stays| stays.iter().any(|it| it.company_id == span.company_id)).cloned()
 }
 
@@ -18,7 +21,7 @@ pub(super) fn figures(
     span: &Span,
     definitions: &Definitions,
     past: Option<&Past>,
-    here: &[Vec<Stay>],
+    here: &[Vec<CountedVisit>],
 ) -> Option<Vec<Figure>> {
     // A day is written with two hyphens.
     if span.period.matches('-').count() != 1 {
@@ -31,7 +34,7 @@ pub(super) fn figures(
         return Some(Vec::new());
     }
     let mut thresholds = definitions.thresholds_of(&span.company_id);
-    let mut add = |stays: &mut [Stay]| {
+    let mut add = |stays: &mut [CountedVisit]| {
         stays.iter_mut().for_each(|stay| thresholds.set(stay));
         meters.iter_mut().for_each(|meter| meter.add_contact(stays));
     };
@@ -53,8 +56,8 @@ mod tests {
     use trunkline_domain::contact::QueueEntry;
     use trunkline_domain::facts::{Company, DirectoryFact};
     use trunkline_domain::kernel::Projection;
-    use trunkline_domain::reporting::{Leaving, Measured};
-    use trunkline_domain::samples::{self, Pen, id, revision};
+    use trunkline_domain::reporting::{Measured, VisitExit};
+    use trunkline_domain::samples::{self, FactRecorder, id, revision};
     use trunkline_domain::vocabulary::{CountedWhen, Term, TermMetric, TermPeriod, Timestamp};
 
     use super::*;
@@ -71,7 +74,7 @@ mod tests {
             Term { counted_when, ..term }
         };
         let terms = vec![term("entered", CountedWhen::Entered), term("left", CountedWhen::Left)];
-        let (mut definitions, mut pen) = (Definitions::default(), Pen::default());
+        let (mut definitions, mut pen) = (Definitions::default(), FactRecorder::default());
         for fact in [
             revision(1, 0),
             DirectoryFact::OperatorDefined(samples::operator()),
@@ -82,8 +85,8 @@ mod tests {
         let stay = |entered: &str, left: &str| {
             let begun = Measured::begun(id("que_a"), at(entered));
             let measured =
-                Measured { left_at: at(left), ended_at: at(left), leaving: Leaving::Answered, ..begun };
-            vec![Stay {
+                Measured { left_at: at(left), ended_at: at(left), leaving: VisitExit::Answered, ..begun };
+            vec![CountedVisit {
                 company_id: id("cmp_a"),
                 measured,
                 reason: None,

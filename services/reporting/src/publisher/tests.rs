@@ -2,7 +2,7 @@ use std::path::{Path, PathBuf};
 
 use tokio::task::JoinHandle;
 use trunkline_domain::facts::{AgentFact, ContactFact, Figure, FlowOutReason, LogFact};
-use trunkline_domain::samples::{self, Pen, id, revision};
+use trunkline_domain::samples::{self, FactRecorder, id, revision};
 use trunkline_domain::vocabulary::ContactEndCause;
 use trunkline_proto::convert::{self, WireFact};
 use trunkline_runtime::clock::{Clock, ManualClock};
@@ -24,13 +24,13 @@ const DAY: &str = "2026-01-01";
 
 struct Scribe<F> {
     writer: FactWriter<F>,
-    pen: Pen,
+    pen: FactRecorder,
 }
 
 impl<F: WireFact> Scribe<F> {
     async fn open(log: &SharedLog, lane: &str) -> Self {
         let (writer, _) = FactWriter::open(log, Cell(0), lane, Epoch(1)).await.unwrap();
-        Self { writer, pen: Pen::default() }
+        Self { writer, pen: FactRecorder::default() }
     }
 
     /// Gives the id of the last fact.

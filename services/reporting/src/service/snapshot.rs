@@ -1,7 +1,7 @@
 //! What is known of a company's visits at one moment, from memory and store together.
 
 use tonic::Status;
-use trunkline_domain::reporting::{Counted, Definitions, Scope, Stay, stays};
+use trunkline_domain::reporting::{Counted, CountedVisit, Definitions, Scope, stays};
 use trunkline_domain::vocabulary::{CompanyId, Timestamp};
 use trunkline_proto::reporting::v1 as api;
 
@@ -19,7 +19,7 @@ pub(super) struct Snapshot {
     range: (Timestamp, Timestamp),
     past: Option<Past>,
     /// The visits of each contact in memory.
-    here: Vec<Vec<Stay>>,
+    here: Vec<Vec<CountedVisit>>,
 }
 
 impl Reports {
@@ -45,7 +45,7 @@ impl Snapshot {
     ) -> Result<Self, Status> {
         let (past, records) = book.whole().map_err(|error| unreadable(&error))?;
         let here = records.map(|record| stays(record, &book.reporting.agents.handlings, now));
-        let wanted = |it: &Stay| it.company_id == company_id && within(range, it.measured.entered_at);
+        let wanted = |it: &CountedVisit| it.company_id == company_id && within(range, it.measured.entered_at);
         let here = here.filter(|stays| stays.iter().any(wanted));
         let here = here.collect();
         let company = book.directory.last_company(&company_id, now);
@@ -77,9 +77,9 @@ impl Snapshot {
     }
 
     /// Gives all visits of each contact, with their thresholds set.
-    pub(super) fn each(&self, mut each: impl FnMut(&[Stay])) -> Result<(), Status> {
+    pub(super) fn each(&self, mut each: impl FnMut(&[CountedVisit])) -> Result<(), Status> {
         let mut thresholds = self.definitions.thresholds_of(&self.company_id);
-        let mut give = |stays: &mut [Stay]| {
+        let mut give = |stays: &mut [CountedVisit]| {
             stays.iter_mut().for_each(|stay| thresholds.set(stay));
             each(stays);
         };

@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use redb::{ReadTransaction, ReadableDatabase, ReadableTable};
-use trunkline_domain::reporting::{ContactRecord, Quarter, Stay, Timesheet};
+use trunkline_domain::reporting::{ContactRecord, CountedVisit, Quarter, Timesheet};
 use trunkline_domain::vocabulary::{AgentId, Cell, CompanyId, ContactId, LogName, Position, Timestamp};
 
 use super::chunks::{DAY_MS, HeadRow, day_of, intact};
@@ -162,7 +162,7 @@ impl Past {
         &self,
         company_id: &CompanyId,
         range: (Timestamp, Timestamp),
-        each: impl FnMut(&mut [Stay]),
+        each: impl FnMut(&mut [CountedVisit]),
     ) -> Result<(), StoreError> {
         self.noted(self.read_stays(company_id, range, each))
     }
@@ -171,7 +171,7 @@ impl Past {
         &self,
         company_id: &CompanyId,
         (from, to): (Timestamp, Timestamp),
-        mut each: impl FnMut(&mut [Stay]),
+        mut each: impl FnMut(&mut [CountedVisit]),
     ) -> Result<(), StoreError> {
         let Some(company) = self.names.find(company_id.as_str()) else { return Ok(()) };
         let heads = self.read.open_table(HEADS).map_err(failed("read"))?;

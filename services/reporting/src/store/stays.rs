@@ -8,7 +8,7 @@ use std::str::FromStr;
 
 use trunkline_domain::contact::QueueEntry;
 use trunkline_domain::facts::FlowOutReason;
-use trunkline_domain::reporting::{Leaving, Measured, Stay, Work};
+use trunkline_domain::reporting::{CountedVisit, Measured, VisitExit, Work};
 use trunkline_domain::vocabulary::{AgentId, CompanyId, IdError, Millis, QueueId, Timestamp};
 
 use super::chunks::short;
@@ -18,15 +18,20 @@ use super::{StoreError, bad_row};
 use crate::rows::RowError;
 
 /// The ways to leave a queue, by their numbers in the low three bits of [`StayLine::leaving`].
-const LEAVINGS: [Leaving; 5] =
-    [Leaving::Waiting, Leaving::Answered, Leaving::Abandoned, Leaving::CalledBack, Leaving::FlowedOut];
+const LEAVINGS: [VisitExit; 5] = [
+    VisitExit::Waiting,
+    VisitExit::Answered,
+    VisitExit::Abandoned,
+    VisitExit::CalledBack,
+    VisitExit::FlowedOut,
+];
 /// The next three bits hold the position in [`QueueEntry::ALL`], from 1.
 const ENTRY_SHIFT: u8 = 3;
 /// Version 6 set this bit in the visits of callbacks and outbound calls.
 const CALLED_BACK_V6: u8 = 0x80;
 
 /// Appends the rows of a visit. `begin` is the beginning of the contact's day.
-pub(super) fn put(rows: &mut Vec<u8>, names: &Names, stay: &Stay, line: u32, begin: i64) {
+pub(super) fn put(rows: &mut Vec<u8>, names: &Names, stay: &CountedVisit, line: u32, begin: i64) {
     let it = &stay.measured;
     let leaving = LEAVINGS.iter().position(|leaving| *leaving == it.leaving).unwrap_or_default() as u8;
     let entry = QueueEntry::ALL.iter().position(|entry| *entry == stay.entry).unwrap_or_default() as u8 + 1;
@@ -111,7 +116,7 @@ pub(super) struct StayDecoder<'a> {
     queues: Vec<Option<QueueId>>,
     agents: Vec<Option<AgentId>>,
     reasons: BTreeMap<u32, Option<FlowOutReason>>,
-    stays: Vec<Stay>,
+    stays: Vec<CountedVisit>,
 }
 
 impl<'a> StayDecoder<'a> {
@@ -121,7 +126,11 @@ impl<'a> StayDecoder<'a> {
     }
 
     /// The visits of a contact, in order. `begin` is the beginning of its day.
-    pub fn decode(&mut self, contact: ContactRows<'_>, begin: i64) -> Result<&mut [Stay], StoreError> {
+    pub fn decode(
+        &mut self,
+        contact: ContactRows<'_>,
+        begin: i64,
+    ) -> Result<&mut [CountedVisit], StoreError> {
         self.stays.clear();
         let mut follows_visit = false;
         for row in contact.rows.chunks_exact(StayLine::WIDTH) {
@@ -144,7 +153,7 @@ impl<'a> StayDecoder<'a> {
         Ok(&mut self.stays)
     }
 
-    fn visit(&mut self, row: StayLine, begin: i64) -> Result<Stay, StoreError> {
+    fn visit(&mut self, row: StayLine, begin: i64) -> Result<CountedVisit, StoreError> {
         let bad = |field| bad_row("a visit")(RowError::Field(field));
         let entered_at = Timestamp(begin + i64::from(row.entered));
         let left_at = entered_at + millis(row.waited);
@@ -168,12 +177,12 @@ impl<'a> StayDecoder<'a> {
         let entry = match usize::from((row.leaving >> ENTRY_SHIFT) & 7).checked_sub(1) {
             Some(position) => *QueueEntry::ALL.get(position).ok_or_else(|| bad("entry"))?,
             None => {
-                let answered_before = self.stays.last().map(|it| it.measured.leaving == Leaving::Answered);
+                let answered_before = self.stays.last().map(|it| it.measured.leaving == VisitExit::Answered);
                 crate::rows::entry_v6(row.leaving & CALLED_BACK_V6 != 0, answered_before)
             }
         };
         let work = sole_work(&measured).into_iter().collect();
-        Ok(Stay { company_id: self.company_id.clone(), measured, reason, entry, work })
+        Ok(CountedVisit { company_id: self.company_id.clone(), measured, reason, entry, work })
     }
 }
 

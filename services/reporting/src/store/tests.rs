@@ -9,10 +9,10 @@ use trunkline_domain::facts::{
 };
 use trunkline_domain::kernel::Projection;
 use trunkline_domain::reporting::{
-    DrillDown, DrillTarget, FIGURE_COUNTS, Figures, INTERVAL, IntervalCell, Quarter, Reporting, Scope, Stay,
-    stays,
+    CountedVisit, DrillDown, DrillTarget, FIGURE_COUNTS, Figures, INTERVAL, IntervalCell, Quarter, Reporting,
+    Scope, stays,
 };
-use trunkline_domain::samples::{self, Call, Pen, id, revision, signed_in, signed_out};
+use trunkline_domain::samples::{self, Call, FactRecorder, id, revision, signed_in, signed_out};
 use trunkline_domain::vocabulary::{
     AgentId, Cell, CompanyId, ContactEndCause, ContactId, Millis, PhoneNumber, Position, QueueId, Timestamp,
 };
@@ -40,14 +40,14 @@ struct Twins {
     store: Store,
     book: Book,
     whole: Reporting,
-    pen: Pen,
+    pen: FactRecorder,
     positions: BTreeMap<&'static str, u64>,
 }
 
 impl Twins {
     fn new(path: &Path) -> Self {
         let (store, book) = Store::open_or_quarantine(path).unwrap();
-        let (whole, pen, positions) = (Reporting::default(), Pen::default(), BTreeMap::new());
+        let (whole, pen, positions) = (Reporting::default(), FactRecorder::default(), BTreeMap::new());
         Self { store, book, whole, pen, positions }
     }
 
@@ -89,7 +89,7 @@ impl Twins {
         let (past, records) = self.book.whole().unwrap();
         let past = past.unwrap();
         let mut cells: BTreeMap<(Timestamp, QueueId), Figures> = BTreeMap::new();
-        let mut add = |stays: &mut [Stay]| {
+        let mut add = |stays: &mut [CountedVisit]| {
             stays.iter_mut().for_each(|stay| self.whole.definitions.set_threshold(stay));
             Scope::COMPANY.count_by_queue(stays, |it| {
                 let start = it.wait.entered_at.floor_to(INTERVAL);

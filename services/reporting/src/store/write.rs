@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use prost::Message;
 use redb::{Durability, ReadableTable, WriteTransaction};
 use trunkline_domain::kernel::SetHash;
-use trunkline_domain::reporting::{Handlings, Quarter};
+use trunkline_domain::reporting::{HandlingIndex, Quarter};
 use trunkline_domain::vocabulary::{AgentId, ContactId, Timestamp};
 
 use super::chunks::{Chunks, forget_lines};
@@ -61,7 +61,7 @@ impl Digest {
     fn of(contact_id: &ContactId, folder: &Folder) -> Self {
         let mut record = SetHash::default();
         folder.record.iter().for_each(|it| record.add(&it.state_hash()));
-        Self { record, work: Handlings::hash_of(contact_id, &folder.work) }
+        Self { record, work: HandlingIndex::hash_of(contact_id, &folder.work) }
     }
 }
 

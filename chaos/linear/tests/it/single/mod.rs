@@ -4,7 +4,7 @@
 use std::collections::{BTreeMap, BinaryHeap};
 
 use trunkline_domain::agent_state::{
-    self as core, Action, Command, Done, Machine, QueuePolicy, Rejection, Roster,
+    self as core, Action, Command, CommandResult, Machine, QueuePolicy, Rejection, Roster,
 };
 use trunkline_domain::facts::ReleaseOutcome;
 use trunkline_domain::vocabulary::{
@@ -72,7 +72,7 @@ impl Single {
 
     fn take(&mut self, resource: &str) -> Epoch {
         match self.apply(acquire(resource, NodeId::parse("nod_m").unwrap())) {
-            Ok(Done::LeaseAcquired { epoch, .. }) => epoch,
+            Ok(CommandResult::LeaseAcquired { epoch, .. }) => epoch,
             other => panic!("{other:?}"),
         }
     }
@@ -105,13 +105,14 @@ impl Single {
             other => panic!("{other:?}"),
         };
         let reply = self.apply(action);
-        let index = matches!(reply, Ok(Done::LeaseAcquired { .. })).then_some(Index::Entry(self.index));
+        let index =
+            matches!(reply, Ok(CommandResult::LeaseAcquired { .. })).then_some(Index::Entry(self.index));
         (translated(reply), index)
     }
 
     fn action_of_agent(&self, agent: u32, call: AgentCall) -> Action {
         let (agent_id, node_id) = (agent_id(agent), NodeId::parse("nod_m").unwrap());
-        let said = core::Said::default();
+        let said = core::CommandSequence::default();
         match call {
             AgentCall::SignIn { session } => Action::SignIn {
                 agent_id,
@@ -232,15 +233,15 @@ fn action_of_lease(client: u32, lease: u32, call: LeaseCall) -> Action {
 
 fn translated(reply: core::Reply) -> Reply {
     match reply {
-        Ok(Done::SignedIn { session_id, .. } | Done::SignedOut { session_id }) => {
+        Ok(CommandResult::SignedIn { session_id, .. } | CommandResult::SignedOut { session_id }) => {
             Reply::Session(mark("ses_", session_id.as_str()))
         }
-        Ok(Done::Reserved { answers }) => match &answers[0].granted {
+        Ok(CommandResult::Reserved { answers }) => match &answers[0].granted {
             Ok(token) => Reply::Token(*token),
             Err(rejection) => Reply::Refused(rejection.code().to_owned()),
         },
-        Ok(Done::Released { released }) => Reply::Released(released),
-        Ok(Done::LeaseAcquired { epoch, .. }) => Reply::Epoch(epoch.0),
+        Ok(CommandResult::Released { released }) => Reply::Released(released),
+        Ok(CommandResult::LeaseAcquired { epoch, .. }) => Reply::Epoch(epoch.0),
         Ok(_) => Reply::Done,
         Err(Rejection::LeaseHeld { holder, .. }) => {
             Reply::HeldBy(holder.as_str().strip_prefix("nod_").unwrap().parse().unwrap())

@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
 use trunkline_domain::facts::{ContactFact, LogFact, Meta, Recorded};
 use trunkline_domain::kernel::Engine;
-use trunkline_domain::media::{Contact, Input, Invited, Offer, Output, Plan, Service};
+use trunkline_domain::media::{Contact, IncomingCall, Input, Offer, Output, Plan, Service};
 use trunkline_domain::vocabulary::{
     ContactId, EventId, Key, LegId, Millis, NodeId, OfferId, Party, PhoneNumber, Timestamp,
 };
@@ -66,7 +66,7 @@ impl Call {
         let name = contact_id.as_str().trim_start_matches("ctc_").to_owned();
         let mut call = Self::new(caller.clone(), 0);
         call.plan(now + patience, Input::CallerBye);
-        let invited = Invited {
+        let invited = IncomingCall {
             contact_id,
             node_id,
             leg_id: LegId::from_name(&format!("{name}-c")).expect("letters, digits and dashes"),

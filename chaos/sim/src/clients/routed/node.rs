@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, VecDeque};
 use std::rc::Rc;
 
-use trunkline_domain::agent_state::{Action, Done};
+use trunkline_domain::agent_state::{Action, CommandResult};
 use trunkline_domain::facts::{ContactFact, Outcome, Recorded, ReleaseOutcome};
 use trunkline_domain::kernel::Projection;
 use trunkline_domain::media::{Input, Output, Phones, RoutingOwners};
@@ -305,7 +305,7 @@ impl Node {
             }
             Action::HoldReservation { .. } => self.tell(turn),
             Action::ReleaseReservation { agent_id, outcome: ReleaseOutcome::Completed, .. }
-                if reply == Ok(Done::Released { released: true }) =>
+                if reply == Ok(CommandResult::Released { released: true }) =>
             {
                 turn.effects.push(Effect::Served { agent_id });
             }

@@ -6,7 +6,7 @@
 use std::collections::{BTreeMap, VecDeque};
 use std::rc::Rc;
 
-use trunkline_domain::agent_state::{Action, Done, Rejection, Wish};
+use trunkline_domain::agent_state::{Action, CommandResult, Rejection, Wish};
 use trunkline_domain::facts::{Outcome, ReleaseOutcome};
 use trunkline_domain::kernel::Engine;
 use trunkline_domain::routing::{
@@ -194,7 +194,7 @@ impl Partition {
         }
         let code = |why: Rejection| why.code().to_owned();
         let answers = match reply {
-            Ok(Done::Reserved { answers }) => {
+            Ok(CommandResult::Reserved { answers }) => {
                 answers.into_iter().map(|it| (it.offer_id, it.granted.map_err(code))).collect()
             }
             Ok(_) => Vec::new(),
@@ -338,8 +338,8 @@ fn tell(epoch: Epoch, node_id: &NodeId, routed: Routed, turn: &mut Turn<'_>) {
     }
 }
 
-fn wish(wish: trunkline_domain::routing::Wish) -> Wish {
-    let trunkline_domain::routing::Wish {
+fn wish(wish: trunkline_domain::routing::ReservationRequest) -> Wish {
+    let trunkline_domain::routing::ReservationRequest {
         offer_id,
         agent_id,
         contact_id,

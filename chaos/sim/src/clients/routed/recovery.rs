@@ -3,7 +3,7 @@
 
 use trunkline_domain::facts::ContactFact;
 use trunkline_domain::kernel::Projection;
-use trunkline_domain::media::{Input, LiveContact, LiveContacts, Resumed};
+use trunkline_domain::media::{Input, LiveContact, LiveContacts, ResumedCallback};
 use trunkline_domain::vocabulary::{ContactId, LogName, NodeId, Position, Timestamp};
 
 use super::calls::{Call, record};
@@ -67,12 +67,12 @@ fn resumed(
     contact_id: &ContactId,
     contact: &LiveContact,
     turn: &Turn<'_>,
-) -> Option<Resumed> {
+) -> Option<ResumedCallback> {
     let kept = contact.kept().filter(|_| !turn.has(Bug::ForgetPromises))?.clone();
     let directory = &turn.sight.defined;
     let mut service = service(directory, kept.flow_id.as_ref()?, turn.now);
     service.queue = terms(directory, &kept.queue_id, turn.now);
-    Some(Resumed {
+    Some(ResumedCallback {
         contact_id: contact_id.clone(),
         node_id: node_id.clone(),
         service: Box::new(service),
@@ -87,7 +87,7 @@ fn resumed(
 
 impl Call {
     /// Goes on with a contact behind its last fact.
-    fn resumed(resumed: Resumed, fact_count: u64, now: Timestamp) -> Self {
+    fn resumed(resumed: ResumedCallback, fact_count: u64, now: Timestamp) -> Self {
         let mut call = Self::new(resumed.promise.number.clone(), fact_count);
         call.handle(now, Input::Resumed(Box::new(resumed)));
         call

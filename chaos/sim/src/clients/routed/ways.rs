@@ -1,7 +1,7 @@
 //! Looks up in the directory which flow a contact goes through and where each exit of its queue leads.
 
 use trunkline_domain::directory::Directory;
-use trunkline_domain::media::{Onward, Outside, QueueTerms, Service};
+use trunkline_domain::media::{ExternalNumber, NextDestination, QueueTerms, Service};
 use trunkline_domain::vocabulary::{Destination, FlowId, LegId, PhoneNumber, Promise, QueueId, Timestamp};
 
 use crate::chance::Chance;
@@ -30,11 +30,11 @@ pub(super) fn onward(
     caller: &PhoneNumber,
     now: Timestamp,
     chance: &mut Chance,
-) -> Onward {
+) -> NextDestination {
     match to {
-        Destination::Queue(queue_id) => Onward::Queue(Box::new(terms(directory, &queue_id, now))),
-        Destination::Flow(flow_id) => Onward::Flow(Box::new(service(directory, &flow_id, now))),
-        Destination::Number(it) => Onward::Outside(Box::new(Outside {
+        Destination::Queue(queue_id) => NextDestination::Queue(Box::new(terms(directory, &queue_id, now))),
+        Destination::Flow(flow_id) => NextDestination::Flow(Box::new(service(directory, &flow_id, now))),
+        Destination::Number(it) => NextDestination::Outside(Box::new(ExternalNumber {
             leg_id: LegId::from_name(&format!("x{:016x}", chance.next())).expect("letters and digits"),
             number: it.number,
             trunk_id: it.trunk_id,
@@ -43,7 +43,7 @@ pub(super) fn onward(
         })),
         Destination::Callback(terms) => {
             let (number, time_zone) = (caller.clone(), "UTC".to_owned());
-            Onward::Callback(Box::new(Promise {
+            NextDestination::Callback(Box::new(Promise {
                 number,
                 time_zone,
                 terms: *terms,
@@ -51,7 +51,7 @@ pub(super) fn onward(
                 owner: None,
             }))
         }
-        Destination::Voicemail(terms) => Onward::Voicemail(terms),
-        Destination::End { prompt } => Onward::End { prompt },
+        Destination::Voicemail(terms) => NextDestination::Voicemail(terms),
+        Destination::End { prompt } => NextDestination::End { prompt },
     }
 }

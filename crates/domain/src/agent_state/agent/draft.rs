@@ -5,7 +5,7 @@
 
 use std::fmt;
 
-use super::{Agent, Moment, Reservation, Slot};
+use super::{Agent, DecisionContext, Reservation, Slot};
 use crate::agent_state::reply::Rejection;
 use crate::vocabulary::OfferId;
 
@@ -64,7 +64,7 @@ impl Agent {
         &mut self,
         offer_id: Option<OfferId>,
         draft: WrapUpDraft,
-        moment: &mut Moment<'_>,
+        moment: &mut DecisionContext<'_>,
     ) -> Result<(), Rejection> {
         moment.unseen = true;
         let index = self.served_index(offer_id)?;
@@ -75,7 +75,7 @@ impl Agent {
     /// Submits the draft of a reservation that was just released and has no wrap-up.
     ///
     /// Readers of the log take the code from `WrapUpEnded`, so a code gets a wrap-up of zero length.
-    pub(super) fn submit_draft(&self, held: Reservation, moment: &mut Moment<'_>) {
+    pub(super) fn submit_draft(&self, held: Reservation, moment: &mut DecisionContext<'_>) {
         if held.draft.code.is_empty() {
             self.submit_note(&held.wish.offer_id, &held.wish.contact_id, &held.draft.note, moment);
         } else {

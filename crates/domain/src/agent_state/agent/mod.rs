@@ -17,7 +17,7 @@ mod steadiness;
 mod wrap_up;
 
 pub use draft::WrapUpDraft;
-pub use presence::{Next, PauseLimit, Presence};
+pub use presence::{NextPresence, PauseLimit, Presence};
 pub use reservation::{Reservation, Stage};
 pub use session::{Session, SessionLease};
 pub use slots::Slot;
@@ -39,7 +39,7 @@ pub struct Agent {
     /// Whether it takes contacts.
     pub presence: Presence,
     /// What becomes of it once contacts and wrap-up are over.
-    pub next: Option<Next>,
+    pub next: Option<NextPresence>,
     /// What it is held for or wraps up, in the order of the reservations.
     pub slots: Vec<Slot>,
     /// Where it can be called.
@@ -133,7 +133,7 @@ impl Agent {
         due.or(self.slots.first()).map(Slot::traceparent).unwrap_or_default()
     }
 
-    pub(super) fn register(&mut self, device_id: DeviceId, device: Device, moment: &mut Moment<'_>) {
+    pub(super) fn register(&mut self, device_id: DeviceId, device: Device, moment: &mut DecisionContext<'_>) {
         if self.devices.get(&device_id) == Some(&device) {
             return;
         }
@@ -147,7 +147,12 @@ impl Agent {
         self.devices.insert(device_id, device);
     }
 
-    pub(super) fn unregister(&mut self, device_id: DeviceId, reason: String, moment: &mut Moment<'_>) {
+    pub(super) fn unregister(
+        &mut self,
+        device_id: DeviceId,
+        reason: String,
+        moment: &mut DecisionContext<'_>,
+    ) {
         if self.devices.remove(&device_id).is_some() {
             let agent_id = self.agent_id.clone();
             moment.tell(AgentFact::DeviceUnregistered { agent_id, device_id, reason });
@@ -155,7 +160,7 @@ impl Agent {
     }
 
     /// Makes the one thing happen that is due at the moment, which is at [`Agent::next_deadline`].
-    pub(super) fn expire(&mut self, moment: &mut Moment<'_>) {
+    pub(super) fn expire(&mut self, moment: &mut DecisionContext<'_>) {
         let at = moment.at;
         match self.slots.iter().find(|it| it.deadline() == Some(at)) {
             Some(Slot::Held(held)) => {
@@ -182,7 +187,7 @@ impl Agent {
 }
 
 /// The context of one decision about an agent: the time, the rules in force, and the facts that it produces.
-pub(super) struct Moment<'a> {
+pub(super) struct DecisionContext<'a> {
     /// When.
     pub at: Timestamp,
     /// What the directory says.
@@ -195,7 +200,7 @@ pub(super) struct Moment<'a> {
     pub unseen: bool,
 }
 
-impl Moment<'_> {
+impl DecisionContext<'_> {
     fn tell(&mut self, fact: AgentFact) {
         self.facts.push(fact);
     }

@@ -1,7 +1,7 @@
 //! Presence: whether an agent takes contacts, as the agent has said.
 
-use super::{Agent, Moment, choice};
-use crate::agent_state::command::{Force, Said};
+use super::{Agent, DecisionContext, choice};
+use crate::agent_state::command::{CommandSequence, ForcedState};
 use crate::agent_state::reply::Rejection;
 use crate::agent_state::{FEATURE_LEVEL_STEADINESS, REASON_LOST};
 use crate::facts::AgentFact;
@@ -51,7 +51,7 @@ impl Presence {
 
 /// The presence that an agent gets instead of ready once contact and wrap-up are over.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub enum Next {
+pub enum NextPresence {
     /// It takes no contacts.
     NotReady {
         /// Why.
@@ -69,8 +69,8 @@ pub enum Next {
 impl Agent {
     pub(in crate::agent_state) fn go_ready(
         &mut self,
-        said: Said,
-        moment: &mut Moment<'_>,
+        said: CommandSequence,
+        moment: &mut DecisionContext<'_>,
     ) -> Result<(), Rejection> {
         self.choose(said, choice::ready(), moment, Self::choose_ready)
     }
@@ -79,8 +79,8 @@ impl Agent {
         &mut self,
         reason: String,
         duration: Millis,
-        said: Said,
-        moment: &mut Moment<'_>,
+        said: CommandSequence,
+        moment: &mut DecisionContext<'_>,
     ) -> Result<(), Rejection> {
         let allowed = moment.roster.allows(&reason);
         self.choose(said, choice::not_ready(&reason, duration), moment, |agent, moment| {
@@ -95,15 +95,15 @@ impl Agent {
     /// The agent's own word, if it counts.
     fn choose(
         &mut self,
-        said: Said,
+        said: CommandSequence,
         digest: u64,
-        moment: &mut Moment<'_>,
-        choice: impl FnOnce(&mut Self, &mut Moment<'_>) -> Result<(), Rejection>,
+        moment: &mut DecisionContext<'_>,
+        choice: impl FnOnce(&mut Self, &mut DecisionContext<'_>) -> Result<(), Rejection>,
     ) -> Result<(), Rejection> {
         if self.heard(&said, digest)? {
             return Ok(());
         }
-        if matches!(self.next, Some(Next::SignedOut { .. })) {
+        if matches!(self.next, Some(NextPresence::SignedOut { .. })) {
             return Err(Rejection::SignOutForced);
         }
         let before = (self.presence.clone(), self.next.clone());
@@ -120,7 +120,7 @@ impl Agent {
     /// Whether the client's command is the last one again. What it sent before that is overtaken: a desktop's retry must
     /// not undo what its person chose since. The last number with another choice is no retry but a client that counts
     /// wrongly, and must hear so.
-    pub(super) fn heard(&self, said: &Said, digest: u64) -> Result<bool, Rejection> {
+    pub(super) fn heard(&self, said: &CommandSequence, digest: u64) -> Result<bool, Rejection> {
         let session = self.session.as_ref().ok_or(Rejection::NotSignedIn)?;
         if said.session_id.as_ref().is_some_and(|it| *it != session.session_id) {
             return Err(Rejection::WrongSession { session_id: session.session_id.clone() });
@@ -135,7 +135,7 @@ impl Agent {
     }
 
     /// The agent changed its presence, now or for later.
-    pub(super) fn changed(&mut self, moment: &mut Moment<'_>) {
+    pub(super) fn changed(&mut self, moment: &mut DecisionContext<'_>) {
         if moment.feature_level < FEATURE_LEVEL_STEADINESS {
             return;
         }
@@ -148,24 +148,24 @@ impl Agent {
     /// A supervisor decides. A live contact is never cut: what would end it takes effect after it.
     pub(in crate::agent_state) fn force(
         &mut self,
-        force: Force,
+        force: ForcedState,
         author: String,
         reason: String,
-        moment: &mut Moment<'_>,
+        moment: &mut DecisionContext<'_>,
     ) -> Result<(), Rejection> {
         if self.session.is_none() {
             return Err(Rejection::NotSignedIn);
         }
         match &force {
-            Force::Ready => self.present()?,
-            Force::NotReady { reason, .. } if !moment.roster.allows(reason) => {
+            ForcedState::Ready => self.present()?,
+            ForcedState::NotReady { reason, .. } if !moment.roster.allows(reason) => {
                 return Err(Rejection::UnknownReason);
             }
-            Force::NotReady { .. } | Force::SignedOut => {}
+            ForcedState::NotReady { .. } | ForcedState::SignedOut => {}
         }
         let (not_ready_reason, duration_ms) = match &force {
-            Force::NotReady { reason, duration } => (reason.clone(), *duration),
-            Force::Ready | Force::SignedOut => (String::new(), Millis::ZERO),
+            ForcedState::NotReady { reason, duration } => (reason.clone(), *duration),
+            ForcedState::Ready | ForcedState::SignedOut => (String::new(), Millis::ZERO),
         };
         moment.tell(AgentFact::AgentForced {
             agent_id: self.agent_id.clone(),
@@ -176,24 +176,24 @@ impl Agent {
             duration_ms,
         });
         match force {
-            Force::Ready => {
+            ForcedState::Ready => {
                 self.choose_ready(moment)?;
                 self.end_open_wrap_ups(moment);
             }
-            Force::NotReady { reason, duration } => {
+            ForcedState::NotReady { reason, duration } => {
                 self.choose_not_ready(reason, duration, moment);
                 self.end_open_wrap_ups(moment);
             }
-            Force::SignedOut if self.talking() => {
-                self.next = Some(Next::SignedOut { reason });
+            ForcedState::SignedOut if self.talking() => {
+                self.next = Some(NextPresence::SignedOut { reason });
                 self.drop_all_but_talk(moment);
             }
-            Force::SignedOut => drop(self.sign_out(reason, false, moment)?),
+            ForcedState::SignedOut => drop(self.sign_out(reason, false, moment)?),
         }
         Ok(())
     }
 
-    fn choose_ready(&mut self, moment: &mut Moment<'_>) -> Result<(), Rejection> {
+    fn choose_ready(&mut self, moment: &mut DecisionContext<'_>) -> Result<(), Rejection> {
         self.present()?;
         self.next = None;
         self.missed_count = 0;
@@ -206,22 +206,24 @@ impl Agent {
         if self.lost() { Err(Rejection::SessionLost) } else { Ok(()) }
     }
 
-    fn choose_not_ready(&mut self, reason: String, duration: Millis, moment: &mut Moment<'_>) {
+    fn choose_not_ready(&mut self, reason: String, duration: Millis, moment: &mut DecisionContext<'_>) {
         if self.busy() {
-            self.next = Some(Next::NotReady { reason, duration });
+            self.next = Some(NextPresence::NotReady { reason, duration });
         } else {
             self.become_not_ready(reason, duration, moment);
         }
     }
 
     /// One contact or wrap-up is over: once nothing else goes on, what was asked for meanwhile takes effect.
-    pub(super) fn become_next(&mut self, moment: &mut Moment<'_>) {
+    pub(super) fn become_next(&mut self, moment: &mut DecisionContext<'_>) {
         if self.busy() {
             return;
         }
         match self.next.take() {
-            Some(Next::NotReady { reason, duration }) => self.become_not_ready(reason, duration, moment),
-            Some(Next::SignedOut { reason }) => {
+            Some(NextPresence::NotReady { reason, duration }) => {
+                self.become_not_ready(reason, duration, moment)
+            }
+            Some(NextPresence::SignedOut { reason }) => {
                 // There is a session: without one there is nothing that could be next.
                 let _ = self.sign_out(reason, false, moment);
             }
@@ -229,14 +231,19 @@ impl Agent {
         }
     }
 
-    pub(super) fn become_ready(&mut self, moment: &mut Moment<'_>) {
+    pub(super) fn become_ready(&mut self, moment: &mut DecisionContext<'_>) {
         if self.presence != Presence::Ready {
             self.presence = Presence::Ready;
             moment.tell(AgentFact::AgentBecameReady { agent_id: self.agent_id.clone() });
         }
     }
 
-    pub(super) fn become_not_ready(&mut self, reason: String, duration: Millis, moment: &mut Moment<'_>) {
+    pub(super) fn become_not_ready(
+        &mut self,
+        reason: String,
+        duration: Millis,
+        moment: &mut DecisionContext<'_>,
+    ) {
         let until = (duration > Millis::ZERO).then_some(moment.at + duration);
         let limit = match &self.presence {
             // Saying the same word again buys no more time.
@@ -255,7 +262,7 @@ impl Agent {
     }
 
     /// A pause ends, or has lasted as long as it may.
-    pub(super) fn expire_presence(&mut self, moment: &mut Moment<'_>) {
+    pub(super) fn expire_presence(&mut self, moment: &mut DecisionContext<'_>) {
         let Presence::NotReady { reason, until, limit } = &mut self.presence else { return };
         if *until == Some(moment.at) {
             return match self.lost() {

@@ -1,6 +1,6 @@
 //! The reservation of an agent for an offer: reserve, accept, hold, release.
 
-use super::{Agent, Moment, Next, Slot, WrapUpDraft};
+use super::{Agent, DecisionContext, NextPresence, Slot, WrapUpDraft};
 use crate::agent_state::command::Wish;
 use crate::agent_state::reply::Rejection;
 use crate::agent_state::{FEATURE_LEVEL_NOT_REACHED, UNCONFIRMED_GRACE};
@@ -47,7 +47,7 @@ pub enum Stage {
 }
 
 impl Agent {
-    pub(in crate::agent_state) fn reserve(&mut self, held: Reservation, moment: &mut Moment<'_>) {
+    pub(in crate::agent_state) fn reserve(&mut self, held: Reservation, moment: &mut DecisionContext<'_>) {
         let wish = held.wish.clone();
         moment.tell(AgentFact::AgentReserved {
             agent_id: wish.agent_id,
@@ -68,7 +68,7 @@ impl Agent {
     pub(in crate::agent_state) fn accept(
         &mut self,
         offer_id: &OfferId,
-        moment: &mut Moment<'_>,
+        moment: &mut DecisionContext<'_>,
     ) -> Result<(), Rejection> {
         let held = self.held_under_mut(offer_id).ok_or(Rejection::NoSuchReservation)?;
         if held.unconfirmed_until.is_some() {
@@ -101,7 +101,7 @@ impl Agent {
         &mut self,
         offer_id: &OfferId,
         stage: Stage,
-        moment: &mut Moment<'_>,
+        moment: &mut DecisionContext<'_>,
     ) -> Result<(), Rejection> {
         let held = self.held_under_mut(offer_id).ok_or(Rejection::NoSuchReservation)?;
         if held.unconfirmed_until.is_some() {
@@ -132,7 +132,7 @@ impl Agent {
         &mut self,
         offer_id: &OfferId,
         outcome: ReleaseOutcome,
-        moment: &mut Moment<'_>,
+        moment: &mut DecisionContext<'_>,
     ) {
         let at = self.slots.iter().position(|it| it.held().is_some() && it.offer_id() == offer_id);
         let Some(place) = at else { return };
@@ -152,7 +152,7 @@ impl Agent {
         // The caller who was called back did not answer, and the agent wants to write that down.
         let asked = held.accepted() && held.wrap_up_requested && outcome == ReleaseOutcome::CallerGone;
         let works = talked || (asked && moment.feature_level >= FEATURE_LEVEL_NOT_REACHED);
-        let sent_away = matches!(self.next, Some(Next::SignedOut { .. }));
+        let sent_away = matches!(self.next, Some(NextPresence::SignedOut { .. }));
         let lost = self.lost();
         let wrap_up = policy.wrap_up_after(moment.at, held.wrap_up_requested);
         // With the desktop lost, the agent could not end an open-ended wrap-up.
@@ -174,7 +174,7 @@ impl Agent {
     }
 
     /// A media node lost or renewed its lease.
-    pub(in crate::agent_state) fn unconfirm(&mut self, node_id: &NodeId, moment: &mut Moment<'_>) {
+    pub(in crate::agent_state) fn unconfirm(&mut self, node_id: &NodeId, moment: &mut DecisionContext<'_>) {
         let resolves_at = moment.at + UNCONFIRMED_GRACE;
         for slot in &mut self.slots {
             let Slot::Held(held) = slot else { continue };
@@ -197,7 +197,7 @@ impl Agent {
         &mut self,
         offer_id: &OfferId,
         node_id: &NodeId,
-        moment: &mut Moment<'_>,
+        moment: &mut DecisionContext<'_>,
     ) {
         let Some(held) = self.held_under_mut(offer_id) else { return };
         held.unconfirmed_until = None;

@@ -1,7 +1,7 @@
 //! Sessions: from sign-in to sign-out, with the desktop's signs of life in between.
 
-use super::{Agent, Moment, Next, Presence, Slot, choice};
-use crate::agent_state::command::Said;
+use super::{Agent, DecisionContext, NextPresence, Presence, Slot, choice};
+use crate::agent_state::command::CommandSequence;
 use crate::agent_state::reply::Rejection;
 use crate::agent_state::{FEATURE_LEVEL_GIVE_BACK, LOST_SESSION_LEN_MAX, REASON_LOST, REASON_SIGNED_IN};
 use crate::facts::{AgentFact, ReleaseOutcome};
@@ -53,7 +53,11 @@ impl Session {
 
 impl Agent {
     /// Ends a lost, idle session so that a new one can begin: the agent's desktop may have been replaced.
-    pub(in crate::agent_state) fn make_way(&mut self, for_session: &SessionId, moment: &mut Moment<'_>) {
+    pub(in crate::agent_state) fn make_way(
+        &mut self,
+        for_session: &SessionId,
+        moment: &mut DecisionContext<'_>,
+    ) {
         let other = self.session.as_ref().is_some_and(|live| live.session_id != *for_session);
         if other && self.lost() && !self.busy() {
             // There is a session: it is lost.
@@ -69,7 +73,7 @@ impl Agent {
         session_id: SessionId,
         site_id: Option<SiteId>,
         ttl: Millis,
-        moment: &mut Moment<'_>,
+        moment: &mut DecisionContext<'_>,
     ) -> Result<(SessionId, u64), Rejection> {
         let lease = (ttl > Millis::ZERO).then(|| SessionLease::from(moment.at, ttl));
         match &mut self.session {
@@ -98,7 +102,7 @@ impl Agent {
     pub(in crate::agent_state) fn keep_session(
         &mut self,
         session_id: &SessionId,
-        moment: &mut Moment<'_>,
+        moment: &mut DecisionContext<'_>,
     ) -> Result<Option<Timestamp>, Rejection> {
         moment.unseen = !self.lost();
         let session = self.session.as_mut().ok_or(Rejection::NotSignedIn)?;
@@ -112,7 +116,7 @@ impl Agent {
     /// Handles a heartbeat timeout: the session is first lost, and later ended. It does not end while the agent is reserved for a
     /// call, because the phone may still be there to end that call. Digital contacts depend on the desktop alone, so those that
     /// wait for an answer are given back.
-    pub(super) fn expire_session(&mut self, moment: &mut Moment<'_>) {
+    pub(super) fn expire_session(&mut self, moment: &mut DecisionContext<'_>) {
         let Some(lease) = self.session.as_mut().and_then(|session| session.lease.as_mut()) else { return };
         lease.expires_at = moment.at + LOST_SESSION_LEN_MAX;
         if !lease.lost {
@@ -131,13 +135,13 @@ impl Agent {
 
     /// The current contact continues, and the agent takes none after it. Open-ended wrap-up ends, because the agent is not there
     /// to end it. A pause continues and no longer expires: a timer must not make an absent agent ready.
-    fn lose_session(&mut self, moment: &mut Moment<'_>) {
+    fn lose_session(&mut self, moment: &mut DecisionContext<'_>) {
         let Some(session) = &self.session else { return };
         let (agent_id, session_id) = (self.agent_id.clone(), session.session_id.clone());
         moment.tell(AgentFact::SessionLost { agent_id, session_id });
-        let lost = Next::NotReady { reason: REASON_LOST.to_owned(), duration: Millis::ZERO };
+        let lost = NextPresence::NotReady { reason: REASON_LOST.to_owned(), duration: Millis::ZERO };
         if self.busy() {
-            if let Next::NotReady { duration, .. } = self.next.get_or_insert(lost) {
+            if let NextPresence::NotReady { duration, .. } = self.next.get_or_insert(lost) {
                 *duration = Millis::ZERO;
             }
             self.end_open_wrap_ups(moment);
@@ -151,7 +155,7 @@ impl Agent {
     }
 
     /// Extends a session's deadline by a period in which no heartbeat could have been received.
-    pub(in crate::agent_state) fn spare_session(&mut self, by: Millis, moment: &mut Moment<'_>) {
+    pub(in crate::agent_state) fn spare_session(&mut self, by: Millis, moment: &mut DecisionContext<'_>) {
         moment.unseen = true;
         if let Some(lease) = self.session.as_mut().and_then(|session| session.lease.as_mut()) {
             lease.expires_at = lease.expires_at + by;
@@ -162,8 +166,8 @@ impl Agent {
     pub(in crate::agent_state) fn leave(
         &mut self,
         reason: String,
-        said: Said,
-        moment: &mut Moment<'_>,
+        said: CommandSequence,
+        moment: &mut DecisionContext<'_>,
     ) -> Result<SessionId, Rejection> {
         if self.heard(&said, choice::signed_out(&reason))? {
             // A sign-out with this number would have ended the session: it was given to another command.
@@ -178,7 +182,7 @@ impl Agent {
         &mut self,
         reason: String,
         by_agent: bool,
-        moment: &mut Moment<'_>,
+        moment: &mut DecisionContext<'_>,
     ) -> Result<SessionId, Rejection> {
         let session = self.session.take().ok_or(Rejection::NotSignedIn)?;
         self.drop_slots(|_| true, ReleaseOutcome::SignedOut, by_agent, moment);
@@ -190,7 +194,7 @@ impl Agent {
     }
 
     /// A supervisor signed the agent out, who still talks: what rings and what is wrapped up is over.
-    pub(super) fn drop_all_but_talk(&mut self, moment: &mut Moment<'_>) {
+    pub(super) fn drop_all_but_talk(&mut self, moment: &mut DecisionContext<'_>) {
         self.drop_slots(|slot| !slot.in_conversation(), ReleaseOutcome::SignedOut, false, moment);
     }
 
@@ -199,7 +203,7 @@ impl Agent {
         which: impl Fn(&Slot) -> bool,
         outcome: ReleaseOutcome,
         by_agent: bool,
-        moment: &mut Moment<'_>,
+        moment: &mut DecisionContext<'_>,
     ) {
         let (over, on): (Vec<Slot>, Vec<Slot>) = std::mem::take(&mut self.slots).into_iter().partition(which);
         self.slots = on;

@@ -1,6 +1,6 @@
 //! After-contact work: whether there is any, when it ends, and whether the agent or its deadline ends it.
 
-use super::{Activity, Agent, Moment, Reservation, Slot, WrapUpDraft};
+use super::{Activity, Agent, DecisionContext, Reservation, Slot, WrapUpDraft};
 use crate::agent_state::command::Wish;
 use crate::agent_state::reply::Rejection;
 use crate::agent_state::roster::QueuePolicy;
@@ -50,7 +50,7 @@ impl Agent {
         &mut self,
         offer_id: Option<OfferId>,
         code: String,
-        moment: &mut Moment<'_>,
+        moment: &mut DecisionContext<'_>,
     ) -> Result<(), Rejection> {
         let wrap_up = self.wrapping_up(offer_id)?;
         let policy = moment.policy(&wrap_up.queue_id);
@@ -70,7 +70,7 @@ impl Agent {
         &mut self,
         offer_id: Option<OfferId>,
         span: Millis,
-        moment: &mut Moment<'_>,
+        moment: &mut DecisionContext<'_>,
     ) -> Result<Timestamp, Rejection> {
         let wrap_up = self.wrapping_up(offer_id)?;
         let left = moment.policy(&wrap_up.queue_id).wrap_up_extension_max - wrap_up.extended;
@@ -91,7 +91,7 @@ impl Agent {
         &mut self,
         offer_id: Option<OfferId>,
         note: String,
-        moment: &mut Moment<'_>,
+        moment: &mut DecisionContext<'_>,
     ) -> Result<(), Rejection> {
         let index = self.served_index(offer_id)?;
         let slot = &mut self.slots[index];
@@ -116,7 +116,7 @@ impl Agent {
     }
 
     /// Ends every open-ended wrap-up: a supervisor's command takes effect at once, not when the agent returns.
-    pub(super) fn end_open_wrap_ups(&mut self, moment: &mut Moment<'_>) {
+    pub(super) fn end_open_wrap_ups(&mut self, moment: &mut DecisionContext<'_>) {
         let open: Vec<OfferId> =
             self.wrap_ups().filter(|it| it.ends_at.is_none()).map(|it| it.offer_id.clone()).collect();
         for offer_id in open {
@@ -130,7 +130,7 @@ impl Agent {
         offer_id: &OfferId,
         finished_by_agent: bool,
         code: String,
-        moment: &mut Moment<'_>,
+        moment: &mut DecisionContext<'_>,
     ) {
         let ended = |slot: &Slot| slot.wrap_up().is_some_and(|it| it.offer_id == *offer_id);
         let place = self.slots.iter().position(ended);
@@ -146,7 +146,7 @@ impl Agent {
         wrap_up: WrapUp,
         finished_by_agent: bool,
         code: String,
-        moment: &mut Moment<'_>,
+        moment: &mut DecisionContext<'_>,
     ) {
         let WrapUp { offer_id, contact_id, draft, .. } = wrap_up;
         self.submit_note(&offer_id, &contact_id, &draft.note, moment);
@@ -167,7 +167,7 @@ impl Agent {
         offer_id: &OfferId,
         contact_id: &ContactId,
         note: &str,
-        moment: &mut Moment<'_>,
+        moment: &mut DecisionContext<'_>,
     ) {
         if !note.trim().is_empty() {
             moment.tell(AgentFact::ContactNoted {
@@ -183,7 +183,7 @@ impl Agent {
         &self,
         held: Reservation,
         ends_at: Option<Timestamp>,
-        moment: &mut Moment<'_>,
+        moment: &mut DecisionContext<'_>,
     ) -> WrapUp {
         let Wish { offer_id, contact_id, company_id, queue_id, channel, .. } = held.wish;
         moment.tell(AgentFact::WrapUpStarted {

@@ -1,9 +1,9 @@
 //! Grants, renews and ends leases, and applies the loss of a lease to the media node's reservations.
 
-use super::{Due, Machine, Turn};
+use super::{ApplyContext, DueTimer, Machine};
 use crate::agent_state::agent::{Agent, Session};
 use crate::agent_state::lease::{Holding, Lease, node_of_resource};
-use crate::agent_state::reply::{Done, Rejection, Reply};
+use crate::agent_state::reply::{CommandResult, Rejection, Reply};
 use crate::agent_state::state::OutboxKey;
 use crate::agent_state::{FEATURE_LEVEL_ONE_GRANT, LEASE_COUNT_MAX, LEASE_TTL};
 use crate::facts::AgentFact;
@@ -12,7 +12,7 @@ use crate::vocabulary::{AgentId, Epoch, Millis, NodeId, Timestamp};
 impl Machine {
     pub(super) fn acquire_lease(
         &mut self,
-        turn: &mut Turn,
+        turn: &mut ApplyContext,
         resource: String,
         holder: NodeId,
         ttl: Millis,
@@ -32,7 +32,7 @@ impl Machine {
         }
         if let Some(again) = lease.holding.as_ref().filter(|it| it.epoch == Epoch(turn.index)) {
             let (epoch, expires_at) = (again.epoch, again.expires_at);
-            return Ok(Done::LeaseAcquired {
+            return Ok(CommandResult::LeaseAcquired {
                 epoch,
                 expires_at,
                 previous_renewed_at: lease.previous_renewed_at,
@@ -49,11 +49,11 @@ impl Machine {
         let (epoch, expires_at) = (Epoch(turn.index), now + ttl);
         let holding = Holding { holder: holder.clone(), epoch, expires_at, address: address.clone() };
         lease.holding = Some(holding);
-        self.timers.set(Due::Lease(resource.clone()), expires_at);
+        self.timers.set(DueTimer::Lease(resource.clone()), expires_at);
         let fact = AgentFact::LeaseGranted { resource: resource.clone(), holder, epoch, expires_at, address };
         self.post_lease(turn, &resource, now, fact);
         self.unconfirm_node(turn, &resource, now);
-        Ok(Done::LeaseAcquired { epoch, expires_at, previous_renewed_at })
+        Ok(CommandResult::LeaseAcquired { epoch, expires_at, previous_renewed_at })
     }
 
     /// Why a resource is not granted once more at a Raft index: two ownerships would have one epoch, and no reader could
@@ -87,14 +87,14 @@ impl Machine {
         if let Some(holding) = &mut lease.holding {
             holding.expires_at = expires_at;
         }
-        self.timers.set(Due::Lease(resource.clone()), expires_at);
+        self.timers.set(DueTimer::Lease(resource.clone()), expires_at);
         self.touched.leases.insert(resource);
-        Ok(Done::LeaseRenewed { expires_at })
+        Ok(CommandResult::LeaseRenewed { expires_at })
     }
 
     pub(super) fn release_lease(
         &mut self,
-        turn: &mut Turn,
+        turn: &mut ApplyContext,
         resource: String,
         holder: &NodeId,
         epoch: Epoch,
@@ -102,12 +102,18 @@ impl Machine {
         self.owned(&resource, holder, epoch)?;
         let fact = AgentFact::LeaseReleased { resource: resource.clone(), holder: holder.clone(), epoch };
         self.end_lease(turn, &resource, self.state.now, fact);
-        Ok(Done::LeaseReleased)
+        Ok(CommandResult::LeaseReleased)
     }
 
-    pub(super) fn end_lease(&mut self, turn: &mut Turn, resource: &str, at: Timestamp, fact: AgentFact) {
+    pub(super) fn end_lease(
+        &mut self,
+        turn: &mut ApplyContext,
+        resource: &str,
+        at: Timestamp,
+        fact: AgentFact,
+    ) {
         self.state.leases.entry(resource.to_owned()).or_default().holding = None;
-        self.timers.cancel(&Due::Lease(resource.to_owned()));
+        self.timers.cancel(&DueTimer::Lease(resource.to_owned()));
         self.post_lease(turn, resource, at, fact);
         self.unconfirm_node(turn, resource, at);
     }
@@ -121,7 +127,7 @@ impl Machine {
         for (resource, lease) in &mut self.state.leases {
             if let Some(holding) = &mut lease.holding {
                 holding.expires_at = holding.expires_at + by;
-                self.timers.set(Due::Lease(resource.clone()), holding.expires_at);
+                self.timers.set(DueTimer::Lease(resource.clone()), holding.expires_at);
                 self.touched.leases.insert(resource.clone());
             }
         }
@@ -129,14 +135,14 @@ impl Machine {
         let agents: Vec<AgentId> =
             self.state.agents.values().filter(leased).map(|it| it.agent_id.clone()).collect();
         for agent_id in agents {
-            let mut turn = Turn { index: self.state.last_index, term: 0, traceparent: String::new() };
+            let mut turn = ApplyContext { index: self.state.last_index, term: 0, traceparent: String::new() };
             let now = self.state.now;
             self.change(&mut turn, &agent_id, now, |agent, moment| agent.spare_session(by, moment));
         }
     }
 
     /// The reservations of a media node whose ownership began or ended: what it knew about them may be lost.
-    fn unconfirm_node(&mut self, turn: &mut Turn, resource: &str, at: Timestamp) {
+    fn unconfirm_node(&mut self, turn: &mut ApplyContext, resource: &str, at: Timestamp) {
         let Some(node_id) = node_of_resource(resource) else { return };
         let holds = |agent: &&Agent| agent.held().any(|it| it.proven_by(&node_id));
         let agents: Vec<AgentId> =

@@ -3,12 +3,12 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use super::agent::{Agent, Moment, Stage};
+use super::agent::{Agent, DecisionContext, Stage};
 use super::command::{Action, Command, Device};
 use super::lease::{Holding, cell_of_resource};
-use super::reply::{Done, Rejection, Reply};
+use super::reply::{CommandResult, Rejection, Reply};
 use super::roster::Roster;
-use super::state::{Answer, OutboxFact, OutboxKey, State, Touched};
+use super::state::{Answer, DirtyKeys, OutboxFact, OutboxKey, State};
 use super::{
     ANSWER_COUNT_MAX, ANSWER_INDEX_SPAN, DEVICE_COUNT_MAX, OUTBOX_COUNT_MAX, REASON_RETIRED, SESSION_LEASE,
 };
@@ -26,20 +26,20 @@ pub struct Machine {
     /// The agents reserved for a contact: exactly the reservations in `state.agents`. More than one only while it rings at many.
     held: BTreeMap<ContactId, BTreeSet<AgentId>>,
     /// The next deadline of every agent and lease that has one.
-    timers: Timers<Due>,
+    timers: Timers<DueTimer>,
     /// Answers by their index: exactly `state.answers`.
     answered: BTreeSet<(u64, CommandId)>,
-    touched: Touched,
+    touched: DirtyKeys,
 }
 
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Hash)]
-enum Due {
+enum DueTimer {
     Agent(AgentId),
     Lease(String),
 }
 
 /// The context of applying one command: its Raft index, term and trace.
-struct Turn {
+struct ApplyContext {
     index: u64,
     term: u64,
     traceparent: String,
@@ -52,7 +52,7 @@ impl Machine {
         let mut held: BTreeMap<ContactId, BTreeSet<AgentId>> = BTreeMap::new();
         for (agent_id, agent) in &state.agents {
             if let Some(at) = agent.next_deadline() {
-                timers.set(Due::Agent(agent_id.clone()), at);
+                timers.set(DueTimer::Agent(agent_id.clone()), at);
             }
             for reservation in agent.held() {
                 held.entry(reservation.wish.contact_id.clone()).or_default().insert(agent_id.clone());
@@ -60,11 +60,11 @@ impl Machine {
         }
         for (resource, lease) in &state.leases {
             if let Some(holding) = &lease.holding {
-                timers.set(Due::Lease(resource.clone()), holding.expires_at);
+                timers.set(DueTimer::Lease(resource.clone()), holding.expires_at);
             }
         }
         let answered = state.answers.iter().map(|(id, answer)| (answer.index, id.clone())).collect();
-        Self { state, held, timers, answered, touched: Touched::default() }
+        Self { state, held, timers, answered, touched: DirtyKeys::default() }
     }
 
     /// Everything it knows.
@@ -83,7 +83,7 @@ impl Machine {
     }
 
     /// What changed since the last call.
-    pub fn take_touched(&mut self) -> Touched {
+    pub fn take_touched(&mut self) -> DirtyKeys {
         std::mem::take(&mut self.touched)
     }
 
@@ -113,7 +113,7 @@ impl Machine {
             self.state.last_term = term;
         }
         self.state.now = self.state.now.max(proposed_at);
-        let mut turn = Turn { index, term, traceparent: String::new() };
+        let mut turn = ApplyContext { index, term, traceparent: String::new() };
         self.settle(&mut turn);
         turn.traceparent = traceparent;
         let (kind, remembered) = (action.kind(), action.remembered());
@@ -126,7 +126,7 @@ impl Machine {
         reply
     }
 
-    fn act(&mut self, turn: &mut Turn, action: Action) -> Reply {
+    fn act(&mut self, turn: &mut ApplyContext, action: Action) -> Reply {
         let now = self.state.now;
         match action {
             Action::SignIn { agent_id, session_id, site_id, lease } => {
@@ -142,62 +142,62 @@ impl Machine {
                     }
                     agent.sign_in(session_id, site_id, lease, moment)
                 })?;
-                Ok(Done::SignedIn { session_id, client_sequence })
+                Ok(CommandResult::SignedIn { session_id, client_sequence })
             }
             Action::KeepSession { agent_id, session_id } => {
                 self.known(&agent_id)?;
                 let kept =
                     self.change(turn, &agent_id, now, |it, moment| it.keep_session(&session_id, moment));
-                Ok(Done::SessionKept { expires_at: kept? })
+                Ok(CommandResult::SessionKept { expires_at: kept? })
             }
             Action::SignOut { agent_id, reason, said } => {
                 self.known(&agent_id)?;
                 let signed_out =
                     self.change(turn, &agent_id, now, |it, moment| it.leave(reason, said, moment));
-                Ok(Done::SignedOut { session_id: signed_out? })
+                Ok(CommandResult::SignedOut { session_id: signed_out? })
             }
             Action::GoReady { agent_id, said } => {
                 self.known(&agent_id)?;
                 self.change(turn, &agent_id, now, |it, moment| it.go_ready(said, moment))?;
-                Ok(Done::Ready)
+                Ok(CommandResult::Ready)
             }
             Action::GoNotReady { agent_id, reason, duration, said } => {
                 self.known(&agent_id)?;
                 self.change(turn, &agent_id, now, |agent, moment| {
                     agent.go_not_ready(reason, duration, said, moment)
                 })?;
-                Ok(Done::NotReady)
+                Ok(CommandResult::NotReady)
             }
             Action::ForcePresence { agent_id, force, author, reason } => {
                 self.known(&agent_id)?;
                 self.change(turn, &agent_id, now, |it, moment| it.force(force, author, reason, moment))?;
-                Ok(Done::Forced)
+                Ok(CommandResult::Forced)
             }
             Action::RequestWrapUp { agent_id, offer_id } => {
                 self.known(&agent_id)?;
                 self.change(turn, &agent_id, now, |agent, _| agent.request_wrap_up(offer_id))?;
-                Ok(Done::WrapUpRequested)
+                Ok(CommandResult::WrapUpRequested)
             }
             Action::FinishWrapUp { agent_id, offer_id, code } => {
                 self.known(&agent_id)?;
                 self.change(turn, &agent_id, now, |it, moment| it.finish_wrap_up(offer_id, code, moment))?;
-                Ok(Done::WrapUpFinished)
+                Ok(CommandResult::WrapUpFinished)
             }
             Action::ExtendWrapUp { agent_id, offer_id, span } => {
                 self.known(&agent_id)?;
                 let ends_at =
                     self.change(turn, &agent_id, now, |it, moment| it.extend_wrap_up(offer_id, span, moment));
-                Ok(Done::WrapUpExtended { ends_at: ends_at? })
+                Ok(CommandResult::WrapUpExtended { ends_at: ends_at? })
             }
             Action::NoteContact { agent_id, offer_id, note } => {
                 self.known(&agent_id)?;
                 self.change(turn, &agent_id, now, |it, moment| it.note_contact(offer_id, note, moment))?;
-                Ok(Done::ContactNoted)
+                Ok(CommandResult::ContactNoted)
             }
             Action::SaveWrapUpDraft { agent_id, offer_id, draft } => {
                 self.known(&agent_id)?;
                 self.change(turn, &agent_id, now, |it, moment| it.save_draft(offer_id, draft, moment))?;
-                Ok(Done::DraftSaved)
+                Ok(CommandResult::DraftSaved)
             }
             Action::RegisterDevice { agent_id, device_id, device } => {
                 self.register_device(turn, &agent_id, device_id, device)
@@ -208,7 +208,7 @@ impl Machine {
                 } else {
                     self.cell_of(&agent_id)?;
                 }
-                Ok(Done::DeviceForgotten)
+                Ok(CommandResult::DeviceForgotten)
             }
             Action::DefineRoster(roster) => Ok(self.define_roster(turn, roster)),
             Action::ReserveAgents { cell, routing_epoch, wishes } => {
@@ -248,23 +248,23 @@ impl Machine {
             Action::ReleaseLease { resource, holder, epoch } => {
                 self.release_lease(turn, resource, &holder, epoch)
             }
-            Action::Expire => Ok(Done::Expired),
+            Action::Expire => Ok(CommandResult::Expired),
             Action::AdvancePublished { through, term } => {
                 if term == turn.term {
                     self.advance_published(through);
                 }
-                Ok(Done::Advanced)
+                Ok(CommandResult::Advanced)
             }
             Action::RaiseFeatureLevel { level } => {
                 self.state.feature_level = self.state.feature_level.max(level);
-                Ok(Done::FeatureLevelRaised)
+                Ok(CommandResult::FeatureLevelRaised)
             }
         }
     }
 
     fn register_device(
         &mut self,
-        turn: &mut Turn,
+        turn: &mut ApplyContext,
         agent_id: &AgentId,
         device_id: DeviceId,
         device: Device,
@@ -279,12 +279,12 @@ impl Machine {
             return Err(Rejection::TooManyDevices);
         }
         self.change(turn, agent_id, now, |agent, moment| agent.register(device_id, device, moment));
-        Ok(Done::DeviceKnown)
+        Ok(CommandResult::DeviceKnown)
     }
 
-    fn define_roster(&mut self, turn: &mut Turn, roster: Roster) -> Done {
+    fn define_roster(&mut self, turn: &mut ApplyContext, roster: Roster) -> CommandResult {
         if roster.revision < self.state.roster.revision || roster == self.state.roster {
-            return Done::RosterDefined;
+            return CommandResult::RosterDefined;
         }
         self.state.roster = roster;
         self.touched.roster = true;
@@ -304,21 +304,21 @@ impl Machine {
                 }
             });
         }
-        Done::RosterDefined
+        CommandResult::RosterDefined
     }
 
     // Time, retries, outbox.
 
     /// Makes everything happen that is due by now, each at its own deadline, in order.
-    fn settle(&mut self, turn: &mut Turn) {
+    fn settle(&mut self, turn: &mut ApplyContext) {
         while let Some((at, due)) = self.timers.pop_due(self.state.now) {
             match due {
-                Due::Agent(agent_id) => {
+                DueTimer::Agent(agent_id) => {
                     let trace = self.state.agents.get(&agent_id).map(|agent| agent.traceparent(at));
                     turn.traceparent = trace.unwrap_or_default().to_owned();
                     self.change(turn, &agent_id, at, Agent::expire);
                 }
-                Due::Lease(resource) => {
+                DueTimer::Lease(resource) => {
                     turn.traceparent = String::new();
                     let holding = self.state.leases.get(&resource).and_then(|it| it.holding.clone());
                     if let Some(Holding { holder, epoch, .. }) = holding {
@@ -359,10 +359,10 @@ impl Machine {
     /// The one way an agent changes: indexes, deadlines, `since` and the outbox follow.
     fn change<R>(
         &mut self,
-        turn: &mut Turn,
+        turn: &mut ApplyContext,
         agent_id: &AgentId,
         at: Timestamp,
-        change: impl FnOnce(&mut Agent, &mut Moment<'_>) -> R,
+        change: impl FnOnce(&mut Agent, &mut DecisionContext<'_>) -> R,
     ) -> R {
         let roster = std::mem::take(&mut self.state.roster);
         let roster_cell = roster.agents.get(agent_id).copied().unwrap_or_default();
@@ -380,7 +380,8 @@ impl Machine {
         }
         let before = agent.activity();
         let feature_level = self.state.feature_level;
-        let mut moment = Moment { at, roster: &roster, feature_level, facts: Vec::new(), unseen: false };
+        let mut moment =
+            DecisionContext { at, roster: &roster, feature_level, facts: Vec::new(), unseen: false };
         let result = change(&mut agent, &mut moment);
         let (facts, unseen) = (moment.facts, moment.unseen);
         self.state.roster = roster;
@@ -394,7 +395,7 @@ impl Machine {
         for held in agent.held() {
             self.held.entry(held.wish.contact_id.clone()).or_default().insert(agent_id.clone());
         }
-        let due = Due::Agent(agent_id.clone());
+        let due = DueTimer::Agent(agent_id.clone());
         match agent.next_deadline() {
             Some(deadline) => self.timers.set(due, deadline),
             None => drop(self.timers.cancel(&due)),
@@ -407,7 +408,7 @@ impl Machine {
         result
     }
 
-    fn post_lease(&mut self, turn: &mut Turn, resource: &str, at: Timestamp, fact: AgentFact) {
+    fn post_lease(&mut self, turn: &mut ApplyContext, resource: &str, at: Timestamp, fact: AgentFact) {
         let lease = self.state.leases.entry(resource.to_owned()).or_default();
         lease.sequence += 1;
         let sequence = lease.sequence;
@@ -415,7 +416,7 @@ impl Machine {
         self.post(turn, cell_of_resource(resource), sequence, at, fact);
     }
 
-    fn post(&mut self, turn: &mut Turn, cell: Cell, sequence: u64, at: Timestamp, fact: AgentFact) {
+    fn post(&mut self, turn: &mut ApplyContext, cell: Cell, sequence: u64, at: Timestamp, fact: AgentFact) {
         let key = OutboxKey { index: turn.index, ordinal: self.state.fact_count };
         self.state.fact_count += 1;
         let traceparent = turn.traceparent.clone();

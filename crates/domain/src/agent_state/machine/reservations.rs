@@ -1,10 +1,10 @@
 //! Routes the commands for reservations to the agents: reserve, accept, hold, take over, release.
 
-use super::{Machine, Turn};
-use crate::agent_state::agent::{Agent, Moment, Reservation, Stage, WrapUpDraft};
+use super::{ApplyContext, Machine};
+use crate::agent_state::agent::{Agent, DecisionContext, Reservation, Stage, WrapUpDraft};
 use crate::agent_state::command::Wish;
 use crate::agent_state::lease::{Lease, media_resource, routing_resource};
-use crate::agent_state::reply::{Done, Rejection, Reply, WishAnswer};
+use crate::agent_state::reply::{CommandResult, Rejection, Reply, WishAnswer};
 use crate::agent_state::{
     FEATURE_LEVEL_REACHABILITY, RESERVATION_LEN_MAX, RING_COUNT_MAX, WISH_COUNT_MAX, token,
 };
@@ -14,7 +14,7 @@ use crate::vocabulary::{AgentId, Cell, Channel, ContactId, Epoch, NodeId, OfferI
 impl Machine {
     pub(super) fn reserve_agents(
         &mut self,
-        turn: &mut Turn,
+        turn: &mut ApplyContext,
         cell: Cell,
         epoch: Epoch,
         wishes: Vec<Wish>,
@@ -31,12 +31,12 @@ impl Machine {
             let granted = self.reserve(turn, cell, epoch, token, wish);
             answers.push(WishAnswer { offer_id, granted });
         }
-        Ok(Done::Reserved { answers })
+        Ok(CommandResult::Reserved { answers })
     }
 
     fn reserve(
         &mut self,
-        turn: &mut Turn,
+        turn: &mut ApplyContext,
         cell: Cell,
         routing_epoch: Epoch,
         token: u64,
@@ -96,7 +96,7 @@ impl Machine {
 
     pub(super) fn accept(
         &mut self,
-        turn: &mut Turn,
+        turn: &mut ApplyContext,
         agent_id: &AgentId,
         offer_id: &OfferId,
         token: u64,
@@ -111,13 +111,13 @@ impl Machine {
         if ring_many {
             self.stop_ringing(turn, &contact_id, agent_id);
         }
-        Ok(Done::Accepted)
+        Ok(CommandResult::Accepted)
     }
 
     #[allow(clippy::too_many_arguments, reason = "the fields of one action")]
     pub(super) fn hold(
         &mut self,
-        turn: &mut Turn,
+        turn: &mut ApplyContext,
         agent_id: &AgentId,
         offer_id: &OfferId,
         token: u64,
@@ -129,7 +129,7 @@ impl Machine {
         self.carried(agent_id, offer_id, token, node_id, media_epoch)?;
         self.continue_trace(turn, agent_id, offer_id);
         self.change(turn, agent_id, now, |agent, moment| agent.hold(offer_id, stage, moment))?;
-        Ok(Done::HoldKnown)
+        Ok(CommandResult::HoldKnown)
     }
 
     /// The first node to ask takes over a contact whose node is lost. The end of the grace period is equally final: a reservation
@@ -137,7 +137,7 @@ impl Machine {
     #[allow(clippy::too_many_arguments, reason = "the fields of one action")]
     pub(super) fn take_over(
         &mut self,
-        turn: &mut Turn,
+        turn: &mut ApplyContext,
         agent_id: &AgentId,
         offer_id: &OfferId,
         token: u64,
@@ -149,20 +149,20 @@ impl Machine {
         let held = self.live(agent_id, offer_id, token).ok_or(Rejection::NoSuchReservation)?;
         self.current(&media_resource(node_id), media_epoch)?;
         match held.unconfirmed_until {
-            None if held.node_id() == node_id => return Ok(Done::TakenOver),
+            None if held.node_id() == node_id => return Ok(CommandResult::TakenOver),
             _ if held.node_id() != from_node_id => return Err(Rejection::WrongNode),
             None => return Err(Rejection::Confirmed),
             Some(_) => {}
         }
         self.continue_trace(turn, agent_id, offer_id);
         self.change(turn, agent_id, now, |agent, moment| agent.take_over(offer_id, node_id, moment));
-        Ok(Done::TakenOver)
+        Ok(CommandResult::TakenOver)
     }
 
     #[allow(clippy::too_many_arguments, reason = "the fields of one action")]
     pub(super) fn release(
         &mut self,
-        turn: &mut Turn,
+        turn: &mut ApplyContext,
         agent_id: &AgentId,
         offer_id: &OfferId,
         token: u64,
@@ -176,7 +176,7 @@ impl Machine {
             return Err(Rejection::OutcomeReserved { outcome });
         }
         let Some(held) = self.live(agent_id, offer_id, token) else {
-            return Ok(Done::Released { released: false });
+            return Ok(CommandResult::Released { released: false });
         };
         if outcome == ReleaseOutcome::Rescinded {
             self.current(&routing_resource(held.cell), epoch)?;
@@ -190,11 +190,11 @@ impl Machine {
         }
         self.continue_trace(turn, agent_id, offer_id);
         self.change(turn, agent_id, now, |agent, moment| agent.release(offer_id, outcome, moment));
-        Ok(Done::Released { released: true })
+        Ok(CommandResult::Released { released: true })
     }
 
     /// What follows by itself belongs to the trace of the last command about the reservation.
-    fn continue_trace(&mut self, turn: &Turn, agent_id: &AgentId, offer_id: &OfferId) {
+    fn continue_trace(&mut self, turn: &ApplyContext, agent_id: &AgentId, offer_id: &OfferId) {
         if turn.traceparent.is_empty() {
             return;
         }
@@ -243,11 +243,11 @@ impl Machine {
 
     /// One agent has accepted the contact: the same command frees all other ringing agents, so that none answers a caller who is
     /// already talking.
-    fn stop_ringing(&mut self, turn: &mut Turn, contact_id: &ContactId, winner: &AgentId) {
+    fn stop_ringing(&mut self, turn: &mut ApplyContext, contact_id: &ContactId, winner: &AgentId) {
         let others = self.held.get(contact_id).into_iter().flatten().filter(|it| *it != winner);
         let (others, now): (Vec<AgentId>, _) = (others.cloned().collect(), self.state.now);
         for agent_id in others {
-            let rescind = |agent: &mut Agent, moment: &mut Moment<'_>| {
+            let rescind = |agent: &mut Agent, moment: &mut DecisionContext<'_>| {
                 let held = agent.held().find(|it| it.wish.contact_id == *contact_id);
                 let Some(offer_id) = held.map(|it| it.wish.offer_id.clone()) else { return };
                 agent.release(&offer_id, ReleaseOutcome::Rescinded, moment);

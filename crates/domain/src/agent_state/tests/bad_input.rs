@@ -59,7 +59,8 @@ fn a_wish_with_a_deadline_that_cannot_be_is_refused_alone() {
         (600_201, "DEADLINE_TOO_FAR"),
         (i64::MAX, "DEADLINE_TOO_FAR"),
     ] {
-        let Ok(Done::Reserved { answers }) = world.apply(reserve(&[wish("ben", "c", "main", expires_at)]))
+        let Ok(CommandResult::Reserved { answers }) =
+            world.apply(reserve(&[wish("ben", "c", "main", expires_at)]))
         else {
             panic!("the turn is taken");
         };

@@ -9,7 +9,7 @@ impl World {
     /// Whether an offer of a contact would be granted, and if not, why.
     fn offer(&mut self, now: i64, name: &str, contact: &str) -> Result<u64, &'static str> {
         match self.at(now, reserve(&[wish(name, contact, "main", now + 10_000)])) {
-            Ok(Done::Reserved { answers }) => {
+            Ok(CommandResult::Reserved { answers }) => {
                 answers[0].granted.clone().map_err(|rejection| rejection.code())
             }
             other => panic!("{other:?}"),
@@ -97,7 +97,7 @@ fn two_agents_never_answer_one_contact() {
     world.go(&[(1_000, reserve(&[rings("anna"), rings("ben")]))]);
     let answers = [("ben", 8 * 1024 + 1), ("anna", 8 * 1024)]
         .map(|(name, token)| world.at(2_000, accept(name, "c", token)));
-    assert_eq!(answers, [Ok(Done::Accepted), Err(Rejection::NoSuchReservation)]);
+    assert_eq!(answers, [Ok(CommandResult::Accepted), Err(Rejection::NoSuchReservation)]);
 }
 
 /// Prevents: one agent offered two calls, or credited with another's.
@@ -124,7 +124,9 @@ fn of_two_nodes_that_take_themselves_for_the_router_only_the_owner_reserves() {
     assert_eq!(world.does("anna"), Activity::Ready);
     let wishes = vec![wish("anna", "c", "main", 20_000)];
     let current = Action::ReserveAgents { cell: Cell(0), routing_epoch: Epoch(world.index - 1), wishes };
-    assert!(matches!(world.at(800, current), Ok(Done::Reserved { answers }) if answers[0].granted.is_ok()));
+    assert!(
+        matches!(world.at(800, current), Ok(CommandResult::Reserved { answers }) if answers[0].granted.is_ok())
+    );
 }
 
 /// Prevents: every agent free after a restart, also those who talk; a pause without its reason.
@@ -205,7 +207,7 @@ fn who_missed_too_many_is_told_why_and_is_back_by_itself() {
     for contact in ["a", "b"] {
         let now = world.now + 1_000;
         let token = match world.at(now, reserve(&[wish("anna", contact, "lenient", now + 5_000)])) {
-            Ok(Done::Reserved { answers }) => answers[0].granted.clone().unwrap(),
+            Ok(CommandResult::Reserved { answers }) => answers[0].granted.clone().unwrap(),
             other => panic!("{other:?}"),
         };
         world.go(&[(now + 4_000, release("anna", contact, token, ReleaseOutcome::Unanswered))]);
@@ -292,7 +294,9 @@ fn a_slot_that_is_free_is_filled_at_once_by_whoever_is_first_and_by_nobody_else(
     };
     let mut world = World::after(&[(100, sign_in("ben")), (200, go_ready("ben"))]);
     let mut wished = |(now, action): Step| match world.at(now, action) {
-        Ok(Done::Reserved { answers }) => answers.iter().map(|it| it.granted.is_ok()).collect::<Vec<_>>(),
+        Ok(CommandResult::Reserved { answers }) => {
+            answers.iter().map(|it| it.granted.is_ok()).collect::<Vec<_>>()
+        }
         Ok(_) => vec![],
         Err(rejection) => panic!("{rejection}"),
     };

@@ -34,9 +34,9 @@ fn commands() -> Vec<(&'static str, Action)> {
         ("KeepSession", keep_session("anna")),
         ("GoReady", go_ready("anna")),
         ("GoNotReady", go_not_ready("anna", 60_000)),
-        ("Force: ready", force("anna", Force::Ready)),
+        ("Force: ready", force("anna", ForcedState::Ready)),
         ("Force: not ready", force("anna", away(60_000))),
-        ("Force: signed out", force("anna", Force::SignedOut)),
+        ("Force: signed out", force("anna", ForcedState::SignedOut)),
         ("RequestWrapUp", request_wrap_up("anna")),
         ("ExtendWrapUp", extend_wrap_up("anna", 1_000)),
         ("FinishWrapUp", finish_wrap_up("anna")),
@@ -76,7 +76,9 @@ fn outcome(state: &str, given: &[Step], when: &Action) -> Result<String, &'stati
     assert_eq!(word(before.activity()), state);
     match world.at(THEN, when.clone()) {
         Err(rejection) => return Err(rejection.code()),
-        Ok(Done::Reserved { answers }) => drop(answers[0].granted.as_ref().map_err(Rejection::code)?),
+        Ok(CommandResult::Reserved { answers }) => {
+            drop(answers[0].granted.as_ref().map_err(Rejection::code)?)
+        }
         Ok(_) => {}
     }
     let after = &world.machine.state().agents[&agent("anna")];

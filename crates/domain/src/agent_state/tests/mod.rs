@@ -246,11 +246,11 @@ fn keep_session(name: &str) -> Action {
 }
 
 fn sign_out(name: &str) -> Action {
-    Action::SignOut { agent_id: agent(name), reason: "done".to_owned(), said: Said::default() }
+    Action::SignOut { agent_id: agent(name), reason: "done".to_owned(), said: CommandSequence::default() }
 }
 
 fn go_ready(name: &str) -> Action {
-    Action::GoReady { agent_id: agent(name), said: Said::default() }
+    Action::GoReady { agent_id: agent(name), said: CommandSequence::default() }
 }
 
 fn go_not_ready(name: &str, duration: i64) -> Action {
@@ -259,16 +259,16 @@ fn go_not_ready(name: &str, duration: i64) -> Action {
 
 fn pause(name: &str, reason: &str, duration: i64) -> Action {
     let (reason, duration) = (reason.to_owned(), Millis(duration));
-    Action::GoNotReady { agent_id: agent(name), reason, duration, said: Said::default() }
+    Action::GoNotReady { agent_id: agent(name), reason, duration, said: CommandSequence::default() }
 }
 
-fn force(name: &str, force: Force) -> Action {
+fn force(name: &str, force: ForcedState) -> Action {
     let (author, reason) = ("Ines Ortega".to_owned(), "left without a word".to_owned());
     Action::ForcePresence { agent_id: agent(name), force, author, reason }
 }
 
-fn away(duration: i64) -> Force {
-    Force::NotReady { reason: "away".to_owned(), duration: Millis(duration) }
+fn away(duration: i64) -> ForcedState {
+    ForcedState::NotReady { reason: "away".to_owned(), duration: Millis(duration) }
 }
 
 fn note_contact(name: &str) -> Action {

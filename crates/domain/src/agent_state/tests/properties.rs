@@ -116,8 +116,8 @@ fn action(machine: &Machine, now: i64, it: &Move) -> Action {
         },
         23 => register(name, "d1", "sip:a@1", now + 1 + i64::from(it.which) * 100),
         24 => unregister(name, if it.which.is_multiple_of(4) { "phone" } else { "d1" }),
-        25 => force(name, if it.stale { Force::SignedOut } else { Force::Ready }),
-        26 => force(name, if it.stale { Force::SignedOut } else { away(i64::from(it.which) * 50) }),
+        25 => force(name, if it.stale { ForcedState::SignedOut } else { ForcedState::Ready }),
+        26 => force(name, if it.stale { ForcedState::SignedOut } else { away(i64::from(it.which) * 50) }),
         27 => keep_session(name),
         28..=29 => match held {
             Some(held) => Action::HoldReservation {
@@ -246,7 +246,7 @@ fn can_be_finished(machine: &Machine, agent_id: &AgentId) {
         let action = Action::FinishWrapUp { agent_id, offer_id, code };
         let finished =
             machine.apply(index, term, Command { command_id, proposed_at: now, traceparent, action });
-        assert_eq!(finished, Ok(Done::WrapUpFinished), "wrap-up without an end can be finished");
+        assert_eq!(finished, Ok(CommandResult::WrapUpFinished), "wrap-up without an end can be finished");
     }
 }
 
@@ -257,13 +257,13 @@ struct Shadow {
     at: Timestamp,
     signed_in: bool,
     ready: bool,
-    slots: BTreeMap<OfferId, Taken>,
+    slots: BTreeMap<OfferId, SlotModel>,
     devices: BTreeSet<DeviceId>,
 }
 
 /// The state of one slot according to the facts.
 #[derive(Debug, Default)]
-struct Taken {
+struct SlotModel {
     channel: Channel,
     token: u64,
     accepted: bool,
@@ -319,7 +319,7 @@ fn well_formed(machine: &Machine) {
                 let called = *channel == Channel::Voice;
                 assert!(!called || !it.devices.is_empty(), "nobody is held who cannot be called");
                 let (channel, token) = (*channel, *token);
-                let taken = Taken { channel, token, ..Taken::default() };
+                let taken = SlotModel { channel, token, ..SlotModel::default() };
                 assert!(it.slots.insert(offer_id.clone(), taken).is_none());
             }
             AgentFact::ReservationAccepted { offer_id, token, .. } => {
@@ -390,7 +390,8 @@ fn well_formed(machine: &Machine) {
                 (slot.offer_id(), (slot.channel(), held))
             })
             .collect();
-        let told = |taken: &Taken| (taken.channel, (!taken.released).then_some((taken.token, taken.on_hold)));
+        let told =
+            |taken: &SlotModel| (taken.channel, (!taken.released).then_some((taken.token, taken.on_hold)));
         let told: BTreeMap<_, _> = it.slots.iter().map(|(id, taken)| (id, told(taken))).collect();
         assert_eq!(told, live, "the facts say what the state says");
     }

@@ -30,7 +30,7 @@ fn offered(given: &[(&str, Channel)], channel: Channel) -> String {
         world.apply(action).unwrap();
     }
     match world.apply(reserve(&[written("ben", "more", channel)])) {
-        Ok(Done::Reserved { answers }) => match &answers[0].granted {
+        Ok(CommandResult::Reserved { answers }) => match &answers[0].granted {
             Ok(_) => "granted".to_owned(),
             Err(rejection) => rejection.code().to_owned(),
         },
@@ -139,7 +139,7 @@ fn a_supervisor_s_sign_out_leaves_only_talk_and_takes_effect_after_the_last() {
     let given = [chats, vec![rings]].concat();
     check(
         &given,
-        (1_000, force("ben", Force::SignedOut)),
+        (1_000, force("ben", ForcedState::SignedOut)),
         expect![[r#"
             Forced
             @1000 AgentForced: agent_id: agt_ben, presence: SignedOut, author: "Ines Ortega", reason: "left without a word", not_ready_reason: "", duration_ms: 0ms
@@ -147,7 +147,8 @@ fn a_supervisor_s_sign_out_leaves_only_talk_and_takes_effect_after_the_last() {
         "#]],
     );
     let over = |contact, token| release("ben", contact, token, ReleaseOutcome::Completed);
-    let one_over = [given, vec![(1_000, force("ben", Force::SignedOut)), (1_100, over("a", 6144))]].concat();
+    let one_over =
+        [given, vec![(1_000, force("ben", ForcedState::SignedOut)), (1_100, over("a", 6144))]].concat();
     check(
         &one_over,
         (1_200, over("b", 8192)),

@@ -35,7 +35,7 @@ fn a_draft_is_kept_however_the_work_ends() {
         ("a queue without wrap-up", talking_in("none"), vec![hang_up()]),
         ("signed out while talking", talking(), vec![(11_000, sign_out("anna"))]),
         ("signed out in wrap-up", wrapping_up(), vec![(11_000, sign_out("anna"))]),
-        ("forced ready", wrapping_up_in("open"), vec![(11_000, force("anna", Force::Ready))]),
+        ("forced ready", wrapping_up_in("open"), vec![(11_000, force("anna", ForcedState::Ready))]),
     ];
     for (end, given, then) in ends {
         assert_eq!(logged(given, &then), ["Wants a red one", "sold"], "{end}");

@@ -94,7 +94,7 @@ fn a_contact_on_hold_is_a_conversation_in_every_other_respect() {
     );
     check(
         &on_hold(),
-        (6_000, force("anna", Force::SignedOut)),
+        (6_000, force("anna", ForcedState::SignedOut)),
         expect![[r#"
             Forced
             @6000 AgentForced: agent_id: agt_anna, presence: SignedOut, author: "Ines Ortega", reason: "left without a word", not_ready_reason: "", duration_ms: 0ms

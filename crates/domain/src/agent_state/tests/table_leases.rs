@@ -298,7 +298,10 @@ fn a_resource_whose_lease_ended_in_the_entry_that_granted_it_is_not_granted_agai
                 world.machine.apply(index, 1, command)
             };
             let granted = apply(9, 10, acquire_for("billing/0", "nod_a", 3_000));
-            assert!(matches!(granted, Ok(Done::LeaseAcquired { epoch: Epoch(9), .. })), "{granted:?}");
+            assert!(
+                matches!(granted, Ok(CommandResult::LeaseAcquired { epoch: Epoch(9), .. })),
+                "{granted:?}"
+            );
             if let Some((now, action)) = end.clone() {
                 apply(9, now, action).unwrap();
             }
@@ -308,7 +311,7 @@ fn a_resource_whose_lease_ended_in_the_entry_that_granted_it_is_not_granted_agai
             // Another resource is granted in that entry, and this one in the next.
             apply(9, 3_011, acquire_for("billing/1", holder, 3_000)).unwrap();
             let next = apply(10, 3_011, acquire_for("billing/0", holder, 3_000));
-            assert!(matches!(next, Ok(Done::LeaseAcquired { epoch: Epoch(10), .. })), "{next:?}");
+            assert!(matches!(next, Ok(CommandResult::LeaseAcquired { epoch: Epoch(10), .. })), "{next:?}");
         }
     }
 }
@@ -330,7 +333,7 @@ fn time_in_which_nobody_led_does_not_count_against_a_lease() {
         world.apply(Action::Expire).unwrap();
         (renewed, world.machine.state().leases["billing/0"].holding.is_some())
     };
-    assert_eq!(led(2), (Ok(Done::LeaseRenewed { expires_at: Timestamp(3_606_010) }), false));
+    assert_eq!(led(2), (Ok(CommandResult::LeaseRenewed { expires_at: Timestamp(3_606_010) }), false));
     // Under one leader an hour of silence is the owner's own.
     let gone = Err(Rejection::StaleEpoch { resource: "billing/0".to_owned(), current: None });
     assert_eq!(led(1), (gone, false));

@@ -14,13 +14,13 @@ fn before_its_feature_level_is_raised_a_rule_does_not_hold() {
     }
     let mut raised = World { machine: world.machine.clone(), ..world };
     let reserved = |world: &mut World| match world.apply(reserve(&[wish("anna", "c", "main", 20_000)])) {
-        Ok(Done::Reserved { answers }) => answers[0].granted.clone(),
+        Ok(CommandResult::Reserved { answers }) => answers[0].granted.clone(),
         other => panic!("refused as a whole: {other:?}"),
     };
     assert_eq!(reserved(&mut world), Ok(6144));
     assert_eq!(
         raised.apply(Action::RaiseFeatureLevel { level: FEATURE_LEVEL }),
-        Ok(Done::FeatureLevelRaised)
+        Ok(CommandResult::FeatureLevelRaised)
     );
     assert_eq!(reserved(&mut raised), Err(Rejection::Unreachable));
     raised.apply(Action::RaiseFeatureLevel { level: 0 }).unwrap();
@@ -70,11 +70,11 @@ fn a_full_outbox_refuses_what_starts_work_and_takes_what_ends_it() {
     world.machine = Machine::from_state(state);
     assert_eq!(world.apply(sign_in("ben")), Err(Rejection::OutboxFull));
     let ended = world.apply(release("anna", "c", 6144, ReleaseOutcome::Declined));
-    assert_eq!(ended, Ok(Done::Released { released: true }));
+    assert_eq!(ended, Ok(CommandResult::Released { released: true }));
     let advance = |term| Action::AdvancePublished { through: 1_000, term };
-    assert_eq!(world.apply(advance(0)), Ok(Done::Advanced));
+    assert_eq!(world.apply(advance(0)), Ok(CommandResult::Advanced));
     assert!(!world.machine.state().outbox.is_empty(), "published under another term");
-    assert_eq!(world.apply(advance(1)), Ok(Done::Advanced));
+    assert_eq!(world.apply(advance(1)), Ok(CommandResult::Advanced));
     assert!(world.machine.state().outbox.is_empty());
     assert!(world.apply(sign_in("ben")).is_ok());
 }

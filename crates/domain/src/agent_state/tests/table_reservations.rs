@@ -38,7 +38,9 @@ fn each_wish_of_a_turn_is_answered_alone() {
         world.apply(action).unwrap();
     }
     world.now = 1_000;
-    let Ok(Done::Reserved { answers }) = world.apply(reserve(&wishes)) else { panic!("refused as a whole") };
+    let Ok(CommandResult::Reserved { answers }) = world.apply(reserve(&wishes)) else {
+        panic!("refused as a whole")
+    };
     let said: Vec<String> = answers
         .iter()
         .map(|it| match &it.granted {

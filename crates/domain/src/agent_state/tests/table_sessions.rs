@@ -114,7 +114,7 @@ fn a_desktop_that_is_back_makes_nobody_ready_before_the_agent_says_so() {
     );
     check(
         &leased_and(&[(6_000, Action::Expire)]),
-        (6_100, force("anna", Force::Ready)),
+        (6_100, force("anna", ForcedState::Ready)),
         expect![[r#"
         rejected: session is lost: nothing is heard of the agent's desktop
     "#]],

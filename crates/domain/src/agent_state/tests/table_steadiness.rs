@@ -12,7 +12,8 @@ fn numbered_in(mut action: Action, session: &str, number: u64) -> Action {
     if let Action::GoReady { said, .. } | Action::GoNotReady { said, .. } | Action::SignOut { said, .. } =
         &mut action
     {
-        *said = Said { session_id: Some(SessionId::from_name(session).unwrap()), sequence: number };
+        *said =
+            CommandSequence { session_id: Some(SessionId::from_name(session).unwrap()), sequence: number };
     }
     action
 }

@@ -8,7 +8,7 @@ use super::*;
 fn a_supervisor_decides_with_author_and_reason_and_what_follows_comes_behind() {
     check(
         &[(100, sign_in("anna"))],
-        (300, force("anna", Force::Ready)),
+        (300, force("anna", ForcedState::Ready)),
         expect![[r#"
         Forced
         @300 AgentForced: agent_id: agt_anna, presence: Ready, author: "Ines Ortega", reason: "left without a word", not_ready_reason: "", duration_ms: 0ms
@@ -26,7 +26,7 @@ fn a_supervisor_decides_with_author_and_reason_and_what_follows_comes_behind() {
     );
     check(
         &ready(),
-        (300, force("anna", Force::SignedOut)),
+        (300, force("anna", ForcedState::SignedOut)),
         expect![[r#"
         Forced
         @300 AgentForced: agent_id: agt_anna, presence: SignedOut, author: "Ines Ortega", reason: "left without a word", not_ready_reason: "", duration_ms: 0ms
@@ -39,14 +39,14 @@ fn a_supervisor_decides_with_author_and_reason_and_what_follows_comes_behind() {
 fn nobody_is_forced_who_is_not_there() {
     check(
         &[],
-        (300, force("anna", Force::Ready)),
+        (300, force("anna", ForcedState::Ready)),
         expect![[r#"
         rejected: agent is not signed in
     "#]],
     );
     check(
         &[],
-        (300, force("nobody", Force::SignedOut)),
+        (300, force("nobody", ForcedState::SignedOut)),
         expect![[r#"
         rejected: the directory knows no agent agt_nobody
     "#]],
@@ -57,7 +57,7 @@ fn nobody_is_forced_who_is_not_there() {
 fn a_forced_sign_out_takes_back_what_rings_and_ends_wrap_up() {
     check(
         &offered(),
-        (1_500, force("anna", Force::SignedOut)),
+        (1_500, force("anna", ForcedState::SignedOut)),
         expect![[r#"
         Forced
         @1500 AgentForced: agent_id: agt_anna, presence: SignedOut, author: "Ines Ortega", reason: "left without a word", not_ready_reason: "", duration_ms: 0ms
@@ -67,7 +67,7 @@ fn a_forced_sign_out_takes_back_what_rings_and_ends_wrap_up() {
     );
     check(
         &wrapping_up(),
-        (11_000, force("anna", Force::SignedOut)),
+        (11_000, force("anna", ForcedState::SignedOut)),
         expect![[r#"
         Forced
         @11000 AgentForced: agent_id: agt_anna, presence: SignedOut, author: "Ines Ortega", reason: "left without a word", not_ready_reason: "", duration_ms: 0ms
@@ -82,13 +82,13 @@ fn a_forced_sign_out_takes_back_what_rings_and_ends_wrap_up() {
 fn a_live_contact_is_never_cut_by_a_supervisor() {
     check(
         &talking(),
-        (3_000, force("anna", Force::SignedOut)),
+        (3_000, force("anna", ForcedState::SignedOut)),
         expect![[r#"
         Forced
         @3000 AgentForced: agent_id: agt_anna, presence: SignedOut, author: "Ines Ortega", reason: "left without a word", not_ready_reason: "", duration_ms: 0ms
     "#]],
     );
-    let forced = [talking(), vec![(3_000, force("anna", Force::SignedOut))]].concat();
+    let forced = [talking(), vec![(3_000, force("anna", ForcedState::SignedOut))]].concat();
     check(
         &forced,
         (4_000, release("anna", "c", 6144, ReleaseOutcome::Completed)),
@@ -112,7 +112,7 @@ fn a_live_contact_is_never_cut_by_a_supervisor() {
 
 #[test]
 fn only_a_supervisor_takes_a_forced_sign_out_back() {
-    let forced = [talking(), vec![(3_000, force("anna", Force::SignedOut))]].concat();
+    let forced = [talking(), vec![(3_000, force("anna", ForcedState::SignedOut))]].concat();
     for action in [go_ready("anna"), go_not_ready("anna", 0)] {
         check(
             &forced,
@@ -122,7 +122,7 @@ fn only_a_supervisor_takes_a_forced_sign_out_back() {
         "#]],
         );
     }
-    let taken_back = [forced, vec![(3_500, force("anna", Force::Ready))]].concat();
+    let taken_back = [forced, vec![(3_500, force("anna", ForcedState::Ready))]].concat();
     check(
         &taken_back,
         (4_000, release("anna", "c", 6144, ReleaseOutcome::Failed)),
@@ -148,7 +148,7 @@ fn a_supervisor_s_word_ends_wrap_up_that_has_no_end() {
     );
     check(
         &wrapping_up_in("open"),
-        (11_000, force("anna", Force::Ready)),
+        (11_000, force("anna", ForcedState::Ready)),
         expect![[r#"
         Forced
         @11000 AgentForced: agent_id: agt_anna, presence: Ready, author: "Ines Ortega", reason: "left without a word", not_ready_reason: "", duration_ms: 0ms

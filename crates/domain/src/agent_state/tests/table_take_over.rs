@@ -77,10 +77,10 @@ fn an_unconfirmed_reservation_is_resolved_once_whoever_comes_first() {
         let (resource, holder) = (format!("media/{name}"), node(name));
         Action::ReleaseLease { resource, holder, epoch: Epoch(epoch) }
     };
-    let over = Ok(Done::TakenOver);
+    let over = Ok(CommandResult::TakenOver);
     let none = Err("NO_SUCH_RESERVATION");
     // (why, what happened behind the loss, what is asked then, the answer, what Anna does)
-    type Case = (&'static str, Vec<Step>, Step, Result<Done, &'static str>, Activity);
+    type Case = (&'static str, Vec<Step>, Step, Result<CommandResult, &'static str>, Activity);
     let cases: [Case; 14] = [
         ("just in time", vec![], (12_999, take_over("nod_m", "nod_k", 8)), over.clone(), Talking),
         ("the grace ends first", vec![], (13_000, take_over("nod_m", "nod_k", 8)), none.clone(), WrapUp),

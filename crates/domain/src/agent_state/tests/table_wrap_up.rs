@@ -264,7 +264,7 @@ fn wrap_up_is_extended_up_to_the_queue_s_limit_altogether() {
 
 #[test]
 fn wrap_up_without_an_end_is_ended_by_signing_out_and_by_a_supervisor() {
-    for action in [sign_out("anna"), force("anna", Force::SignedOut)] {
+    for action in [sign_out("anna"), force("anna", ForcedState::SignedOut)] {
         let mut world = World::new();
         for (now, action) in wrapping_up_in("open") {
             world.now = now;

@@ -9,7 +9,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use super::credited::{ALREADY_CREDITED, CARRIED_SUFFIX, Credited};
 use super::documents::{Document, Documents};
-use super::draft::{Books, Problem, month_lines};
+use super::draft::{InvoiceInputs, Problem, month_lines};
 use crate::billing::details::price_correction;
 use crate::billing::invoice::InvoiceError;
 use crate::billing::ledger::Ledger;
@@ -71,7 +71,7 @@ pub(super) fn month_and_id<'a>(document: &'a Document, line: &'a InvoiceLine) ->
 ///
 /// The month of the invoice itself may have been corrected on invoices that stand while its own was taken back: that is taken off.
 pub(super) fn corrections(
-    books: &Books<'_>,
+    books: &InvoiceInputs<'_>,
     company_id: &CompanyId,
     (month, own_lines): (Month, &[InvoiceLine]),
     invoicing: Option<&Invoicing>,
@@ -149,7 +149,7 @@ pub fn month_again(
     month_lines(terms, ledger, &invoice.company_id, month).map(|it| it.lines)
 }
 
-fn lines_by_now(books: &Books<'_>, invoice: &Document) -> Result<Vec<InvoiceLine>, InvoiceError> {
+fn lines_by_now(books: &InvoiceInputs<'_>, invoice: &Document) -> Result<Vec<InvoiceLine>, InvoiceError> {
     match books.settled.get(&invoice.says.month) {
         Some(lines) => lines.clone(),
         None => month_again(&pinned_terms(books.terms, invoice), books.ledger, invoice),

@@ -7,7 +7,7 @@ use jiff::tz::TimeZone;
 
 use super::corrections::corrections;
 use super::documents::Documents;
-use super::vat::{self, Way};
+use super::vat::{self, TaxTreatment};
 use super::{Refused, printed, sum};
 use crate::billing::balance::balance_of;
 use crate::billing::invoice::{Invoice, InvoiceError, invoice, whole_invoice};
@@ -35,7 +35,7 @@ pub type Settled = BTreeMap<String, Result<Vec<InvoiceLine>, InvoiceError>>;
 
 /// What an invoice follows from.
 #[derive(Clone, Copy)]
-pub struct Books<'a> {
+pub struct InvoiceInputs<'a> {
     /// Contracts, calendars, parties.
     pub terms: &'a Terms,
     /// The work of the month, and of every earlier one that is not in `settled`.
@@ -180,12 +180,12 @@ pub struct Draft {
 /// # Errors
 /// When the company or its zone is unknown. Whatever else is wrong is a [`Problem`].
 pub fn draft(
-    books: &Books<'_>,
+    books: &InvoiceInputs<'_>,
     company_id: &CompanyId,
     month: Month,
     now: Timestamp,
 ) -> Result<Draft, InvoiceError> {
-    let Books { terms, ledger, documents, unpriced, tzdb, .. } = *books;
+    let InvoiceInputs { terms, ledger, documents, unpriced, tzdb, .. } = *books;
     let company_name = terms.company_name(company_id).ok_or(InvoiceError::UnknownCompany)?.to_owned();
     let zone = terms.time_zone().to_owned();
     let period = month.bounds(&zone).ok_or_else(|| InvoiceError::UnknownZone(zone.clone()))?;
@@ -214,8 +214,8 @@ pub fn draft(
     let mut currency = None;
     let (mut lines, mut items_hash) = (Vec::new(), String::new());
     let (mut balance, mut days) = (Vec::new(), Vec::new());
-    match Whole::of(terms, ledger, company_id, month) {
-        Ok(Whole { charged, mut invoice }) => {
+    match BilledMonth::of(terms, ledger, company_id, month) {
+        Ok(BilledMonth { charged, mut invoice }) => {
             if now >= period.1 + IDLE_MONTH_WAIT && !has_contacts(ledger, company_id, period) {
                 invoice.awaited.clear();
                 invoice.lines.retain(|it| it.kind != InvoiceLineKind::Credit || it.amount_micros != 0);
@@ -245,7 +245,7 @@ pub fn draft(
     if lines.is_empty() && problems.is_empty() {
         problems.push(Problem::Nothing);
     }
-    let reason = |way: &Way| {
+    let reason = |way: &TaxTreatment| {
         let now = invoicing.iter().map(|it| (&it.vat_category, it.vat_rate_milli_percent, &it.vat_reason));
         let earlier = documents.standing(company_id).flat_map(|it| &it.says.vat);
         let earlier = earlier.map(|it| (&it.category, it.rate_milli_percent, &it.reason));
@@ -346,12 +346,12 @@ pub(super) fn month_lines(
 }
 
 /// A month with what tariffs charge for it.
-struct Whole<'a> {
+struct BilledMonth<'a> {
     charged: Vec<Charged<'a>>,
     invoice: Invoice,
 }
 
-impl<'a> Whole<'a> {
+impl<'a> BilledMonth<'a> {
     fn of(
         terms: &'a Terms,
         ledger: &Ledger,

@@ -15,7 +15,7 @@ mod vat;
 pub use corrections::{correction_cause, month_again, pinned_terms};
 pub use credited::{ALREADY_CREDITED, CARRIED_SUFFIX};
 pub use documents::{Document, Documents};
-pub use draft::{Books, Draft, Problem, Settled, draft};
+pub use draft::{Draft, InvoiceInputs, Problem, Settled, draft};
 
 use super::costs::CostError;
 use super::invoice::InvoiceError;
@@ -139,7 +139,7 @@ pub enum Refused {
 /// # Errors
 /// When something keeps it from being issued.
 pub fn issue(
-    books: &Books<'_>,
+    books: &InvoiceInputs<'_>,
     company_id: &CompanyId,
     month: Month,
     invoice_id: &InvoiceId,

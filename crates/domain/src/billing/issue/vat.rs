@@ -7,23 +7,26 @@ use crate::facts::{InvoiceLine, VatSum};
 use crate::vocabulary::{Currency, Exact};
 
 /// How something is taxed: the category, and the rate in thousandths of a percent.
-pub(super) type Way = (String, u32);
+pub(super) type TaxTreatment = (String, u32);
 
 /// A rate of 100 %.
 const WHOLE: i64 = 100_000;
 
-pub(super) fn way(line: &InvoiceLine) -> Way {
+pub(super) fn way(line: &InvoiceLine) -> TaxTreatment {
     (line.vat_category.clone(), line.vat_rate_milli_percent)
 }
 
 /// The tax on a sum; `None` when it is out of range.
-fn tax(taxable_micros: i64, (_, rate): &Way, currency: Currency) -> Option<i64> {
+fn tax(taxable_micros: i64, (_, rate): &TaxTreatment, currency: Currency) -> Option<i64> {
     let exact = Exact::new(i128::from(taxable_micros), 1)?.part(i64::from(*rate), WHOLE)?;
     exact.round_half_up(currency.smallest_micros())
 }
 
-fn taxable(lines: &[InvoiceLine], amount: impl Fn(&InvoiceLine) -> i64) -> Option<BTreeMap<Way, i64>> {
-    let mut sums: BTreeMap<Way, i64> = BTreeMap::new();
+fn taxable(
+    lines: &[InvoiceLine],
+    amount: impl Fn(&InvoiceLine) -> i64,
+) -> Option<BTreeMap<TaxTreatment, i64>> {
+    let mut sums: BTreeMap<TaxTreatment, i64> = BTreeMap::new();
     for line in lines {
         let sum = sums.entry(way(line)).or_default();
         *sum = sum.checked_add(amount(line))?;
@@ -35,7 +38,7 @@ fn taxable(lines: &[InvoiceLine], amount: impl Fn(&InvoiceLine) -> i64) -> Optio
 pub(super) fn of_invoice(
     lines: &[InvoiceLine],
     currency: Currency,
-    reason: impl Fn(&Way) -> String,
+    reason: impl Fn(&TaxTreatment) -> String,
 ) -> Option<Vec<VatSum>> {
     let sums = taxable(lines, |it| it.amount_micros)?.into_iter().map(|(way, taxable_micros)| {
         let tax_micros = tax(taxable_micros, &way, currency)?;

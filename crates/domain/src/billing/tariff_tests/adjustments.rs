@@ -112,8 +112,8 @@ fn credit(per_point: u32, whole_points: bool, most: u32) -> Credit {
     }
 }
 
-fn reached(basis_points: u64) -> Kept {
-    Kept {
+fn reached(basis_points: u64) -> TermResult {
+    TermResult {
         term: "service level".into(),
         target_basis_points: 8_000,
         reached: (basis_points, 10_000),

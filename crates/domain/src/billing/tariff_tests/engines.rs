@@ -113,7 +113,7 @@ fn a_whole_month_adds_up() {
         Usage { kind: UsageKind::Session, ..long("hours", 2_304_900) },
         Usage { kind: passed, spans: Vec::new(), ..long("telecom", 0) },
     ];
-    let kept = Kept {
+    let kept = TermResult {
         term: "service level".into(),
         target_basis_points: 8_000,
         reached: (79, 100),

@@ -82,7 +82,7 @@ fn tariff(prices: impl IntoIterator<Item = Price>) -> Tariff {
 
 /// The bill of March 2026, or another month, under a contract that was always there.
 #[track_caller]
-fn billed_in(month: &str, tariff: &Tariff, usage: &[Usage], kept: &[Kept], spent_micros: i64) -> Bill {
+fn billed_in(month: &str, tariff: &Tariff, usage: &[Usage], kept: &[TermResult], spent_micros: i64) -> Bill {
     let always = (Timestamp(0), Timestamp(i64::MAX));
     let billable = Billable {
         tariff,

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use super::{Check, Placed, WantedContract};
+use super::{Check, Located, WantedContract};
 use crate::directory::{Problem, span_text};
 use crate::facts::{Contract, Measure, UsageUnit};
 use crate::vocabulary::{CompanyId, ContractId, Millis, Timestamp};
@@ -52,7 +52,7 @@ impl Check<'_> {
         for placed in contracts {
             self.terms(&placed.path, &placed.wanted.contract);
         }
-        let mut by_id: BTreeMap<&ContractId, BTreeMap<u32, &Placed<WantedContract>>> = BTreeMap::new();
+        let mut by_id: BTreeMap<&ContractId, BTreeMap<u32, &Located<WantedContract>>> = BTreeMap::new();
         for placed in contracts {
             let contract = &placed.wanted.contract;
             by_id.entry(&contract.contract_id).or_default().entry(contract.version).or_insert(placed);
@@ -104,7 +104,7 @@ impl Check<'_> {
     fn versions(
         &mut self,
         contract_id: &ContractId,
-        wanted: &BTreeMap<u32, &Placed<WantedContract>>,
+        wanted: &BTreeMap<u32, &Located<WantedContract>>,
         periods: &mut BTreeMap<(CompanyId, UsageUnit), Vec<Period>>,
     ) {
         let mut all: BTreeMap<u32, (Contract, Option<&str>)> = self
@@ -214,7 +214,7 @@ impl Check<'_> {
     fn withdrawn(
         &mut self,
         contract_id: &ContractId,
-        wanted: &BTreeMap<u32, &Placed<WantedContract>>,
+        wanted: &BTreeMap<u32, &Located<WantedContract>>,
         all: &BTreeMap<u32, (Contract, Option<&str>)>,
     ) {
         let Some((last_listed, listed)) = wanted.last_key_value() else { return };

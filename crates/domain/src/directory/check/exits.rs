@@ -4,7 +4,9 @@ use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
 use super::Check;
 use crate::facts::{Flow, Queue};
-use crate::vocabulary::{Act, Channel, CompanyId, Destination, EXITS_MAX, Exit, ExitCause, Millis, Way};
+use crate::vocabulary::{
+    Channel, CompanyId, Destination, EXITS_MAX, Exit, ExitCause, Millis, StepAction, StepTarget,
+};
 
 const DAY: Millis = Millis(86_400_000);
 /// The range of a voicemail's length limit: from one sentence to the longest message that is still listened to.
@@ -13,7 +15,7 @@ const VOICEMAIL_MS_MAX_MAX: Millis = Millis(600_000);
 
 /// A contact that takes an exit, as far as the checks need to know it.
 #[derive(Clone, Copy)]
-struct Leaving<'a> {
+struct ExitingContact<'a> {
     company_id: &'a CompanyId,
     channel: Channel,
     /// Whether the caller chose the exit with a DTMF digit: only a caller can ask for a callback.
@@ -21,7 +23,7 @@ struct Leaving<'a> {
 }
 
 /// The destinations reachable from each queue or flow, by id.
-type Ways<'a> = BTreeMap<&'a str, BTreeSet<&'a str>>;
+type RouteGraph<'a> = BTreeMap<&'a str, BTreeSet<&'a str>>;
 
 impl Check<'_> {
     pub(super) fn exits(&mut self, path: &str, queue: &Queue) {
@@ -70,7 +72,7 @@ impl Check<'_> {
     /// Ways out lead to what is there, and not in a circle: who waits would go round for ever.
     pub(super) fn ways_out(&mut self) {
         let wanted = self.wanted;
-        let mut ways = Ways::new();
+        let mut ways = RouteGraph::new();
         for placed in &wanted.queues {
             let to = ways_of(&placed.path, &placed.wanted).into_iter().filter_map(|(.., to)| place_of(to));
             ways.entry(placed.wanted.queue_id.as_str()).or_default().extend(to);
@@ -84,7 +86,8 @@ impl Check<'_> {
         for placed in &wanted.queues {
             let queue = &placed.wanted;
             for (path, pressed, to) in ways_of(&placed.path, queue) {
-                let from = Leaving { company_id: &queue.company_id, channel: queue.plan.channel, pressed };
+                let from =
+                    ExitingContact { company_id: &queue.company_id, channel: queue.plan.channel, pressed };
                 self.leads_somewhere(&path, from, to);
                 let Some(next) = place_of(to).filter(|next| endless.contains(next)) else { continue };
                 if next == queue.queue_id.as_str() {
@@ -102,7 +105,7 @@ impl Check<'_> {
                 self.problem(path, "never taken: a flow without a calendar is always open");
             }
             for (path, pressed, to) in ways_of_flow(&placed.path, flow) {
-                let from = Leaving { company_id: &flow.company_id, channel: Channel::Voice, pressed };
+                let from = ExitingContact { company_id: &flow.company_id, channel: Channel::Voice, pressed };
                 self.leads_somewhere(&path, from, to);
                 let Some(next) = place_of(to).filter(|next| endless.contains(next)) else { continue };
                 if let Some(way) = way_between(&ways, next, flow.flow_id.as_str()) {
@@ -113,7 +116,7 @@ impl Check<'_> {
         }
     }
 
-    fn leads_somewhere(&mut self, path: &str, from: Leaving<'_>, to: &Destination) {
+    fn leads_somewhere(&mut self, path: &str, from: ExitingContact<'_>, to: &Destination) {
         match to {
             Destination::Queue(queue_id) => {
                 let next = self.wanted.queues.iter().find(|it| it.wanted.queue_id == *queue_id);
@@ -136,7 +139,7 @@ impl Check<'_> {
             Destination::Number(it) => {
                 self.span(format!("{path}.ring"), it.ring_ms, Millis(5_000), Millis(300_000));
                 self.trunk(path, it.trunk_id.as_ref());
-                let otherwise = Leaving { pressed: false, ..from };
+                let otherwise = ExitingContact { pressed: false, ..from };
                 self.leads_somewhere(&format!("{path}.otherwise"), otherwise, &it.otherwise);
             }
             Destination::Callback(terms) => {
@@ -181,10 +184,10 @@ fn ways_of<'a>(path: &str, queue: &'a Queue) -> Vec<(String, bool, &'a Destinati
 fn ways_of_flow<'a>(path: &str, flow: &'a Flow) -> Vec<(String, bool, &'a Destination)> {
     let closed = flow.closed_to.iter().map(|to| (format!("{path}.closed_to"), false, to));
     let steps = flow.steps.iter().enumerate().flat_map(|(index, step)| {
-        let (at, asks) = (format!("{path}.steps[{index}]"), matches!(step.act, Act::Menu(_)));
+        let (at, asks) = (format!("{path}.steps[{index}]"), matches!(step.act, StepAction::Menu(_)));
         step.all_ways().filter_map(move |(way, to)| match to {
-            Way::To(to) => Some((format!("{at}{way}.to"), asks && !way.is_empty(), to)),
-            Way::Step(_) => None,
+            StepTarget::To(to) => Some((format!("{at}{way}.to"), asks && !way.is_empty(), to)),
+            StepTarget::Step(_) => None,
         })
     });
     closed.chain(steps).collect()
@@ -201,7 +204,7 @@ fn place_of(to: &Destination) -> Option<&str> {
 }
 
 /// The places from which one may go for ever: what is left when those from which all ways end are taken away, again and again.
-fn endless<'a>(ways: &Ways<'a>) -> BTreeSet<&'a str> {
+fn endless<'a>(ways: &RouteGraph<'a>) -> BTreeSet<&'a str> {
     let mut open: BTreeMap<&str, usize> = ways.iter().map(|(from, to)| (*from, to.len())).collect();
     let mut into: BTreeMap<&str, Vec<&str>> = BTreeMap::new();
     for (from, to) in ways {
@@ -225,7 +228,7 @@ fn endless<'a>(ways: &Ways<'a>) -> BTreeSet<&'a str> {
 }
 
 /// The shortest way from one place to another, both included.
-fn way_between<'a>(ways: &Ways<'a>, from: &'a str, to: &'a str) -> Option<Vec<&'a str>> {
+fn way_between<'a>(ways: &RouteGraph<'a>, from: &'a str, to: &'a str) -> Option<Vec<&'a str>> {
     let mut came_from: BTreeMap<&str, &str> = BTreeMap::new();
     let mut next = VecDeque::from([from]);
     while let Some(at) = next.pop_front() {

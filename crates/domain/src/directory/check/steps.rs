@@ -5,7 +5,8 @@ use std::collections::BTreeSet;
 use super::Check;
 use crate::facts::Flow;
 use crate::vocabulary::{
-    Act, Asking, DIGITS_MAX, Destination, FLOW_STEPS_MAX, FlowStep, Key, Millis, PRIORITIES, Way,
+    Asking, DIGITS_MAX, Destination, FLOW_STEPS_MAX, FlowStep, Key, Millis, PRIORITIES, StepAction,
+    StepTarget,
 };
 
 /// The longest name of a step, and the longest word that a program may answer.
@@ -34,7 +35,7 @@ impl Check<'_> {
             self.act(&at, step);
             self.outcomes(&at, step);
             for (way, to) in step.all_ways() {
-                if let Way::Step(name) = to
+                if let StepTarget::Step(name) = to
                     && !steps.iter().any(|it| it.name == *name)
                 {
                     self.problem(format!("{at}{way}.next"), format!("no step {name} is defined"));
@@ -59,20 +60,22 @@ impl Check<'_> {
 
     fn act(&mut self, at: &str, step: &FlowStep) {
         match &step.act {
-            Act::Say { prompt } if prompt.is_empty() => {
+            StepAction::Say { prompt } if prompt.is_empty() => {
                 self.problem(format!("{at}.say"), "a step without a prompt says nothing");
             }
-            Act::Say { prompt } => self.prompt(format!("{at}.say"), prompt),
-            Act::Menu(asking) => self.asking(&format!("{at}.menu"), asking),
-            Act::Digits { asking, count_min, count_max, .. } => {
+            StepAction::Say { prompt } => self.prompt(format!("{at}.say"), prompt),
+            StepAction::Menu(asking) => self.asking(&format!("{at}.menu"), asking),
+            StepAction::Digits { asking, count_min, count_max, .. } => {
                 self.asking(&format!("{at}.digits"), asking);
                 if !(1..=*count_max).contains(count_min) || *count_max > DIGITS_MAX {
                     let why = format!("expected 1 to {DIGITS_MAX} digits, the least before the most");
                     self.problem(format!("{at}.digits"), why);
                 }
             }
-            Act::Hours { calendar_id } => self.calendar_known(&format!("{at}.hours"), Some(calendar_id)),
-            Act::Language { language } => {
+            StepAction::Hours { calendar_id } => {
+                self.calendar_known(&format!("{at}.hours"), Some(calendar_id))
+            }
+            StepAction::Language { language } => {
                 let code = (2..=8).contains(&language.len())
                     && language.bytes().all(|b| b.is_ascii_lowercase() || b == b'-');
                 if !code {
@@ -80,14 +83,14 @@ impl Check<'_> {
                     self.problem(format!("{at}.language"), why);
                 }
             }
-            Act::Priority { by } => {
+            StepAction::Priority { by } => {
                 if !PRIORITIES.contains(by) {
                     let why = format!("{by} is outside {} to {}", PRIORITIES.start(), PRIORITIES.end());
                     self.problem(format!("{at}.priority"), why);
                 }
             }
-            Act::Number { .. } => {}
-            Act::Lookup { url, wait_ms } => {
+            StepAction::Number { .. } => {}
+            StepAction::Lookup { url, wait_ms } => {
                 let rest = url.strip_prefix("https://").or_else(|| url.strip_prefix("http://"));
                 let plain = |it: &str| it.bytes().all(|b| b.is_ascii_graphic()) && !it.contains('@');
                 if !rest.is_some_and(|it| !it.is_empty() && !it.starts_with('/') && plain(it))
@@ -121,12 +124,18 @@ impl Check<'_> {
                 (1..=15).contains(&digits.len()) && digits.bytes().all(|b| b.is_ascii_digit())
             };
             let (fits, expected) = match &step.act {
-                Act::Menu(_) => (when.parse::<Key>().is_ok(), "a key of a telephone: 0 to 9, `*`, `#`"),
-                Act::Digits { .. } => (when == Act::NOTHING, "`nothing`: the caller typed no digits"),
-                Act::Hours { .. } => ([Act::OPEN, Act::CLOSED].contains(&when), "`open` or `closed`"),
-                Act::Number { .. } => (beginning(when), "how a number begins, as +4930"),
-                Act::Lookup { .. } => (word(when), "a word that the program answers, or `failed`"),
-                Act::Say { .. } | Act::Language { .. } | Act::Priority { .. } => {
+                StepAction::Menu(_) => {
+                    (when.parse::<Key>().is_ok(), "a key of a telephone: 0 to 9, `*`, `#`")
+                }
+                StepAction::Digits { .. } => {
+                    (when == StepAction::NOTHING, "`nothing`: the caller typed no digits")
+                }
+                StepAction::Hours { .. } => {
+                    ([StepAction::OPEN, StepAction::CLOSED].contains(&when), "`open` or `closed`")
+                }
+                StepAction::Number { .. } => (beginning(when), "how a number begins, as +4930"),
+                StepAction::Lookup { .. } => (word(when), "a word that the program answers, or `failed`"),
+                StepAction::Say { .. } | StepAction::Language { .. } | StepAction::Priority { .. } => {
                     (false, "nothing here: this step has one way")
                 }
             };
@@ -145,11 +154,11 @@ impl Check<'_> {
         while let Some(step) = next.pop() {
             for (_, way) in step.all_ways() {
                 match way {
-                    Way::To(to) => person |= leads_to_person(to),
-                    Way::Step(name) if seen.insert(name) => {
+                    StepTarget::To(to) => person |= leads_to_person(to),
+                    StepTarget::Step(name) if seen.insert(name) => {
                         next.extend(steps.iter().find(|it| it.name == *name));
                     }
-                    Way::Step(_) => {}
+                    StepTarget::Step(_) => {}
                 }
             }
         }
@@ -172,7 +181,8 @@ impl Check<'_> {
         let mut round: BTreeSet<&str> = steps.iter().map(|it| it.name.as_str()).collect();
         loop {
             let goes_on = |it: &FlowStep| {
-                it.ways_by_itself().any(|way| matches!(way, Way::Step(name) if round.contains(name.as_str())))
+                it.ways_by_itself()
+                    .any(|way| matches!(way, StepTarget::Step(name) if round.contains(name.as_str())))
             };
             let left = steps.iter().filter(|it| round.contains(it.name.as_str()) && goes_on(it));
             let left: BTreeSet<&str> = left.map(|it| it.name.as_str()).collect();

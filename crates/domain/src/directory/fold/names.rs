@@ -4,7 +4,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::Debug;
 
-use super::super::carry::Carry;
+use super::super::rebase::Rebase;
 use super::super::versions::Table;
 use super::Directory;
 use crate::facts::{Agent, Queue};
@@ -120,7 +120,7 @@ impl Directory {
 }
 
 /// The name of each definition in its last visible version.
-fn last_names<T: Carry + Debug>(
+fn last_names<T: Rebase + Debug>(
     table: &Table<T>,
     at: Timestamp,
     visible: impl Fn(&T) -> bool,

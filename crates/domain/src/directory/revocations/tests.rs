@@ -1,5 +1,5 @@
 use super::super::fixture::{good, placed};
-use super::super::{AccessChange, AccessRejection, ApplyRevision, Directory, Wanted};
+use super::super::{AccessChange, AccessRejection, ApplyRevision, DesiredState, Directory};
 use super::*;
 use crate::facts::{DirectoryFact, Role};
 use crate::kernel::{Decider, replay};
@@ -10,7 +10,7 @@ const NOW: Timestamp = Timestamp(1_000_000);
 const LATER: Timestamp = Timestamp(2_000_000);
 
 /// Ada and Bo share a password. Ines has her own, and a subject.
-fn document(change: impl FnOnce(&mut Wanted)) -> Wanted {
+fn document(change: impl FnOnce(&mut DesiredState)) -> DesiredState {
     let ines = person("ines", Role::Reader);
     let password_hash = ines.password_hash.replace("6Ir5", "7Ir5");
     let people = vec![
@@ -18,7 +18,7 @@ fn document(change: impl FnOnce(&mut Wanted)) -> Wanted {
         placed("people[1]", person("bo", Role::Supervisor)),
         placed("people[2]", Person { password_hash, subject: "corp:7".to_owned(), ..ines }),
     ];
-    let mut wanted = Wanted { people, ..good() };
+    let mut wanted = DesiredState { people, ..good() };
     change(&mut wanted);
     wanted
 }
@@ -38,13 +38,18 @@ impl Log {
     }
 
     /// Applies a document as the service does, and returns the notices.
-    fn apply(&mut self, mut wanted: Wanted, effective_at: Option<Timestamp>) -> Vec<String> {
+    fn apply(&mut self, mut wanted: DesiredState, effective_at: Option<Timestamp>) -> Vec<String> {
         let notices = wanted.keep(&self.directory(), NOW);
         self.decide(Some(wanted), None, effective_at);
         notices.iter().map(|it| format!("{}: {}", it.path, it.reason)).collect()
     }
 
-    fn decide(&mut self, wanted: Option<Wanted>, withdraws: Option<u64>, effective_at: Option<Timestamp>) {
+    fn decide(
+        &mut self,
+        wanted: Option<DesiredState>,
+        withdraws: Option<u64>,
+        effective_at: Option<Timestamp>,
+    ) {
         let directory = self.directory();
         let command = ApplyRevision {
             source_sha256: if wanted.is_some() { "d".repeat(64) } else { String::new() },
@@ -80,11 +85,11 @@ impl Log {
     }
 }
 
-fn rename_key(wanted: &mut Wanted) {
+fn rename_key(wanted: &mut DesiredState) {
     wanted.api_keys[1].wanted.name = "partner".to_owned();
 }
 
-fn rename_ines(wanted: &mut Wanted) {
+fn rename_ines(wanted: &mut DesiredState) {
     wanted.people[2].wanted.login = "ortega".to_owned();
 }
 
@@ -131,7 +136,7 @@ fn a_rotated_secret_works_for_its_overlap_only() {
 
 #[test]
 fn neither_a_planned_revision_nor_its_withdrawal_undoes_a_revocation() {
-    let plans: [fn(&mut Wanted); 4] = [
+    let plans: [fn(&mut DesiredState); 4] = [
         rename_key,
         rename_ines,
         |it| it.api_keys.truncate(1),

@@ -9,22 +9,22 @@ use crate::vocabulary::{Announcement, Millis, Timestamp};
 
 /// The announcements of one queue visit.
 #[derive(Debug, Default)]
-pub(super) struct Announcing {
+pub(super) struct AnnouncementSchedule {
     /// The announcements to come, by time and then in the queue's order.
     next: BTreeMap<(Timestamp, usize), Announcement>,
-    said: Option<Said>,
+    said: Option<PlayingAnnouncement>,
 }
 
 /// The announcement that is playing.
 #[derive(Debug)]
-struct Said {
+struct PlayingAnnouncement {
     announcement: Announcement,
     place: usize,
     due_at: Timestamp,
     since: Timestamp,
 }
 
-impl Announcing {
+impl AnnouncementSchedule {
     /// The announcements of a visit that begins now.
     pub(super) fn of(announcements: &[Announcement], now: Timestamp) -> Self {
         let next = announcements.iter().cloned().enumerate();
@@ -59,7 +59,7 @@ impl Contact {
         }
         let Some(((due_at, place), announcement)) = announcing.next.pop_first() else { return };
         let (contact_id, prompt) = (call.contact_id.clone(), announcement.prompt.clone());
-        announcing.said = Some(Said { announcement, place, due_at, since: now });
+        announcing.said = Some(PlayingAnnouncement { announcement, place, due_at, since: now });
         self.record(now, vec![ContactFact::PromptStarted { contact_id, prompt: prompt.clone() }]);
         self.outputs.push_back(Output::Play { prompt });
     }
@@ -69,7 +69,9 @@ impl Contact {
         let (Phase::Queued { service, announcing, .. }, Some(call)) = (&mut self.phase, &self.call) else {
             return;
         };
-        let Some(Said { announcement, place, due_at, .. }) = announcing.said.take() else { return };
+        let Some(PlayingAnnouncement { announcement, place, due_at, .. }) = announcing.said.take() else {
+            return;
+        };
         let (contact_id, prompt) = (call.contact_id.clone(), announcement.prompt.clone());
         if let Some(again) = announcement.again(due_at, now) {
             announcing.next.insert((again, place), announcement);

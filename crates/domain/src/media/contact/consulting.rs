@@ -1,15 +1,15 @@
 //! Consultation: an agent calls a colleague or an external number while the caller waits. The agent may then start a three-way
 //! conference, complete a warm transfer, or return to the caller.
 
-use super::calling_back::Place;
-use super::outside::Stage as Outward;
+use super::callback::QueuePlace;
+use super::external::Stage as Outward;
 use super::{Call, Contact, Phase, Timer};
 use crate::facts::{CallFailure, ContactFact, ReleaseOutcome};
 use crate::media::input::{
-    CallSignal, Consulted, Offer, Onward, Outside, QueueTerms, Service, Target, Transfer,
+    CallSignal, ConsultedParty, ExternalNumber, NextDestination, Offer, QueueTerms, Service, Target, Transfer,
 };
 use crate::media::offer_leg::{LegState, release};
-use crate::media::output::{Line, Output};
+use crate::media::output::{LegRef, Output};
 use crate::media::round::Round;
 use crate::vocabulary::{
     AgentId, ContactId, LegId, Millis, OfferId, Owner, Party, PhoneNumber, RecordingEnd, Timestamp,
@@ -23,8 +23,8 @@ pub const HANDED_ON_FOR: Millis = Millis(60_000);
 
 /// A consultation: the party that the agent has called, and the state of that call.
 #[derive(Debug)]
-pub(super) struct Aside {
-    whom: Whom,
+pub(super) struct Consultation {
+    whom: ConsultationTarget,
     /// When the agent called.
     called_at: Timestamp,
     stage: Stage,
@@ -33,7 +33,7 @@ pub(super) struct Aside {
 }
 
 #[derive(Debug)]
-pub(super) enum Whom {
+pub(super) enum ConsultationTarget {
     /// A colleague. `round` is the phone that rings, `offer` the one by which the colleague answered.
     Colleague { agent_id: AgentId, visit: u32, round: Round, offer: Option<Offer> },
     /// An external number.
@@ -49,9 +49,9 @@ enum Stage {
     Joined(Timestamp),
 }
 
-impl Aside {
+impl Consultation {
     /// A supervisor that takes the caller over once it has answered.
-    pub fn taking_over(whom: Whom, called_at: Timestamp) -> Self {
+    pub fn taking_over(whom: ConsultationTarget, called_at: Timestamp) -> Self {
         Self { whom, called_at, stage: Stage::Ringing, takes_over: true }
     }
 
@@ -73,17 +73,19 @@ impl Aside {
     /// Whether an offer is the colleague's.
     pub fn has(&self, offer_id: &OfferId) -> bool {
         match &self.whom {
-            Whom::Colleague { round, offer, .. } => {
+            ConsultationTarget::Colleague { round, offer, .. } => {
                 round.has(offer_id) || offer.as_ref().is_some_and(|it| it.offer_id == *offer_id)
             }
-            Whom::Number { .. } => false,
+            ConsultationTarget::Number { .. } => false,
         }
     }
 
-    fn line(&self) -> Option<Line> {
+    fn line(&self) -> Option<LegRef> {
         match &self.whom {
-            Whom::Colleague { offer, .. } => offer.as_ref().map(|it| Line::Agent(it.offer_id.clone())),
-            Whom::Number { leg_id, .. } => Some(Line::Outside(leg_id.clone())),
+            ConsultationTarget::Colleague { offer, .. } => {
+                offer.as_ref().map(|it| LegRef::Agent(it.offer_id.clone()))
+            }
+            ConsultationTarget::Number { leg_id, .. } => Some(LegRef::Outside(leg_id.clone())),
         }
     }
 }
@@ -94,8 +96,8 @@ impl Phase {
         match self {
             Self::Queued { round, .. } => Some(round),
             Self::Talking { aside: Some(aside), .. } => match &mut aside.whom {
-                Whom::Colleague { round, .. } => Some(round),
-                Whom::Number { .. } => None,
+                ConsultationTarget::Colleague { round, .. } => Some(round),
+                ConsultationTarget::Number { .. } => None,
             },
             _ => None,
         }
@@ -106,7 +108,9 @@ impl Phase {
         match self {
             Self::Queued { visit, .. } if *visit != wanted => None,
             Self::Talking { aside: Some(aside), .. } => match &mut aside.whom {
-                Whom::Colleague { visit, round, offer: None, .. } if *visit == wanted => Some(round),
+                ConsultationTarget::Colleague { visit, round, offer: None, .. } if *visit == wanted => {
+                    Some(round)
+                }
                 _ => None,
             },
             _ => self.round(),
@@ -152,7 +156,7 @@ impl Contact {
     }
 
     /// The agent calls another person. The caller hears music, and the agent hears ringing.
-    pub(super) fn consult(&mut self, now: Timestamp, whom: Consulted) {
+    pub(super) fn consult(&mut self, now: Timestamp, whom: ConsultedParty) {
         let (Phase::Talking { place, offer, aside: aside @ None, .. }, Some(call)) =
             (&mut self.phase, &self.call)
         else {
@@ -163,16 +167,17 @@ impl Contact {
         }
         let mut rings = None;
         let (fact, whom) = match whom {
-            Consulted::Agent(colleague_id) => call.ask_colleague(place, offer, colleague_id, false),
-            Consulted::Number { leg_id, number } => {
+            ConsultedParty::Agent(colleague_id) => call.ask_colleague(place, offer, colleague_id, false),
+            ConsultedParty::Number { leg_id, number } => {
                 let (contact_id, company_id) = (call.contact_id.clone(), place.service.company_id.clone());
                 rings = Some(Output::CallAside { leg_id: leg_id.clone(), number: number.clone() });
                 let (called, to) = (leg_id.clone(), number.clone());
                 let fact = ContactFact::OutsideCalled { contact_id, company_id, leg_id: called, number: to };
-                (fact, Whom::Number { leg_id, number })
+                (fact, ConsultationTarget::Number { leg_id, number })
             }
         };
-        *aside = Some(Box::new(Aside { whom, called_at: now, stage: Stage::Ringing, takes_over: false }));
+        *aside =
+            Some(Box::new(Consultation { whom, called_at: now, stage: Stage::Ringing, takes_over: false }));
         let effects = [
             Output::Unbridge,
             Output::Music { class: place.service.music.clone() },
@@ -191,7 +196,7 @@ impl Contact {
         else {
             return;
         };
-        let Whom::Colleague { visit, offer: theirs, .. } = &mut aside.whom else { return };
+        let ConsultationTarget::Colleague { visit, offer: theirs, .. } = &mut aside.whom else { return };
         aside.stage = Stage::Consulting(now);
         let began = ContactFact::ConsultationBegan {
             contact_id: call.contact_id.clone(),
@@ -203,7 +208,7 @@ impl Contact {
             leg_id: answered.leg_id.clone(),
             rang_ms: now.since(aside.called_at),
         };
-        let lines = vec![Line::Agent(offer.offer_id.clone()), Line::Agent(answered.offer_id.clone())];
+        let lines = vec![LegRef::Agent(offer.offer_id.clone()), LegRef::Agent(answered.offer_id.clone())];
         let acknowledged = Output::AckAgent { offer_id: answered.offer_id.clone() };
         let consulted = (!aside.takes_over).then(|| [Output::Connect(lines), consults(&answered)]);
         *theirs = Some(answered);
@@ -220,7 +225,11 @@ impl Contact {
     /// that waits in a queue, because routing offers that one again.
     pub(super) fn colleague_missed(&mut self, now: Timestamp) {
         if let Phase::Talking { aside: Some(aside), .. } = &self.phase
-            && let Aside { whom: Whom::Colleague { round, .. }, stage: Stage::Ringing, .. } = &**aside
+            && let Consultation {
+                whom: ConsultationTarget::Colleague { round, .. },
+                stage: Stage::Ringing,
+                ..
+            } = &**aside
             && round.legs().next().is_none()
         {
             self.resume(now, Party::System);
@@ -234,7 +243,7 @@ impl Contact {
         else {
             return;
         };
-        if !matches!(&aside.whom, Whom::Number { leg_id, .. } if leg_id == called) {
+        if !matches!(&aside.whom, ConsultationTarget::Number { leg_id, .. } if leg_id == called) {
             return;
         }
         match (signal, aside.stage) {
@@ -249,7 +258,7 @@ impl Contact {
                     rang_ms: now.since(aside.called_at),
                     dialog: None,
                 };
-                let lines = vec![Line::Agent(offer.offer_id.clone()), Line::Outside(called.clone())];
+                let lines = vec![LegRef::Agent(offer.offer_id.clone()), LegRef::Outside(called.clone())];
                 self.timers.cancel(&Timer::ConsultationLimit);
                 self.record(now, vec![connected]);
                 self.outputs.push_back(Output::Connect(lines));
@@ -291,7 +300,7 @@ impl Contact {
         if !parted {
             return;
         }
-        self.outputs.push_back(Output::Connect(vec![Line::Caller, Line::Agent(offer.offer_id.clone())]));
+        self.outputs.push_back(Output::Connect(vec![LegRef::Caller, LegRef::Agent(offer.offer_id.clone())]));
         self.outputs.extend(waits.then(|| Output::Music { class: service.music.clone() }));
         self.outputs.extend(consulted.then(|| talks(&offer, on_hold)));
     }
@@ -299,10 +308,10 @@ impl Contact {
     /// The agent hangs up while the person it called still rings: the caller waits for that person.
     pub(super) fn follow_aside(&mut self, now: Timestamp) {
         let Phase::Talking { place, aside: Some(aside), .. } = &self.phase else { return };
-        let queue = Onward::Queue(Box::new(place.service.queue.clone()));
+        let queue = NextDestination::Queue(Box::new(place.service.queue.clone()));
         let (leg_id, number) = match &aside.whom {
-            Whom::Number { leg_id, number } => (leg_id.clone(), number.clone()),
-            Whom::Colleague { agent_id, .. } => {
+            ConsultationTarget::Number { leg_id, number } => (leg_id.clone(), number.clone()),
+            ConsultationTarget::Colleague { agent_id, .. } => {
                 let owner = Owner { agent_id: agent_id.clone(), until: now + HANDED_ON_FOR };
                 let target = Target::Agent(agent_id.clone());
                 let transfer = Transfer { target, to: queue, owner: Some(owner), note: String::new() };
@@ -322,7 +331,7 @@ impl Contact {
         self.let_go(offer);
         self.timers.cancel(&Timer::ConsultationLimit);
         self.timers.set(Timer::RingLimit, aside.called_at + RINGS_FOR);
-        let outside = Outside { leg_id, number, trunk_id: None, ring_ms: RINGS_FOR, otherwise: queue };
+        let outside = ExternalNumber { leg_id, number, trunk_id: None, ring_ms: RINGS_FOR, otherwise: queue };
         let stage = Outward::Ringing(aside.called_at);
         self.phase = Phase::Outside { place, outside: Box::new(outside), stage };
     }
@@ -333,14 +342,14 @@ impl Contact {
         now: Timestamp,
         service: &Service,
         consulted_in: u32,
-        aside: Aside,
+        aside: Consultation,
         by: Party,
     ) -> (Vec<ContactFact>, Vec<Output>) {
         let Some(contact_id) = self.call.as_ref().map(|call| call.contact_id.clone()) else {
             return Default::default();
         };
         match (aside.whom, aside.stage) {
-            (Whom::Colleague { agent_id, visit, mut round, offer }, stage) => {
+            (ConsultationTarget::Colleague { agent_id, visit, mut round, offer }, stage) => {
                 let (mut facts, mut effects) = (Vec::new(), Vec::new());
                 for leg in round.take_all() {
                     self.timers.cancel(&Timer::OfferExpiry(leg.offer.offer_id.clone()));
@@ -378,13 +387,13 @@ impl Contact {
                 }
                 (facts, effects)
             }
-            (Whom::Number { leg_id, .. }, Stage::Ringing) => {
+            (ConsultationTarget::Number { leg_id, .. }, Stage::Ringing) => {
                 let (reason, rang_ms) = (CallFailure::TakenBack, now.since(aside.called_at));
                 let called = leg_id.clone();
                 let failed = ContactFact::OutsideFailed { contact_id, leg_id: called, reason, rang_ms };
                 (vec![failed], vec![Output::HangUpOutside { leg_id }])
             }
-            (Whom::Number { leg_id, .. }, Stage::Consulting(since) | Stage::Joined(since)) => {
+            (ConsultationTarget::Number { leg_id, .. }, Stage::Consulting(since) | Stage::Joined(since)) => {
                 let disconnected = ContactFact::OutsideDisconnected {
                     contact_id,
                     company_id: service.company_id.clone(),
@@ -407,13 +416,13 @@ impl Contact {
         };
         let (Stage::Consulting(since), Some(line)) = (aside.stage, aside.line()) else { return };
         let leg_id = match &aside.whom {
-            Whom::Colleague { offer: Some(theirs), .. } => theirs.leg_id.clone(),
-            Whom::Number { leg_id, .. } => leg_id.clone(),
-            Whom::Colleague { offer: None, .. } => return,
+            ConsultationTarget::Colleague { offer: Some(theirs), .. } => theirs.leg_id.clone(),
+            ConsultationTarget::Number { leg_id, .. } => leg_id.clone(),
+            ConsultationTarget::Colleague { offer: None, .. } => return,
         };
         let theirs = match &aside.whom {
-            Whom::Colleague { offer, .. } => offer.clone(),
-            Whom::Number { .. } => None,
+            ConsultationTarget::Colleague { offer, .. } => offer.clone(),
+            ConsultationTarget::Number { .. } => None,
         };
         // An external number is on the line since it answered, a colleague talks to the caller from now on.
         aside.stage = Stage::Joined(if theirs.is_some() { now } else { since });
@@ -425,7 +434,7 @@ impl Contact {
             offer_id: theirs.as_ref().map(|it| it.offer_id.clone()),
             agent_id: theirs.as_ref().map(|it| it.agent_id.clone()),
         });
-        let lines = vec![Line::Caller, Line::Agent(offer.offer_id.clone()), line];
+        let lines = vec![LegRef::Caller, LegRef::Agent(offer.offer_id.clone()), line];
         let told = [talks(offer, !held_by.is_empty())].into_iter().chain(theirs.map(|it| talks(&it, false)));
         let told: Vec<Output> = told.collect();
         self.record(now, joined.into_iter().collect());
@@ -446,8 +455,8 @@ impl Contact {
             other => return self.phase = other,
         };
         let target = match &aside.whom {
-            Whom::Colleague { agent_id, .. } => Target::Agent(agent_id.clone()),
-            Whom::Number { number, .. } => Target::Number(number.clone()),
+            ConsultationTarget::Colleague { agent_id, .. } => Target::Agent(agent_id.clone()),
+            ConsultationTarget::Number { number, .. } => Target::Number(number.clone()),
         };
         let mut facts = self.handed_on(now, &place.service, (&offer, since), &target);
         if matches!(target, Target::Number(_)) {
@@ -457,22 +466,22 @@ impl Contact {
         call.transferred = true;
         self.record(now, facts);
         self.let_go(offer);
-        self.outputs.extend(aside.line().map(|line| Output::Connect(vec![Line::Caller, line])));
+        self.outputs.extend(aside.line().map(|line| Output::Connect(vec![LegRef::Caller, line])));
         let since = match aside.stage {
             Stage::Joined(since) | Stage::Consulting(since) => since,
             Stage::Ringing => now,
         };
         self.phase = match aside.whom {
-            Whom::Colleague { offer: Some(offer), .. } => {
+            ConsultationTarget::Colleague { offer: Some(offer), .. } => {
                 Phase::Talking { place, offer, since, held_by: Vec::new(), aside: None }
             }
-            Whom::Number { leg_id, number } => {
-                let (ring_ms, otherwise) = (Millis::ZERO, Onward::end());
-                let outside = Outside { leg_id, number, trunk_id: None, ring_ms, otherwise };
+            ConsultationTarget::Number { leg_id, number } => {
+                let (ring_ms, otherwise) = (Millis::ZERO, NextDestination::end());
+                let outside = ExternalNumber { leg_id, number, trunk_id: None, ring_ms, otherwise };
                 Phase::Outside { place, outside: Box::new(outside), stage: Outward::Talking(since) }
             }
             // Unreachable: a colleague who joined has an offer.
-            Whom::Colleague { offer: None, .. } => Phase::Over,
+            ConsultationTarget::Colleague { offer: None, .. } => Phase::Over,
         };
     }
 }
@@ -481,11 +490,11 @@ impl Call {
     /// The fact that asks routing for a colleague, and that colleague.
     pub(super) fn ask_colleague(
         &self,
-        place: &mut Place,
+        place: &mut QueuePlace,
         offer: &Offer,
         colleague_id: AgentId,
         taken_over: bool,
-    ) -> (ContactFact, Whom) {
+    ) -> (ContactFact, ConsultationTarget) {
         place.visit += 1;
         let requested = ContactFact::ConsultationRequested {
             contact_id: self.contact_id.clone(),
@@ -499,7 +508,7 @@ impl Call {
             taken_over,
         };
         let (agent_id, visit) = (colleague_id, place.visit);
-        (requested, Whom::Colleague { agent_id, visit, round: Round::default(), offer: None })
+        (requested, ConsultationTarget::Colleague { agent_id, visit, round: Round::default(), offer: None })
     }
 }
 

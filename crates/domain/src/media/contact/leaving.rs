@@ -1,9 +1,9 @@
 //! Queue exits: the ways to leave a queue without reaching an agent.
 
-use super::calling_back::Place;
-use super::{Contact, End, Phase, Then, Timer};
+use super::callback::QueuePlace;
+use super::{AfterPrompt, Contact, End, Phase, Timer};
 use crate::facts::{ContactFact, FlowOutReason};
-use crate::media::input::{Onward, Service};
+use crate::media::input::{NextDestination, Service};
 use crate::media::output::Output;
 use crate::vocabulary::{ContactEndCause, ExitCause, Key, Party, Timestamp, VoicemailTerms};
 
@@ -18,7 +18,7 @@ impl Contact {
         let (visit, reason) = (*visit, FlowOutReason::WaitedTooLong);
         match service.queue.exit(ExitCause::WaitedTooLong).filter(|_| !self.is_away()).cloned() {
             Some(to) => self.outputs.push_back(Output::LeadOut { visit, reason, to }),
-            None => self.leave(now, visit, reason, Onward::end()),
+            None => self.leave(now, visit, reason, NextDestination::end()),
         }
     }
 
@@ -42,7 +42,7 @@ impl Contact {
     /// because no timer would end its wait later.
     pub(super) fn leads_nowhere(&mut self, now: Timestamp, visit: u32, reason: FlowOutReason) {
         match reason {
-            FlowOutReason::WaitedTooLong => self.leave(now, visit, reason, Onward::end()),
+            FlowOutReason::WaitedTooLong => self.leave(now, visit, reason, NextDestination::end()),
             FlowOutReason::ExitKey if !self.is_away() => self.say(now, visit, REFUSED),
             _ => {}
         }
@@ -50,7 +50,7 @@ impl Contact {
 
     /// Takes the contact out of its queue visit `from`. Does nothing when the contact is no longer in that visit, or
     /// while agent-state decides about an agent's answer.
-    pub(super) fn leave(&mut self, now: Timestamp, from: u32, reason: FlowOutReason, to: Onward) {
+    pub(super) fn leave(&mut self, now: Timestamp, from: u32, reason: FlowOutReason, to: NextDestination) {
         match &self.phase {
             Phase::Queued { visit, round, .. } if *visit == from && !round.answered() => {}
             _ => return,
@@ -62,12 +62,16 @@ impl Contact {
         if self.is_away() && reason == FlowOutReason::CallbackPromised {
             return self.taken_back(now);
         }
-        if self.is_away() && !matches!(to, Onward::Queue(_)) {
+        if self.is_away() && !matches!(to, NextDestination::Queue(_)) {
             return self.later(now, reason);
         }
         // A digital contact has no line on which a prompt could be heard or a number called.
-        let to = if self.is_written() && !matches!(to, Onward::Queue(_)) { Onward::end() } else { to };
-        if to == Onward::end() {
+        let to = if self.is_written() && !matches!(to, NextDestination::Queue(_)) {
+            NextDestination::end()
+        } else {
+            to
+        };
+        if to == NextDestination::end() {
             let flow_out = Some(reason);
             return self.end(now, End { cause: ContactEndCause::FlowedOut, by: Party::System, flow_out });
         }
@@ -77,7 +81,7 @@ impl Contact {
         match (std::mem::take(&mut self.phase), &self.call) {
             (Phase::Queued { service, visit, since, enqueued_at, .. }, Some(call)) => {
                 let reason = match to {
-                    Onward::Callback(_) => FlowOutReason::CallbackPromised,
+                    NextDestination::Callback(_) => FlowOutReason::CallbackPromised,
                     _ => reason,
                 };
                 facts.push(ContactFact::ContactFlowedOut {
@@ -89,7 +93,7 @@ impl Contact {
                     reason,
                 });
                 self.timers.cancel(&Timer::WaitLimit);
-                let place = Place { service, visit, enqueued_at };
+                let place = QueuePlace { service, visit, enqueued_at };
                 match was_told {
                     true => self.go_on_without_music(now, place, to, facts),
                     false => self.go_on(now, place, to, facts),
@@ -100,8 +104,8 @@ impl Contact {
     }
 
     /// Goes on to the place where a closed flow leads.
-    pub(super) fn closed(&mut self, now: Timestamp, mut place: Place, facts: Vec<ContactFact>) {
-        let to = place.service.closed_to.take().map_or(Onward::end(), |to| *to);
+    pub(super) fn closed(&mut self, now: Timestamp, mut place: QueuePlace, facts: Vec<ContactFact>) {
+        let to = place.service.closed_to.take().map_or(NextDestination::end(), |to| *to);
         self.go_on_without_music(now, place, to, facts);
     }
 
@@ -110,30 +114,36 @@ impl Contact {
     pub(super) fn go_on_without_music(
         &mut self,
         now: Timestamp,
-        place: Place,
-        to: Onward,
+        place: QueuePlace,
+        to: NextDestination,
         facts: Vec<ContactFact>,
     ) {
-        let music =
-            matches!(to, Onward::Queue(_)).then(|| Output::Music { class: place.service.music.clone() });
+        let music = matches!(to, NextDestination::Queue(_))
+            .then(|| Output::Music { class: place.service.music.clone() });
         self.go_on(now, place, to, facts);
         self.outputs.extend(music);
     }
 
     /// Goes on to the next destination, after `facts`. The contact is in no queue now, and keeps the time it has
     /// waited.
-    pub(super) fn go_on(&mut self, now: Timestamp, place: Place, to: Onward, mut facts: Vec<ContactFact>) {
+    pub(super) fn go_on(
+        &mut self,
+        now: Timestamp,
+        place: QueuePlace,
+        to: NextDestination,
+        mut facts: Vec<ContactFact>,
+    ) {
         let Some(call) = &self.call else { return };
         let contact_id = call.contact_id.clone();
-        let Place { mut service, visit, enqueued_at } = place;
+        let QueuePlace { mut service, visit, enqueued_at } = place;
         match to {
-            Onward::Queue(queue) => {
+            NextDestination::Queue(queue) => {
                 service.queue = *queue;
                 facts.push(call.queue_requested(&service, visit + 1, enqueued_at));
                 self.record(now, facts);
                 self.begin_visit(now, service, visit + 1, enqueued_at);
             }
-            Onward::Flow(mut next) => {
+            NextDestination::Flow(mut next) => {
                 if next.closed_to.is_some() {
                     // A closed flow that leads on never reaches its own queue. The contact's last queue stays the one
                     // it left.
@@ -149,22 +159,22 @@ impl Contact {
                 facts.extend(next.hours.clone().map(|(calendar_id, open)| {
                     ContactFact::BusinessHoursChecked { contact_id, calendar_id, open }
                 }));
-                let then = Then::Queue { visit: visit + 1, enqueued_at: Some(enqueued_at) };
+                let then = AfterPrompt::Queue { visit: visit + 1, enqueued_at: Some(enqueued_at) };
                 self.begin_flow(now, next, facts, None, then);
             }
-            Onward::Outside(outside) => {
-                self.call_outside(now, Place { service, visit, enqueued_at }, outside, facts);
+            NextDestination::Outside(outside) => {
+                self.call_outside(now, QueuePlace { service, visit, enqueued_at }, outside, facts);
             }
-            Onward::Callback(promise) => {
-                self.promise(now, Place { service, visit, enqueued_at }, *promise, facts);
+            NextDestination::Callback(promise) => {
+                self.promise(now, QueuePlace { service, visit, enqueued_at }, *promise, facts);
             }
-            Onward::Voicemail(terms) => {
+            NextDestination::Voicemail(terms) => {
                 let VoicemailTerms { prompt, length_ms_max } = *terms;
-                let then = Then::Voicemail { visit, enqueued_at, length_ms_max };
+                let then = AfterPrompt::Voicemail { visit, enqueued_at, length_ms_max };
                 self.tell(now, service, prompt, then, facts);
             }
-            Onward::End { prompt } => {
-                self.tell(now, service, prompt, Then::End(ContactEndCause::FlowedOut), facts);
+            NextDestination::End { prompt } => {
+                self.tell(now, service, prompt, AfterPrompt::End(ContactEndCause::FlowedOut), facts);
             }
         }
     }
@@ -175,7 +185,7 @@ impl Contact {
         now: Timestamp,
         service: Box<Service>,
         prompt: String,
-        then: Then,
+        then: AfterPrompt,
         mut facts: Vec<ContactFact>,
     ) {
         let Some(call) = self.call.as_ref().filter(|_| !prompt.is_empty()) else {

@@ -1,36 +1,36 @@
 //! The contact's state machine. `LIFECYCLE.md` draws its states, which are the variants of [`Phase`].
 
 mod announcing;
-mod calling_back;
+mod callback;
 mod consulting;
+mod external;
+mod failover;
+mod ivr;
 mod leaving;
-mod listening;
+mod monitoring;
 mod offering;
 mod opened;
-mod outside;
 mod placing;
 mod recording;
-mod stepping;
-mod taking_over;
 mod talking;
 mod transferring;
 mod voicemail;
 
 use std::collections::VecDeque;
 
-use self::announcing::Announcing;
-use self::calling_back::{Callback, Place, Waits};
-use self::consulting::Aside;
+use self::announcing::AnnouncementSchedule;
+use self::callback::{Callback, QueuePlace, WaitingAgent};
+use self::consulting::Consultation;
 pub use self::consulting::HANDED_ON_FOR;
+use self::external::Stage;
+pub use self::ivr::QUIET;
+use self::ivr::{IvrResult, IvrSession};
 pub use self::leaving::REFUSED;
-pub use self::listening::SupervisorRefusal;
-use self::outside::Stage;
+pub use self::monitoring::SupervisorRefusal;
 pub use self::recording::RecordingRefusal;
 use self::recording::Recordings;
-pub use self::stepping::QUIET;
-use self::stepping::{Walk, Walked};
 pub use self::voicemail::{SILENCE_MS_MAX, TONE_MS, VOICEMAIL_MS_MIN};
-use super::input::{Input, Invited, Offer, Outside, Plan, Service};
+use super::input::{ExternalNumber, IncomingCall, Input, Offer, Plan, Service};
 use super::offer_leg::PastOffers;
 use super::output::Output;
 use super::round::Round;
@@ -73,7 +73,7 @@ struct Call {
     /// Whether an agent has transferred the caller. A queue then admits the contact however full it is.
     transferred: bool,
     /// What the steps of flows left.
-    walked: Walked,
+    walked: IvrResult,
 }
 
 #[derive(Debug, Default)]
@@ -84,9 +84,9 @@ enum Phase {
     /// The caller hears ringing.
     Ringing(Box<Service>),
     /// The caller hears a prompt.
-    Prompting { service: Box<Service>, prompt: String, since: Timestamp, then: Then },
+    Prompting { service: Box<Service>, prompt: String, since: Timestamp, then: AfterPrompt },
     /// The caller takes the steps of a flow.
-    Stepping(Box<Walk>),
+    Stepping(Box<IvrSession>),
     /// The contact waits in a queue. A caller on the line hears music.
     Queued {
         service: Box<Service>,
@@ -98,26 +98,32 @@ enum Phase {
         /// The agents' phones that ring.
         round: Round,
         /// The announcements that the caller hears over the music.
-        announcing: Announcing,
+        announcing: AnnouncementSchedule,
     },
     /// The caller has hung up and waits for a callback, but may not be called yet.
-    Promised(Place),
+    Promised(QueuePlace),
     /// Media calls the caller back. `waits` is the agent that already waits on the line.
-    CallingBack { place: Place, leg_id: LegId, since: Timestamp, waits: Option<Waits> },
+    CallingBack { place: QueuePlace, leg_id: LegId, since: Timestamp, waits: Option<WaitingAgent> },
     /// An external number rings, or talks to the caller.
-    Outside { place: Place, outside: Box<Outside>, stage: Stage },
+    Outside { place: QueuePlace, outside: Box<ExternalNumber>, stage: Stage },
     /// The caller leaves a message. `end` is set once the message is being written to disk; the contact ends when
     /// that is done.
-    Voicemail { place: Place, end: Option<End> },
+    Voicemail { place: QueuePlace, end: Option<End> },
     /// Caller and agent talk. `aside` is another person whom the agent has called.
-    Talking { place: Place, offer: Offer, since: Timestamp, held_by: Vec<Party>, aside: Option<Box<Aside>> },
+    Talking {
+        place: QueuePlace,
+        offer: Offer,
+        since: Timestamp,
+        held_by: Vec<Party>,
+        aside: Option<Box<Consultation>>,
+    },
     /// The contact has ended.
     Over,
 }
 
 /// The action that follows a prompt.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-enum Then {
+enum AfterPrompt {
     /// The flow's queue, as this visit. `enqueued_at` is set when the contact has already waited in another queue.
     Queue { visit: u32, enqueued_at: Option<Timestamp> },
     /// The end, for this cause.
@@ -263,11 +269,11 @@ impl Contact {
         matches!(self.phase, Phase::Talking { .. } | Phase::Outside { .. })
     }
 
-    fn invited(&mut self, now: Timestamp, invited: Invited) {
+    fn invited(&mut self, now: Timestamp, invited: IncomingCall) {
         if !matches!(self.phase, Phase::New) {
             return;
         }
-        let Invited {
+        let IncomingCall {
             contact_id,
             node_id,
             leg_id,
@@ -284,7 +290,7 @@ impl Contact {
         };
         let both = company_id.as_ref().zip(caller.as_ref());
         let caller_digest = both.map(|(company_id, caller)| CallerDigest::of(company_id, caller));
-        let walked = Walked::between(caller.clone(), dialled.clone());
+        let walked = IvrResult::between(caller.clone(), dialled.clone());
         let arrived = ContactFact::ContactArrived {
             contact_id: contact_id.clone(),
             company_id: company_id.clone(),
@@ -353,7 +359,7 @@ impl Contact {
             agent_id: None,
             dialog: None,
         });
-        let then = Then::Queue { visit: 1, enqueued_at: None };
+        let then = AfterPrompt::Queue { visit: 1, enqueued_at: None };
         self.begin_flow(now, service, facts, Some(Output::AnswerCaller), then);
     }
 
@@ -365,16 +371,16 @@ impl Contact {
         service: Box<Service>,
         mut facts: Vec<ContactFact>,
         answer: Option<Output>,
-        then: Then,
+        then: AfterPrompt,
     ) {
         let Some(call) = &self.call else { return };
         let open = service.hours.as_ref().is_none_or(|(_, open)| *open);
         let (prompt, then) = match (open, then) {
             (true, then) => (service.greeting_prompt.clone(), then),
-            (false, Then::Queue { visit, enqueued_at }) if service.closed_to.is_some() => {
-                (service.closed_prompt.clone(), Then::Elsewhere { visit, enqueued_at })
+            (false, AfterPrompt::Queue { visit, enqueued_at }) if service.closed_to.is_some() => {
+                (service.closed_prompt.clone(), AfterPrompt::Elsewhere { visit, enqueued_at })
             }
-            (false, _) => (service.closed_prompt.clone(), Then::End(ContactEndCause::Closed)),
+            (false, _) => (service.closed_prompt.clone(), AfterPrompt::End(ContactEndCause::Closed)),
         };
         if prompt.is_empty() {
             self.record(now, facts);
@@ -403,33 +409,33 @@ impl Contact {
         &mut self,
         now: Timestamp,
         service: Box<Service>,
-        then: Then,
+        then: AfterPrompt,
         mut facts: Vec<ContactFact>,
     ) {
         let Some(call) = &self.call else { return };
         match then {
-            Then::End(cause) => {
+            AfterPrompt::End(cause) => {
                 facts.push(call.ended(cause, Party::System, None));
                 self.phase = Phase::Over;
                 self.record(now, facts);
                 self.outputs.extend([Output::ByeCaller { cause }, Output::Closed]);
             }
-            Then::Back { visit, enqueued_at } => {
+            AfterPrompt::Back { visit, enqueued_at } => {
                 self.record(now, facts);
                 self.outputs.push_back(Output::ByeCaller { cause: ContactEndCause::FlowedOut });
-                self.hung_up(now, Place { service, visit, enqueued_at });
+                self.hung_up(now, QueuePlace { service, visit, enqueued_at });
             }
-            Then::Elsewhere { visit, enqueued_at } => {
+            AfterPrompt::Elsewhere { visit, enqueued_at } => {
                 let enqueued_at = enqueued_at.unwrap_or(now);
-                self.closed(now, Place { service, visit: visit - 1, enqueued_at }, facts);
+                self.closed(now, QueuePlace { service, visit: visit - 1, enqueued_at }, facts);
             }
-            Then::Voicemail { visit, enqueued_at, length_ms_max } => {
-                self.take_voicemail(now, Place { service, visit, enqueued_at }, length_ms_max, facts);
+            AfterPrompt::Voicemail { visit, enqueued_at, length_ms_max } => {
+                self.take_voicemail(now, QueuePlace { service, visit, enqueued_at }, length_ms_max, facts);
             }
-            Then::Queue { visit, enqueued_at } if !service.steps.is_empty() => {
+            AfterPrompt::Queue { visit, enqueued_at } if !service.steps.is_empty() => {
                 self.walk(now, service, visit, enqueued_at, facts);
             }
-            Then::Queue { visit, enqueued_at } => {
+            AfterPrompt::Queue { visit, enqueued_at } => {
                 let enqueued_at = enqueued_at.unwrap_or(now);
                 facts.push(call.queue_requested(&service, visit, enqueued_at));
                 self.record(now, facts);
@@ -445,8 +451,8 @@ impl Contact {
             self.timers.set(Timer::WaitLimit, limit);
         }
         let announcing = match self.is_away() {
-            true => Announcing::default(),
-            false => Announcing::of(&service.queue.announcements, now),
+            true => AnnouncementSchedule::default(),
+            false => AnnouncementSchedule::of(&service.queue.announcements, now),
         };
         if let Some(at) = announcing.next_at() {
             self.timers.set(Timer::Announcement, at);

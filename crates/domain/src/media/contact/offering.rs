@@ -1,6 +1,6 @@
 //! Routing's offers: agents' phones ring, and agents answer, refuse or let them ring.
 
-use super::calling_back::Place;
+use super::callback::QueuePlace;
 use super::{Contact, End, Phase, Timer};
 use crate::facts::{CallFailure, ContactFact, OfferFailure, ReleaseOutcome};
 use crate::media::input::Offer;
@@ -162,7 +162,7 @@ impl Contact {
                 facts.extend(self.stop_ringing(round.take_all()));
                 facts.push(connected);
                 self.record(now, facts);
-                let place = Place { service, visit, enqueued_at };
+                let place = QueuePlace { service, visit, enqueued_at };
                 self.phase = Phase::Talking { place, offer, since: now, held_by: Vec::new(), aside: None };
                 self.record_by_rule(now);
             }

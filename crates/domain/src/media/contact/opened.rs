@@ -4,10 +4,10 @@
 //! call. It outlives its media node: the node's next run gives it its place in the queue again, and offers it first to the agent
 //! that had it.
 
-use super::calling_back::{Callback, Place, leg_of};
-use super::{Call, Contact, End, Phase, Timers, Walked};
+use super::callback::{Callback, QueuePlace, leg_of};
+use super::{Call, Contact, End, IvrResult, Phase, Timers};
 use crate::facts::{CallFailure, ContactFact, FlowOutReason, ReleaseOutcome};
-use crate::media::input::{Opened, Reopened};
+use crate::media::input::{OpenedContact, ReopenedContact};
 use crate::media::offer_leg::{LegState, OfferLeg, release};
 use crate::media::output::Output;
 use crate::vocabulary::{AgentId, CallerDigest, CompanyId, ContactEndCause, OfferId, Party, Timestamp};
@@ -38,8 +38,8 @@ impl Contact {
     }
 
     /// `placed_by` is the agent that calls a customer now.
-    pub(super) fn opened(&mut self, now: Timestamp, opened: Opened, placed_by: Option<AgentId>) {
-        let Opened { contact_id, node_id, service, about, directory_revision, callback } = opened;
+    pub(super) fn opened(&mut self, now: Timestamp, opened: OpenedContact, placed_by: Option<AgentId>) {
+        let OpenedContact { contact_id, node_id, service, about, directory_revision, callback } = opened;
         let (Phase::New, Some(leg_id)) = (&self.phase, leg_of(&contact_id, 0)) else { return };
         let company_id = service.company_id.clone();
         let number = callback.as_ref().map(|promise| &promise.number);
@@ -53,7 +53,7 @@ impl Contact {
             owner: callback.as_ref().and_then(|promise| promise.owner.clone()),
             written: callback.is_none(),
             transferred: false,
-            walked: Walked::default(),
+            walked: IvrResult::default(),
         };
         let mut facts = vec![
             ContactFact::ContactArrived {
@@ -93,12 +93,12 @@ impl Contact {
         });
         self.call = Some(Call { callback: Some(Callback::new(*promise, due_at, placed_by)), ..call });
         self.record(now, facts);
-        self.queue_again(now, Place { service, visit: 0, enqueued_at: due_at }, due_at);
+        self.queue_again(now, QueuePlace { service, visit: 0, enqueued_at: due_at }, due_at);
     }
 
     /// Goes on with a digital contact that the log has.
-    pub(super) fn reopened(&mut self, now: Timestamp, reopened: Reopened) {
-        let Reopened { contact_id, node_id, service, visit, enqueued_at, owner } = reopened;
+    pub(super) fn reopened(&mut self, now: Timestamp, reopened: ReopenedContact) {
+        let ReopenedContact { contact_id, node_id, service, visit, enqueued_at, owner } = reopened;
         let (Phase::New, Some(leg_id)) = (&self.phase, leg_of(&contact_id, 0)) else { return };
         let company_id = Some(service.company_id.clone());
         let call = Call {
@@ -111,7 +111,7 @@ impl Contact {
             owner,
             written: true,
             transferred: false,
-            walked: Walked::default(),
+            walked: IvrResult::default(),
         };
         let requested = call.queue_requested_again(&service, visit + 1, enqueued_at);
         self.call = Some(call);
@@ -163,7 +163,7 @@ impl Contact {
         {
             return;
         }
-        let Some((Place { service, visit, enqueued_at }, _)) = self.part(now) else { return };
+        let Some((QueuePlace { service, visit, enqueued_at }, _)) = self.part(now) else { return };
         let Some(call) = &mut self.call else { return };
         call.owner = None;
         let requested = call.queue_requested_again(&service, visit + 1, enqueued_at);
@@ -172,7 +172,7 @@ impl Contact {
     }
 
     /// Takes the contact from its agent.
-    fn part(&mut self, now: Timestamp) -> Option<(Place, super::Offer)> {
+    fn part(&mut self, now: Timestamp) -> Option<(QueuePlace, super::Offer)> {
         let (place, offer, since) = match std::mem::take(&mut self.phase) {
             Phase::Talking { place, offer, since, .. } => (place, offer, since),
             other => {

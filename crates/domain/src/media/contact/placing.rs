@@ -4,11 +4,11 @@
 //! customer was promised nothing: no other agent gets the call, nothing is tried twice, and no later node takes it up.
 
 use super::{Contact, Phase};
-use crate::media::input::Opened;
+use crate::media::input::OpenedContact;
 use crate::vocabulary::{AgentId, Timestamp};
 
 impl Contact {
-    pub(super) fn placed(&mut self, now: Timestamp, opened: Opened) {
+    pub(super) fn placed(&mut self, now: Timestamp, opened: OpenedContact) {
         let owner = opened.callback.as_ref().and_then(|promise| promise.owner.as_ref());
         let agent_id = owner.map(|owner| owner.agent_id.clone());
         self.opened(now, opened, agent_id);

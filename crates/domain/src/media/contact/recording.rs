@@ -14,7 +14,7 @@ use crate::vocabulary::{Party, RecordingEnd, RecordingRule, Timestamp};
 pub(super) struct Recordings {
     /// How many there have been. The last one has this number.
     count: u32,
-    live: Option<Live>,
+    live: Option<LiveRecording>,
 }
 
 impl Recordings {
@@ -26,7 +26,7 @@ impl Recordings {
 
 /// The recording in progress.
 #[derive(Debug, Clone, Copy)]
-struct Live {
+struct LiveRecording {
     since: Timestamp,
     paused: bool,
 }
@@ -115,7 +115,8 @@ impl Contact {
             recording,
             by,
         };
-        self.recordings = Recordings { count: recording, live: Some(Live { since: now, paused: false }) };
+        self.recordings =
+            Recordings { count: recording, live: Some(LiveRecording { since: now, paused: false }) };
         self.record(now, vec![started]);
         self.outputs.push_back(Output::BeginRecording { company_id, recording });
     }

@@ -1,11 +1,11 @@
 //! Caller and agent talk, one may hold the other, and the contact ends. Every contact with a line ends here.
 
-use super::calling_back::Place;
-use super::outside::Stage;
-use super::{Contact, End, Phase, Then, Timers};
+use super::callback::QueuePlace;
+use super::external::Stage;
+use super::{AfterPrompt, Contact, End, Phase, Timers};
 use crate::facts::{ContactFact, ReleaseOutcome};
 use crate::media::offer_leg::{LegState, release};
-use crate::media::output::{Line, Output};
+use crate::media::output::{LegRef, Output};
 use crate::vocabulary::{ContactEndCause, Party, RecordingEnd, Timestamp};
 
 impl Contact {
@@ -45,7 +45,7 @@ impl Contact {
                 Output::ChangeLine { offer_id: offer.offer_id.clone(), music }
             }
             true => Output::Music { class: place.service.music.clone() },
-            false => Output::Connect(vec![Line::Caller, Line::Agent(offer.offer_id.clone())]),
+            false => Output::Connect(vec![LegRef::Caller, LegRef::Agent(offer.offer_id.clone())]),
         });
         self.record(now, vec![fact]);
         self.outputs.extend(changed);
@@ -54,9 +54,9 @@ impl Contact {
 
     pub(super) fn cause_if_left(&self) -> ContactEndCause {
         match &self.phase {
-            Phase::Prompting { then: Then::End(cause), .. } => *cause,
-            Phase::Prompting { then: Then::Elsewhere { .. }, .. } => ContactEndCause::Closed,
-            Phase::Prompting { then: Then::Voicemail { .. }, .. } | Phase::Voicemail { .. } => {
+            Phase::Prompting { then: AfterPrompt::End(cause), .. } => *cause,
+            Phase::Prompting { then: AfterPrompt::Elsewhere { .. }, .. } => ContactEndCause::Closed,
+            Phase::Prompting { then: AfterPrompt::Voicemail { .. }, .. } | Phase::Voicemail { .. } => {
                 ContactEndCause::FlowedOut
             }
             Phase::Queued { .. } => ContactEndCause::Abandoned,
@@ -129,7 +129,7 @@ impl Contact {
             Phase::Outside { place, outside, stage } => {
                 (facts, effects) = self.end_outside(now, place, *outside, stage, end.by);
             }
-            Phase::Talking { place: Place { service, visit, .. }, offer, since, aside, .. } => {
+            Phase::Talking { place: QueuePlace { service, visit, .. }, offer, since, aside, .. } => {
                 if let Some(aside) = aside {
                     let (parted, hung_up) = self.part_aside(now, &service, visit, *aside, end.by);
                     facts.extend(parted);

@@ -1,7 +1,7 @@
 //! A caller leaves a message. The message is on disk before the fact that names it, and that fact comes before the
 //! contact's end.
 
-use super::calling_back::Place;
+use super::callback::QueuePlace;
 use super::{Contact, End, Phase, Timer, Timers};
 use crate::facts::ContactFact;
 use crate::media::input::Voicemail;
@@ -20,7 +20,7 @@ impl Contact {
     pub(super) fn take_voicemail(
         &mut self,
         now: Timestamp,
-        place: Place,
+        place: QueuePlace,
         length_ms_max: Millis,
         mut facts: Vec<ContactFact>,
     ) {

@@ -24,10 +24,10 @@
 
 use std::ops::Bound;
 
-use super::pools::{AgentNo, Among, Ask, PoolNo, Pools, Seeker};
+use super::availability::{AgentAvailability, Availability};
+use super::pools::{AgentNo, AgentScope, PoolNo, Pools, SeekOrder, SeekingContact};
 use super::selection::chance;
 use super::shares::{FIRST, GroupNo, NO_SHARE, Precedence};
-use super::standing::{Nearness, Standing};
 use crate::routing::queue::waiting::{NEXT, Rank};
 use crate::vocabulary::{AgentId, Channel, ContactId, SelectionStrategy};
 
@@ -36,18 +36,18 @@ const FRESH_MAX: usize = 16;
 
 /// The contacts, agents and groups that may match now and could not in the last turn.
 #[derive(Debug, Default)]
-pub(crate) struct Fresh {
+pub(crate) struct MatchCandidates {
     /// Look at every contact and every agent.
     pub all: bool,
     /// Contacts that seek an agent.
-    pub contacts: Vec<Ask>,
+    pub contacts: Vec<SeekOrder>,
     /// Agents who are available.
     pub agents: Vec<AgentNo>,
     /// Companies that may have agents again.
     pub groups: Vec<GroupNo>,
 }
 
-impl Fresh {
+impl MatchCandidates {
     /// Whether the turn has nothing to look at.
     pub(crate) fn is_empty(&self) -> bool {
         !self.all && self.contacts.is_empty() && self.agents.is_empty() && self.groups.is_empty()
@@ -63,9 +63,9 @@ pub(crate) trait Misses {
 /// A place to look for the next contact to serve: the contacts of one group that seek among the same agents,
 /// beginning with `from`.
 struct Front {
-    among: Among,
+    among: AgentScope,
     group: GroupNo,
-    from: Bound<Ask>,
+    from: Bound<SeekOrder>,
 }
 
 impl Pools {
@@ -75,7 +75,7 @@ impl Pools {
     /// seeks its next agent if more phones may ring for it.
     pub(crate) fn turn<T>(
         &mut self,
-        fresh: &Fresh,
+        fresh: &MatchCandidates,
         misses: &impl Misses,
         count_max: usize,
         mut meet: impl FnMut(&Self, &Rank, AgentNo) -> T,
@@ -105,10 +105,10 @@ impl Pools {
 
     /// The agent that a contact gets: the one whom its selection puts first among the available agents who
     /// can serve it.
-    fn best_agent(&self, seeker: &Seeker, misses: &impl Misses) -> Option<AgentNo> {
+    fn best_agent(&self, seeker: &SeekingContact, misses: &impl Misses) -> Option<AgentNo> {
         let pool = match seeker.among {
-            Among::Pool(pool) => &self.pools[pool as usize],
-            Among::One(agent, channel) => return self.available(agent, channel).then_some(agent),
+            AgentScope::Pool(pool) => &self.pools[pool as usize],
+            AgentScope::One(agent, channel) => return self.available(agent, channel).then_some(agent),
         };
         let rank = &seeker.ask.1;
         let serves = |agent: &AgentNo| !seeker.missed || !misses.missed(rank, self.agent_id(*agent));
@@ -119,13 +119,13 @@ impl Pools {
     }
 
     /// The fronts where a pair may be possible that was not possible before, each once.
-    fn fronts_of(&self, fresh: &Fresh) -> Vec<Front> {
+    fn fronts_of(&self, fresh: &MatchCandidates) -> Vec<Front> {
         // Each with the first contact to look at; `None` means the whole front.
-        let mut fronts: Vec<(Among, GroupNo, Option<Ask>)> = Vec::new();
-        let whole = |(among, group): &(Among, GroupNo)| (*among, *group, None);
+        let mut fronts: Vec<(AgentScope, GroupNo, Option<SeekOrder>)> = Vec::new();
+        let whole = |(among, group): &(AgentScope, GroupNo)| (*among, *group, None);
         let in_pool = |pool: PoolNo| {
             let sought = !self.pools[pool as usize].seekers.is_empty();
-            sought.then_some((Among::Pool(pool), NO_SHARE, None))
+            sought.then_some((AgentScope::Pool(pool), NO_SHARE, None))
         };
         if fresh.all || fresh.agents.len() > FRESH_MAX {
             let pools = 0..PoolNo::try_from(self.pools.len()).unwrap_or(PoolNo::MAX);
@@ -136,8 +136,10 @@ impl Pools {
                 let pools = self.agents[*agent as usize].pools.iter().map(|(pool, _)| *pool);
                 fronts.extend(pools.clone().filter_map(in_pool));
                 if !self.fronts.is_empty() {
-                    let one = (Among::One(*agent, Channel::Voice), Among::One(*agent, Channel::Task));
-                    for (first, last) in pools.map(|pool| (Among::Pool(pool), Among::Pool(pool))).chain([one])
+                    let one =
+                        (AgentScope::One(*agent, Channel::Voice), AgentScope::One(*agent, Channel::Task));
+                    for (first, last) in
+                        pools.map(|pool| (AgentScope::Pool(pool), AgentScope::Pool(pool))).chain([one])
                     {
                         let there = self.fronts.range((first, GroupNo::MIN)..=(last, GroupNo::MAX));
                         fronts.extend(there.map(|(front, _)| whole(front)));
@@ -154,7 +156,7 @@ impl Pools {
             fronts.sort_unstable();
             fronts.dedup_by_key(|(among, group, _)| (*among, *group));
         }
-        let front = |(among, group, from): (Among, GroupNo, Option<Ask>)| Front {
+        let front = |(among, group, from): (AgentScope, GroupNo, Option<SeekOrder>)| Front {
             among,
             group,
             from: from.map_or(Bound::Unbounded, Bound::Included),
@@ -167,18 +169,18 @@ impl Pools {
     fn first<'a>(&'a self, front: &Front) -> Option<(u32, Precedence, &'a Rank)> {
         let precedence = self.shares.precedence(front.group)?;
         let there = match (front.among, front.group) {
-            (Among::Pool(pool), NO_SHARE) => &self.pools[pool as usize].seekers,
+            (AgentScope::Pool(pool), NO_SHARE) => &self.pools[pool as usize].seekers,
             front => self.fronts.get(&front)?,
         };
-        let (count, rank) = there.range::<Ask, _>((front.from.as_ref(), Bound::Unbounded)).next()?;
+        let (count, rank) = there.range::<SeekOrder, _>((front.from.as_ref(), Bound::Unbounded)).next()?;
         Some((*count, if rank.0 == NEXT { FIRST } else { precedence }, rank))
     }
 
     /// Whether any of these agents is available.
-    fn staffed(&self, among: Among) -> bool {
+    fn staffed(&self, among: AgentScope) -> bool {
         match among {
-            Among::Pool(pool) => self.pools[pool as usize].count(Nearness::Available) > 0,
-            Among::One(agent, channel) => self.available(agent, channel),
+            AgentScope::Pool(pool) => self.pools[pool as usize].count(Availability::Available) > 0,
+            AgentScope::One(agent, channel) => self.available(agent, channel),
         }
     }
 
@@ -186,12 +188,16 @@ impl Pools {
     fn take(&mut self, contact_id: &ContactId, agent: AgentNo) {
         let Some(seeker) = self.leave(contact_id) else { return };
         // The agent is busy for every channel until agent-state has answered.
-        let nearness = [Nearness::Busy; Channel::ALL.len()];
-        let taken = |standing: Standing| Standing { nearness, at_work_for: seeker.group, ..standing };
+        let nearness = [Availability::Busy; Channel::ALL.len()];
+        let taken = |standing: AgentAvailability| AgentAvailability {
+            nearness,
+            at_work_for: seeker.group,
+            ..standing
+        };
         self.stands(agent, self.agents[agent as usize].standing.map(taken));
         if seeker.count > 1 {
             let (rings, rank) = seeker.ask;
-            self.enter(Seeker { ask: (rings + 1, rank), count: seeker.count - 1, ..seeker });
+            self.enter(SeekingContact { ask: (rings + 1, rank), count: seeker.count - 1, ..seeker });
         }
     }
 
@@ -200,7 +206,7 @@ impl Pools {
     fn reopened(&mut self) -> Vec<Front> {
         let groups = self.shares.opened();
         let theirs = self.fronts.keys().filter(|(_, group)| groups.contains(group));
-        let front = |(among, group): &(Among, GroupNo)| Front {
+        let front = |(among, group): &(AgentScope, GroupNo)| Front {
             among: *among,
             group: *group,
             from: Bound::Unbounded,

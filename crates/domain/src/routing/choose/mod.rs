@@ -12,12 +12,12 @@
 //! - `rings.rs`: how many phones ring for a contact.
 //! - `pools.rs`, `pool.rs`: contacts and agents, kept sorted for the next turn.
 
-pub(super) mod changed;
+pub(super) mod availability;
+pub(super) mod dirty;
 pub(super) mod matching;
 pub(super) mod pool;
 pub(super) mod pools;
 pub(super) mod rings;
 pub(super) mod selection;
 pub(super) mod shares;
-pub(super) mod standing;
 pub(super) mod wanted;

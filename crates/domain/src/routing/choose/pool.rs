@@ -2,9 +2,9 @@
 
 use std::collections::BTreeSet;
 
-use super::pools::{AgentNo, Ask};
+use super::availability::{AgentAvailability, Availability};
+use super::pools::{AgentNo, SeekOrder};
 use super::selection::{Fixed, Key, Want, key_of};
-use super::standing::{Nearness, Standing};
 use crate::vocabulary::Unserved;
 
 /// Contacts that want the same, and the agents who can serve them.
@@ -12,14 +12,14 @@ use crate::vocabulary::Unserved;
 pub(crate) struct Pool {
     pub want: Want,
     /// Agents who are available or who lack only a phone, in the order of selection.
-    near: BTreeSet<(Nearness, Key, AgentNo)>,
+    near: BTreeSet<(Availability, Key, AgentNo)>,
     /// Every signed-in agent, ordered by what never changes of its place. So an agent keeps its entry here
     /// when it begins to talk.
     there: BTreeSet<(Key, AgentNo)>,
-    /// How many of these agents have each [`Nearness`].
-    counts: [u32; Nearness::COUNT],
+    /// How many of these agents have each [`Availability`].
+    counts: [u32; Availability::COUNT],
     /// The contacts that seek an agent here and whose company has no share.
-    pub seekers: BTreeSet<Ask>,
+    pub seekers: BTreeSet<SeekOrder>,
     /// Whether the directory has an agent who can serve them, signed in or not.
     pub able: bool,
     /// Whether the number of available agents has changed.
@@ -27,8 +27,8 @@ pub(crate) struct Pool {
 }
 
 /// Whether an agent this near has a place in the order of selection.
-fn is_near(nearness: Nearness) -> bool {
-    matches!(nearness, Nearness::Available | Nearness::NoDevice)
+fn is_near(nearness: Availability) -> bool {
+    matches!(nearness, Availability::Available | Availability::NoDevice)
 }
 
 impl Pool {
@@ -43,13 +43,13 @@ impl Pool {
         &mut self,
         agent: AgentNo,
         fixed: Fixed,
-        before: Option<&Standing>,
-        after: Option<&Standing>,
+        before: Option<&AgentAvailability>,
+        after: Option<&AgentAvailability>,
     ) -> bool {
         let channel = self.want.channel;
-        let near = |it: Option<&Standing>| it.map(|it| it.near(channel));
+        let near = |it: Option<&AgentAvailability>| it.map(|it| it.near(channel));
         let (was, is) = (near(before), near(after));
-        let place = |it: Option<&Standing>| {
+        let place = |it: Option<&AgentAvailability>| {
             let it = it.filter(|it| is_near(it.near(channel)))?;
             Some((it.near(channel), key_of(&self.want.selection, fixed, &it.stats), agent))
         };
@@ -72,11 +72,11 @@ impl Pool {
         if let Some(is) = is {
             self.counts[is as usize] += 1;
         }
-        self.restaffed |= was == Some(Nearness::Available) || is == Some(Nearness::Available);
+        self.restaffed |= was == Some(Availability::Available) || is == Some(Availability::Available);
         true
     }
 
-    pub fn count(&self, nearness: Nearness) -> u32 {
+    pub fn count(&self, nearness: Availability) -> u32 {
         self.counts[nearness as usize]
     }
 
@@ -86,7 +86,7 @@ impl Pool {
             return Some(if self.able { Unserved::NobodySignedIn } else { Unserved::NobodyCan });
         }
         // An agent with a contact will be free again, so it counts.
-        let serves = self.count(Nearness::Available) + self.count(Nearness::Busy) > 0;
+        let serves = self.count(Availability::Available) + self.count(Availability::Busy) > 0;
         (!serves).then_some(Unserved::NobodyReady)
     }
 
@@ -94,8 +94,8 @@ impl Pool {
     /// then the others, by what never changes of their place. `standing` returns how an agent stands.
     pub fn staff<'a>(
         &'a self,
-        standing: impl Fn(AgentNo) -> Option<Standing> + 'a,
-    ) -> impl Iterator<Item = (Nearness, Key, AgentNo)> + 'a {
+        standing: impl Fn(AgentNo) -> Option<AgentAvailability> + 'a,
+    ) -> impl Iterator<Item = (Availability, Key, AgentNo)> + 'a {
         let others = self.there.iter().filter_map(move |(key, agent)| {
             let nearness = standing(*agent)?.near(self.want.channel);
             (!is_near(nearness)).then_some((nearness, *key, *agent))
@@ -105,7 +105,7 @@ impl Pool {
 
     /// The available agents in the order of selection.
     pub fn available(&self) -> impl Iterator<Item = (Key, AgentNo)> {
-        let available = self.near.iter().take_while(|(nearness, _, _)| *nearness == Nearness::Available);
+        let available = self.near.iter().take_while(|(nearness, _, _)| *nearness == Availability::Available);
         available.map(|(_, key, agent)| (*key, *agent))
     }
 
@@ -116,12 +116,13 @@ impl Pool {
         std::iter::from_fn(move || {
             let now = group?;
             let of = |from: Key, to: Key| {
-                let span = (Nearness::Available, from, AgentNo::MIN)..(Nearness::Available, to, AgentNo::MIN);
+                let span = (Availability::Available, from, AgentNo::MIN)
+                    ..(Availability::Available, to, AgentNo::MIN);
                 self.near.range(span).map(|(_, _, agent)| *agent)
             };
             let (first, at, end) = (Key::first_of(now), Key::of(now, drawn), Key::first_of(now + 1));
-            let next = self.near.range((Nearness::Available, end, AgentNo::MIN)..).next();
-            group = next.filter(|(it, _, _)| *it == Nearness::Available).map(|(_, key, _)| key.group());
+            let next = self.near.range((Availability::Available, end, AgentNo::MIN)..).next();
+            group = next.filter(|(it, _, _)| *it == Availability::Available).map(|(_, key, _)| key.group());
             Some(of(at, end).chain(of(first, at)))
         })
         .flatten()

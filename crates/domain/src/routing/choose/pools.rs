@@ -5,10 +5,10 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+pub(crate) use super::availability::{AgentAvailability, Availability, served};
 use super::pool::Pool;
 use super::selection::{Fixed, Key, Want, key_of};
 use super::shares::{GroupNo, NO_SHARE, Shares};
-pub(crate) use super::standing::{Nearness, Standing, served};
 use crate::kernel::Index;
 use crate::routing::queue::unserved::{Watch, Watches};
 use crate::routing::queue::waiting::Rank;
@@ -23,7 +23,7 @@ pub(crate) type AgentNo = u32;
 pub(crate) type PoolNo = u32;
 /// The sort key of contacts that seek an agent. A contact for which fewer phones ring comes first; then the order of service
 /// decides.
-pub(crate) type Ask = (u32, Rank);
+pub(crate) type SeekOrder = (u32, Rank);
 
 /// Every agent of the directory, and every contact that seeks one.
 #[derive(Debug, Default)]
@@ -37,10 +37,10 @@ pub(crate) struct Pools {
     /// Whether the number of available agents has changed in any pool.
     restaffed: bool,
     /// Every contact that seeks an agent.
-    pub(super) seeking: Index<ContactId, Seeker>,
+    pub(super) seeking: Index<ContactId, SeekingContact>,
     /// The same contacts by front. Contacts of companies without a share that seek in a pool are missing
     /// here; their pool has them.
-    pub(super) fronts: BTreeMap<(Among, GroupNo), BTreeSet<Ask>>,
+    pub(super) fronts: BTreeMap<(AgentScope, GroupNo), BTreeSet<SeekOrder>>,
     /// Whose contacts come first where companies share agents.
     pub shares: Shares,
     /// The signed-in agents, the longest idle first.
@@ -51,7 +51,7 @@ pub(crate) struct Pools {
 
 /// The agents among which a contact's match is sought.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-pub(super) enum Among {
+pub(super) enum AgentScope {
     /// Every agent who can serve it.
     Pool(PoolNo),
     /// One agent, who need not be in the contact's pool.
@@ -68,13 +68,13 @@ pub(super) struct Agent {
     /// The pools that the agent can serve, with what never changes of its place in each.
     pub(super) pools: Vec<(PoolNo, Fixed)>,
     /// `None` while the agent is signed out.
-    pub(super) standing: Option<Standing>,
+    pub(super) standing: Option<AgentAvailability>,
 }
 
 #[derive(Debug)]
-pub(super) struct Seeker {
-    pub(super) ask: Ask,
-    pub(super) among: Among,
+pub(super) struct SeekingContact {
+    pub(super) ask: SeekOrder,
+    pub(super) among: AgentScope,
     /// The group whose claim the contact has.
     pub(super) group: GroupNo,
     /// How many agents the contact may still get, one after the other.
@@ -118,7 +118,7 @@ impl Pools {
 
     /// How many agents could be offered a contact that comes to a queue now.
     pub(crate) fn available_in(&self, queue_id: &QueueId) -> u32 {
-        self.queues.get(queue_id).map_or(0, |pool| self.pools[*pool as usize].count(Nearness::Available))
+        self.queues.get(queue_id).map_or(0, |pool| self.pools[*pool as usize].count(Availability::Available))
     }
 
     /// What keeps a contact that comes to a queue now from being served; `None` when an agent serves it.
@@ -158,7 +158,7 @@ impl Pools {
     }
 
     /// Records how an agent stands now. Returns whether it is available for any channel.
-    pub(crate) fn stands(&mut self, agent: AgentNo, standing: Option<Standing>) -> bool {
+    pub(crate) fn stands(&mut self, agent: AgentNo, standing: Option<AgentAvailability>) -> bool {
         let it = &mut self.agents[agent as usize];
         let before = std::mem::replace(&mut it.standing, standing);
         if before != standing {
@@ -169,30 +169,36 @@ impl Pools {
                     self.watches.stir(*number);
                 }
             }
-            let at_work_for = |it: Option<Standing>| it.map_or(NO_SHARE, |it| it.at_work_for);
+            let at_work_for = |it: Option<AgentAvailability>| it.map_or(NO_SHARE, |it| it.at_work_for);
             self.shares.moves(at_work_for(before), at_work_for(standing));
-            let idle_since = |it: Option<Standing>| it.map(|it| it.stats.idle_since);
+            let idle_since = |it: Option<AgentAvailability>| it.map(|it| it.stats.idle_since);
             let (before, after) = (idle_since(before), idle_since(standing));
             if before != after {
                 before.map(|since| self.signed_in.remove(&(since, agent)));
                 after.map(|since| self.signed_in.insert((since, agent)));
             }
         }
-        standing.is_some_and(|it| it.nearness.contains(&Nearness::Available))
+        standing.is_some_and(|it| it.nearness.contains(&Availability::Available))
     }
 
     /// A contact seeks up to `count` agents from now on. `missed` says that an agent missed it a short time
     /// ago.
-    pub(crate) fn seeks(&mut self, ask: Ask, group: GroupNo, want: &Want, count: u32, missed: bool) {
-        let among = Among::Pool(self.pool(want));
-        self.enter(Seeker { ask, among, group, count, missed });
+    pub(crate) fn seeks(&mut self, ask: SeekOrder, group: GroupNo, want: &Want, count: u32, missed: bool) {
+        let among = AgentScope::Pool(self.pool(want));
+        self.enter(SeekingContact { ask, among, group, count, missed });
     }
 
     /// A contact seeks only this agent from now on. Its pool is made too, because explanations list the other
     /// agents who could serve it.
-    pub(crate) fn seeks_one(&mut self, ask: Ask, group: GroupNo, agent: AgentNo, want: &Want) {
+    pub(crate) fn seeks_one(&mut self, ask: SeekOrder, group: GroupNo, agent: AgentNo, want: &Want) {
         self.prepare(want);
-        self.enter(Seeker { ask, among: Among::One(agent, want.channel), group, count: 1, missed: false });
+        self.enter(SeekingContact {
+            ask,
+            among: AgentScope::One(agent, want.channel),
+            group,
+            count: 1,
+            missed: false,
+        });
     }
 
     /// A contact seeks no agent any more, and the router no longer watches its pool for it.
@@ -201,19 +207,19 @@ impl Pools {
         self.watches.leave(contact_id);
     }
 
-    pub(super) fn enter(&mut self, seeker: Seeker) {
+    pub(super) fn enter(&mut self, seeker: SeekingContact) {
         let ask = seeker.ask.clone();
         match (seeker.among, seeker.group) {
-            (Among::Pool(pool), NO_SHARE) => self.pools[pool as usize].seekers.insert(ask),
+            (AgentScope::Pool(pool), NO_SHARE) => self.pools[pool as usize].seekers.insert(ask),
             front => self.fronts.entry(front).or_default().insert(ask),
         };
         self.seeking.insert(seeker.ask.1.2.clone(), seeker);
     }
 
-    pub(super) fn leave(&mut self, contact_id: &ContactId) -> Option<Seeker> {
+    pub(super) fn leave(&mut self, contact_id: &ContactId) -> Option<SeekingContact> {
         let seeker = self.seeking.remove(contact_id)?;
         match (seeker.among, seeker.group) {
-            (Among::Pool(pool), NO_SHARE) => drop(self.pools[pool as usize].seekers.remove(&seeker.ask)),
+            (AgentScope::Pool(pool), NO_SHARE) => drop(self.pools[pool as usize].seekers.remove(&seeker.ask)),
             front => {
                 if let Some(there) = self.fronts.get_mut(&front) {
                     there.remove(&seeker.ask);
@@ -278,16 +284,16 @@ impl Pools {
     pub(crate) fn others_first(&self, want: &Want, group: GroupNo) -> bool {
         let Some(ours) = self.shares.precedence(group) else { return false };
         let without_share =
-            self.pools.iter().zip(0..).map(|(it, pool)| (Among::Pool(pool), NO_SHARE, &it.seekers));
+            self.pools.iter().zip(0..).map(|(it, pool)| (AgentScope::Pool(pool), NO_SHARE, &it.seekers));
         let fronts = self.fronts.iter().map(|((among, group), there)| (*among, *group, there));
         let first = fronts.chain(without_share).filter(|(_, group, there)| {
             there.first().is_some_and(|(count, _)| *count == 0)
                 && self.shares.precedence(*group).is_some_and(|theirs| theirs < ours)
         });
-        let theirs: BTreeSet<Among> = first.map(|(among, _, _)| among).collect();
+        let theirs: BTreeSet<AgentScope> = first.map(|(among, _, _)| among).collect();
         let shared = |agent: AgentNo| {
-            let pools = self.agents[agent as usize].pools.iter().map(|(pool, _)| Among::Pool(*pool));
-            let alone = Channel::ALL.map(|channel| Among::One(agent, channel));
+            let pools = self.agents[agent as usize].pools.iter().map(|(pool, _)| AgentScope::Pool(*pool));
+            let alone = Channel::ALL.map(|channel| AgentScope::One(agent, channel));
             pools.chain(alone).any(|among| theirs.contains(&among))
         };
         !theirs.is_empty() && self.staff(want).any(|(_, _, agent)| shared(agent))
@@ -295,7 +301,7 @@ impl Pools {
 
     /// The signed-in agents who can serve a want: first those who are available or lack only a phone, in the
     /// order of selection; then the others.
-    pub(crate) fn staff(&self, want: &Want) -> impl Iterator<Item = (Nearness, Key, AgentNo)> {
+    pub(crate) fn staff(&self, want: &Want) -> impl Iterator<Item = (Availability, Key, AgentNo)> {
         let pool = self.by_want.get(want).map(|pool| &self.pools[*pool as usize]);
         pool.into_iter().flat_map(|pool| pool.staff(|agent| self.standing(agent)))
     }
@@ -313,8 +319,8 @@ impl Pools {
     }
 
     /// How many signed-in agents can serve a want, by how near they are.
-    pub(crate) fn staffing(&self, want: &Want) -> BTreeMap<Nearness, u32> {
-        use Nearness::{Available, Busy, NoDevice, NotReady};
+    pub(crate) fn staffing(&self, want: &Want) -> BTreeMap<Availability, u32> {
+        use Availability::{Available, Busy, NoDevice, NotReady};
         let pool = self.by_want.get(want).map(|pool| &self.pools[*pool as usize]);
         let counts = pool.into_iter().flat_map(|pool| {
             [Available, NoDevice, Busy, NotReady].map(|nearness| (nearness, pool.count(nearness)))
@@ -333,11 +339,11 @@ impl Pools {
     }
 
     pub(super) fn available(&self, agent: AgentNo, channel: Channel) -> bool {
-        self.standing(agent).is_some_and(|standing| standing.near(channel) == Nearness::Available)
+        self.standing(agent).is_some_and(|standing| standing.near(channel) == Availability::Available)
     }
 
     /// How an agent stands; `None` while it is signed out.
-    pub(crate) fn standing(&self, agent: AgentNo) -> Option<Standing> {
+    pub(crate) fn standing(&self, agent: AgentNo) -> Option<AgentAvailability> {
         self.agents[agent as usize].standing
     }
 

@@ -10,11 +10,11 @@
 
 use std::collections::BTreeSet;
 
-use super::pools::{Nearness, served};
+use super::pools::{Availability, served};
 use crate::facts::{OpenedReason, RoutingFact};
 use crate::routing::engine::{Cause, Router, Timer};
 use crate::routing::queue::waiting::Waiting;
-use crate::routing::supervise::orders::{Order, OrderRefused};
+use crate::routing::supervise::orders::{OrderRefused, SupervisorCommand};
 use crate::vocabulary::{
     AgentId, CallerDigest, CompanyId, ContactId, Destination, Millis, Owner, QueueId, QueuePlan,
     WANTED_MS_MAX, WantedAgent, WantedBecause,
@@ -143,12 +143,12 @@ impl Router {
         }
         let channels = defined.and_then(|agent| served(&agent.channels));
         match self.standing(agent_id, view, channels.as_ref())?.near(waiting.want.channel) {
-            Nearness::Available => None,
-            Nearness::Busy | Nearness::NotReady if wanted.comes_next() => None,
-            Nearness::Busy if !view.ready => Some(OpenedReason::NotReady),
-            Nearness::Busy => (!wait_if_busy).then_some(OpenedReason::Busy),
-            Nearness::NotReady => Some(OpenedReason::NotReady),
-            Nearness::NoDevice => Some(OpenedReason::NoDevice),
+            Availability::Available => None,
+            Availability::Busy | Availability::NotReady if wanted.comes_next() => None,
+            Availability::Busy if !view.ready => Some(OpenedReason::NotReady),
+            Availability::Busy => (!wait_if_busy).then_some(OpenedReason::Busy),
+            Availability::NotReady => Some(OpenedReason::NotReady),
+            Availability::NoDevice => Some(OpenedReason::NoDevice),
         }
     }
 
@@ -183,7 +183,7 @@ impl Router {
         &self,
         contact_id: &ContactId,
         wanted: WantedAgent,
-        order: &Order,
+        order: &SupervisorCommand,
     ) -> Result<Vec<RoutingFact>, OrderRefused> {
         let waiting = self.book.waiting(contact_id).filter(|waiting| waiting.leaves_for().is_none());
         let waiting = waiting.ok_or_else(|| OrderRefused::NotWaiting(contact_id.clone()))?;

@@ -3,13 +3,13 @@
 
 use crate::facts::PassedOver;
 use crate::kernel::Index;
-use crate::routing::input::Wish;
+use crate::routing::input::ReservationRequest;
 use crate::vocabulary::{AgentId, Claim, ContactId, OfferId};
 
 /// A reservation request that agent-state has not answered.
 #[derive(Debug, Clone)]
-pub(crate) struct Asked {
-    pub wish: Wish,
+pub(crate) struct PendingReservation {
+    pub wish: ReservationRequest,
     /// The number of the contact's queue visit.
     pub visit: u32,
     /// Why the other agents were passed over, as of the turn that made the reservation request.
@@ -22,7 +22,7 @@ pub(crate) struct Asked {
 /// reservation that was granted in vain.
 #[derive(Debug, Default)]
 pub(crate) struct Pending {
-    by_offer: Index<OfferId, Asked>,
+    by_offer: Index<OfferId, PendingReservation>,
     /// How many reservation requests are about each contact.
     contacts: Index<ContactId, u32>,
     /// The reservation request that is about each agent.
@@ -30,13 +30,13 @@ pub(crate) struct Pending {
 }
 
 impl Pending {
-    pub(crate) fn put(&mut self, asked: Asked) {
+    pub(crate) fn put(&mut self, asked: PendingReservation) {
         *self.contacts.of(&asked.wish.contact_id) += 1;
         self.agents.insert(asked.wish.agent_id.clone(), asked.wish.offer_id.clone());
         self.by_offer.insert(asked.wish.offer_id.clone(), asked);
     }
 
-    pub(crate) fn take(&mut self, offer_id: &OfferId) -> Option<Asked> {
+    pub(crate) fn take(&mut self, offer_id: &OfferId) -> Option<PendingReservation> {
         let asked = self.by_offer.remove(offer_id)?;
         if let Some(count) = self.contacts.get_mut(&asked.wish.contact_id) {
             *count -= 1;
@@ -62,7 +62,7 @@ impl Pending {
     }
 
     /// The reservation request that is about an agent.
-    pub(crate) fn wish_for(&self, agent_id: &AgentId) -> Option<&Wish> {
+    pub(crate) fn wish_for(&self, agent_id: &AgentId) -> Option<&ReservationRequest> {
         self.by_offer.get(self.agents.get(agent_id)?).map(|asked| &asked.wish)
     }
 }

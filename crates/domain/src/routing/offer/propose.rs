@@ -2,13 +2,13 @@
 //! reservations together, and offers what agent-state grants.
 
 use super::live::{CONTACT_KEPT_BACK, LAPSE_AFTER};
-use super::pending::Asked;
+use super::pending::PendingReservation;
 use crate::facts::{PassedOver, PassedOverReason, QueueMode, RoutingFact};
-use crate::routing::choose::changed::Missed;
-use crate::routing::choose::pools::{AgentNo, Nearness, Pools};
+use crate::routing::choose::dirty::Missed;
+use crate::routing::choose::pools::{AgentNo, Availability, Pools};
 use crate::routing::choose::selection::Key;
 use crate::routing::engine::{Cause, Router, Timer};
-use crate::routing::input::{Output, Wish};
+use crate::routing::input::{Output, ReservationRequest};
 use crate::routing::queue::waiting::Waiting;
 use crate::routing::state::agents::AgentView;
 use crate::vocabulary::{AgentId, Claim, ContactId, Millis, OfferId, SelectionStrategy, WantedBecause};
@@ -39,7 +39,7 @@ const ABOUT_CONTACT: [&str; 8] = [
 
 /// A contact and an agent that a turn has matched.
 #[derive(Debug, PartialEq, Eq)]
-pub(crate) struct Met {
+pub(crate) struct MatchedPair {
     pub contact_id: ContactId,
     pub agent_id: AgentId,
     /// Why the other agents were passed over.
@@ -72,7 +72,7 @@ impl Router {
             let waiting = book.waiting(&rank.2);
             let precedence =
                 waiting.and_then(|it| pools.shares.precedence(pools.shares.group(&it.company_id)));
-            Met {
+            MatchedPair {
                 contact_id: rank.2.clone(),
                 agent_id: pools.agent_id(agent).clone(),
                 passed_over: waiting
@@ -84,11 +84,11 @@ impl Router {
         #[cfg(test)]
         assert_eq!(met, expected, "a turn is what looking at everybody comes to");
         self.touched.all = met.len() == WISHES_MAX;
-        let asked: Vec<Asked> = met.into_iter().filter_map(|met| self.asked(met)).collect();
+        let asked: Vec<PendingReservation> = met.into_iter().filter_map(|met| self.asked(met)).collect();
         if asked.is_empty() {
             return false;
         }
-        let wishes: Vec<Wish> = asked.iter().map(|asked| asked.wish.clone()).collect();
+        let wishes: Vec<ReservationRequest> = asked.iter().map(|asked| asked.wish.clone()).collect();
         let given = wishes.iter().map(|wish| &wish.agent_id);
         let wanted: Vec<AgentId> =
             given.filter(|agent_id| self.book.wants().of(agent_id).next().is_some()).cloned().collect();
@@ -99,8 +99,8 @@ impl Router {
     }
 
     /// The reservation request for a matched pair.
-    fn asked(&mut self, met: Met) -> Option<Asked> {
-        let Met { contact_id, agent_id, passed_over, claim } = met;
+    fn asked(&mut self, met: MatchedPair) -> Option<PendingReservation> {
+        let MatchedPair { contact_id, agent_id, passed_over, claim } = met;
         let Some(waiting) = self.book.waiting(&contact_id) else {
             // Only waiting contacts seek an agent. Should that ever fail, the next turn looks at both again.
             self.touch_contact(&contact_id);
@@ -109,7 +109,7 @@ impl Router {
         };
         let queue = self.directory.last_queue(&waiting.queue_id, self.now);
         let timeout = queue.map_or(OFFER_TIMEOUT_DEFAULT, |queue| queue.offer_timeout_ms);
-        let wish = Wish {
+        let wish = ReservationRequest {
             offer_id: self.offer_id(self.offer_count + 1),
             agent_id,
             contact_id,
@@ -123,7 +123,7 @@ impl Router {
         };
         let visit = waiting.visit;
         self.offer_count += 1;
-        Some(Asked { wish, visit, passed_over, claim })
+        Some(PendingReservation { wish, visit, passed_over, claim })
     }
 
     /// The name of the `ordinal`-th offer of this epoch. It is unique, because no two owners have the same
@@ -146,8 +146,8 @@ impl Router {
         }
     }
 
-    fn granted(&mut self, asked: Asked, token: u64) {
-        let Asked { wish, visit, mut passed_over, claim } = asked;
+    fn granted(&mut self, asked: PendingReservation, token: u64) {
+        let PendingReservation { wish, visit, mut passed_over, claim } = asked;
         let waiting = self.book.waiting(&wish.contact_id);
         let waits = |it: &&Waiting| {
             let wanted = it.wanted.as_ref().is_none_or(|wanted| wanted.agent_id == wish.agent_id);
@@ -187,7 +187,7 @@ impl Router {
         }
     }
 
-    fn refused(&mut self, asked: Asked, code: String) {
+    fn refused(&mut self, asked: PendingReservation, code: String) {
         let wish = asked.wish;
         if ABOUT_CONTACT.contains(&code.as_str()) {
             self.timers.set(Timer::ContactKeptBack(wish.contact_id.clone()), self.now + CONTACT_KEPT_BACK);
@@ -223,7 +223,7 @@ pub(crate) fn passed_over(
 ) -> Vec<PassedOver> {
     let want = &waiting.want;
     let available =
-        |agent: AgentNo| pools.standing(agent).filter(|it| it.near(want.channel) == Nearness::Available);
+        |agent: AgentNo| pools.standing(agent).filter(|it| it.near(want.channel) == Availability::Available);
     let mut missing: Vec<(Key, AgentNo)> = waiting
         .missed
         .keys()
@@ -240,8 +240,8 @@ pub(crate) fn passed_over(
     let others = others.map(|(nearness, key, agent)| {
         let alike = want.selection.strategy == SelectionStrategy::LongestIdle && group == Some(key.group());
         let reason = match nearness {
-            Nearness::Available if waiting.wanted.is_some() => PassedOverReason::AnotherWanted,
-            Nearness::Available if alike => PassedOverReason::IdleLessLong,
+            Availability::Available if waiting.wanted.is_some() => PassedOverReason::AnotherWanted,
+            Availability::Available if alike => PassedOverReason::IdleLessLong,
             other => other.reason(),
         };
         (agent, reason)

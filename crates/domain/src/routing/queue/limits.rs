@@ -21,7 +21,7 @@
 use crate::facts::{FlowOutReason, QueueMode, WayOut};
 use crate::routing::engine::Router;
 use crate::vocabulary::{
-    CELL_WAITING_COUNT_MAX, Clause, CompanyId, Destination, ExitCause, QueueId, QueuePlan, Room,
+    CELL_WAITING_COUNT_MAX, CapacityLimit, Clause, CompanyId, Destination, ExitCause, QueueId, QueuePlan,
 };
 
 impl Router {
@@ -34,7 +34,7 @@ impl Router {
         queue_id: &QueueId,
         required: &[Clause],
         plan: &QueuePlan,
-    ) -> Option<(WayOut, (Room, u32))> {
+    ) -> Option<(WayOut, (CapacityLimit, u32))> {
         if let Some(full) = self.full(keeps_place, company_id, queue_id) {
             let drained = self.switched(queue_id, QueueMode::Drained);
             let reason = if drained { FlowOutReason::QueueDrained } else { FlowOutReason::QueueFull };
@@ -42,17 +42,22 @@ impl Router {
             return Some((WayOut { reason, to }, full));
         }
         let way_out = self.unserved_at_entry(required, plan)?;
-        Some((way_out, (Room::Queue, self.book.waiting_in(queue_id))))
+        Some((way_out, (CapacityLimit::Queue, self.book.waiting_in(queue_id))))
     }
 
     /// What has no room for a contact, and how many contacts wait there; `None` when the contact may come in.
     /// A drained queue has no room.
-    fn full(&mut self, keeps_place: bool, company_id: &CompanyId, queue_id: &QueueId) -> Option<(Room, u32)> {
+    fn full(
+        &mut self,
+        keeps_place: bool,
+        company_id: &CompanyId,
+        queue_id: &QueueId,
+    ) -> Option<(CapacityLimit, u32)> {
         let reached = |bound: u32, waiting: u32| !keeps_place && bound > 0 && waiting >= bound;
         let of_queue = self.directory.queue(queue_id, self.now).map_or(0, |queue| queue.waiting_count_max);
         let there = self.book.waiting_in(queue_id) + self.underway.count(queue_id);
         if reached(of_queue, there) || (!keeps_place && self.switched(queue_id, QueueMode::Drained)) {
-            return Some((Room::Queue, there));
+            return Some((CapacityLimit::Queue, there));
         }
         let of_company = self.pools.shares.of_company(company_id).waiting_count_max;
         let said = self.directory.operator(self.now).map_or(0, |operator| operator.waiting_count_max);
@@ -64,10 +69,10 @@ impl Router {
         let waiting = self.book.waiting_by_company();
         let ours = waiting.get(company_id).copied().unwrap_or(0);
         if reached(of_company, ours) {
-            return Some((Room::Company, ours));
+            return Some((CapacityLimit::Company, ours));
         }
         let part_taken = u64::from(ours) * waiting.len() as u64 >= u64::from(of_cell);
-        (all >= of_cell && part_taken).then_some((Room::Cell, all))
+        (all >= of_cell && part_taken).then_some((CapacityLimit::Cell, all))
     }
 
     /// Whether a queue takes in one more contact. A contact that comes from another queue of the same company

@@ -17,12 +17,12 @@ pub const ROOM_AGAIN_AFTER: Millis = Millis(30_000);
 
 /// Reserves queue places for contacts being moved.
 #[derive(Debug, Default)]
-pub(crate) struct Underway {
+pub(crate) struct PendingMoves {
     to: BTreeMap<ContactId, QueueId>,
     counts: BTreeMap<QueueId, u32>,
 }
 
-impl Underway {
+impl PendingMoves {
     /// Whether a contact is being moved.
     pub(crate) fn knows(&self, contact_id: &ContactId) -> bool {
         self.to.contains_key(contact_id)

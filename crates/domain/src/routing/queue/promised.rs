@@ -5,7 +5,7 @@
 
 use crate::facts::{FlowOutReason, WayOut};
 use crate::routing::engine::{Cause, Router};
-use crate::vocabulary::{ContactId, Destination, Room};
+use crate::vocabulary::{CapacityLimit, ContactId, Destination};
 
 /// How a contact leaves whose caller is not to be called any more.
 pub(crate) fn called_off() -> WayOut {
@@ -26,7 +26,7 @@ impl Router {
         let (queue_id, visit, node_id) = (waiting.queue_id.clone(), waiting.visit, waiting.node_id.clone());
         let (live, cause) = (waiting.offers.clone(), Cause::of(&waiting.queued_by));
         live.iter().for_each(|offer_id| self.withdraw(offer_id, cause.clone()));
-        let there = (Room::Queue, self.book.waiting_in(&queue_id));
+        let there = (CapacityLimit::Queue, self.book.waiting_in(&queue_id));
         self.turn_away(contact_id, &queue_id, visit, &node_id, (called_off(), there), cause);
     }
 }

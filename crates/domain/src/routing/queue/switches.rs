@@ -9,7 +9,7 @@ use std::collections::BTreeMap;
 
 use crate::facts::{QueueMode, RoutingFact};
 use crate::routing::engine::Router;
-use crate::routing::supervise::orders::{Order, OrderRefused};
+use crate::routing::supervise::orders::{OrderRefused, SupervisorCommand};
 use crate::vocabulary::{QueueId, Timestamp};
 
 /// A person's decision to pause or drain a queue.
@@ -55,7 +55,7 @@ impl Router {
         &self,
         queue_id: &QueueId,
         mode: QueueMode,
-        order: &Order,
+        order: &SupervisorCommand,
     ) -> Result<Vec<RoutingFact>, OrderRefused> {
         let queue = self.directory.queue(queue_id, self.now);
         let queue = queue.ok_or_else(|| OrderRefused::UnknownQueue(queue_id.clone()))?;

@@ -3,7 +3,7 @@
 use crate::facts::{RoutingFact, WayOut};
 use crate::routing::engine::{Cause, Router, Timer};
 use crate::routing::input::{Output, TurnAwayCommand};
-use crate::vocabulary::{ContactId, Destination, Millis, NodeId, QueueId, Room};
+use crate::vocabulary::{CapacityLimit, ContactId, Destination, Millis, NodeId, QueueId};
 
 /// How long after it told a media node the router tells it again, while the contacts log does not say that
 /// the visit is over.
@@ -17,7 +17,7 @@ impl Router {
         queue_id: &QueueId,
         visit: u32,
         node_id: &NodeId,
-        (way_out, (room, waiting_count)): (WayOut, (Room, u32)),
+        (way_out, (room, waiting_count)): (WayOut, (CapacityLimit, u32)),
         cause: Cause,
     ) {
         let fact = RoutingFact::ContactTurnedAway {

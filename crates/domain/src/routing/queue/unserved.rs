@@ -18,7 +18,7 @@ use crate::facts::WayOut;
 use crate::routing::choose::pools::PoolNo;
 use crate::routing::choose::selection::Want;
 use crate::routing::engine::{Cause, Router, Timer};
-use crate::vocabulary::{Clause, ContactId, Exit, ExitCause, QueuePlan, Room, Timestamp, Unserved};
+use crate::vocabulary::{CapacityLimit, Clause, ContactId, Exit, ExitCause, QueuePlan, Timestamp, Unserved};
 
 /// For each case of [`Unserved::ALL`], since when it holds for a pool.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
@@ -181,7 +181,7 @@ impl Router {
         }
         let (queue_id, node_id) = (waiting.queue_id.clone(), waiting.node_id.clone());
         let (visit, cause) = (waiting.visit, Cause::of(&waiting.queued_by));
-        let there = (Room::Queue, self.book.waiting_in(&queue_id));
+        let there = (CapacityLimit::Queue, self.book.waiting_in(&queue_id));
         self.turn_away(contact_id, &queue_id, visit, &node_id, (way_out, there), cause);
         true
     }

@@ -2,10 +2,10 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use super::last_agents::{LastAgents, PreferredAgentIndex};
 use super::left::Left;
-use super::lines::Lines;
+use super::lines::QueueLines;
 use super::promises::Promises;
-use super::talks::{Talks, Wants};
 use crate::facts::{DequeueReason, OfferEnd, OfferFailure, Recorded, RoutingFact, WayOut};
 use crate::kernel::{Index, Projection, StateHasher};
 use crate::routing::choose::selection::Want;
@@ -19,11 +19,11 @@ use crate::vocabulary::{
 
 /// The state folded from routing's own log.
 #[derive(Debug, Clone, Default)]
-pub struct Book {
+pub struct RoutingState {
     waiting: Index<ContactId, Box<Waiting>>,
     /// The same contacts by queue, in the order of service.
     queues: BTreeMap<QueueId, BTreeSet<Rank>>,
-    lines: Lines,
+    lines: QueueLines,
     /// How many contacts of each company wait; companies without any are missing. Counted when first asked
     /// for and kept from then on.
     companies: Option<BTreeMap<CompanyId, u32>>,
@@ -36,8 +36,8 @@ pub struct Book {
     /// How fast each queue moves.
     paces: BTreeMap<QueueId, Pace>,
     switches: Switches,
-    talks: Talks,
-    wants: Wants,
+    talks: LastAgents,
+    wants: PreferredAgentIndex,
     /// Contacts that left a queue and may come back.
     left: Left,
     promises: Promises,
@@ -94,7 +94,7 @@ pub struct Offer {
     pub made_by: EventId,
 }
 
-impl Book {
+impl RoutingState {
     /// A waiting contact. A contact that is being offered still waits.
     pub fn waiting(&self, contact_id: &ContactId) -> Option<&Waiting> {
         self.waiting.get(contact_id).map(AsRef::as_ref)
@@ -176,7 +176,7 @@ impl Book {
     }
 
     /// The counts that are kept for each queue.
-    pub(crate) fn lines(&self) -> &Lines {
+    pub(crate) fn lines(&self) -> &QueueLines {
         &self.lines
     }
 
@@ -186,7 +186,7 @@ impl Book {
     }
 
     /// The agent that each caller talked to last.
-    pub(crate) fn talks(&self) -> &Talks {
+    pub(crate) fn talks(&self) -> &LastAgents {
         &self.talks
     }
 
@@ -196,7 +196,7 @@ impl Book {
     }
 
     /// The contacts that want one agent.
-    pub(crate) fn wants(&self) -> &Wants {
+    pub(crate) fn wants(&self) -> &PreferredAgentIndex {
         &self.wants
     }
 
@@ -387,7 +387,7 @@ fn missed(end: OfferEnd) -> bool {
     }
 }
 
-impl Projection for Book {
+impl Projection for RoutingState {
     type Event = Recorded<RoutingFact>;
 
     fn fold(&mut self, event: &Recorded<RoutingFact>) {
@@ -550,7 +550,7 @@ impl Projection for Book {
 }
 
 crate::saved_records! {
-    Book {
+    RoutingState {
         waiting, queues, lines, companies, turned_away, offers, turns, offer_count, paces, switches, talks, wants, left, promises,
         owners
     }

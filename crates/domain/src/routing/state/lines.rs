@@ -7,16 +7,16 @@ use crate::vocabulary::{QueueId, Timestamp};
 
 /// The queues in which contacts wait.
 #[derive(Debug, Clone, Default)]
-pub(crate) struct Lines(BTreeMap<QueueId, Line>);
+pub(crate) struct QueueLines(BTreeMap<QueueId, QueueLine>);
 
 #[derive(Debug, Clone, Default)]
-struct Line {
+struct QueueLine {
     /// How many contacts have waited since each instant.
     since: BTreeMap<Timestamp, u32>,
     offered_count: u32,
 }
 
-impl Lines {
+impl QueueLines {
     /// A contact waits in a queue from now on; its wait counts from `since`.
     pub(crate) fn came(&mut self, queue_id: &QueueId, since: Timestamp) {
         *self.0.entry(queue_id.clone()).or_default().since.entry(since).or_default() += 1;
@@ -60,6 +60,6 @@ impl Lines {
 }
 
 crate::saved_records! {
-    Lines { 0 }
-    Line { since, offered_count }
+    QueueLines { 0 }
+    QueueLine { since, offered_count }
 }

@@ -6,9 +6,9 @@
 
 pub(super) mod agents;
 pub(super) mod book;
+pub(super) mod last_agents;
 pub(super) mod left;
 pub(super) mod lines;
 pub(super) mod nodes;
 pub(super) mod promises;
 mod saved;
-pub(super) mod talks;

@@ -2,8 +2,8 @@
 
 use super::expected::ExpectedWait;
 use crate::facts::{PassedOver, QueueMode};
-use crate::routing::choose::changed::Missed;
-use crate::routing::choose::pools::Nearness;
+use crate::routing::choose::dirty::Missed;
+use crate::routing::choose::pools::Availability;
 use crate::routing::choose::shares::ShareView;
 use crate::routing::engine::{Router, Timer};
 use crate::routing::offer::propose::passed_over;
@@ -21,7 +21,7 @@ pub struct Explanation<'a> {
     /// Its place in its queue, from 1.
     pub place: u32,
     /// What keeps the contact waiting.
-    pub why: Why,
+    pub why: WaitReason,
     /// How many agents can serve it.
     pub staffing: Staffing,
     /// The agents nearest to it, and why each is not offered the contact; at most five.
@@ -40,7 +40,7 @@ pub struct Explanation<'a> {
 
 /// The reason why a contact waits. If several reasons hold, the router names the first it finds.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub enum Why {
+pub enum WaitReason {
     /// The contact is being offered: phones ring.
     Offered {
         /// The agents whose phones ring, and until when.
@@ -163,10 +163,10 @@ impl Router {
         let count = |nearness| counts.get(&nearness).copied().unwrap_or(0);
         Staffing {
             able: self.pools.able_count(&waiting.want),
-            available: count(Nearness::Available),
-            no_device: count(Nearness::NoDevice),
-            busy: count(Nearness::Busy),
-            not_ready: count(Nearness::NotReady),
+            available: count(Availability::Available),
+            no_device: count(Availability::NoDevice),
+            busy: count(Availability::Busy),
+            not_ready: count(Availability::NotReady),
         }
     }
 
@@ -176,42 +176,42 @@ impl Router {
         waiting: &Waiting,
         staffing: &Staffing,
         missed: &Missed<'_>,
-    ) -> Why {
+    ) -> WaitReason {
         if !waiting.offers.is_empty() {
             let live = waiting.offers.iter().filter_map(|offer_id| self.book.offer(offer_id));
-            return Why::Offered { to: live.map(|it| (it.agent_id.clone(), it.expires_at)).collect() };
+            return WaitReason::Offered { to: live.map(|it| (it.agent_id.clone(), it.expires_at)).collect() };
         }
         if self.pending.about_contact(contact_id) {
-            return Why::Asked;
+            return WaitReason::Asked;
         }
         if let Some(to) = waiting.leaves_for() {
-            return Why::Leaves { to: to.clone() };
+            return WaitReason::Leaves { to: to.clone() };
         }
         if let Some(switch) = self.book.switch(&waiting.queue_id).filter(|it| it.mode == QueueMode::Paused) {
-            return Why::QueuePaused { switch: switch.clone() };
+            return WaitReason::QueuePaused { switch: switch.clone() };
         }
         if self.nodes.address(&waiting.node_id).is_none() {
-            return Why::NodeLost;
+            return WaitReason::NodeLost;
         }
         if let Some(until) = self.timers.get(&Timer::ContactKeptBack(contact_id.clone())) {
-            return Why::KeptBack { until };
+            return WaitReason::KeptBack { until };
         }
         let Staffing { able, available, no_device, busy, not_ready } = *staffing;
         let group = self.pools.shares.group(&waiting.company_id);
         if able > 0 && self.pools.shares.precedence(group).is_none() {
-            return Why::HardQuota;
+            return WaitReason::HardQuota;
         }
         if let Some(wanted) = &waiting.wanted {
-            return Why::WaitsForAgent { wanted: wanted.clone() };
+            return WaitReason::WaitsForAgent { wanted: wanted.clone() };
         }
         let until = waiting.missed.keys().filter_map(|agent_id| missed.until(waiting, agent_id)).min();
         match until {
-            _ if able == 0 => Why::NobodyCan,
-            Some(until) if available > 0 => Why::Missed { until },
-            _ if available + no_device + busy + not_ready == 0 => Why::NobodySignedIn,
-            _ if no_device > 0 && busy == 0 => Why::NoDevice,
-            _ if busy == 0 => Why::NobodyReady,
-            _ => Why::AllBusy,
+            _ if able == 0 => WaitReason::NobodyCan,
+            Some(until) if available > 0 => WaitReason::Missed { until },
+            _ if available + no_device + busy + not_ready == 0 => WaitReason::NobodySignedIn,
+            _ if no_device > 0 && busy == 0 => WaitReason::NoDevice,
+            _ if busy == 0 => WaitReason::NobodyReady,
+            _ => WaitReason::AllBusy,
         }
     }
 }
@@ -228,7 +228,7 @@ fn next_step(waiting: &Waiting) -> Option<NextStep> {
     })
 }
 
-impl Why {
+impl WaitReason {
     /// Whether the contact will be served in its turn if things go on as before. If not, an agent or a person
     /// has to do something first.
     const fn is_a_matter_of_time(&self) -> bool {
@@ -286,15 +286,15 @@ impl Explanation<'_> {
             more => Some(format!("one of {more} agents {deed}")),
         };
         let mut releases = match &self.why {
-            Why::Offered { to } => {
+            WaitReason::Offered { to } => {
                 to.iter().map(|(agent_id, until)| format!("{agent_id} answers before {until}")).collect()
             }
-            Why::Asked => vec!["agent-state reserves an agent for it".to_owned()],
-            Why::Leaves { to } => vec![format!("its media node sends it to {to}")],
-            Why::QueuePaused { .. } => vec![format!("{} is resumed", self.waiting.queue_id)],
-            Why::NodeLost => vec!["its media node is back".to_owned()],
-            Why::KeptBack { until } => vec![format!("routing tries again, at {until}")],
-            Why::WaitsForAgent { wanted: WantedAgent { agent_id, until, because, .. } } => {
+            WaitReason::Asked => vec!["agent-state reserves an agent for it".to_owned()],
+            WaitReason::Leaves { to } => vec![format!("its media node sends it to {to}")],
+            WaitReason::QueuePaused { .. } => vec![format!("{} is resumed", self.waiting.queue_id)],
+            WaitReason::NodeLost => vec!["its media node is back".to_owned()],
+            WaitReason::KeptBack { until } => vec![format!("routing tries again, at {until}")],
+            WaitReason::WaitsForAgent { wanted: WantedAgent { agent_id, until, because, .. } } => {
                 let free = if matches!(because, WantedBecause::Promised | WantedBecause::Consulted) {
                     "comes to work and is"
                 } else {
@@ -305,29 +305,32 @@ impl Explanation<'_> {
                     format!("any agent who can serve it may get it, from {until} on"),
                 ]
             }
-            Why::Missed { until } => {
+            WaitReason::Missed { until } => {
                 vec![format!("an agent who missed it may be offered it again, at {until}")]
             }
-            Why::NobodyCan if self.waiting.want.required.is_empty() => {
+            WaitReason::NobodyCan if self.waiting.want.required.is_empty() => {
                 vec!["an agent is defined who can serve it".to_owned()]
             }
-            Why::NobodyCan => {
+            WaitReason::NobodyCan => {
                 vec![format!("an agent is defined who has {}", needs(&self.waiting.want.required))]
             }
-            Why::HardQuota => {
+            WaitReason::HardQuota => {
                 one_of(self.share.at_work, "at work for its company becomes free").into_iter().collect()
             }
-            Why::NobodySignedIn | Why::NobodyReady | Why::AllBusy | Why::NoDevice => Vec::new(),
+            WaitReason::NobodySignedIn
+            | WaitReason::NobodyReady
+            | WaitReason::AllBusy
+            | WaitReason::NoDevice => Vec::new(),
         };
         let by_itself = matches!(
             self.why,
-            Why::Offered { .. }
-                | Why::Asked
-                | Why::Leaves { .. }
-                | Why::QueuePaused { .. }
-                | Why::NodeLost
-                | Why::WaitsForAgent { .. }
-                | Why::HardQuota
+            WaitReason::Offered { .. }
+                | WaitReason::Asked
+                | WaitReason::Leaves { .. }
+                | WaitReason::QueuePaused { .. }
+                | WaitReason::NodeLost
+                | WaitReason::WaitsForAgent { .. }
+                | WaitReason::HardQuota
         );
         if !by_itself {
             releases.extend(one_of(busy, "who can serve it becomes free"));

@@ -18,9 +18,9 @@ pub const REASON_LEN_MAX: usize = 200;
 
 /// A supervisor's command, with its author and reason.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Order {
+pub struct SupervisorCommand {
     /// What the person decides.
-    pub what: Decided,
+    pub what: SupervisorAction,
     /// The author of the command: 1 to [`AUTHOR_LEN_MAX`] bytes.
     pub author: String,
     /// Why: 1 to [`REASON_LEN_MAX`] bytes.
@@ -29,7 +29,7 @@ pub struct Order {
 
 /// An action that a supervisor can take.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub enum Decided {
+pub enum SupervisorAction {
     /// Contacts that wait in this queue and are not leaving it are served as the queue is defined now.
     Replan(QueueId),
     /// The queue is paused, drained or open from now on.
@@ -120,7 +120,7 @@ impl Router {
     ///
     /// # Errors
     /// Returns why the order cannot be carried out. Nothing has happened then.
-    pub fn order(&mut self, now: Timestamp, order: &Order) -> Result<u32, OrderRefused> {
+    pub fn order(&mut self, now: Timestamp, order: &SupervisorCommand) -> Result<u32, OrderRefused> {
         if !self.decides() {
             return Err(OrderRefused::NotOwned);
         }
@@ -131,19 +131,21 @@ impl Router {
         // Timers that are due come first.
         self.handle(now, Input::Tick);
         let replanned = match &order.what {
-            Decided::Replan(queue_id) => self.replan(queue_id, order)?,
-            Decided::Switch(queue_id, mode) => self.switch(queue_id, *mode, order)?,
-            Decided::Reprioritise(contact_id, priority) => self.reprioritise(contact_id, *priority, order)?,
-            Decided::Move(contact_id, to) => self.send_to(contact_id, to, order)?,
-            Decided::Want { contact_id, agent_id, for_ms, wait_if_busy } => {
+            SupervisorAction::Replan(queue_id) => self.replan(queue_id, order)?,
+            SupervisorAction::Switch(queue_id, mode) => self.switch(queue_id, *mode, order)?,
+            SupervisorAction::Reprioritise(contact_id, priority) => {
+                self.reprioritise(contact_id, *priority, order)?
+            }
+            SupervisorAction::Move(contact_id, to) => self.send_to(contact_id, to, order)?,
+            SupervisorAction::Want { contact_id, agent_id, for_ms, wait_if_busy } => {
                 let wanted = self.wanted(agent_id, WantedBecause::Owner, *for_ms, *wait_if_busy);
                 self.want(contact_id, wanted, order)?
             }
-            Decided::Push { contact_id, agent_id, for_ms } => {
+            SupervisorAction::Push { contact_id, agent_id, for_ms } => {
                 let wanted = self.wanted(agent_id, WantedBecause::Pushed, *for_ms, true);
                 self.want(contact_id, wanted, order)?
             }
-            Decided::Pull { contact_id, agent_id } => {
+            SupervisorAction::Pull { contact_id, agent_id } => {
                 self.may_pull(contact_id, agent_id)?;
                 let wanted = self.wanted(agent_id, WantedBecause::Pulled, PULLED_FOR, true);
                 self.want(contact_id, wanted, order)?
@@ -158,7 +160,11 @@ impl Router {
         Ok(count)
     }
 
-    fn replan(&self, queue_id: &QueueId, order: &Order) -> Result<Vec<RoutingFact>, OrderRefused> {
+    fn replan(
+        &self,
+        queue_id: &QueueId,
+        order: &SupervisorCommand,
+    ) -> Result<Vec<RoutingFact>, OrderRefused> {
         let queue = self.directory.queue(queue_id, self.now);
         let queue = queue.ok_or_else(|| OrderRefused::UnknownQueue(queue_id.clone()))?;
         self.decides_for(&queue.company_id)?;
@@ -190,7 +196,7 @@ impl Router {
         &self,
         contact_id: &ContactId,
         priority: i32,
-        order: &Order,
+        order: &SupervisorCommand,
     ) -> Result<Vec<RoutingFact>, OrderRefused> {
         if !PRIORITIES.contains(&priority) {
             return Err(OrderRefused::BadPriority(priority));
@@ -205,7 +211,7 @@ impl Router {
         &self,
         contact_id: &ContactId,
         to: &QueueId,
-        order: &Order,
+        order: &SupervisorCommand,
     ) -> Result<Vec<RoutingFact>, OrderRefused> {
         let not_waiting = || OrderRefused::NotWaiting(contact_id.clone());
         let waiting = self.book.waiting(contact_id).ok_or_else(not_waiting)?;
@@ -233,7 +239,7 @@ impl Router {
         contact_id: &ContactId,
         came_with: (Vec<Clause>, i32),
         plan: QueuePlan,
-        order: &Order,
+        order: &SupervisorCommand,
     ) -> Option<RoutingFact> {
         let waiting = self.book.waiting(contact_id)?;
         let (required_skills, priority) = came_with;

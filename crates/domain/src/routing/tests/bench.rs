@@ -12,7 +12,7 @@ pub(crate) const QUEUE: &str = "aurora";
 pub(crate) const NODE: &str = "one";
 
 /// One routing partition, the logs it reads, and everything it has put out.
-pub(crate) struct Bench {
+pub(crate) struct RouterFixture {
     pub router: Router,
     pub now: Timestamp,
     pub own: Vec<Outcome<RoutingFact>>,
@@ -174,7 +174,7 @@ pub(crate) fn node_lapsed(epoch: u64) -> AgentFact {
     }
 }
 
-impl Bench {
+impl RouterFixture {
     /// A partition that is taken under `epoch` and has caught up. Its logs hold only these definitions and
     /// one media node.
     pub(crate) fn new(epoch: u64, definitions: Vec<DirectoryFact>) -> Self {
@@ -408,7 +408,7 @@ fn fact_line(fact: &RoutingFact) -> String {
         RoutingFact::ContactDequeued { contact_id, reason, .. } => format!("left {contact_id} {reason:?}"),
         RoutingFact::ContactTurnedAway { contact_id, waiting_count, way_out, room, .. } => {
             match way_out.reason {
-                FlowOutReason::QueueFull if *room != Room::Queue => {
+                FlowOutReason::QueueFull if *room != CapacityLimit::Queue => {
                     format!("turned away {contact_id}, {waiting_count} wait in its {room:?}")
                 }
                 FlowOutReason::QueueFull | FlowOutReason::QueueDrained => {

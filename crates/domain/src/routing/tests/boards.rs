@@ -12,14 +12,14 @@ fn que(name: &str) -> QueueId {
 
 /// How many contacts wait, how many are offered, how many agents are available, and since when the contact
 /// with the longest wait has waited.
-fn told(bench: &Bench, name: &str) -> (u32, u32, u32, Option<i64>) {
+fn told(bench: &RouterFixture, name: &str) -> (u32, u32, u32, Option<i64>) {
     let it = bench.router.queue_board(&que(name)).unwrap();
     let since = it.longest_waiting_since.map(|since| since.0);
     (it.waiting_count, it.offered_count, it.available_count, since)
 }
 
 /// The same numbers, found by looking at every contact and agent.
-fn counted(bench: &Bench, name: &str) -> (u32, u32, u32, Option<i64>) {
+fn counted(bench: &RouterFixture, name: &str) -> (u32, u32, u32, Option<i64>) {
     let router = &bench.router;
     let there = || router.book().in_order().filter(|(_, waiting)| waiting.queue_id == que(name));
     let offered = there().filter(|(_, waiting)| !waiting.offers.is_empty()).count();
@@ -35,7 +35,8 @@ fn counted(bench: &Bench, name: &str) -> (u32, u32, u32, Option<i64>) {
 
 #[test]
 fn a_board_has_the_same_numbers_as_counting_every_contact_and_agent() {
-    let mut bench = Bench::new(1, vec![queue(QUEUE), queue("rest"), agent("anna", &[]), agent("ben", &[])]);
+    let mut bench =
+        RouterFixture::new(1, vec![queue(QUEUE), queue("rest"), agent("anna", &[]), agent("ben", &[])]);
     bench.tell_contacts(vec![requested("late", -5, Timestamp(0), &[])]);
     bench.wait(Millis(10));
     bench.queues("c1", &[]);
@@ -60,7 +61,7 @@ fn a_board_has_the_same_numbers_as_counting_every_contact_and_agent() {
     assert_eq!((seen[0], seen[1]), ((2, 0, 0, Some(0)), (2, 1, 0, Some(0))));
     // The next owner sees the same numbers.
     bench.queues("c3", &["latin"]);
-    let waits = |bench: &Bench| (told(bench, QUEUE).0, told(bench, QUEUE).3);
+    let waits = |bench: &RouterFixture| (told(bench, QUEUE).0, told(bench, QUEUE).3);
     assert_eq!(waits(&bench), (1, Some(10)));
     assert_eq!(waits(&bench.restarted(2)), (1, Some(10)));
 }
@@ -68,13 +69,13 @@ fn a_board_has_the_same_numbers_as_counting_every_contact_and_agent() {
 #[test]
 fn only_changed_queues_are_reported_and_none_while_no_client_watches() {
     let definitions = vec![queue(QUEUE), queue("rest"), agent("anna", &[]), agent("ben", &["german"])];
-    let mut bench = Bench::new(1, definitions);
+    let mut bench = RouterFixture::new(1, definitions);
     bench.queues("c1", &[]);
     assert!(!bench.router.queues_changed(), "nobody watches");
     bench.router.watch_queues(true);
     assert_eq!(bench.router.changed_queues(), None, "every one to begin with");
     assert!(!bench.router.queues_changed());
-    let changed = |bench: &mut Bench| -> Vec<String> {
+    let changed = |bench: &mut RouterFixture| -> Vec<String> {
         let changed = bench.router.changed_queues().unwrap();
         changed.iter().map(ToString::to_string).collect()
     };
@@ -91,8 +92,8 @@ fn only_changed_queues_are_reported_and_none_while_no_client_watches() {
     assert_eq!(changed(&mut bench), ["que_aurora", "que_rest"]);
     bench.granted("r0-1-1", 1);
     assert_eq!(changed(&mut bench), ["que_aurora"]);
-    let what = Decided::Switch(que("rest"), QueueMode::Paused);
-    let order = Order { what, author: "ada".to_owned(), reason: "a storm".to_owned() };
+    let what = SupervisorAction::Switch(que("rest"), QueueMode::Paused);
+    let order = SupervisorCommand { what, author: "ada".to_owned(), reason: "a storm".to_owned() };
     bench.router.order(bench.now, &order).unwrap();
     bench.take_outputs();
     assert_eq!(changed(&mut bench), ["que_rest"]);
@@ -104,8 +105,8 @@ fn only_changed_queues_are_reported_and_none_while_no_client_watches() {
 /// How fast the queue has moved does not count while an agent is free, or while no agent serves the queue.
 #[test]
 fn the_expected_wait_depends_on_the_agents_who_are_there_now() {
-    let mut bench = Bench::new(1, vec![queue(QUEUE), agent("anna", &[])]);
-    let expected = |bench: &Bench| bench.router.queue_board(&que(QUEUE)).unwrap().expected;
+    let mut bench = RouterFixture::new(1, vec![queue(QUEUE), agent("anna", &[])]);
+    let expected = |bench: &RouterFixture| bench.router.queue_board(&que(QUEUE)).unwrap().expected;
     for nth in 0..8 {
         bench.queues(&format!("c{nth}"), &[]);
     }

@@ -10,7 +10,7 @@ use crate::kernel::Engine;
 use crate::vocabulary::*;
 
 /// Queues for calls, chats and e-mails. Each agent takes two chats at once, and leaves an e-mail for a call or a chat.
-fn office(agents: &[&str]) -> Bench {
+fn office(agents: &[&str]) -> RouterFixture {
     let rule = |channel, capacity, interrupted_by: &[Channel]| ChannelRule {
         channel,
         capacity,
@@ -29,7 +29,7 @@ fn office(agents: &[&str]) -> Bench {
         queue_with("chats", plan(Channel::Chat, 0)),
         queue_with("letters", plan(Channel::Email, 1)),
     ]);
-    let mut bench = Bench::new(1, definitions);
+    let mut bench = RouterFixture::new(1, definitions);
     for name in agents {
         bench.comes(name);
         bench.wait(Millis(10));
@@ -38,7 +38,7 @@ fn office(agents: &[&str]) -> Bench {
     bench
 }
 
-impl Bench {
+impl RouterFixture {
     fn comes_to(&mut self, queue: &str, name: &str) {
         let fact = to_queue(name, queue, self.now);
         self.tell_contacts(vec![fact]);
@@ -163,7 +163,7 @@ fn a_busy_agent_who_refused_is_asked_again_after_five_seconds() {
 #[test]
 fn an_agent_who_serves_only_calls_gets_no_chat() {
     let plan = QueuePlan { channel: Channel::Chat, ..QueuePlan::default() };
-    let mut bench = Bench::new(1, vec![queue_with("chats", plan), agent("anna", &[])]);
+    let mut bench = RouterFixture::new(1, vec![queue_with("chats", plan), agent("anna", &[])]);
     bench.comes("anna");
     bench.comes_to("chats", "h1");
     assert_eq!(bench.told(), "queued ctc_h1 at 1\n");
@@ -213,7 +213,7 @@ fn an_agent_who_leaves_a_letter_for_a_call_is_at_work_for_the_caller_s_company()
     let [_, letters] = sharing("writers", share(1, 0, 0)).map(of_writers);
     let agents = ["anna", "ben"].map(|name| serving(agent(name, &[]), rules.clone()));
     let mut bench =
-        Bench::new(1, [writers.to_vec(), callers.to_vec(), vec![letters], agents.to_vec()].concat());
+        RouterFixture::new(1, [writers.to_vec(), callers.to_vec(), vec![letters], agents.to_vec()].concat());
     let company = |name: &str| CompanyId::from_name(name).unwrap();
     for (nth, name) in ["anna", "ben"].into_iter().enumerate() {
         bench.comes(name);
@@ -224,7 +224,7 @@ fn an_agent_who_leaves_a_letter_for_a_call_is_at_work_for_the_caller_s_company()
             accepted(name, &offer, &contact, token),
         ]);
     }
-    let at_work = |bench: &Bench, name: &str| {
+    let at_work = |bench: &RouterFixture, name: &str| {
         let shares = &bench.router.pools.shares;
         shares.at_work(shares.group(&company(name)))
     };

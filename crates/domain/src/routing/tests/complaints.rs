@@ -10,7 +10,7 @@ use crate::facts::{ReleaseOutcome, RoutingFact};
 use crate::vocabulary::*;
 
 /// The contact and the agent of each offer that the router made.
-fn offered(bench: &Bench) -> Vec<(String, String)> {
+fn offered(bench: &RouterFixture) -> Vec<(String, String)> {
     let facts = bench.own.iter().flat_map(|outcome| &outcome.facts);
     let offers = facts.filter_map(|recorded| match &recorded.fact {
         RoutingFact::OfferMade { contact_id, agent_id, .. } => {
@@ -24,7 +24,7 @@ fn offered(bench: &Bench) -> Vec<(String, String)> {
 /// Prevents: a call that is over rings an agent all the same.
 #[test]
 fn no_phone_rings_for_a_caller_who_hangs_up_before_the_reservation_is_granted() {
-    let mut bench = Bench::new(1, vec![queue(QUEUE), agent("anna", &[])]);
+    let mut bench = RouterFixture::new(1, vec![queue(QUEUE), agent("anna", &[])]);
     bench.comes("anna");
     bench.queues("c1", &[]);
     bench.tell_contacts(vec![abandoned("c1")]);
@@ -37,7 +37,7 @@ fn no_phone_rings_for_a_caller_who_hangs_up_before_the_reservation_is_granted() 
 /// Prevents: an agent is offered a second contact while the first still rings.
 #[test]
 fn two_queues_do_not_offer_two_contacts_to_one_agent() {
-    let mut bench = Bench::new(1, vec![queue(QUEUE), queue("other"), agent("anna", &[])]);
+    let mut bench = RouterFixture::new(1, vec![queue(QUEUE), queue("other"), agent("anna", &[])]);
     bench.comes("anna");
     bench.queues("c1", &[]);
     bench.tell_contacts(vec![to_queue("c2", "other", bench.now)]);
@@ -59,7 +59,7 @@ fn two_thousand_waiting_contacts_keep_their_order_over_a_restart() {
         queue_with("later", QueuePlan { tier: 1, ..QueuePlan::default() }),
         agent("anna", &[]),
     ];
-    let mut bench = Bench::new(1, definitions);
+    let mut bench = RouterFixture::new(1, definitions);
     for nth in 0..2_000 {
         let queue = [QUEUE, "gold", "later"][nth % 3];
         bench.tell_contacts(vec![to_queue(&format!("c{:04}", nth * 7_919 % 2_000), queue, bench.now)]);
@@ -67,7 +67,7 @@ fn two_thousand_waiting_contacts_keep_their_order_over_a_restart() {
             bench.wait(Millis(13));
         }
     }
-    let order = |bench: &Bench| -> Vec<ContactId> {
+    let order = |bench: &RouterFixture| -> Vec<ContactId> {
         bench.router.book().in_order().map(|(contact_id, _)| contact_id.clone()).collect()
     };
     let before = order(&bench);
@@ -84,7 +84,7 @@ fn two_thousand_waiting_contacts_keep_their_order_over_a_restart() {
 /// Prevents: the same agent is rung again and again for the call it did not take.
 #[test]
 fn an_agent_that_missed_a_contact_is_not_rung_for_it_again_at_once() {
-    let mut bench = Bench::new(1, vec![queue(QUEUE), agent("anna", &[])]);
+    let mut bench = RouterFixture::new(1, vec![queue(QUEUE), agent("anna", &[])]);
     bench.comes("anna");
     bench.queues("c1", &[]);
     bench.granted("r0-1-1", 1);
@@ -101,7 +101,7 @@ fn an_agent_that_missed_a_contact_is_not_rung_for_it_again_at_once() {
 /// Prevents: an agent becomes free and gets no call, though callers wait.
 #[test]
 fn an_agent_who_becomes_free_gets_the_first_waiting_contact_at_once() {
-    let mut bench = Bench::new(1, vec![queue(QUEUE), agent("anna", &[])]);
+    let mut bench = RouterFixture::new(1, vec![queue(QUEUE), agent("anna", &[])]);
     bench.comes("anna");
     ["c1", "c2", "c3"].iter().for_each(|name| bench.queues(name, &[]));
     bench.granted("r0-1-1", 1);
@@ -116,7 +116,7 @@ fn an_agent_who_becomes_free_gets_the_first_waiting_contact_at_once() {
 /// reason.
 #[test]
 fn a_flooded_queue_holds_as_many_contacts_as_it_may_and_turns_the_others_away() {
-    let mut bench = Bench::new(1, vec![queue_for(QUEUE, 100)]);
+    let mut bench = RouterFixture::new(1, vec![queue_for(QUEUE, 100)]);
     for nth in 0..20_000 {
         bench.queues(&format!("c{nth:05}"), &[]);
     }
@@ -130,7 +130,7 @@ fn a_flooded_queue_holds_as_many_contacts_as_it_may_and_turns_the_others_away() 
 #[test]
 fn a_contact_behind_one_that_no_agent_can_serve_is_served() {
     let definitions = vec![queue(QUEUE), agent("anna", &["german"]), agent("ben", &["german"])];
-    let mut bench = Bench::new(1, definitions);
+    let mut bench = RouterFixture::new(1, definitions);
     bench.queues("rare", &["klingon"]);
     ["c1", "c2"].iter().for_each(|name| bench.queues(name, &["german"]));
     bench.comes("anna");
@@ -146,7 +146,7 @@ fn a_contact_behind_one_that_no_agent_can_serve_is_served() {
 /// Prevents: of thirteen waiting callers, the eighth is connected.
 #[test]
 fn contacts_are_served_in_the_order_they_came() {
-    let mut bench = Bench::new(1, vec![queue(QUEUE), agent("anna", &[])]);
+    let mut bench = RouterFixture::new(1, vec![queue(QUEUE), agent("anna", &[])]);
     for nth in 1..=13 {
         bench.queues(&format!("c{nth:02}"), &[]);
         bench.wait(Millis(10));
@@ -169,7 +169,7 @@ fn contacts_are_served_in_the_order_they_came() {
 /// Prevents: a caller is taken out of the queue for an agent who is not there, and put back nowhere.
 #[test]
 fn a_contact_whose_offer_fails_keeps_its_place() {
-    let mut bench = Bench::new(1, vec![queue(QUEUE), agent("anna", &[])]);
+    let mut bench = RouterFixture::new(1, vec![queue(QUEUE), agent("anna", &[])]);
     ["c1", "c2", "c3"].iter().for_each(|name| bench.queues(name, &[]));
     bench.comes("anna");
     bench.granted("r0-1-1", 1);
@@ -182,7 +182,7 @@ fn a_contact_whose_offer_fails_keeps_its_place() {
 /// Bad input: facts about contacts that the router does not know, and a clock that is set back.
 #[test]
 fn a_fact_about_an_unknown_contact_and_a_clock_that_jumps_change_nothing() {
-    let mut bench = Bench::new(1, vec![queue(QUEUE), agent("anna", &[])]);
+    let mut bench = RouterFixture::new(1, vec![queue(QUEUE), agent("anna", &[])]);
     bench.comes("anna");
     bench.wait(Millis::from_secs(10));
     let hash = bench.router.state_hash();

@@ -21,7 +21,7 @@ fn retired(kind: DefinitionKind, key: &str) -> DirectoryFact {
     DirectoryFact::DefinitionRetired { kind, key: key.to_owned() }
 }
 
-impl Bench {
+impl RouterFixture {
     /// Applies the next revision.
     fn applies(&mut self, changes: Vec<DirectoryFact>) {
         let begin = samples::revision(self.directory.len() as u64 + 1, self.now.0);
@@ -36,7 +36,7 @@ fn a_contact_in_a_deleted_queue_is_served_by_the_plan_it_came_with() {
     let last = Step { after_ms: Millis::from_secs(10), priority: Some(-3), ..Step::default() };
     let DirectoryFact::QueueDefined(mut it) = strict(QUEUE, &["german"]) else { panic!("a queue") };
     it.plan.steps = vec![last];
-    let mut bench = Bench::new(1, vec![DirectoryFact::QueueDefined(it), agent("anna", &["german"])]);
+    let mut bench = RouterFixture::new(1, vec![DirectoryFact::QueueDefined(it), agent("anna", &["german"])]);
     bench.queues("c1", &["german"]);
     bench.applies(vec![retired(DefinitionKind::Queue, "que_aurora"), queue("renamed")]);
     bench.wait(Millis::from_secs(10));
@@ -56,7 +56,7 @@ fn a_contact_in_a_deleted_queue_is_served_by_the_plan_it_came_with() {
 #[test]
 fn a_caller_whose_queue_is_deleted_during_the_greeting_waits_by_its_last_plan() {
     let plan = QueuePlan { tier: 3, ..QueuePlan::default() };
-    let mut bench = Bench::new(1, vec![queue_with(QUEUE, plan), agent("anna", &[])]);
+    let mut bench = RouterFixture::new(1, vec![queue_with(QUEUE, plan), agent("anna", &[])]);
     bench.applies(vec![retired(DefinitionKind::Queue, "que_aurora")]);
     bench.queues("c1", &[]);
     assert_eq!(bench.router.book().waiting(&contact_id("c1")).unwrap().plan.tier, 3);
@@ -68,7 +68,7 @@ fn a_caller_whose_queue_is_deleted_during_the_greeting_waits_by_its_last_plan() 
 #[test]
 fn a_contact_whose_skill_is_renamed_needs_what_its_queue_requires_now() {
     let known = vec![skill("dutch"), strict(QUEUE, &["dutch"]), agent("anna", &["dutch"]), agent("ben", &[])];
-    let mut bench = Bench::new(1, known);
+    let mut bench = RouterFixture::new(1, known);
     bench.comes("ben");
     bench.queues("c1", &["dutch"]);
     bench.told();
@@ -89,7 +89,7 @@ fn a_contact_whose_skill_is_renamed_needs_what_its_queue_requires_now() {
 #[test]
 fn a_contact_whose_skill_and_queue_are_deleted_can_go_to_any_agent() {
     let known = vec![skill("dutch"), strict(QUEUE, &["dutch"]), agent("ben", &[])];
-    let mut bench = Bench::new(1, known);
+    let mut bench = RouterFixture::new(1, known);
     bench.comes("ben");
     bench.queues("c1", &["dutch"]);
     bench.told();
@@ -105,7 +105,7 @@ fn a_contact_whose_skill_and_queue_are_deleted_can_go_to_any_agent() {
 fn a_contact_of_a_deleted_company_is_served() {
     let mut known = sharing("far", Share::default()).to_vec();
     known.push(agent("anna", &[]));
-    let mut bench = Bench::new(1, known);
+    let mut bench = RouterFixture::new(1, known);
     bench.tell_contacts(vec![of("far", requested("c1", 0, Timestamp(0), &[]))]);
     bench.applies(vec![
         retired(DefinitionKind::Company, "cmp_far"),
@@ -117,17 +117,18 @@ fn a_contact_of_a_deleted_company_is_served() {
 
 #[test]
 fn a_deleted_agent_is_offered_nothing_more_and_its_own_contacts_go_to_others() {
-    let mut bench = Bench::new(1, vec![queue(QUEUE), agent("anna", &[]), agent("ben", &[])]);
+    let mut bench = RouterFixture::new(1, vec![queue(QUEUE), agent("anna", &[]), agent("ben", &[])]);
     bench.comes("anna");
     bench.queues("c1", &[]);
     bench.granted("r0-1-1", 7);
-    let push = Decided::Push {
+    let push = SupervisorAction::Push {
         contact_id: contact_id("c2"),
         agent_id: agent_id("anna"),
         for_ms: Millis::from_secs(60),
     };
     bench.queues("c2", &[]);
-    let order = Order { what: push, author: "ada".to_owned(), reason: "knows the case".to_owned() };
+    let order =
+        SupervisorCommand { what: push, author: "ada".to_owned(), reason: "knows the case".to_owned() };
     assert_eq!(bench.router.order(bench.now, &order), Ok(1));
     bench.take_outputs();
     bench.told();
@@ -139,7 +140,7 @@ fn a_deleted_agent_is_offered_nothing_more_and_its_own_contacts_go_to_others() {
 
 #[test]
 fn new_skills_of_an_agent_count_for_waiting_contacts_at_once() {
-    let mut bench = Bench::new(1, vec![queue(QUEUE), agent("anna", &[])]);
+    let mut bench = RouterFixture::new(1, vec![queue(QUEUE), agent("anna", &[])]);
     bench.comes("anna");
     bench.queues("c1", &["german"]);
     assert_eq!(bench.told(), "queued ctc_c1 at 1\n");
@@ -156,13 +157,13 @@ fn new_skills_of_an_agent_count_for_waiting_contacts_at_once() {
 #[test]
 fn a_promised_callback_keeps_its_plan_until_the_next_attempt() {
     let tier = |tier| queue_with(QUEUE, QueuePlan { tier, ..QueuePlan::default() });
-    let mut bench = Bench::new(1, vec![tier(1), agent("anna", &[])]);
+    let mut bench = RouterFixture::new(1, vec![tier(1), agent("anna", &[])]);
     let called_in_vain = || call("c1").flowed_out(FlowOutReason::CallbackFailed);
     bench.tell_contacts(vec![requested("c1", 0, Timestamp(0), &[])]);
     bench.tell_contacts(vec![call("c1").flowed_out(FlowOutReason::CallbackPromised)]);
     bench.tell_contacts(vec![again("c1", 2, QUEUE, Timestamp(0))]);
     bench.applies(vec![tier(2)]);
-    let waits_in = |bench: &Bench| bench.router.book().waiting(&contact_id("c1")).unwrap().plan.tier;
+    let waits_in = |bench: &RouterFixture| bench.router.book().waiting(&contact_id("c1")).unwrap().plan.tier;
     assert_eq!(waits_in(&bench), 1);
     bench.tell_contacts(vec![called_in_vain(), again("c1", 3, QUEUE, Timestamp(0))]);
     assert_eq!(waits_in(&bench), 2);
@@ -171,7 +172,7 @@ fn a_promised_callback_keeps_its_plan_until_the_next_attempt() {
 #[test]
 fn a_promised_callback_needs_no_deleted_skill_and_no_deleted_agent() {
     let known = vec![skill("dutch"), strict(QUEUE, &["dutch"]), agent("anna", &["dutch"]), agent("ben", &[])];
-    let mut bench = Bench::new(1, known);
+    let mut bench = RouterFixture::new(1, known);
     bench.comes("ben");
     let mut owned = requested("c1", 0, Timestamp(0), &["dutch"]);
     if let ContactFact::ContactQueueRequested { owner, keeps_place, .. } = &mut owned {

@@ -4,7 +4,7 @@ use super::bench::*;
 use super::*;
 use crate::vocabulary::*;
 
-fn told(bench: &Bench, name: &str) -> String {
+fn told(bench: &RouterFixture, name: &str) -> String {
     let Some(it) = bench.router.explain(&contact_id(name)) else { return "does not wait".to_owned() };
     let Staffing { able, available, no_device, busy, not_ready } = it.staffing;
     let candidates: Vec<String> =
@@ -20,7 +20,7 @@ fn told(bench: &Bench, name: &str) -> String {
 #[test]
 fn each_reason_to_wait_is_given_while_it_holds() {
     let definitions = vec![queue(QUEUE), agent("anna", &["german 7"]), agent("ben", &["dutch"])];
-    let mut bench = Bench::new(1, definitions);
+    let mut bench = RouterFixture::new(1, definitions);
     bench.queues("c1", &["german >= 5"]);
     assert_eq!(
         told(&bench, "c1"),
@@ -69,11 +69,11 @@ fn each_reason_to_wait_is_given_while_it_holds() {
 
 #[test]
 fn the_explanation_names_skills_that_no_agent_has() {
-    let mut bench = Bench::new(1, vec![queue(QUEUE), agent("anna", &["german 7"])]);
+    let mut bench = RouterFixture::new(1, vec![queue(QUEUE), agent("anna", &["german 7"])]);
     bench.comes("anna");
     bench.queues("c1", &["german >= 8", "klingon or latin"]);
     let it = bench.router.explain(&contact_id("c1")).unwrap();
-    assert_eq!(it.why, Why::NobodyCan);
+    assert_eq!(it.why, WaitReason::NobodyCan);
     assert_eq!(it.nobody_has, ["skl_klingon", "skl_latin"].map(|id| SkillId::parse(id).unwrap()));
 }
 
@@ -85,7 +85,7 @@ fn the_explanation_names_the_next_step_of_the_plan() {
         ..Step::default()
     }];
     let plan = QueuePlan { steps, ..QueuePlan::default() };
-    let mut bench = Bench::new(1, vec![queue_with(QUEUE, plan)]);
+    let mut bench = RouterFixture::new(1, vec![queue_with(QUEUE, plan)]);
     bench.queues("c1", &["german >= 8"]);
     let next = bench.router.explain(&contact_id("c1")).unwrap().next_step.unwrap();
     assert_eq!((next.at, next.required_skills), (Timestamp(30_000), clauses(&["german"])));
@@ -104,7 +104,7 @@ fn the_explanation_names_the_next_step_of_the_plan() {
 /// An agent takes one contact every 10 s, so the sixth waits for about a minute.
 #[test]
 fn the_expected_wait_follows_how_fast_the_queue_moves() {
-    let mut bench = Bench::new(1, vec![queue(QUEUE), agent("anna", &[])]);
+    let mut bench = RouterFixture::new(1, vec![queue(QUEUE), agent("anna", &[])]);
     for nth in 0..12 {
         bench.queues(&format!("c{nth:02}"), &[]);
     }

@@ -9,8 +9,8 @@ use crate::samples::{self, revision};
 use crate::vocabulary::*;
 
 /// A queue for two contacts, in which two wait.
-fn full() -> Bench {
-    let mut bench = Bench::new(7, vec![queue_for(QUEUE, 2), agent("anna", &["german"])]);
+fn full() -> RouterFixture {
+    let mut bench = RouterFixture::new(7, vec![queue_for(QUEUE, 2), agent("anna", &["german"])]);
     bench.queues("one", &["german"]);
     bench.queues("two", &["german"]);
     bench.told();
@@ -23,7 +23,7 @@ pub(crate) fn promised(name: &str) -> ContactFact {
 }
 
 #[track_caller]
-fn check(bench: &mut Bench, expected: Expect) {
+fn check(bench: &mut RouterFixture, expected: Expect) {
     expected.assert_eq(&bench.told());
 }
 
@@ -261,7 +261,7 @@ fn flooded(operator_max: u32, companies: &[(&str, u32)], turns: &[(&str, usize)]
     let operator = DirectoryFact::OperatorDefined(operator);
     let share = |waiting_count_max| Share { waiting_count_max, ..Share::default() };
     let companies_defined = companies.iter().flat_map(|(name, most)| sharing(name, share(*most)));
-    let mut bench = Bench::new(1, std::iter::once(operator).chain(companies_defined).collect());
+    let mut bench = RouterFixture::new(1, std::iter::once(operator).chain(companies_defined).collect());
     let mut count = 0;
     for (company, times) in turns {
         for _ in 0..*times {
@@ -295,7 +295,7 @@ fn a_company_s_limit_covers_all_its_queues_and_holds_also_in_an_empty_cell() {
 #[test]
 fn a_contact_that_is_turned_away_is_told_what_was_full_and_how_many_wait_there() {
     let small = Share { waiting_count_max: 2, ..Share::default() };
-    let mut bench = Bench::new(1, sharing("a", small).to_vec());
+    let mut bench = RouterFixture::new(1, sharing("a", small).to_vec());
     for name in ["one", "two", "three"] {
         let fact = of("a", requested(name, 0, bench.now, &[]));
         bench.tell_contacts(vec![fact]);
@@ -319,7 +319,7 @@ fn a_caller_who_is_called_back_has_aged_as_if_it_had_stayed() {
     let to = QueueId::parse("que_rest").ok().map(Destination::Queue);
     let steps = vec![Step { after_ms: Millis::from_secs(600), to, ..Step::default() }];
     let plan = QueuePlan { ageing, steps, ..QueuePlan::default() };
-    let mut bench = Bench::new(1, vec![queue_with(QUEUE, plan), queue("rest"), agent("anna", &[])]);
+    let mut bench = RouterFixture::new(1, vec![queue_with(QUEUE, plan), queue("rest"), agent("anna", &[])]);
     bench.queues("early", &[]);
     bench.wait(Millis::from_secs(240));
     bench.queues("late", &[]);
@@ -328,7 +328,7 @@ fn a_caller_who_is_called_back_has_aged_as_if_it_had_stayed() {
     bench.wait(Millis::from_secs(250));
     bench.tell_contacts(vec![again("early", 2, QUEUE, Timestamp(0))]);
     let priority =
-        |bench: &Bench, name: &str| bench.router.book().waiting(&contact_id(name)).unwrap().priority;
+        |bench: &RouterFixture, name: &str| bench.router.book().waiting(&contact_id(name)).unwrap().priority;
     assert_eq!((priority(&bench, "early"), priority(&bench, "late")), (-9, -5));
     bench.told();
     // The step that leads to another queue counts from when the contact came back.

@@ -4,12 +4,12 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use crate::facts::{PassedOver, PassedOverReason};
-use crate::routing::choose::changed::Missed;
+use crate::routing::choose::dirty::Missed;
 use crate::routing::choose::pools::served;
 use crate::routing::choose::selection::{Key, Want, chance, key_of};
 use crate::routing::choose::shares::{Precedence, precedence};
 use crate::routing::engine::Router;
-use crate::routing::offer::propose::{Met, PASSED_OVER_MAX};
+use crate::routing::offer::propose::{MatchedPair, PASSED_OVER_MAX};
 use crate::routing::queue::unserved::{first_exit, leads_out};
 use crate::routing::queue::waiting::Waiting;
 use crate::routing::state::agents::AgentView;
@@ -19,7 +19,7 @@ use crate::vocabulary::{
 };
 
 /// A contact for which `count` phones ring and `more` may ring.
-struct Seeker<'a> {
+struct SeekingContact<'a> {
     contact_id: &'a ContactId,
     waiting: &'a Waiting,
     count: u32,
@@ -27,7 +27,7 @@ struct Seeker<'a> {
 }
 
 /// The pairs of a turn. The first contact that can be served gets an agent; then the search begins again.
-pub(crate) fn plan(router: &Router) -> Vec<Met> {
+pub(crate) fn plan(router: &Router) -> Vec<MatchedPair> {
     let free = |channel: &Channel| {
         router.agents.all().any(|(agent_id, view)| available(router, agent_id, view, *channel))
     };
@@ -39,7 +39,7 @@ pub(crate) fn plan(router: &Router) -> Vec<Met> {
     for (contact_id, waiting) in router.book.in_order() {
         let rings = router.rings(contact_id, waiting);
         if router.seeks(contact_id, waiting, &rings) {
-            seekers.push(Seeker { contact_id, waiting, count: rings.count, more: rings.more });
+            seekers.push(SeekingContact { contact_id, waiting, count: rings.count, more: rings.more });
         }
     }
     let mut taken = BTreeSet::new();
@@ -47,17 +47,18 @@ pub(crate) fn plan(router: &Router) -> Vec<Met> {
     loop {
         // Every contact gets a first agent before any gets a second. After that, contacts that are their
         // agent's next come first; then the claim of the company decides, then the order of service.
-        seekers.sort_by_cached_key(|Seeker { contact_id, waiting, count, .. }| {
+        seekers.sort_by_cached_key(|SeekingContact { contact_id, waiting, count, .. }| {
             let next = waiting.wanted.as_ref().is_some_and(WantedAgent::comes_next);
             let claim = claims(router, &at_work, &waiting.company_id).filter(|_| !next);
             (*count, !next, claim, waiting.turn(contact_id))
         });
-        let next = seekers.iter().enumerate().find_map(|(nth, Seeker { contact_id, waiting, .. })| {
-            let (claim, _) = claims(router, &at_work, &waiting.company_id)?;
-            Some((nth, claim, best_agent(router, contact_id, waiting, &taken)?))
-        });
+        let next =
+            seekers.iter().enumerate().find_map(|(nth, SeekingContact { contact_id, waiting, .. })| {
+                let (claim, _) = claims(router, &at_work, &waiting.company_id)?;
+                Some((nth, claim, best_agent(router, contact_id, waiting, &taken)?))
+            });
         let Some((nth, claim, agent_id)) = next else { return pairs };
-        let Seeker { contact_id, waiting, .. } = seekers[nth];
+        let SeekingContact { contact_id, waiting, .. } = seekers[nth];
         let passed_over = passed_over(router, waiting, &agent_id, &taken);
         taken.insert(agent_id.clone());
         // An agent who leaves an e-mail for this contact is no longer at work for the company of the e-mail.
@@ -66,7 +67,7 @@ pub(crate) fn plan(router: &Router) -> Vec<Met> {
             *count -= 1;
         }
         *at_work.entry(waiting.company_id.clone()).or_default() += 1;
-        pairs.push(Met { contact_id: contact_id.clone(), agent_id, passed_over, claim });
+        pairs.push(MatchedPair { contact_id: contact_id.clone(), agent_id, passed_over, claim });
         (seekers[nth].count, seekers[nth].more) = (seekers[nth].count + 1, seekers[nth].more - 1);
         seekers.retain(|seeker| seeker.more > 0);
     }

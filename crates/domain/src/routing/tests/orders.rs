@@ -6,12 +6,12 @@ use super::*;
 use crate::samples::revision;
 use crate::vocabulary::*;
 
-fn order(what: Decided) -> Order {
-    Order { what, author: "ada".to_owned(), reason: "a storm".to_owned() }
+fn order(what: SupervisorAction) -> SupervisorCommand {
+    SupervisorCommand { what, author: "ada".to_owned(), reason: "a storm".to_owned() }
 }
 
-impl Bench {
-    fn orders(&mut self, what: Decided) -> Result<u32, OrderRefused> {
+impl RouterFixture {
+    fn orders(&mut self, what: SupervisorAction) -> Result<u32, OrderRefused> {
         let answer = self.router.order(self.now, &order(what));
         self.take_outputs();
         answer
@@ -27,7 +27,7 @@ fn que(name: &str) -> QueueId {
 #[test]
 fn a_new_definition_counts_for_waiting_contacts_only_after_an_order() {
     let strict = queue(QUEUE);
-    let mut bench = Bench::new(1, vec![strict, agent("anna", &["dutch"])]);
+    let mut bench = RouterFixture::new(1, vec![strict, agent("anna", &["dutch"])]);
     bench.comes("anna");
     bench.queues("c1", &["german"]);
     bench.queues("c2", &["german"]);
@@ -39,7 +39,7 @@ fn a_new_definition_counts_for_waiting_contacts_only_after_an_order() {
     bench.wait(Millis::from_secs(15));
     bench.define(vec![revision(2, bench.now.0), crate::facts::DirectoryFact::QueueDefined(queue)]);
     bench.told();
-    assert_eq!(bench.orders(Decided::Replan(que(QUEUE))), Ok(2));
+    assert_eq!(bench.orders(SupervisorAction::Replan(que(QUEUE))), Ok(2));
     assert_eq!(
         bench.told(),
         "replanned ctc_c1 after 15 s by ada: priority 0, needs skl_german or skl_dutch\n\
@@ -48,7 +48,7 @@ fn a_new_definition_counts_for_waiting_contacts_only_after_an_order() {
     );
     // Ageing counts from when the contact came, so it has begun already.
     assert_eq!(bench.router.book().waiting(&contact_id("c2")).unwrap().priority, -1);
-    let hash = |bench: &Bench| format!("{:?}", bench.router.book().waiting(&contact_id("c2")));
+    let hash = |bench: &RouterFixture| format!("{:?}", bench.router.book().waiting(&contact_id("c2")));
     let before = hash(&bench);
     let mut bench = bench.restarted(2);
     assert_eq!(before, hash(&bench));
@@ -58,9 +58,9 @@ fn a_new_definition_counts_for_waiting_contacts_only_after_an_order() {
 
 #[test]
 fn a_contact_with_another_priority_gets_another_place() {
-    let mut bench = Bench::new(1, vec![queue(QUEUE), agent("anna", &[])]);
+    let mut bench = RouterFixture::new(1, vec![queue(QUEUE), agent("anna", &[])]);
     ["c1", "c2", "c3"].iter().for_each(|name| bench.queues(name, &[]));
-    assert_eq!(bench.orders(Decided::Reprioritise(contact_id("c3"), -5)), Ok(1));
+    assert_eq!(bench.orders(SupervisorAction::Reprioritise(contact_id("c3"), -5)), Ok(1));
     assert_eq!(bench.router.explain(&contact_id("c3")).unwrap().place, 1);
     bench.told();
     bench.comes("anna");
@@ -69,17 +69,17 @@ fn a_contact_with_another_priority_gets_another_place() {
 
 #[test]
 fn a_contact_that_is_moved_goes_to_the_other_queue() {
-    let mut bench = Bench::new(1, vec![queue(QUEUE), queue("rest")]);
+    let mut bench = RouterFixture::new(1, vec![queue(QUEUE), queue("rest")]);
     bench.queues("c1", &[]);
     bench.wait(Millis::from_secs(7));
     bench.told();
-    assert_eq!(bench.orders(Decided::Move(contact_id("c1"), que("rest"))), Ok(1));
+    assert_eq!(bench.orders(SupervisorAction::Move(contact_id("c1"), que("rest"))), Ok(1));
     assert_eq!(
         bench.told(),
         "replanned ctc_c1 after 7 s by ada: priority 0, needs \n→ send ctc_c1 to que_rest at one:1\n"
     );
     // A new plan for the queue does not call back a contact that is on its way to another one.
-    assert_eq!(bench.orders(Decided::Replan(que(QUEUE))), Ok(0));
+    assert_eq!(bench.orders(SupervisorAction::Replan(que(QUEUE))), Ok(0));
     assert_eq!(
         bench.router.book().waiting(&contact_id("c1")).unwrap().leaves_for(),
         Some(&Destination::Queue(que("rest")))
@@ -91,41 +91,45 @@ fn an_order_that_makes_no_sense_is_refused_and_changes_nothing() {
     let crate::facts::DirectoryFact::QueueDefined(mut others) = queue("others") else { panic!("a queue") };
     others.company_id = CompanyId::parse("cmp_other").unwrap();
     let others = crate::facts::DirectoryFact::QueueDefined(others);
-    let mut bench = Bench::new(1, vec![queue(QUEUE), queue("rest"), others]);
+    let mut bench = RouterFixture::new(1, vec![queue(QUEUE), queue("rest"), others]);
     bench.queues("c1", &[]);
     bench.told();
     let c1 = || contact_id("c1");
     for (what, refusal) in [
-        (Decided::Replan(que("gone")), OrderRefused::UnknownQueue(que("gone"))),
-        (Decided::Reprioritise(contact_id("c9"), 1), OrderRefused::NotWaiting(contact_id("c9"))),
-        (Decided::Reprioritise(c1(), 1_001), OrderRefused::BadPriority(1_001)),
-        (Decided::Move(contact_id("c9"), que("rest")), OrderRefused::NotWaiting(contact_id("c9"))),
-        (Decided::Move(c1(), que(QUEUE)), OrderRefused::SameQueue(c1())),
-        (Decided::Move(c1(), que("gone")), OrderRefused::UnknownQueue(que("gone"))),
-        (Decided::Move(c1(), que("others")), OrderRefused::UnknownQueue(que("others"))),
+        (SupervisorAction::Replan(que("gone")), OrderRefused::UnknownQueue(que("gone"))),
+        (SupervisorAction::Reprioritise(contact_id("c9"), 1), OrderRefused::NotWaiting(contact_id("c9"))),
+        (SupervisorAction::Reprioritise(c1(), 1_001), OrderRefused::BadPriority(1_001)),
+        (SupervisorAction::Move(contact_id("c9"), que("rest")), OrderRefused::NotWaiting(contact_id("c9"))),
+        (SupervisorAction::Move(c1(), que(QUEUE)), OrderRefused::SameQueue(c1())),
+        (SupervisorAction::Move(c1(), que("gone")), OrderRefused::UnknownQueue(que("gone"))),
+        (SupervisorAction::Move(c1(), que("others")), OrderRefused::UnknownQueue(que("others"))),
     ] {
         assert_eq!(bench.orders(what), Err(refusal));
         assert_eq!(bench.told(), "");
     }
-    let unsigned = Order { author: " ".to_owned(), ..order(Decided::Replan(que(QUEUE))) };
+    let unsigned =
+        SupervisorCommand { author: " ".to_owned(), ..order(SupervisorAction::Replan(que(QUEUE))) };
     assert_eq!(bench.router.order(bench.now, &unsigned), Err(OrderRefused::NotSigned));
     let mut standby = Router::new(Cell(0));
-    let refused = standby.order(Timestamp(0), &order(Decided::Replan(que(QUEUE))));
+    let refused = standby.order(Timestamp(0), &order(SupervisorAction::Replan(que(QUEUE))));
     assert_eq!(refused, Err(OrderRefused::NotOwned));
 }
 
 #[test]
 fn an_order_moves_no_contact_to_a_full_or_drained_queue() {
-    let mut bench = Bench::new(1, vec![queue(QUEUE), queue_for("small", 1), queue("drained")]);
+    let mut bench = RouterFixture::new(1, vec![queue(QUEUE), queue_for("small", 1), queue("drained")]);
     bench.queues("c1", &[]);
     bench.tell_contacts(vec![to_queue("there", "small", Timestamp(0))]);
-    assert_eq!(bench.orders(Decided::Switch(que("drained"), crate::facts::QueueMode::Drained)), Ok(1));
+    assert_eq!(
+        bench.orders(SupervisorAction::Switch(que("drained"), crate::facts::QueueMode::Drained)),
+        Ok(1)
+    );
     for name in ["small", "drained"] {
-        let refused = bench.orders(Decided::Move(contact_id("c1"), que(name)));
+        let refused = bench.orders(SupervisorAction::Move(contact_id("c1"), que(name)));
         assert_eq!(refused, Err(OrderRefused::NoRoom(que(name))));
     }
     bench.tell_contacts(vec![abandoned("there")]);
-    assert_eq!(bench.orders(Decided::Move(contact_id("c1"), que("small"))), Ok(1));
+    assert_eq!(bench.orders(SupervisorAction::Move(contact_id("c1"), que("small"))), Ok(1));
 }
 
 /// Each cell has an owner of its own, and every owner knows all queues.
@@ -139,9 +143,12 @@ fn the_router_neither_shows_nor_changes_a_queue_of_another_cell() {
     company.cell = Cell(1);
     let [_, far] = sharing("far", Share::default());
     let definitions = vec![queue(QUEUE), crate::facts::DirectoryFact::CompanyDefined(company), far];
-    let mut bench = Bench::new(1, definitions);
+    let mut bench = RouterFixture::new(1, definitions);
     assert_eq!(bench.router.queue_ids().into_iter().collect::<Vec<_>>(), [que(QUEUE)]);
-    for what in [Decided::Replan(que("far")), Decided::Switch(que("far"), crate::facts::QueueMode::Paused)] {
+    for what in [
+        SupervisorAction::Replan(que("far")),
+        SupervisorAction::Switch(que("far"), crate::facts::QueueMode::Paused),
+    ] {
         assert_eq!(bench.orders(what), Err(OrderRefused::NotOwned));
     }
 }

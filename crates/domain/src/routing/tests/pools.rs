@@ -45,7 +45,7 @@ fn stats(idle_since: i64) -> Stats {
 
 /// A contact as the model has it: the skills it needs, the group whose claim it has, the agents who missed
 /// it, how many phones ring for it, and how many more may.
-struct Seeker {
+struct ModelContact {
     mask: u8,
     group: GroupNo,
     missed: BTreeSet<AgentId>,
@@ -59,20 +59,20 @@ fn share(nth: usize) -> Share {
     Share { guaranteed_agent_count, quota_agent_count, agent_count_max, waiting_count_max: 0 }
 }
 
-fn busy_for(at_work_for: GroupNo, standing: Standing) -> Standing {
-    Standing { nearness: [Nearness::Busy; 4], at_work_for, ..standing }
+fn busy_for(at_work_for: GroupNo, standing: AgentAvailability) -> AgentAvailability {
+    AgentAvailability { nearness: [Availability::Busy; 4], at_work_for, ..standing }
 }
 
 struct Model {
     masks: Vec<u8>,
     ids: Vec<AgentId>,
-    standings: Vec<Option<Standing>>,
-    seekers: BTreeMap<Rank, Seeker>,
+    standings: Vec<Option<AgentAvailability>>,
+    seekers: BTreeMap<Rank, ModelContact>,
     pools: Pools,
-    fresh: Fresh,
+    fresh: MatchCandidates,
 }
 
-impl Misses for BTreeMap<Rank, Seeker> {
+impl Misses for BTreeMap<Rank, ModelContact> {
     fn missed(&self, rank: &Rank, agent_id: &AgentId) -> bool {
         self.get(rank).is_some_and(|seeker| seeker.missed.contains(agent_id))
     }
@@ -96,17 +96,17 @@ impl Model {
             .collect();
         pools.shares = Shares::of(companies.iter());
         let standings = vec![None; masks.len()];
-        Self { masks, ids, standings, seekers: BTreeMap::new(), pools, fresh: Fresh::default() }
+        Self { masks, ids, standings, seekers: BTreeMap::new(), pools, fresh: MatchCandidates::default() }
     }
 
-    fn stands(&mut self, agent: usize, standing: Option<Standing>) {
+    fn stands(&mut self, agent: usize, standing: Option<AgentAvailability>) {
         self.standings[agent] = standing;
         if self.pools.stands(agent as AgentNo, standing) {
             self.fresh.agents.push(agent as AgentNo);
         }
     }
 
-    fn seeks(&mut self, rank: Rank, seeker: Seeker) {
+    fn seeks(&mut self, rank: Rank, seeker: ModelContact) {
         let ask = (seeker.count, rank.clone());
         let missed = !seeker.missed.is_empty();
         self.pools.seeks(ask.clone(), seeker.group, &want(seeker.mask), seeker.more, missed);
@@ -116,7 +116,7 @@ impl Model {
 
     fn available(&self, agent: usize) -> Option<Stats> {
         let standing = self.standings[agent]?;
-        (standing.near(Channel::Voice) == Nearness::Available).then_some(standing.stats)
+        (standing.near(Channel::Voice) == Availability::Available).then_some(standing.stats)
     }
 
     /// How a group stands, found by counting every agent at work.
@@ -189,13 +189,13 @@ impl Model {
 /// A change of one agent or one contact.
 #[derive(Debug, Clone)]
 enum Change {
-    Agent { agent: usize, nearness: Option<Nearness>, idle_since: i64, group: GroupNo },
+    Agent { agent: usize, nearness: Option<Availability>, idle_since: i64, group: GroupNo },
     Comes { priority: i32, at: i64, mask: u8, group: GroupNo, missed: Vec<usize>, rings: (u32, u32) },
     Goes { nth: usize },
 }
 
 fn change() -> impl Strategy<Value = Change> {
-    use Nearness::{Available, Busy, NoDevice, NotReady};
+    use Availability::{Available, Busy, NoDevice, NotReady};
     let nearness = prop_oneof![
         5 => Just(Some(Available)),
         1 => Just(Some(Busy)),
@@ -239,15 +239,15 @@ proptest! {
                 match change {
                     Change::Agent { agent, nearness, idle_since, group } => {
                         let stats = stats(idle_since);
-                        let at_work_for = if nearness == Some(Nearness::Busy) { group } else { NO_SHARE };
-                        let standing = |nearness| Standing { nearness: [nearness; 4], stats, at_work_for };
+                        let at_work_for = if nearness == Some(Availability::Busy) { group } else { NO_SHARE };
+                        let standing = |nearness| AgentAvailability { nearness: [nearness; 4], stats, at_work_for };
                         model.stands(agent, nearness.map(standing));
                     }
                     Change::Comes { priority, at, mask, group, missed, rings: (rings, more) } => {
                         count += 1;
                         let rank = (priority, Timestamp(at), contact_id(&format!("{count:04}")));
                         let missed = missed.into_iter().map(|nth| model.ids[nth].clone()).collect();
-                        model.seeks(rank, Seeker { mask, group, missed, count: rings, more });
+                        model.seeks(rank, ModelContact { mask, group, missed, count: rings, more });
                     }
                     Change::Goes { nth } => {
                         if let Some(rank) = model.seekers.keys().nth(nth).cloned() {
@@ -275,7 +275,7 @@ proptest! {
 
 #[test]
 fn the_nearest_agents_come_first_and_those_who_lack_a_skill_last() {
-    use Nearness::{Available, Busy, NoDevice, NotReady};
+    use Availability::{Available, Busy, NoDevice, NotReady};
     let mut model = Model::new(vec![1, 1, 3, 1, 1, 2, 0]);
     for (agent, nearness, idle_since) in [
         (0, NotReady, 1),
@@ -287,7 +287,7 @@ fn the_nearest_agents_come_first_and_those_who_lack_a_skill_last() {
         (6, Busy, 4),
     ] {
         let (nearness, stats) = ([nearness; 4], stats(idle_since));
-        let standing = Standing { nearness, stats, at_work_for: NO_SHARE };
+        let standing = AgentAvailability { nearness, stats, at_work_for: NO_SHARE };
         model.stands(agent, Some(standing));
     }
     let required = Want { required: clauses(&["w"]), ..Want::default() };

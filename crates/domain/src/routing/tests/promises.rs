@@ -27,7 +27,7 @@ fn calls_back(name: &str) -> DirectoryFact {
     queue_with(name, QueuePlan { exits, ..QueuePlan::default() })
 }
 
-impl Bench {
+impl RouterFixture {
     /// A caller waits, asks to be called back, and gets its place again.
     fn asks(&mut self, name: &str, caller: u64) {
         let since = self.now;
@@ -72,7 +72,7 @@ fn arranged(name: &str) -> ContactFact {
 /// No caller of this queue can ask for a callback, and its company has no callers remembered.
 #[test]
 fn an_arranged_callback_is_not_made_when_the_customer_was_served_before_its_time() {
-    let mut bench = Bench::new(1, vec![queue(QUEUE), agent("anna", &[])]);
+    let mut bench = RouterFixture::new(1, vec![queue(QUEUE), agent("anna", &[])]);
     bench.tell_contacts(vec![arranged("later")]);
     bench.tell_contacts(vec![called_by(requested("calls", 0, bench.now, &[]), arranged_caller())]);
     bench.comes("anna");
@@ -89,7 +89,7 @@ fn an_arranged_callback_is_not_made_when_the_customer_was_served_before_its_time
 
 #[test]
 fn a_callback_that_is_arranged_anew_replaces_the_earlier_one() {
-    let mut bench = Bench::new(1, vec![queue(QUEUE)]);
+    let mut bench = RouterFixture::new(1, vec![queue(QUEUE)]);
     bench.tell_contacts(vec![arranged("first"), arranged("second")]);
     for name in ["first", "second"] {
         bench.tell_contacts(vec![called_by(again(name, 1, QUEUE, bench.now), arranged_caller())]);
@@ -103,7 +103,7 @@ fn a_callback_that_is_arranged_anew_replaces_the_earlier_one() {
 
 #[test]
 fn a_caller_who_asks_twice_is_called_back_once_and_keeps_the_first_place() {
-    let mut bench = Bench::new(1, vec![calls_back(QUEUE), agent("anna", &[])]);
+    let mut bench = RouterFixture::new(1, vec![calls_back(QUEUE), agent("anna", &[])]);
     bench.asks("first", 7);
     bench.asks("other", 8);
     bench.told();
@@ -119,7 +119,7 @@ fn a_caller_who_asks_twice_is_called_back_once_and_keeps_the_first_place() {
 
 #[test]
 fn a_caller_who_called_again_and_was_served_is_not_called_back() {
-    let mut bench = Bench::new(1, vec![calls_back(QUEUE), agent("anna", &[]), agent("ben", &[])]);
+    let mut bench = RouterFixture::new(1, vec![calls_back(QUEUE), agent("anna", &[]), agent("ben", &[])]);
     bench.asks("promised", 7);
     bench.wait(Millis::from_secs(1));
     bench.asks("other", 8);
@@ -142,7 +142,7 @@ fn a_caller_who_called_again_and_was_served_is_not_called_back() {
 /// The contact of the first promise is between two attempts, or has ended: the router does not know.
 #[test]
 fn a_new_promise_replaces_one_that_is_not_in_the_queue() {
-    let mut bench = Bench::new(1, vec![calls_back(QUEUE)]);
+    let mut bench = RouterFixture::new(1, vec![calls_back(QUEUE)]);
     bench.asks("first", 7);
     bench.tell_contacts(vec![overflowed_in("first", 2)]);
     bench.asks("second", 7);

@@ -34,7 +34,7 @@ proptest! {
 /// and that its stream has no gap.
 fn one_life_per_visit(facts: &[Recorded<RoutingFact>]) -> Result<(), TestCaseError> {
     #[derive(Default)]
-    struct Life {
+    struct ContactModel {
         sequence: u64,
         waits: bool,
         turned_away: bool,
@@ -46,7 +46,7 @@ fn one_life_per_visit(facts: &[Recorded<RoutingFact>]) -> Result<(), TestCaseErr
         stepped: Millis,
         wanted: Option<AgentId>,
     }
-    let mut lives: BTreeMap<ContactId, Life> = BTreeMap::new();
+    let mut lives: BTreeMap<ContactId, ContactModel> = BTreeMap::new();
     let mut serving: BTreeSet<(AgentId, OfferId)> = BTreeSet::new();
     let mut waiting: BTreeMap<QueueId, u32> = BTreeMap::new();
     let mut events = BTreeSet::new();

@@ -5,9 +5,10 @@ use super::*;
 use crate::facts::*;
 use crate::vocabulary::*;
 
-impl Bench {
-    fn decide(&mut self, what: Decided) -> Result<u32, OrderRefused> {
-        let order = Order { what, author: "ada".to_owned(), reason: "a guest of the house".to_owned() };
+impl RouterFixture {
+    fn decide(&mut self, what: SupervisorAction) -> Result<u32, OrderRefused> {
+        let order =
+            SupervisorCommand { what, author: "ada".to_owned(), reason: "a guest of the house".to_owned() };
         let answer = self.router.order(self.now, &order);
         self.take_outputs();
         answer
@@ -15,11 +16,11 @@ impl Bench {
 
     pub(crate) fn push(&mut self, contact: &str, agent: &str) -> Result<u32, OrderRefused> {
         let (contact_id, agent_id) = (contact_id(contact), agent_id(agent));
-        self.decide(Decided::Push { contact_id, agent_id, for_ms: Millis::from_secs(60) })
+        self.decide(SupervisorAction::Push { contact_id, agent_id, for_ms: Millis::from_secs(60) })
     }
 
     fn pull(&mut self, contact: &str, agent: &str) -> Result<u32, OrderRefused> {
-        self.decide(Decided::Pull { contact_id: contact_id(contact), agent_id: agent_id(agent) })
+        self.decide(SupervisorAction::Pull { contact_id: contact_id(contact), agent_id: agent_id(agent) })
     }
 }
 
@@ -29,7 +30,7 @@ fn refused(agent: &str, reason: OpenedReason) -> Result<u32, OrderRefused> {
 
 #[test]
 fn a_pushed_contact_comes_before_all_others_and_its_agent_needs_no_skill_for_it() {
-    let mut bench = Bench::new(1, vec![queue(QUEUE), agent("anna", &[]), agent("ben", &["german"])]);
+    let mut bench = RouterFixture::new(1, vec![queue(QUEUE), agent("anna", &[]), agent("ben", &["german"])]);
     ["c1", "c2"].iter().for_each(|name| bench.queues(name, &[]));
     bench.queues("guest", &["german"]);
     bench.told();
@@ -55,7 +56,7 @@ fn a_pushed_contact_comes_before_all_others_and_its_agent_needs_no_skill_for_it(
 /// missing phone does.
 #[test]
 fn a_contact_pushed_to_a_paused_agent_is_its_next_until_its_time_is_over() {
-    let mut bench = Bench::new(1, vec![queue(QUEUE), agent("anna", &[])]);
+    let mut bench = RouterFixture::new(1, vec![queue(QUEUE), agent("anna", &[])]);
     bench.tell_agents(vec![signed_in("anna"), registered("anna")]);
     ["c1", "c2", "c3"].iter().for_each(|name| bench.queues(name, &[]));
     assert_eq!((bench.push("c3", "anna"), bench.push("c2", "anna")), (Ok(1), Ok(1)));
@@ -73,7 +74,7 @@ fn a_contact_pushed_to_a_paused_agent_is_its_next_until_its_time_is_over() {
 fn an_agent_pulls_one_contact_at_a_time_and_only_where_the_queue_allows_it() {
     let open = QueuePlan { pullable: true, ..QueuePlan::default() };
     let definitions = vec![queue_with(QUEUE, open), queue("closed"), agent("anna", &["german"])];
-    let mut bench = Bench::new(1, definitions);
+    let mut bench = RouterFixture::new(1, definitions);
     bench.tell_agents(vec![signed_in("anna"), registered("anna")]);
     ["c1", "c2", "c3"].iter().for_each(|name| bench.queues(name, &[]));
     bench.queues("dutch", &["dutch"]);

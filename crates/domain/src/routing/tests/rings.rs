@@ -17,9 +17,10 @@ fn ringing(at_once: u32, one_more_every_s: i64, most: u32) -> QueuePlan {
 }
 
 /// Five agents, of whom `there` are ready, the first idle longest.
-pub(crate) fn bench(plan: QueuePlan, there: &[&str]) -> Bench {
+pub(crate) fn bench(plan: QueuePlan, there: &[&str]) -> RouterFixture {
     let agents = ALL.map(|name| agent(name, &[]));
-    let mut bench = Bench::new(7, [vec![queue_with(QUEUE, plan), queue("plain")], agents.to_vec()].concat());
+    let mut bench =
+        RouterFixture::new(7, [vec![queue_with(QUEUE, plan), queue("plain")], agents.to_vec()].concat());
     for name in there {
         bench.comes(name);
         bench.wait(Millis(10));
@@ -28,7 +29,7 @@ pub(crate) fn bench(plan: QueuePlan, there: &[&str]) -> Bench {
 }
 
 /// Agent-state grants the first offers of the epoch, which go to these agents.
-fn grants(bench: &mut Bench, contact: &str, agents: &[&str]) {
+fn grants(bench: &mut RouterFixture, contact: &str, agents: &[&str]) {
     let answers = (1..).zip(agents).map(|(nth, _)| (offer_id(&format!("r0-7-{nth}")), Ok(nth))).collect();
     bench.give(Input::ReservationsAnswered { answers });
     let held = (1..).zip(agents).map(|(nth, name)| reserved(name, &format!("r0-7-{nth}"), contact, nth, 7));
@@ -275,8 +276,8 @@ fn a_contact_offered_to_one_agent_alone_rings_at_several_only_afterwards() {
     grants(&mut bench, "one", &["anna"]);
     bench.told();
     bench.define(vec![queue_with(QUEUE, ringing(2, 0, 2))]);
-    let what = Decided::Replan(QueueId::from_name(QUEUE).unwrap());
-    let order = Order { what, author: "ada".to_owned(), reason: "a storm".to_owned() };
+    let what = SupervisorAction::Replan(QueueId::from_name(QUEUE).unwrap());
+    let order = SupervisorCommand { what, author: "ada".to_owned(), reason: "a storm".to_owned() };
     bench.router.order(bench.now, &order).unwrap();
     bench.take_outputs();
     assert!(!bench.told().contains("→ reserve"));

@@ -15,7 +15,7 @@ pub(crate) fn offered(plan: QueuePlan, needs: &[&[&str]]) -> Vec<String> {
         agent("ben", &["a 9", "b 2"]),
         agent("carla", &["a 5", "b 8", "c", "d"]),
     ];
-    let mut bench = Bench::new(1, definitions);
+    let mut bench = RouterFixture::new(1, definitions);
     for name in ["anna", "ben", "carla"] {
         bench.comes(name);
         bench.wait(Millis(1_000));
@@ -89,7 +89,7 @@ fn preferred_agents_come_first_and_the_others_when_none_of_them_is_left() {
         ..QueuePlan::default()
     };
     for strategy in SelectionStrategy::ALL {
-        let mut bench = Bench::new(
+        let mut bench = RouterFixture::new(
             1,
             vec![
                 queue_with(QUEUE, plan(strategy)),
@@ -114,7 +114,8 @@ fn preferred_agents_come_first_and_the_others_when_none_of_them_is_left() {
 /// The agent who is offered the next contact: Anna, who signed in first, paused and has had none, or Ben, who
 /// has had one.
 pub(crate) fn after_a_pause(plan: QueuePlan) -> String {
-    let mut bench = Bench::new(1, vec![queue_with(QUEUE, plan), agent("anna", &[]), agent("ben", &[])]);
+    let mut bench =
+        RouterFixture::new(1, vec![queue_with(QUEUE, plan), agent("anna", &[]), agent("ben", &[])]);
     bench.comes("anna");
     bench.wait(Millis(1_000));
     bench.comes("ben");
@@ -157,7 +158,7 @@ fn a_restart_forgets_neither_whose_turn_it_is_nor_what_was_counted() {
         [SelectionStrategy::RoundRobin, SelectionStrategy::FewestContacts, SelectionStrategy::LeastTalkTime]
     {
         let definitions = vec![queue_with(QUEUE, by(strategy)), agent("anna", &[]), agent("ben", &[])];
-        let mut bench = Bench::new(1, definitions);
+        let mut bench = RouterFixture::new(1, definitions);
         ["anna", "ben"].iter().for_each(|name| bench.comes(name));
         bench.queues("c1", &[]);
         bench.granted("r0-1-1", 1);
@@ -181,7 +182,8 @@ fn a_callback_costs_no_turn_where_inbound_contacts_count() {
     {
         let selection = Selection { idle_since, ..Selection::default() };
         let plan = QueuePlan { selection, ..QueuePlan::default() };
-        let mut bench = Bench::new(1, vec![queue_with(QUEUE, plan), agent("anna", &[]), agent("ben", &[])]);
+        let mut bench =
+            RouterFixture::new(1, vec![queue_with(QUEUE, plan), agent("anna", &[]), agent("ben", &[])]);
         bench.queues("c1", &[]);
         bench.tell_contacts(vec![promised("c1")]);
         for name in ["anna", "ben"] {

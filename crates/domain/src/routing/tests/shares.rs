@@ -43,7 +43,7 @@ pub(crate) fn share(guaranteed_agent_count: u32, quota_agent_count: u32, agent_c
 
 /// Agents who answer every offer at once.
 pub(crate) struct Floor {
-    pub bench: Bench,
+    pub bench: RouterFixture,
     seen: usize,
     token: u64,
     /// The offer, the contact and the token of each agent who talks.
@@ -54,7 +54,7 @@ impl Floor {
     pub(crate) fn new(companies: &[(&str, Share)], agents: &[&str]) -> Self {
         let definitions = companies.iter().flat_map(|(name, share)| sharing(name, *share));
         let definitions = definitions.chain(agents.iter().map(|name| agent(name, &[]))).collect();
-        let mut bench = Bench::new(1, definitions);
+        let mut bench = RouterFixture::new(1, definitions);
         agents.iter().for_each(|name| bench.comes(name));
         Self { seen: bench.outputs.len(), bench, token: 0, talks: BTreeMap::new() }
     }
@@ -105,7 +105,7 @@ impl Floor {
         Self { seen: bench.outputs.len(), bench, ..self }
     }
 
-    fn explained(&self, name: &str) -> (Why, Option<String>) {
+    fn explained(&self, name: &str) -> (WaitReason, Option<String>) {
         let it = self.bench.router.explain(&contact_id(name)).unwrap();
         (it.why.clone(), it.share.decides())
     }
@@ -136,14 +136,14 @@ fn a_flood_of_one_company_takes_no_agent_that_another_was_guaranteed() {
     assert_eq!(
         floor.explained("f002"),
         (
-            Why::AllBusy,
+            WaitReason::AllBusy,
             Some(
                 "another company has fewer agents than it is guaranteed, so that company's contacts come first".to_owned()
             )
         )
     );
     assert_eq!(floor.ends("ben", vec![]), "s1 ben", "the first who becomes free");
-    assert_eq!(floor.explained("f002"), (Why::AllBusy, None));
+    assert_eq!(floor.explained("f002"), (WaitReason::AllBusy, None));
     assert_eq!(floor.ends("anna", vec![]), "f002 anna", "it has what it was promised");
     assert_eq!(floor.ends("ben", vec![]), "s2 ben");
     assert_eq!(floor.ends("ben", vec![]), "f003 ben", "nobody is kept idle for a guarantee");
@@ -186,7 +186,7 @@ fn a_company_above_its_quota_comes_last_and_still_gets_free_agents() {
     assert_eq!(floor.calls("large", "l1"), "l1 anna");
     assert_eq!(floor.calls("large", "l2"), "l2 ben", "nobody else waits");
     floor.calls("large", "l3");
-    assert_eq!(floor.explained("l3"), (Why::AllBusy, None));
+    assert_eq!(floor.explained("l3"), (WaitReason::AllBusy, None));
     floor.calls("small", "s1");
     assert_eq!(
         floor.explained("l3").1.unwrap(),
@@ -203,7 +203,7 @@ fn a_hard_quota_keeps_contacts_waiting_until_an_agent_of_their_company_is_free()
     assert_eq!(floor.calls("bounded", "b2"), "", "though Ben is free");
     assert_eq!(
         floor.explained("b2"),
-        (Why::HardQuota, Some("its company already has as many agents as it may have, 1".to_owned()))
+        (WaitReason::HardQuota, Some("its company already has as many agents as it may have, 1".to_owned()))
     );
     let releases = floor.bench.router.explain(&contact_id("b2")).unwrap().releases();
     assert_eq!(releases, ["an agent at work for its company becomes free"]);
@@ -257,7 +257,7 @@ fn ringing(name: &str, share: Share) -> [DirectoryFact; 2] {
 fn each_ringing_phone_counts_towards_the_hard_quota_of_its_company() {
     let agents = ["anna", "ben", "cleo"];
     let definitions = ringing("bounded", share(0, 0, 2)).into_iter().chain(agents.map(|it| agent(it, &[])));
-    let mut bench = Bench::new(1, definitions.collect());
+    let mut bench = RouterFixture::new(1, definitions.collect());
     agents.iter().for_each(|name| bench.comes(name));
     let fact = of("bounded", requested("b1", 0, bench.now, &[]));
     bench.tell_contacts(vec![fact]);
@@ -272,7 +272,7 @@ fn each_ringing_phone_counts_towards_the_hard_quota_of_its_company() {
 fn a_guarantee_gives_no_contact_a_second_phone_while_another_has_none() {
     let agents = ["anna", "ben", "cleo"].map(|it| agent(it, &[]));
     let companies = [ringing("many", share(3, 0, 0)), sharing("flood", share(0, 0, 0))];
-    let mut bench = Bench::new(1, companies.into_iter().flatten().chain(agents).collect());
+    let mut bench = RouterFixture::new(1, companies.into_iter().flatten().chain(agents).collect());
     let come = [("flood", "f1"), ("many", "m1")];
     bench.tell_contacts(
         come.map(|(company, name)| of(company, requested(name, 0, Timestamp(0), &[]))).to_vec(),
@@ -300,7 +300,7 @@ fn a_pushed_contact_comes_before_every_guarantee_and_keeps_to_the_hard_quota() {
     assert_eq!(floor.calls("bounded", "b1"), "b1 anna");
     floor.calls("bounded", "b2");
     assert_eq!(floor.bench.push("b2", "ben"), Ok(1));
-    assert_eq!((floor.answers().as_str(), floor.explained("b2").0), ("", Why::HardQuota));
+    assert_eq!((floor.answers().as_str(), floor.explained("b2").0), ("", WaitReason::HardQuota));
     assert_eq!(floor.ends("anna", vec![]), "b2 ben");
 }
 
@@ -310,7 +310,7 @@ fn a_paused_queue_claims_no_agent_for_its_waiting_contacts() {
     ["f1", "f2", "f3"].iter().for_each(|name| drop(floor.calls("flood", name)));
     floor.calls("small", "s1");
     assert_eq!(floor.bench.switch("small", QueueMode::Paused), Ok(1));
-    assert_eq!(floor.explained("f2"), (Why::AllBusy, None), "nobody comes before it");
+    assert_eq!(floor.explained("f2"), (WaitReason::AllBusy, None), "nobody comes before it");
     assert_eq!(floor.ends("anna", vec![]), "f2 anna");
     assert_eq!(floor.bench.switch("small", QueueMode::Open), Ok(1));
     assert_eq!(floor.ends("anna", vec![]), "s1 anna");

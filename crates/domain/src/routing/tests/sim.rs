@@ -45,7 +45,7 @@ enum Call {
 }
 
 pub(crate) struct World {
-    bench: Option<Bench>,
+    bench: Option<RouterFixture>,
     /// The queues that contacts come to: one, or one of each company.
     queues: &'static [&'static str],
     /// The channels that each agent serves.
@@ -74,7 +74,7 @@ fn short(id: &impl ToString) -> String {
 impl World {
     /// `which` chooses a strategy and the options of the queues (`sim_directory.rs`).
     pub(crate) fn new(which: u16) -> Self {
-        let mut bench = Bench::new(1, definitions(which));
+        let mut bench = RouterFixture::new(1, definitions(which));
         for (name, _) in AGENTS {
             bench.tell_agents(vec![signed_in(name), registered(name)]);
         }
@@ -98,7 +98,7 @@ impl World {
         }
     }
 
-    fn bench(&mut self) -> &mut Bench {
+    fn bench(&mut self) -> &mut RouterFixture {
         self.bench.as_mut().unwrap()
     }
 
@@ -206,11 +206,11 @@ impl World {
 
     /// A person pauses, drains or opens a queue.
     fn switches(&mut self, name: &str, mode: QueueMode) {
-        self.orders(Decided::Switch(QueueId::from_name(name).unwrap(), mode)).unwrap();
+        self.orders(SupervisorAction::Switch(QueueId::from_name(name).unwrap(), mode)).unwrap();
     }
 
-    fn orders(&mut self, what: Decided) -> Result<u32, OrderRefused> {
-        let order = Order { what, author: "ada".to_owned(), reason: "a storm".to_owned() };
+    fn orders(&mut self, what: SupervisorAction) -> Result<u32, OrderRefused> {
+        let order = SupervisorCommand { what, author: "ada".to_owned(), reason: "a storm".to_owned() };
         let bench = self.bench();
         let answer = bench.router.order(bench.now, &order);
         bench.take_outputs();
@@ -223,9 +223,11 @@ impl World {
         let Some((contact_id, ())) = self.nth(whom, |_| vec![()]) else { return };
         let (agent_id, for_ms) = (agent_id(AGENTS[whom % AGENTS.len()].0), Millis(whom as i64 * 100));
         let what = match whom / AGENTS.len() % 4 {
-            0 => Decided::Push { contact_id, agent_id, for_ms },
-            1 => Decided::Pull { contact_id, agent_id },
-            _ => Decided::Want { contact_id, agent_id, for_ms, wait_if_busy: whom.is_multiple_of(2) },
+            0 => SupervisorAction::Push { contact_id, agent_id, for_ms },
+            1 => SupervisorAction::Pull { contact_id, agent_id },
+            _ => {
+                SupervisorAction::Want { contact_id, agent_id, for_ms, wait_if_busy: whom.is_multiple_of(2) }
+            }
         };
         // The router refuses orders that make no sense.
         drop(self.orders(what));
@@ -365,7 +367,7 @@ impl World {
         }
     }
 
-    fn reserves(&mut self, wish: &Wish) -> Result<u64, String> {
+    fn reserves(&mut self, wish: &ReservationRequest) -> Result<u64, String> {
         let (agent, now) = (short(&wish.agent_id), self.now());
         let alone = |hold: &Hold| {
             hold.contact == wish.contact_id && (hold.accepted || !hold.ring_many || !wish.ring_many)

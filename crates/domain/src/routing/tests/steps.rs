@@ -23,7 +23,7 @@ fn a_step_lowers_what_a_contact_needs_and_the_next_agent_is_offered_at_once() {
         agent("ben", &["german 4"]),
         agent("carla", &["dutch"]),
     ];
-    let mut bench = Bench::new(1, definitions);
+    let mut bench = RouterFixture::new(1, definitions);
     ["anna", "carla"].iter().for_each(|name| bench.comes(name));
     bench.queues("c1", &["german >= 7"]);
     bench.told();
@@ -44,7 +44,8 @@ fn a_step_that_fell_due_while_no_node_owned_the_partition_takes_effect_at_the_ta
         Step { priority: Some(-2), ..step(20) },
         Step { priority: Some(-3), ..step(60) },
     ];
-    let mut bench = Bench::new(1, vec![queue_with(QUEUE, QueuePlan { steps, ..QueuePlan::default() })]);
+    let mut bench =
+        RouterFixture::new(1, vec![queue_with(QUEUE, QueuePlan { steps, ..QueuePlan::default() })]);
     bench.queues("c1", &[]);
     bench.now = Timestamp(25_000);
     let mut bench = bench.restarted(2);
@@ -62,7 +63,7 @@ fn a_step_that_fell_due_while_no_node_owned_the_partition_takes_effect_at_the_ta
 #[test]
 fn a_contact_that_ages_overtakes_one_with_a_better_priority() {
     let ageing = Some(Ageing { every_ms: Millis::from_secs(10), by: 1, most: 3 });
-    let mut bench = Bench::new(
+    let mut bench = RouterFixture::new(
         1,
         vec![queue_with(QUEUE, QueuePlan { ageing, ..QueuePlan::default() }), agent("anna", &[])],
     );
@@ -84,7 +85,7 @@ fn a_head_start_counts_like_time_spent_waiting() {
     let head_start = QueuePlan { head_start_ms: Millis::from_secs(90), ..QueuePlan::default() };
     let definitions = vec![queue(QUEUE), queue_with("gold", head_start), agent("anna", &[])];
     for (came_s, first) in [(89, "ctc_gold"), (91, "ctc_plain")] {
-        let mut bench = Bench::new(1, definitions.clone());
+        let mut bench = RouterFixture::new(1, definitions.clone());
         bench.queues("plain", &[]);
         bench.wait(Millis::from_secs(came_s));
         bench.tell_contacts(vec![to_queue("gold", "gold", bench.now)]);
@@ -98,7 +99,7 @@ fn a_head_start_counts_like_time_spent_waiting() {
 fn a_tier_outranks_any_priority() {
     let lower = QueuePlan { tier: 1, ..QueuePlan::default() };
     let definitions = vec![queue_with(QUEUE, lower), queue("vip"), agent("anna", &[])];
-    let mut bench = Bench::new(1, definitions);
+    let mut bench = RouterFixture::new(1, definitions);
     bench.tell_contacts(vec![requested("plain", -1_000, Timestamp(0), &[])]);
     bench.wait(Millis(60_000));
     bench.tell_contacts(vec![to_queue("vip", "vip", bench.now)]);
@@ -116,7 +117,8 @@ fn overflowing() -> QueuePlan {
 /// it.
 #[test]
 fn a_contact_that_overflows_is_offered_to_no_agent_here_and_its_node_is_told_until_it_has_gone() {
-    let mut bench = Bench::new(1, vec![queue_with(QUEUE, overflowing()), queue("rest"), agent("anna", &[])]);
+    let mut bench =
+        RouterFixture::new(1, vec![queue_with(QUEUE, overflowing()), queue("rest"), agent("anna", &[])]);
     bench.queues("c1", &[]);
     bench.told();
     bench.wait(Millis(31_000));
@@ -136,7 +138,8 @@ fn a_contact_that_overflows_is_offered_to_no_agent_here_and_its_node_is_told_unt
 
 #[test]
 fn an_offer_that_rings_goes_on_before_the_contact_overflows() {
-    let mut bench = Bench::new(1, vec![queue_with(QUEUE, overflowing()), queue("rest"), agent("anna", &[])]);
+    let mut bench =
+        RouterFixture::new(1, vec![queue_with(QUEUE, overflowing()), queue("rest"), agent("anna", &[])]);
     bench.queues("c1", &[]);
     bench.wait(Millis(25_000));
     bench.comes("anna");
@@ -151,7 +154,8 @@ fn an_offer_that_rings_goes_on_before_the_contact_overflows() {
 /// The contact's time to leave comes between the router's question and agent-state's answer. No phone rings.
 #[test]
 fn a_reservation_that_comes_too_late_is_given_back() {
-    let mut bench = Bench::new(1, vec![queue_with(QUEUE, overflowing()), queue("rest"), agent("anna", &[])]);
+    let mut bench =
+        RouterFixture::new(1, vec![queue_with(QUEUE, overflowing()), queue("rest"), agent("anna", &[])]);
     bench.queues("c1", &[]);
     bench.wait(Millis(29_000));
     bench.comes("anna");
@@ -165,7 +169,8 @@ fn a_reservation_that_comes_too_late_is_given_back() {
 /// ever.
 #[test]
 fn a_contact_whose_plan_leads_to_a_retired_queue_stays_and_is_served() {
-    let mut bench = Bench::new(1, vec![queue_with(QUEUE, overflowing()), queue("rest"), agent("anna", &[])]);
+    let mut bench =
+        RouterFixture::new(1, vec![queue_with(QUEUE, overflowing()), queue("rest"), agent("anna", &[])]);
     bench.queues("c1", &[]);
     bench.define(vec![
         revision(2, 0),
@@ -190,7 +195,8 @@ fn a_full_queue_is_sent_only_as_many_contacts_as_it_has_room_for() {
         queue.plan.exits = exits;
         DirectoryFact::QueueDefined(queue)
     };
-    let mut bench = Bench::new(1, vec![queue_with(QUEUE, overflowing()), rest(vec![]), agent("anna", &[])]);
+    let mut bench =
+        RouterFixture::new(1, vec![queue_with(QUEUE, overflowing()), rest(vec![]), agent("anna", &[])]);
     bench.tell_contacts(vec![to_queue("there", "rest", Timestamp(0))]);
     ["c1", "c2", "c3"].iter().for_each(|name| bench.queues(name, &[]));
     bench.told();
@@ -216,7 +222,7 @@ fn a_full_queue_is_sent_only_as_many_contacts_as_it_has_room_for() {
         after_ms: Millis::ZERO,
         to: Destination::End { prompt: "sorry".to_owned() },
     };
-    let mut bench = Bench::new(1, vec![queue_with(QUEUE, overflowing()), rest(vec![exit])]);
+    let mut bench = RouterFixture::new(1, vec![queue_with(QUEUE, overflowing()), rest(vec![exit])]);
     ["there", "too"].iter().for_each(|name| bench.tell_contacts(vec![to_queue(name, "rest", Timestamp(0))]));
     bench.queues("c1", &[]);
     bench.wait(Millis(30_000));

@@ -9,10 +9,10 @@ fn que(name: &str) -> QueueId {
     QueueId::from_name(name).unwrap()
 }
 
-impl Bench {
+impl RouterFixture {
     pub(crate) fn switch(&mut self, name: &str, mode: QueueMode) -> Result<u32, OrderRefused> {
-        let what = Decided::Switch(que(name), mode);
-        let order = Order { what, author: "ada".to_owned(), reason: "a storm".to_owned() };
+        let what = SupervisorAction::Switch(que(name), mode);
+        let order = SupervisorCommand { what, author: "ada".to_owned(), reason: "a storm".to_owned() };
         let answer = self.router.order(self.now, &order);
         self.take_outputs();
         answer
@@ -21,7 +21,7 @@ impl Bench {
 
 #[test]
 fn a_paused_queue_takes_contacts_in_and_offers_none_until_it_is_resumed() {
-    let mut bench = Bench::new(1, vec![queue(QUEUE), queue("rest"), agent("anna", &[])]);
+    let mut bench = RouterFixture::new(1, vec![queue(QUEUE), queue("rest"), agent("anna", &[])]);
     bench.queues("c1", &[]);
     bench.told();
     assert_eq!(bench.switch(QUEUE, QueueMode::Paused), Ok(1));
@@ -31,7 +31,7 @@ fn a_paused_queue_takes_contacts_in_and_offers_none_until_it_is_resumed() {
     bench.queues("c2", &[]);
     assert_eq!(bench.told(), "queued ctc_c2 at 2\n", "nobody is offered");
     let why = bench.router.explain(&contact_id("c1")).unwrap();
-    let Why::QueuePaused { switch } = &why.why else { panic!("{why:?}") };
+    let WaitReason::QueuePaused { switch } = &why.why else { panic!("{why:?}") };
     assert_eq!(
         (switch.author.as_str(), switch.reason.as_str(), switch.since),
         ("ada", "a storm", Timestamp(0))
@@ -60,7 +60,7 @@ fn a_paused_queue_takes_contacts_in_and_offers_none_until_it_is_resumed() {
 #[test]
 fn after_a_pause_no_new_phone_rings_and_a_ringing_one_goes_on() {
     let definitions = vec![queue(QUEUE), agent("anna", &[]), agent("ben", &[])];
-    let mut bench = Bench::new(1, definitions);
+    let mut bench = RouterFixture::new(1, definitions);
     ["anna", "ben"].iter().for_each(|name| bench.comes(name));
     ["c1", "c2"].iter().for_each(|name| bench.queues(name, &[]));
     bench.granted("r0-1-1", 1);
@@ -75,7 +75,7 @@ fn after_a_pause_no_new_phone_rings_and_a_ringing_one_goes_on() {
 
 #[test]
 fn a_drained_queue_serves_its_waiting_contacts_and_turns_new_ones_away() {
-    let mut bench = Bench::new(1, vec![queue(QUEUE), agent("anna", &[])]);
+    let mut bench = RouterFixture::new(1, vec![queue(QUEUE), agent("anna", &[])]);
     bench.queues("c1", &[]);
     assert_eq!(bench.switch(QUEUE, QueueMode::Drained), Ok(1));
     bench.told();
@@ -95,6 +95,6 @@ fn a_drained_queue_serves_its_waiting_contacts_and_turns_new_ones_away() {
 
 #[test]
 fn a_queue_that_is_not_defined_cannot_be_paused() {
-    let mut bench = Bench::new(1, vec![queue(QUEUE)]);
+    let mut bench = RouterFixture::new(1, vec![queue(QUEUE)]);
     assert_eq!(bench.switch("gone", QueueMode::Paused), Err(OrderRefused::UnknownQueue(que("gone"))));
 }

@@ -9,8 +9,8 @@ use crate::samples::revision;
 use crate::vocabulary::*;
 
 /// Three agents who speak German; Anna also speaks English. The partition is owned under epoch 7.
-pub(crate) fn bench() -> Bench {
-    Bench::new(
+pub(crate) fn bench() -> RouterFixture {
+    RouterFixture::new(
         7,
         vec![
             queue(QUEUE),
@@ -22,13 +22,13 @@ pub(crate) fn bench() -> Bench {
 }
 
 #[track_caller]
-pub(crate) fn check(bench: &mut Bench, expected: Expect) {
+pub(crate) fn check(bench: &mut RouterFixture, expected: Expect) {
     expected.assert_eq(&bench.told());
 }
 
 /// Anna has been idle longest, then Bert. Agent-state has granted the first contact's reservation, and the
 /// contact is offered to Anna.
-pub(crate) fn offered() -> Bench {
+pub(crate) fn offered() -> RouterFixture {
     let mut bench = bench();
     bench.comes("anna");
     bench.wait(Millis(10));

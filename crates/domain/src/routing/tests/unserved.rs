@@ -3,7 +3,7 @@
 use expect_test::{Expect, expect};
 
 use super::bench::*;
-use super::{Decided, Order};
+use super::{SupervisorAction, SupervisorCommand};
 use crate::facts::{QueueMode, ReleaseOutcome};
 use crate::vocabulary::*;
 
@@ -13,25 +13,25 @@ fn exit(unserved: Unserved, after_s: i64) -> Exit {
 }
 
 /// A queue with these exits, and Anna, who speaks German.
-fn bench(exits: Vec<Exit>) -> Bench {
+fn bench(exits: Vec<Exit>) -> RouterFixture {
     let plan = QueuePlan { exits, ..QueuePlan::default() };
-    Bench::new(1, vec![queue_with(QUEUE, plan), queue("rest"), agent("anna", &["german"])])
+    RouterFixture::new(1, vec![queue_with(QUEUE, plan), queue("rest"), agent("anna", &["german"])])
 }
 
 #[track_caller]
-fn check(bench: &mut Bench, expected: Expect) {
+fn check(bench: &mut RouterFixture, expected: Expect) {
     expected.assert_eq(&bench.told());
 }
 
 #[track_caller]
-fn decide(bench: &mut Bench, what: Decided) {
-    let order = Order { what, author: "ada".to_owned(), reason: "a storm".to_owned() };
+fn decide(bench: &mut RouterFixture, what: SupervisorAction) {
+    let order = SupervisorCommand { what, author: "ada".to_owned(), reason: "a storm".to_owned() };
     assert_eq!(bench.router.order(bench.now, &order), Ok(1));
     bench.take_outputs();
 }
 
-fn switch(bench: &mut Bench, mode: QueueMode) {
-    decide(bench, Decided::Switch(QueueId::from_name(QUEUE).unwrap(), mode));
+fn switch(bench: &mut RouterFixture, mode: QueueMode) {
+    decide(bench, SupervisorAction::Switch(QueueId::from_name(QUEUE).unwrap(), mode));
 }
 
 #[test]
@@ -194,7 +194,7 @@ fn a_contact_takes_the_exit_that_opens_first_and_the_explanation_names_it() {
     let mut bench = bench(vec![end, exit(Unserved::NobodySignedIn, 20)]);
     bench.tell_agents(vec![signed_in("anna"), not_ready("anna")]);
     bench.queues("one", &["german"]);
-    let until = |bench: &Bench| {
+    let until = |bench: &RouterFixture| {
         let (at, to) = bench.router.explain(&contact_id("one")).unwrap().unserved_exit.unwrap();
         (at.0 / 1_000, to.to_string())
     };
@@ -219,7 +219,8 @@ fn the_exits_depend_on_what_the_contact_needs_now() {
     };
     let steps = vec![step(30, &["german"])];
     let plan = QueuePlan { steps, exits: vec![exit(Unserved::NobodyCan, 60)], ..QueuePlan::default() };
-    let mut bench = Bench::new(1, vec![queue_with(QUEUE, plan), queue("rest"), agent("anna", &["german"])]);
+    let mut bench =
+        RouterFixture::new(1, vec![queue_with(QUEUE, plan), queue("rest"), agent("anna", &["german"])]);
     bench.queues("one", &["german >= 5 or dutch", "danish"]);
     bench.wait(Millis::from_secs(600));
     let told = bench.told();
@@ -281,12 +282,13 @@ fn a_drained_queue_turns_new_contacts_away_and_the_waiting_ones_have_their_exits
 fn a_contact_that_wants_one_agent_leaves_only_when_it_waits_for_that_agent_in_vain() {
     let plan = QueuePlan { exits: vec![exit(Unserved::NobodySignedIn, 10)], ..QueuePlan::default() };
     let agents = [agent("anna", &["german"]), agent("ben", &[])];
-    let mut bench = Bench::new(1, [vec![queue_with(QUEUE, plan), queue("rest")], agents.to_vec()].concat());
+    let mut bench =
+        RouterFixture::new(1, [vec![queue_with(QUEUE, plan), queue("rest")], agents.to_vec()].concat());
     bench.tell_agents(vec![signed_in("ben"), registered("ben"), not_ready("ben")]);
     bench.queues("one", &["german"]);
     let (contact_id, agent_id) = (contact_id("one"), agent_id("ben"));
     let for_ms = Millis::from_secs(60);
-    decide(&mut bench, Decided::Push { contact_id: contact_id.clone(), agent_id, for_ms });
+    decide(&mut bench, SupervisorAction::Push { contact_id: contact_id.clone(), agent_id, for_ms });
     bench.told();
     assert_eq!(bench.router.explain(&contact_id).unwrap().unserved_exit, None);
     bench.wait(Millis(59_999));
@@ -308,7 +310,8 @@ fn a_contact_does_not_leave_while_a_phone_rings_for_it() {
     let ring = Ring { at_once: 2, most: 2, ..Ring::default() };
     let plan = QueuePlan { ring, exits: vec![exit(Unserved::NobodyCan, 0)], ..QueuePlan::default() };
     let both = |skills: &[&str]| vec![agent("anna", skills), agent("ben", skills)];
-    let mut bench = Bench::new(1, [vec![queue_with(QUEUE, plan), queue("rest")], both(&["german"])].concat());
+    let mut bench =
+        RouterFixture::new(1, [vec![queue_with(QUEUE, plan), queue("rest")], both(&["german"])].concat());
     ["anna", "ben"].iter().for_each(|name| bench.comes(name));
     bench.queues("one", &["german"]);
     bench.define(both(&[]));

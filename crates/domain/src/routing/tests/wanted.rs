@@ -23,7 +23,7 @@ fn in_vain(agent: &str, reason: OpenedReason) -> OrderRefused {
     OrderRefused::InVain { agent_id: agent_id(agent), reason }
 }
 
-impl Bench {
+impl RouterFixture {
     /// A call that an agent answers at once and ends at once.
     fn talks(&mut self, name: &str, caller: u64, offer: &str, agent: &str, token: u64) {
         self.tell_contacts(vec![called_by(requested(name, 0, self.now, &[]), caller)]);
@@ -34,13 +34,13 @@ impl Bench {
     }
 
     fn wants(&mut self, contact: &str, agent: &str, for_s: i64) -> Result<u32, OrderRefused> {
-        let what = Decided::Want {
+        let what = SupervisorAction::Want {
             contact_id: contact_id(contact),
             agent_id: agent_id(agent),
             for_ms: Millis::from_secs(for_s),
             wait_if_busy: true,
         };
-        let order = Order { what, author: "ada".to_owned(), reason: "knows the case".to_owned() };
+        let order = SupervisorCommand { what, author: "ada".to_owned(), reason: "knows the case".to_owned() };
         let answer = self.router.order(self.now, &order);
         self.take_outputs();
         answer
@@ -48,9 +48,9 @@ impl Bench {
 }
 
 /// Ben has talked to caller 7. He has been idle for less long than Anna.
-fn ben_knows_seven(plan: QueuePlan) -> Bench {
+fn ben_knows_seven(plan: QueuePlan) -> RouterFixture {
     let definitions = vec![queue_with(QUEUE, plan), agent("anna", &["german"]), agent("ben", &[])];
-    let mut bench = Bench::new(1, definitions);
+    let mut bench = RouterFixture::new(1, definitions);
     bench.comes("ben");
     bench.talks("old", 7, "r0-1-1", "ben", 1);
     bench.wait(Millis(5));
@@ -208,7 +208,7 @@ fn a_contact_that_comes_from_another_queue_wants_no_particular_agent() {
 #[test]
 fn a_contact_waits_for_the_owner_named_by_an_order_also_after_a_restart() {
     let definitions = vec![queue(QUEUE), agent("anna", &[]), agent("ben", &["german"])];
-    let mut bench = Bench::new(1, definitions);
+    let mut bench = RouterFixture::new(1, definitions);
     bench.comes("ben");
     bench.tell_agents(vec![reserved("ben", "r9-9-9", "x", 9, 1), accepted("ben", "r9-9-9", "x", 9)]);
     bench.queues("c1", &["german"]);
@@ -239,7 +239,7 @@ fn a_contact_waits_for_the_owner_named_by_an_order_also_after_a_restart() {
 /// The order comes between the router's question and agent-state's answer.
 #[test]
 fn a_reservation_is_given_back_when_the_contact_wants_another_agent_meanwhile() {
-    let mut bench = Bench::new(1, vec![queue(QUEUE), agent("anna", &[]), agent("ben", &[])]);
+    let mut bench = RouterFixture::new(1, vec![queue(QUEUE), agent("anna", &[]), agent("ben", &[])]);
     bench.comes("anna");
     bench.wait(Millis(10));
     bench.comes("ben");
@@ -286,7 +286,7 @@ fn owned(mut fact: ContactFact, agent: &str, until: Timestamp) -> ContactFact {
 /// Prevents: the caller was promised Ben, and gets whichever agent is free.
 #[test]
 fn a_contact_promised_an_agent_waits_while_the_agent_is_away_and_comes_first_afterwards() {
-    let mut bench = Bench::new(1, vec![queue(QUEUE), agent("anna", &[]), agent("ben", &[])]);
+    let mut bench = RouterFixture::new(1, vec![queue(QUEUE), agent("anna", &[]), agent("ben", &[])]);
     bench.comes("anna");
     let (now, until) = (bench.now, bench.now + Millis::from_secs(3_600));
     bench.tell_contacts(vec![owned(requested("mine", 0, now, &["german"]), "ben", until)]);
@@ -302,7 +302,7 @@ fn a_contact_promised_an_agent_waits_while_the_agent_is_away_and_comes_first_aft
 
 #[test]
 fn an_agent_who_missed_its_own_customer_is_called_again_and_no_other_agent_is() {
-    let mut bench = Bench::new(1, vec![queue(QUEUE), agent("anna", &[]), agent("ben", &[])]);
+    let mut bench = RouterFixture::new(1, vec![queue(QUEUE), agent("anna", &[]), agent("ben", &[])]);
     bench.comes("anna");
     bench.comes("ben");
     let until = bench.now + Millis::from_secs(600);

@@ -7,7 +7,7 @@ use sha2::{Digest, Sha256};
 use tokio::sync::Mutex;
 use tonic::{Request, Response, Status};
 use trunkline_domain::facts::{ApiKey, DirectoryFact, Person, Role};
-use trunkline_domain::samples::{self, Pen, company, person, revision};
+use trunkline_domain::samples::{self, FactRecorder, company, person, revision};
 use trunkline_domain::vocabulary::{Cell, CompanyId, Epoch, Timestamp};
 use trunkline_proto::audit::v1::audit_service_server::AuditService;
 use trunkline_proto::audit::v1::*;
@@ -22,7 +22,7 @@ use super::{AURORA, BOREAL, OPERATOR, PATIENCE};
 /// Writes the directory log, and keeps what is to be in the audit log.
 #[derive(Clone)]
 pub struct Directory {
-    log: Arc<Mutex<(FactWriter<DirectoryFact>, Pen)>>,
+    log: Arc<Mutex<(FactWriter<DirectoryFact>, FactRecorder)>>,
     pub audited: Arc<std::sync::Mutex<Vec<AuditEntry>>>,
     /// While it is set, the audit log takes nothing.
     pub away: Arc<AtomicBool>,
@@ -32,7 +32,7 @@ impl Directory {
     /// With one person of each role: `administrator`, `supervisor`, …
     pub async fn new(log: &SharedLog) -> Self {
         let (writer, _) = FactWriter::open(log, Cell(0), "directory/0", Epoch(1)).await.unwrap();
-        let log = Arc::new(Mutex::new((writer, Pen::default())));
+        let log = Arc::new(Mutex::new((writer, FactRecorder::default())));
         let directory = Self { log, audited: Arc::default(), away: Arc::default() };
         directory.write(definitions()).await;
         directory

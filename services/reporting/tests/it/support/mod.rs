@@ -12,7 +12,7 @@ use tonic::transport::Channel;
 use trunkline_domain::facts::{
     AgentFact, BillingFact, ContactFact, DirectoryFact, Outcome, ReleaseOutcome, RoutingFact, UsageUnit,
 };
-use trunkline_domain::samples::{self, Call, Pen, euros, id, registered, revision, signed_in};
+use trunkline_domain::samples::{self, Call, FactRecorder, euros, id, registered, revision, signed_in};
 use trunkline_domain::vocabulary::{Cell, CompanyId, ContactEndCause, Epoch, Millis, Timestamp};
 use trunkline_proto::convert::WireFact;
 use trunkline_proto::reporting::v1::reporting_service_client::ReportingServiceClient;
@@ -41,13 +41,13 @@ pub fn call(n: u32) -> Call {
 /// Writes one log under one epoch.
 pub struct Scribe<F> {
     writer: FactWriter<F>,
-    pen: Pen,
+    pen: FactRecorder,
 }
 
 impl<F: WireFact> Scribe<F> {
     pub async fn open(log: &SharedLog, lane: &str, epoch: u64) -> Self {
         let (writer, _) = FactWriter::open(log, Cell(0), lane, Epoch(epoch)).await.unwrap();
-        Self { writer, pen: Pen::default() }
+        Self { writer, pen: FactRecorder::default() }
     }
 
     pub async fn write(&mut self, at: i64, facts: impl IntoIterator<Item = F>) {

@@ -15,7 +15,7 @@ use tokio::sync::mpsc;
 use tonic::service::Routes;
 use tonic::transport::Channel;
 use trunkline_domain::facts::*;
-use trunkline_domain::samples::{self, Call, Pen, leased, revision};
+use trunkline_domain::samples::{self, Call, FactRecorder, leased, revision};
 use trunkline_domain::vocabulary::*;
 use trunkline_proto::agent_state::v1::agent_state_service_server::AgentStateServiceServer;
 use trunkline_proto::convert::WireFact;
@@ -70,7 +70,7 @@ pub struct Process {
 /// A log written by another service.
 pub struct Told<F> {
     writer: FactWriter<F>,
-    pen: Pen,
+    pen: FactRecorder,
     at: Clock,
 }
 
@@ -78,7 +78,7 @@ impl<F: WireFact> Told<F> {
     async fn open(log: &Arc<EmbeddedLog>, lane: &str, at: &Clock) -> Self {
         let shared: trunkline_runtime::event_log::SharedLog = log.clone();
         let (writer, _) = FactWriter::open(&shared, Cell(0), lane, Epoch(1)).await.unwrap();
-        Self { writer, pen: Pen::default(), at: at.clone() }
+        Self { writer, pen: FactRecorder::default(), at: at.clone() }
     }
 
     fn tell(&mut self, facts: Vec<F>) -> trunkline_runtime::event_log::AppendTicket {

@@ -93,7 +93,7 @@ fn months_that_were_added_up_before_give_the_same_invoice_without_their_work() {
     // Only April is left in the ledger.
     desk.ledger = Ledger::default();
     publish(&mut desk, "2026-04", 79);
-    let mut pen = Pen::default();
+    let mut pen = FactRecorder::default();
     desk.ledger.fold(&pen.write(APRIL, measured("b", APRIL + DAY, 20)));
     desk.ledger.reach("cmp_aurora", 3);
     assert_eq!(of(&desk), whole);

@@ -11,7 +11,7 @@ use crate::facts::{
     Measure, Minimum, MinimumPeriod, Operator, Price, Recorded, Seller, Steps, Tariff, UsageUnit, WorkSpan,
 };
 use crate::kernel::Projection;
-use crate::samples::{self, Pen, euros, id, revision};
+use crate::samples::{self, FactRecorder, euros, id, revision};
 use crate::vocabulary::{Channel, CompanyId, DisputeId, InvoiceId, ItemId, Millis, Money, Timestamp};
 
 const HOUR: i64 = 3_600_000;
@@ -54,7 +54,7 @@ struct Desk {
     unpriced: Unpriced,
     settled: Settled,
     without_figures: bool,
-    pen: Pen,
+    pen: FactRecorder,
     made: u32,
 }
 
@@ -74,7 +74,7 @@ impl Desk {
             unpriced: Unpriced::default(),
             settled: Settled::new(),
             without_figures: false,
-            pen: Pen::default(),
+            pen: FactRecorder::default(),
             made: 0,
         };
         let operator = Operator { sellers: vec![seller], ..samples::operator() };
@@ -103,8 +103,8 @@ impl Desk {
         self.disputes.fold(&fact);
     }
 
-    fn books(&self) -> Books<'_> {
-        Books {
+    fn books(&self) -> InvoiceInputs<'_> {
+        InvoiceInputs {
             terms: &self.terms,
             ledger: &self.ledger,
             documents: &self.documents,
@@ -451,14 +451,14 @@ fn a_dispute_keeps_its_evidence_and_is_answered_once() {
     desk.record(MARCH, talk("a", MARCH + DAY, 12));
     desk.record(MARCH, talk("b", MARCH + DAY, 3));
     let invoice = desk.issue("2026-03", APRIL).unwrap();
-    let about = |contact: &str, claim: &str, cents: i64| Objection {
+    let about = |contact: &str, claim: &str, cents: i64| DisputeClaim {
         invoice_id: invoice.invoice_id.clone(),
         line_id: "ctr_aurora/1/talk_time".to_owned(),
         contact_id: (!contact.is_empty()).then(|| id(contact)),
         claim: claim.to_owned(),
         claimed_micros: cents * 10_000,
     };
-    let open = |desk: &mut Desk, whose: &CompanyId, name: &str, objection: &Objection| {
+    let open = |desk: &mut Desk, whose: &CompanyId, name: &str, objection: &DisputeClaim| {
         let contact_id = objection.contact_id.as_ref();
         let items = evidence(&desk.terms, &desk.ledger, &invoice, &objection.line_id, contact_id).unwrap();
         let dispute_id = id::<DisputeId>(&format!("dsp_{name}"));

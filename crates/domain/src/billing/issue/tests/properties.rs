@@ -16,7 +16,7 @@ proptest! {
     ) {
         let contract = if tariff { banded() } else { simple() };
         let work = if tariff { measured } else { talk };
-        let mut pen = Pen::default();
+        let mut pen = FactRecorder::default();
         let facts = minutes.iter().enumerate().map(|(nth, minutes)| {
             let at = MARCH + (nth as i64 % 5) * DAY;
             pen.write(at, work(&format!("w{nth}"), at, *minutes))

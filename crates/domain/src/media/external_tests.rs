@@ -7,12 +7,12 @@ use super::*;
 use crate::facts::{CallFailure, FlowOutReason};
 use crate::vocabulary::*;
 
-fn goes(visit: u32, to: Onward) -> Input {
+fn goes(visit: u32, to: NextDestination) -> Input {
     Input::Leave { visit, reason: FlowOutReason::ExitKey, to }
 }
 
-fn outside(otherwise: Onward) -> Onward {
-    Onward::Outside(Box::new(Outside {
+fn outside(otherwise: NextDestination) -> NextDestination {
+    NextDestination::Outside(Box::new(ExternalNumber {
         leg_id: id("leg_outside"),
         number: PhoneNumber::parse("+49305550900").unwrap(),
         trunk_id: Some(id("trk_first")),
@@ -31,12 +31,12 @@ fn another_flow_begins_with_its_hours_and_greeting_and_keeps_the_time_that_was_w
     let closed =
         Service { hours: other.hours.clone().map(|(calendar, _)| (calendar, false)), ..other.clone() };
     let finished = Input::PromptFinished { played_ms: Millis(900) };
-    let flow = |service| goes(1, Onward::Flow(Box::new(service)));
+    let flow = |service| goes(1, NextDestination::Flow(Box::new(service)));
     check_queued(
         &[
             (10, flow(other)),
             (1_000, finished.clone()),
-            (1_010, goes(2, Onward::Queue(Box::new(service().queue)))),
+            (1_010, goes(2, NextDestination::Queue(Box::new(service().queue)))),
         ],
         expect![[r#"
             @10 ContactFlowedOut {visit: 1, waited_ms: 10ms, reason: ExitKey} + FlowEntered {flow_id: flw_evening} + BusinessHoursChecked {calendar_id: cal_week, open: true} + PromptStarted {prompt: "hello"}
@@ -89,8 +89,9 @@ fn who_has_waited_too_long_may_be_sent_on() {
 
 #[test]
 fn a_caller_is_connected_with_a_number_outside_until_one_of_them_hangs_up() {
-    let talk =
-        |last| [(10, goes(1, outside(Onward::end()))), (4_000, called(CallSignal::Answered)), (9_000, last)];
+    let talk = |last| {
+        [(10, goes(1, outside(NextDestination::end()))), (4_000, called(CallSignal::Answered)), (9_000, last)]
+    };
     check_queued(
         &talk(Input::CallerBye),
         expect![[r#"
@@ -121,7 +122,7 @@ fn a_caller_is_connected_with_a_number_outside_until_one_of_them_hangs_up() {
 
 #[test]
 fn a_number_outside_that_does_not_answer_leads_on() {
-    let rest = Onward::Queue(Box::new(QueueTerms { queue_id: id("que_rest"), ..service().queue }));
+    let rest = NextDestination::Queue(Box::new(QueueTerms { queue_id: id("que_rest"), ..service().queue }));
     check_queued(
         &[(10, goes(1, outside(rest))), (20_010, Input::Tick)],
         expect![[r#"
@@ -135,7 +136,7 @@ fn a_number_outside_that_does_not_answer_leads_on() {
     );
     let busy = called(CallSignal::Failed(CallFailure::Busy));
     check_queued(
-        &[(10, goes(1, outside(Onward::end()))), (500, busy)],
+        &[(10, goes(1, outside(NextDestination::end()))), (500, busy)],
         expect![[r#"
         @10 ContactFlowedOut {visit: 1, waited_ms: 10ms, reason: ExitKey} + OutsideCalled {leg_id: leg_outside, number: +…00}
           > CallOutside {leg_id: leg_outside, number: +…00, trunk_id: Some(trk_first)}
@@ -148,7 +149,7 @@ fn a_number_outside_that_does_not_answer_leads_on() {
     "#]],
     );
     check_queued(
-        &[(10, goes(1, outside(Onward::end()))), (500, Input::CallerBye)],
+        &[(10, goes(1, outside(NextDestination::end()))), (500, Input::CallerBye)],
         expect![[r#"
         @10 ContactFlowedOut {visit: 1, waited_ms: 10ms, reason: ExitKey} + OutsideCalled {leg_id: leg_outside, number: +…00}
           > CallOutside {leg_id: leg_outside, number: +…00, trunk_id: Some(trk_first)}

@@ -10,35 +10,38 @@ fn asking(prompt: &str) -> Asking {
     Asking { prompt: prompt.to_owned(), wait_ms: Millis(5_000), tries: 2 }
 }
 
-fn way(when: &str, way: Way) -> StepWay {
+fn way(when: &str, way: StepTarget) -> StepWay {
     StepWay { when: when.to_owned(), way }
 }
 
-fn to_step(name: &str) -> Way {
-    Way::Step(name.to_owned())
+fn to_step(name: &str) -> StepTarget {
+    StepTarget::Step(name.to_owned())
 }
 
-fn step(name: &str, act: Act, ways: Vec<StepWay>, otherwise: Way) -> FlowStep {
+fn step(name: &str, act: StepAction, ways: Vec<StepWay>, otherwise: StepTarget) -> FlowStep {
     FlowStep { name: name.to_owned(), act, ways, otherwise }
 }
 
-fn own_queue() -> Way {
-    Way::To(Destination::Queue(id("que_sales")))
+fn own_queue() -> StepTarget {
+    StepTarget::To(Destination::Queue(id("que_sales")))
 }
 
 /// Key 1 leads to the number of the customer, 2 to another queue. A caller that presses nothing goes to the flow's queue.
 pub(super) fn with_steps() -> Service {
-    let digits = Act::Digits { asking: asking("number"), count_min: 2, count_max: 4, secret: false };
+    let digits = StepAction::Digits { asking: asking("number"), count_min: 2, count_max: 4, secret: false };
     let steps = vec![
         step(
             "choose",
-            Act::Menu(asking("menu")),
-            vec![way("1", to_step("customer")), way("2", Way::To(Destination::Queue(id("que_other"))))],
+            StepAction::Menu(asking("menu")),
+            vec![
+                way("1", to_step("customer")),
+                way("2", StepTarget::To(Destination::Queue(id("que_other")))),
+            ],
             own_queue(),
         ),
-        step("customer", digits, vec![way(Act::NOTHING, to_step("sorry"))], to_step("first")),
-        step("sorry", Act::Say { prompt: "sorry".to_owned() }, Vec::new(), own_queue()),
-        step("first", Act::Priority { by: -5 }, Vec::new(), own_queue()),
+        step("customer", digits, vec![way(StepAction::NOTHING, to_step("sorry"))], to_step("first")),
+        step("sorry", StepAction::Say { prompt: "sorry".to_owned() }, Vec::new(), own_queue()),
+        step("first", StepAction::Priority { by: -5 }, Vec::new(), own_queue()),
     ];
     Service { hours: None, greeting_prompt: String::new(), steps, ..service() }
 }
@@ -101,7 +104,7 @@ fn a_caller_who_presses_nothing_is_asked_again_and_then_goes_to_the_queue() {
 fn another_queue_is_looked_up_and_the_flow_s_own_takes_its_place_when_it_is_gone() {
     let answer = |way| (310, Input::Answered { number: 1, answer: Answer::Way(way) });
     let other = QueueTerms { queue_id: id("que_other"), ..service().queue };
-    let there = Some(Box::new(Onward::Queue(Box::new(other))));
+    let there = Some(Box::new(NextDestination::Queue(Box::new(other))));
     check(
         with_steps(),
         &[key(300, "2"), answer(there)],
@@ -135,10 +138,15 @@ fn another_queue_is_looked_up_and_the_flow_s_own_takes_its_place_when_it_is_gone
 
 #[test]
 fn a_program_says_who_calls_or_does_not_answer_in_time() {
-    let lookup = Act::Lookup { url: "https://crm.example/callers".to_owned(), wait_ms: Millis(1_000) };
+    let lookup = StepAction::Lookup { url: "https://crm.example/callers".to_owned(), wait_ms: Millis(1_000) };
     let steps = vec![
-        step("who", lookup, vec![way("gold", to_step("gold")), way(Act::FAILED, own_queue())], own_queue()),
-        step("gold", Act::Language { language: "de".to_owned() }, Vec::new(), own_queue()),
+        step(
+            "who",
+            lookup,
+            vec![way("gold", to_step("gold")), way(StepAction::FAILED, own_queue())],
+            own_queue(),
+        ),
+        step("gold", StepAction::Language { language: "de".to_owned() }, Vec::new(), own_queue()),
     ];
     let service = || Service { steps: steps.clone(), ..with_steps() };
     let customer = Customer {
@@ -194,13 +202,17 @@ fn a_caller_who_hangs_up_in_a_menu_left_in_the_flow() {
 
 #[test]
 fn a_survey_follows_the_agent_and_the_contact_is_served() {
-    let grade = Act::Menu(asking("grade"));
-    let steps =
-        vec![step("grade", grade, vec![way("5", Way::To(Destination::end()))], Way::To(Destination::end()))];
+    let grade = StepAction::Menu(asking("grade"));
+    let steps = vec![step(
+        "grade",
+        grade,
+        vec![way("5", StepTarget::To(Destination::end()))],
+        StepTarget::To(Destination::end()),
+    )];
     let survey = Service { flow_id: Some(id("flw_survey")), steps, ..with_steps() };
     let service = Service { steps: Vec::new(), survey: Some(Box::new(survey)), ..with_steps() };
     let bye = Input::AgentBye { offer_id: super::tests::offer_id(1) };
-    let onward = Answer::Way(Some(Box::new(Onward::end())));
+    let onward = Answer::Way(Some(Box::new(NextDestination::end())));
     let script = [
         (10, offer(1, 9_000)),
         (20, answered(1)),
@@ -241,7 +253,7 @@ fn a_survey_follows_the_agent_and_the_contact_is_served() {
 /// The directory refuses such a flow. A contact that has one all the same comes to its queue.
 #[test]
 fn steps_that_go_round_end_in_the_queue() {
-    let steps = vec![step("round", Act::Priority { by: 0 }, Vec::new(), to_step("round"))];
+    let steps = vec![step("round", StepAction::Priority { by: 0 }, Vec::new(), to_step("round"))];
     let mut contact = Contact::default();
     let service = Service { steps, ..with_steps() };
     crate::kernel::Engine::handle(

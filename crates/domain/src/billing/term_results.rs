@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use super::adjust::Kept;
+use super::adjust::TermResult;
 use super::month::Month;
 use super::terms::Terms;
 use crate::facts::{FiguresPublished, ReportFact, Tariff};
@@ -10,7 +10,7 @@ use crate::vocabulary::CompanyId;
 
 /// The fold of the reports log: of each month of a company the last revision, and in it the figure of each term.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
-pub(super) struct Reached(BTreeMap<CompanyId, BTreeMap<String, (u32, Figures)>>);
+pub(super) struct TermResults(BTreeMap<CompanyId, BTreeMap<String, (u32, Figures)>>);
 
 /// Above and below the line, by term.
 type Figures = BTreeMap<String, (u64, u64)>;
@@ -19,12 +19,12 @@ type Figures = BTreeMap<String, (u64, u64)>;
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub(super) struct Service {
     /// Those that were measured.
-    pub kept: Vec<Kept>,
+    pub kept: Vec<TermResult>,
     /// Those of which reporting published nothing so far.
     pub awaited: Vec<String>,
 }
 
-impl Reached {
+impl TermResults {
     /// Takes a publication into account. Days have no figures of terms.
     pub fn fold(&mut self, fact: &ReportFact) {
         let ReportFact::FiguresPublished(FiguresPublished { company_id, period, revision, figures, .. }) =
@@ -55,7 +55,7 @@ impl Reached {
             match published.and_then(|(_, figures)| figures.get(&credit.term)) {
                 None => service.awaited.push(credit.term.clone()),
                 Some((_, 0)) => {}
-                Some((above, below)) => service.kept.push(Kept {
+                Some((above, below)) => service.kept.push(TermResult {
                     term: credit.term.clone(),
                     target_basis_points: i64::from(agreed.target_basis_points),
                     reached: (*above, *below),

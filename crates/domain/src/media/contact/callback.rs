@@ -4,9 +4,9 @@
 //! answer, the queue visit ends and the next one counts from the same time. The log has the promise, so it outlives
 //! the media node.
 
-use super::{Call, Contact, Phase, Then, Timer, Timers, Walked};
+use super::{AfterPrompt, Call, Contact, IvrResult, Phase, Timer, Timers};
 use crate::facts::{CallFailure, ContactFact, FlowOutReason, ReleaseOutcome};
-use crate::media::input::{CallSignal, Offer, Resumed, Service};
+use crate::media::input::{CallSignal, Offer, ResumedCallback, Service};
 use crate::media::offer_leg::release;
 use crate::media::output::Output;
 use crate::vocabulary::{
@@ -31,7 +31,7 @@ pub(super) struct Callback {
 
 /// A contact's place in a queue. The contact has left its visit there and may get the place again.
 #[derive(Debug)]
-pub(super) struct Place {
+pub(super) struct QueuePlace {
     pub service: Box<Service>,
     /// The number of the contact's last visit.
     pub visit: u32,
@@ -41,7 +41,7 @@ pub(super) struct Place {
 
 /// An agent that hears the caller's phone ring.
 #[derive(Debug)]
-pub(super) struct Waits {
+pub(super) struct WaitingAgent {
     pub offer: Offer,
     /// When the queue visit began that ends if the caller answers.
     visit_since: Timestamp,
@@ -86,7 +86,7 @@ impl Contact {
 
     /// Whether the caller was just promised a callback, and hears the prompt before hanging up.
     pub(super) fn is_promised(&self) -> bool {
-        matches!(self.phase, Phase::Prompting { then: Then::Back { .. }, .. })
+        matches!(self.phase, Phase::Prompting { then: AfterPrompt::Back { .. }, .. })
     }
 
     /// When the promise ends, for a caller who is not on the line.
@@ -106,7 +106,7 @@ impl Contact {
     pub(super) fn promise(
         &mut self,
         now: Timestamp,
-        place: Place,
+        place: QueuePlace,
         promise: Promise,
         mut facts: Vec<ContactFact>,
     ) {
@@ -136,8 +136,8 @@ impl Contact {
         facts.push(ContactFact::PromptStarted { contact_id, prompt: prompt.clone() });
         self.record(now, facts);
         self.outputs.push_back(Output::Play { prompt: prompt.clone() });
-        let Place { service, visit, enqueued_at } = place;
-        let then = Then::Back { visit, enqueued_at };
+        let QueuePlace { service, visit, enqueued_at } = place;
+        let then = AfterPrompt::Back { visit, enqueued_at };
         self.phase = Phase::Prompting { service, prompt, since: now, then };
     }
 
@@ -145,20 +145,20 @@ impl Contact {
     pub(super) fn hung_up_promised(&mut self, now: Timestamp, cause: Option<ContactEndCause>) {
         match (std::mem::take(&mut self.phase), &self.call) {
             (
-                Phase::Prompting { service, prompt, since, then: Then::Back { visit, enqueued_at } },
+                Phase::Prompting { service, prompt, since, then: AfterPrompt::Back { visit, enqueued_at } },
                 Some(call),
             ) => {
                 let (contact_id, played_ms) = (call.contact_id.clone(), now.since(since));
                 self.record(now, vec![ContactFact::PromptFinished { contact_id, prompt, played_ms }]);
                 self.outputs.extend(cause.map(|cause| Output::ByeCaller { cause }));
-                self.hung_up(now, Place { service, visit, enqueued_at });
+                self.hung_up(now, QueuePlace { service, visit, enqueued_at });
             }
             (other, _) => self.phase = other,
         }
     }
 
     /// The caller is off the line from now on, and gets its place in the queue again.
-    pub(super) fn hung_up(&mut self, now: Timestamp, place: Place) {
+    pub(super) fn hung_up(&mut self, now: Timestamp, place: QueuePlace) {
         if let Some(callback) = self.call.as_mut().and_then(|call| call.callback.as_mut()) {
             callback.on_line = false;
         }
@@ -168,7 +168,7 @@ impl Contact {
 
     /// Puts the contact back into its queue at `from`, or later when the caller may not be called yet. Ends the
     /// contact when that is after the end of the promise.
-    pub(super) fn queue_again(&mut self, now: Timestamp, place: Place, from: Timestamp) {
+    pub(super) fn queue_again(&mut self, now: Timestamp, place: QueuePlace, from: Timestamp) {
         let (Some(until), Some(callback), Some(call)) = (self.kept_until(), self.promised(), &self.call)
         else {
             return;
@@ -184,7 +184,7 @@ impl Contact {
             self.phase = Phase::Promised(place);
             return;
         }
-        let Place { service, visit, enqueued_at } = place;
+        let QueuePlace { service, visit, enqueued_at } = place;
         let requested = call.queue_requested(&service, visit + 1, enqueued_at);
         self.record(now, vec![requested]);
         self.begin_visit(now, service, visit + 1, enqueued_at);
@@ -210,11 +210,11 @@ impl Contact {
     }
 
     /// Takes the contact out of its queue visit. No offer may be live.
-    pub(super) fn leave_place(&mut self) -> Option<(Place, Timestamp)> {
+    pub(super) fn leave_place(&mut self) -> Option<(QueuePlace, Timestamp)> {
         match std::mem::take(&mut self.phase) {
             Phase::Queued { service, visit, since, enqueued_at, .. } => {
                 self.timers.cancel(&Timer::WaitLimit);
-                Some((Place { service, visit, enqueued_at }, since))
+                Some((QueuePlace { service, visit, enqueued_at }, since))
             }
             other => {
                 self.phase = other;
@@ -226,7 +226,7 @@ impl Contact {
     pub(super) fn flowed_out(
         &self,
         now: Timestamp,
-        place: &Place,
+        place: &QueuePlace,
         since: Timestamp,
         reason: FlowOutReason,
     ) -> Vec<ContactFact> {
@@ -272,11 +272,17 @@ impl Contact {
         let offer_id = offer.offer_id.clone();
         if let Some((place, visit_since)) = self.leave_place() {
             self.outputs.push_back(Output::RingToAgent { offer_id });
-            self.call_back(now, place, Some(Waits { offer, visit_since }), facts);
+            self.call_back(now, place, Some(WaitingAgent { offer, visit_since }), facts);
         }
     }
 
-    fn call_back(&mut self, now: Timestamp, place: Place, waits: Option<Waits>, mut facts: Vec<ContactFact>) {
+    fn call_back(
+        &mut self,
+        now: Timestamp,
+        place: QueuePlace,
+        waits: Option<WaitingAgent>,
+        mut facts: Vec<ContactFact>,
+    ) {
         let Some(call) = &mut self.call else { return };
         let Some(callback) = &mut call.callback else { return };
         callback.called_count += 1;
@@ -324,8 +330,8 @@ impl Contact {
             agent_id: None,
             dialog: None,
         };
-        let Place { service, visit, enqueued_at } = place;
-        let Some(Waits { offer, visit_since }) = waits else {
+        let QueuePlace { service, visit, enqueued_at } = place;
+        let Some(WaitingAgent { offer, visit_since }) = waits else {
             let requested = call.queue_requested(&service, visit + 1, enqueued_at);
             self.record(now, vec![answered, requested]);
             self.outputs.push_back(Output::Music { class: service.music.clone() });
@@ -344,7 +350,7 @@ impl Contact {
         // Talk time counts from here, as with every contact.
         self.outputs.push_back(Output::Bridge { offer_id: offer.offer_id.clone() });
         self.record(now, vec![answered, connected]);
-        let place = Place { service, visit, enqueued_at };
+        let place = QueuePlace { service, visit, enqueued_at };
         self.phase = Phase::Talking { place, offer, since: now, held_by: Vec::new(), aside: None };
         self.record_by_rule(now);
     }
@@ -377,7 +383,7 @@ impl Contact {
         now: Timestamp,
         reason: CallFailure,
         left: FlowOutReason,
-    ) -> Option<(Place, Vec<ContactFact>, Vec<Output>)> {
+    ) -> Option<(QueuePlace, Vec<ContactFact>, Vec<Output>)> {
         let (place, leg_id, since, waits) = match std::mem::take(&mut self.phase) {
             Phase::CallingBack { place, leg_id, since, waits } => (place, leg_id, since, waits),
             other => {
@@ -391,7 +397,7 @@ impl Contact {
         let mut facts =
             vec![ContactFact::CallbackFailed { contact_id, leg_id: leg_id.clone(), reason, rang_ms }];
         let mut effects = vec![Output::HangUpBack { leg_id }];
-        if let Some(Waits { offer, visit_since }) = waits {
+        if let Some(WaitingAgent { offer, visit_since }) = waits {
             facts.extend(self.flowed_out(now, &place, visit_since, left));
             effects.push(Output::ByeAgent { offer_id: offer.offer_id.clone() });
             // Agent and caller did not talk, so there is nothing to wrap up.
@@ -442,11 +448,11 @@ impl Contact {
     }
 
     /// Goes on with a promise that the log has.
-    pub(super) fn resumed(&mut self, now: Timestamp, resumed: Resumed) {
+    pub(super) fn resumed(&mut self, now: Timestamp, resumed: ResumedCallback) {
         if !matches!(self.phase, Phase::New) {
             return;
         }
-        let Resumed {
+        let ResumedCallback {
             contact_id,
             node_id,
             service,
@@ -472,9 +478,9 @@ impl Contact {
             owner,
             written: false,
             transferred: false,
-            walked: Walked::default(),
+            walked: IvrResult::default(),
         });
-        self.queue_again(now, Place { service, visit, enqueued_at }, now.max(promised_at));
+        self.queue_again(now, QueuePlace { service, visit, enqueued_at }, now.max(promised_at));
     }
 
     /// Ends a contact whose caller is off the line.

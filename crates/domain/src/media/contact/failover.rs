@@ -1,14 +1,14 @@
 //! A call whose media node was lost goes on at another one, or at the node's next run. The parties are invited again in
 //! their old dialogs. A party that does not answer ends the call.
 
-use super::calling_back::Place;
-use super::outside::Stage;
+use super::callback::QueuePlace;
+use super::external::Stage;
 use super::recording::Recordings;
-use super::{Call, Contact, End, Phase, Walked};
+use super::{Call, Contact, End, IvrResult, Phase};
 use crate::facts::{ContactFact, FlowOutReason};
-use crate::media::input::{Offer, Onward, Outside, TakenOver};
+use crate::media::input::{ExternalNumber, NextDestination, Offer, TakenOver};
 use crate::media::lost_call::{LostCall, OtherSide};
-use crate::media::output::{Line, Output};
+use crate::media::output::{LegRef, Output};
 use crate::vocabulary::{CallerDigest, ContactEndCause, Millis, Party, Timestamp};
 
 impl Contact {
@@ -25,7 +25,7 @@ impl Contact {
             contact_id,
             node_id,
             leg_id,
-            walked: Walked::again(caller.clone(), priority, &service.queue),
+            walked: IvrResult::again(caller.clone(), priority, &service.queue),
             caller_digest: caller.map(|caller| CallerDigest::of(&company_id, &caller)),
             company_id: Some(company_id),
             callback: None,
@@ -37,14 +37,14 @@ impl Contact {
         self.call = Some(call);
         self.recordings = Recordings::after(recording_count);
         // The parties are invited before anything is recorded: they hear nothing until they answer.
-        self.outputs.push_back(Output::Regain(Line::Caller));
+        self.outputs.push_back(Output::Regain(LegRef::Caller));
         match &other {
             OtherSide::Queue => {}
             OtherSide::Agent { offer_id, .. } => {
-                self.outputs.push_back(Output::Regain(Line::Agent(offer_id.clone())));
+                self.outputs.push_back(Output::Regain(LegRef::Agent(offer_id.clone())));
             }
             OtherSide::Outside { leg_id, .. } => {
-                self.outputs.push_back(Output::Regain(Line::Outside(leg_id.clone())));
+                self.outputs.push_back(Output::Regain(LegRef::Outside(leg_id.clone())));
             }
         }
         self.record(lost_at, interrupted);
@@ -64,7 +64,7 @@ impl Contact {
                 };
                 let offer =
                     Offer { offer_id, agent_id, token, visit, expires_at: since, leg_id, device_uri: None };
-                let place = Place { service, visit, enqueued_at };
+                let place = QueuePlace { service, visit, enqueued_at };
                 self.phase = Phase::Talking { place, offer, since, held_by, aside: None };
                 // Before the audio: nothing is kept of what is said while the recording is paused.
                 if let Some(paused) = recorded {
@@ -74,14 +74,14 @@ impl Contact {
             }
             OtherSide::Outside { leg_id, number, since, .. } => {
                 self.outputs.push_back(Output::JoinOutside { leg_id: leg_id.clone() });
-                let outside = Outside {
+                let outside = ExternalNumber {
                     leg_id,
                     number,
                     trunk_id: None,
                     ring_ms: Millis::ZERO,
-                    otherwise: Onward::end(),
+                    otherwise: NextDestination::end(),
                 };
-                let place = Place { service, visit, enqueued_at };
+                let place = QueuePlace { service, visit, enqueued_at };
                 self.phase =
                     Phase::Outside { place, outside: Box::new(outside), stage: Stage::Talking(since) };
             }
@@ -89,19 +89,19 @@ impl Contact {
     }
 
     /// A party that was invited again has answered, or has not.
-    pub(super) fn regained(&mut self, now: Timestamp, line: &Line, answered: bool) {
+    pub(super) fn regained(&mut self, now: Timestamp, line: &LegRef, answered: bool) {
         let Some(call) = &self.call else { return };
         let (leg_id, party, agent_id) = match (line, &self.phase) {
             (_, Phase::New | Phase::Over) => return,
-            (Line::Caller, _) => (call.leg_id.clone(), Party::Caller, None),
-            (Line::Agent(offer_id), Phase::Talking { offer, .. }) if offer.offer_id == *offer_id => {
+            (LegRef::Caller, _) => (call.leg_id.clone(), Party::Caller, None),
+            (LegRef::Agent(offer_id), Phase::Talking { offer, .. }) if offer.offer_id == *offer_id => {
                 (offer.leg_id.clone(), Party::Agent, Some(offer.agent_id.clone()))
             }
-            (Line::Outside(leg_id), Phase::Outside { outside, .. }) if outside.leg_id == *leg_id => {
+            (LegRef::Outside(leg_id), Phase::Outside { outside, .. }) if outside.leg_id == *leg_id => {
                 (leg_id.clone(), Party::Outside, None)
             }
             // The contact has gone on without this party.
-            (Line::Agent(_) | Line::Outside(_), _) => return,
+            (LegRef::Agent(_) | LegRef::Outside(_), _) => return,
         };
         if !answered {
             let (cause, flow_out) = (ContactEndCause::MediaLost, Some(FlowOutReason::MediaLost));

@@ -1,9 +1,9 @@
 //! Calls to an external number, through a trunk, for a caller that has left its queue.
 
-use super::calling_back::Place;
+use super::callback::QueuePlace;
 use super::{Contact, End, Phase, Timer};
 use crate::facts::{CallFailure, ContactFact};
-use crate::media::input::{CallSignal, Outside};
+use crate::media::input::{CallSignal, ExternalNumber};
 use crate::media::output::Output;
 use crate::vocabulary::{ContactEndCause, LegId, Party, Timestamp};
 
@@ -21,12 +21,12 @@ impl Contact {
     pub(super) fn call_outside(
         &mut self,
         now: Timestamp,
-        place: Place,
-        outside: Box<Outside>,
+        place: QueuePlace,
+        outside: Box<ExternalNumber>,
         mut facts: Vec<ContactFact>,
     ) {
         let Some(call) = &self.call else { return };
-        let Outside { leg_id, number, trunk_id, ring_ms, .. } = (*outside).clone();
+        let ExternalNumber { leg_id, number, trunk_id, ring_ms, .. } = (*outside).clone();
         facts.push(ContactFact::OutsideCalled {
             contact_id: call.contact_id.clone(),
             company_id: place.service.company_id.clone(),
@@ -93,8 +93,8 @@ impl Contact {
     pub(super) fn end_outside(
         &self,
         now: Timestamp,
-        place: Place,
-        outside: Outside,
+        place: QueuePlace,
+        outside: ExternalNumber,
         stage: Stage,
         by: Party,
     ) -> (Vec<ContactFact>, Vec<Output>) {

@@ -4,14 +4,14 @@ use super::check::check;
 use super::describe::{difference, difference_again};
 use super::plan::compare;
 use super::{
-    ApplyRevision, Change, Directory, Placed, Plan, Problem, Rejection, Wanted, WantedContract, plan,
+    ApplyRevision, Change, DesiredState, Directory, Located, Plan, Problem, Rejection, WantedContract, plan,
 };
 use crate::facts::{DefinitionKind, DirectoryFact};
 use crate::vocabulary::Timestamp;
 
 /// The preview of a configuration change.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
-pub struct Foreseen {
+pub struct ChangePreview {
     /// From when it would count.
     pub effective_at: Timestamp,
     /// What would change: what is removed first.
@@ -49,7 +49,7 @@ impl Directory {
     ///
     /// # Errors
     /// Why it would be refused.
-    pub fn foresee(&self, now: Timestamp, order: &ApplyRevision) -> Result<Foreseen, Rejection> {
+    pub fn foresee(&self, now: Timestamp, order: &ApplyRevision) -> Result<ChangePreview, Rejection> {
         let withdrawn_at = order.withdraws.map(|revision| self.planned_for(revision, now)).transpose()?;
         // A document that takes the place of a planned one counts when that one would have.
         let instead_at = withdrawn_at.filter(|_| order.wanted.is_some());
@@ -86,7 +86,7 @@ impl Directory {
         }
         let notices =
             order.wanted.iter().flat_map(|it| after.changed_later(self, it, &changes, effective_at));
-        Ok(Foreseen { effective_at, notices: notices.collect(), changes, facts })
+        Ok(ChangePreview { effective_at, notices: notices.collect(), changes, facts })
     }
 
     /// For when a revision is planned.
@@ -127,7 +127,7 @@ impl Directory {
     fn changed_later(
         &self,
         old: &Self,
-        wanted: &Wanted,
+        wanted: &DesiredState,
         changes: &[Change],
         effective_at: Timestamp,
     ) -> Vec<Problem> {
@@ -216,21 +216,21 @@ impl Directory {
     }
 
     /// The configuration in force at an instant, as a document would have it. The place of a definition is its name.
-    fn wanted_at(&self, at: Timestamp) -> Option<Wanted> {
+    fn wanted_at(&self, at: Timestamp) -> Option<DesiredState> {
         fn named<'a, T: Clone + 'a>(
             all: impl Iterator<Item = &'a T>,
             name: impl Fn(&T) -> String,
-        ) -> Vec<Placed<T>> {
-            all.map(|it| Placed { path: name(it), wanted: it.clone() }).collect()
+        ) -> Vec<Located<T>> {
+            all.map(|it| Located { path: name(it), wanted: it.clone() }).collect()
         }
         let operator = self.operator(at)?.clone();
         let contracts = self.contract_ids(at).flat_map(|contract_id| self.contract_versions(contract_id));
-        let contracts = contracts.map(|contract| Placed {
+        let contracts = contracts.map(|contract| Located {
             path: format!("contract {}", contract.contract_id),
             wanted: WantedContract { contract: contract.clone(), dated: true },
         });
-        Some(Wanted {
-            operator: Placed { path: "operator".to_owned(), wanted: operator },
+        Some(DesiredState {
+            operator: Located { path: "operator".to_owned(), wanted: operator },
             skills: named(self.skills(at), |it| format!("skill {}", it.skill_id)),
             calendars: named(self.calendars(at), |it| format!("calendar {}", it.calendar_id)),
             companies: named(self.companies(at), |it| format!("company {}", it.company_id)),

@@ -3,7 +3,7 @@
 
 use std::collections::BTreeSet;
 
-use super::matching::{Fresh, Misses};
+use super::matching::{MatchCandidates, Misses};
 use super::pools::Pools;
 use super::rings::Rings;
 use super::selection::Want;
@@ -14,8 +14,8 @@ use crate::routing::engine::{Router, Timer};
 use crate::routing::queue::unserved::leads_out;
 use crate::routing::queue::waiting::{Rank, Waiting};
 use crate::routing::state::agents::AgentView;
-use crate::routing::state::book::Book;
-use crate::routing::state::talks::Wants;
+use crate::routing::state::book::RoutingState;
+use crate::routing::state::last_agents::PreferredAgentIndex;
 use crate::vocabulary::{AgentId, ContactId, Millis, Timestamp};
 
 /// How long the router keeps a contact from an agent who missed it, when the contact's queue was never defined.
@@ -23,7 +23,7 @@ const REOFFER_AFTER_DEFAULT: Millis = Millis(30_000);
 
 /// The dirty set: everything that the next turn must re-examine.
 #[derive(Debug, Default)]
-pub(crate) struct Touched {
+pub(crate) struct DirtySet {
     /// The directory changed, or the router has just caught up.
     pub directory: bool,
     /// Look at every contact and agent: the last turn reached its limit of pairs.
@@ -32,10 +32,10 @@ pub(crate) struct Touched {
     agents: Vec<AgentId>,
 }
 
-impl Touched {
+impl DirtySet {
     /// Contacts that may wait in vain for the one agent they want: those that changed, and those that want an
     /// agent who changed.
-    pub(crate) fn wanting(&self, wants: &Wants) -> BTreeSet<ContactId> {
+    pub(crate) fn wanting(&self, wants: &PreferredAgentIndex) -> BTreeSet<ContactId> {
         if self.directory {
             return wants.all().cloned().collect();
         }
@@ -46,7 +46,7 @@ impl Touched {
 
 /// Tells which agents missed which contacts a short time ago.
 pub(crate) struct Missed<'a> {
-    pub book: &'a Book,
+    pub book: &'a RoutingState,
     pub directory: &'a Directory,
     pub now: Timestamp,
 }
@@ -120,8 +120,9 @@ impl Router {
     }
 
     /// Brings the pools up to date. Returns the contacts, agents and companies that may find a match now.
-    pub(crate) fn freshen(&mut self) -> Fresh {
-        let mut fresh = Fresh { all: std::mem::take(&mut self.touched.all), ..Fresh::default() };
+    pub(crate) fn freshen(&mut self) -> MatchCandidates {
+        let mut fresh =
+            MatchCandidates { all: std::mem::take(&mut self.touched.all), ..MatchCandidates::default() };
         if std::mem::take(&mut self.touched.directory) {
             self.replan_retired();
             let known = self.directory.agents(self.now);

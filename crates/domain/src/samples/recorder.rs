@@ -7,9 +7,9 @@ use crate::vocabulary::{Cell, Epoch, EventId, LogName, Timestamp};
 
 /// Writes facts to all logs of the first cell. Each gets the next number of its stream, and an id that follows from both.
 #[derive(Debug, Clone, Default)]
-pub struct Pen(BTreeMap<(LogName, String), u64>);
+pub struct FactRecorder(BTreeMap<(LogName, String), u64>);
 
-impl Pen {
+impl FactRecorder {
     /// A fact that happened at that time, and was recorded at once.
     pub fn write<F: LogFact>(&mut self, at: i64, fact: F) -> Recorded<F> {
         let stream = fact.stream();
@@ -26,7 +26,7 @@ impl Pen {
     }
 }
 
-/// The facts of one decision, as the record at that position of their log. Cheaper than a [`Pen`], which it needs none of: every
+/// The facts of one decision, as the record at that position of their log. Cheaper than a [`FactRecorder`], which it needs none of: every
 /// fact is the first of its stream, and its id follows from the position.
 pub fn record<F: LogFact>(at: i64, position: u64, facts: impl IntoIterator<Item = F>) -> Outcome<F> {
     let log = &F::LOG.as_str()[..1];

@@ -7,13 +7,13 @@ use super::tests::{answered, granted, id, line, offer, offer_id, service};
 use super::*;
 use crate::facts::About;
 use crate::kernel::{Engine, Projection};
-use crate::samples::Pen;
+use crate::samples::FactRecorder;
 use crate::vocabulary::*;
 
 pub(super) fn opened(callback: Option<Promise>) -> Input {
     let channel = if callback.is_some() { Channel::Voice } else { Channel::Email };
     let service = Service { flow_id: None, hours: None, greeting_prompt: String::new(), ..service() };
-    Input::Opened(Box::new(Opened {
+    Input::Opened(Box::new(OpenedContact {
         contact_id: id("ctc_1"),
         node_id: id("nod_1"),
         service: Box::new(service),
@@ -42,7 +42,7 @@ pub(super) fn tell(contact: &mut Contact, script: &[(i64, Input)]) -> (String, V
 
 /// What the log has of a contact.
 pub(super) fn folded(outputs: &[Output]) -> LiveContacts {
-    let (mut live, mut pen) = (LiveContacts::default(), Pen::default());
+    let (mut live, mut pen) = (LiveContacts::default(), FactRecorder::default());
     for output in outputs {
         let Output::Record { at, facts } = output else { continue };
         for fact in facts {
@@ -130,11 +130,11 @@ fn what_is_written_is_not_lost_with_its_node_and_goes_back_to_who_had_it() {
         let (contact_id, lost) = live.take().next().unwrap();
         let closed = lost.closed(&contact_id, Timestamp(6_000));
         assert_eq!(closed.is_empty(), stops, "{closed:?}");
-        let Written { queue_id, visit, enqueued_at, agent_id } = lost.written().unwrap();
+        let DigitalContactState { queue_id, visit, enqueued_at, agent_id } = lost.written().unwrap();
         assert_eq!((queue_id, visit, enqueued_at), (id("que_sales"), 1, Timestamp(0)));
         assert_eq!((agent_id.clone(), lost.kept()), (Some(id("agt_anna")), None));
         let owner = agent_id.map(|agent_id| Owner { agent_id, until: Timestamp(60_000) });
-        let reopened = Reopened {
+        let reopened = ReopenedContact {
             contact_id,
             node_id: id("nod_1"),
             service: Box::new(service()),

@@ -12,12 +12,12 @@ const CALLERS_MAX: usize = 100_000;
 
 /// The agent that each caller talked to last.
 #[derive(Debug, Clone, Default)]
-pub(crate) struct Talks {
+pub(crate) struct LastAgents {
     by_caller: BTreeMap<CallerDigest, (Timestamp, AgentId)>,
     by_time: BTreeSet<(Timestamp, CallerDigest)>,
 }
 
-impl Talks {
+impl LastAgents {
     /// An agent has answered a caller.
     pub(crate) fn talked(&mut self, caller: CallerDigest, agent_id: &AgentId, at: Timestamp) {
         if let Some((before, _)) = self.by_caller.insert(caller, (at, agent_id.clone())) {
@@ -49,9 +49,9 @@ impl Talks {
 
 /// The contacts that have a preferred agent, by agent.
 #[derive(Debug, Clone, Default)]
-pub(crate) struct Wants(BTreeMap<AgentId, BTreeSet<ContactId>>);
+pub(crate) struct PreferredAgentIndex(BTreeMap<AgentId, BTreeSet<ContactId>>);
 
-impl Wants {
+impl PreferredAgentIndex {
     pub(crate) fn is_empty(&self) -> bool {
         self.0.is_empty()
     }
@@ -81,8 +81,8 @@ impl Wants {
 }
 
 crate::saved_records! {
-    Talks { by_caller, by_time }
-    Wants { 0 }
+    LastAgents { by_caller, by_time }
+    PreferredAgentIndex { 0 }
 }
 
 #[cfg(test)]
@@ -93,11 +93,11 @@ mod tests {
     fn callers_are_remembered_up_to_a_limit_and_none_for_ever() {
         let caller = |number| CallerDigest::new(number).unwrap();
         let (anna, ben) = (AgentId::from_name("anna").unwrap(), AgentId::from_name("ben").unwrap());
-        let mut talks = Talks::default();
+        let mut talks = LastAgents::default();
         for number in 1..=CALLERS_MAX as u64 {
             talks.talked(caller(number), &anna, Timestamp(number as i64));
         }
-        let known = |talks: &Talks, number, now| {
+        let known = |talks: &LastAgents, number, now| {
             talks.last(caller(number), REMEMBERED_MAX, Timestamp(now)).map(ToString::to_string)
         };
         assert_eq!(known(&talks, 1, 200_000), Some("agt_anna".to_owned()));

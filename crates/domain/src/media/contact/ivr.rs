@@ -1,16 +1,16 @@
 //! The IVR: a caller hears prompts, chooses from DTMF menus and enters digits. The contact then goes to the flow's queue, or
 //! where a step leads. A survey may follow the conversation; it is a flow as well.
 
-use super::calling_back::Place;
+use super::callback::QueuePlace;
 use super::consulting::disconnected;
 use super::{Contact, Phase, Timer};
 use crate::facts::{About, ContactFact};
-use crate::media::input::{Onward, QueueTerms, Service};
+use crate::media::input::{NextDestination, QueueTerms, Service};
 use crate::media::output::Output;
 use crate::media::question::{Answer, Customer, Question};
 use crate::vocabulary::{
-    Act, Channel, ContactEndCause, ContactId, Destination, FlowStep, Key, Millis, NumberOf, PRIORITIES,
-    Party, PhoneNumber, RecordingEnd, Timestamp, Way,
+    Channel, ContactEndCause, ContactId, Destination, FlowStep, Key, Millis, NumberOf, PRIORITIES, Party,
+    PhoneNumber, RecordingEnd, StepAction, StepTarget, Timestamp,
 };
 
 /// The music of a caller who is expected to press keys: silence.
@@ -25,7 +25,7 @@ const NOTE_LEN_MAX: usize = 200;
 
 /// A caller's progress through the IVR steps of a flow.
 #[derive(Debug)]
-pub(super) struct Walk {
+pub(super) struct IvrSession {
     service: Box<Service>,
     /// The number of the queue visit that comes next.
     visit: u32,
@@ -33,11 +33,11 @@ pub(super) struct Walk {
     enqueued_at: Option<Timestamp>,
     /// The place of the step in the flow.
     step: usize,
-    doing: Doing,
+    doing: IvrActivity,
 }
 
 #[derive(Debug)]
-enum Doing {
+enum IvrActivity {
     /// The caller hears the prompt of the step. For a step that asks, nothing is pressed yet.
     Saying { prompt: String, since: Timestamp, tries: u32 },
     /// The caller is to press a key. `keys` is what it has pressed.
@@ -48,7 +48,7 @@ enum Doing {
 
 /// The data that IVR steps have collected for a contact.
 #[derive(Debug, Default)]
-pub(super) struct Walked {
+pub(super) struct IvrResult {
     /// Steps taken.
     count: u32,
     /// What is added to the priority of queues.
@@ -65,7 +65,7 @@ pub(super) struct Walked {
     surveyed: bool,
 }
 
-impl Walked {
+impl IvrResult {
     /// The numbers that steps may decide by.
     pub fn between(caller: Option<PhoneNumber>, dialled: Option<PhoneNumber>) -> Self {
         Self { caller, dialled, ..Self::default() }
@@ -108,14 +108,14 @@ impl Walked {
     }
 }
 
-impl Walk {
+impl IvrSession {
     fn step(&self) -> Option<&FlowStep> {
         self.service.steps.get(self.step)
     }
 
     /// The fact that ends the prompt that the caller hears.
     pub fn cut(&self, contact_id: &ContactId, now: Timestamp) -> Option<ContactFact> {
-        let Doing::Saying { prompt, since, .. } = &self.doing else { return None };
+        let IvrActivity::Saying { prompt, since, .. } = &self.doing else { return None };
         let (contact_id, prompt) = (contact_id.clone(), prompt.clone());
         Some(ContactFact::PromptFinished { contact_id, prompt, played_ms: now.since(*since) })
     }
@@ -131,37 +131,37 @@ impl Contact {
         enqueued_at: Option<Timestamp>,
         facts: Vec<ContactFact>,
     ) {
-        let doing = Doing::Asking { number: 0 };
-        self.take_step(now, Walk { service, visit, enqueued_at, step: 0, doing }, facts);
+        let doing = IvrActivity::Asking { number: 0 };
+        self.take_step(now, IvrSession { service, visit, enqueued_at, step: 0, doing }, facts);
     }
 
-    fn take_step(&mut self, now: Timestamp, walk: Walk, facts: Vec<ContactFact>) {
+    fn take_step(&mut self, now: Timestamp, walk: IvrSession, facts: Vec<ContactFact>) {
         let Some(call) = &mut self.call else { return };
         call.walked.count += 1;
         let step = walk.step().filter(|_| call.walked.count <= STEPS_TAKEN_MAX).cloned();
         let Some(step) = step else { return self.own_queue(now, walk, facts) };
         let digits = call.walked.digits.clone();
         match step.act {
-            Act::Say { prompt } => self.say_step(now, walk, prompt, 0, facts),
-            Act::Menu(asking) | Act::Digits { asking, .. } => {
+            StepAction::Say { prompt } => self.say_step(now, walk, prompt, 0, facts),
+            StepAction::Menu(asking) | StepAction::Digits { asking, .. } => {
                 self.say_step(now, walk, asking.prompt, asking.tries, facts);
             }
-            Act::Hours { calendar_id } => {
+            StepAction::Hours { calendar_id } => {
                 self.ask(now, walk, Question::Hours(calendar_id), Millis::ZERO, facts);
             }
-            Act::Lookup { url, wait_ms } => {
+            StepAction::Lookup { url, wait_ms } => {
                 self.ask(now, walk, Question::Customer { url, wait_ms, digits }, wait_ms, facts);
             }
-            Act::Language { language } => {
+            StepAction::Language { language } => {
                 call.walked.language.clone_from(&language);
                 self.outputs.push_back(Output::Language { language });
                 self.step_taken(now, walk, "", "", facts);
             }
-            Act::Priority { by } => {
+            StepAction::Priority { by } => {
                 call.walked.priority = call.walked.priority.saturating_add(by);
                 self.step_taken(now, walk, "", "", facts);
             }
-            Act::Number { of } => {
+            StepAction::Number { of } => {
                 let number = call.walked.number(of).to_owned();
                 self.step_taken(now, walk, &number, "", facts);
             }
@@ -172,7 +172,7 @@ impl Contact {
     fn say_step(
         &mut self,
         now: Timestamp,
-        mut walk: Walk,
+        mut walk: IvrSession,
         prompt: String,
         tries: u32,
         mut facts: Vec<ContactFact>,
@@ -185,28 +185,35 @@ impl Contact {
         facts.push(ContactFact::PromptStarted { contact_id, prompt: prompt.clone() });
         self.record(now, facts);
         self.outputs.push_back(Output::Play { prompt: prompt.clone() });
-        walk.doing = Doing::Saying { prompt, since: now, tries };
+        walk.doing = IvrActivity::Saying { prompt, since: now, tries };
         self.phase = Phase::Stepping(Box::new(walk));
     }
 
     /// Waits for the caller's next key, after `facts`. A step that asks for none is over.
-    fn listen(&mut self, now: Timestamp, mut walk: Walk, keys: String, tries: u32, facts: Vec<ContactFact>) {
+    fn listen(
+        &mut self,
+        now: Timestamp,
+        mut walk: IvrSession,
+        keys: String,
+        tries: u32,
+        facts: Vec<ContactFact>,
+    ) {
         let Some(wait_ms) = walk.step().and_then(|it| it.act.asking()).map(|it| it.wait_ms) else {
             return self.step_taken(now, walk, "", "", facts);
         };
         self.record(now, facts);
-        if !matches!(walk.doing, Doing::Listening { .. }) {
+        if !matches!(walk.doing, IvrActivity::Listening { .. }) {
             self.outputs.push_back(Output::Music { class: QUIET.to_owned() });
         }
         self.timers.set(Timer::Step, now + wait_ms);
-        walk.doing = Doing::Listening { keys, tries };
+        walk.doing = IvrActivity::Listening { keys, tries };
         self.phase = Phase::Stepping(Box::new(walk));
     }
 
     fn ask(
         &mut self,
         now: Timestamp,
-        mut walk: Walk,
+        mut walk: IvrSession,
         question: Question,
         wait_ms: Millis,
         facts: Vec<ContactFact>,
@@ -219,12 +226,12 @@ impl Contact {
         }
         self.timers.set(Timer::Step, now + wait_ms + ANSWER_WITHIN);
         self.outputs.push_back(Output::Ask { number, question });
-        walk.doing = Doing::Asking { number };
+        walk.doing = IvrActivity::Asking { number };
         self.phase = Phase::Stepping(Box::new(walk));
     }
 
     /// Takes the caller out of its step, which the next function decides about.
-    fn leave_step(&mut self) -> Option<Walk> {
+    fn leave_step(&mut self) -> Option<IvrSession> {
         match std::mem::take(&mut self.phase) {
             Phase::Stepping(walk) => {
                 self.timers.cancel(&Timer::Step);
@@ -240,11 +247,13 @@ impl Contact {
     /// The prompt of a step is over.
     pub(super) fn step_said(&mut self, now: Timestamp, played_ms: Millis) {
         // The end of a prompt that a key cut short comes later, and means nothing.
-        if !matches!(&self.phase, Phase::Stepping(walk) if matches!(walk.doing, Doing::Saying { .. })) {
+        if !matches!(&self.phase, Phase::Stepping(walk) if matches!(walk.doing, IvrActivity::Saying { .. })) {
             return;
         }
         let Some(walk) = self.leave_step() else { return };
-        let (Doing::Saying { prompt, tries, .. }, Some(call)) = (&walk.doing, &self.call) else { return };
+        let (IvrActivity::Saying { prompt, tries, .. }, Some(call)) = (&walk.doing, &self.call) else {
+            return;
+        };
         let (contact_id, tries) = (call.contact_id.clone(), *tries);
         let said = ContactFact::PromptFinished { contact_id, prompt: prompt.clone(), played_ms };
         self.listen(now, walk, String::new(), tries, vec![said]);
@@ -254,18 +263,18 @@ impl Contact {
     pub(super) fn step_over(&mut self, now: Timestamp) {
         let Some(walk) = self.leave_step() else { return };
         match (&walk.doing, walk.step().map(|it| &it.act)) {
-            (Doing::Listening { keys, .. }, Some(Act::Digits { count_min, .. }))
+            (IvrActivity::Listening { keys, .. }, Some(StepAction::Digits { count_min, .. }))
                 if keys.len() >= *count_min as usize =>
             {
                 let keys = keys.clone();
                 self.typed(now, walk, &keys, Vec::new());
             }
-            (Doing::Listening { tries, .. }, _) => {
+            (IvrActivity::Listening { tries, .. }, _) => {
                 let tries = *tries;
                 self.ask_again(now, walk, tries, Vec::new());
             }
-            (Doing::Asking { .. }, Some(Act::Lookup { .. })) => {
-                self.step_taken(now, walk, Act::FAILED, "", Vec::new());
+            (IvrActivity::Asking { .. }, Some(StepAction::Lookup { .. })) => {
+                self.step_taken(now, walk, StepAction::FAILED, "", Vec::new());
             }
             _ => self.own_queue(now, walk, Vec::new()),
         }
@@ -275,22 +284,22 @@ impl Contact {
     pub(super) fn step_key(&mut self, now: Timestamp, key: Key) -> bool {
         let Phase::Stepping(walk) = &self.phase else { return false };
         let (mut keys, tries) = match &walk.doing {
-            Doing::Saying { tries, .. } if *tries > 0 => (String::new(), *tries),
-            Doing::Listening { keys, tries } => (keys.clone(), *tries),
+            IvrActivity::Saying { tries, .. } if *tries > 0 => (String::new(), *tries),
+            IvrActivity::Listening { keys, tries } => (keys.clone(), *tries),
             // Nothing is asked.
-            Doing::Saying { .. } | Doing::Asking { .. } => return true,
+            IvrActivity::Saying { .. } | IvrActivity::Asking { .. } => return true,
         };
         let Some(walk) = self.leave_step() else { return true };
         let Some(act) = walk.step().map(|it| it.act.clone()) else { return true };
         let cut = self.call.as_ref().and_then(|call| walk.cut(&call.contact_id, now)).into_iter().collect();
         match (act, key.as_str()) {
-            (Act::Digits { count_min, .. }, "#") if keys.len() >= count_min as usize => {
+            (StepAction::Digits { count_min, .. }, "#") if keys.len() >= count_min as usize => {
                 self.typed(now, walk, &keys, cut);
             }
-            (Act::Digits { .. }, "#") => self.ask_again(now, walk, tries, cut),
+            (StepAction::Digits { .. }, "#") => self.ask_again(now, walk, tries, cut),
             // The caller begins anew.
-            (Act::Digits { .. }, "*") => self.listen(now, walk, String::new(), tries, cut),
-            (Act::Digits { count_max, .. }, digit) => {
+            (StepAction::Digits { .. }, "*") => self.listen(now, walk, String::new(), tries, cut),
+            (StepAction::Digits { count_max, .. }, digit) => {
                 keys.push_str(digit);
                 match keys.len() >= count_max as usize {
                     true => self.typed(now, walk, &keys, cut),
@@ -308,16 +317,16 @@ impl Contact {
         true
     }
 
-    fn ask_again(&mut self, now: Timestamp, walk: Walk, tries: u32, facts: Vec<ContactFact>) {
+    fn ask_again(&mut self, now: Timestamp, walk: IvrSession, tries: u32, facts: Vec<ContactFact>) {
         let prompt = walk.step().map(|it| it.act.prompt().to_owned()).unwrap_or_default();
         match tries {
-            0 | 1 => self.step_taken(now, walk, Act::NOTHING, "", facts),
+            0 | 1 => self.step_taken(now, walk, StepAction::NOTHING, "", facts),
             tries => self.say_step(now, walk, prompt, tries - 1, facts),
         }
     }
 
-    fn typed(&mut self, now: Timestamp, walk: Walk, digits: &str, facts: Vec<ContactFact>) {
-        let secret = walk.step().is_none_or(|it| matches!(it.act, Act::Digits { secret: true, .. }));
+    fn typed(&mut self, now: Timestamp, walk: IvrSession, digits: &str, facts: Vec<ContactFact>) {
+        let secret = walk.step().is_none_or(|it| matches!(it.act, StepAction::Digits { secret: true, .. }));
         let Some(call) = &mut self.call else { return };
         digits.clone_into(&mut call.walked.digits);
         if let Some(step) = walk.step().filter(|_| !secret) {
@@ -327,7 +336,7 @@ impl Contact {
     }
 
     pub(super) fn answered(&mut self, now: Timestamp, number: u32, answer: Answer) {
-        let asked = |walk: &Walk| matches!(walk.doing, Doing::Asking { number: asked } if asked == number);
+        let asked = |walk: &IvrSession| matches!(walk.doing, IvrActivity::Asking { number: asked } if asked == number);
         if !matches!(&self.phase, Phase::Stepping(walk) if asked(walk)) {
             return;
         }
@@ -336,9 +345,15 @@ impl Contact {
             Answer::Way(Some(to)) => self.out_of_flow(now, walk, *to, Vec::new()),
             Answer::Way(None) => self.own_queue(now, walk, Vec::new()),
             Answer::Hours { open } => {
-                self.step_taken(now, walk, if open { Act::OPEN } else { Act::CLOSED }, "", Vec::new());
+                self.step_taken(
+                    now,
+                    walk,
+                    if open { StepAction::OPEN } else { StepAction::CLOSED },
+                    "",
+                    Vec::new(),
+                );
             }
-            Answer::Customer(None) => self.step_taken(now, walk, Act::FAILED, "", Vec::new()),
+            Answer::Customer(None) => self.step_taken(now, walk, StepAction::FAILED, "", Vec::new()),
             Answer::Customer(Some(Customer { answer, note, language, priority })) => {
                 let Some(call) = &mut self.call else { return };
                 call.walked.priority = call.walked.priority.saturating_add(priority);
@@ -358,14 +373,14 @@ impl Contact {
     fn step_taken(
         &mut self,
         now: Timestamp,
-        mut walk: Walk,
+        mut walk: IvrSession,
         outcome: &str,
         digits: &str,
         mut facts: Vec<ContactFact>,
     ) {
         let (Some(step), Some(call)) = (walk.step().cloned(), &mut self.call) else { return };
         // Whose number it is stands with the contact's arrival already.
-        let told = if matches!(step.act, Act::Number { .. }) { "" } else { outcome };
+        let told = if matches!(step.act, StepAction::Number { .. }) { "" } else { outcome };
         let language = std::mem::take(&mut call.walked.language);
         facts.extend(walk.service.flow_id.clone().map(|flow_id| ContactFact::FlowStepTaken {
             contact_id: call.contact_id.clone(),
@@ -377,35 +392,41 @@ impl Contact {
             language,
         }));
         match step.way(outcome) {
-            Way::Step(name) => {
+            StepTarget::Step(name) => {
                 let steps = &walk.service.steps;
                 // The directory refuses a way to a step that is not there. Behind the last one comes the queue.
                 walk.step = steps.iter().position(|it| it.name == *name).unwrap_or(steps.len());
                 self.take_step(now, walk, facts);
             }
-            Way::To(Destination::Queue(queue_id)) if *queue_id == walk.service.queue.queue_id => {
+            StepTarget::To(Destination::Queue(queue_id)) if *queue_id == walk.service.queue.queue_id => {
                 self.own_queue(now, walk, facts);
             }
-            Way::To(to) => self.ask(now, walk, Question::Way(to.clone()), Millis::ZERO, facts),
+            StepTarget::To(to) => self.ask(now, walk, Question::Way(to.clone()), Millis::ZERO, facts),
         }
     }
 
     /// Goes on to the queue of the flow.
-    fn own_queue(&mut self, now: Timestamp, walk: Walk, facts: Vec<ContactFact>) {
+    fn own_queue(&mut self, now: Timestamp, walk: IvrSession, facts: Vec<ContactFact>) {
         let queue = Box::new(walk.service.queue.clone());
-        self.out_of_flow(now, walk, Onward::Queue(queue), facts);
+        self.out_of_flow(now, walk, NextDestination::Queue(queue), facts);
     }
 
-    fn out_of_flow(&mut self, now: Timestamp, walk: Walk, to: Onward, mut facts: Vec<ContactFact>) {
+    fn out_of_flow(
+        &mut self,
+        now: Timestamp,
+        walk: IvrSession,
+        to: NextDestination,
+        mut facts: Vec<ContactFact>,
+    ) {
         let Some(call) = &mut self.call else { return };
         if let Some(note) = call.walked.note() {
             let about = About { channel: Channel::Voice, subject: note.clone(), ..About::default() };
             facts.push(ContactFact::ContactDescribed { contact_id: call.contact_id.clone(), about });
             self.outputs.push_back(Output::Note { text: note });
         }
-        let Walk { service, visit, enqueued_at, .. } = walk;
+        let IvrSession { service, visit, enqueued_at, .. } = walk;
         let enqueued_at = enqueued_at.unwrap_or(now);
-        self.go_on_without_music(now, Place { service, visit: visit - 1, enqueued_at }, to, facts);
+        self.go_on_without_music(now, QueuePlace { service, visit: visit - 1, enqueued_at }, to, facts);
     }
 
     /// The step in which the caller may press keys now.
@@ -433,7 +454,7 @@ impl Contact {
         facts.extend(recorded);
         (call.owner, call.transferred, call.callback, call.walked.surveyed) = (None, true, None, true);
         self.outputs.push_back(Output::Unbridge);
-        self.go_on_without_music(now, place, Onward::Flow(survey), facts);
+        self.go_on_without_music(now, place, NextDestination::Flow(survey), facts);
         self.let_go(offer);
     }
 }

@@ -1,6 +1,6 @@
 //! Resolves a contact's queue, flow and next destinations from the directory.
 
-use super::input::{Onward, Outside, QueueTerms, Service};
+use super::input::{ExternalNumber, NextDestination, QueueTerms, Service};
 use crate::directory::Directory;
 use crate::facts::{Company, Flow, Queue};
 use crate::vocabulary::{Destination, ExitCause, FlowId, LegId, PhoneNumber, Promise, Timestamp};
@@ -11,7 +11,7 @@ const CLOSED_COUNT_MAX: u32 = 20;
 
 /// Resolves destinations in the directory as of one instant.
 #[derive(Clone, Copy)]
-pub struct Ways<'a> {
+pub struct DestinationResolver<'a> {
     directory: &'a Directory,
     at: Timestamp,
     /// Gives the ids of legs to external numbers.
@@ -20,7 +20,7 @@ pub struct Ways<'a> {
     closed_count: u32,
 }
 
-impl<'a> Ways<'a> {
+impl<'a> DestinationResolver<'a> {
     /// The directory at `at`. `leg` gives a new id for each leg to an external number.
     pub fn new(directory: &'a Directory, at: Timestamp, leg: &'a dyn Fn() -> LegId) -> Self {
         Self { directory, at, leg, closed_count: 0 }
@@ -30,14 +30,14 @@ impl<'a> Ways<'a> {
     ///
     /// # Errors
     /// What the directory does not have.
-    pub fn onward(&self, to: &Destination, caller: Option<&str>) -> Result<Onward, String> {
+    pub fn onward(&self, to: &Destination, caller: Option<&str>) -> Result<NextDestination, String> {
         let (directory, at) = (self.directory, self.at);
         match to {
             Destination::Flow(flow_id) => {
                 let (company, flow, queue) = self.flow(flow_id)?;
-                Ok(Onward::Flow(Box::new(self.service(company, flow, queue))))
+                Ok(NextDestination::Flow(Box::new(self.service(company, flow, queue))))
             }
-            Destination::Number(it) => Ok(Onward::Outside(Box::new(Outside {
+            Destination::Number(it) => Ok(NextDestination::Outside(Box::new(ExternalNumber {
                 leg_id: (self.leg)(),
                 number: it.number.clone(),
                 trunk_id: it.trunk_id.clone(),
@@ -45,7 +45,7 @@ impl<'a> Ways<'a> {
                 otherwise: self.onward(&it.otherwise, caller)?,
             }))),
             Destination::Queue(queue_id) => match directory.queue(queue_id, at) {
-                Some(queue) => Ok(Onward::Queue(Box::new(QueueTerms::of(queue)))),
+                Some(queue) => Ok(NextDestination::Queue(Box::new(QueueTerms::of(queue)))),
                 None => Err(missing(&format_args!("queue {queue_id}"))),
             },
             Destination::Callback(terms) => {
@@ -57,10 +57,10 @@ impl<'a> Ways<'a> {
                     return Err("no calling hours begin before the promise of a callback ends".to_owned());
                 }
                 let (terms, due_at, owner) = ((**terms).clone(), None, None);
-                Ok(Onward::Callback(Box::new(Promise { number, time_zone, terms, due_at, owner })))
+                Ok(NextDestination::Callback(Box::new(Promise { number, time_zone, terms, due_at, owner })))
             }
-            Destination::Voicemail(terms) => Ok(Onward::Voicemail(terms.clone())),
-            Destination::End { prompt } => Ok(Onward::End { prompt: prompt.clone() }),
+            Destination::Voicemail(terms) => Ok(NextDestination::Voicemail(terms.clone())),
+            Destination::End { prompt } => Ok(NextDestination::End { prompt: prompt.clone() }),
         }
     }
 
@@ -99,7 +99,7 @@ impl<'a> Ways<'a> {
     }
 
     /// Where a closed flow leads. `None` ends the contact, also when the directory no longer has the destination.
-    fn closed_to(&self, flow: &Flow) -> Option<Box<Onward>> {
+    fn closed_to(&self, flow: &Flow) -> Option<Box<NextDestination>> {
         let to = flow.closed_to.as_ref()?;
         let next = Self { closed_count: self.closed_count + 1, ..*self };
         (next.closed_count <= CLOSED_COUNT_MAX).then(|| next.onward(to, None).ok())?.map(Box::new)

@@ -3,7 +3,7 @@
 //! A caller is taken over as if its agent had consulted the supervisor and left, but the two go on talking until
 //! agent-state has reserved the supervisor and the supervisor has answered.
 
-use super::consulting::{Aside, RINGS_FOR};
+use super::consulting::{Consultation, RINGS_FOR};
 use super::{Contact, Phase, Timer};
 use crate::vocabulary::{AgentId, Party, Timestamp};
 
@@ -62,7 +62,7 @@ impl Contact {
             return;
         };
         let (requested, whom) = call.ask_colleague(place, offer, supervisor_id, true);
-        *aside = Some(Box::new(Aside::taking_over(whom, now)));
+        *aside = Some(Box::new(Consultation::taking_over(whom, now)));
         self.timers.set(Timer::ConsultationLimit, now + RINGS_FOR);
         self.record(now, vec![requested]);
     }

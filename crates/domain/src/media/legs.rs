@@ -7,7 +7,7 @@ use crate::vocabulary::{LegId, OfferId, Party, PhoneNumber, Timestamp};
 
 /// The legs of one contact, folded from its facts.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
-pub(super) struct Lines {
+pub(super) struct ContactLegs {
     /// The caller's number.
     pub caller: Option<PhoneNumber>,
     /// The caller's leg, once it was answered.
@@ -34,7 +34,7 @@ pub(super) struct Lines {
     pub leaves_message: bool,
 }
 
-impl Lines {
+impl ContactLegs {
     /// The lines of a contact that has just arrived.
     pub fn of(caller: Option<PhoneNumber>) -> Self {
         Self { caller, ..Self::default() }
@@ -109,7 +109,7 @@ crate::saved_choices! {
 }
 
 crate::saved_records! {
-    Lines {
+    ContactLegs {
         caller, caller_leg, answered, agents, number, held_by, visit_count, recording_count, paused, priority, language,
         leaves_message
     }

@@ -6,7 +6,7 @@ use crate::vocabulary::{Channel, CompanyId, ContactId, EventId, QueueId, Timesta
 
 /// The line of one contact so far.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
-pub(super) struct Line {
+pub(super) struct CallerTime {
     company_id: Option<CompanyId>,
     /// The last queue that the contact came to.
     queue_id: Option<QueueId>,
@@ -17,7 +17,7 @@ pub(super) struct Line {
     causes: Option<(EventId, EventId)>,
 }
 
-impl Line {
+impl CallerTime {
     /// Takes a fact into account that was not heard before.
     pub fn take(&mut self, event: &Recorded<ContactFact>) {
         let at = event.meta.occurred_at;
@@ -80,5 +80,5 @@ impl Line {
 }
 
 crate::saved_records! {
-    Line { company_id, queue_id, began, spans, causes }
+    CallerTime { company_id, queue_id, began, spans, causes }
 }

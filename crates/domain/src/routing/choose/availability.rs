@@ -9,7 +9,7 @@ use crate::vocabulary::{AgentId, Channel, ChannelRule, Channels, CompanyId};
 
 /// How near a signed-in agent is to being offered a contact whose skills it has, the nearest first.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-pub(crate) enum Nearness {
+pub(crate) enum Availability {
     /// It can be offered one now.
     Available,
     /// It lacks only a phone.
@@ -21,7 +21,7 @@ pub(crate) enum Nearness {
     NotReady,
 }
 
-impl Nearness {
+impl Availability {
     pub(crate) const COUNT: usize = 4;
 
     /// Why an agent this near was passed over, though it could serve the contact.
@@ -37,17 +37,17 @@ impl Nearness {
 
 /// A signed-in agent's availability for each channel, and its selection statistics.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) struct Standing {
+pub(crate) struct AgentAvailability {
     /// How near the agent is to a contact of each channel, in the order of [`Channel::ALL`].
-    pub nearness: [Nearness; Channel::ALL.len()],
+    pub nearness: [Availability; Channel::ALL.len()],
     /// What selection looks at.
     pub stats: Stats,
     /// The group of the company that the agent is at work for.
     pub at_work_for: GroupNo,
 }
 
-impl Standing {
-    pub(crate) fn near(&self, channel: Channel) -> Nearness {
+impl AgentAvailability {
+    pub(crate) fn near(&self, channel: Channel) -> Availability {
         self.nearness[channel as usize]
     }
 }
@@ -65,7 +65,7 @@ impl Router {
         agent_id: &AgentId,
         view: &AgentView,
         channels: Option<&Channels>,
-    ) -> Option<Standing> {
+    ) -> Option<AgentAvailability> {
         if !view.signed_in {
             return None;
         }
@@ -84,13 +84,13 @@ impl Router {
         };
         let nearness = Channel::ALL.map(|channel| {
             if asked || !fits(channel) {
-                Nearness::Busy
+                Availability::Busy
             } else if !view.ready {
-                Nearness::NotReady
+                Availability::NotReady
             } else if channel == Channel::Voice && !view.reachable(self.now) {
-                Nearness::NoDevice
+                Availability::NoDevice
             } else {
-                Nearness::Available
+                Availability::Available
             }
         });
         let turns = self.book.turns(agent_id);
@@ -109,7 +109,7 @@ impl Router {
         let counted = (busy || asked) && !self.pools.shares.is_empty();
         let company_id = if counted { self.at_work_for(agent_id, view) } else { None };
         let at_work_for = company_id.map_or(NO_SHARE, |company_id| self.pools.shares.group(company_id));
-        Some(Standing { nearness, stats, at_work_for })
+        Some(AgentAvailability { nearness, stats, at_work_for })
     }
 
     /// Whether the router itself keeps an agent back, because agent-state has not answered a question about

@@ -6,7 +6,7 @@ use crate::facts::{
 use crate::vocabulary::QueuePlan;
 
 /// A definition, or a part of one, that was planned when `before` was in force.
-pub(super) trait Carry: Clone + PartialEq {
+pub(super) trait Rebase: Clone + PartialEq {
     /// Takes over what a later decision changed from `before` to `after`, except where this one plans a change of its own.
     fn carry(&mut self, before: &Self, after: &Self);
 }
@@ -43,7 +43,7 @@ fn each<T: Clone + PartialEq, K: PartialEq>(
 /// Says how each field of a definition is carried. A field that is left out does not compile.
 macro_rules! carry {
     ($($kind:ident { $($field:ident $(($how:ident $(, $key:expr)?))?),* $(,)? })*) => {$(
-        impl Carry for $kind {
+        impl Rebase for $kind {
             fn carry(&mut self, before: &Self, after: &Self) {
                 let $kind { $($field),* } = self;
                 $(carry!(@ $field, &before.$field, &after.$field $(, $how $(, $key)?)?);)*
@@ -102,7 +102,7 @@ carry! {
     Script { script_id, company_id, title, text, queues(each, Clone::clone) }
 }
 
-impl Carry for Agent {
+impl Rebase for Agent {
     fn carry(&mut self, before: &Self, after: &Self) {
         let Agent {
             agent_id,
@@ -134,6 +134,6 @@ impl Carry for Agent {
 }
 
 /// Whether a contract is agreed.
-impl Carry for () {
+impl Rebase for () {
     fn carry(&mut self, (): &Self, (): &Self) {}
 }
