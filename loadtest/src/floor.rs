@@ -13,7 +13,7 @@ use trunkline_proto::agent_state::v1::logged_command::Action as Logged;
 use trunkline_rig::{Failure, unix_ms};
 use trunkline_runtime::agent_state_client::{AgentStateClient, undecided};
 use trunkline_runtime::clock::Clock;
-use trunkline_runtime::mint::Mint;
+use trunkline_runtime::id_generator::IdGenerator;
 
 /// The media node that holds every contact, and the owner of the routing cell.
 const NODE: &str = "nod_floor";
@@ -39,7 +39,7 @@ const AT_ONCE: usize = 16;
 pub struct Floor {
     voters: Vec<String>,
     client: AgentStateClient,
-    mint: Mint,
+    mint: IdGenerator,
     routing_epoch: u64,
     media_epoch: u64,
 }
@@ -59,7 +59,7 @@ impl Floor {
     /// # Errors
     /// When agent-state refuses.
     pub async fn open(voters: &[String], agent_count: usize) -> Result<Self, Failure> {
-        let mint = Mint::system(Clock::system());
+        let mint = IdGenerator::system(Clock::system());
         let client = AgentStateClient::new(voters, mint.clone());
         let lease = |resource: String| api::AcquireLeaseRequest {
             command_id: mint.command().to_string(),

@@ -7,8 +7,8 @@ use trunkline_proto::agent_state::v1 as api;
 use trunkline_rig::Failure;
 use trunkline_runtime::agent_state_client::{AgentStateClient, undecided};
 use trunkline_runtime::grpc::reason_of;
+use trunkline_runtime::id_generator::IdGenerator;
 use trunkline_runtime::lease::LEASE_HELD;
-use trunkline_runtime::mint::Mint;
 
 use crate::history::{Fate, Index, Operation};
 use crate::model::{Activity, AgentCall, Call, Ending, Key, LeaseCall, Mark, Op, Reason, Reply, Seen};
@@ -110,7 +110,7 @@ impl Client {
     /// Client `number` of a group that answers at these addresses.
     pub fn new(number: u32, addresses: &[String], setting: Setting, seed: u64) -> Self {
         let to = |addresses: &[String]| {
-            AgentStateClient::new(addresses, Mint::seeded(seed)).with_time_max(CALL_TIME_MAX)
+            AgentStateClient::new(addresses, IdGenerator::seeded(seed)).with_time_max(CALL_TIME_MAX)
         };
         let voters = addresses.iter().map(|address| to(std::slice::from_ref(address))).collect();
         Self { number, setting, group: to(addresses), voters }

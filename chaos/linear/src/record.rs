@@ -7,7 +7,7 @@ use futures::future::try_join_all;
 use trunkline_proto::agent_state::v1 as api;
 use trunkline_rig::{Cluster, Failure, until};
 use trunkline_runtime::agent_state_client::AgentStateClient;
-use trunkline_runtime::mint::Mint;
+use trunkline_runtime::id_generator::IdGenerator;
 
 use crate::chance::Chance;
 use crate::client::{Client, Manner, NODE, Names, QUEUE, Setting, TTL_MS};
@@ -58,9 +58,11 @@ pub struct Recorded {
 /// When the group does not serve, or an answer makes no sense.
 pub async fn record(group: &Cluster, number: u32, shape: Shape) -> Result<Recorded, Failure> {
     group.ready().await?;
-    let patient =
-        AgentStateClient::new(&group.grpc("agent-state"), Mint::seeded(shape.seed ^ u64::from(number)))
-            .with_time_max(PREPARED_WITHIN);
+    let patient = AgentStateClient::new(
+        &group.grpc("agent-state"),
+        IdGenerator::seeded(shape.seed ^ u64::from(number)),
+    )
+    .with_time_max(PREPARED_WITHIN);
     let setting = prepare(&patient, number, shape.width).await?;
     let began = setting.began;
     let (begun, board) = (AtomicU64::new(0), Board::new(shape.width.agents));

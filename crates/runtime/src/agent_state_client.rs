@@ -12,7 +12,7 @@ use trunkline_proto::agent_state::v1 as api;
 use trunkline_proto::agent_state::v1::agent_state_service_client::AgentStateServiceClient;
 
 use crate::grpc;
-use crate::mint::Mint;
+use crate::id_generator::IdGenerator;
 use crate::telemetry;
 use crate::tls::Identity;
 
@@ -43,12 +43,12 @@ pub struct AgentStateClient {
 
 struct Shared {
     voters: Vec<String>,
-    mint: Mint,
-    known: Mutex<Known>,
+    mint: IdGenerator,
+    known: Mutex<LeaderCache>,
 }
 
 #[derive(Default)]
-struct Known {
+struct LeaderCache {
     /// Where the last answer came from, or who was named as leader.
     leader: Option<String>,
     /// The voter tried next when no leader is known.
@@ -173,7 +173,7 @@ calls! {
 
 impl AgentStateClient {
     /// A client of the voters at these addresses (`host:port`). Connections are made when needed.
-    pub fn new(endpoints: &[String], mint: Mint) -> Self {
+    pub fn new(endpoints: &[String], mint: IdGenerator) -> Self {
         let shared = Shared { voters: endpoints.to_vec(), mint, known: Mutex::default() };
         Self { shared: Arc::new(shared), time_max: CALL_TIME_MAX, traceparent: String::new() }
     }
@@ -243,17 +243,17 @@ impl AgentStateClient {
             };
             let mut busy = None;
             let followed = match next_step(&status) {
-                Next::GiveUp => return Err(status),
-                Next::Follow(leader) => {
+                RetryAction::GiveUp => return Err(status),
+                RetryAction::Follow(leader) => {
                     let changed = leader != address;
                     self.known().leader = Some(leader);
                     changed
                 }
-                Next::TryAnother => {
+                RetryAction::TryAnother => {
                     self.forget_leader(&address);
                     false
                 }
-                Next::Wait(span) => {
+                RetryAction::Wait(span) => {
                     busy = Some(span);
                     false
                 }
@@ -289,7 +289,7 @@ impl AgentStateClient {
         }
     }
 
-    fn known(&self) -> MutexGuard<'_, Known> {
+    fn known(&self) -> MutexGuard<'_, LeaderCache> {
         self.shared.known.lock().unwrap_or_else(PoisonError::into_inner)
     }
 }
@@ -308,7 +308,7 @@ pub fn undecided(status: &Status) -> bool {
         )
 }
 
-enum Next {
+enum RetryAction {
     /// It leads and has no room for so long.
     Wait(Duration),
     /// It is the leader's answer.
@@ -319,22 +319,22 @@ enum Next {
     TryAnother,
 }
 
-fn next_step(status: &Status) -> Next {
+fn next_step(status: &Status) -> RetryAction {
     if let Some(leader) = status.metadata().get(LEADER_KEY) {
         return match leader.to_str() {
-            Ok(leader) if grpc::address_error(leader).is_none() => Next::Follow(leader.to_owned()),
-            _ => Next::TryAnother,
+            Ok(leader) if grpc::address_error(leader).is_none() => RetryAction::Follow(leader.to_owned()),
+            _ => RetryAction::TryAnother,
         };
     }
     if let Some(span) = status.metadata().get(AGAIN_AFTER_KEY).and_then(|it| it.to_str().ok()?.parse().ok()) {
-        return Next::Wait(Duration::from_millis(span));
+        return RetryAction::Wait(Duration::from_millis(span));
     }
     // A status with a source was made on this side: the connection broke, and the command may have been taken.
     let broken = status.source().is_some();
     match status.code() {
-        Code::Unavailable | Code::DeadlineExceeded => Next::TryAnother,
-        Code::Unknown | Code::Internal | Code::Cancelled if broken => Next::TryAnother,
-        Code::Cancelled => Next::TryAnother,
-        _ => Next::GiveUp,
+        Code::Unavailable | Code::DeadlineExceeded => RetryAction::TryAnother,
+        Code::Unknown | Code::Internal | Code::Cancelled if broken => RetryAction::TryAnother,
+        Code::Cancelled => RetryAction::TryAnother,
+        _ => RetryAction::GiveUp,
     }
 }

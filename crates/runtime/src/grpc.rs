@@ -14,7 +14,7 @@ use tonic_health::ServingStatus;
 
 use crate::health::Health;
 use crate::shutdown::Shutdown;
-use crate::tls::{self, Identity, Link, Mode, Tls};
+use crate::tls::{self, ConnectionInfo, Identity, Mode, Tls};
 
 /// The largest message a server decodes, in bytes. A generated server that takes other than small messages says so with
 /// `max_decoding_message_size(MESSAGE_BYTES_MAX)`; it is also tonic's default.
@@ -129,7 +129,7 @@ pub async fn serve_as(
 
 /// Where tonic looks for the addresses of a connection.
 async fn with_addresses(mut request: Request) -> Request {
-    if let Some(Link { tcp, .. }) = request.extensions().get::<Link>() {
+    if let Some(ConnectionInfo { tcp, .. }) = request.extensions().get::<ConnectionInfo>() {
         let tcp = tcp.clone();
         request.extensions_mut().insert(tcp);
     }

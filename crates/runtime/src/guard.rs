@@ -35,7 +35,7 @@ use crate::keys::{Caller, Keys};
 use crate::network::Network;
 use crate::platform::Platform;
 use crate::shutdown::Shutdown;
-use crate::tls::{Identity, Link, Mode, Tls, callers};
+use crate::tls::{ConnectionInfo, Identity, Mode, Tls, callers};
 
 /// The paths that a company's key may use begin with this.
 const COMPANY_SCOPE: &str = "/v1/companies/{company_id}/";
@@ -48,7 +48,7 @@ const AGAIN_AFTER: Duration = Duration::from_secs(1);
 
 /// The kind of API key that an RPC requires.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) enum Needs {
+pub(crate) enum RequiredKey {
     /// An operator's.
     Operator,
     /// That of the company which the request names, or an operator's.
@@ -63,7 +63,7 @@ pub(crate) enum Kind {
     /// A person may send it, and it changes nothing.
     Question,
     /// A person may send it, and it changes something.
-    Change(Needs),
+    Change(RequiredKey),
 }
 
 /// The access rules of a cluster whose services have certificates.
@@ -132,7 +132,7 @@ async fn admit(State(guard): State<Arc<Guard>>, request: Request, next: Next) ->
     let (mut head, body) = request.into_parts();
     let sockets = head.extensions.get::<TcpConnectInfo>();
     let sockets = sockets.and_then(|it| Some((it.remote_addr()?, it.local_addr()?)));
-    let link = head.extensions.get::<Link>();
+    let link = head.extensions.get::<ConnectionInfo>();
     let mut caller = guard.caller(head.uri.path(), sockets, link, &head.headers);
     if caller.is_err() && head.headers.contains_key(AUTHORIZATION) {
         // A new key may have reached the gateway before it reaches this process.
@@ -190,7 +190,7 @@ impl Guard {
         &self,
         path: &str,
         sockets: Option<(SocketAddr, SocketAddr)>,
-        link: Option<&Link>,
+        link: Option<&ConnectionInfo>,
         headers: &HeaderMap,
     ) -> Result<Option<Caller>, Status> {
         if sockets.is_some_and(|(client, own)| self.keyless(client, own)) {
@@ -222,7 +222,7 @@ impl Guard {
         match keys.caller(headers, now) {
             None if keys.vouched(headers, now) => Ok(Some(Caller::Operator)),
             None => refuse("the key is unknown"),
-            Some(Caller::Company(_)) if needs == Needs::Operator => refuse("the key is a company's"),
+            Some(Caller::Company(_)) if needs == RequiredKey::Operator => refuse("the key is a company's"),
             Some(caller) => Ok(Some(caller)),
         }
     }
@@ -236,7 +236,12 @@ impl Guard {
 
 impl Secured {
     /// Whose key a request needs that came over this connection; refuses a service that may not send it.
-    fn needs(&self, path: &str, kind: Kind, link: Option<&Link>) -> Result<Option<Needs>, Status> {
+    fn needs(
+        &self,
+        path: &str,
+        kind: Kind,
+        link: Option<&ConnectionInfo>,
+    ) -> Result<Option<RequiredKey>, Status> {
         let change = match kind {
             Kind::Change(needs) => Some(needs),
             Kind::Question | Kind::Internal => None,
@@ -262,7 +267,7 @@ impl Secured {
                 "from another machine this port takes encrypted connections only; people ask the gateway",
             ),
             Kind::Internal => refuse("this needs the certificate of a service of the cluster"),
-            Kind::Question => Ok(Some(Needs::Operator)),
+            Kind::Question => Ok(Some(RequiredKey::Operator)),
             Kind::Change(needs) => Ok(Some(needs)),
         }
     }
@@ -275,13 +280,13 @@ pub(crate) fn schemas() -> BTreeMap<String, Kind> {
         let granted = Permission::parse(&permission).is_some_and(|it| Grant::COMPANY_KEY.allows(it));
         match [put, post, delete, patch].into_iter().find(|it| !it.is_empty()) {
             None => Kind::Question,
-            Some(path) if granted && path.starts_with(COMPANY_SCOPE) => Kind::Change(Needs::Company),
-            Some(_) => Kind::Change(Needs::Operator),
+            Some(path) if granted && path.starts_with(COMPANY_SCOPE) => Kind::Change(RequiredKey::Company),
+            Some(_) => Kind::Change(RequiredKey::Operator),
         }
     };
     let mut kinds: BTreeMap<_, _> =
         rpc_options().into_iter().map(|(path, options)| (path, kind(options))).collect();
-    kinds.insert(ADMIT_PERSON.to_owned(), Kind::Change(Needs::Operator));
+    kinds.insert(ADMIT_PERSON.to_owned(), Kind::Change(RequiredKey::Operator));
     kinds
 }
 
@@ -371,7 +376,7 @@ mod tests {
     use trunkline_domain::vocabulary::{CompanyId, Millis, Timestamp};
 
     use super::*;
-    use crate::pass::{Pass, PassKind};
+    use crate::session_token::{PassKind, SessionToken};
 
     const APPLY: &str = "/trunkline.directory.v1.DirectoryService/ApplyDirectory";
     const SIGN_IN: &str = "/trunkline.agent_state.v1.AgentStateService/SignIn";
@@ -385,12 +390,12 @@ mod tests {
     fn what_a_person_changes_is_guarded_and_what_processes_say_is_not() {
         let schemas = schemas();
         for (path, kind) in [
-            (APPLY, Some(Kind::Change(Needs::Operator))),
-            (SIGN_IN, Some(Kind::Change(Needs::Operator))),
-            (ADD_VOTER, Some(Kind::Change(Needs::Operator))),
-            (ADMIT_PERSON, Some(Kind::Change(Needs::Operator))),
-            (TAKE, Some(Kind::Change(Needs::Operator))),
-            (OPEN, Some(Kind::Change(Needs::Company))),
+            (APPLY, Some(Kind::Change(RequiredKey::Operator))),
+            (SIGN_IN, Some(Kind::Change(RequiredKey::Operator))),
+            (ADD_VOTER, Some(Kind::Change(RequiredKey::Operator))),
+            (ADMIT_PERSON, Some(Kind::Change(RequiredKey::Operator))),
+            (TAKE, Some(Kind::Change(RequiredKey::Operator))),
+            (OPEN, Some(Kind::Change(RequiredKey::Company))),
             (LIST_AGENTS, Some(Kind::Question)),
             (RESERVE, Some(Kind::Internal)),
             ("/trunkline.media.v1.MediaService/OfferContact", Some(Kind::Internal)),
@@ -478,7 +483,7 @@ mod tests {
             }
             let (client_at, own) = ("10.1.0.2:40000".parse().unwrap(), "10.1.0.1:7500".parse().unwrap());
             let tcp = TcpConnectInfo { local_addr: Some(own), remote_addr: Some(client_at) };
-            let link = Link { tcp, secured: encrypted, client: client.into() };
+            let link = ConnectionInfo { tcp, secured: encrypted, client: client.into() };
             match guard.caller(path, Some((client_at, own)), Some(&link), &headers) {
                 Ok(_) => "goes on".to_owned(),
                 Err(status) => grpc::reason_of(&status).unwrap().to_owned(),
@@ -516,7 +521,7 @@ mod tests {
     fn a_gateway_vouches_for_people_and_they_cannot_for_themselves() {
         let guard = guard();
         let (keys, now) = (guard.keys.read(), guard.clock.now());
-        let ada = Pass {
+        let ada = SessionToken {
             kind: PassKind::SignedIn,
             pass_id: "1".repeat(26),
             login: "ada".to_owned(),

@@ -12,7 +12,7 @@ use trunkline_domain::kernel::{Decider, Projection};
 use trunkline_domain::vocabulary::{CompanyId, Millis, Timestamp};
 
 use crate::host::sources::Input;
-use crate::pass::{Pass, PassKind, Passes};
+use crate::session_token::{PassKind, SessionToken, SessionTokens};
 
 /// The longest key that is looked at, in bytes.
 const KEY_BYTES_MAX: usize = 512;
@@ -68,7 +68,7 @@ impl Caller {
 pub struct Keys {
     directory: Directory,
     agent_numbers: AgentNumbers,
-    passes: Passes,
+    passes: SessionTokens,
 }
 
 impl Projection for Keys {
@@ -128,12 +128,12 @@ impl Keys {
     }
 
     /// Signs a session token; `None` when there is no such person.
-    pub fn sign(&self, pass: &Pass) -> Option<String> {
+    pub fn sign(&self, pass: &SessionToken) -> Option<String> {
         self.passes.sign(pass, &self.bound(pass, pass.minted_at)?)
     }
 
     /// The person of a session token that is valid now.
-    pub fn person(&self, kind: PassKind, text: &str, at: Timestamp) -> Option<(Pass, &Person)> {
+    pub fn person(&self, kind: PassKind, text: &str, at: Timestamp) -> Option<(SessionToken, &Person)> {
         let pass = self.pass(kind, text, at)?;
         let person = self.directory.person(&pass.login, at)?;
         Some((pass, person))
@@ -142,7 +142,7 @@ impl Keys {
     /// A gateway's word that it has checked what it asks for, for the header `authorization`.
     pub fn vouch(&self, pass_id: String, at: Timestamp) -> Option<String> {
         let (kind, login) = (PassKind::Gateway, String::new());
-        let pass = Pass { kind, pass_id, login, minted_at: at, expires_at: at + VOUCHED_FOR };
+        let pass = SessionToken { kind, pass_id, login, minted_at: at, expires_at: at + VOUCHED_FOR };
         self.sign(&pass).map(|text| format!("Bearer {text}"))
     }
 
@@ -151,7 +151,7 @@ impl Keys {
         bearer(headers).is_some_and(|text| self.pass(PassKind::Gateway, text, at).is_some())
     }
 
-    fn pass(&self, kind: PassKind, text: &str, at: Timestamp) -> Option<Pass> {
+    fn pass(&self, kind: PassKind, text: &str, at: Timestamp) -> Option<SessionToken> {
         if text.len() > KEY_BYTES_MAX {
             return None;
         }
@@ -159,7 +159,7 @@ impl Keys {
     }
 
     /// The value that invalidates a session token when it changes: how its person signs in.
-    fn bound(&self, pass: &Pass, at: Timestamp) -> Option<String> {
+    fn bound(&self, pass: &SessionToken, at: Timestamp) -> Option<String> {
         if pass.kind == PassKind::Gateway {
             return Some(String::new());
         }

@@ -50,7 +50,7 @@ pub fn tell_holder(refusal: &mut Status, holder: &NodeId, left: Millis) {
 
 /// Why an attempt to acquire the lease failed.
 #[derive(Debug, Clone)]
-pub enum Denied {
+pub enum AcquireError {
     /// Another process holds it.
     Held {
         /// Who, when it was said.
@@ -104,12 +104,12 @@ pub struct Candidate<'a> {
     /// How long it is to last without renewal; at least 30 ms.
     pub ttl: Millis,
     /// The policy for a lease that expires while agent-state is unreachable.
-    pub doubt: Doubt,
+    pub doubt: ExpiryPolicy,
 }
 
 /// How the holder treats a lease that expired because agent-state could not be reached to renew it.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Doubt {
+pub enum ExpiryPolicy {
     /// The lease is lost: another process may hold it by now.
     Ends,
     /// The lease is in doubt until agent-state is reachable again. For a resource that no other process can take over, and that
@@ -126,7 +126,7 @@ impl Candidate<'_> {
     ///
     /// # Errors
     /// When there is no lease.
-    pub async fn ask(&self) -> Result<Lease, Denied> {
+    pub async fn ask(&self) -> Result<Lease, AcquireError> {
         let ttl = self.ttl.max(TTL_MIN);
         let request = AcquireLeaseRequest {
             command_id: String::new(),
@@ -138,11 +138,11 @@ impl Candidate<'_> {
         let sent_at = self.clock.now();
         let granted = match self.client.with_time_max(call_time_max(ttl)).acquire_lease(request).await {
             Ok(granted) => granted,
-            Err(status) => return Err(Denied::from(status)),
+            Err(status) => return Err(AcquireError::from(status)),
         };
         if let Some(by) = ahead(sent_at, granted.expires_at_ms, ttl) {
             self.give_back(Epoch(granted.epoch)).await;
-            return Err(Denied::Ahead { by });
+            return Err(AcquireError::Ahead { by });
         }
         // Deadlines made here are judged by agent-state's time, which never falls.
         let moved = self.clock.not_before(Timestamp(granted.expires_at_ms) - ttl);
@@ -174,7 +174,7 @@ impl Candidate<'_> {
     pub async fn wait(
         &self,
         shutdown: &Shutdown,
-        mut denied: impl FnMut(&Denied),
+        mut denied: impl FnMut(&AcquireError),
     ) -> Result<Lease, LeaseError> {
         let resource = || self.resource.to_owned();
         let mut waits = false;
@@ -186,7 +186,7 @@ impl Candidate<'_> {
             };
             let refused = match answer {
                 Ok(lease) => return Ok(lease),
-                Err(Denied::Never(source)) => {
+                Err(AcquireError::Never(source)) => {
                     return Err(LeaseError::Refused { resource: resource(), source });
                 }
                 Err(refused) => refused,
@@ -207,19 +207,21 @@ impl Candidate<'_> {
     /// How long to wait after a rejection. A candidate that was told when the lease expires retries then. Before that it polls
     /// only often enough to notice a released lease, because each request is a command that agent-state's replicas write to their
     /// logs.
-    fn pause(&self, refused: &Denied) -> Millis {
+    fn pause(&self, refused: &AcquireError) -> Millis {
         let usual = Millis(self.ttl.0 / 6).max(Millis(10));
         let soon = match refused {
-            Denied::Held { left: Some(left), .. } => (*left).max(PAUSE_SOON),
-            Denied::Held { left: None, .. } | Denied::Unanswered(_) | Denied::Never(_) => PAUSE_SOON,
+            AcquireError::Held { left: Some(left), .. } => (*left).max(PAUSE_SOON),
+            AcquireError::Held { left: None, .. } | AcquireError::Unanswered(_) | AcquireError::Never(_) => {
+                PAUSE_SOON
+            }
             // A person sets it right, or the machine's own time service.
-            Denied::Ahead { .. } => usual,
+            AcquireError::Ahead { .. } => usual,
         };
         soon.min(usual)
     }
 }
 
-impl From<Status> for Denied {
+impl From<Status> for AcquireError {
     fn from(status: Status) -> Self {
         if never(&status) {
             return Self::Never(Box::new(status));
@@ -235,7 +237,7 @@ impl From<Status> for Denied {
     }
 }
 
-impl std::fmt::Display for Denied {
+impl std::fmt::Display for AcquireError {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         match self {
             Self::Held { holder: Some(holder), .. } => write!(f, "{holder} has it"),
@@ -248,7 +250,7 @@ impl std::fmt::Display for Denied {
     }
 }
 
-impl std::error::Error for Denied {}
+impl std::error::Error for AcquireError {}
 
 /// The ownership of a resource, renewed in the background every third of its time to live until dropped or lost.
 pub struct Lease {
@@ -272,7 +274,7 @@ struct Shared {
     resource: String,
     epoch: Epoch,
     clock: Clock,
-    doubt: Doubt,
+    doubt: ExpiryPolicy,
     state: watch::Sender<State>,
 }
 
@@ -285,7 +287,7 @@ enum State {
 impl Tenure {
     /// A tenure that is over at `until`, unless a [`Lease`] prolongs it. Made by itself it is for tests of what is done
     /// under one.
-    pub fn new(resource: &str, epoch: Epoch, clock: &Clock, until: Timestamp, doubt: Doubt) -> Self {
+    pub fn new(resource: &str, epoch: Epoch, clock: &Clock, until: Timestamp, doubt: ExpiryPolicy) -> Self {
         let (resource, clock) = (resource.to_owned(), clock.clone());
         let (state, _) = watch::channel(State::Held { until });
         Self(Arc::new(Shared { resource, epoch, clock, doubt, state }))
@@ -302,7 +304,7 @@ impl Tenure {
         // The sender lives in `self`: the channel cannot close while we wait.
         let mut told = pin!(state.wait_for(|state| *state == State::Over));
         poll_fn(|context| {
-            if self.0.doubt == Doubt::Ends && !self.valid(self.0.clock.now()) {
+            if self.0.doubt == ExpiryPolicy::Ends && !self.valid(self.0.clock.now()) {
                 self.end(Some("it ran out unrenewed"));
                 return Poll::Ready(());
             }
@@ -372,7 +374,7 @@ impl Lease {
         ttl: Millis,
         shutdown: &Shutdown,
     ) -> Result<Self, LeaseError> {
-        let doubt = Doubt::Ends;
+        let doubt = ExpiryPolicy::Ends;
         Candidate { client, clock, resource, holder, address, ttl, doubt }.wait(shutdown, |_| {}).await
     }
 
@@ -384,7 +386,7 @@ impl Lease {
         ttl: Millis,
     ) -> Self {
         let (resource, epoch) = (tenure.0.resource.clone(), tenure.0.epoch);
-        let keeper = Keeper {
+        let keeper = LeaseRenewer {
             // A renewal that hears nothing leaves the other voters their turn before the lease lapses.
             client: by.client.with_time_max(call_time_max(ttl)),
             request: RenewLeaseRequest {
@@ -475,17 +477,17 @@ impl Drop for Renewals {
     }
 }
 
-struct Keeper {
+struct LeaseRenewer {
     client: AgentStateClient,
     request: RenewLeaseRequest,
     ttl: Millis,
     tenure: Tenure,
 }
 
-impl Keeper {
+impl LeaseRenewer {
     async fn keep(self, mut until: Timestamp) {
         let clock = &self.tenure.0.clock;
-        let lasts = self.tenure.0.doubt == Doubt::Lasts;
+        let lasts = self.tenure.0.doubt == ExpiryPolicy::Lasts;
         // What lasts through doubt is never over by time alone.
         let over_at = |until| if lasts { None } else { Some(until) };
         let pause = Millis(self.ttl.0 / 3);
@@ -547,13 +549,13 @@ fn unreachable(status: &Status) -> bool {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::mint::Mint;
+    use crate::id_generator::IdGenerator;
 
     /// After `denied`, a candidate for a lease of `ttl` asks again after `pause`, in ms.
     #[track_caller]
-    fn check(ttl: i64, denied: Denied, pause: i64) {
+    fn check(ttl: i64, denied: AcquireError, pause: i64) {
         let (clock, _hand) = Clock::manual(Timestamp(10_000));
-        let client = AgentStateClient::new(&[], Mint::seeded(1));
+        let client = AgentStateClient::new(&[], IdGenerator::seeded(1));
         let (holder, ttl) = (NodeId::parse("nod_a").unwrap(), Millis(ttl));
         let candidate = Candidate {
             client: &client,
@@ -562,21 +564,21 @@ mod tests {
             holder: &holder,
             address: "",
             ttl,
-            doubt: Doubt::Ends,
+            doubt: ExpiryPolicy::Ends,
         };
         assert_eq!(candidate.pause(&denied), Millis(pause));
     }
 
     #[test]
     fn who_was_told_when_a_lease_lapses_asks_then_and_seldom_before() {
-        let held = |left| Denied::Held { holder: None, left: Some(Millis(left)) };
-        let nobody = || Denied::Unanswered(Box::new(Status::unavailable("no quorum")));
+        let held = |left| AcquireError::Held { holder: None, left: Some(Millis(left)) };
+        let nobody = || AcquireError::Unanswered(Box::new(Status::unavailable("no quorum")));
         check(2_000, held(2_000), 333);
         check(2_000, held(200), 200);
         // Never later than 100 ms after it lapsed.
         check(2_000, held(1), 100);
         check(2_000, held(-5_000), 100);
-        check(2_000, Denied::Held { holder: None, left: None }, 100);
+        check(2_000, AcquireError::Held { holder: None, left: None }, 100);
         check(2_000, nobody(), 100);
         check(300, held(300), 50);
         check(300, nobody(), 50);
@@ -586,7 +588,7 @@ mod tests {
     #[test]
     fn a_refusal_carries_who_has_the_lease_and_for_how_long_yet() {
         let mut status = grpc::status_of(grpc::RejectionKind::Conflict, LEASE_HELD, "lease is held");
-        let told = |status: &Status| format!("{:?}", Denied::from(status.clone()));
+        let told = |status: &Status| format!("{:?}", AcquireError::from(status.clone()));
         assert_eq!(told(&status), "Held { holder: None, left: None }");
         tell_holder(&mut status, &NodeId::parse("nod_b").unwrap(), Millis(1_200));
         assert_eq!(told(&status), "Held { holder: Some(nod_b), left: Some(1200ms) }");

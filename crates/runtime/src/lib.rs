@@ -5,6 +5,7 @@
 //! and health becomes ready. [`shutdown`] drains in reverse.
 
 pub mod agent_state_client;
+pub mod audit;
 pub mod clock;
 pub mod config;
 mod error_chain;
@@ -14,19 +15,18 @@ pub mod grpc;
 pub mod guard;
 pub mod health;
 pub mod host;
+pub mod id_generator;
 pub mod keys;
 pub mod lease;
-pub mod mint;
 pub mod network;
-pub mod pass;
 pub mod password;
 pub mod platform;
+pub mod session_token;
 pub mod shutdown;
 pub mod snapshots;
 pub mod spool;
 pub mod stores;
 pub mod telemetry;
 pub mod tls;
-pub mod trail;
 
 pub use error_chain::error_chain;

@@ -9,7 +9,7 @@ use trunkline_domain::vocabulary::{IdError, NodeId};
 use crate::clock::Clock;
 use crate::event_log::SharedLog;
 use crate::health::Health;
-use crate::mint::Mint;
+use crate::id_generator::IdGenerator;
 use crate::network::Network;
 use crate::telemetry::Telemetry;
 
@@ -24,7 +24,7 @@ pub struct Platform {
     /// The only reader of time.
     pub clock: Clock,
     /// The only source of chance and of new ids.
-    pub mint: Mint,
+    pub mint: IdGenerator,
     /// Spans and metrics; each service takes its own by [`Platform::for_service`].
     pub telemetry: Telemetry,
     /// Of the process. A service keeps its files under `data_dir.join("<service>")`.
@@ -94,7 +94,7 @@ pub enum NodeIdError {
 /// # Errors
 /// When the file cannot be read or written, or holds something else. A damaged identity is never replaced: facts and
 /// leases are under the old one.
-pub fn node_id(data_dir: &Path, mint: &Mint) -> Result<NodeId, NodeIdError> {
+pub fn node_id(data_dir: &Path, mint: &IdGenerator) -> Result<NodeId, NodeIdError> {
     let path = data_dir.join(NODE_ID_FILE);
     let failed = |action: &'static str, path: &Path| {
         let path = path.to_owned();
@@ -130,10 +130,10 @@ mod tests {
     fn a_node_keeps_its_identity_and_a_damaged_one_is_not_replaced() {
         let data = tempfile::tempdir().unwrap();
         let below = data.path().join("a/b");
-        let first = node_id(&below, &Mint::seeded(1)).unwrap();
-        assert_eq!(node_id(&below, &Mint::seeded(2)).unwrap(), first);
+        let first = node_id(&below, &IdGenerator::seeded(1)).unwrap();
+        assert_eq!(node_id(&below, &IdGenerator::seeded(2)).unwrap(), first);
         fs::write(below.join(NODE_ID_FILE), "garbage\n").unwrap();
-        let refused = node_id(&below, &Mint::seeded(3)).unwrap_err();
+        let refused = node_id(&below, &IdGenerator::seeded(3)).unwrap_err();
         assert!(refused.to_string().ends_with("node_id does not hold a node id"), "{refused}");
         assert_eq!(fs::read_to_string(below.join(NODE_ID_FILE)).unwrap(), "garbage\n");
     }

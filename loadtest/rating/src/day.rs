@@ -14,7 +14,7 @@ use trunkline_runtime::clock::Clock;
 use trunkline_runtime::event_log::{EmbeddedLog, EmbeddedOptions, SharedLog};
 use trunkline_runtime::facts::FactWriter;
 use trunkline_runtime::health::Health;
-use trunkline_runtime::mint::Mint;
+use trunkline_runtime::id_generator::IdGenerator;
 use trunkline_runtime::platform::{Endpoints, Platform};
 use trunkline_runtime::telemetry::Telemetry;
 
@@ -38,7 +38,7 @@ pub async fn run(dir: &Path, calls: u64) -> Result<(), Failure> {
     eprintln!("wrote {calls} calls in {:.0} s", began.elapsed().as_secs_f64());
 
     let clock = Clock::system();
-    let mint = Mint::system(clock.clone());
+    let mint = IdGenerator::system(clock.clone());
     let platform = Platform {
         log: log.clone(),
         clock,

@@ -10,7 +10,7 @@ use trunkline_proto::convert::WireFact;
 use trunkline_runtime::clock::Clock;
 use trunkline_runtime::event_log::SharedLog;
 use trunkline_runtime::facts::FactWriter;
-use trunkline_runtime::mint::Mint;
+use trunkline_runtime::id_generator::IdGenerator;
 
 use crate::serve::{Served, describe, open_log};
 use crate::{Failure, history, tell};
@@ -70,7 +70,7 @@ async fn write(log: &SharedLog, count: u64) -> Result<u64, Failure> {
     let mut fact_count = team.len() as u64;
     // Names as media nodes mint them: they begin with their time.
     let (clock, hand) = Clock::manual(Timestamp(history::BEGIN));
-    let mint = Mint::system(clock);
+    let mint = IdGenerator::system(clock);
     for n in 0..count {
         let at = history::BEGIN + i64::try_from(n)? * 1_000;
         hand.advance(Millis(1_000));

@@ -15,7 +15,7 @@ use trunkline_runtime::clock::Clock;
 use trunkline_runtime::event_log::{EmbeddedLog, EmbeddedOptions, SharedLog};
 use trunkline_runtime::facts::FactWriter;
 use trunkline_runtime::health::Health;
-use trunkline_runtime::mint::Mint;
+use trunkline_runtime::id_generator::IdGenerator;
 use trunkline_runtime::platform::{Endpoints, Platform};
 use trunkline_runtime::shutdown::Shutdown;
 use trunkline_runtime::telemetry::Telemetry;
@@ -49,7 +49,7 @@ pub async fn run(dir: &Path) -> Result<(), Failure> {
     let listener = TcpListener::bind("127.0.0.1:0")?;
     let address = listener.local_addr()?;
     let clock = Clock::system();
-    let mint = Mint::system(clock.clone());
+    let mint = IdGenerator::system(clock.clone());
     let health = Health::new();
     let platform = Platform {
         log: open_log(dir)?,

@@ -10,7 +10,7 @@ use trunkline_proto::agent_state::v1 as api;
 use trunkline_rig::{Failure, unix_ms};
 use trunkline_runtime::agent_state_client::AgentStateClient;
 use trunkline_runtime::clock::Clock;
-use trunkline_runtime::mint::Mint;
+use trunkline_runtime::id_generator::IdGenerator;
 
 /// The number that is called; of those kept free for films.
 pub(super) const DIALLED: &str = "493023125500";
@@ -61,7 +61,7 @@ pub(super) async fn sign_in(
     phones: SocketAddr,
     agent_count: usize,
 ) -> Result<(), Failure> {
-    let client = AgentStateClient::new(voters, Mint::system(Clock::system()));
+    let client = AgentStateClient::new(voters, IdGenerator::system(Clock::system()));
     let until = Instant::now() + ROSTER_WITHIN;
     let agents = stream::iter((1..=agent_count).map(Ok::<_, Failure>));
     agents

@@ -14,7 +14,7 @@ use trunkline_runtime::error_chain;
 use trunkline_runtime::event_log::{LogError, ReadFrom, SharedLog};
 use trunkline_runtime::facts::FactReader;
 use trunkline_runtime::health::Component;
-use trunkline_runtime::mint::Mint;
+use trunkline_runtime::id_generator::IdGenerator;
 
 use crate::codes::Codes;
 use crate::outbox::{Outbox, OutboxError};
@@ -39,7 +39,7 @@ pub struct Leading {
     /// The wrap-up codes, for request validation.
     pub codes: Codes,
     /// Ids for the leader's own commands.
-    pub mint: Mint,
+    pub mint: IdGenerator,
     /// What is said of the leader's duties.
     pub health: Component,
     /// Where this replica answers.

@@ -11,7 +11,7 @@ use trunkline_proto::agent_state::v1::agent_state_service_server::AgentStateServ
 use trunkline_proto::agent_state::v1::logged_command::Action as Logged;
 use trunkline_runtime::agent_state_client::{AGAIN_AFTER_KEY, LEADER_KEY, OVERLOADED};
 use trunkline_runtime::grpc::{RejectionKind, status_of};
-use trunkline_runtime::mint::Mint;
+use trunkline_runtime::id_generator::IdGenerator;
 use trunkline_runtime::shutdown::Shutdown;
 use trunkline_runtime::telemetry::{Telemetry, extract, names};
 
@@ -26,7 +26,7 @@ pub struct Service {
     /// The replica.
     pub consensus: Consensus,
     /// Ids for requests without one.
-    pub mint: Mint,
+    pub mint: IdGenerator,
     /// Spans and metrics.
     pub telemetry: Telemetry,
     /// What contacts can come to.

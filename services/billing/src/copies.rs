@@ -8,7 +8,7 @@ use trunkline_runtime::error_chain;
 use trunkline_runtime::platform::Platform;
 use trunkline_runtime::shutdown::Shutdown;
 use trunkline_runtime::snapshots::{CopiedStore, fetch_store};
-use trunkline_runtime::stores::Coming;
+use trunkline_runtime::stores::LazyDownload;
 
 use crate::store::VERSION;
 use crate::view::SharedView;
@@ -22,7 +22,7 @@ fn name() -> String {
 }
 
 /// Lets the newest copy come to `path`, when there is no store and one is kept.
-pub(crate) async fn fetch(platform: &Platform, path: &Path) -> Option<Arc<Coming>> {
+pub(crate) async fn fetch(platform: &Platform, path: &Path) -> Option<Arc<LazyDownload>> {
     fetch_store(platform, [name()], path).await
 }
 

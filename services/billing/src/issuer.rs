@@ -18,8 +18,8 @@ use trunkline_domain::vocabulary::{Cell, CompanyId, Epoch, EventId, LogName, Mil
 use trunkline_runtime::event_log::{LogError, Pace};
 use trunkline_runtime::facts::FactWriter;
 use trunkline_runtime::health::Component;
-use trunkline_runtime::host::owner::{Cold, Idle, Seat, hold};
-use trunkline_runtime::mint::Mint;
+use trunkline_runtime::host::owner::{ColdStandby, IdleReason, OwnerSpec, hold};
+use trunkline_runtime::id_generator::IdGenerator;
 use trunkline_runtime::platform::Platform;
 use trunkline_runtime::shutdown::Shutdown;
 
@@ -46,8 +46,8 @@ pub(crate) async fn run(
     component: &Component,
     shutdown: &Shutdown,
 ) {
-    let seat = Seat { resource: LANE.to_owned(), address: address.to_owned(), ttl };
-    let idle = |idle: Idle| component.not_ready(idle.to_string());
+    let seat = OwnerSpec { resource: LANE.to_owned(), address: address.to_owned(), ttl };
+    let idle = |idle: IdleReason| component.not_ready(idle.to_string());
     let tenure = |epoch| async move {
         let closing = Closing(view);
         let store = view.lock().store.session();
@@ -55,7 +55,7 @@ pub(crate) async fn run(
         drop(closing);
         ended
     };
-    hold(platform, &seat, shutdown, idle, Cold::begin, |grant, _| tenure(grant.epoch)).await;
+    hold(platform, &seat, shutdown, idle, ColdStandby::begin, |grant, _| tenure(grant.epoch)).await;
 }
 
 /// Takes no more orders once it is dropped, however a tenure ends.
@@ -204,7 +204,7 @@ type Decided = Result<(Decision<Done>, Option<Settling>), Refused>;
 
 /// What becomes of an order, by everything that is known. Blocks.
 fn decide(
-    mint: &Mint,
+    mint: &IdGenerator,
     store: &Store,
     terms: &Terms,
     company_id: &CompanyId,

@@ -18,7 +18,7 @@ use trunkline_domain::kernel::Projection;
 use trunkline_domain::vocabulary::{Cell, CompanyId, Epoch, LogName, Millis, Position, Timestamp};
 use trunkline_runtime::event_log::LogError;
 use trunkline_runtime::facts::{FactReader, FactWriter};
-use trunkline_runtime::host::owner::{Cold, Idle, Seat, hold};
+use trunkline_runtime::host::owner::{ColdStandby, IdleReason, OwnerSpec, hold};
 use trunkline_runtime::platform::Platform;
 use trunkline_runtime::shutdown::Shutdown;
 use trunkline_runtime::telemetry::names;
@@ -51,8 +51,8 @@ pub(crate) async fn run(
     view: &SharedView,
     shutdown: &Shutdown,
 ) {
-    let seat = Seat { resource: lane_of(cell), address: address.to_owned(), ttl };
-    let idle = |idle: Idle| view.lock().fell_behind(cell, idle.to_string());
+    let seat = OwnerSpec { resource: lane_of(cell), address: address.to_owned(), ttl };
+    let idle = |idle: IdleReason| view.lock().fell_behind(cell, idle.to_string());
     let tenure = |epoch| async move {
         let store = view.lock().store.session();
         let ended = own(platform, cell, epoch, view, &store).await;
@@ -64,7 +64,7 @@ pub(crate) async fn run(
         }
         ended
     };
-    hold(platform, &seat, shutdown, idle, Cold::begin, |grant, _| tenure(grant.epoch)).await;
+    hold(platform, &seat, shutdown, idle, ColdStandby::begin, |grant, _| tenure(grant.epoch)).await;
 }
 
 /// Owns the billing of `cell` under `epoch` until a log or the store fails.

@@ -27,7 +27,7 @@ use trunkline_runtime::clock::Clock;
 use trunkline_runtime::event_log::{EmbeddedLog, EmbeddedOptions, LogError, ReadFrom, SharedLog};
 use trunkline_runtime::facts::{FactReader, FactWriter};
 use trunkline_runtime::health::Health;
-use trunkline_runtime::mint::Mint;
+use trunkline_runtime::id_generator::IdGenerator;
 use trunkline_runtime::platform::{Endpoints, Platform};
 use trunkline_runtime::telemetry::Telemetry;
 
@@ -96,7 +96,7 @@ impl World {
         let (log, _) = EmbeddedLog::open(EmbeddedOptions::new(dir.join("log"), "test", 1)).unwrap();
         let log: SharedLog = Arc::new(log);
         let (clock, _) = Clock::manual(Timestamp(START + 3_600_000));
-        let mint = Mint::seeded(1);
+        let mint = IdGenerator::seeded(1);
         let directory = Scribe::open(&log, "directory/0").await;
         let contacts = Scribe::open(&log, "media/nod_n").await;
         let agents = Scribe::open(&log, "agents").await;

@@ -10,8 +10,8 @@ use trunkline_proto::directory::v1 as pb;
 use trunkline_proto::directory::v1::access_service_server::AccessService;
 use trunkline_runtime::grpc::{Refusal, RejectionKind, refuse, status_of};
 use trunkline_runtime::keys::Keys;
-use trunkline_runtime::pass::{LIFE_MAX, Pass, PassKind};
 use trunkline_runtime::platform::Platform;
+use trunkline_runtime::session_token::{LIFE_MAX, PassKind, SessionToken};
 use trunkline_runtime::telemetry;
 
 use crate::audit::AuditDoor;
@@ -170,7 +170,7 @@ impl AccessService for Access {
         let signed = self.read(move |keys, now| {
             keys.directory().person(&login, now)?;
             let (kind, expires_at) = (PassKind::Password, now + valid);
-            let pass = Pass { kind, pass_id, login, minted_at: now, expires_at };
+            let pass = SessionToken { kind, pass_id, login, minted_at: now, expires_at };
             Some((keys.sign(&pass)?, expires_at))
         });
         let unknown = || status_of(RejectionKind::NotFound, "PERSON_UNKNOWN", "no person has this login");

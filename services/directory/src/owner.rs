@@ -9,10 +9,10 @@ use trunkline_runtime::event_log::{LogError, ReadFrom};
 use trunkline_runtime::facts::{FactReader, FactWriter};
 use trunkline_runtime::grpc::{self, Refusal, RejectionKind};
 use trunkline_runtime::health::Component;
-use trunkline_runtime::host::owner::{Cold, Idle, Seat, hold};
+use trunkline_runtime::host::owner::{ColdStandby, IdleReason, OwnerSpec, hold};
 use trunkline_runtime::keys::Keys;
-use trunkline_runtime::pass::PassKind;
 use trunkline_runtime::platform::Platform;
+use trunkline_runtime::session_token::PassKind;
 use trunkline_runtime::shutdown::Shutdown;
 
 use crate::access::{Wish, link_void, refused};
@@ -27,14 +27,16 @@ const CELL: Cell = Cell(0);
 /// Owns the directory whenever no other process does, until shutdown begins.
 pub(crate) async fn run(platform: &Platform, ttl: Millis, address: &str, gate: &Gate, shutdown: &Shutdown) {
     let health = platform.health.component("directory");
-    let seat = Seat { resource: LANE.to_owned(), address: address.to_owned(), ttl };
+    let seat = OwnerSpec { resource: LANE.to_owned(), address: address.to_owned(), ttl };
     // Each tenure begins and ends with the gate closed: a question is answered by an owner or not at all.
-    let idle = |idle: Idle| {
+    let idle = |idle: IdleReason| {
         gate.close();
         health.not_ready(idle.to_string());
     };
-    hold(platform, &seat, shutdown, idle, Cold::begin, |grant, _| own(platform, grant.epoch, gate, &health))
-        .await;
+    hold(platform, &seat, shutdown, idle, ColdStandby::begin, |grant, _| {
+        own(platform, grant.epoch, gate, &health)
+    })
+    .await;
     gate.close();
 }
 

@@ -14,12 +14,12 @@ use trunkline_proto::directory::v1 as pb;
 use trunkline_proto::directory::v1::access_service_server::AccessServiceServer;
 use trunkline_proto::directory::v1::directory_service_server::{DirectoryService, DirectoryServiceServer};
 use trunkline_proto::directory::v1::traffic_service_server::TrafficServiceServer;
+use trunkline_runtime::audit::{AUDITED, AuditTrail, describe_changes};
 use trunkline_runtime::config::within;
 use trunkline_runtime::grpc::{self, RejectionKind};
 use trunkline_runtime::keys::Keys;
 use trunkline_runtime::platform::Platform;
 use trunkline_runtime::shutdown::Shutdown;
-use trunkline_runtime::trail::{AUDITED, AuditTrail, describe_changes};
 use trunkline_runtime::{lease, telemetry};
 
 use crate::access::{Access, Wish};

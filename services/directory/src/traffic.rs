@@ -8,10 +8,10 @@ use trunkline_domain::facts::{AuditEntry, DirectoryFact, SiteShare};
 use trunkline_domain::vocabulary::Timestamp;
 use trunkline_proto::directory::v1 as pb;
 use trunkline_proto::directory::v1::traffic_service_server::TrafficService;
+use trunkline_runtime::audit::{AUDITED, AuditTrail};
 use trunkline_runtime::grpc::{RejectionKind, status_of};
 use trunkline_runtime::platform::Platform;
 use trunkline_runtime::telemetry;
-use trunkline_runtime::trail::{AUDITED, AuditTrail};
 
 use crate::service::{Ask, Gate, author_of};
 

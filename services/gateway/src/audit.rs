@@ -7,7 +7,7 @@ use std::sync::{Mutex, PoisonError};
 use prost_reflect::DynamicMessage;
 use trunkline_domain::facts::AuditEntry;
 use trunkline_domain::vocabulary::{Millis, Timestamp};
-use trunkline_runtime::trail::{AuditTrail, describe_call};
+use trunkline_runtime::audit::{AuditTrail, describe_call};
 
 use crate::surface::Route;
 

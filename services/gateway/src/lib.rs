@@ -49,16 +49,16 @@ use prost_reflect::DynamicMessage;
 use serde::Deserialize;
 use tonic::Status;
 use trunkline_domain::vocabulary::{LogName, Millis};
+use trunkline_runtime::audit::AuditTrail;
 use trunkline_runtime::config::within;
 use trunkline_runtime::health::Component;
 use trunkline_runtime::host::projection::{NoCheckpoint, ProjectionHost, Shared};
 use trunkline_runtime::host::sources::Sources;
 use trunkline_runtime::keys::Keys;
 use trunkline_runtime::network::Network;
-use trunkline_runtime::pass::LIFE_MAX;
 use trunkline_runtime::platform::Platform;
+use trunkline_runtime::session_token::LIFE_MAX;
 use trunkline_runtime::shutdown::Shutdown;
-use trunkline_runtime::trail::AuditTrail;
 
 pub use providers::ProviderConfig;
 pub use surface::{Surface, SurfaceError};

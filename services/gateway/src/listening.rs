@@ -7,7 +7,7 @@ use http::header::AUTHORIZATION;
 use prost_reflect::DynamicMessage;
 use tonic::{Status, Streaming};
 use trunkline_runtime::keys::Caller;
-use trunkline_runtime::pass::PassKind;
+use trunkline_runtime::session_token::PassKind;
 
 use crate::Gateway;
 use crate::visitor::Visitor;

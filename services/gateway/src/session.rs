@@ -17,8 +17,8 @@ use tonic::Code;
 use trunkline_domain::facts::{Person, Role};
 use trunkline_domain::vocabulary::{Millis, Timestamp};
 use trunkline_runtime::keys::Caller;
-use trunkline_runtime::pass::{Pass, PassKind};
 use trunkline_runtime::password;
+use trunkline_runtime::session_token::{PassKind, SessionToken};
 
 use crate::Gateway;
 use crate::attempts::Attempts;
@@ -251,7 +251,7 @@ pub(crate) fn enter(
     login: &str,
     address: IpAddr,
     response: &mut Response,
-) -> Result<(Pass, Person), Problem> {
+) -> Result<(SessionToken, Person), Problem> {
     let (pass, text) = pass(gateway, PassKind::SignedIn, login).ok_or_else(refused)?;
     let (keys, now) = (gateway.keys.read(), gateway.platform.clock.now());
     let person = keys.directory().person(login, now).cloned().ok_or_else(refused)?;
@@ -339,10 +339,11 @@ async fn end(gateway: &Gateway, kind: PassKind, text: &str) -> Result<(), Proble
     Ok(())
 }
 
-fn pass(gateway: &Gateway, kind: PassKind, login: &str) -> Option<(Pass, String)> {
+fn pass(gateway: &Gateway, kind: PassKind, login: &str) -> Option<(SessionToken, String)> {
     let (minted_at, lasts) = (gateway.platform.clock.now(), gateway.session_lasts);
     let pass_id = gateway.platform.mint.name();
-    let pass = Pass { kind, pass_id, login: login.to_owned(), minted_at, expires_at: minted_at + lasts };
+    let pass =
+        SessionToken { kind, pass_id, login: login.to_owned(), minted_at, expires_at: minted_at + lasts };
     let text = gateway.keys.read().sign(&pass)?;
     Some((pass, text))
 }

@@ -18,13 +18,13 @@ use trunkline_proto::directory::v1::{AdmitPersonRequest, EndPassRequest, SetPass
 use trunkline_proto::reporting::v1::reporting_service_client::ReportingServiceClient;
 use trunkline_proto::reporting::v1::{GetReportRequest, GetReportResponse};
 use trunkline_runtime::agent_state_client::AgentStateClient;
+use trunkline_runtime::audit::AUDITED;
 use trunkline_runtime::grpc::{self, MESSAGE_BYTES_MAX, REQUEST_TIME_MAX};
-use trunkline_runtime::mint::Mint;
-use trunkline_runtime::pass::Pass;
+use trunkline_runtime::id_generator::IdGenerator;
 use trunkline_runtime::platform::Platform;
+use trunkline_runtime::session_token::SessionToken;
 use trunkline_runtime::telemetry;
 use trunkline_runtime::tls::Identity;
-use trunkline_runtime::trail::AUDITED;
 
 use crate::codec::DynamicCodec;
 use crate::media_nodes::MediaNodes;
@@ -71,7 +71,7 @@ pub(crate) struct Upstreams {
     services: BTreeMap<Service, Replicas>,
     media: MediaNodes,
     agent_state: AgentStateClient,
-    mint: Mint,
+    mint: IdGenerator,
     time_max: Duration,
 }
 
@@ -184,7 +184,7 @@ impl Upstreams {
     ///
     /// # Errors
     /// As of [`Upstreams::call`].
-    pub(crate) async fn end_pass(&self, pass: &Pass) -> Result<(), Status> {
+    pub(crate) async fn end_pass(&self, pass: &SessionToken) -> Result<(), Status> {
         let ask = |channel: Channel, time_max: Duration| {
             let (pass_id, expires_at_ms) = (pass.pass_id.clone(), pass.expires_at.0);
             let mut request = Request::new(EndPassRequest { pass_id, expires_at_ms });

@@ -9,7 +9,7 @@ use prost_reflect::DynamicMessage;
 use trunkline_domain::facts::Role;
 use trunkline_domain::vocabulary::Timestamp;
 use trunkline_runtime::keys::{Caller, Keys};
-use trunkline_runtime::pass::{Pass, PassKind};
+use trunkline_runtime::session_token::{PassKind, SessionToken};
 
 use crate::audit::Actor;
 use crate::problem::Problem;
@@ -36,7 +36,7 @@ pub(crate) struct Visitor {
     /// What services on other machines are shown: the client's key, or the gateway's word for a person.
     pub(crate) credential: Option<HeaderValue>,
     /// The session token of a person, and its text.
-    pub(crate) pass: Option<(Pass, String)>,
+    pub(crate) pass: Option<(SessionToken, String)>,
 }
 
 impl Gateway {

@@ -9,7 +9,7 @@ use trunkline_domain::media::{DestinationResolver, IncomingCall, Input, Plan, Se
 use trunkline_domain::vocabulary::{
     AgentId, Cell, CompanyId, ContactEndCause, Millis, NodeId, OfferId, PhoneNumber, Timestamp,
 };
-use trunkline_runtime::mint::Mint;
+use trunkline_runtime::id_generator::IdGenerator;
 use trunkline_runtime::telemetry::names::attribute;
 
 use crate::dialled::Dialled;
@@ -191,7 +191,7 @@ impl Caller<'_> {
 
 fn look_up(
     directory: &Directory,
-    mint: &Mint,
+    mint: &IdGenerator,
     caller: Caller<'_>,
     dialled: Option<&PhoneNumber>,
     ring_ms: i64,

@@ -6,7 +6,7 @@ use std::sync::{Arc, OnceLock};
 use tokio_util::sync::CancellationToken;
 use trunkline_domain::facts::SipDialog;
 use trunkline_domain::vocabulary::LegId;
-use trunkline_runtime::mint::Mint;
+use trunkline_runtime::id_generator::IdGenerator;
 
 use crate::node::{AudioHome, Node};
 use crate::plane::{LegMedia, PlaneError, RemoteMedia};
@@ -40,13 +40,13 @@ pub(crate) struct Session {
     keys: [Key; 2],
     /// What was offered since the last answer.
     offered: Option<Profile>,
-    mint: Mint,
+    mint: IdGenerator,
     pub agreed: Option<Agreed>,
 }
 
 impl Session {
     /// `advertised` is the address in our descriptions.
-    pub fn new(media: LegMedia, advertised: IpAddr, mint: &Mint, codecs: Vec<Codec>) -> Self {
+    pub fn new(media: LegMedia, advertised: IpAddr, mint: &IdGenerator, codecs: Vec<Codec>) -> Self {
         let address = SocketAddr::new(advertised, media.local.port());
         let (id, keys) = (mint.random() >> 2, Suite::ALL.map(|suite| new_key(suite, mint)));
         Self { media, address, id, version: 1, codecs, keys, offered: None, mint: mint.clone(), agreed: None }
@@ -88,7 +88,7 @@ impl Session {
     pub fn again(
         media: LegMedia,
         advertised: IpAddr,
-        mint: &Mint,
+        mint: &IdGenerator,
         kept: &SipDialog,
         codecs: Vec<Codec>,
     ) -> Self {
@@ -198,7 +198,7 @@ impl Session {
     }
 }
 
-fn new_key(suite: Suite, mint: &Mint) -> Key {
+fn new_key(suite: Suite, mint: &IdGenerator) -> Key {
     let mut master = [0; MASTER_LEN];
     for part in master.chunks_mut(8) {
         part.copy_from_slice(&mint.random().to_le_bytes()[..part.len()]);

@@ -13,7 +13,7 @@ use trunkline_domain::vocabulary::{AgentId, Epoch, NodeId, OfferId};
 use trunkline_proto::agent_state::v1 as api;
 use trunkline_runtime::agent_state_client::{AgentStateClient, undecided};
 use trunkline_runtime::grpc::reason_of;
-use trunkline_runtime::mint::Mint;
+use trunkline_runtime::id_generator::IdGenerator;
 
 use crate::letter::Letter;
 use crate::node::Node;
@@ -145,7 +145,13 @@ impl Node {
 }
 
 /// Takes over the reservation that `from` had. If agent-state has released the agent meanwhile, nothing changes.
-async fn keep(client: &AgentStateClient, mint: &Mint, reservation: Reservation, from: &NodeId, own: &NodeId) {
+async fn keep(
+    client: &AgentStateClient,
+    mint: &IdGenerator,
+    reservation: Reservation,
+    from: &NodeId,
+    own: &NodeId,
+) {
     let Reservation { offer_id, agent_id, token, mut epoch } = reservation;
     let request = |command_id, epoch: Epoch| api::TakeOverReservationRequest {
         command_id,
@@ -165,7 +171,7 @@ async fn keep(client: &AgentStateClient, mint: &Mint, reservation: Reservation, 
 async fn insist<A, F>(
     what: &'static str,
     offer_id: &OfferId,
-    mint: &Mint,
+    mint: &IdGenerator,
     epoch: &mut watch::Receiver<Epoch>,
     attempt: impl Fn(String, Epoch) -> F,
 ) where

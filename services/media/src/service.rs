@@ -19,7 +19,7 @@ use trunkline_proto::media::v1::recording_service_server::RecordingServiceServer
 use trunkline_proto::media::v1::voicemail_service_server::VoicemailServiceServer;
 use trunkline_runtime::agent_state_client::AgentStateClient;
 use trunkline_runtime::error_chain;
-use trunkline_runtime::lease::{Candidate, Denied, Doubt, LeaseError};
+use trunkline_runtime::lease::{AcquireError, Candidate, ExpiryPolicy, LeaseError};
 use trunkline_runtime::platform::Platform;
 use trunkline_runtime::shutdown::Shutdown;
 
@@ -236,9 +236,9 @@ async fn own(node: &Arc<Node>, address: &str, shutdown: &Shutdown) -> Result<(),
         ready.not_ready(why.as_str());
         let ttl = Millis(node.config.lease_ttl_ms);
         let (client, clock) = (&node.agent_state, &node.platform.clock);
-        let (resource, holder, doubt) = (lane.as_str(), &node.platform.node_id, Doubt::Lasts);
+        let (resource, holder, doubt) = (lane.as_str(), &node.platform.node_id, ExpiryPolicy::Lasts);
         let candidate = Candidate { client, clock, resource, holder, address, ttl, doubt };
-        let told = |denied: &Denied| {
+        let told = |denied: &AcquireError| {
             ready.not_ready(format!("agent-state does not grant the lease {lane}: {denied}"))
         };
         let lease = match candidate.wait(shutdown, told).await {

@@ -17,7 +17,7 @@ use tokio::sync::mpsc;
 use tracing::info;
 use trunkline_domain::vocabulary::{Millis, NodeId};
 use trunkline_proto::agent_state::v1::ListLeasesRequest;
-use trunkline_runtime::lease::{Candidate, Denied, Doubt, Lease};
+use trunkline_runtime::lease::{AcquireError, Candidate, ExpiryPolicy, Lease};
 
 use crate::contact_task;
 use crate::generation::Generation;
@@ -140,12 +140,12 @@ async fn take_over(node: Arc<Node>, standby: Standby, from: NodeId) {
 /// Asks for the lease of a lost node. `None` when another node has it.
 async fn ask_for(node: &Node, lane: &str) -> Option<Lease> {
     let (client, clock, holder) = (&node.agent_state, &node.platform.clock, &node.platform.node_id);
-    let (ttl, doubt) = (Millis(node.config.lease_ttl_ms), Doubt::Ends);
+    let (ttl, doubt) = (Millis(node.config.lease_ttl_ms), ExpiryPolicy::Ends);
     let candidate = Candidate { client, clock, resource: lane, holder, address: "", ttl, doubt };
     for _ in 0..TRIES {
         match candidate.ask().await {
             Ok(lease) => return Some(lease),
-            Err(Denied::Unanswered(_)) => tokio::time::sleep(PAUSE).await,
+            Err(AcquireError::Unanswered(_)) => tokio::time::sleep(PAUSE).await,
             Err(denied) => {
                 info!(lane, reason = %denied, "does not take over the calls of a media node that died");
                 return None;

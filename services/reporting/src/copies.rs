@@ -7,7 +7,7 @@ use trunkline_runtime::error_chain;
 use trunkline_runtime::platform::Platform;
 use trunkline_runtime::shutdown::Shutdown;
 use trunkline_runtime::snapshots::{CopiedStore, fetch_store};
-use trunkline_runtime::stores::Coming;
+use trunkline_runtime::stores::LazyDownload;
 
 use crate::ReportingConfig;
 use crate::catch_up::CatchUp;
@@ -22,7 +22,11 @@ fn name(config: &ReportingConfig, version: u8) -> String {
 }
 
 /// Lets the newest copy come to `path`, when there is no store and one is kept.
-pub(crate) async fn fetch(platform: &Platform, config: &ReportingConfig, path: &Path) -> Option<Arc<Coming>> {
+pub(crate) async fn fetch(
+    platform: &Platform,
+    config: &ReportingConfig,
+    path: &Path,
+) -> Option<Arc<LazyDownload>> {
     let names = (VERSION_READ_MIN..=VERSION).rev().map(|version| name(config, version));
     fetch_store(platform, names, path).await
 }

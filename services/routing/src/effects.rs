@@ -21,8 +21,8 @@ use trunkline_runtime::agent_state_client::{AgentStateClient, undecided};
 use trunkline_runtime::clock::Clock;
 use trunkline_runtime::grpc;
 use trunkline_runtime::host::owner::Grant;
+use trunkline_runtime::id_generator::IdGenerator;
 use trunkline_runtime::lease::Tenure;
-use trunkline_runtime::mint::Mint;
 use trunkline_runtime::platform::Platform;
 use trunkline_runtime::telemetry::{Span, inject};
 use trunkline_runtime::tls::Identity;
@@ -39,7 +39,7 @@ pub(crate) struct Effects {
     tenure: Tenure,
     node_id: String,
     clock: Clock,
-    mint: Mint,
+    mint: IdGenerator,
     client: AgentStateClient,
     nodes: BTreeMap<String, MediaServiceClient<tonic::transport::Channel>>,
     answers: mpsc::Sender<Input>,
@@ -269,7 +269,7 @@ mod tests {
     use trunkline_domain::vocabulary::{AgentId, ContactId, Millis, NodeId, Timestamp};
     use trunkline_runtime::event_log::{EmbeddedLog, EmbeddedOptions};
     use trunkline_runtime::health::Health;
-    use trunkline_runtime::lease::Doubt;
+    use trunkline_runtime::lease::ExpiryPolicy;
     use trunkline_runtime::platform::Endpoints;
     use trunkline_runtime::telemetry::Telemetry;
 
@@ -281,7 +281,7 @@ mod tests {
         let (log, _) = EmbeddedLog::open(EmbeddedOptions::new(data, "test", 1)).unwrap();
         let platform = Platform {
             log: Arc::new(log),
-            mint: Mint::seeded(1),
+            mint: IdGenerator::seeded(1),
             clock: clock.clone(),
             telemetry: Telemetry::off(),
             data_dir: data.to_owned(),
@@ -292,8 +292,8 @@ mod tests {
         let grant = Grant {
             epoch: Epoch(1),
             previous_renewed_at: None,
-            tenure: Tenure::new("routing/0", Epoch(1), clock, NOW + Millis(2_000), Doubt::Ends),
-            client: AgentStateClient::new(&[], Mint::seeded(1)),
+            tenure: Tenure::new("routing/0", Epoch(1), clock, NOW + Millis(2_000), ExpiryPolicy::Ends),
+            client: AgentStateClient::new(&[], IdGenerator::seeded(1)),
         };
         let (answers, answered) = mpsc::channel(8);
         (Effects::new(&platform, Cell(0), &grant, answers), answered)

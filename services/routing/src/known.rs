@@ -7,7 +7,7 @@ use trunkline_domain::saved_records;
 use trunkline_domain::vocabulary::{Cell, LogName, Position, Timestamp};
 use trunkline_runtime::event_log::SharedLog;
 use trunkline_runtime::host::sources::{Input as Source, Sources};
-use trunkline_runtime::snapshots::{Fold, Until};
+use trunkline_runtime::snapshots::{Fold, ReadLimit};
 
 use crate::trace::Contexts;
 
@@ -64,10 +64,10 @@ impl Fold for Known {
         }
     }
 
-    fn until(&self, log: LogName, cell: Cell) -> Until {
+    fn until(&self, log: LogName, cell: Cell) -> ReadLimit {
         match log {
-            LogName::Contacts => self.consumed(cell).map_or(Until::Nothing, Until::Record),
-            _ => Until::End,
+            LogName::Contacts => self.consumed(cell).map_or(ReadLimit::Nothing, ReadLimit::Record),
+            _ => ReadLimit::End,
         }
     }
 }

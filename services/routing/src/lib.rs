@@ -23,7 +23,7 @@ use tonic::service::Routes;
 use trunkline_domain::vocabulary::Cell;
 use trunkline_proto::routing::v1::routing_service_server::RoutingServiceServer;
 use trunkline_runtime::grpc::ServeError;
-use trunkline_runtime::host::owner::{Seat, hold};
+use trunkline_runtime::host::owner::{OwnerSpec, hold};
 use trunkline_runtime::platform::Platform;
 use trunkline_runtime::shutdown::Shutdown;
 
@@ -62,7 +62,8 @@ pub async fn run(
     for cell in cells() {
         let (desk, readiness) = (Desk::default(), readiness.clone());
         desks.push(desk.clone());
-        let seat = Seat { resource: owner::lane_of(cell), address: address.clone(), ttl: config.lease_ttl() };
+        let seat =
+            OwnerSpec { resource: owner::lane_of(cell), address: address.clone(), ttl: config.lease_ttl() };
         let (platform, group) = (platform.clone(), shutdown.clone());
         shutdown.spawn("routing/owner", async move {
             let idle = |idle| readiness.idle(cell, idle);

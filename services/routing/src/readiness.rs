@@ -5,7 +5,7 @@ use std::sync::{Arc, Mutex, PoisonError};
 
 use trunkline_domain::vocabulary::Cell;
 use trunkline_runtime::health::Component;
-use trunkline_runtime::host::owner::Idle;
+use trunkline_runtime::host::owner::IdleReason;
 
 /// The readiness of all cells: a cell that is not ready speaks for all, else one that stands by. Cheap to clone; clones
 /// are the same.
@@ -44,10 +44,12 @@ impl Readiness {
     }
 
     /// The cell is not owned here.
-    pub(crate) fn idle(&self, cell: Cell, idle: Idle) {
+    pub(crate) fn idle(&self, cell: Cell, idle: IdleReason) {
         match idle {
-            Idle::NotReady(reason) => self.not_ready(cell, reason),
-            Idle::OwnedElsewhere { .. } => self.say(cell, State::StandsBy(format!("stands by: {idle}"))),
+            IdleReason::NotReady(reason) => self.not_ready(cell, reason),
+            IdleReason::OwnedElsewhere { .. } => {
+                self.say(cell, State::StandsBy(format!("stands by: {idle}")))
+            }
         }
     }
 
@@ -81,7 +83,7 @@ mod tests {
     fn one_cell_that_is_not_ready_speaks_for_all_and_then_one_that_stands_by() {
         let health = Health::new();
         let readiness = Readiness::new(health.component("routing"), (0..2).map(Cell));
-        let elsewhere = || Idle::OwnedElsewhere { resource: "routing/1".to_owned(), owner: None };
+        let elsewhere = || IdleReason::OwnedElsewhere { resource: "routing/1".to_owned(), owner: None };
         readiness.owned(Cell(0));
         assert!(!health.ready(), "the other has not spoken");
         readiness.not_ready(Cell(1), "folds the logs of routing/1".to_owned());

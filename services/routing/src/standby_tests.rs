@@ -14,7 +14,7 @@ use trunkline_runtime::event_log::{EmbeddedLog, EmbeddedOptions, LogError, ReadF
 use trunkline_runtime::facts::{FactReader, FactWriter};
 use trunkline_runtime::health::Health;
 use trunkline_runtime::host::owner::Standby;
-use trunkline_runtime::mint::Mint;
+use trunkline_runtime::id_generator::IdGenerator;
 use trunkline_runtime::platform::{Endpoints, Platform};
 use trunkline_runtime::snapshots::{Fold, extend};
 use trunkline_runtime::telemetry::Telemetry;
@@ -47,7 +47,7 @@ impl Scene {
         let (clock, _) = Clock::manual(Timestamp(1_000_000));
         let platform = Platform {
             log: Arc::new(WholeLog::new(Arc::new(log), archive)),
-            mint: Mint::seeded(1),
+            mint: IdGenerator::seeded(1),
             clock,
             telemetry: Telemetry::off(),
             data_dir: data.path().to_owned(),

@@ -7,7 +7,7 @@ use std::sync::{Mutex, PoisonError};
 use trunkline_domain::vocabulary::Millis;
 use trunkline_runtime::event_log::LogError;
 use trunkline_runtime::event_log::archive::Archiver;
-use trunkline_runtime::host::owner::{Cold, Idle, Seat, hold};
+use trunkline_runtime::host::owner::{ColdStandby, IdleReason, OwnerSpec, hold};
 use trunkline_runtime::platform::Platform;
 use trunkline_runtime::shutdown::Shutdown;
 use trunkline_runtime::telemetry::names;
@@ -26,8 +26,8 @@ pub(crate) async fn run(
     shutdown: Shutdown,
 ) {
     let component = platform.health.component("archive");
-    let seat = Seat { resource: "archive/0".to_owned(), address: String::new(), ttl: LEASE_TTL };
-    let idle = |idle: Idle| component.ready_with(format!("archives nothing: {idle}"));
+    let seat = OwnerSpec { resource: "archive/0".to_owned(), address: String::new(), ttl: LEASE_TTL };
+    let idle = |idle: IdleReason| component.ready_with(format!("archives nothing: {idle}"));
     let failures = platform.telemetry.counter(names::ARCHIVE_FAILURES, &[]);
     let told = Mutex::new(BTreeSet::new());
     let say = |errors: &[LogError]| {
@@ -46,7 +46,7 @@ pub(crate) async fn run(
         *told = reasons;
     };
     let log = &platform.log;
-    hold(&platform, &seat, &shutdown, idle, Cold::begin, |_, _| async {
+    hold(&platform, &seat, &shutdown, idle, ColdStandby::begin, |_, _| async {
         tokio::select! {
             ended = archiver.run(&say) => ended,
             never = snapshots::keep(log, snapshot_every_count) => match never {},

@@ -11,7 +11,7 @@ use trunkline_domain::vocabulary::{Cell, LogName};
 use trunkline_runtime::clock::Clock;
 use trunkline_runtime::event_log::settings::{LOG_DIR, LogSettings};
 use trunkline_runtime::event_log::{AppendTicket, EventLog, LogError, ReadFrom};
-use trunkline_runtime::mint::Mint;
+use trunkline_runtime::id_generator::IdGenerator;
 
 use crate::{Failure, history, logs, table};
 
@@ -37,7 +37,7 @@ pub(crate) async fn run(args: ExportArgs) -> Result<(), Failure> {
     }
     let log = args.source.open().await?;
     let settings = LogSettings { cells: log.cell_count(), ..LogSettings::default() };
-    let (copy, _) = logs::open_embedded(&args.to, &settings, &Mint::system(Clock::system()))?;
+    let (copy, _) = logs::open_embedded(&args.to, &settings, &IdGenerator::system(Clock::system()))?;
     let mut rows = Vec::new();
     let failed = |error: LogError| Failure::world(format!("the copy is incomplete: {error}"));
     for name in LogName::ALL {

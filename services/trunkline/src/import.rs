@@ -17,7 +17,7 @@ use trunkline_runtime::clock::Clock;
 use trunkline_runtime::event_log::settings::{LogKind, log_settings};
 use trunkline_runtime::event_log::{LogError, ReadFrom, SharedLog};
 use trunkline_runtime::facts::{FactReader, FactWriter};
-use trunkline_runtime::mint::Mint;
+use trunkline_runtime::id_generator::IdGenerator;
 
 use crate::endpoints::DATA_DIR;
 use crate::input::{CdrArgs, time_zone};
@@ -57,7 +57,7 @@ pub(crate) async fn run(args: ImportArgs) -> Result<(), Failure> {
             "calls can be imported into an embedded log only; name a directory that has one",
         ));
     }
-    let mint = Mint::system(Clock::system());
+    let mint = IdGenerator::system(Clock::system());
     let (log, cluster) = logs::open_embedded(&args.data, &settings, &mint)?;
     let log: SharedLog = settings.whole(std::sync::Arc::new(log), &cluster);
     let directory = directory(&log).await.map_err(|error| Failure::world(error.to_string()))?;

@@ -7,7 +7,7 @@ use std::time::{Duration, Instant};
 use trunkline_runtime::event_log::settings::{LOG_DIR, LogKind, LogSettings};
 use trunkline_runtime::event_log::{EmbeddedLog, EventLog, KafkaLog, KafkaOpenError, OpenError};
 use trunkline_runtime::health::Component;
-use trunkline_runtime::mint::Mint;
+use trunkline_runtime::id_generator::IdGenerator;
 
 use crate::Failure;
 
@@ -83,7 +83,7 @@ impl Opened {
 pub(crate) fn open_embedded(
     data: &Path,
     section: &LogSettings,
-    mint: &Mint,
+    mint: &IdGenerator,
 ) -> Result<(EmbeddedLog, String), Failure> {
     let failed = |error: OpenError| Failure::world(error.to_string());
     let dir = data.join(LOG_DIR);
@@ -107,7 +107,7 @@ pub(crate) fn open_embedded(
 pub(crate) async fn open(
     data: &Path,
     section: &LogSettings,
-    mint: &Mint,
+    mint: &IdGenerator,
     component: &Component,
 ) -> Result<(Opened, String), Failure> {
     if section.kind == LogKind::Embedded {

@@ -16,7 +16,7 @@ use trunkline_runtime::error_chain;
 use trunkline_runtime::event_log::MeteredLog;
 use trunkline_runtime::event_log::archive::Archiver;
 use trunkline_runtime::health::Health;
-use trunkline_runtime::mint::Mint;
+use trunkline_runtime::id_generator::IdGenerator;
 use trunkline_runtime::platform::{self, Endpoints, Platform};
 use trunkline_runtime::shutdown::{Drain, Shutdown};
 use trunkline_runtime::telemetry::{self, Telemetry};
@@ -92,7 +92,7 @@ pub(crate) async fn run(config: Config, data: &Path, services: &[Service]) -> Re
     if offset != Millis::ZERO {
         tracing::warn!(offset_ms = offset.0, "this process rehearses with a clock that is wrong");
     }
-    let mint = Mint::system(clock.clone());
+    let mint = IdGenerator::system(clock.clone());
     std::fs::create_dir_all(data)
         .map_err(|error| Failure::world(format!("could not make {}: {error}", data.display())))?;
     let node_id = platform::node_id(data, &mint).map_err(|error| Failure::world(error_chain(&error)))?;

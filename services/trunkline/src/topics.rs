@@ -10,7 +10,7 @@ use trunkline_runtime::clock::Clock;
 use trunkline_runtime::event_log::kafka::{Finding, TopicShape, check, create};
 use trunkline_runtime::event_log::settings::{LogKind, LogSettings, log_settings};
 use trunkline_runtime::event_log::{KafkaLog, KafkaOpenError, SharedLog, whole};
-use trunkline_runtime::mint::Mint;
+use trunkline_runtime::id_generator::IdGenerator;
 
 use crate::endpoints::DATA_DIR;
 use crate::history::open_to_read;
@@ -94,7 +94,7 @@ pub(crate) async fn run(args: TopicsArgs) -> Result<(), Failure> {
 
 async fn embedded(args: &TopicsArgs, section: &LogSettings) -> Result<(), Failure> {
     if matches!(args.action, Action::Create { .. }) {
-        let mint = Mint::system(Clock::system());
+        let mint = IdGenerator::system(Clock::system());
         logs::open_embedded(&args.data, section, &mint).map(drop)?;
     }
     let log = open_to_read(section, &args.data).await?;
@@ -107,7 +107,7 @@ async fn kafka(args: &TopicsArgs, mut section: LogSettings) -> Result<(), Failur
     let mut findings = match args.action {
         Action::Create { .. } => {
             if section.cluster.is_empty() {
-                section.cluster = format!("cls_{}", Mint::system(Clock::system()).name());
+                section.cluster = format!("cls_{}", IdGenerator::system(Clock::system()).name());
             }
             create(&section.kafka(), &shape).await.map_err(failed)?
         }

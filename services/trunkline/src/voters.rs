@@ -10,7 +10,7 @@ use trunkline_runtime::agent_state_client::AgentStateClient;
 use trunkline_runtime::clock::Clock;
 use trunkline_runtime::event_log::settings::settings;
 use trunkline_runtime::grpc::address_error;
-use trunkline_runtime::mint::Mint;
+use trunkline_runtime::id_generator::IdGenerator;
 use trunkline_runtime::tls::TlsConfig;
 
 use crate::Failure;
@@ -86,7 +86,7 @@ impl VoterArgs {
 impl Group {
     /// A client that finds whoever leads, and tries for at most so long.
     pub(crate) fn client(&self, time_max: Duration) -> AgentStateClient {
-        AgentStateClient::new(&self.voters, Mint::system(Clock::system())).with_time_max(time_max)
+        AgentStateClient::new(&self.voters, IdGenerator::system(Clock::system())).with_time_max(time_max)
     }
 
     /// What a refusal or no answer is for whoever typed the command.

@@ -18,7 +18,7 @@ use trunkline_rig::http::{field, int, list};
 use trunkline_rig::{Cluster, Failure, Held, Shape, clear, unix_ms, within};
 use trunkline_runtime::agent_state_client::AgentStateClient;
 use trunkline_runtime::clock::Clock;
-use trunkline_runtime::mint::Mint;
+use trunkline_runtime::id_generator::IdGenerator;
 
 use self::party::Party;
 
@@ -138,7 +138,7 @@ pub async fn play(dir: &Path, program: &Path) -> Result<Outcome, Failure> {
 
 /// Signs the agents in, each with its phone.
 async fn sign_in(cluster: &Held, agents: &[Party]) -> Result<(), Failure> {
-    let client = AgentStateClient::new(&cluster.grpc("agent-state"), Mint::system(Clock::system()));
+    let client = AgentStateClient::new(&cluster.grpc("agent-state"), IdGenerator::system(Clock::system()));
     for (nth, phone) in agents.iter().enumerate() {
         let (number, agent_id) = (nth + 1, format!("agt_{}", nth + 1));
         let refused = |status: Status| Failure::new(format!("{agent_id} is not ready: {status}"));

@@ -9,7 +9,7 @@ use serde::Deserialize;
 use trunkline_buckets::BucketSettings;
 use trunkline_domain::vocabulary::Millis;
 
-use super::archive::{Archive, Bucket, Folder, Place};
+use super::archive::{Archive, ArchiveStore, Bucket, Folder};
 use super::{
     EmbeddedLog, EmbeddedOptions, KafkaLog, KafkaOpenError, KafkaOptions, OpenError, SharedLog, WholeLog,
 };
@@ -154,7 +154,7 @@ impl LogSettings {
     }
 
     /// Where the archive is; `None` when none is named.
-    fn place(&self) -> Result<Option<Arc<dyn Place>>, String> {
+    fn place(&self) -> Result<Option<Arc<dyn ArchiveStore>>, String> {
         let key = BucketKey {
             endpoint: &self.s3_endpoint,
             region: &self.s3_region,
@@ -251,7 +251,7 @@ pub struct BucketKey<'a> {
 ///
 /// # Errors
 /// One sentence that begins with the setting's text.
-pub fn place(named: &str, key: BucketKey<'_>) -> Result<Option<Arc<dyn Place>>, String> {
+pub fn place(named: &str, key: BucketKey<'_>) -> Result<Option<Arc<dyn ArchiveStore>>, String> {
     let wrong = |reason: &str| format!("`{named}`: {reason}");
     if named.is_empty() {
         return Ok(None);

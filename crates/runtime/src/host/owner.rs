@@ -20,7 +20,7 @@ use trunkline_domain::vocabulary::{Epoch, Millis, NodeId, Timestamp};
 
 use crate::agent_state_client::AgentStateClient;
 use crate::error_chain;
-use crate::lease::{Candidate, Denied, Doubt, Lease, LeaseError, Tenure};
+use crate::lease::{AcquireError, Candidate, ExpiryPolicy, Lease, LeaseError, Tenure};
 use crate::platform::Platform;
 use crate::shutdown::Shutdown;
 use crate::telemetry::names;
@@ -31,7 +31,7 @@ const PAUSE_MAX: Duration = Duration::from_secs(5);
 
 /// The resource to own, the owner's address and the lease's TTL.
 #[derive(Debug, Clone)]
-pub struct Seat {
+pub struct OwnerSpec {
     /// The lease's resource and the lane written, as `routing/0`.
     pub resource: String,
     /// Where the owner answers gRPC, as `host:port`; empty when it serves nothing.
@@ -67,9 +67,9 @@ pub trait Standby: Send {
 
 /// The standby of an owner that folds everything when its tenure begins.
 #[derive(Debug)]
-pub struct Cold;
+pub struct ColdStandby;
 
-impl Cold {
+impl ColdStandby {
     /// Begins it.
     ///
     /// # Errors
@@ -79,7 +79,7 @@ impl Cold {
     }
 }
 
-impl Standby for Cold {
+impl Standby for ColdStandby {
     type Error = Infallible;
 
     fn step(&mut self) -> impl Future<Output = Result<(), Infallible>> + Send {
@@ -89,7 +89,7 @@ impl Standby for Cold {
 
 /// Why a would-be owner does not serve. Its `Display` is a phrase for the operator.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub enum Idle {
+pub enum IdleReason {
     /// It could not own now, and why not.
     NotReady(String),
     /// It could own at any moment, and another node does.
@@ -101,7 +101,7 @@ pub enum Idle {
     },
 }
 
-impl std::fmt::Display for Idle {
+impl std::fmt::Display for IdleReason {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         match self {
             Self::NotReady(reason) => f.write_str(reason),
@@ -120,9 +120,9 @@ impl std::fmt::Display for Idle {
 /// standby that keeps failing is logged when it begins to.
 pub async fn hold<S, B, R, E>(
     platform: &Platform,
-    seat: &Seat,
+    seat: &OwnerSpec,
     shutdown: &Shutdown,
-    idle: impl Fn(Idle),
+    idle: impl Fn(IdleReason),
     mut stand_by: impl FnMut() -> B,
     mut tenure: impl FnMut(Grant, S) -> R,
 ) where
@@ -133,10 +133,10 @@ pub async fn hold<S, B, R, E>(
 {
     let client = AgentStateClient::new(&platform.endpoints.agent_state, platform.mint.clone());
     let holder = Holder { platform, client: &client, seat, shutdown, idle: &idle };
-    let (mut failing, mut after_standby, mut after_tenure) = (false, Pause::new(), Pause::new());
+    let (mut failing, mut after_standby, mut after_tenure) = (false, Backoff::new(), Backoff::new());
     loop {
         if !failing {
-            idle(Idle::NotReady(format!("folds the logs of {}", seat.resource)));
+            idle(IdleReason::NotReady(format!("folds the logs of {}", seat.resource)));
         }
         let begun = tokio::select! {
             biased;
@@ -153,31 +153,31 @@ pub async fn hold<S, B, R, E>(
                 after_standby.forget_after(began.elapsed());
                 waited
             }
-            Err(error) => Waited::FoldFailed(error),
+            Err(error) => StandbyResult::FoldFailed(error),
         };
         let reason = match waited {
-            Waited::ShuttingDown => return,
-            Waited::Refused(reason) => reason,
-            Waited::FoldFailed(error) => {
+            StandbyResult::ShuttingDown => return,
+            StandbyResult::Refused(reason) => reason,
+            StandbyResult::FoldFailed(error) => {
                 holder.fold_failed(&error, std::mem::replace(&mut failing, true));
                 if after_standby.over(shutdown).await {
                     return;
                 }
                 continue;
             }
-            Waited::Granted(lease, standby) => {
+            StandbyResult::Granted(lease, standby) => {
                 let began = Instant::now();
                 let ended = holder.own(lease, standby, &mut tenure).await;
                 after_tenure.forget_after(began.elapsed());
                 match ended {
-                    Ended::ShuttingDown => return,
-                    Ended::LeaseLost => continue,
-                    Ended::Failed(reason) => reason,
+                    TenureEnd::ShuttingDown => return,
+                    TenureEnd::LeaseLost => continue,
+                    TenureEnd::Failed(reason) => reason,
                 }
             }
         };
         tracing::error!(resource = seat.resource, reason, "owner begins again");
-        idle(Idle::NotReady(format!("the owner of {} failed: {reason}", seat.resource)));
+        idle(IdleReason::NotReady(format!("the owner of {} failed: {reason}", seat.resource)));
         if after_tenure.over(shutdown).await {
             return;
         }
@@ -188,14 +188,14 @@ pub async fn hold<S, B, R, E>(
 struct Holder<'a, I> {
     platform: &'a Platform,
     client: &'a AgentStateClient,
-    seat: &'a Seat,
+    seat: &'a OwnerSpec,
     shutdown: &'a Shutdown,
     idle: &'a I,
 }
 
 /// How a period as standby ended.
 #[allow(clippy::large_enum_variant, reason = "passed on once")]
-enum Waited<S: Standby> {
+enum StandbyResult<S: Standby> {
     Granted(Lease, S),
     FoldFailed(S::Error),
     Refused(String),
@@ -203,18 +203,18 @@ enum Waited<S: Standby> {
 }
 
 /// Why a tenure ended.
-enum Ended {
+enum TenureEnd {
     ShuttingDown,
     LeaseLost,
     Failed(String),
 }
 
-impl<I: Fn(Idle)> Holder<'_, I> {
+impl<I: Fn(IdleReason)> Holder<'_, I> {
     /// Asks for the lease, and folds on meanwhile.
-    async fn wait<S: Standby>(&self, mut standby: S) -> Waited<S> {
-        let Seat { resource, address, ttl } = self.seat;
+    async fn wait<S: Standby>(&self, mut standby: S) -> StandbyResult<S> {
+        let OwnerSpec { resource, address, ttl } = self.seat;
         let Platform { clock, node_id: holder, .. } = self.platform;
-        (self.idle)(Idle::NotReady(format!("waits for the lease {resource}")));
+        (self.idle)(IdleReason::NotReady(format!("waits for the lease {resource}")));
         let candidate = Candidate {
             client: self.client,
             clock,
@@ -222,37 +222,39 @@ impl<I: Fn(Idle)> Holder<'_, I> {
             holder,
             address,
             ttl: *ttl,
-            doubt: Doubt::Ends,
+            doubt: ExpiryPolicy::Ends,
         };
         let mut asking = pin!(candidate.wait(self.shutdown, |denied| (self.idle)(self.idle_because(denied))));
         loop {
             tokio::select! {
                 biased;
                 answer = &mut asking => return match answer {
-                    Ok(lease) => Waited::Granted(lease, standby),
-                    Err(LeaseError::ShuttingDown { .. }) => Waited::ShuttingDown,
+                    Ok(lease) => StandbyResult::Granted(lease, standby),
+                    Err(LeaseError::ShuttingDown { .. }) => StandbyResult::ShuttingDown,
                     Err(refused @ LeaseError::Refused { .. }) => {
                         self.restarts("lease refused");
-                        Waited::Refused(error_chain(&refused))
+                        StandbyResult::Refused(error_chain(&refused))
                     }
                 },
                 stepped = standby.step() => if let Err(error) = stepped {
-                    return Waited::FoldFailed(error);
+                    return StandbyResult::FoldFailed(error);
                 },
             }
         }
     }
 
-    fn idle_because(&self, denied: &Denied) -> Idle {
+    fn idle_because(&self, denied: &AcquireError) -> IdleReason {
         let resource = self.seat.resource.clone();
         match denied {
             // The lease belongs to an earlier run of this process, so no process is serving.
-            Denied::Held { holder: Some(holder), .. } if *holder == self.platform.node_id => {
-                Idle::NotReady(format!("waits for its own lease {resource} to lapse"))
+            AcquireError::Held { holder: Some(holder), .. } if *holder == self.platform.node_id => {
+                IdleReason::NotReady(format!("waits for its own lease {resource} to lapse"))
             }
-            Denied::Held { holder, .. } => Idle::OwnedElsewhere { resource, owner: holder.clone() },
-            Denied::Ahead { .. } | Denied::Unanswered(_) | Denied::Never(_) => {
-                Idle::NotReady(format!("nobody grants the lease {resource}: {denied}"))
+            AcquireError::Held { holder, .. } => {
+                IdleReason::OwnedElsewhere { resource, owner: holder.clone() }
+            }
+            AcquireError::Ahead { .. } | AcquireError::Unanswered(_) | AcquireError::Never(_) => {
+                IdleReason::NotReady(format!("nobody grants the lease {resource}: {denied}"))
             }
         }
     }
@@ -264,11 +266,11 @@ impl<I: Fn(Idle)> Holder<'_, I> {
         if !failing {
             tracing::error!(resource, reason, "standby begins again");
         }
-        (self.idle)(Idle::NotReady(format!("cannot fold the logs of {resource}: {reason}")));
+        (self.idle)(IdleReason::NotReady(format!("cannot fold the logs of {resource}: {reason}")));
     }
 
     /// Runs a tenure under a lease, and gives the lease back unless it was lost.
-    async fn own<S, R, E>(&self, lease: Lease, standby: S, tenure: impl FnOnce(Grant, S) -> R) -> Ended
+    async fn own<S, R, E>(&self, lease: Lease, standby: S, tenure: impl FnOnce(Grant, S) -> R) -> TenureEnd
     where
         R: Future<Output = Result<(), E>>,
         E: Error,
@@ -281,20 +283,20 @@ impl<I: Fn(Idle)> Holder<'_, I> {
         };
         let ended = tokio::select! {
             biased;
-            () = self.shutdown.begun() => Ended::ShuttingDown,
+            () = self.shutdown.begun() => TenureEnd::ShuttingDown,
             // Polled before the tenure: a process that wakes up late must not take another step.
             () = lease.lost() => {
                 self.restarts("lease lost");
-                return Ended::LeaseLost;
+                return TenureEnd::LeaseLost;
             }
             ended = tenure(grant, standby) => match ended {
                 Ok(()) => {
                     self.restarts("ended");
-                    Ended::Failed("it ended by itself".to_owned())
+                    TenureEnd::Failed("it ended by itself".to_owned())
                 }
                 Err(error) => {
                     self.restarts("failed");
-                    Ended::Failed(error_chain(&error))
+                    TenureEnd::Failed(error_chain(&error))
                 }
             },
         };
@@ -310,9 +312,9 @@ impl<I: Fn(Idle)> Holder<'_, I> {
 }
 
 /// The backoff to apply after the next failure.
-struct Pause(Duration);
+struct Backoff(Duration);
 
-impl Pause {
+impl Backoff {
     fn new() -> Self {
         Self(PAUSE_MIN)
     }

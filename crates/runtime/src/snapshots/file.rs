@@ -22,7 +22,7 @@ use trunkline_domain::saved_records;
 
 use super::Snapshots;
 use crate::event_log::archive::PlaceError;
-use crate::stores::{Coming, Source};
+use crate::stores::{LazyDownload, Source};
 
 /// Of a part, before compression.
 const PART_BYTES: u64 = 4 << 20;
@@ -106,7 +106,7 @@ impl Snapshots {
     ///
     /// # Errors
     /// In words, when the copies cannot be looked at, or the file cannot be made.
-    pub async fn fetch_file(&self, name: &str, path: &Path) -> Result<Option<Arc<Coming>>, String> {
+    pub async fn fetch_file(&self, name: &str, path: &Path) -> Result<Option<Arc<LazyDownload>>, String> {
         let lists = self.lists(name).await?;
         let copy = usize::from(lists[1].number > lists[0].number);
         let [first, second] = lists;
@@ -116,7 +116,8 @@ impl Snapshots {
         }
         let (name, runtime) = (format!("{name}/{copy}"), OnceLock::new());
         let copy = Copy { snapshots: self.clone(), name, list, runtime };
-        let began = Coming::begin(path, copy).map_err(|error| format!("{}: {error}", path.display()))?;
+        let began =
+            LazyDownload::begin(path, copy).map_err(|error| format!("{}: {error}", path.display()))?;
         Ok(Some(began))
     }
 

@@ -24,7 +24,7 @@ pub use self::file::{FileCopies, KeptFile};
 pub use self::state::{begin, extend};
 pub use self::store::{CopiedStore, fetch_store};
 use crate::event_log::SharedLog;
-use crate::event_log::archive::{Place, PlaceError, patiently};
+use crate::event_log::archive::{ArchiveStore, PlaceError, patiently};
 use crate::host::sources::Input;
 
 /// A state that is folded from logs and nothing else.
@@ -44,14 +44,14 @@ pub trait Fold: Saved + Send + 'static {
     fn take(&mut self, input: Input);
 
     /// How far a partition may be read; `None` to its end. For a log of which the state only knows how far an owner has come.
-    fn until(&self, _: LogName, _: Cell) -> Until {
-        Until::End
+    fn until(&self, _: LogName, _: Cell) -> ReadLimit {
+        ReadLimit::End
     }
 }
 
 /// How far a partition is read for a snapshot.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Until {
+pub enum ReadLimit {
     /// To its end.
     End,
     /// Up to and including this record.
@@ -63,13 +63,13 @@ pub enum Until {
 /// Where the snapshots of a cluster are. Cheap to clone.
 #[derive(Clone)]
 pub struct Snapshots {
-    place: Arc<dyn Place>,
+    place: Arc<dyn ArchiveStore>,
     folder: Arc<str>,
     cluster: Arc<str>,
 }
 
 impl Snapshots {
-    pub(crate) fn new(place: Arc<dyn Place>, folder: String, cluster: Arc<str>) -> Self {
+    pub(crate) fn new(place: Arc<dyn ArchiveStore>, folder: String, cluster: Arc<str>) -> Self {
         Self { place, folder: folder.into(), cluster }
     }
 

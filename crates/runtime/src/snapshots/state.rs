@@ -12,7 +12,7 @@ use trunkline_domain::kernel::{Saved, restored, saved};
 use trunkline_domain::saved_records;
 use trunkline_domain::vocabulary::{Cell, LogName, Position};
 
-use super::{Fold, Snapshots, Until};
+use super::{Fold, ReadLimit, Snapshots};
 use crate::event_log::archive::PlaceError;
 use crate::event_log::{LogError, ReadFrom, SharedLog};
 use crate::host::sources::{Marks, Sources};
@@ -165,9 +165,9 @@ pub async fn extend<F: Fold>(
     let mut sources = Sources::open(log, &partitions, &marks).await.map_err(refused)?;
     for (place, (name, cell)) in partitions.iter().enumerate() {
         let until = match state.until(*name, *cell) {
-            Until::End => None,
-            Until::Record(position) => Some(position),
-            Until::Nothing => continue,
+            ReadLimit::End => None,
+            ReadLimit::Record(position) => Some(position),
+            ReadLimit::Nothing => continue,
         };
         sources.catch_up_one(place, until, &mut |input| state.take(input)).await.map_err(refused)?;
     }

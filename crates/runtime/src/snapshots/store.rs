@@ -11,10 +11,10 @@ use std::time::{Duration, Instant};
 use trunkline_domain::vocabulary::Millis;
 
 use super::{FileCopies, Snapshots};
-use crate::host::owner::{Cold, Seat, hold};
+use crate::host::owner::{ColdStandby, OwnerSpec, hold};
 use crate::platform::Platform;
 use crate::shutdown::Shutdown;
-use crate::stores::{Coming, discard_unfinished, is_coming};
+use crate::stores::{LazyDownload, discard_unfinished, is_coming};
 
 /// Between two looks at how much was folded since the last copy.
 const LOOK: Duration = Duration::from_secs(5);
@@ -28,7 +28,7 @@ pub async fn fetch_store(
     platform: &Platform,
     names: impl IntoIterator<Item = String>,
     path: &Path,
-) -> Option<Arc<Coming>> {
+) -> Option<Arc<LazyDownload>> {
     if let Err(error) = discard_unfinished(path) {
         tracing::warn!(path = %path.display(), %error, "could not remove an unfinished copy of a store");
     }
@@ -73,10 +73,18 @@ where
     pub fn keep(self, platform: &Platform, shutdown: &Shutdown) {
         let Some(snapshots) = platform.log.snapshots() else { return };
         let resource = format!("copies/{}", self.name);
-        let seat = Seat { resource, address: String::new(), ttl: LEASE_TTL };
+        let seat = OwnerSpec { resource, address: String::new(), ttl: LEASE_TTL };
         let (platform, group) = (platform.clone(), shutdown.clone());
         shutdown.spawn("copies", async move {
-            hold(&platform, &seat, &group, |_| {}, Cold::begin, |_, _| self.copy_on(snapshots.clone())).await;
+            hold(
+                &platform,
+                &seat,
+                &group,
+                |_| {},
+                ColdStandby::begin,
+                |_, _| self.copy_on(snapshots.clone()),
+            )
+            .await;
         });
     }
 

@@ -7,9 +7,9 @@ use tokio::time::Instant;
 use tracing::{info, warn};
 use trunkline_domain::vocabulary::{Cell, Epoch, LogName};
 
-use super::courier::Courier;
-use super::episode::Held;
-use super::reel::{self, Reel};
+use super::forwarder::Forwarder;
+use super::outage::SpoolUsage;
+use super::segment::{self, SpoolSegment};
 use super::store::Store;
 use super::{Lane, Spool, SpoolError};
 use crate::event_log::{self, FenceState, LogError, ReadFrom, Record, SharedLog, Verdict};
@@ -32,11 +32,11 @@ impl Spool {
     ) -> Result<u64, SpoolError> {
         let began = Instant::now();
         let mut lane = Lane { log: name, cell, name: lane.to_owned(), epoch: Epoch(0) };
-        let folder = reel::folder(self.options(), &lane);
-        let mut found = Found { reels: self.open_found(&lane, &folder).await?, records: Vec::new() };
+        let folder = segment::folder(self.options(), &lane);
+        let mut found = SpooledLane { reels: self.open_found(&lane, &folder).await?, records: Vec::new() };
         if let Some(epoch) = found.survey(&folder).await? {
             lane.epoch = epoch;
-            let known = Known::read(log, &lane).await?;
+            let known = LaneProgress::read(log, &lane).await?;
             let lacking = found.lacking(&folder, &lane, &known)?;
             let superseded_by = known.current.filter(|current| *current > epoch);
             if let (Some(current), 1..) = (superseded_by, lacking.record_count) {
@@ -54,13 +54,15 @@ impl Spool {
                 return Ok(record_count);
             }
         }
-        blocking(&folder, move || found.reels.into_iter().try_for_each(Reel::retire)).await?;
+        blocking(&folder, move || found.reels.into_iter().try_for_each(SpoolSegment::retire)).await?;
         Ok(0)
     }
 
-    async fn open_found(&self, lane: &Lane, folder: &Path) -> Result<Vec<Reel>, SpoolError> {
+    async fn open_found(&self, lane: &Lane, folder: &Path) -> Result<Vec<SpoolSegment>, SpoolError> {
         let (options, lane, dir) = (self.options().clone(), lane.clone(), folder.to_owned());
-        let open = move || reel::found(&dir)?.iter().map(|dir| Reel::open(&options, &lane, dir)).collect();
+        let open = move || {
+            segment::found(&dir)?.iter().map(|dir| SpoolSegment::open(&options, &lane, dir)).collect()
+        };
         blocking(folder, open).await
     }
 
@@ -68,12 +70,12 @@ impl Spool {
         &self,
         log: &SharedLog,
         lane: &Lane,
-        reels: Vec<Reel>,
-        lacking: Lacking,
+        reels: Vec<SpoolSegment>,
+        lacking: Backlog,
     ) -> Result<(), SpoolError> {
         let store = Store::of(self.options().clone(), lane.clone(), reels);
-        let held = Held::found(self.clone(), lacking.record_count, lacking.bytes);
-        Courier::draining(log.clone(), lane.clone(), store, held, lacking.behind).drain().await
+        let held = SpoolUsage::found(self.clone(), lacking.record_count, lacking.bytes);
+        Forwarder::draining(log.clone(), lane.clone(), store, held, lacking.behind).drain().await
     }
 }
 
@@ -86,20 +88,20 @@ async fn blocking<T: Send + 'static>(
 }
 
 /// The segments of one lane as they are on disk, and sequence and size of every record in them.
-struct Found {
-    reels: Vec<Reel>,
+struct SpooledLane {
+    reels: Vec<SpoolSegment>,
     records: Vec<(u64, u64)>,
 }
 
 /// The backlog: records that are in the spool and not yet in the log.
-struct Lacking {
+struct Backlog {
     /// The last sequence that the log has.
     behind: u64,
     record_count: u64,
     bytes: u64,
 }
 
-impl Found {
+impl SpooledLane {
     /// Reads everything; the one epoch of it, unless there is nothing.
     async fn survey(&mut self, folder: &Path) -> Result<Option<Epoch>, SpoolError> {
         let mut epoch = None;
@@ -120,13 +122,13 @@ impl Found {
     }
 
     /// What the log must still get, which must be without a hole and count for its readers.
-    fn lacking(&self, folder: &Path, lane: &Lane, known: &Known) -> Result<Lacking, SpoolError> {
+    fn lacking(&self, folder: &Path, lane: &Lane, known: &LaneProgress) -> Result<Backlog, SpoolError> {
         let unfit = |reason| Err(SpoolError::Unfit { dir: folder.to_owned(), reason });
         let Lane { log, cell, name, epoch } = lane;
         let Some(behind) = known.counted else {
             return unfit(format!("log {log}/{cell} has no epoch {epoch} of lane {name}"));
         };
-        let mut lacking = Lacking { behind, record_count: 0, bytes: 0 };
+        let mut lacking = Backlog { behind, record_count: 0, bytes: 0 };
         for (sequence, size) in &self.records {
             let next = behind + lacking.record_count + 1;
             if *sequence > next {
@@ -143,7 +145,7 @@ impl Found {
     }
 }
 
-async fn read(reel: &Reel) -> Result<Vec<Record>, LogError> {
+async fn read(reel: &SpoolSegment) -> Result<Vec<Record>, LogError> {
     let mut records = Vec::new();
     if let Some(end) = reel.end().await? {
         let mut stream = reel.read().await?;
@@ -159,14 +161,14 @@ async fn read(reel: &Reel) -> Result<Vec<Record>, LogError> {
 }
 
 /// How far the log has come with one epoch of a lane.
-struct Known {
+struct LaneProgress {
     /// The newest epoch of the lane.
     current: Option<Epoch>,
     /// The last sequence that counts of the epoch asked for; `None` when it was never begun.
     counted: Option<u64>,
 }
 
-impl Known {
+impl LaneProgress {
     async fn read(log: &SharedLog, lane: &Lane) -> Result<Self, LogError> {
         let mut fence = FenceState::new();
         let mut counted = None;

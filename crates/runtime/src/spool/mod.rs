@@ -19,13 +19,13 @@
 //! A spool belongs to one epoch. The next epoch of the lane may begin only when [`Spool::drain`] has brought everything
 //! into the log, because records behind a newer fence would be void. The reasons are in `docs/adr/0007-spool.md`.
 
-mod courier;
 mod drain;
-mod episode;
 mod error;
-mod line;
+mod forwarder;
+mod outage;
 mod reader;
-mod reel;
+mod segment;
+mod sender;
 mod store;
 mod writer;
 

@@ -2,7 +2,7 @@
 
 use std::path::PathBuf;
 
-use super::reel::Reel;
+use super::segment::SpoolSegment;
 use crate::event_log::{LogError, Record, RecordStream};
 
 /// A cursor in one segment.
@@ -25,7 +25,7 @@ impl Reader {
     }
 
     /// Stands at or before a sequence, in the segment that holds it.
-    pub async fn aim(&mut self, reel: &Reel, sequence: u64) -> Result<(), LogError> {
+    pub async fn aim(&mut self, reel: &SpoolSegment, sequence: u64) -> Result<(), LogError> {
         let before = self.0.as_ref().is_some_and(|cursor| {
             let passed = cursor.last.as_ref().is_some_and(|record| record.sequence > sequence);
             cursor.reel == reel.dir && !passed

@@ -7,7 +7,7 @@ use std::path::PathBuf;
 use tokio::task::{JoinError, JoinHandle, spawn_blocking};
 use trunkline_domain::vocabulary::Position;
 
-use super::reel::{self, Reel};
+use super::segment::{self, SpoolSegment};
 use super::{Lane, SpoolError, SpoolOptions};
 use crate::event_log::{AppendTicket, LogError, Record};
 
@@ -35,8 +35,8 @@ pub(super) struct Store {
     lane: Lane,
     /// Of the next segment.
     number: u32,
-    reels: VecDeque<Reel>,
-    making: Option<JoinHandle<Result<Reel, SpoolError>>>,
+    reels: VecDeque<SpoolSegment>,
+    making: Option<JoinHandle<Result<SpoolSegment, SpoolError>>>,
     retiring: VecDeque<JoinHandle<Result<(), SpoolError>>>,
     /// Under way to the disk, in order.
     pending: VecDeque<(u64, AppendTicket)>,
@@ -63,7 +63,7 @@ impl Store {
     }
 
     /// The spool segments of an earlier run, which are only read.
-    pub fn of(options: SpoolOptions, lane: Lane, reels: Vec<Reel>) -> Self {
+    pub fn of(options: SpoolOptions, lane: Lane, reels: Vec<SpoolSegment>) -> Self {
         let last = reels.iter().map(|reel| reel.last).max().unwrap_or_default();
         Self { reels: reels.into(), ..Self::new(options, lane, last) }
     }
@@ -79,13 +79,13 @@ impl Store {
     }
 
     /// The segment that holds a sequence.
-    pub fn reel_of(&self, sequence: u64) -> Option<&Reel> {
+    pub fn reel_of(&self, sequence: u64) -> Option<&SpoolSegment> {
         self.reels.iter().find(|reel| reel.first.is_some_and(|_| sequence <= reel.last))
     }
 
     /// Where its segments are.
     pub fn folder(&self) -> PathBuf {
-        reel::folder(&self.options, &self.lane)
+        segment::folder(&self.options, &self.lane)
     }
 
     /// Whether a record can be written now. Starts creating a spool segment when none has room.
@@ -94,7 +94,7 @@ impl Store {
         if !room && self.making.is_none() {
             let (options, lane, number) = (self.options.clone(), self.lane.clone(), self.number);
             self.number += 1;
-            self.making = Some(spawn_blocking(move || Reel::make(&options, &lane, number)));
+            self.making = Some(spawn_blocking(move || SpoolSegment::make(&options, &lane, number)));
         }
         room && self.making.is_none()
     }
@@ -146,7 +146,7 @@ impl Store {
         }
     }
 
-    fn made(&mut self, made: Result<Result<Reel, SpoolError>, JoinError>) -> Result<(), SpoolError> {
+    fn made(&mut self, made: Result<Result<SpoolSegment, SpoolError>, JoinError>) -> Result<(), SpoolError> {
         let reel = made.unwrap_or_else(|error| Err(self.stopped(error)))?;
         self.reels.push_back(reel);
         Ok(())

@@ -9,7 +9,7 @@ use trunkline_domain::facts::{Delivered, Outcome};
 use trunkline_domain::vocabulary::{Cell, Epoch, Position};
 use trunkline_proto::convert::WireFact;
 
-use super::courier::{Courier, UNSETTLED_COUNT_MAX, Wish};
+use super::forwarder::{AppendRequest, Forwarder, UNSETTLED_COUNT_MAX};
 use super::{Lane, Spool, SpoolError};
 use crate::event_log::{LogError, SharedLog};
 use crate::facts::{FactReader, TRACEPARENT};
@@ -22,7 +22,7 @@ use crate::facts::{FactReader, TRACEPARENT};
 pub struct SpooledWriter<F> {
     lane: Lane,
     record_bytes_max: usize,
-    wishes: mpsc::Sender<Wish>,
+    wishes: mpsc::Sender<AppendRequest>,
     ended: CancellationToken,
     facts: PhantomData<fn(F)>,
 }
@@ -47,7 +47,7 @@ impl<F: WireFact> SpooledWriter<F> {
         let (wishes, inbox) = mpsc::channel(UNSETTLED_COUNT_MAX);
         let ended = CancellationToken::new();
         let record_bytes_max = spool.options().record_bytes_max;
-        let courier = Courier::begin(log.clone(), spool.clone(), lane.clone(), inbox, ended.clone());
+        let courier = Forwarder::begin(log.clone(), spool.clone(), lane.clone(), inbox, ended.clone());
         tokio::spawn(courier.run());
         Ok((Self { lane, record_bytes_max, wishes, ended, facts: PhantomData }, position))
     }
@@ -110,7 +110,7 @@ impl<F: WireFact> SpooledWriter<F> {
             return Err(LogError::TooLarge { log, size, size_max }.into());
         }
         let (reply, told) = oneshot::channel();
-        let wish = Wish { headers, payload, since: Instant::now(), reply };
+        let wish = AppendRequest { headers, payload, since: Instant::now(), reply };
         self.wishes.send(wish).await.map_err(|_| self.over())?;
         Ok(UnderWay { told, over: self.over() })
     }

@@ -1,14 +1,14 @@
 //! The files of services' stores: databases that are folded from the logs, and can be built from them again.
 
-mod coming;
+mod lazy_download;
 
 use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant};
 
 use redb::{Database, DatabaseError};
 
-pub use self::coming::Coming;
-pub(crate) use self::coming::{Source, discard_unfinished};
+pub use self::lazy_download::LazyDownload;
+pub(crate) use self::lazy_download::{Source, discard_unfinished};
 
 /// How long a lock is waited for: another process, or this one before, may not have closed the file yet.
 const UNLOCKED_WITHIN: Duration = Duration::from_secs(5);
@@ -26,7 +26,7 @@ pub fn open(path: &Path, cache_bytes: usize) -> Result<Database, DatabaseError> 
     loop {
         let mut builder = Database::builder();
         let builder = builder.set_cache_size(cache_bytes);
-        let opened = match coming::at(path) {
+        let opened = match lazy_download::at(path) {
             Some(coming) => builder.create_with_backend(coming.backend()?),
             None => builder.create(path),
         };
@@ -58,5 +58,5 @@ pub fn quarantine(path: &Path) -> std::io::Result<()> {
 
 /// Whether the file at `path` is still on its way, so that no copy of it can be made.
 pub fn is_coming(path: &Path) -> bool {
-    coming::at(path).is_some()
+    lazy_download::at(path).is_some()
 }

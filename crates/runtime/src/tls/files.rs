@@ -54,10 +54,10 @@ pub struct Current {
 
 pub struct Files {
     dir: PathBuf,
-    seen: Mutex<Seen>,
+    seen: Mutex<LoadedFiles>,
 }
 
-struct Seen {
+struct LoadedFiles {
     current: Current,
     contents: Contents,
     looked_at: Instant,
@@ -71,7 +71,7 @@ impl Files {
     pub fn open(dir: &Path) -> Result<Self, FilesError> {
         let contents = Contents::read(dir)?;
         let current = contents.parse(dir)?;
-        let seen = Mutex::new(Seen { current, contents, looked_at: Instant::now() });
+        let seen = Mutex::new(LoadedFiles { current, contents, looked_at: Instant::now() });
         Ok(Self { dir: dir.to_owned(), seen })
     }
 

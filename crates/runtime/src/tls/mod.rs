@@ -5,8 +5,8 @@
 //! service calls. [`callers`] says what that service may ask. The files may be renewed while the process runs.
 
 pub mod callers;
+mod connection;
 mod files;
-mod line;
 
 use std::path::PathBuf;
 use std::sync::{Arc, OnceLock};
@@ -18,8 +18,8 @@ use tokio::net::TcpStream;
 use tokio_rustls::rustls::pki_types::ServerName;
 use tokio_rustls::{TlsAcceptor, TlsConnector};
 
+pub use connection::{ConnectionInfo, TlsConnection, incoming};
 pub use files::FilesError;
-pub use line::{Line, Link, incoming};
 
 use files::Files;
 
@@ -171,7 +171,7 @@ impl Tls {
     }
 
     /// Connects to a service at `host:port`.
-    async fn connect(self, service: Identity, uri: Uri) -> Result<TokioIo<Line>, ConnectError> {
+    async fn connect(self, service: Identity, uri: Uri) -> Result<TokioIo<TlsConnection>, ConnectError> {
         let address = uri.authority().map(ToString::to_string).unwrap_or_default();
         let tcp = TcpStream::connect(&address).await.and_then(|tcp| tcp.set_nodelay(true).map(|()| tcp));
         let tcp = tcp.map_err(|source| ConnectError::Tcp { address: address.clone(), source })?;
@@ -180,7 +180,7 @@ impl Tls {
         let secured = TlsConnector::from(self.0.files.current().client).connect(name, tcp).await;
         let service = service.name();
         let secured = secured.map_err(|source| ConnectError::Tls { address, service, source })?;
-        Ok(TokioIo::new(Line::Secured(Box::new(secured.into()), Arc::default())))
+        Ok(TokioIo::new(TlsConnection::Secured(Box::new(secured.into()), Arc::default())))
     }
 
     /// What tonic connects with.
@@ -189,7 +189,7 @@ impl Tls {
         service: Identity,
     ) -> impl tower::Service<
         Uri,
-        Response = TokioIo<Line>,
+        Response = TokioIo<TlsConnection>,
         Error = impl std::error::Error + Send + Sync + 'static,
         Future = impl Future + Send,
     > + Send

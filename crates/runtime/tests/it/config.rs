@@ -74,13 +74,13 @@ impl Media {
 
 /// The sources of one case.
 #[derive(Default)]
-struct Given {
+struct ConfigSources {
     file: &'static str,
     environment: &'static [(&'static str, &'static str)],
     flags: &'static [&'static str],
 }
 
-fn read(given: &Given) -> Result<Media, ConfigError> {
+fn read(given: &ConfigSources) -> Result<Media, ConfigError> {
     let variables = given.environment.iter().map(|(name, text)| ((*name).to_owned(), (*text).to_owned()));
     let mut settings = Settings::new()
         .file_text("trunkline.toml", given.file)?
@@ -92,25 +92,25 @@ fn read(given: &Given) -> Result<Media, ConfigError> {
 }
 
 #[track_caller]
-fn refused(given: Given, sentence: Expect) {
+fn refused(given: ConfigSources, sentence: Expect) {
     sentence.assert_eq(&read(&given).expect_err("it is wrong").to_string());
 }
 
-fn file(text: &'static str) -> Given {
-    Given { file: text, ..Given::default() }
+fn file(text: &'static str) -> ConfigSources {
+    ConfigSources { file: text, ..ConfigSources::default() }
 }
 
-fn environment(variables: &'static [(&'static str, &'static str)]) -> Given {
-    Given { environment: variables, ..Given::default() }
+fn environment(variables: &'static [(&'static str, &'static str)]) -> ConfigSources {
+    ConfigSources { environment: variables, ..ConfigSources::default() }
 }
 
-fn flags(flags: &'static [&'static str]) -> Given {
-    Given { flags, ..Given::default() }
+fn flags(flags: &'static [&'static str]) -> ConfigSources {
+    ConfigSources { flags, ..ConfigSources::default() }
 }
 
 #[test]
 fn later_sources_win_value_by_value_and_the_rest_are_defaults() {
-    let given = Given {
+    let given = ConfigSources {
         file: "[media]\nrtp_port_min = 30000\nmode = 'answer'\ntrunks = ['a']\n[media.limits]\ncontact_count_max = 5\n",
         environment: &[
             ("TRUNKLINE_MEDIA__RTP_PORT_MIN", "31000"),
@@ -132,7 +132,7 @@ fn later_sources_win_value_by_value_and_the_rest_are_defaults() {
         ..Media::default()
     };
     assert_eq!(read(&given).unwrap(), expected);
-    assert_eq!(read(&Given::default()).unwrap(), Media::default());
+    assert_eq!(read(&ConfigSources::default()).unwrap(), Media::default());
 }
 
 #[test]

@@ -10,7 +10,7 @@ use tempfile::TempDir;
 use trunkline_buckets::BucketSettings;
 use trunkline_domain::vocabulary::Millis;
 use trunkline_runtime::clock::Clock;
-use trunkline_runtime::event_log::archive::{Archive, Archiver, Bucket, Place, PlaceError};
+use trunkline_runtime::event_log::archive::{Archive, ArchiveStore, Archiver, Bucket, PlaceError};
 use trunkline_runtime::event_log::contract::{CELL, LOG, append, everything, record};
 use trunkline_runtime::event_log::{SharedLog, WholeLog};
 

@@ -17,13 +17,13 @@ use trunkline_runtime::clock::Clock;
 use trunkline_runtime::event_log::{EmbeddedLog, EmbeddedOptions, ReadFrom, SharedLog};
 use trunkline_runtime::facts::{FactReader, FactWriter};
 use trunkline_runtime::health::Health;
-use trunkline_runtime::host::owner::{Cold, Grant, Idle, Seat, Standby, hold};
+use trunkline_runtime::host::owner::{ColdStandby, Grant, IdleReason, OwnerSpec, Standby, hold};
 use trunkline_runtime::host::projection::{
     Checkpoint, CheckpointError, NoCheckpoint, ProjectionHost, Shared,
 };
 use trunkline_runtime::host::sources::{Input, Marks, Sources};
+use trunkline_runtime::id_generator::IdGenerator;
 use trunkline_runtime::lease::TTL_DEFAULT;
-use trunkline_runtime::mint::Mint;
 use trunkline_runtime::platform::{Endpoints, Platform};
 use trunkline_runtime::shutdown::Shutdown;
 use trunkline_runtime::telemetry::{Telemetry, names};
@@ -146,7 +146,7 @@ enum TenureError {
 struct Scene {
     fake: Fake,
     platform: Platform,
-    seat: Seat,
+    seat: OwnerSpec,
     shutdown: Shutdown,
     _data: tempfile::TempDir,
 }
@@ -157,7 +157,7 @@ impl Scene {
         let fake = Fake::default();
         let platform = Platform {
             log: log(data.path()),
-            mint: Mint::system(clock.clone()),
+            mint: IdGenerator::system(clock.clone()),
             clock,
             telemetry: Telemetry::off(),
             data_dir: data.path().to_owned(),
@@ -166,7 +166,7 @@ impl Scene {
             // Behind the group that the owner ends with.
             endpoints: Endpoints { agent_state: vec![fake.serve(&Shutdown::new())], ..Endpoints::default() },
         };
-        let seat = Seat { resource: "directory/0".to_owned(), address: String::new(), ttl: TTL_DEFAULT };
+        let seat = OwnerSpec { resource: "directory/0".to_owned(), address: String::new(), ttl: TTL_DEFAULT };
         Self { fake, platform, seat, shutdown: Shutdown::new(), _data: data }
     }
 
@@ -183,7 +183,7 @@ async fn an_owner_that_fails_begins_again_with_a_new_epoch_and_everything_folded
     let component = platform.health.component("directory/owner");
     // What each tenure found of its own log, and under which epoch.
     let found = Mutex::new(Vec::new());
-    let tenure = async |grant: Grant, _: Cold| {
+    let tenure = async |grant: Grant, _: ColdStandby| {
         let (log, mut count) = (&platform.log, 0_u64);
         let (mut writer, fence) = FactWriter::open(log, Cell(0), &seat.resource, grant.epoch).await?;
         let mut own = FactReader::<DirectoryFact>::open(log, Cell(0), ReadFrom::Start).await?;
@@ -196,8 +196,8 @@ async fn an_owner_that_fails_begins_again_with_a_new_epoch_and_everything_folded
         component.ready();
         std::future::pending().await
     };
-    let idle = |why: Idle| component.not_ready(why.to_string());
-    let owner = hold(platform, seat, shutdown, idle, Cold::begin, tenure);
+    let idle = |why: IdleReason| component.not_ready(why.to_string());
+    let owner = hold(platform, seat, shutdown, idle, ColdStandby::begin, tenure);
     let ended = tokio::time::timeout(PATIENCE, async {
         tokio::join!(owner, async {
             platform.health.became_ready().await;
@@ -225,13 +225,13 @@ async fn an_owner_whose_lease_is_lost_is_dropped_where_it_stands() {
     let Scene { platform, seat, shutdown, .. } = &scene;
     let component = platform.health.component("directory/owner");
     let began = Mutex::new(Vec::new());
-    let tenure = async |grant: Grant, _: Cold| {
+    let tenure = async |grant: Grant, _: ColdStandby| {
         began.lock().unwrap().push((grant.epoch, grant.previous_renewed_at));
         component.ready();
         std::future::pending::<Result<(), TenureError>>().await
     };
-    let idle = |why: Idle| component.not_ready(why.to_string());
-    let owner = hold(platform, seat, shutdown, idle, Cold::begin, tenure);
+    let idle = |why: IdleReason| component.not_ready(why.to_string());
+    let owner = hold(platform, seat, shutdown, idle, ColdStandby::begin, tenure);
     let ended = tokio::time::timeout(PATIENCE, async {
         tokio::join!(owner, async {
             platform.health.became_ready().await;
@@ -259,7 +259,7 @@ async fn an_owner_that_wakes_up_when_its_lease_is_over_takes_no_further_step() {
     let (told, heard) = watch::channel(0_u64);
     // By tenure, what it was told and did.
     let (tenures, steps) = (watch::channel(0_u64).0, watch::channel(Vec::new()).0);
-    let tenure = async |_: Grant, _: Cold| {
+    let tenure = async |_: Grant, _: ColdStandby| {
         let (mut heard, number) = (heard.clone(), *tenures.borrow() + 1);
         tenures.send_replace(number);
         while heard.changed().await.is_ok() {
@@ -268,7 +268,7 @@ async fn an_owner_that_wakes_up_when_its_lease_is_over_takes_no_further_step() {
         }
         Err::<(), _>(TenureError::Planted)
     };
-    let owner = hold(platform, seat, shutdown, |_| {}, Cold::begin, tenure);
+    let owner = hold(platform, seat, shutdown, |_| {}, ColdStandby::begin, tenure);
     let ended = tokio::time::timeout(PATIENCE, async {
         tokio::join!(owner, async {
             tenures.subscribe().wait_for(|it| *it == 1).await.unwrap();
@@ -348,7 +348,7 @@ async fn a_standby_folds_before_it_asks_for_the_lease_and_on_while_it_waits_and_
         }
         std::future::pending::<Result<(), TenureError>>().await
     };
-    let idle = |why: Idle| {
+    let idle = |why: IdleReason| {
         said.send_modify(|said| {
             if said.last() != Some(&why.to_string()) {
                 said.push(why.to_string());

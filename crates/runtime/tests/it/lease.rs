@@ -4,15 +4,15 @@ use crate::support;
 use std::time::Duration;
 
 use futures::FutureExt;
-use support::{Fake, Trouble, held, not_leader};
+use support::{Fake, InjectedFault, held, not_leader};
 use tonic::{Code, Status};
 use trunkline_domain::vocabulary::{Epoch, Millis, NodeId, Timestamp};
 use trunkline_proto::agent_state::v1::GoReadyRequest;
 use trunkline_runtime::agent_state_client::{AGAIN_AFTER_KEY, AgentStateClient, OVERLOADED};
 use trunkline_runtime::clock::{Clock, ManualClock};
 use trunkline_runtime::grpc::{RejectionKind, status_of};
-use trunkline_runtime::lease::{Candidate, Denied, Doubt, Lease, LeaseError, tell_holder};
-use trunkline_runtime::mint::Mint;
+use trunkline_runtime::id_generator::IdGenerator;
+use trunkline_runtime::lease::{AcquireError, Candidate, ExpiryPolicy, Lease, LeaseError, tell_holder};
 use trunkline_runtime::shutdown::Shutdown;
 
 const TTL: Millis = Millis(3_000);
@@ -27,7 +27,7 @@ fn go_ready() -> GoReadyRequest {
 async fn a_command_whose_answer_was_lost_takes_effect_once() {
     let (fake, shutdown) = (Fake::default(), Shutdown::new());
     let client = fake.client(&shutdown);
-    fake.state().trouble.extend([Trouble::AnswerLost, Trouble::AnswerLost]);
+    fake.state().trouble.extend([InjectedFault::AnswerLost, InjectedFault::AnswerLost]);
     client.go_ready(go_ready()).await.unwrap();
     let state = fake.state();
     assert_eq!(state.applied.len(), 1);
@@ -38,9 +38,9 @@ async fn a_command_whose_answer_was_lost_takes_effect_once() {
 async fn a_follower_sends_the_client_to_the_leader_and_later_calls_go_there_at_once() {
     let (follower, leader, shutdown) = (Fake::default(), Fake::default(), Shutdown::new());
     let leader_address = leader.serve(&shutdown);
-    follower.state().trouble.push_back(Trouble::LeaderAt(leader_address));
+    follower.state().trouble.push_back(InjectedFault::LeaderAt(leader_address));
     // Only the follower is configured: the leader is known from its word alone.
-    let client = AgentStateClient::new(&[follower.serve(&shutdown)], Mint::seeded(1));
+    let client = AgentStateClient::new(&[follower.serve(&shutdown)], IdGenerator::seeded(1));
     client.go_ready(go_ready()).await.unwrap();
     client.go_ready(go_ready()).await.unwrap();
     assert_eq!((follower.state().seen.len(), leader.state().applied.len()), (1, 2));
@@ -52,7 +52,7 @@ async fn a_leader_without_room_is_asked_again_when_it_says() {
     let client = fake.client(&shutdown);
     let mut busy = status_of(RejectionKind::ResourceExhausted, OVERLOADED, "too many commands wait");
     busy.metadata_mut().insert(AGAIN_AFTER_KEY, "300".parse().unwrap());
-    fake.state().trouble.push_back(Trouble::Refused(busy));
+    fake.state().trouble.push_back(InjectedFault::Refused(busy));
     let began = std::time::Instant::now();
     client.go_ready(go_ready()).await.unwrap();
     assert!(began.elapsed() >= Duration::from_millis(300), "not before");
@@ -66,7 +66,7 @@ async fn a_voter_that_is_not_there_is_passed_over() {
         let listener = std::net::TcpListener::bind("127.0.0.1:0").unwrap();
         listener.local_addr().unwrap().to_string()
     };
-    let client = AgentStateClient::new(&[nobody, fake.serve(&shutdown)], Mint::seeded(1));
+    let client = AgentStateClient::new(&[nobody, fake.serve(&shutdown)], IdGenerator::seeded(1));
     client.go_ready(go_ready()).await.unwrap();
     assert_eq!(fake.state().applied.len(), 1);
 }
@@ -75,16 +75,16 @@ async fn a_voter_that_is_not_there_is_passed_over() {
 async fn a_refusal_of_the_leader_is_final_and_a_call_without_any_leader_ends() {
     let (fake, shutdown) = (Fake::default(), Shutdown::new());
     let client = fake.client(&shutdown);
-    fake.state().trouble.push_back(Trouble::Refused(Status::failed_precondition("not signed in")));
+    fake.state().trouble.push_back(InjectedFault::Refused(Status::failed_precondition("not signed in")));
     assert_eq!(client.go_ready(go_ready()).await.unwrap_err().message(), "not signed in");
     assert_eq!(fake.state().seen.len(), 1);
 
-    fake.state().trouble.extend((0..1_000).map(|_| Trouble::Refused(not_leader(""))));
+    fake.state().trouble.extend((0..1_000).map(|_| InjectedFault::Refused(not_leader(""))));
     let short = client.with_time_max(Duration::from_millis(200));
     // The limit may come while the last question is on its way.
     let ended = short.go_ready(go_ready()).await.unwrap_err();
     assert!(matches!(ended.message(), "not the leader" | "Timeout expired"), "{ended}");
-    let none = AgentStateClient::new(&[], Mint::seeded(1));
+    let none = AgentStateClient::new(&[], IdGenerator::seeded(1));
     assert_eq!(none.go_ready(go_ready()).await.unwrap_err().code(), Code::Unavailable);
 }
 
@@ -168,8 +168,8 @@ async fn a_lease_whose_renewal_is_refused_is_lost() {
 async fn a_lease_that_cannot_be_renewed_in_time_is_lost_and_not_before() {
     let scene = Scene::new();
     let lease = scene.acquire().await.unwrap();
-    let overloaded = || Trouble::Refused(Status::resource_exhausted("overloaded"));
-    let no_quorum = || Trouble::Refused(Status::unavailable("no quorum"));
+    let overloaded = || InjectedFault::Refused(Status::resource_exhausted("overloaded"));
+    let no_quorum = || InjectedFault::Refused(Status::unavailable("no quorum"));
     scene.fake.state().trouble.extend((0..100_000).flat_map(|_| [overloaded(), no_quorum()]));
     scene.hand.advance(TTL - Millis(1));
     while scene.fake.state().seen.len() < 2 {
@@ -185,9 +185,9 @@ async fn a_lease_that_cannot_be_renewed_in_time_is_lost_and_not_before() {
 async fn who_finds_a_lease_held_waits_for_it_and_gets_it_when_it_is_given_back() {
     let scene = Scene::new();
     scene.fake.state().trouble.extend([
-        Trouble::Refused(held()),
-        Trouble::Refused(not_leader("")),
-        Trouble::Refused(held()),
+        InjectedFault::Refused(held()),
+        InjectedFault::Refused(not_leader("")),
+        InjectedFault::Refused(held()),
     ]);
     let mut acquired = Box::pin(scene.acquire());
     let lease = {
@@ -213,7 +213,11 @@ async fn waiting_for_a_lease_ends_with_shutdown_and_a_wrong_request_at_once() {
     assert!(matches!(outcome, Err(LeaseError::ShuttingDown { .. })));
 
     let scene = Scene::new();
-    scene.fake.state().trouble.push_back(Trouble::Refused(Status::invalid_argument("no such resource")));
+    scene
+        .fake
+        .state()
+        .trouble
+        .push_back(InjectedFault::Refused(Status::invalid_argument("no such resource")));
     assert!(matches!(scene.acquire().await, Err(LeaseError::Refused { .. })));
 }
 
@@ -263,13 +267,20 @@ async fn a_candidate_is_told_who_has_the_lease() {
         .fake
         .state()
         .trouble
-        .extend([status, held(), Status::resource_exhausted("overloaded")].map(Trouble::Refused));
+        .extend([status, held(), Status::resource_exhausted("overloaded")].map(InjectedFault::Refused));
     let Scene { client, clock, node: holder, shutdown, .. } = &scene;
-    let candidate =
-        Candidate { client, clock, resource: "routing/0", holder, address: "", ttl: TTL, doubt: Doubt::Ends };
+    let candidate = Candidate {
+        client,
+        clock,
+        resource: "routing/0",
+        holder,
+        address: "",
+        ttl: TTL,
+        doubt: ExpiryPolicy::Ends,
+    };
     let mut refusals = Vec::new();
     let lease = tokio::select! {
-        lease = candidate.wait(shutdown, |denied: &Denied| refusals.push(denied.to_string())) => lease.unwrap(),
+        lease = candidate.wait(shutdown, |denied: &AcquireError| refusals.push(denied.to_string())) => lease.unwrap(),
         () = scene.until("the lease", || false) => unreachable!(),
     };
     assert_eq!(refusals, ["nod_b has it", "another node has it", "overloaded"]);
@@ -280,14 +291,18 @@ async fn a_candidate_is_told_who_has_the_lease() {
 async fn a_lease_that_lasts_through_doubt_is_not_valid_meanwhile_and_valid_again_when_it_was_renewed() {
     let scene = Scene::new();
     let Scene { client, clock, node: holder, shutdown, .. } = &scene;
-    let doubt = Doubt::Lasts;
+    let doubt = ExpiryPolicy::Lasts;
     let candidate =
         Candidate { client, clock, resource: "media/nod_a", holder, address: "", ttl: TTL, doubt };
     let lease = candidate.wait(shutdown, |_| {}).await.unwrap();
     let tenure = lease.tenure();
     tokio::time::timeout(PATIENCE, tenure.becomes(true)).await.unwrap();
     // Agent-state has no quorum for far longer than the lease lasts.
-    scene.fake.state().trouble.extend((0..40).map(|_| Trouble::Refused(Status::unavailable("no quorum"))));
+    scene
+        .fake
+        .state()
+        .trouble
+        .extend((0..40).map(|_| InjectedFault::Refused(Status::unavailable("no quorum"))));
     scene.hand.advance(Millis(10 * TTL.0));
     tokio::time::timeout(PATIENCE, tenure.becomes(false)).await.unwrap();
     assert_eq!((tenure.valid(clock.now()), lease.lost().now_or_never()), (false, None));
@@ -304,7 +319,7 @@ async fn a_clock_that_is_an_hour_ahead_of_agent_states_gets_no_lease_and_is_told
     let Scene { client, clock, node: holder, .. } = &scene;
     scene.fake.state().expires_at_ms = (clock.now() + TTL).0;
     scene.hand.advance(Millis(3_600_000));
-    let doubt = Doubt::Ends;
+    let doubt = ExpiryPolicy::Ends;
     let candidate = Candidate { client, clock, resource: "billing/0", holder, address: "", ttl: TTL, doubt };
     let denied = candidate.ask().await.map(|lease| lease.epoch).unwrap_err();
     assert_eq!(denied.to_string(), "this clock is 3600.0 s ahead of agent-state's");

@@ -25,7 +25,7 @@ async fn all_durable(appends: Vec<tokio::task::JoinHandle<Result<(), SpoolError>
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn while_the_log_takes_everything_there_is_no_spool() {
-    let bed = Bed::patient().await;
+    let bed = SpoolFixture::patient().await;
     all_durable(bed.append_all(0, 300)).await;
     same(&bed.facts().await, &numbers(0, 300));
     assert_eq!(raw(&bed.truth).await.len(), 301);
@@ -35,9 +35,9 @@ async fn while_the_log_takes_everything_there_is_no_spool() {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn facts_are_durable_while_the_log_stalls_and_none_is_sent_twice_when_it_goes_on() {
-    let bed = Bed::new().await;
+    let bed = SpoolFixture::new().await;
     all_durable(bed.append_all(0, 3)).await;
-    bed.log.set(Mood::Stalled);
+    bed.log.set(FlakyMode::Stalled);
     all_durable(bed.append_all(3, 6)).await;
     all_durable(bed.append_all(6, 40)).await;
     let state = bed.spool.state();
@@ -57,9 +57,9 @@ async fn facts_are_durable_while_the_log_stalls_and_none_is_sent_twice_when_it_g
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_log_that_failed_gets_everything_under_the_same_epoch_when_it_is_back() {
-    let bed = Bed::patient().await;
+    let bed = SpoolFixture::patient().await;
     all_durable(bed.append_all(0, 3)).await;
-    bed.log.set(Mood::Stalled);
+    bed.log.set(FlakyMode::Stalled);
     let appends = bed.append_all(3, 20);
     bed.log.until_held(17).await;
     bed.log.fail();
@@ -84,8 +84,8 @@ async fn a_log_that_failed_gets_everything_under_the_same_epoch_when_it_is_back(
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_log_that_refuses_at_once_is_tried_again_until_it_takes() {
-    let bed = Bed::new().await;
-    bed.log.set(Mood::Refusing);
+    let bed = SpoolFixture::new().await;
+    bed.log.set(FlakyMode::Refusing);
     all_durable(bed.append_all(0, 30)).await;
     bed.log.restore();
     bed.drained().await;
@@ -94,8 +94,8 @@ async fn a_log_that_refuses_at_once_is_tried_again_until_it_takes() {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn late_copies_of_a_lost_producer_change_nothing() {
-    let bed = Bed::patient().await;
-    bed.log.set(Mood::Stalled);
+    let bed = SpoolFixture::patient().await;
+    bed.log.set(FlakyMode::Stalled);
     let appends = bed.append_all(0, 20);
     bed.log.until_held(20).await;
     bed.log.fail();
@@ -114,10 +114,10 @@ async fn late_copies_of_a_lost_producer_change_nothing() {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn whoever_appends_while_the_spool_drains_comes_behind_it_and_the_way_leads_back_to_the_log() {
-    let bed = Bed::with(|options| SpoolOptions { reel_bytes: 4_000, ..options }).await;
+    let bed = SpoolFixture::with(|options| SpoolOptions { reel_bytes: 4_000, ..options }).await;
     for round in 0..4_u64 {
         let base = round * 3_000;
-        bed.log.set(Mood::Stalled);
+        bed.log.set(FlakyMode::Stalled);
         all_durable(bed.append_all(base, base + 1_500)).await;
         if round % 2 == 1 {
             bed.log.fail();
@@ -132,25 +132,25 @@ async fn whoever_appends_while_the_spool_drains_comes_behind_it_and_the_way_lead
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_full_buffer_is_waited_for_and_then_spooled() {
-    let bed = Bed::patient().await;
-    bed.log.set(Mood::Overloaded);
+    let bed = SpoolFixture::patient().await;
+    bed.log.set(FlakyMode::Overloaded);
     let appends = bed.append_all(0, 10);
-    bed.log.set(Mood::Well);
+    bed.log.set(FlakyMode::Well);
     all_durable(appends).await;
     assert!(!bed.spool_dir().exists());
 
-    let bed = Bed::new().await;
-    bed.log.set(Mood::Overloaded);
+    let bed = SpoolFixture::new().await;
+    bed.log.set(FlakyMode::Overloaded);
     all_durable(bed.append_all(0, 10)).await;
     assert_eq!(bed.spool.state().record_count, 10);
-    bed.log.set(Mood::Well);
+    bed.log.set(FlakyMode::Well);
     bed.drained().await;
     assert_eq!(raw(&bed.truth).await, (0..=10).map(|sequence| (1, sequence)).collect::<Vec<_>>());
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_log_that_fails_in_the_middle_of_the_drain_gets_the_rest_again() {
-    let bed = Bed::spooling(3_000, 900).await;
+    let bed = SpoolFixture::spooling(3_000, 900).await;
     for _ in 0..3 {
         // The fence record, then as much as may be under way, out of several spool segments.
         bed.log.until_held(1).await;
@@ -172,14 +172,14 @@ async fn a_log_that_fails_in_the_middle_of_the_drain_gets_the_rest_again() {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_log_that_takes_only_some_while_the_spool_is_written_gets_the_rest_in_its_turn() {
-    let bed = Bed::new().await;
+    let bed = SpoolFixture::new().await;
     for round in 0..40_u64 {
         let from = round * 100;
-        bed.log.set(Mood::Stalled);
+        bed.log.set(FlakyMode::Stalled);
         all_durable(bed.append_all(from, from + 10)).await;
         // The log goes on while much is on its way to the disk, and does not take all of it at once.
         let appends = bed.append_all(from + 10, from + 100);
-        bed.log.recover(Mood::Hesitant);
+        bed.log.recover(FlakyMode::Hesitant);
         all_durable(appends).await;
     }
     bed.log.restore();
@@ -189,11 +189,11 @@ async fn a_log_that_takes_only_some_while_the_spool_is_written_gets_the_rest_in_
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn what_a_crash_left_is_drained_under_its_own_epoch_before_the_next_fence() {
-    let bed = Bed::new().await;
+    let bed = SpoolFixture::new().await;
     all_durable(bed.append_all(0, 5)).await;
-    bed.log.set(Mood::Stalled);
+    bed.log.set(FlakyMode::Stalled);
     all_durable(bed.append_all(5, 30)).await;
-    let Bed { dir, truth, log, spool, writer, .. } = bed;
+    let SpoolFixture { dir, truth, log, spool, writer, .. } = bed;
     let image = SpoolOptions { dir: dir.path().join("image"), ..options(&dir) };
     image_of(&spool_dir(&dir), &image.dir);
     log.kill();
@@ -202,7 +202,7 @@ async fn what_a_crash_left_is_drained_under_its_own_epoch_before_the_next_fence(
     writer.end().await;
     drop((writer, spool));
 
-    let bed = Bed::start(dir, truth, image.clone(), 2).await.unwrap();
+    let bed = SpoolFixture::start(dir, truth, image.clone(), 2).await.unwrap();
     same(&bed.facts().await, &numbers(0, 30));
     let raw = raw(&bed.truth).await;
     assert_eq!(raw.last(), Some(&(2, 0)));
@@ -215,15 +215,15 @@ async fn what_a_crash_left_is_drained_under_its_own_epoch_before_the_next_fence(
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn an_ownership_that_ends_leaves_its_spool_to_the_next_one_which_waits_for_the_log() {
-    let mut bed = Bed::new().await;
-    bed.log.set(Mood::Stalled);
+    let mut bed = SpoolFixture::new().await;
+    bed.log.set(FlakyMode::Stalled);
     all_durable(bed.append_all(0, 20)).await;
     bed.log.fail();
     bed.writer.end().await;
     assert_eq!(bed.spool.state().record_count, 0);
     let over = bed.append("late").await.unwrap_err();
     assert!(matches!(over, SpoolError::Ended { .. }), "{over}");
-    bed.log.set(Mood::Refusing);
+    bed.log.set(FlakyMode::Refusing);
     for _ in 0..3 {
         let refused = bed.next_epoch().await.unwrap_err();
         assert!(matches!(refused, SpoolError::Log(LogError::Io { .. })), "{refused}");
@@ -239,10 +239,10 @@ async fn an_ownership_that_ends_leaves_its_spool_to_the_next_one_which_waits_for
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_torn_tail_of_the_spool_is_cut_and_the_rest_is_drained() {
-    let bed = Bed::new().await;
-    bed.log.set(Mood::Stalled);
+    let bed = SpoolFixture::new().await;
+    bed.log.set(FlakyMode::Stalled);
     all_durable(bed.append_all(0, 12)).await;
-    let Bed { dir, truth, log, spool, writer, .. } = bed;
+    let SpoolFixture { dir, truth, log, spool, writer, .. } = bed;
     log.kill();
     writer.end().await;
     drop((writer, spool));
@@ -252,14 +252,14 @@ async fn a_torn_tail_of_the_spool_is_cut_and_the_rest_is_drained() {
     let torn = [&whole[..], &vec![0; 700]].concat();
     fs::write(segment(reel), torn).unwrap();
     let again = options(&dir);
-    let bed = Bed::start(dir, truth, again, 2).await.unwrap();
+    let bed = SpoolFixture::start(dir, truth, again, 2).await.unwrap();
     same(&bed.facts().await, &numbers(0, 12));
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn at_the_bound_an_append_fails_and_everything_acknowledged_is_drained_later() {
-    let mut bed = Bed::with(|options| SpoolOptions { bytes_max: 4_000, ..options }).await;
-    bed.log.set(Mood::Stalled);
+    let mut bed = SpoolFixture::with(|options| SpoolOptions { bytes_max: 4_000, ..options }).await;
+    bed.log.set(FlakyMode::Stalled);
     let (mut taken, mut short_of_room_at) = (0_u64, None);
     let full = loop {
         match bed.append(&taken.to_string()).await {
@@ -286,7 +286,7 @@ async fn at_the_bound_an_append_fails_and_everything_acknowledged_is_drained_lat
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_log_that_stays_slow_does_not_fill_the_disk() {
-    let bed = Bed::spooling(2_000, 2_000).await;
+    let bed = SpoolFixture::spooling(2_000, 2_000).await;
     let all = reels(&bed.spool_dir()).len();
     assert!(all > 30, "{all}");
     bed.log.until_held(1).await;
@@ -311,9 +311,9 @@ async fn a_log_that_stays_slow_does_not_fill_the_disk() {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn while_the_spool_cannot_be_written_the_logs_own_deadline_counts() {
-    let bed = Bed::new().await;
+    let bed = SpoolFixture::new().await;
     fs::write(bed.spool_dir(), "not a directory").unwrap();
-    bed.log.set(Mood::Stalled);
+    bed.log.set(FlakyMode::Stalled);
     let mut appends = bed.append_all(0, 5);
     // Longer than a record waits before it is spooled: no append is acknowledged.
     let early = tokio::time::timeout(AFTER * 4, &mut appends[0]).await;
@@ -324,7 +324,7 @@ async fn while_the_spool_cannot_be_written_the_logs_own_deadline_counts() {
 
     // Nothing waits any more: the next time it is tried again, and now it can.
     fs::remove_file(bed.spool_dir()).unwrap();
-    bed.log.set(Mood::Stalled);
+    bed.log.set(FlakyMode::Stalled);
     all_durable(bed.append_all(5, 8)).await;
     bed.log.restore();
     bed.drained().await;
@@ -332,7 +332,7 @@ async fn while_the_spool_cannot_be_written_the_logs_own_deadline_counts() {
     // Neither takes it.
     fs::remove_dir_all(bed.spool_dir()).unwrap();
     fs::write(bed.spool_dir(), "not a directory").unwrap();
-    bed.log.set(Mood::Refusing);
+    bed.log.set(FlakyMode::Refusing);
     let refused = bed.append("lost").await.unwrap_err();
     assert!(matches!(refused, SpoolError::Disk { action: "make", .. }), "{refused}");
     same(&bed.facts().await, &numbers(0, 8));
@@ -340,14 +340,14 @@ async fn while_the_spool_cannot_be_written_the_logs_own_deadline_counts() {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn without_a_spool_an_append_waits_for_the_log_and_fails_with_it() {
-    let bed = Bed::with(|options| SpoolOptions { bytes_max: 0, ..options }).await;
-    bed.log.set(Mood::Stalled);
+    let bed = SpoolFixture::with(|options| SpoolOptions { bytes_max: 0, ..options }).await;
+    bed.log.set(FlakyMode::Stalled);
     let mut appends = bed.append_all(0, 5);
     assert!(tokio::time::timeout(AFTER * 4, &mut appends[0]).await.is_err());
     assert!(!bed.spool.short_of_room());
     bed.log.restore();
     all_durable(appends).await;
-    bed.log.set(Mood::Refusing);
+    bed.log.set(FlakyMode::Refusing);
     let refused = bed.append("lost").await.unwrap_err();
     assert!(matches!(refused, SpoolError::Log(LogError::Io { .. })), "{refused}");
     assert!(!bed.spool_dir().exists());
@@ -355,8 +355,8 @@ async fn without_a_spool_an_append_waits_for_the_log_and_fails_with_it() {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_record_that_is_too_large_is_refused_and_leaves_no_hole() {
-    let bed = Bed::with(|options| SpoolOptions { record_bytes_max: 1_000, ..options }).await;
-    for mood in [Mood::Well, Mood::Stalled] {
+    let bed = SpoolFixture::with(|options| SpoolOptions { record_bytes_max: 1_000, ..options }).await;
+    for mood in [FlakyMode::Well, FlakyMode::Stalled] {
         bed.log.set(mood);
         let refused = bed.append(&"x".repeat(1_000)).await.unwrap_err();
         assert!(matches!(refused, SpoolError::Log(LogError::TooLarge { size_max: 1_000, .. })), "{refused}");
@@ -369,7 +369,7 @@ async fn a_record_that_is_too_large_is_refused_and_leaves_no_hole() {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn an_epoch_used_twice_is_refused() {
-    let mut bed = Bed::new().await;
+    let mut bed = SpoolFixture::new().await;
     bed.append("one").await.unwrap();
     bed.epoch -= 1;
     let refused = bed.next_epoch().await.unwrap_err();
@@ -377,9 +377,9 @@ async fn an_epoch_used_twice_is_refused() {
 }
 
 /// A spool on disk with the notes 0 to 9 of epoch 1, of which the log has none; and the log.
-async fn spooled(reel_bytes: u64) -> Bed {
-    let bed = Bed::with(|options| SpoolOptions { reel_bytes, ..options }).await;
-    bed.log.set(Mood::Stalled);
+async fn spooled(reel_bytes: u64) -> SpoolFixture {
+    let bed = SpoolFixture::with(|options| SpoolOptions { reel_bytes, ..options }).await;
+    bed.log.set(FlakyMode::Stalled);
     all_durable(bed.append_all(0, 1)).await;
     all_durable(bed.append_all(1, 10)).await;
     bed.log.kill();
@@ -387,14 +387,14 @@ async fn spooled(reel_bytes: u64) -> Bed {
     bed
 }
 
-async fn drain(bed: &Bed, log: &SharedLog, lane: &str) -> Result<u64, SpoolError> {
+async fn drain(bed: &SpoolFixture, log: &SharedLog, lane: &str) -> Result<u64, SpoolError> {
     within(Spool::new(options(&bed.dir), &Telemetry::off()).drain(log, LOG, CELL, lane)).await
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn what_was_spooled_before_another_node_took_the_lane_over_is_void_and_dropped() {
     let bed = spooled(1 << 20).await;
-    let log = Fickle::over(&bed.truth);
+    let log = FlakyLog::over(&bed.truth);
     log.append(LOG, CELL, record_of(LANE, 2, 0, "")).unwrap().await.unwrap();
     assert_eq!(drain(&bed, &shared(&log), LANE).await.unwrap(), 0);
     assert_eq!(reels(&bed.spool_dir()).len(), 0);
@@ -438,7 +438,7 @@ async fn half_reels_and_those_the_log_has_all_of_are_removed() {
     let image = bed.dir.path().join("image");
     image_of(&bed.spool_dir(), &image);
     assert_eq!(drain(&bed, &bed.truth, LANE).await.unwrap(), 10);
-    let log = shared(&Fickle::over(&bed.truth));
+    let log = shared(&FlakyLog::over(&bed.truth));
     let (_, spool) = (fs::remove_dir_all(bed.spool_dir()), bed.spool_dir());
     let (writer, _) = SpooledWriter::<Note>::open(&log, &bed.spool, CELL, LANE, Epoch(2)).await.unwrap();
     fs::rename(image, &spool).unwrap();

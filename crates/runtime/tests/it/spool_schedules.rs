@@ -67,7 +67,7 @@ fn step() -> impl Strategy<Value = Step> {
 
 /// Notes of one epoch: how many were tried, and how many of them are known to be durable.
 #[derive(Debug, Default)]
-struct Told {
+struct AppendCounts {
     epoch: u64,
     first: u64,
     tried: u64,
@@ -75,24 +75,24 @@ struct Told {
 }
 
 struct Schedule {
-    bed: Bed,
+    bed: SpoolFixture,
     options: SpoolOptions,
     /// Ways into the log of processes that are gone.
-    gone: Vec<Arc<Fickle>>,
+    gone: Vec<Arc<FlakyLog>>,
     pending: Vec<JoinHandle<Result<(), SpoolError>>>,
-    told: Vec<Told>,
+    told: Vec<AppendCounts>,
 }
 
 impl Schedule {
     async fn new() -> Self {
         let dir = TempDir::new().unwrap();
         let (truth, options) = (truth(dir.path()), SpoolOptions { reel_bytes: 3_000, ..options(&dir) });
-        let bed = Bed::start(dir, truth, options.clone(), 1).await.unwrap();
-        let told = vec![Told { epoch: 1, ..Told::default() }];
+        let bed = SpoolFixture::start(dir, truth, options.clone(), 1).await.unwrap();
+        let told = vec![AppendCounts { epoch: 1, ..AppendCounts::default() }];
         Self { bed, options, gone: Vec::new(), pending: Vec::new(), told }
     }
 
-    fn now(&mut self) -> &mut Told {
+    fn now(&mut self) -> &mut AppendCounts {
         self.told.last_mut().unwrap()
     }
 
@@ -121,8 +121,13 @@ impl Schedule {
     }
 
     fn begun(&mut self) {
-        let Told { first, tried, .. } = *self.told.last().unwrap();
-        self.told.push(Told { epoch: self.bed.epoch, first: first + tried, tried: 0, acknowledged: 0 });
+        let AppendCounts { first, tried, .. } = *self.told.last().unwrap();
+        self.told.push(AppendCounts {
+            epoch: self.bed.epoch,
+            first: first + tried,
+            tried: 0,
+            acknowledged: 0,
+        });
         // The waiting appenders are gone with the process or its ownership.
         self.pending.clear();
     }
@@ -138,10 +143,10 @@ impl Schedule {
         old.writer.end().await;
         self.gone.push(old.log.clone());
         self.options.dir = image;
-        let log = Fickle::over(&old.truth);
+        let log = FlakyLog::over(&old.truth);
         let spool = Spool::new(self.options.clone(), &Telemetry::off());
         if !log_is_there {
-            log.set(Mood::Refusing);
+            log.set(FlakyMode::Refusing);
             let refused = begin(&log, &spool, old.epoch + 1).await;
             assert!(refused.is_err());
             log.restore();
@@ -155,18 +160,18 @@ impl Schedule {
         let log = self.bed.log.clone();
         match *step {
             Step::Append(count) => {
-                let Told { first, tried, .. } = *self.now();
+                let AppendCounts { first, tried, .. } = *self.now();
                 let from = first + tried;
                 self.pending.extend(self.bed.append_all(from, from + u64::from(count)));
                 self.now().tried += u64::from(count);
             }
             Step::Settle => self.settle().await,
-            Step::Stall => log.set(Mood::Stalled),
+            Step::Stall => log.set(FlakyMode::Stalled),
             Step::Fail => log.fail(),
-            Step::Refuse => log.set(Mood::Refusing),
-            Step::Overload => log.set(Mood::Overloaded),
-            Step::Hesitate => log.recover(Mood::Hesitant),
-            Step::Release => log.recover(Mood::Stalled),
+            Step::Refuse => log.set(FlakyMode::Refusing),
+            Step::Overload => log.set(FlakyMode::Overloaded),
+            Step::Hesitate => log.recover(FlakyMode::Hesitant),
+            Step::Release => log.recover(FlakyMode::Stalled),
             Step::Restore => log.restore(),
             Step::Late { producer, count } => {
                 let processes = self.gone.len() + 1;
@@ -231,12 +236,12 @@ const CHILD: &str = "TRUNKLINE_TEST_SPOOL_CHILD";
 async fn the_child_spools_until_it_is_killed() {
     let dir = std::env::var_os(CHILD).expect("the parent test names a folder");
     let dir = std::path::PathBuf::from(dir);
-    let log = Fickle::over(&truth(&dir));
+    let log = FlakyLog::over(&truth(&dir));
     let options = SpoolOptions { after: AFTER, reel_bytes: 20_000, ..SpoolOptions::new(dir.join("spool")) };
     let spool = Spool::new(options, &Telemetry::off());
     let epoch = std::env::var("TRUNKLINE_TEST_SPOOL_EPOCH").unwrap().parse().unwrap();
     let writer = begin(&log, &spool, epoch).await.unwrap();
-    log.set(Mood::Stalled);
+    log.set(FlakyMode::Stalled);
     let mut out = std::io::stdout();
     for n in 0_u64.. {
         writer.append(&note(epoch, &n.to_string())).await.unwrap();
@@ -276,7 +281,7 @@ async fn everything_spooled_by_killed_processes_comes_to_be_in_the_log() {
         acknowledged.push(said.or(last).unwrap() + 1);
     }
     let (truth, options) = (truth(dir.path()), options(&dir));
-    let bed = Bed::start(dir, truth, options, 5).await.unwrap();
+    let bed = SpoolFixture::start(dir, truth, options, 5).await.unwrap();
     let facts = facts(&bed.truth).await;
     for (epoch, acknowledged) in (1..).zip(acknowledged) {
         let of_epoch = facts.iter().filter(|(found, _)| *found == epoch);

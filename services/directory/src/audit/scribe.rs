@@ -8,7 +8,7 @@ use trunkline_domain::vocabulary::{Epoch, EventId, Millis, Timestamp};
 use trunkline_runtime::event_log::{LogError, ReadFrom};
 use trunkline_runtime::facts::{FactReader, FactWriter};
 use trunkline_runtime::grpc::{RejectionKind, status_of};
-use trunkline_runtime::host::owner::{Cold, Idle, Seat, hold};
+use trunkline_runtime::host::owner::{ColdStandby, IdleReason, OwnerSpec, hold};
 use trunkline_runtime::platform::Platform;
 use trunkline_runtime::shutdown::Shutdown;
 
@@ -23,7 +23,7 @@ pub(crate) async fn run(
     door: &AuditDoor,
     shutdown: &Shutdown,
 ) {
-    let seat = Seat { resource: LANE.to_owned(), address: String::new(), ttl };
+    let seat = OwnerSpec { resource: LANE.to_owned(), address: String::new(), ttl };
     loop {
         tokio::select! {
             biased;
@@ -31,12 +31,13 @@ pub(crate) async fn run(
             () = gate.opened() => {}
         }
         // Readiness does not wait for it: without the log, notes wait where they were made.
-        let idle = |idle: Idle| {
+        let idle = |idle: IdleReason| {
             door.close();
             tracing::debug!(reason = %idle, "the audit log is not written here");
         };
-        let own =
-            hold(platform, &seat, shutdown, idle, Cold::begin, |grant, _| keep(platform, grant.epoch, door));
+        let own = hold(platform, &seat, shutdown, idle, ColdStandby::begin, |grant, _| {
+            keep(platform, grant.epoch, door)
+        });
         tokio::select! {
             () = own => {}
             () = gate.closed() => {}

@@ -11,7 +11,7 @@ use trunkline_runtime::event_log::ReadFrom;
 use trunkline_runtime::facts::FactReader;
 use trunkline_runtime::grpc;
 use trunkline_runtime::keys::Keys;
-use trunkline_runtime::pass::PassKind;
+use trunkline_runtime::session_token::PassKind;
 
 use crate::common::GOOD;
 use crate::common::world::{NOW, Process, World, told};

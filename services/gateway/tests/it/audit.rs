@@ -7,7 +7,7 @@ use support::{AURORA, Scene};
 use trunkline_domain::vocabulary::{Millis, Timestamp};
 use trunkline_runtime::clock::Clock;
 use trunkline_runtime::keys::Keys;
-use trunkline_runtime::pass::{Pass, PassKind};
+use trunkline_runtime::session_token::{PassKind, SessionToken};
 
 use crate::session::{PASSWORD, cookie, head, portal, sign_in};
 
@@ -66,7 +66,7 @@ async fn a_link_sets_a_password_and_signs_its_person_in() {
     let now = Clock::system().now();
     let link = |login: &str, expires_at: Timestamp| {
         let (kind, pass_id, login) = (PassKind::Password, "1".repeat(26), login.to_owned());
-        keys.sign(&Pass { kind, pass_id, login, minted_at: now, expires_at }).unwrap()
+        keys.sign(&SessionToken { kind, pass_id, login, minted_at: now, expires_at }).unwrap()
     };
     let set = async |link: &str, password: &str| {
         let body = json!({ "link": link, "password": password }).to_string();

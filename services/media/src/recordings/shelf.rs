@@ -14,10 +14,10 @@ use tracing::{info, warn};
 use trunkline_domain::directory::Directory;
 use trunkline_domain::vocabulary::{CompanyId, ContactId, Timestamp};
 use trunkline_runtime::config::Secret;
-use trunkline_runtime::event_log::archive::{Folder, Place, PlaceError};
+use trunkline_runtime::event_log::archive::{ArchiveStore, Folder, PlaceError};
 use trunkline_runtime::event_log::settings::{BucketKey, place};
 use trunkline_runtime::health::Component;
-use trunkline_runtime::mint::time_of;
+use trunkline_runtime::id_generator::time_of;
 
 use super::sealed::{Key, MasterKey, read};
 use crate::node::Node;
@@ -53,7 +53,7 @@ pub struct RecordingsConfig {
 }
 
 impl RecordingsConfig {
-    fn place(&self) -> Result<Option<Arc<dyn Place>>, String> {
+    fn place(&self) -> Result<Option<Arc<dyn ArchiveStore>>, String> {
         let region = if self.s3_region.is_empty() { "us-east-1" } else { &self.s3_region };
         let key = BucketKey {
             endpoint: &self.s3_endpoint,
@@ -112,7 +112,7 @@ struct Inner {
     master: MasterKey,
     /// Recordings that are not in the store yet.
     desk: PathBuf,
-    place: Arc<dyn Place>,
+    place: Arc<dyn ArchiveStore>,
     /// Those that are being written.
     live: Mutex<BTreeSet<Name>>,
     finished: Notify,

@@ -16,7 +16,7 @@ use tokio_util::sync::CancellationToken;
 use tracing::{debug, warn};
 use trunkline_domain::vocabulary::Timestamp;
 use trunkline_runtime::clock::Clock;
-use trunkline_runtime::mint::Mint;
+use trunkline_runtime::id_generator::IdGenerator;
 use trunkline_runtime::network::Network;
 use trunkline_runtime::telemetry::{Counter, Telemetry, names};
 
@@ -126,7 +126,7 @@ pub(super) struct Shared {
     pub homes: Homes,
     pub certificates: Option<Certificates>,
     pub clock: Clock,
-    pub mint: Mint,
+    pub mint: IdGenerator,
     pub token: CancellationToken,
     pub transactions: Transactions,
     pub flows: tcp::Flows,
@@ -154,7 +154,7 @@ impl Stack {
     pub async fn start(
         config: StackConfig,
         clock: Clock,
-        mint: Mint,
+        mint: IdGenerator,
         telemetry: Telemetry,
         token: CancellationToken,
     ) -> Result<(Self, mpsc::UnboundedReceiver<ServerTransaction>), Unusable> {

@@ -11,7 +11,7 @@ use tokio::sync::Notify;
 use trunkline_domain::vocabulary::{ExportId, ScheduleId, Timestamp};
 use trunkline_exports::{Failure, Written};
 use trunkline_runtime::clock::Clock;
-use trunkline_runtime::mint::Mint;
+use trunkline_runtime::id_generator::IdGenerator;
 
 use super::record::{Delivery, Destination, ExportRecord, Order, Outcome, ScheduleRecord};
 use super::shelf::{Shelf, ShelfError};
@@ -83,14 +83,19 @@ pub(super) struct Desk {
     shelf: Shelf,
     limits: Limits,
     clock: Clock,
-    mint: Mint,
+    mint: IdGenerator,
     state: Mutex<State>,
     /// Told whenever something may be due.
     pub(super) changed: Notify,
 }
 
 impl Desk {
-    pub(super) fn open(dir: &Path, limits: Limits, clock: Clock, mint: Mint) -> Result<Self, ShelfError> {
+    pub(super) fn open(
+        dir: &Path,
+        limits: Limits,
+        clock: Clock,
+        mint: IdGenerator,
+    ) -> Result<Self, ShelfError> {
         let shelf = Shelf::open(dir)?;
         let exports = shelf.all::<ExportRecord>()?.into_iter().map(|it| (it.export_id.clone(), it));
         let schedules = shelf.all::<ScheduleRecord>()?.into_iter().map(|it| (it.schedule_id.clone(), it));

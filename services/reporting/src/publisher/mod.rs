@@ -34,7 +34,7 @@ use trunkline_runtime::error_chain;
 use trunkline_runtime::event_log::{LogError, Pace, ReadFrom, SharedLog};
 use trunkline_runtime::facts::{FactReader, FactWriter};
 use trunkline_runtime::health::Component;
-use trunkline_runtime::host::owner::{Cold, Idle, Seat, hold};
+use trunkline_runtime::host::owner::{ColdStandby, IdleReason, OwnerSpec, hold};
 use trunkline_runtime::platform::Platform;
 use trunkline_runtime::shutdown::Shutdown;
 
@@ -200,9 +200,10 @@ struct Publisher {
 
 impl Publisher {
     async fn run(self, address: String, shutdown: &Shutdown) {
-        let seat = Seat { resource: lane_of(self.cell), address, ttl: LEASE_TTL };
-        let idle = |idle: Idle| self.component.ready_with(format!("publishes no figures: {idle}"));
-        hold(&self.platform, &seat, shutdown, idle, Cold::begin, |grant, _| self.own(grant.epoch)).await;
+        let seat = OwnerSpec { resource: lane_of(self.cell), address, ttl: LEASE_TTL };
+        let idle = |idle: IdleReason| self.component.ready_with(format!("publishes no figures: {idle}"));
+        hold(&self.platform, &seat, shutdown, idle, ColdStandby::begin, |grant, _| self.own(grant.epoch))
+            .await;
     }
 
     /// Publishes under `epoch` until something fails.

@@ -8,7 +8,7 @@ use trunkline_proto::convert::{self, WireFact};
 use trunkline_runtime::clock::{Clock, ManualClock};
 use trunkline_runtime::event_log::{EmbeddedLog, EmbeddedOptions};
 use trunkline_runtime::health::Health;
-use trunkline_runtime::mint::Mint;
+use trunkline_runtime::id_generator::IdGenerator;
 use trunkline_runtime::platform::Endpoints;
 use trunkline_runtime::telemetry::Telemetry;
 
@@ -56,7 +56,7 @@ impl World {
         let (log, _) = EmbeddedLog::open(EmbeddedOptions::new(dir.join("log"), "test", 1)).unwrap();
         let log: SharedLog = Arc::new(log);
         let (clock, manual) = Clock::manual(Timestamp(START));
-        let mint = Mint::seeded(1);
+        let mint = IdGenerator::seeded(1);
         let mut directory = Scribe::open(&log, "directory/0").await;
         let company = DirectoryFact::CompanyDefined(samples::company("aurora"));
         let operator = DirectoryFact::OperatorDefined(samples::operator());

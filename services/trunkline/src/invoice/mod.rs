@@ -16,8 +16,8 @@ use trunkline_proto::billing::v1::{
     GetInvoiceRequest, GetRunningInvoiceRequest, Invoice, InvoiceFormat, InvoiceKind, InvoiceState,
     ListInvoicesRequest,
 };
+use trunkline_runtime::audit::AUTHOR;
 use trunkline_runtime::grpc::{REQUEST_TIME_MAX, address_error, channel_with_deadline};
-use trunkline_runtime::trail::AUTHOR;
 
 use crate::Failure;
 use crate::endpoints::{Addresses, DATA_DIR};

@@ -10,7 +10,7 @@ use object_store::path::Path;
 use object_store::{Error, ObjectStore, ObjectStoreExt as _, PutMode, PutOptions};
 use trunkline_buckets::{BucketSettings, SettingsError, connect};
 
-use super::{Place, PlaceError};
+use super::{ArchiveStore, PlaceError};
 
 /// A folder in a bucket of Amazon S3, or of a service with the same interface.
 #[derive(Debug)]
@@ -41,7 +41,7 @@ fn failed(action: &'static str) -> impl Fn(Error) -> PlaceError {
 }
 
 #[async_trait]
-impl Place for Bucket {
+impl ArchiveStore for Bucket {
     async fn list(&self, folder: &str) -> Result<Vec<String>, PlaceError> {
         let folder = self.path(folder);
         let names =

@@ -8,7 +8,7 @@ use std::path::{Path, PathBuf};
 use async_trait::async_trait;
 use bytes::Bytes;
 
-use super::{Place, PlaceError};
+use super::{ArchiveStore, PlaceError};
 
 /// A folder that exists. It is never made: a share that is not mounted must not look like an empty archive.
 #[derive(Debug, Clone)]
@@ -56,7 +56,7 @@ async fn blocking<T: Send + 'static>(
 }
 
 #[async_trait]
-impl Place for Folder {
+impl ArchiveStore for Folder {
     async fn list(&self, folder: &str) -> Result<Vec<String>, PlaceError> {
         self.names(folder, |_| true, usize::MAX).await
     }

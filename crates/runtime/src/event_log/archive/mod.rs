@@ -40,7 +40,7 @@ const PAUSE: Duration = Duration::from_millis(100);
 
 /// The storage backend of the archive's pieces. Paths are relative, with `/` between their parts.
 #[async_trait]
-pub trait Place: Send + Sync + 'static {
+pub trait ArchiveStore: Send + Sync + 'static {
     /// The names of everything in a folder; none when there is no such folder.
     ///
     /// # Errors
@@ -104,13 +104,13 @@ pub enum PlaceError {
 /// The archive of a cluster. Cheap to clone.
 #[derive(Clone)]
 pub struct Archive {
-    place: Arc<dyn Place>,
+    place: Arc<dyn ArchiveStore>,
     cluster: Arc<str>,
 }
 
 impl Archive {
     /// The archive of `cluster` in a place that other clusters may use too.
-    pub fn new(place: Arc<dyn Place>, cluster: &str) -> Self {
+    pub fn new(place: Arc<dyn ArchiveStore>, cluster: &str) -> Self {
         Self { place, cluster: cluster.into() }
     }
 

@@ -193,14 +193,14 @@ struct WholeStream {
     state: State,
 }
 
-type Coming = AbortOnDropHandle<Result<Part, LogError>>;
+type PieceSource = AbortOnDropHandle<Result<Part, LogError>>;
 
 enum State {
     Log(Box<dyn RecordStream>),
     /// A piece, and what follows it, which is fetched meanwhile.
-    Piece(Box<Piece>, Coming),
+    Piece(Box<Piece>, PieceSource),
     /// A task of its own, so that a reader that is often interrupted gets on.
-    Coming(Coming),
+    Coming(PieceSource),
     Between,
     Failed(LogError),
 }
@@ -219,7 +219,7 @@ impl WholeStream {
         };
     }
 
-    fn fetch(&self, after: Option<Position>, link: Option<Link>) -> Coming {
+    fn fetch(&self, after: Option<Position>, link: Option<Link>) -> PieceSource {
         let source = self.source.clone();
         AbortOnDropHandle::new(tokio::spawn(async move { source.part_behind(after, link).await }))
     }

@@ -5,7 +5,7 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
 use super::*;
 use crate::clock::Clock;
-use crate::event_log::archive::{Archive, Archiver, Place, PlaceError};
+use crate::event_log::archive::{Archive, ArchiveStore, Archiver, PlaceError};
 use crate::event_log::{LogError, WholeLog, whole};
 use trunkline_domain::vocabulary::Millis;
 
@@ -25,7 +25,7 @@ impl Memory {
 }
 
 #[async_trait]
-impl Place for Memory {
+impl ArchiveStore for Memory {
     async fn list(&self, folder: &str) -> Result<Vec<String>, PlaceError> {
         let files = self.files();
         Ok(files
@@ -57,7 +57,7 @@ impl Place for Memory {
 }
 
 /// A log with its archive, from which everything archived is deleted at once.
-struct Bed {
+struct ArchiveFixture {
     log: SharedLog,
     place: Memory,
     whole: SharedLog,
@@ -65,7 +65,7 @@ struct Bed {
     appended_count: u64,
 }
 
-impl Bed {
+impl ArchiveFixture {
     fn over(log: SharedLog) -> Self {
         Self::with(log, Memory::default(), 0)
     }
@@ -106,7 +106,7 @@ fn sequences(stored: &[Stored]) -> Vec<u64> {
 
 pub async fn an_archive_and_a_log_that_was_cut_read_as_one<L: LogUnderTest>() {
     let of: L = fresh().await;
-    let mut bed = Bed::over(of.log());
+    let mut bed = ArchiveFixture::over(of.log());
     bed.append().await;
     let expected = everything(&bed.log).await;
     let mut slow = reader(&bed.whole, ReadFrom::Start).await;
@@ -135,14 +135,14 @@ pub async fn an_archive_and_a_log_that_was_cut_read_as_one<L: LogUnderTest>() {
 
 pub async fn a_log_that_was_cut_stays_so_after_a_crash<L: LogUnderTest>() {
     let of: L = fresh().await;
-    let mut bed = Bed::over(of.log());
+    let mut bed = ArchiveFixture::over(of.log());
     bed.age().await;
     let (kept, first) = (everything(&bed.log).await, bed.log.cut(LOG, CELL).await.unwrap());
     assert_eq!(kept.first().map(|stored| stored.position), first);
-    let Bed { place, appended_count, .. } = bed;
+    let ArchiveFixture { place, appended_count, .. } = bed;
     let of = of.crash().await;
 
-    let mut bed = Bed::with(of.log(), place, appended_count);
+    let mut bed = ArchiveFixture::with(of.log(), place, appended_count);
     assert_eq!(everything(&bed.log).await, kept);
     assert_eq!(bed.log.cut(LOG, CELL).await.unwrap(), first);
     bed.age().await;
@@ -151,7 +151,7 @@ pub async fn a_log_that_was_cut_stays_so_after_a_crash<L: LogUnderTest>() {
 
 pub async fn a_cut_log_without_an_archive_is_refused_in_words<L: LogUnderTest>() {
     let of: L = fresh().await;
-    let mut bed = Bed::over(of.log());
+    let mut bed = ArchiveFixture::over(of.log());
     bed.age().await;
     let first = bed.log.cut(LOG, CELL).await.unwrap().unwrap();
     let refused = whole(&bed.log, LOG, CELL).await.unwrap_err();
@@ -162,7 +162,7 @@ pub async fn a_cut_log_without_an_archive_is_refused_in_words<L: LogUnderTest>()
     assert_eq!(gone, Err(LogError::Gone { log: LOG, cell: CELL, after: Position(3) }));
 
     // An empty archive is none, and takes nothing that would look like the beginning.
-    let late = Bed::over(of.log());
+    let late = ArchiveFixture::over(of.log());
     assert_eq!(whole(&late.whole, LOG, CELL).await, Err(refused));
     let errors = late.archiver.round().await;
     assert!(errors.len() == 1 && errors[0].to_string().contains("is it mounted?"), "{errors:?}");
@@ -171,7 +171,7 @@ pub async fn a_cut_log_without_an_archive_is_refused_in_words<L: LogUnderTest>()
 
 pub async fn a_piece_that_is_missing_or_damaged_is_named<L: LogUnderTest>() {
     let of: L = fresh().await;
-    let mut bed = Bed::over(of.log());
+    let mut bed = ArchiveFixture::over(of.log());
     bed.age().await;
     let pieces = bed.place.pieces();
     let intact = bed.place.files().clone();
@@ -214,7 +214,7 @@ pub async fn a_piece_that_is_missing_or_damaged_is_named<L: LogUnderTest>() {
 
 pub async fn archivers_at_the_same_time_write_one_history<L: LogUnderTest>() {
     let of: L = fresh().await;
-    let mut bed = Bed::over(of.log());
+    let mut bed = ArchiveFixture::over(of.log());
     let archive = Archive::new(Arc::new(bed.place.clone()), "test");
     let other = Archiver::new(of.log(), archive, Clock::system(), Millis::ZERO);
     for _ in 0..6 {
@@ -227,7 +227,7 @@ pub async fn archivers_at_the_same_time_write_one_history<L: LogUnderTest>() {
 
 pub async fn an_archive_of_another_history_takes_nothing<L: LogUnderTest>() {
     let (one, two): (L, L) = (fresh().await, fresh().await);
-    let mut bed = Bed::over(one.log());
+    let mut bed = ArchiveFixture::over(one.log());
     bed.age().await;
     let pieces = bed.place.pieces();
     let archive = Archive::new(Arc::new(bed.place.clone()), "test");

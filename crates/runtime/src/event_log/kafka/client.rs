@@ -36,20 +36,20 @@ const SIGN_IN_EVERY: Duration = Duration::from_secs(5);
 
 /// Records a client's last error, to explain a timeout that has no other cause. Also presents the client's token to the brokers.
 #[derive(Debug, Clone, Default)]
-pub struct Voice {
-    said: Arc<Mutex<Option<Complaint>>>,
+pub struct ErrorRecorder {
+    said: Arc<Mutex<Option<ClientError>>>,
     token: Option<TokenFile>,
 }
 
 #[derive(Debug, Clone)]
-struct Complaint {
+struct ClientError {
     words: String,
     at: Instant,
     /// The brokers do not accept the client's certificate, password or token, or the client not theirs.
     locked_out: bool,
 }
 
-impl Voice {
+impl ErrorRecorder {
     /// Of a client that shows this token, if any.
     pub fn with_token(token: Option<TokenFile>) -> Self {
         Self { said: Arc::default(), token }
@@ -73,7 +73,7 @@ impl Voice {
     }
 }
 
-impl ClientContext for Voice {
+impl ClientContext for ErrorRecorder {
     const ENABLE_REFRESH_OAUTH_TOKEN: bool = true;
 
     fn log(&self, _: RDKafkaLogLevel, facility: &str, message: &str) {
@@ -88,9 +88,9 @@ impl ClientContext for Voice {
         tracing::debug!(reason = %words, "kafka client is in trouble");
         let locked_out = locks_out(&error);
         // `all brokers are down` follows, and says less.
-        let explained = |before: &Complaint| before.locked_out && before.at.elapsed() < EXPLAINS_FOR;
+        let explained = |before: &ClientError| before.locked_out && before.at.elapsed() < EXPLAINS_FOR;
         if locked_out || !said.as_ref().is_some_and(explained) {
-            *said = Some(Complaint { words, at: Instant::now(), locked_out });
+            *said = Some(ClientError { words, at: Instant::now(), locked_out });
         }
     }
 
@@ -99,19 +99,19 @@ impl ClientContext for Voice {
     }
 }
 
-impl ConsumerContext for Voice {}
+impl ConsumerContext for ErrorRecorder {}
 
 /// Queries brokers for topics and offsets. The calls block, so each runs on a thread of its own.
 #[derive(Clone)]
-pub struct Asker {
+pub struct MetadataClient {
     client: Arc<Mutex<AskingClient>>,
     options: Arc<KafkaOptions>,
 }
 
 #[derive(Clone)]
 struct AskingClient {
-    consumer: Arc<BaseConsumer<Voice>>,
-    voice: Voice,
+    consumer: Arc<BaseConsumer<ErrorRecorder>>,
+    voice: ErrorRecorder,
     made_at: Instant,
 }
 
@@ -125,7 +125,7 @@ impl AskingClient {
     }
 }
 
-impl Asker {
+impl MetadataClient {
     /// Without a word to any broker yet.
     pub fn new(options: &KafkaOptions) -> Result<Self, KafkaOpenError> {
         let client = AskingClient::new(options).map_err(client_error)?;
@@ -195,7 +195,7 @@ impl Asker {
 
     async fn ask<T: Send + 'static>(
         &self,
-        question: impl Fn(&BaseConsumer<Voice>, Duration) -> Result<T, KafkaError> + Send + 'static,
+        question: impl Fn(&BaseConsumer<ErrorRecorder>, Duration) -> Result<T, KafkaError> + Send + 'static,
     ) -> Result<T, KafkaError> {
         let (asker, deadline) = (self.clone(), self.options.answer_deadline);
         let answer = tokio::task::spawn_blocking(move || {
@@ -260,7 +260,12 @@ pub fn unknown(error: &KafkaError) -> bool {
 
 /// Asks the brokers whether a partition is there that the client calls unknown. librdkafka says the same of a partition that no
 /// broker leads, and repeats it from memory until it hears of the topics again, as it does here.
-fn why_unknown(client: &BaseConsumer<Voice>, topic: &str, partition: i32, error: KafkaError) -> KafkaError {
+fn why_unknown(
+    client: &BaseConsumer<ErrorRecorder>,
+    topic: &str,
+    partition: i32,
+    error: KafkaError,
+) -> KafkaError {
     let there = match client.fetch_metadata(None, PROBE_TIME_MAX) {
         Ok(there) => there,
         Err(unanswered) => return unanswered,

@@ -10,18 +10,18 @@ use rdkafka::producer::{FutureProducer, FutureRecord};
 use rdkafka::{Offset, TopicPartitionList};
 use trunkline_domain::vocabulary::Cell;
 
-use super::client::{Asker, Voice, client_error, passes, words};
+use super::client::{ErrorRecorder, MetadataClient, client_error, passes, words};
 use super::{KafkaOpenError, KafkaOptions};
 use crate::event_log::Pace;
 
 /// The cluster that the topics belong to.
-pub async fn read(options: &KafkaOptions, asker: &Asker) -> Result<String, KafkaOpenError> {
+pub async fn read(options: &KafkaOptions, asker: &MetadataClient) -> Result<String, KafkaOpenError> {
     let empty = || unclaimed(options, "it is empty; make the topics with this program".to_owned());
     find(options, asker).await?.ok_or_else(empty)
 }
 
 /// Fails unless the topics belong to the cluster of the options.
-pub async fn verify(options: &KafkaOptions, asker: &Asker) -> Result<(), KafkaOpenError> {
+pub async fn verify(options: &KafkaOptions, asker: &MetadataClient) -> Result<(), KafkaOpenError> {
     let found = read(options, asker).await?;
     if found == options.cluster {
         return Ok(());
@@ -34,12 +34,12 @@ pub async fn verify(options: &KafkaOptions, asker: &Asker) -> Result<(), KafkaOp
 }
 
 /// Records which cluster owns these topics, unless that is already recorded, and verifies it.
-pub async fn claim(options: &KafkaOptions, asker: &Asker) -> Result<(), KafkaOpenError> {
+pub async fn claim(options: &KafkaOptions, asker: &MetadataClient) -> Result<(), KafkaOpenError> {
     if find(options, asker).await?.is_none() {
         let mut config = options.producer();
         config.set("message.timeout.ms", options.answer_deadline.as_millis().to_string());
         config.set("enable.gapless.guarantee", "false");
-        let producer: FutureProducer<Voice> =
+        let producer: FutureProducer<ErrorRecorder> =
             config.create_with_context(options.voice()).map_err(client_error)?;
         let topic = options.identity_topic();
         let record = FutureRecord::<(), str>::to(&topic).partition(0).payload(&options.cluster);
@@ -50,7 +50,7 @@ pub async fn claim(options: &KafkaOptions, asker: &Asker) -> Result<(), KafkaOpe
 }
 
 /// The cluster named by the first record; `None` when there is no record yet.
-async fn find(options: &KafkaOptions, asker: &Asker) -> Result<Option<String>, KafkaOpenError> {
+async fn find(options: &KafkaOptions, asker: &MetadataClient) -> Result<Option<String>, KafkaOpenError> {
     let topic = options.identity_topic();
     // Brokers that come and go say nothing about whose the topics are: that may be asked again.
     let refused = |error: KafkaError| match passes(&error) {
@@ -62,7 +62,7 @@ async fn find(options: &KafkaOptions, asker: &Asker) -> Result<Option<String>, K
         (0, _) => {}
         (low, _) => return Err(unclaimed(options, format!("its records before {low} were deleted"))),
     }
-    let consumer: StreamConsumer<Voice> =
+    let consumer: StreamConsumer<ErrorRecorder> =
         options.consumer(Pace::Prompt).create_with_context(options.voice()).map_err(client_error)?;
     let mut first = TopicPartitionList::new();
     first.add_partition_offset(&topic, 0, Offset::Offset(0)).map_err(refused)?;

@@ -10,7 +10,7 @@ use tokio::sync::watch;
 use trunkline_domain::vocabulary::{Cell, LogName};
 
 use super::KafkaOptions;
-use super::client::{Asker, log_error};
+use super::client::{MetadataClient, log_error};
 use super::stream::KafkaStream;
 use crate::event_log::{LogError, Pace, RecordStream, Stored};
 
@@ -26,7 +26,7 @@ const LOOK_EVERY: Duration = Duration::from_secs(5);
 /// Looks for the topics until they are there or the log closes, and says so.
 pub async fn seek(
     options: Arc<KafkaOptions>,
-    asker: Asker,
+    asker: MetadataClient,
     missing: watch::Sender<Missing>,
     mut closed: watch::Receiver<bool>,
 ) {
@@ -62,7 +62,7 @@ pub struct LateStream {
     pub log: LogName,
     pub cell: Cell,
     pub options: Arc<KafkaOptions>,
-    pub asker: Asker,
+    pub asker: MetadataClient,
     pub missing: watch::Receiver<Missing>,
     pub closed: watch::Receiver<bool>,
     pub pace: Pace,

@@ -10,9 +10,9 @@
 mod client;
 mod identity;
 mod late_topic;
-mod line;
 mod options;
 mod partition;
+mod producer;
 mod stream;
 mod threads;
 mod token;
@@ -30,10 +30,10 @@ pub use self::options::KafkaOptions;
 pub use self::threads::ended;
 pub use self::topics::{Finding, TopicShape, check, create};
 
-use self::client::{Asker, log_error};
+use self::client::{MetadataClient, log_error};
 use self::late_topic::{LATE, LateStream, Missing, came};
-use self::line::Spare;
 use self::partition::Partition;
+use self::producer::SpareProducer;
 use self::stream::KafkaStream;
 use super::{AppendTicket, EventLog, LogError, Pace, ReadFrom, Record, RecordStream};
 
@@ -91,7 +91,7 @@ pub enum KafkaOpenError {
 /// The log on the brokers of an operator.
 pub struct KafkaLog {
     options: Arc<KafkaOptions>,
-    asker: Asker,
+    asker: MetadataClient,
     /// By log, then cell.
     partitions: Arc<Vec<Arc<Partition>>>,
     /// The logs of later releases whose topics are not there.
@@ -109,14 +109,14 @@ impl KafkaLog {
     /// again.
     pub async fn open(options: KafkaOptions) -> Result<Self, KafkaOpenError> {
         options.check()?;
-        let asker = Asker::new(&options)?;
+        let asker = MetadataClient::new(&options)?;
         let findings = topics::examine(&options, &asker, None).await?;
         if findings.iter().any(|finding| finding.grave) {
             return Err(KafkaOpenError::WrongTopics { findings });
         }
         identity::verify(&options, &asker).await?;
         let options = Arc::new(options);
-        let spare = Arc::new(Spare::new(options.clone()).map_err(client::client_error)?);
+        let spare = Arc::new(SpareProducer::new(options.clone()).map_err(client::client_error)?);
         let cells = (0..options.cells).map(Cell);
         let partitions: Vec<_> = LogName::ALL
             .into_iter()
@@ -158,7 +158,7 @@ impl KafkaLog {
     /// # Errors
     /// As of [`KafkaLog::open`].
     pub async fn cluster_of(options: &KafkaOptions) -> Result<String, KafkaOpenError> {
-        let asker = Asker::new(options)?;
+        let asker = MetadataClient::new(options)?;
         asker.metadata(options).await?;
         identity::read(options, &asker).await
     }

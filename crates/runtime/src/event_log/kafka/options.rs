@@ -8,7 +8,7 @@ use rdkafka::config::RDKafkaLogLevel;
 use trunkline_domain::vocabulary::LogName;
 
 use super::KafkaOpenError;
-use super::client::Voice;
+use super::client::ErrorRecorder;
 use super::token::{self, TokenFile};
 use crate::event_log::Pace;
 
@@ -131,8 +131,8 @@ impl KafkaOptions {
     }
 
     /// What each client of ours reports to.
-    pub(super) fn voice(&self) -> Voice {
-        Voice::with_token(self.token())
+    pub(super) fn voice(&self) -> ErrorRecorder {
+        ErrorRecorder::with_token(self.token())
     }
 
     /// What every client of ours has in common.

@@ -22,7 +22,7 @@ use rdkafka::producer::{BaseRecord, Producer};
 use trunkline_domain::vocabulary::{Cell, LogName, Position};
 
 use super::client::{log_error, partition_of, words};
-use super::line::{Line, Spare, give_up};
+use super::producer::{ProducerHandle, SpareProducer, give_up};
 use super::{KafkaOptions, wire};
 use crate::event_log::{AppendTicket, Completion, LogError, Record};
 
@@ -70,7 +70,7 @@ enum Phase {
 
 struct State {
     phase: Phase,
-    line: Option<Line>,
+    line: Option<ProducerHandle>,
     /// All whose acknowledgement is awaited, in order; the first `handed_count` of them are with the producer.
     in_flight: VecDeque<InFlight>,
     handed_count: usize,
@@ -90,13 +90,13 @@ pub struct Partition {
     cell: Cell,
     topic: String,
     options: Arc<KafkaOptions>,
-    spare: Arc<Spare>,
+    spare: Arc<SpareProducer>,
     state: Mutex<State>,
 }
 
 impl Partition {
     /// A partition with no appends yet.
-    pub fn new(log: LogName, cell: Cell, options: Arc<KafkaOptions>, spare: Arc<Spare>) -> Self {
+    pub fn new(log: LogName, cell: Cell, options: Arc<KafkaOptions>, spare: Arc<SpareProducer>) -> Self {
         let state = State {
             phase: Phase::Open,
             line: None,

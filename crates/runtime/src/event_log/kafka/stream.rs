@@ -13,7 +13,7 @@ use tokio::sync::watch;
 use tokio::time::{Instant, sleep_until};
 use trunkline_domain::vocabulary::{Cell, LogName, Position};
 
-use super::client::{Asker, Voice, locks_out, log_error, partition_of, passes, unknown};
+use super::client::{ErrorRecorder, MetadataClient, locks_out, log_error, partition_of, passes, unknown};
 use super::{KafkaOptions, threads, wire};
 use crate::event_log::{LogError, Pace, RecordStream, Stored};
 
@@ -33,8 +33,9 @@ fn consumer(
     cell: Cell,
     next: u64,
     pace: Pace,
-) -> Result<StreamConsumer<Voice>, KafkaError> {
-    let consumer: StreamConsumer<Voice> = options.consumer(pace).create_with_context(options.voice())?;
+) -> Result<StreamConsumer<ErrorRecorder>, KafkaError> {
+    let consumer: StreamConsumer<ErrorRecorder> =
+        options.consumer(pace).create_with_context(options.voice())?;
     let mut assignment = TopicPartitionList::new();
     let offset = Offset::Offset(i64::try_from(next).unwrap_or(i64::MAX));
     assignment.add_partition_offset(topic, partition_of(cell), offset)?;
@@ -53,9 +54,9 @@ pub struct KafkaStream {
     /// asks for nothing more meanwhile.
     rests_until: Option<Instant>,
     /// `None` only while it is dropped.
-    consumer: Option<StreamConsumer<Voice>>,
+    consumer: Option<StreamConsumer<ErrorRecorder>>,
     consumer_made_at: Instant,
-    asker: Asker,
+    asker: MetadataClient,
     closed: watch::Receiver<bool>,
     /// The offset that must come next, or one behind it.
     next: u64,
@@ -71,7 +72,7 @@ impl KafkaStream {
         options: Arc<KafkaOptions>,
         (log, cell): (LogName, Cell),
         next: u64,
-        asker: Asker,
+        asker: MetadataClient,
         closed: watch::Receiver<bool>,
     ) -> Result<Self, KafkaError> {
         let (topic, pace) = (options.topic(log), Pace::Prompt);

@@ -8,16 +8,16 @@ use std::time::Duration;
 static ALIVE: Mutex<usize> = Mutex::new(0);
 static ENDED: Condvar = Condvar::new();
 
-struct Alive;
+struct ThreadGuard;
 
-impl Alive {
+impl ThreadGuard {
     fn new() -> Self {
         *ALIVE.lock().unwrap_or_else(PoisonError::into_inner) += 1;
         Self
     }
 }
 
-impl Drop for Alive {
+impl Drop for ThreadGuard {
     fn drop(&mut self) {
         *ALIVE.lock().unwrap_or_else(PoisonError::into_inner) -= 1;
         ENDED.notify_all();
@@ -26,7 +26,7 @@ impl Drop for Alive {
 
 /// Starts a thread that owns a client and drops it.
 pub(super) fn start(name: &str, work: impl FnOnce() + Send + 'static) -> std::io::Result<()> {
-    let alive = Alive::new();
+    let alive = ThreadGuard::new();
     let thread = std::thread::Builder::new().name(name.to_owned());
     // Counted until everything that the work owns is dropped.
     let counted = move || {

@@ -10,7 +10,7 @@ use rdkafka::metadata::Metadata;
 use rdkafka::{Offset, TopicPartitionList};
 use trunkline_domain::vocabulary::{Cell, LogName};
 
-use super::client::{Asker, Voice, client_error, partition_of};
+use super::client::{ErrorRecorder, MetadataClient, client_error, partition_of};
 use super::late_topic::LATE;
 use super::{KafkaOpenError, KafkaOptions, identity};
 
@@ -58,7 +58,7 @@ pub fn sentence(findings: &[Finding]) -> String {
 
 /// A topic as the brokers describe it.
 #[derive(Debug, Clone, Default)]
-struct Found {
+struct TopicDescription {
     partitions: usize,
     /// Of the partition that has the fewest.
     replicas: usize,
@@ -73,7 +73,7 @@ struct Found {
 /// When the brokers cannot be reached or refuse, or the topics belong to another cluster.
 pub async fn create(options: &KafkaOptions, shape: &TopicShape) -> Result<Vec<Finding>, KafkaOpenError> {
     options.check()?;
-    let asker = Asker::new(options)?;
+    let asker = MetadataClient::new(options)?;
     let there = asker.metadata(options).await?;
     let wanted = topics(options);
     let missing: Vec<_> =
@@ -92,7 +92,7 @@ pub async fn create(options: &KafkaOptions, shape: &TopicShape) -> Result<Vec<Fi
 /// When the brokers cannot be reached or refuse, or the topics belong to another cluster or to none.
 pub async fn check(options: &KafkaOptions, shape: &TopicShape) -> Result<Vec<Finding>, KafkaOpenError> {
     options.check()?;
-    let asker = Asker::new(options)?;
+    let asker = MetadataClient::new(options)?;
     let findings = examine(options, &asker, Some(shape)).await?;
     let identity_topic = options.identity_topic();
     if !findings.iter().any(|finding| finding.grave && finding.topic == identity_topic) {
@@ -147,7 +147,11 @@ async fn make(
 }
 
 /// Makes the topic of a late log like that of its elder sibling.
-pub async fn add_late(options: &KafkaOptions, asker: &Asker, log: LogName) -> Result<(), KafkaOpenError> {
+pub async fn add_late(
+    options: &KafkaOptions,
+    asker: &MetadataClient,
+    log: LogName,
+) -> Result<(), KafkaOpenError> {
     let found = describe(options, &asker.metadata(options).await?).await?;
     let Some(sibling) = found.get(&options.topic(LogName::Billing)) else {
         let reason = "the other topics are gone".to_owned();
@@ -182,7 +186,7 @@ pub async fn delete_records(
 /// Waits until the brokers show all topics with a leader for each partition.
 async fn settle(
     options: &KafkaOptions,
-    asker: &Asker,
+    asker: &MetadataClient,
     wanted: &[(String, u32)],
 ) -> Result<(), KafkaOpenError> {
     let until = Instant::now() + options.answer_deadline;
@@ -204,7 +208,7 @@ async fn settle(
 /// What is wrong with the topics; what an operator expects beyond the necessary is looked at when `shape` is given.
 pub async fn examine(
     options: &KafkaOptions,
-    asker: &Asker,
+    asker: &MetadataClient,
     shape: Option<&TopicShape>,
 ) -> Result<Vec<Finding>, KafkaOpenError> {
     let found = describe(options, &asker.metadata(options).await?).await?;
@@ -234,7 +238,12 @@ pub async fn examine(
 }
 
 /// Without these the log would not be one.
-fn necessities(options: &KafkaOptions, partitions: usize, found: &Found, say: &mut impl FnMut(bool, String)) {
+fn necessities(
+    options: &KafkaOptions,
+    partitions: usize,
+    found: &TopicDescription,
+    say: &mut impl FnMut(bool, String),
+) {
     if found.partitions < partitions {
         say(
             true,
@@ -265,7 +274,7 @@ fn necessities(options: &KafkaOptions, partitions: usize, found: &Found, say: &m
 }
 
 /// What an operator asked for.
-fn expectations(shape: &TopicShape, found: &Found, say: &mut impl FnMut(bool, String)) {
+fn expectations(shape: &TopicShape, found: &TopicDescription, say: &mut impl FnMut(bool, String)) {
     let (replicas, wanted) = (found.replicas, shape.replication_factor);
     if (replicas as u64) < u64::from(wanted) {
         say(false, format!("has {replicas} replicas, fewer than the {wanted} expected"));
@@ -289,7 +298,7 @@ fn expectations(shape: &TopicShape, found: &Found, say: &mut impl FnMut(bool, St
     }
 }
 
-impl Found {
+impl TopicDescription {
     fn number(&self, name: &str) -> Option<i64> {
         self.config.get(name)?.parse().ok()
     }
@@ -311,16 +320,19 @@ impl Found {
 async fn describe(
     options: &KafkaOptions,
     metadata: &Metadata,
-) -> Result<BTreeMap<String, Found>, KafkaOpenError> {
+) -> Result<BTreeMap<String, TopicDescription>, KafkaOpenError> {
     let names = topics(options);
-    let mut found: BTreeMap<String, Found> = BTreeMap::new();
+    let mut found: BTreeMap<String, TopicDescription> = BTreeMap::new();
     for topic in metadata.topics() {
         if !names.iter().any(|(name, _)| name == topic.name()) {
             continue;
         }
         let replicas = topic.partitions().iter().map(|partition| partition.replicas().len()).min();
         let (partitions, replicas) = (topic.partitions().len(), replicas.unwrap_or(0));
-        found.insert(topic.name().to_owned(), Found { partitions, replicas, config: BTreeMap::new() });
+        found.insert(
+            topic.name().to_owned(),
+            TopicDescription { partitions, replicas, config: BTreeMap::new() },
+        );
     }
     if found.is_empty() {
         return Ok(found);
@@ -352,7 +364,7 @@ async fn describe(
 }
 
 /// A client that creates topics, describes them and deletes records.
-fn admin(options: &KafkaOptions) -> Result<AdminClient<Voice>, KafkaOpenError> {
+fn admin(options: &KafkaOptions) -> Result<AdminClient<ErrorRecorder>, KafkaOpenError> {
     if options.token().is_some() {
         // The library asks for a token where nothing of this client listens.
         let reason =
@@ -372,13 +384,13 @@ fn admin_options(options: &KafkaOptions) -> AdminOptions {
 mod tests {
     use super::*;
 
-    fn found(partitions: usize, replicas: usize, config: &[(&str, &str)]) -> Found {
+    fn found(partitions: usize, replicas: usize, config: &[(&str, &str)]) -> TopicDescription {
         let config = config.iter().map(|(name, value)| ((*name).to_owned(), (*value).to_owned())).collect();
-        Found { partitions, replicas, config }
+        TopicDescription { partitions, replicas, config }
     }
 
     #[track_caller]
-    fn says(found: &Found, expected: &[(bool, &str)]) {
+    fn says(found: &TopicDescription, expected: &[(bool, &str)]) {
         let options = KafkaOptions::new("127.0.0.1:9092", "cluster", 4);
         let mut said = Vec::new();
         let mut say = |grave, words: String| said.push((grave, words));

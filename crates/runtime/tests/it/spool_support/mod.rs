@@ -30,12 +30,12 @@ pub const LANE: &str = "media/nod_a";
 /// As many records as a drain has under way.
 pub const UNDER_WAY: usize = 256;
 
-/// What a [`Fickle`] log does with an append.
+/// What a [`FlakyLog`] log does with an append.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Mood {
+pub enum FlakyMode {
     /// It is made durable.
     Well,
-    /// It waits: for [`Fickle::restore`], or for [`Fickle::fail`].
+    /// It waits: for [`FlakyLog::restore`], or for [`FlakyLog::fail`].
     Stalled,
     /// It finds the buffer full.
     Overloaded,
@@ -48,7 +48,7 @@ pub enum Mood {
 }
 
 struct State {
-    mood: Mood,
+    mood: FlakyMode,
     held: Vec<(Record, Completion)>,
     interrupted: BTreeSet<String>,
     /// What each producer that was given up had under way: an unbroken prefix of it may still come.
@@ -57,15 +57,15 @@ struct State {
 }
 
 /// The one process's way into a log: it stalls and fails as the one to Kafka does.
-pub struct Fickle {
+pub struct FlakyLog {
     log: SharedLog,
     state: Mutex<State>,
 }
 
-impl Fickle {
+impl FlakyLog {
     pub fn over(log: &SharedLog) -> Arc<Self> {
         let state = State {
-            mood: Mood::Well,
+            mood: FlakyMode::Well,
             held: Vec::new(),
             interrupted: BTreeSet::new(),
             lost: Vec::new(),
@@ -74,7 +74,7 @@ impl Fickle {
         Arc::new(Self { log: log.clone(), state: Mutex::new(state) })
     }
 
-    pub fn set(&self, mood: Mood) {
+    pub fn set(&self, mood: FlakyMode) {
         self.state.lock().unwrap().mood = mood;
     }
 
@@ -93,11 +93,11 @@ impl Fickle {
 
     /// What waits is made durable, and what comes from now on.
     pub fn restore(&self) {
-        self.recover(Mood::Well);
+        self.recover(FlakyMode::Well);
     }
 
     /// What waits is made durable; what comes meets that mood.
-    pub fn recover(&self, mood: Mood) {
+    pub fn recover(&self, mood: FlakyMode) {
         let mut state = self.state.lock().unwrap();
         state.mood = mood;
         self.pass_on(&mut state);
@@ -119,7 +119,7 @@ impl Fickle {
     /// The process is gone; what it had under way may still come.
     pub fn kill(&self) {
         self.fail();
-        self.set(Mood::Closed);
+        self.set(FlakyMode::Closed);
     }
 
     /// Copies of a producer that was given up arrive: the first `count` that have not come yet.
@@ -162,7 +162,7 @@ fn gone() -> LogError {
 }
 
 #[async_trait]
-impl EventLog for Fickle {
+impl EventLog for FlakyLog {
     fn append(&self, log: LogName, cell: Cell, record: Record) -> Result<AppendTicket, LogError> {
         let mut state = self.state.lock().unwrap();
         let fence = record.sequence == 0;
@@ -171,21 +171,21 @@ impl EventLog for Fickle {
             return Err(LogError::Interrupted { log, cell, lane: record.lane });
         }
         match state.mood {
-            Mood::Hesitant if state.asked.is_multiple_of(3) => {}
-            Mood::Overloaded | Mood::Hesitant => {
+            FlakyMode::Hesitant if state.asked.is_multiple_of(3) => {}
+            FlakyMode::Overloaded | FlakyMode::Hesitant => {
                 return Err(LogError::Overloaded { log, cell, pending_count: state.held.len() });
             }
-            Mood::Refusing => {
+            FlakyMode::Refusing => {
                 state.interrupted.insert(record.lane);
                 return Err(gone());
             }
-            Mood::Closed => return Err(LogError::Closed { log, cell }),
-            Mood::Well | Mood::Stalled => {}
+            FlakyMode::Closed => return Err(LogError::Closed { log, cell }),
+            FlakyMode::Well | FlakyMode::Stalled => {}
         }
         if fence {
             state.interrupted.remove(&record.lane);
         }
-        if matches!(state.mood, Mood::Well | Mood::Hesitant) {
+        if matches!(state.mood, FlakyMode::Well | FlakyMode::Hesitant) {
             return self.log.append(log, cell, record);
         }
         let (completion, ticket) = AppendTicket::new(log, cell);
@@ -212,12 +212,12 @@ impl EventLog for Fickle {
 }
 
 /// A log, a spool and a writer in front of both.
-pub struct Bed {
+pub struct SpoolFixture {
     pub dir: TempDir,
     /// What the cluster has.
     pub truth: SharedLog,
     /// What the process sees of it.
-    pub log: Arc<Fickle>,
+    pub log: Arc<FlakyLog>,
     pub spool: Spool,
     pub writer: Arc<SpooledWriter<Note>>,
     pub epoch: u64,
@@ -237,11 +237,11 @@ pub fn truth(dir: &Path) -> SharedLog {
     Arc::new(log)
 }
 
-pub fn shared(log: &Arc<Fickle>) -> SharedLog {
+pub fn shared(log: &Arc<FlakyLog>) -> SharedLog {
     log.clone()
 }
 
-impl Bed {
+impl SpoolFixture {
     pub async fn new() -> Self {
         Self::with(|options| options).await
     }
@@ -261,7 +261,7 @@ impl Bed {
     /// the fence record; behind that the drain has no more than [`UNDER_WAY`] records under way.
     pub async fn spooling(reel_bytes: u64, count: u64) -> Self {
         let bed = Self::with(|options| SpoolOptions { after: PATIENCE, reel_bytes, ..options }).await;
-        bed.log.set(Mood::Stalled);
+        bed.log.set(FlakyMode::Stalled);
         let mut appends = bed.append_all(0, 1);
         bed.log.until_held(1).await;
         bed.log.fail();
@@ -279,7 +279,7 @@ impl Bed {
         options: SpoolOptions,
         epoch: u64,
     ) -> Result<Self, SpoolError> {
-        let log = Fickle::over(&truth);
+        let log = FlakyLog::over(&truth);
         let spool = Spool::new(options, &Telemetry::off());
         let writer = begin(&log, &spool, epoch).await?;
         Ok(Self { dir, truth, log, spool, writer, epoch })
@@ -345,7 +345,7 @@ impl Bed {
 
 /// As a node does it: drain, fence, fold.
 pub async fn begin(
-    log: &Arc<Fickle>,
+    log: &Arc<FlakyLog>,
     spool: &Spool,
     epoch: u64,
 ) -> Result<Arc<SpooledWriter<Note>>, SpoolError> {

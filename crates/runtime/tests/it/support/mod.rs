@@ -21,7 +21,7 @@ use trunkline_proto::agent_state::v1::*;
 use trunkline_runtime::agent_state_client::{AgentStateClient, LEADER_KEY};
 use trunkline_runtime::grpc::{self, RejectionKind};
 use trunkline_runtime::health::Health;
-use trunkline_runtime::mint::Mint;
+use trunkline_runtime::id_generator::IdGenerator;
 use trunkline_runtime::shutdown::Shutdown;
 
 /// Makes a certificate in `dir/name`, and its authority with the first one.
@@ -52,7 +52,7 @@ pub struct State {
     /// Commands carried out.
     pub applied: Vec<String>,
     /// What the next requests meet instead of an answer.
-    pub trouble: VecDeque<Trouble>,
+    pub trouble: VecDeque<InjectedFault>,
     /// When every lease is said to expire, in ms.
     pub expires_at_ms: i64,
     /// `traceparent` of the last request.
@@ -60,7 +60,7 @@ pub struct State {
 }
 
 /// A fault injected into a request.
-pub enum Trouble {
+pub enum InjectedFault {
     /// It is refused before anything happens.
     Refused(Status),
     /// It takes effect and its answer is lost.
@@ -97,7 +97,7 @@ impl Fake {
     }
 
     pub fn client(&self, shutdown: &Shutdown) -> AgentStateClient {
-        AgentStateClient::new(&[self.serve(shutdown)], Mint::seeded(1))
+        AgentStateClient::new(&[self.serve(shutdown)], IdGenerator::seeded(1))
     }
 
     /// Runs a command once, whatever the trouble.
@@ -112,9 +112,9 @@ impl Fake {
         *state.seen.entry(command_id.to_owned()).or_default() += 1;
         let trouble = state.trouble.pop_front();
         match trouble {
-            Some(Trouble::Refused(status)) => return Err(status),
-            Some(Trouble::LeaderAt(leader)) => return Err(not_leader(&leader)),
-            Some(Trouble::AnswerLost) | None => {}
+            Some(InjectedFault::Refused(status)) => return Err(status),
+            Some(InjectedFault::LeaderAt(leader)) => return Err(not_leader(&leader)),
+            Some(InjectedFault::AnswerLost) | None => {}
         }
         let answer = match state.answers.get(command_id) {
             Some(answer) => *answer,
@@ -127,7 +127,7 @@ impl Fake {
             }
         };
         match trouble {
-            Some(Trouble::AnswerLost) => Err(Status::unavailable("the answer was lost")),
+            Some(InjectedFault::AnswerLost) => Err(Status::unavailable("the answer was lost")),
             _ => Ok(answer),
         }
     }

@@ -21,7 +21,7 @@ use trunkline_runtime::event_log::{ReadFrom, SharedLog};
 use trunkline_runtime::facts::FactReader;
 use trunkline_runtime::grpc::{channel, reason_of};
 use trunkline_runtime::health::Health;
-use trunkline_runtime::mint::Mint;
+use trunkline_runtime::id_generator::IdGenerator;
 use trunkline_runtime::platform::{Endpoints, Platform};
 use trunkline_runtime::shutdown::Shutdown;
 use trunkline_runtime::telemetry::Telemetry;
@@ -48,7 +48,7 @@ impl Replica {
     pub fn start_on(listener: TcpListener, dir: &Path, log: SharedLog, config: Config, at: i64) -> Self {
         let address = listener.local_addr().unwrap().to_string();
         let (clock, hand) = Clock::manual(Timestamp(at));
-        let mint = Mint::system(Clock::system());
+        let mint = IdGenerator::system(Clock::system());
         let health = Health::new();
         let platform = Platform {
             log,
@@ -166,7 +166,7 @@ impl Group {
 
     fn client(peers: &[String]) -> AgentStateClient {
         // Another client's ids are other ids.
-        AgentStateClient::new(peers, Mint::seeded(4 + peers.len() as u64))
+        AgentStateClient::new(peers, IdGenerator::seeded(4 + peers.len() as u64))
             .with_time_max(Duration::from_secs(30))
     }
 

@@ -19,7 +19,7 @@ use trunkline_runtime::event_log::embedded::{EmbeddedLog, EmbeddedOptions};
 use trunkline_runtime::facts::FactReader;
 use trunkline_runtime::grpc;
 use trunkline_runtime::health::Health;
-use trunkline_runtime::mint::Mint;
+use trunkline_runtime::id_generator::IdGenerator;
 use trunkline_runtime::platform::{Endpoints, Platform};
 use trunkline_runtime::shutdown::Shutdown;
 use trunkline_runtime::telemetry::Telemetry;
@@ -79,7 +79,7 @@ impl World {
         let platform = Platform {
             log: log.clone(),
             clock: self.clock.clone(),
-            mint: Mint::system(Clock::system()),
+            mint: IdGenerator::system(Clock::system()),
             telemetry: Telemetry::off(),
             data_dir: self.data.path().to_owned(),
             node_id: NodeId::parse(node).unwrap(),

@@ -31,7 +31,7 @@ use trunkline_runtime::clock::Clock;
 use trunkline_runtime::event_log::{EmbeddedLog, EmbeddedOptions, SharedLog};
 use trunkline_runtime::grpc::{self, RejectionKind};
 use trunkline_runtime::health::Health;
-use trunkline_runtime::mint::Mint;
+use trunkline_runtime::id_generator::IdGenerator;
 use trunkline_runtime::platform::{Endpoints, Platform};
 use trunkline_runtime::shutdown::Shutdown;
 use trunkline_runtime::telemetry::Telemetry;
@@ -421,7 +421,7 @@ impl Scene {
         let platform = Platform {
             log,
             clock: clock.clone(),
-            mint: Mint::system(clock),
+            mint: IdGenerator::system(clock),
             telemetry: Telemetry::off(),
             data_dir: data.path().to_owned(),
             node_id: NodeId::parse("nod_a").unwrap(),

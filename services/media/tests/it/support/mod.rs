@@ -35,7 +35,7 @@ use trunkline_runtime::event_log::embedded::{EmbeddedLog, EmbeddedOptions};
 use trunkline_runtime::event_log::{ReadFrom, SharedLog};
 use trunkline_runtime::facts::{FactReader, FactWriter};
 use trunkline_runtime::health::Health;
-use trunkline_runtime::mint::Mint;
+use trunkline_runtime::id_generator::IdGenerator;
 use trunkline_runtime::platform::{Endpoints, Platform};
 use trunkline_runtime::shutdown::Shutdown;
 use trunkline_runtime::telemetry::Telemetry;
@@ -129,7 +129,7 @@ impl World {
         let telemetry = Telemetry::off();
         let platform = Platform {
             log: self.outage.clone(),
-            mint: Mint::system(clock.clone()),
+            mint: IdGenerator::system(clock.clone()),
             clock,
             telemetry: telemetry.clone(),
             data_dir,

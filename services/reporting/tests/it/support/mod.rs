@@ -23,7 +23,7 @@ use trunkline_runtime::event_log::{EmbeddedLog, EmbeddedOptions, SharedLog};
 use trunkline_runtime::facts::FactWriter;
 use trunkline_runtime::grpc;
 use trunkline_runtime::health::Health;
-use trunkline_runtime::mint::Mint;
+use trunkline_runtime::id_generator::IdGenerator;
 use trunkline_runtime::platform::{Endpoints, Platform};
 use trunkline_runtime::shutdown::Shutdown;
 use trunkline_runtime::telemetry::Telemetry;
@@ -145,7 +145,7 @@ impl Running {
     pub async fn with(log: &SharedLog, data_dir: &Path, config: ReportingConfig, clock: Clock) -> Self {
         let listener = TcpListener::bind("127.0.0.1:0").unwrap();
         let address = listener.local_addr().unwrap().to_string();
-        let mint = Mint::system(clock.clone());
+        let mint = IdGenerator::system(clock.clone());
         let platform = Platform {
             log: log.clone(),
             clock,

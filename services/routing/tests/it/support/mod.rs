@@ -29,7 +29,7 @@ use trunkline_runtime::event_log::embedded::{EmbeddedLog, EmbeddedOptions};
 use trunkline_runtime::facts::{FactReader, FactWriter};
 use trunkline_runtime::grpc;
 use trunkline_runtime::health::Health;
-use trunkline_runtime::mint::Mint;
+use trunkline_runtime::id_generator::IdGenerator;
 use trunkline_runtime::platform::{Endpoints, Platform};
 use trunkline_runtime::shutdown::Shutdown;
 use trunkline_runtime::telemetry::{Telemetry, TelemetryConfig};
@@ -162,7 +162,7 @@ impl Floor {
         Platform {
             log: self.log.clone(),
             clock: clock.clone(),
-            mint: Mint::system(Clock::system()),
+            mint: IdGenerator::system(Clock::system()),
             telemetry: Telemetry::start(&TelemetryConfig::default(), "routing", name).unwrap(),
             data_dir: self.data.path().to_owned(),
             node_id: node(name),

@@ -52,7 +52,7 @@ pub(super) fn found(folder: &Path) -> Result<Vec<PathBuf>, SpoolError> {
 }
 
 /// An open segment.
-pub(super) struct Reel {
+pub(super) struct SpoolSegment {
     pub dir: PathBuf,
     log: EmbeddedLog,
     log_name: LogName,
@@ -64,7 +64,7 @@ pub(super) struct Reel {
     pub bytes: u64,
 }
 
-impl Reel {
+impl SpoolSegment {
     /// Makes the segment of that number, durably, with every directory above it.
     pub fn make(options: &SpoolOptions, lane: &Lane, number: u32) -> Result<Self, SpoolError> {
         let dir = folder(options, lane).join(format!("{:020}-{number:06}", lane.epoch.0));

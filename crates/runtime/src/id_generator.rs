@@ -19,32 +19,32 @@ const RANDOM_MASK: u128 = (1 << 80) - 1;
 /// A name is a ULID in lower case: 26 characters, 48 bits of Unix milliseconds and 80 random bits. Within one generator they
 /// strictly increase, even when the clock stands or is set back: then the last name is counted up by one.
 #[derive(Clone)]
-pub struct Mint(Arc<Mutex<State>>);
+pub struct IdGenerator(Arc<Mutex<State>>);
 
 struct State {
     clock: Clock,
-    chance: Chance,
+    chance: Entropy,
     last: u128,
 }
 
-enum Chance {
+enum Entropy {
     System,
     /// SplitMix64, for tests.
     Seeded(u64),
 }
 
-impl Mint {
+impl IdGenerator {
     /// A generator that draws random bits from the operating system.
     pub fn system(clock: Clock) -> Self {
-        Self::new(clock, Chance::System)
+        Self::new(clock, Entropy::System)
     }
 
     /// A generator whose names are a function of the seed alone: its clock stands at the epoch. For tests.
     pub fn seeded(seed: u64) -> Self {
-        Self::new(Clock::manual(Timestamp(0)).0, Chance::Seeded(seed))
+        Self::new(Clock::manual(Timestamp(0)).0, Entropy::Seeded(seed))
     }
 
-    fn new(clock: Clock, chance: Chance) -> Self {
+    fn new(clock: Clock, chance: Entropy) -> Self {
         Self(Arc::new(Mutex::new(State { clock, chance, last: 0 })))
     }
 
@@ -119,16 +119,16 @@ impl State {
     }
 }
 
-impl Chance {
+impl Entropy {
     fn draw(&mut self) -> u64 {
         match self {
-            Chance::System => {
+            Entropy::System => {
                 let mut bytes = [0; 8];
                 getrandom::fill(&mut bytes)
                     .expect("getrandom(2) with a small buffer cannot fail once the kernel has booted");
                 u64::from_le_bytes(bytes)
             }
-            Chance::Seeded(state) => {
+            Entropy::Seeded(state) => {
                 // SplitMix64: Steele, Lea, Flood (2014), "Fast splittable pseudorandom number generators".
                 *state = state.wrapping_add(0x9e37_79b9_7f4a_7c15);
                 let mut z = *state;
@@ -165,7 +165,7 @@ mod tests {
     #[test]
     fn names_strictly_increase_whatever_the_clock_does() {
         let (clock, hand) = Clock::manual(Timestamp(1_790_000_000_000));
-        let mint = Mint::system(clock);
+        let mint = IdGenerator::system(clock);
         let mut last = mint.name();
         for step in 0..2_000 {
             match step % 3 {
@@ -184,7 +184,7 @@ mod tests {
     fn a_name_begins_with_its_time_as_a_ulid_does() {
         // The example of the ULID specification: 1469918176385 is 01ARYZ6S41.
         let (clock, _hand) = Clock::manual(Timestamp(1_469_918_176_385));
-        let contact_id = Mint::system(clock).contact();
+        let contact_id = IdGenerator::system(clock).contact();
         assert!(contact_id.as_str().starts_with("ctc_01aryz6s41"));
         assert_eq!(time_of(contact_id.as_str()), Some(Timestamp(1_469_918_176_385)));
         for no_name in ["", "ctc_1", "ctc_01aryz6s41tsv4rrffq69g5fa!", "ctc_o1aryz6s41tsv4rrffq69g5fav"] {
@@ -195,7 +195,7 @@ mod tests {
     #[test]
     fn the_same_seed_gives_the_same_names_and_another_seed_others() {
         let names = |seed| {
-            let mint = Mint::seeded(seed);
+            let mint = IdGenerator::seeded(seed);
             [mint.contact().to_string(), mint.offer().to_string(), mint.name()]
         };
         assert_eq!(names(7), names(7));

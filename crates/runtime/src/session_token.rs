@@ -44,7 +44,7 @@ impl PassKind {
 
 /// The claims of a session token.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Pass {
+pub struct SessionToken {
     /// What it is for.
     pub kind: PassKind,
     /// Names it. Known to gateways and to its person.
@@ -57,7 +57,7 @@ pub struct Pass {
     pub expires_at: Timestamp,
 }
 
-impl Pass {
+impl SessionToken {
     fn payload(&self) -> String {
         let Self { kind, pass_id, login, minted_at, expires_at } = self;
         // No part has a space in it.
@@ -76,7 +76,7 @@ impl Pass {
 
 /// The signing keys of session tokens, and the revoked tokens: a fold of the directory log.
 #[derive(Default)]
-pub struct Passes {
+pub struct SessionTokens {
     /// Each with the time from which it is used, in order.
     keys: Vec<(Timestamp, hmac::Key)>,
     /// By the time at which they would have ended by themselves.
@@ -85,7 +85,7 @@ pub struct Passes {
     signed_out: BTreeMap<String, Timestamp>,
 }
 
-impl Passes {
+impl SessionTokens {
     /// Takes one fact of the directory into account.
     pub fn take(&mut self, fact: &DirectoryFact) {
         match fact {
@@ -112,7 +112,7 @@ impl Passes {
     }
 
     /// Encodes and signs a session token; `None` before any person exists. A change of `bound` invalidates the token.
-    pub fn sign(&self, pass: &Pass, bound: &str) -> Option<String> {
+    pub fn sign(&self, pass: &SessionToken, bound: &str) -> Option<String> {
         let (_, key) = self.keys.last()?;
         let payload = pass.payload();
         let tag = hmac::sign(key, covered(&payload, bound).as_bytes());
@@ -125,11 +125,11 @@ impl Passes {
         &self,
         text: &str,
         at: Timestamp,
-        bound: impl FnOnce(&Pass) -> Option<String>,
-    ) -> Option<Pass> {
+        bound: impl FnOnce(&SessionToken) -> Option<String>,
+    ) -> Option<SessionToken> {
         let (payload, tag) = text.strip_prefix(PREFIX)?.split_once('-')?;
         let payload = String::from_utf8(hex::decode(payload).ok()?).ok()?;
-        let (pass, tag) = (Pass::parse(&payload)?, hex::decode(tag).ok()?);
+        let (pass, tag) = (SessionToken::parse(&payload)?, hex::decode(tag).ok()?);
         let covered = covered(&payload, &bound(&pass)?);
         let signed =
             self.keys_at(pass.minted_at).any(|key| hmac::verify(key, covered.as_bytes(), &tag).is_ok());
@@ -164,8 +164,8 @@ mod tests {
         DirectoryFact::PassKeyMinted { secret: digit.repeat(64), minted_at }
     }
 
-    fn pass(minted_at: Timestamp, lasts: Millis) -> Pass {
-        Pass {
+    fn pass(minted_at: Timestamp, lasts: Millis) -> SessionToken {
+        SessionToken {
             kind: PassKind::SignedIn,
             pass_id: "01hzy3v7q8".to_owned(),
             login: "ines@aurora.example".to_owned(),
@@ -174,13 +174,13 @@ mod tests {
         }
     }
 
-    fn passes(facts: &[DirectoryFact]) -> Passes {
-        let mut passes = Passes::default();
+    fn passes(facts: &[DirectoryFact]) -> SessionTokens {
+        let mut passes = SessionTokens::default();
         facts.iter().for_each(|fact| passes.take(fact));
         passes
     }
 
-    fn bound(to: &str) -> impl FnOnce(&Pass) -> Option<String> {
+    fn bound(to: &str) -> impl FnOnce(&SessionToken) -> Option<String> {
         let to = to.to_owned();
         move |_| Some(to)
     }
@@ -195,7 +195,11 @@ mod tests {
         assert_eq!(there.read(&text, NOW, |_| None), None, "the person was removed");
         assert_eq!(there.read(&text, NOW + HOUR, bound("hash")), None, "its time is over");
         assert_eq!(passes(&[key("2", NOW)]).read(&text, NOW, bound("hash")), None, "another cluster");
-        assert_eq!(Passes::default().sign(&pass(NOW, HOUR), "hash"), None, "no key before there are people");
+        assert_eq!(
+            SessionTokens::default().sign(&pass(NOW, HOUR), "hash"),
+            None,
+            "no key before there are people"
+        );
     }
 
     #[test]
@@ -230,7 +234,8 @@ mod tests {
         let (old, new) = (text(NOW), text(NOW + Millis(1)));
         let login = pass(NOW, HOUR).login;
         passes.take(&DirectoryFact::PersonSignedOut { login, signed_out_at: NOW });
-        let reads = |passes: &Passes, text: &str| passes.read(text, NOW + Millis(2), bound("hash")).is_some();
+        let reads =
+            |passes: &SessionTokens, text: &str| passes.read(text, NOW + Millis(2), bound("hash")).is_some();
         assert!(!reads(&passes, &old) && reads(&passes, &new));
         passes.forget_before(NOW + LIFE_MAX);
         assert!(passes.signed_out.is_empty());

@@ -11,12 +11,12 @@ use rdkafka::message::Message;
 use rdkafka::producer::{BaseProducer, DeliveryResult, Producer, ProducerContext, PurgeConfig};
 
 use super::KafkaOptions;
-use super::client::Voice;
+use super::client::ErrorRecorder;
 use super::partition::Partition;
 use super::threads;
 
 /// A shared producer. A thread polls its delivery reports while any handle exists, and then closes it.
-pub type Line = Arc<BaseProducer<Reports>>;
+pub type ProducerHandle = Arc<BaseProducer<Reports>>;
 
 /// How long the thread of the reports listens before it looks whether anybody still holds the producer. The client asks
 /// without a pause in the last millisecond of it: with the 100 ms of the library's own thread each producer takes a hundredth
@@ -32,17 +32,17 @@ pub struct Reports {
     /// Set once, when the producer gets its partition.
     partition: OnceLock<Weak<Partition>>,
     /// What the producer complained of.
-    pub voice: Voice,
+    pub voice: ErrorRecorder,
 }
 
 /// A connected producer that already has its id from the brokers, so that the next owner of a partition need not wait for that: a
 /// new one takes half a second, since librdkafka asks for the id before it is connected and again 500 ms later.
-pub struct Spare {
+pub struct SpareProducer {
     options: Arc<KafkaOptions>,
-    line: Mutex<Option<Line>>,
+    line: Mutex<Option<ProducerHandle>>,
 }
 
-impl Spare {
+impl SpareProducer {
     /// With a producer that begins to connect.
     pub fn new(options: Arc<KafkaOptions>) -> Result<Self, KafkaError> {
         let line = Mutex::new(Some(line(&options)?));
@@ -50,7 +50,7 @@ impl Spare {
     }
 
     /// The producer for a partition; another one takes its place.
-    pub fn take(&self, partition: &Arc<Partition>) -> Result<Line, KafkaError> {
+    pub fn take(&self, partition: &Arc<Partition>) -> Result<ProducerHandle, KafkaError> {
         let next = line(&self.options)?;
         let taken = self.line.lock().unwrap_or_else(PoisonError::into_inner).replace(next);
         let line = taken.map_or_else(|| line(&self.options), Ok)?;
@@ -60,7 +60,7 @@ impl Spare {
     }
 }
 
-impl Drop for Spare {
+impl Drop for SpareProducer {
     fn drop(&mut self) {
         if let Some(line) = self.line.lock().unwrap_or_else(PoisonError::into_inner).take() {
             give_up(&line);
@@ -68,8 +68,8 @@ impl Drop for Spare {
     }
 }
 
-fn line(options: &KafkaOptions) -> Result<Line, KafkaError> {
-    let line: Line = Arc::new(
+fn line(options: &KafkaOptions) -> Result<ProducerHandle, KafkaError> {
+    let line: ProducerHandle = Arc::new(
         options.producer().create_with_context(Reports { voice: options.voice(), ..Reports::default() })?,
     );
     let producer = line.clone();
@@ -86,7 +86,7 @@ fn line(options: &KafkaOptions) -> Result<Line, KafkaError> {
 }
 
 /// Empties a producer at once, so that it sends nothing more. The thread of its reports ends it.
-pub fn give_up(line: &Line) {
+pub fn give_up(line: &ProducerHandle) {
     line.purge(PurgeConfig::default().queue().inflight().non_blocking());
 }
 

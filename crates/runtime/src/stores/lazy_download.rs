@@ -37,7 +37,7 @@ pub(crate) trait Source: Send + 'static {
 }
 
 /// A file that is still being downloaded.
-pub struct Coming {
+pub struct LazyDownload {
     path: PathBuf,
     file: File,
     part_bytes: u64,
@@ -54,7 +54,7 @@ struct Parts {
 }
 
 /// The files that are on their way to this process.
-static COMING: Mutex<Vec<Arc<Coming>>> = Mutex::new(Vec::new());
+static COMING: Mutex<Vec<Arc<LazyDownload>>> = Mutex::new(Vec::new());
 
 fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
     mutex.lock().unwrap_or_else(PoisonError::into_inner)
@@ -80,7 +80,7 @@ pub(crate) fn discard_unfinished(path: &Path) -> io::Result<()> {
 }
 
 /// The file that is on its way to `path`. `None` when it is whole, or another file has taken its place.
-pub(super) fn at(path: &Path) -> Option<Arc<Coming>> {
+pub(super) fn at(path: &Path) -> Option<Arc<LazyDownload>> {
     let mut coming = lock(&COMING);
     let place = coming.iter().position(|it| it.path == path)?;
     if coming[place].is_in_place() {
@@ -111,7 +111,7 @@ fn make(path: &Path, byte_count: u64) -> io::Result<File> {
     Ok(file)
 }
 
-impl Coming {
+impl LazyDownload {
     /// Makes a file at `path`, where there must be none, and lets its parts come.
     ///
     /// # Errors
@@ -256,7 +256,7 @@ impl Coming {
 /// A file whose reader waits for the parts that it needs.
 struct Backend {
     file: FileBackend,
-    coming: Arc<Coming>,
+    coming: Arc<LazyDownload>,
 }
 
 impl fmt::Debug for Backend {
@@ -265,56 +265,56 @@ impl fmt::Debug for Backend {
     }
 }
 
-type Done<T = ()> = Result<T, BackendError>;
+type DownloadGuard<T = ()> = Result<T, BackendError>;
 
 impl StorageBackend for Backend {
-    fn len(&self) -> Done<u64> {
+    fn len(&self) -> DownloadGuard<u64> {
         self.file.len()
     }
 
-    fn read(&self, offset: u64, out: &mut [u8]) -> Done {
+    fn read(&self, offset: u64, out: &mut [u8]) -> DownloadGuard {
         self.coming.need(offset..offset + out.len() as u64);
         self.file.read(offset, out)
     }
 
-    fn set_len(&self, len: u64) -> Done {
+    fn set_len(&self, len: u64) -> DownloadGuard {
         if len < self.file.len()? { self.coming.shorten(len, &self.file) } else { self.file.set_len(len) }
     }
 
-    fn sync_data(&self) -> Done {
+    fn sync_data(&self) -> DownloadGuard {
         self.file.sync_data()
     }
 
-    fn write(&self, offset: u64, data: &[u8]) -> Done {
+    fn write(&self, offset: u64, data: &[u8]) -> DownloadGuard {
         self.coming.need(offset..offset + data.len() as u64);
         self.file.write(offset, data)
     }
 
-    fn close(&self) -> Done {
+    fn close(&self) -> DownloadGuard {
         self.file.close()
     }
 
-    fn try_lock_range(&self, start: Bound<u64>, end: Bound<u64>) -> Done<bool> {
+    fn try_lock_range(&self, start: Bound<u64>, end: Bound<u64>) -> DownloadGuard<bool> {
         self.file.try_lock_range(start, end)
     }
 
-    fn try_lock_shared_range(&self, start: Bound<u64>, end: Bound<u64>) -> Done<bool> {
+    fn try_lock_shared_range(&self, start: Bound<u64>, end: Bound<u64>) -> DownloadGuard<bool> {
         self.file.try_lock_shared_range(start, end)
     }
 
-    fn lock_range(&self, start: Bound<u64>, end: Bound<u64>) -> Done {
+    fn lock_range(&self, start: Bound<u64>, end: Bound<u64>) -> DownloadGuard {
         self.file.lock_range(start, end)
     }
 
-    fn lock_shared_range(&self, start: Bound<u64>, end: Bound<u64>) -> Done {
+    fn lock_shared_range(&self, start: Bound<u64>, end: Bound<u64>) -> DownloadGuard {
         self.file.lock_shared_range(start, end)
     }
 
-    fn unlock_range(&self, start: Bound<u64>, end: Bound<u64>) -> Done {
+    fn unlock_range(&self, start: Bound<u64>, end: Bound<u64>) -> DownloadGuard {
         self.file.unlock_range(start, end)
     }
 
-    fn query_lock_range(&self, start: Bound<u64>, end: Bound<u64>) -> Done<bool> {
+    fn query_lock_range(&self, start: Bound<u64>, end: Bound<u64>) -> DownloadGuard<bool> {
         self.file.query_lock_range(start, end)
     }
 }
@@ -369,7 +369,7 @@ mod tests {
         let path = dir.path().join("store.redb");
         let bytes: Vec<u8> = (0..PART * 6).map(|nth| (nth / PART) as u8 + 1).collect();
         let (source, asked, go) = gated(bytes.clone());
-        let coming = Coming::begin(&path, source).unwrap();
+        let coming = LazyDownload::begin(&path, source).unwrap();
         assert_eq!(asked.recv(), Ok(0));
         let (reader, backend) = (Arc::clone(&coming), coming.backend().unwrap());
         let read = std::thread::spawn(move || {
@@ -409,7 +409,7 @@ mod tests {
         written(&open(&whole, 1 << 20).unwrap(), 0..3_000);
         let (source, asked, go) = gated(fs::read(&whole).unwrap());
         let part_count = source.byte_count().div_ceil(PART);
-        let coming = Coming::begin(&path, source).unwrap();
+        let coming = LazyDownload::begin(&path, source).unwrap();
         let opened = path.clone();
         let work = std::thread::spawn(move || {
             let db = open(&opened, 1 << 20).unwrap();
@@ -445,7 +445,7 @@ mod tests {
         let (mut source, _asked, go) = gated(vec![1; 3 * PART as usize]);
         source.lost = Some(1);
         drop(go);
-        let coming = Coming::begin(&path, source).unwrap();
+        let coming = LazyDownload::begin(&path, source).unwrap();
         coming.damaged().await;
         coming.damaged.notify_one();
         fs::rename(&path, dir.path().join("aside")).unwrap();
@@ -458,7 +458,7 @@ mod tests {
         let dir = tempfile::tempdir().unwrap();
         let path = dir.path().join("store.redb");
         let (source, _asked, _go) = gated(vec![1; 3 * PART as usize]);
-        Coming::begin(&path, source).unwrap();
+        LazyDownload::begin(&path, source).unwrap();
         fs::rename(&path, dir.path().join("aside")).unwrap();
         fs::write(&path, b"new").unwrap();
         assert!(!is_coming(&path) && !marker(&path).exists());

@@ -19,9 +19,9 @@ use tokio::time::{Instant, sleep_until};
 use tokio_util::sync::CancellationToken;
 use tracing::{info, warn};
 
-use super::episode::{Cause, Episode, Held};
-use super::line::{Line, Report, Sent};
+use super::outage::{Cause, Outage, SpoolUsage};
 use super::reader::Reader;
+use super::sender::{LaneSender, Report, SendResult};
 use super::store::{Event, Store, Written};
 use super::{Lane, Spool, SpoolError};
 use crate::error_chain;
@@ -34,7 +34,7 @@ pub(super) const UNSETTLED_COUNT_MAX: usize = 4096;
 const DRAIN_COUNT_MAX: usize = 256;
 
 /// A pending append. Appends are written in submission order.
-pub(super) struct Wish {
+pub(super) struct AppendRequest {
     pub headers: Vec<(String, String)>,
     pub payload: Bytes,
     pub since: Instant,
@@ -67,46 +67,46 @@ enum Purpose {
 }
 
 /// The task that orders a lane's records and sends them to the log or the spool.
-pub(super) struct Courier {
+pub(super) struct Forwarder {
     lane: Lane,
     purpose: Purpose,
-    held: Held,
+    held: SpoolUsage,
     after: Duration,
-    wishes: mpsc::Receiver<Wish>,
+    wishes: mpsc::Receiver<AppendRequest>,
     ended: CancellationToken,
     /// Without a number yet, in order.
-    waiting: VecDeque<Wish>,
+    waiting: VecDeque<AppendRequest>,
     /// Without a hole: the first is the one behind all that are durable.
     unsettled: VecDeque<Unsettled>,
     next_sequence: u64,
-    line: Line,
+    line: LaneSender,
     store: Store,
     reader: Reader,
     mode: Mode,
     cause: Cause,
-    episode: Option<Episode>,
+    episode: Option<Outage>,
     /// There is no spool, or it could not be written while nothing depended on it: the log alone counts, until everything
     /// in memory is durable.
     unspoolable: bool,
 }
 
-impl Courier {
+impl Forwarder {
     /// A forwarder that starts after a fence record that is durable in the log.
     pub fn begin(
         log: SharedLog,
         spool: Spool,
         lane: Lane,
-        wishes: mpsc::Receiver<Wish>,
+        wishes: mpsc::Receiver<AppendRequest>,
         ended: CancellationToken,
     ) -> Self {
         let store = Store::new(spool.options().clone(), lane.clone(), 0);
-        let line = Line::open(log, lane.clone(), 0);
+        let line = LaneSender::open(log, lane.clone(), 0);
         Self {
             purpose: Purpose::Serve,
             after: spool.options().after,
             cause: Cause::Slow(spool.options().after),
             unspoolable: spool.options().bytes_max == 0,
-            held: Held::nothing(spool),
+            held: SpoolUsage::nothing(spool),
             wishes,
             ended,
             waiting: VecDeque::new(),
@@ -123,9 +123,9 @@ impl Courier {
 
     /// A forwarder that only brings into the log what is in `store`, of which `held` is not there yet: the lane has come to
     /// `acked_to` in it.
-    pub fn draining(log: SharedLog, lane: Lane, store: Store, held: Held, acked_to: u64) -> Self {
+    pub fn draining(log: SharedLog, lane: Lane, store: Store, held: SpoolUsage, acked_to: u64) -> Self {
         let (_, wishes) = mpsc::channel(1);
-        let line = Line::to_reopen(log.clone(), lane.clone(), acked_to, Instant::now());
+        let line = LaneSender::to_reopen(log.clone(), lane.clone(), acked_to, Instant::now());
         let next_sequence = store.spooled_to + 1;
         let spool = held.spool.clone();
         Self {
@@ -242,16 +242,16 @@ impl Courier {
                 (None, None) => return Ok(()),
             };
             match self.line.send(record.clone(), now) {
-                Sent::Taken if record.sequence == self.next_sequence => self.take_up(record),
-                Sent::Taken => {}
-                Sent::Later => return Ok(()),
+                SendResult::Taken if record.sequence == self.next_sequence => self.take_up(record),
+                SendResult::Taken => {}
+                SendResult::Later => return Ok(()),
                 // It has no number that anybody knows of: the next one takes it.
-                Sent::TooLarge(error) if record.sequence == self.next_sequence => {
+                SendResult::TooLarge(error) if record.sequence == self.next_sequence => {
                     if let Some(wish) = self.waiting.pop_front() {
                         let _ = wish.reply.send(Err(error.into()));
                     }
                 }
-                Sent::TooLarge(error) | Sent::Failed(error) => return self.broke(error, now),
+                SendResult::TooLarge(error) | SendResult::Failed(error) => return self.broke(error, now),
             }
         }
         Ok(())
@@ -276,7 +276,7 @@ impl Courier {
                 Ok(Written::Taken) => match &mut self.episode {
                     Some(episode) => episode.count(),
                     None => {
-                        self.episode = Some(Episode::begin(&self.held.spool, &self.lane, &self.cause));
+                        self.episode = Some(Outage::begin(&self.held.spool, &self.lane, &self.cause));
                     }
                 },
                 Ok(Written::Later) => {
@@ -293,8 +293,8 @@ impl Courier {
     fn pass_on(&mut self, now: Instant) -> Result<(), SpoolError> {
         let Some(record) = self.wanted(now).and_then(|wanted| self.reader.at(wanted)) else { return Ok(()) };
         match self.line.send(record.clone(), now) {
-            Sent::Taken | Sent::Later => Ok(()),
-            Sent::TooLarge(error) | Sent::Failed(error) => self.broke(error, now),
+            SendResult::Taken | SendResult::Later => Ok(()),
+            SendResult::TooLarge(error) | SendResult::Failed(error) => self.broke(error, now),
         }
     }
 
@@ -311,13 +311,13 @@ impl Courier {
     }
 
     /// Turns an append request into the record with the next sequence number.
-    fn number(&self, wish: &Wish) -> Record {
+    fn number(&self, wish: &AppendRequest) -> Record {
         self.lane.record(self.next_sequence, wish.headers.clone(), wish.payload.clone())
     }
 
     /// The first that waits has its number for good.
     fn take_up(&mut self, record: Record) {
-        let Some(Wish { since, reply, .. }) = self.waiting.pop_front() else { return };
+        let Some(AppendRequest { since, reply, .. }) = self.waiting.pop_front() else { return };
         self.next_sequence += 1;
         self.unsettled.push_back(Unsettled { record, since, reply });
     }

@@ -18,7 +18,7 @@ const PAUSE_MAX: Duration = Duration::from_secs(1);
 const LATER_PAUSE: Duration = Duration::from_millis(5);
 
 /// The state of a lane's sender.
-enum Standing {
+enum SenderState {
     /// It takes the record behind the last one sent.
     Open,
     /// The lane is being taken up again: nothing is sent until the log has acknowledged the fence record.
@@ -46,7 +46,7 @@ pub(super) struct Report {
 }
 
 /// The result of trying to send a record.
-pub(super) enum Sent {
+pub(super) enum SendResult {
     /// It is under way.
     Taken,
     /// Not now.
@@ -58,7 +58,7 @@ pub(super) enum Sent {
 }
 
 /// Sends one lane's records to the log.
-pub(super) struct Line {
+pub(super) struct LaneSender {
     lane: Lane,
     log: SharedLog,
     in_flight: VecDeque<InFlight>,
@@ -66,14 +66,14 @@ pub(super) struct Line {
     pub acked_to: u64,
     /// Everything up to this sequence is in the log or under way to it. Never below `acked_to`.
     pub sent_to: u64,
-    standing: Standing,
+    standing: SenderState,
     pause: Duration,
     not_before: Option<Instant>,
     /// Whether the log has acknowledged anything since it was last found slow or failing.
     pub trusted: bool,
 }
 
-impl Line {
+impl LaneSender {
     /// A line into a log that has the lane up to `acked_to` and takes what comes behind it.
     pub fn open(log: SharedLog, lane: Lane, acked_to: u64) -> Self {
         Self {
@@ -82,7 +82,7 @@ impl Line {
             in_flight: VecDeque::new(),
             acked_to,
             sent_to: acked_to,
-            standing: Standing::Open,
+            standing: SenderState::Open,
             pause: PAUSE_MIN,
             not_before: None,
             trusted: true,
@@ -91,7 +91,7 @@ impl Line {
 
     /// The same, for a lane that is not known to accept records: it starts by sending the fence record.
     pub fn to_reopen(log: SharedLog, lane: Lane, acked_to: u64, now: Instant) -> Self {
-        let standing = Standing::Broken { until: now };
+        let standing = SenderState::Broken { until: now };
         Self { standing, trusted: false, ..Self::open(log, lane, acked_to) }
     }
 
@@ -102,7 +102,7 @@ impl Line {
 
     /// Whether nothing has failed that was not taken up again.
     pub fn is_open(&self) -> bool {
-        matches!(self.standing, Standing::Open)
+        matches!(self.standing, SenderState::Open)
     }
 
     /// Whether a record is under way for longer than `after`.
@@ -123,38 +123,38 @@ impl Line {
     /// When something changes here by the passing of time alone.
     pub fn wake_at(&self, now: Instant) -> Option<Instant> {
         match self.standing {
-            Standing::Broken { until } => Some(until),
-            Standing::Reopening => None,
-            Standing::Open => self.not_before.filter(|until| *until > now),
+            SenderState::Broken { until } => Some(until),
+            SenderState::Reopening => None,
+            SenderState::Open => self.not_before.filter(|until| *until > now),
         }
     }
 
     /// Sends the record behind the last one sent.
-    pub fn send(&mut self, record: Record, now: Instant) -> Sent {
+    pub fn send(&mut self, record: Record, now: Instant) -> SendResult {
         assert!(record.sequence == self.sent_to + 1, "a hole would stop every reader of the log");
         let (sequence, size) = (record.sequence, record.size() as u64);
         match self.log.append(self.lane.log, self.lane.cell, record) {
             Ok(ticket) => {
                 self.sent_to = sequence;
                 self.in_flight.push_back(InFlight { sequence, size, sent_at: now, ticket });
-                Sent::Taken
+                SendResult::Taken
             }
             Err(LogError::Overloaded { .. }) => self.later(now),
             // What is under way fails as well, and says why.
             Err(LogError::Interrupted { .. }) if !self.in_flight.is_empty() => self.later(now),
-            Err(error @ LogError::TooLarge { .. }) => Sent::TooLarge(error),
-            Err(error) => Sent::Failed(error),
+            Err(error @ LogError::TooLarge { .. }) => SendResult::TooLarge(error),
+            Err(error) => SendResult::Failed(error),
         }
     }
 
-    fn later(&mut self, now: Instant) -> Sent {
+    fn later(&mut self, now: Instant) -> SendResult {
         self.not_before = Some(now + LATER_PAUSE);
-        Sent::Later
+        SendResult::Later
     }
 
     /// Takes a broken lane up again, when it is time: with the fence record of its epoch, which readers take once.
     pub fn reopen(&mut self, now: Instant) -> Result<(), LogError> {
-        if !matches!(self.standing, Standing::Broken { until } if until <= now) {
+        if !matches!(self.standing, SenderState::Broken { until } if until <= now) {
             return Ok(());
         }
         let fence = self.lane.fence();
@@ -162,13 +162,13 @@ impl Line {
         let ticket = match self.log.append(self.lane.log, self.lane.cell, fence) {
             Ok(ticket) => ticket,
             Err(LogError::Overloaded { .. }) => {
-                self.standing = Standing::Broken { until: now + LATER_PAUSE };
+                self.standing = SenderState::Broken { until: now + LATER_PAUSE };
                 return Ok(());
             }
             Err(error) => return Err(error),
         };
         self.in_flight.push_back(InFlight { sequence: 0, size, sent_at: now, ticket });
-        self.standing = Standing::Reopening;
+        self.standing = SenderState::Reopening;
         Ok(())
     }
 
@@ -186,7 +186,7 @@ impl Line {
         self.trusted = true;
         self.not_before = None;
         if report.sequence == 0 {
-            self.standing = Standing::Open;
+            self.standing = SenderState::Open;
         } else {
             self.acked_to = report.sequence;
             self.pause = PAUSE_MIN;
@@ -199,7 +199,7 @@ impl Line {
         self.sent_to = self.acked_to;
         self.not_before = None;
         self.trusted = false;
-        self.standing = Standing::Broken { until: now + self.pause };
+        self.standing = SenderState::Broken { until: now + self.pause };
         self.pause = (self.pause * 2).min(PAUSE_MAX);
     }
 }

@@ -26,13 +26,13 @@ impl Cause {
 
 /// An outage: from the first spooled record until the log has every record and the segments are deleted. A brief delay is not
 /// worth reporting, so nothing is logged before the first spooled record, and a log that is merely slow causes no warning.
-pub(super) struct Episode {
+pub(super) struct Outage {
     since: Instant,
     record_count: u64,
     warned: bool,
 }
 
-impl Episode {
+impl Outage {
     /// The first record is on its way to the disk.
     pub fn begin(spool: &Spool, lane: &Lane, cause: &Cause) -> Self {
         let Lane { log, cell, .. } = lane;
@@ -72,13 +72,13 @@ impl Episode {
 
 /// One forwarder's share of the spool's usage. It is subtracted when the forwarder is dropped: the task that drains the leftover
 /// segments counts them again.
-pub(super) struct Held {
+pub(super) struct SpoolUsage {
     pub spool: Spool,
     pub record_count: u64,
     bytes: u64,
 }
 
-impl Held {
+impl SpoolUsage {
     /// Nothing yet.
     pub fn nothing(spool: Spool) -> Self {
         Self { spool, record_count: 0, bytes: 0 }
@@ -112,7 +112,7 @@ impl Held {
     }
 }
 
-impl Drop for Held {
+impl Drop for SpoolUsage {
     fn drop(&mut self) {
         self.let_go_all();
     }

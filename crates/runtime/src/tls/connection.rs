@@ -25,7 +25,7 @@ const HANDSHAKE: u8 = 0x16;
 const PAUSE: Duration = Duration::from_millis(50);
 
 /// A TCP connection, with or without TLS.
-pub enum Line {
+pub enum TlsConnection {
     /// Anything on the way can read it.
     Open(TcpStream),
     /// Only the two sides can. With the services that the client's certificate names, where a client connected.
@@ -34,7 +34,7 @@ pub enum Line {
 
 /// Connection metadata, attached as an extension to each request on that connection.
 #[derive(Debug, Clone)]
-pub struct Link {
+pub struct ConnectionInfo {
     /// Its addresses.
     pub tcp: TcpConnectInfo,
     /// Whether it is encrypted.
@@ -43,21 +43,25 @@ pub struct Link {
     pub client: Arc<[Identity]>,
 }
 
-impl Connected for Line {
-    type ConnectInfo = Link;
+impl Connected for TlsConnection {
+    type ConnectInfo = ConnectionInfo;
 
-    fn connect_info(&self) -> Link {
+    fn connect_info(&self) -> ConnectionInfo {
         match self {
-            Line::Open(tcp) => Link { tcp: tcp.connect_info(), secured: false, client: Arc::default() },
-            Line::Secured(stream, client) => {
-                Link { tcp: stream.get_ref().0.connect_info(), secured: true, client: client.clone() }
+            TlsConnection::Open(tcp) => {
+                ConnectionInfo { tcp: tcp.connect_info(), secured: false, client: Arc::default() }
             }
+            TlsConnection::Secured(stream, client) => ConnectionInfo {
+                tcp: stream.get_ref().0.connect_info(),
+                secured: true,
+                client: client.clone(),
+            },
         }
     }
 }
 
 /// The connections of a socket, each as soon as it is known whether it is encrypted, and what certificate the client has.
-pub fn incoming(listener: TcpListener, tls: Tls) -> ReceiverStream<io::Result<Line>> {
+pub fn incoming(listener: TcpListener, tls: Tls) -> ReceiverStream<io::Result<TlsConnection>> {
     let (accepted, taken) = mpsc::channel(16);
     let greeting = Arc::new(Semaphore::new(GREETING_COUNT_MAX));
     tokio::spawn(async move {
@@ -86,29 +90,29 @@ pub fn incoming(listener: TcpListener, tls: Tls) -> ReceiverStream<io::Result<Li
     ReceiverStream::new(taken)
 }
 
-async fn greet(tcp: TcpStream, tls: &Tls) -> io::Result<Line> {
+async fn greet(tcp: TcpStream, tls: &Tls) -> io::Result<TlsConnection> {
     tcp.set_nodelay(true)?;
     let mut first = [0];
     if tcp.peek(&mut first).await? == 0 {
         return Err(io::ErrorKind::UnexpectedEof.into());
     }
     if first != [HANDSHAKE] {
-        return Ok(Line::Open(tcp));
+        return Ok(TlsConnection::Open(tcp));
     }
     let secured = tls.acceptor().accept(tcp).await?;
     let certificate = secured.get_ref().1.peer_certificates().and_then(<[_]>::first);
     let client = certificate.map(|it| tls.identities(it)).unwrap_or_default();
-    Ok(Line::Secured(Box::new(secured.into()), client.into()))
+    Ok(TlsConnection::Secured(Box::new(secured.into()), client.into()))
 }
 
 macro_rules! on_line {
     ($line:expr, $stream:ident => $do:expr) => {
         match $line {
-            Line::Open($stream) => {
+            TlsConnection::Open($stream) => {
                 let $stream = Pin::new($stream);
                 $do
             }
-            Line::Secured($stream, _) => {
+            TlsConnection::Secured($stream, _) => {
                 let $stream = Pin::new($stream.as_mut());
                 $do
             }
@@ -116,7 +120,7 @@ macro_rules! on_line {
     };
 }
 
-impl AsyncRead for Line {
+impl AsyncRead for TlsConnection {
     fn poll_read(
         self: Pin<&mut Self>,
         cx: &mut Context<'_>,
@@ -126,7 +130,7 @@ impl AsyncRead for Line {
     }
 }
 
-impl AsyncWrite for Line {
+impl AsyncWrite for TlsConnection {
     fn poll_write(self: Pin<&mut Self>, cx: &mut Context<'_>, bytes: &[u8]) -> Poll<io::Result<usize>> {
         on_line!(self.get_mut(), stream => stream.poll_write(cx, bytes))
     }
@@ -141,8 +145,8 @@ impl AsyncWrite for Line {
 
     fn is_write_vectored(&self) -> bool {
         match self {
-            Line::Open(stream) => stream.is_write_vectored(),
-            Line::Secured(stream, _) => stream.is_write_vectored(),
+            TlsConnection::Open(stream) => stream.is_write_vectored(),
+            TlsConnection::Secured(stream, _) => stream.is_write_vectored(),
         }
     }
 
