@@ -14,9 +14,9 @@ mod write;
 
 pub use attempts::{Attempts, Failure, State};
 pub use deliver::{
-    ATTACHMENT_BYTES_MAX, Bucket, BucketError, BucketSettings, DeliveryError, FolderError, Key, KeyError,
-    Letter, LetterError, MailError, MailServer, Parcel, Security, Target, deliver, mail_address,
+    ATTACHMENT_BYTES_MAX, Bucket, BucketError, BucketSettings, DeliveryError, Email, ExportFile, FolderError,
+    Key, KeyError, LetterError, MailError, MailServer, Security, Target, deliver, mail_address,
 };
-pub use schedule::{Due, Every, Schedule};
+pub use schedule::{Due, Frequency, Schedule};
 pub use table::{Column, Kind, Table, Value};
 pub use write::{Format, TableFile, WriteError, Written};

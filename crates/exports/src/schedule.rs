@@ -6,7 +6,7 @@ use jiff::{Timestamp, ToSpan};
 
 /// The frequency of a scheduled export.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Every {
+pub enum Frequency {
     /// Each day, about the day before.
     Day,
     /// Each week on this day, about the last whole week from Monday to Sunday.
@@ -19,7 +19,7 @@ pub enum Every {
 #[derive(Debug, Clone)]
 pub struct Schedule {
     /// How often.
-    pub every: Every,
+    pub every: Frequency,
     /// The local time.
     pub at: Time,
     /// Whose clocks count.
@@ -56,10 +56,10 @@ impl Schedule {
     /// The first date from `date` on that has one.
     fn date_from(&self, date: Date) -> Option<Date> {
         match self.every {
-            Every::Day => Some(date),
-            Every::Week(weekday) if date.weekday() == weekday => Some(date),
-            Every::Week(weekday) => date.nth_weekday(1, weekday).ok(),
-            Every::Month(day) => {
+            Frequency::Day => Some(date),
+            Frequency::Week(weekday) if date.weekday() == weekday => Some(date),
+            Frequency::Week(weekday) => date.nth_weekday(1, weekday).ok(),
+            Frequency::Month(day) => {
                 let in_month = |month: Date| {
                     let day = day.clamp(1, month.days_in_month());
                     Date::new(month.year(), month.month(), day).ok()
@@ -75,12 +75,12 @@ impl Schedule {
     /// What the export of a date covers.
     fn period(&self, date: Date) -> Option<String> {
         Some(match self.every {
-            Every::Day => date.yesterday().ok()?.to_string(),
-            Every::Week(_) => {
+            Frequency::Day => date.yesterday().ok()?.to_string(),
+            Frequency::Week(_) => {
                 let week = date.checked_sub(7.days()).ok()?.iso_week_date();
                 format!("{:04}-W{:02}", week.year(), week.week())
             }
-            Every::Month(_) => date.checked_sub(1.month()).ok()?.strftime("%Y-%m").to_string(),
+            Frequency::Month(_) => date.checked_sub(1.month()).ok()?.strftime("%Y-%m").to_string(),
         })
     }
 }
@@ -91,7 +91,7 @@ mod tests {
 
     /// Times in a row, each with what it covers.
     #[track_caller]
-    fn check(every: Every, at: &str, zone: &str, after: &str, expected: &[&str]) {
+    fn check(every: Frequency, at: &str, zone: &str, after: &str, expected: &[&str]) {
         let schedule = Schedule { every, at: at.parse().unwrap(), zone: TimeZone::get(zone).unwrap() };
         let mut after: Timestamp = after.parse().unwrap();
         let due = expected.iter().map(|_| {
@@ -105,7 +105,7 @@ mod tests {
     #[test]
     fn every_date_has_one_export_also_when_clocks_change() {
         check(
-            Every::Day,
+            Frequency::Day,
             "02:30",
             "Europe/Berlin",
             "2026-03-27T12:00:00Z",
@@ -116,7 +116,7 @@ mod tests {
             ],
         );
         check(
-            Every::Day,
+            Frequency::Day,
             "02:30",
             "Europe/Berlin",
             "2026-10-24T00:30:00Z",
@@ -124,7 +124,7 @@ mod tests {
         );
         // Samoa had no 30th of December 2011.
         check(
-            Every::Day,
+            Frequency::Day,
             "06:00",
             "Pacific/Apia",
             "2011-12-29T00:00:00Z",
@@ -139,14 +139,14 @@ mod tests {
     #[test]
     fn weeks_and_months_cover_the_whole_one_before() {
         check(
-            Every::Week(Weekday::Wednesday),
+            Frequency::Week(Weekday::Wednesday),
             "06:00",
             "America/New_York",
             "2026-12-23T11:00:00Z",
             &["2026-12-30 06:00-05:00 about 2026-W52", "2027-01-06 06:00-05:00 about 2026-W53"],
         );
         check(
-            Every::Month(31),
+            Frequency::Month(31),
             "00:05",
             "Asia/Kolkata",
             "2026-12-31T00:00:00Z",

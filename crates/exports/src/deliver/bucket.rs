@@ -9,7 +9,7 @@ use tokio::fs::File;
 use tokio::io::AsyncReadExt;
 use trunkline_buckets::{BucketSettings, SettingsError, connect};
 
-use super::Parcel;
+use super::ExportFile;
 
 /// A file is sent in parts of this size, one after the other.
 const PART_BYTES: usize = 8 * 1024 * 1024;
@@ -64,7 +64,7 @@ impl Bucket {
     }
 
     /// Sends a small file at once and a large one in parts. The object is there when all of them are.
-    pub(super) async fn put(&self, parcel: &Parcel) -> Result<(), BucketError> {
+    pub(super) async fn put(&self, parcel: &ExportFile) -> Result<(), BucketError> {
         let folder = if self.folder.is_empty() { String::new() } else { format!("{}/", self.folder) };
         let key = format!("{folder}{}", parcel.key);
         let failed = |source| BucketError::Put {

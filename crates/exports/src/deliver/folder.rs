@@ -4,7 +4,7 @@ use std::fs::{self, File};
 use std::io;
 use std::path::{Path, PathBuf};
 
-use super::Parcel;
+use super::ExportFile;
 
 /// Why a file is not in the folder.
 #[derive(Debug, thiserror::Error)]
@@ -24,7 +24,7 @@ pub enum FolderError {
 }
 
 /// Copies the file under a temporary name, makes it durable, and gives it its name at once.
-pub(super) fn put(root: &Path, parcel: &Parcel) -> Result<(), FolderError> {
+pub(super) fn put(root: &Path, parcel: &ExportFile) -> Result<(), FolderError> {
     if !root.is_dir() {
         return Err(FolderError::Missing(root.to_owned()));
     }
@@ -56,7 +56,7 @@ mod tests {
         let dir = tempfile::tempdir().unwrap();
         let (root, path) = (dir.path().join("share"), dir.path().join("job-1"));
         let key = Key::new(["contacts", "day=2026-12-24", "contacts.csv"]).unwrap();
-        let parcel = Parcel { path: path.clone(), key, media_type: "text/csv" };
+        let parcel = ExportFile { path: path.clone(), key, media_type: "text/csv" };
         fs::write(&path, "old").unwrap();
         assert!(matches!(put(&root, &parcel), Err(FolderError::Missing(_))));
         fs::create_dir(&root).unwrap();

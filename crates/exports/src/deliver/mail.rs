@@ -11,7 +11,7 @@ use lettre::transport::smtp::client::{Certificate, Tls, TlsParameters};
 use lettre::transport::smtp::extension::ClientId;
 use lettre::{Address, AsyncSmtpTransport, AsyncTransport, Message, Tokio1Executor};
 
-use super::Parcel;
+use super::ExportFile;
 
 /// What most servers take, once a third was added by the encoding.
 pub const ATTACHMENT_BYTES_MAX: u64 = 10 * 1024 * 1024;
@@ -61,7 +61,7 @@ impl std::fmt::Debug for MailServer {
 /// The e-mail that carries the file. Each recipient gets a separate one: recipients do not see each other, and one wrong address
 /// does not block delivery to the others.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Letter {
+pub struct Email {
     to: Address,
     subject: String,
     text: String,
@@ -138,7 +138,7 @@ fn address(text: &str) -> Result<Address, LetterError> {
     text.parse().map_err(|_| wrong())
 }
 
-impl Letter {
+impl Email {
     /// An e-mail to one recipient. An e-mail that is sent again has the same `id`, so that servers know it.
     ///
     /// # Errors
@@ -170,7 +170,7 @@ impl MailServer {
         self.from.parse().map_err(|_| MailError::Sender(self.from.clone()))
     }
 
-    pub(super) async fn send(&self, letter: &Letter, parcel: &Parcel) -> Result<(), MailError> {
+    pub(super) async fn send(&self, letter: &Email, parcel: &ExportFile) -> Result<(), MailError> {
         let byte_count = std::fs::metadata(&parcel.path).map_or(0, |it| it.len());
         let upload = Duration::from_secs(byte_count / BYTES_PER_SECOND_MIN);
         self.send_within(SEND_TIME_MAX + upload, self.message(letter, parcel)?).await
@@ -183,7 +183,7 @@ impl MailServer {
         Ok(())
     }
 
-    fn message(&self, letter: &Letter, parcel: &Parcel) -> Result<Message, MailError> {
+    fn message(&self, letter: &Email, parcel: &ExportFile) -> Result<Message, MailError> {
         let failed = |source| MailError::Io { path: parcel.path.clone(), source };
         let byte_count = std::fs::metadata(&parcel.path).map_err(failed)?.len();
         if byte_count > ATTACHMENT_BYTES_MAX {
@@ -253,7 +253,7 @@ mod tests {
 
     #[test]
     fn nothing_that_a_user_writes_becomes_a_header_or_a_command() {
-        let letter = |to, subject, id| Letter::new(to, subject, "Hello", id).map(|_| ());
+        let letter = |to, subject, id| Email::new(to, subject, "Hello", id).map(|_| ());
         assert_eq!(letter("anna@example.com", "Anrufe im März", "exp_1.2"), Ok(()));
         for to in [
             "",
@@ -281,8 +281,8 @@ mod tests {
         let file = tempfile::NamedTempFile::new().unwrap();
         file.as_file().set_len(ATTACHMENT_BYTES_MAX + 1).unwrap();
         let key = Key::new(["a.csv"]).unwrap();
-        let parcel = Parcel { path: file.path().to_owned(), key, media_type: "text/csv" };
-        let letter = Letter::new("a@b.example", "", "", "x").unwrap();
+        let parcel = ExportFile { path: file.path().to_owned(), key, media_type: "text/csv" };
+        let letter = Email::new("a@b.example", "", "", "x").unwrap();
         let refused = server().message(&letter, &parcel).unwrap_err();
         assert!(matches!(refused, MailError::TooLarge(_)) && !refused.passing(), "{refused}");
         assert!(matches!(
@@ -296,8 +296,8 @@ mod tests {
         let silent = std::net::TcpListener::bind("127.0.0.1:0").unwrap();
         let file = tempfile::NamedTempFile::new().unwrap();
         let key = Key::new(["a.csv"]).unwrap();
-        let parcel = Parcel { path: file.path().to_owned(), key, media_type: "text/csv" };
-        let letter = Letter::new("a@b.example", "", "", "x").unwrap();
+        let parcel = ExportFile { path: file.path().to_owned(), key, media_type: "text/csv" };
+        let letter = Email::new("a@b.example", "", "", "x").unwrap();
         for security in [Security::None, Security::StartTls, Security::Tls] {
             let (host, port) = ("127.0.0.1".to_owned(), silent.local_addr().unwrap().port());
             let server = MailServer { host, port, security, ..server() };

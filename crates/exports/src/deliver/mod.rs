@@ -10,14 +10,14 @@ use std::path::PathBuf;
 pub use bucket::{Bucket, BucketError};
 pub use folder::FolderError;
 pub use key::{Key, KeyError};
-pub use mail::{ATTACHMENT_BYTES_MAX, Letter, LetterError, MailError, MailServer, Security, mail_address};
+pub use mail::{ATTACHMENT_BYTES_MAX, Email, LetterError, MailError, MailServer, Security, mail_address};
 pub use trunkline_buckets::BucketSettings;
 
 use crate::attempts::Failure;
 
 /// A finished file on this machine's disk.
 #[derive(Debug, Clone)]
-pub struct Parcel {
+pub struct ExportFile {
     /// Where it is.
     pub path: PathBuf,
     /// What it is called where it goes. A mail takes the name of the file alone.
@@ -34,7 +34,7 @@ pub enum Target<'a> {
     /// An object of this bucket. One of the same name is replaced.
     Bucket(&'a Bucket),
     /// An e-mail with the file, by this server.
-    Mail(&'a MailServer, &'a Letter),
+    Mail(&'a MailServer, &'a Email),
 }
 
 /// Why a file did not arrive.
@@ -84,7 +84,7 @@ impl DeliveryError {
 ///
 /// # Errors
 /// When it did not arrive.
-pub async fn deliver(target: Target<'_>, parcel: &Parcel) -> Result<(), DeliveryError> {
+pub async fn deliver(target: Target<'_>, parcel: &ExportFile) -> Result<(), DeliveryError> {
     let parcel = parcel.clone();
     match target {
         Target::Folder(root) => {

@@ -28,13 +28,13 @@ const BATCH: usize = 1_024;
 pub(super) struct ParquetWriter {
     out: SerializedFileWriter<BufWriter<File>>,
     columns: Vec<Column>,
-    gathered: Vec<Gathered>,
+    gathered: Vec<ColumnBuffer>,
     row_count: usize,
     byte_count: usize,
 }
 
 /// The values of one column since the last row group.
-struct Gathered {
+struct ColumnBuffer {
     /// For each row: 1 when there is a value, 0 when it is missing.
     present: Vec<i16>,
     values: Values,
@@ -62,7 +62,7 @@ impl ParquetWriter {
             .set_key_value_metadata(Some(vec![KeyValue::new("time_zone".to_owned(), zone)]))
             .build();
         let out = SerializedFileWriter::new(BufWriter::new(file), schema, Arc::new(properties))?;
-        let gathered = table.columns.iter().map(|column| Gathered::new(column.kind())).collect();
+        let gathered = table.columns.iter().map(|column| ColumnBuffer::new(column.kind())).collect();
         Ok(Self { out, columns: table.columns.clone(), gathered, row_count: 0, byte_count: 0 })
     }
 
@@ -96,7 +96,7 @@ fn field(column: &Column) -> String {
 /// What 18 digits can say.
 const DECIMAL_MAX: u64 = 999_999_999_999_999_999;
 
-impl Gathered {
+impl ColumnBuffer {
     fn new(kind: Kind) -> Self {
         let values = match kind {
             Kind::Text => Values::Texts { text: BytesMut::new(), ends: Vec::new() },

@@ -4,7 +4,7 @@ use std::fs;
 use std::io::{Read, Write};
 use std::net::TcpStream;
 
-use trunkline_exports::{Bucket, BucketSettings, Key, Parcel, Target, deliver};
+use trunkline_exports::{Bucket, BucketSettings, ExportFile, Key, Target, deliver};
 
 use crate::peer::Peer;
 
@@ -43,7 +43,7 @@ async fn a_storage_service_gets_small_and_large_files_under_their_names() {
     let path = dir.path().join("exp_1");
     let parcel = |day: &str| {
         let key = Key::new(["contacts", "company=cmp_a", day, "contacts.parquet"]).unwrap();
-        Parcel { path: path.clone(), key, media_type: "application/vnd.apache.parquet" }
+        ExportFile { path: path.clone(), key, media_type: "application/vnd.apache.parquet" }
     };
     let lake = bucket("lake", peer.port);
     for (day, content) in [

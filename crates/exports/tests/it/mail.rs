@@ -5,14 +5,14 @@ use std::io::{BufRead, BufReader, Write};
 use std::net::TcpListener;
 use std::path::Path;
 
-use trunkline_exports::{DeliveryError, Key, Letter, MailServer, Parcel, Security, Target, deliver};
+use trunkline_exports::{DeliveryError, Email, ExportFile, Key, MailServer, Security, Target, deliver};
 
 use crate::peer::Peer;
 
-fn parcel(dir: &Path, content: &[u8]) -> Parcel {
+fn parcel(dir: &Path, content: &[u8]) -> ExportFile {
     let path = dir.join("exp_1");
     fs::write(&path, content).unwrap();
-    Parcel { path, key: Key::new(["aurora-contacts-2026-12.csv"]).unwrap(), media_type: "text/csv" }
+    ExportFile { path, key: Key::new(["aurora-contacts-2026-12.csv"]).unwrap(), media_type: "text/csv" }
 }
 
 fn server(host: &str, port: u16, security: Security) -> MailServer {
@@ -26,11 +26,11 @@ fn server(host: &str, port: u16, security: Security) -> MailServer {
     }
 }
 
-fn letter(to: &str) -> Letter {
-    Letter::new(to, "Anrufe im März", "Guten Morgen", "exp_1.0").unwrap()
+fn letter(to: &str) -> Email {
+    Email::new(to, "Anrufe im März", "Guten Morgen", "exp_1.0").unwrap()
 }
 
-async fn send(server: &MailServer, to: &str, parcel: &Parcel) -> Result<(), DeliveryError> {
+async fn send(server: &MailServer, to: &str, parcel: &ExportFile) -> Result<(), DeliveryError> {
     deliver(Target::Mail(server, &letter(to)), parcel).await
 }
 

@@ -3,7 +3,7 @@
 use serde::{Deserialize, Serialize};
 use trunkline_domain::reporting::{Period, PeriodError, Step, StepSpan};
 use trunkline_domain::vocabulary::Timestamp;
-use trunkline_exports::{Attempts, Every, Format, Schedule};
+use trunkline_exports::{Attempts, Format, Frequency, Schedule};
 
 /// A table that can be exported.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
@@ -163,13 +163,13 @@ impl ScheduleRecord {
             i8::try_from(day).ok().filter(|_| day <= most).ok_or(format!("on_day: expected 1 to {most}"))
         };
         let every = match self.every.as_str() {
-            "day" if self.on_day == 0 => Every::Day,
+            "day" if self.on_day == 0 => Frequency::Day,
             "day" => return Err("on_day: an export of each day has none".to_owned()),
             "week" => {
                 let weekday = jiff::civil::Weekday::from_monday_one_offset(day(7)?);
-                Every::Week(weekday.map_err(|error| format!("on_day: {error}"))?)
+                Frequency::Week(weekday.map_err(|error| format!("on_day: {error}"))?)
             }
-            "month" => Every::Month(day(31)?),
+            "month" => Frequency::Month(day(31)?),
             _ => return Err("every: expected day, week or month".to_owned()),
         };
         let time = |text: &str| {

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 
-use trunkline_exports::{Bucket, Failure, Key, Letter, MailServer, Parcel, Security, Target, deliver};
+use trunkline_exports::{Bucket, Email, ExportFile, Failure, Key, MailServer, Security, Target, deliver};
 use trunkline_runtime::error_chain;
 
 use super::config::ExportsConfig;
@@ -62,7 +62,7 @@ impl Targets {
         let Some(delivery) = record.deliveries.get(place) else { return Ok(()) };
         let order = &record.order;
         let (name, media_type) = (order.file_name(), order.format().media_type());
-        let parcel = |key| Parcel { path: path.to_owned(), key, media_type };
+        let parcel = |key| ExportFile { path: path.to_owned(), key, media_type };
         let delivered = match &delivery.to {
             Destination::Mail(address) => {
                 let server = self.mail.as_ref().ok_or_else(|| gone("the mail server"))?;
@@ -75,7 +75,7 @@ impl Targets {
                     order.period, order.time_zone
                 );
                 let id = format!("{}.{place}", record.export_id);
-                let letter = Letter::new(address, &subject, &text, &id).map_err(|error| wrong(&error))?;
+                let letter = Email::new(address, &subject, &text, &id).map_err(|error| wrong(&error))?;
                 let key = Key::new([name.as_str()]).map_err(|error| wrong(&error))?;
                 deliver(Target::Mail(server, &letter), &parcel(key)).await
             }
