@@ -1,7 +1,7 @@
-use super::{Forms, Words};
+use super::{Forms, Translations};
 use crate::Unit;
 
-pub(super) const WORDS: Words = Words {
+pub(super) const WORDS: Translations = Translations {
     tag: "de",
     invoice: "Rechnung",
     // "Gutschrift" is, by § 14 UStG, an invoice that the buyer writes.

@@ -28,7 +28,7 @@ const SPACE: char = '\u{a0}';
 pub(crate) type Forms = [&'static str; 4];
 
 /// The fixed words of a document.
-pub(crate) struct Words {
+pub(crate) struct Translations {
     pub tag: &'static str,
     pub invoice: &'static str,
     pub credit_note: &'static str,
@@ -75,7 +75,7 @@ pub(crate) struct Words {
     months: [&'static str; 12],
 }
 
-impl Words {
+impl Translations {
     pub(crate) fn name(&self, kind: Kind) -> &'static str {
         match kind {
             Kind::Invoice => self.invoice,
@@ -86,7 +86,7 @@ impl Words {
 }
 
 impl Language {
-    pub(crate) fn words(self) -> &'static Words {
+    pub(crate) fn words(self) -> &'static Translations {
         match self {
             Language::English => &en::WORDS,
             Language::German => &de::WORDS,

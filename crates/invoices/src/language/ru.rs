@@ -1,7 +1,7 @@
-use super::{Forms, Words};
+use super::{Forms, Translations};
 use crate::Unit;
 
-pub(super) const WORDS: Words = Words {
+pub(super) const WORDS: Translations = Translations {
     tag: "ru",
     invoice: "Счёт",
     credit_note: "Кредит-нота",

@@ -1,8 +1,8 @@
 //! Puts text on pages: lines, columns, and what happens at the end of a page.
 
-use super::face::{Faces, Style, Weight};
+use super::face::{FontSet, Style, Weight};
 use super::sheet::{Place, Role, Shape, Sheet, WIDTH};
-use crate::language::Words;
+use crate::language::Translations;
 use crate::text::printable;
 use crate::{Amount, Document, Kind, Language};
 
@@ -68,14 +68,14 @@ impl Column {
 }
 
 /// A line of text, and how it looks.
-pub(super) type Line = (String, Style);
+pub(super) type TextLine = (String, Style);
 /// A cell of a table: what it is, where, and its lines.
-pub(super) type Cell = (Role, Column, Vec<Line>);
+pub(super) type Cell = (Role, Column, Vec<TextLine>);
 
 pub(super) struct Composer<'a> {
     pub document: &'a Document,
     pub language: Language,
-    pub words: &'static Words,
+    pub words: &'static Translations,
     pub sheet: Sheet,
     /// A letter that no font has, and the text with it.
     pub lacking: Option<(char, String)>,
@@ -85,11 +85,11 @@ pub(super) struct Composer<'a> {
     top: f32,
     /// The widest amount of a line or sum, in the size of the lines.
     pub amount_width: f32,
-    faces: &'a Faces<'a>,
+    faces: &'a FontSet<'a>,
 }
 
 impl<'a> Composer<'a> {
-    pub(super) fn new(document: &'a Document, language: Language, faces: &'a Faces<'a>) -> Self {
+    pub(super) fn new(document: &'a Document, language: Language, faces: &'a FontSet<'a>) -> Self {
         let totals = &document.totals;
         let sums = [totals.lines, totals.allowances, totals.charges, totals.gross, totals.payable];
         let amounts = document.lines.iter().map(|line| line.net).chain(sums);
@@ -108,7 +108,7 @@ impl<'a> Composer<'a> {
     }
 
     /// The text in lines that fit the width, with their style.
-    pub(super) fn wrap(&mut self, text: &str, style: Style, width: f32) -> Vec<Line> {
+    pub(super) fn wrap(&mut self, text: &str, style: Style, width: f32) -> Vec<TextLine> {
         let text = printable(text);
         if let Some(letter) = self.faces.lacks(&text) {
             self.lacking.get_or_insert((letter, text.trim().to_owned()));
@@ -123,7 +123,7 @@ impl<'a> Composer<'a> {
     }
 
     /// Draws one line of text whose baseline is `y`.
-    pub(super) fn line(&mut self, column: Column, y: f32, (text, style): &Line) {
+    pub(super) fn line(&mut self, column: Column, y: f32, (text, style): &TextLine) {
         let shape = self.set(column, y, text, *style);
         self.sheet.draw(shape);
     }
@@ -143,7 +143,7 @@ impl<'a> Composer<'a> {
     }
 
     /// Draws lines below each other and goes on to the next page when there is no room.
-    pub(super) fn flow(&mut self, column: Column, lines: &[Line]) {
+    pub(super) fn flow(&mut self, column: Column, lines: &[TextLine]) {
         for line in lines {
             let height = leading(line.1);
             self.need(height);
@@ -258,6 +258,6 @@ pub(super) fn together(cells: &[Cell]) -> f32 {
     cells.iter().map(|(.., lines)| height(lines)).fold(0.0, f32::max).min(WHOLE)
 }
 
-pub(super) fn height(lines: &[Line]) -> f32 {
+pub(super) fn height(lines: &[TextLine]) -> f32 {
     lines.iter().map(|(_, style)| leading(*style)).sum()
 }

@@ -32,14 +32,14 @@ pub(super) struct Style {
     pub colour: [u8; 3],
 }
 
-struct Face<'a> {
+struct Typeface<'a> {
     shapes: rustybuzz::Face<'a>,
     pdf: Font,
     /// How to shape a script, with digits in columns or not. To find it out takes longer than to shape a line.
     plans: RefCell<Vec<(Script, bool, ShapePlan)>>,
 }
 
-impl<'a> Face<'a> {
+impl<'a> Typeface<'a> {
     fn new(file: &'a [u8]) -> Option<Self> {
         Some(Self {
             shapes: rustybuzz::Face::from_slice(file, 0)?,
@@ -54,7 +54,7 @@ impl<'a> Face<'a> {
 }
 
 /// The fonts of a document: the built-in ones, then those for other scripts.
-pub(super) struct Faces<'a>(Vec<Face<'a>>);
+pub(super) struct FontSet<'a>(Vec<Typeface<'a>>);
 
 /// Glyphs of one font, side by side.
 pub(super) struct Run {
@@ -64,10 +64,10 @@ pub(super) struct Run {
     pub width: f32,
 }
 
-impl<'a> Faces<'a> {
+impl<'a> FontSet<'a> {
     /// `None` when one of `others` is no font.
     pub(super) fn new(others: &[&'a [u8]]) -> Option<Self> {
-        BUILT_IN.into_iter().chain(others.iter().copied()).map(Face::new).collect::<Option<_>>().map(Self)
+        BUILT_IN.into_iter().chain(others.iter().copied()).map(Typeface::new).collect::<Option<_>>().map(Self)
     }
 
     /// The first character that no font has.
@@ -168,7 +168,7 @@ fn chances(text: &str) -> impl Iterator<Item = usize> {
     apart.map(|(at, c)| at + c.len_utf8()).chain([text.len()])
 }
 
-impl Face<'_> {
+impl Typeface<'_> {
     fn shape(&self, text: &str, start: usize, end: usize, size: f32) -> Run {
         let mut buffer = UnicodeBuffer::new();
         buffer.push_str(&text[start..end]);

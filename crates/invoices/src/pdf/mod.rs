@@ -13,7 +13,7 @@ mod render;
 mod sheet;
 
 use composer::Composer;
-use face::Faces;
+use face::FontSet;
 use sheet::Sheet;
 
 use crate::text::printable;
@@ -52,7 +52,7 @@ pub enum PdfError {
 /// # Errors
 /// When a letter has no shape in any font.
 pub fn write(document: Checked<'_>, settings: Settings<'_>) -> Result<Vec<u8>, PdfError> {
-    let faces = Faces::new(settings.fonts).ok_or(PdfError::Font)?;
+    let faces = FontSet::new(settings.fonts).ok_or(PdfError::Font)?;
     let sheet = Composer::new(&document, settings.language, &faces).compose()?;
     render::render(document, settings.language, &sheet, &faces)
 }
@@ -62,7 +62,7 @@ pub fn write(document: Checked<'_>, settings: Settings<'_>) -> Result<Vec<u8>, P
 /// # Errors
 /// When one of `fonts` cannot be read.
 pub fn missing_character(text: &str, fonts: &[&[u8]]) -> Result<Option<char>, PdfError> {
-    Ok(Faces::new(fonts).ok_or(PdfError::Font)?.lacks(&printable(text)))
+    Ok(FontSet::new(fonts).ok_or(PdfError::Font)?.lacks(&printable(text)))
 }
 
 impl Composer<'_> {

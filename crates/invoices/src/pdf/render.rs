@@ -19,7 +19,7 @@ use krilla::tagging::{
 use krilla::{SerializeSettings, tagging};
 
 use super::PdfError;
-use super::face::Faces;
+use super::face::FontSet;
 use super::factur_x;
 use super::sheet::{Child, HEIGHT, Role, Shape, Sheet, WIDTH};
 use crate::text::clean_line;
@@ -29,7 +29,7 @@ pub(super) fn render(
     document: Checked<'_>,
     language: Language,
     sheet: &Sheet,
-    faces: &Faces<'_>,
+    faces: &FontSet<'_>,
 ) -> Result<Vec<u8>, PdfError> {
     let standards = ConfigurationBuilder::new()
         .with_archival_validator(Archival::A3_A)
@@ -100,7 +100,7 @@ pub(super) fn render(
     factur_x::declare(&bytes).ok_or_else(|| PdfError::Written("its XMP metadata was not found".to_owned()))
 }
 
-fn draw(surface: &mut Surface<'_>, shape: &Shape, faces: &Faces<'_>) {
+fn draw(surface: &mut Surface<'_>, shape: &Shape, faces: &FontSet<'_>) {
     let fill = |[red, green, blue]: [u8; 3]| {
         Some(Fill {
             paint: rgb::Color::new(red, green, blue).into(),

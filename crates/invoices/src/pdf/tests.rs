@@ -1,7 +1,7 @@
 //! Looks at the pages before they are written: nothing may leave its place, whatever people type.
 
 use super::composer::{Composer, LEFT, RIGHT};
-use super::face::Faces;
+use super::face::FontSet;
 use super::figures::transfer;
 use super::sheet::{HEIGHT, Mark, Shape};
 use crate::{Document, Language, sample};
@@ -11,7 +11,7 @@ const LONG: &str = "Verwaltungsgesellschaft für Donaudampfschifffahrtselektrizi
 /// Where a text is: left, right, top and bottom of its lower-case letters.
 type Place = (f32, f32, f32, f32, String);
 
-fn places(page: &[Mark], faces: &Faces<'_>) -> Vec<Place> {
+fn places(page: &[Mark], faces: &FontSet<'_>) -> Vec<Place> {
     let texts = page.iter().filter_map(|mark| match &mark.shape {
         Shape::Text { x, y, text, style } if !text.trim().is_empty() => {
             Some((*x, x + faces.width(text.trim_end(), *style), y - style.size * 0.5, *y, text.clone()))
@@ -23,7 +23,7 @@ fn places(page: &[Mark], faces: &Faces<'_>) -> Vec<Place> {
 
 #[track_caller]
 fn check(document: &Document, pages: std::ops::RangeInclusive<usize>) {
-    let faces = Faces::new(&[]).unwrap();
+    let faces = FontSet::new(&[]).unwrap();
     for language in [Language::English, Language::German, Language::Russian] {
         let sheet = Composer::new(document, language, &faces).compose().unwrap();
         assert!(pages.contains(&sheet.pages.len()), "{language:?}: {} pages", sheet.pages.len());
@@ -80,7 +80,7 @@ fn a_hundred_lines_and_a_page_of_words_go_on_behind_each_other() {
     document.definitions[1].meaning = LONG.repeat(60);
     let document = document.total().unwrap();
     check(&document, 12..=25);
-    let faces = Faces::new(&[]).unwrap();
+    let faces = FontSet::new(&[]).unwrap();
     let sheet = Composer::new(&document, Language::English, &faces).compose().unwrap();
     let all: Vec<Vec<Place>> = sheet.pages.iter().map(|page| places(page, &faces)).collect();
     // What one page carries over, the next brings forward.

@@ -9,9 +9,9 @@ use trunkline_invoices::{
 use crate::sample;
 
 /// `SplitMix64`: small, and the same on every machine.
-pub struct Chance(pub u64);
+pub struct Rng(pub u64);
 
-impl Chance {
+impl Rng {
     pub fn below(&mut self, bound: u64) -> u64 {
         self.0 = self.0.wrapping_add(0x9e37_79b9_7f4a_7c15);
         let mixed = (self.0 ^ (self.0 >> 30)).wrapping_mul(0xbf58_476d_1ce4_e5b9);
@@ -61,7 +61,7 @@ pub fn abroad() -> Document {
 }
 
 pub fn document(seed: u64) -> Document {
-    let mut chance = Chance(seed);
+    let mut chance = Rng(seed);
     let chance = &mut chance;
     let kind = if chance.one_in(3) { Kind::CreditNote } else { Kind::Invoice };
     let currency = Currency::new(chance.pick(&["EUR", "EUR", "USD", "JPY", "CHF", "RUB", "SEK"])).unwrap();
@@ -110,7 +110,7 @@ pub fn document(seed: u64) -> Document {
     document.total().unwrap()
 }
 
-fn ways(chance: &mut Chance) -> Vec<Vat> {
+fn ways(chance: &mut Rng) -> Vec<Vat> {
     let zero = Decimal::whole(0);
     if chance.one_in(8) {
         return vec![OUTSIDE_SCOPE];
@@ -133,7 +133,7 @@ fn ways(chance: &mut Chance) -> Vec<Vat> {
     ways
 }
 
-fn line(chance: &mut Chance, id: u64, currency: Currency, ways: &[Vat]) -> Line {
+fn line(chance: &mut Rng, id: u64, currency: Currency, ways: &[Vat]) -> Line {
     let vat = chance.pick(ways);
     let (unit, per) = chance.pick(&[
         (Unit::Second, 60),
@@ -167,7 +167,7 @@ fn line(chance: &mut Chance, id: u64, currency: Currency, ways: &[Vat]) -> Line 
     line
 }
 
-fn adjustment(chance: &mut Chance, ways: &[Vat]) -> Adjustment {
+fn adjustment(chance: &mut Rng, ways: &[Vat]) -> Adjustment {
     let (effect, code) = chance.pick(&[
         (Effect::Allowance, "95"),
         (Effect::Allowance, "64"),
