@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use trunkline_domain::vocabulary::{Millis, Timestamp};
 
 use crate::day::{Agent, Shift};
-use crate::seen::{Seen, Told, without};
+use crate::seen::{LogContent, LoggedCall, without};
 
 /// An agent who leaves a caller waiting for longer than this is not there.
 const AWAY_AFTER: Millis = Millis::from_secs(30);
@@ -34,7 +34,7 @@ struct Served<'a> {
 type Waiting<'a> = BTreeMap<&'a str, Vec<(Timestamp, Timestamp, &'a str)>>;
 
 /// The agents of a log. Where it does not tell when they were there, their conversations do.
-pub(crate) fn agents(told: &Told) -> Agents<'_> {
+pub(crate) fn agents(told: &LogContent) -> Agents<'_> {
     let (mut served, waiting) = served(&told.calls);
     for (name, kinds) in &told.serves {
         served.entry(name).or_default().kinds.extend(kinds.iter().map(String::as_str));
@@ -58,7 +58,7 @@ pub(crate) fn agents(told: &Told) -> Agents<'_> {
     all
 }
 
-fn served(calls: &[Seen]) -> (BTreeMap<&str, Served<'_>>, Waiting<'_>) {
+fn served(calls: &[LoggedCall]) -> (BTreeMap<&str, Served<'_>>, Waiting<'_>) {
     let (mut served, mut waiting) = (BTreeMap::<&str, Served<'_>>::new(), Waiting::new());
     for call in calls {
         if call.waited > Millis::ZERO {

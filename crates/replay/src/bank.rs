@@ -14,8 +14,8 @@ use crate::datetime::date;
 use crate::fault::Place;
 use crate::notation::Notation;
 use crate::rows::{self, Field};
-use crate::seen::{Outcome, Seen, Talk};
-use crate::values::{Wrong, clock, seconds, whole};
+use crate::seen::{LoggedCall, Outcome, Talk};
+use crate::values::{RowError, clock, seconds, whole};
 
 /// How much earlier than they came calls of priority 2 are queued.
 pub const HEAD_START: Millis = Millis::from_secs(90);
@@ -71,7 +71,7 @@ impl Columns {
     }
 
     /// The call of a row; `None` of one that was not offered.
-    pub(crate) fn read(&self, row: &[Field<'_>], notation: Notation) -> Result<Option<Seen>, Wrong> {
+    pub(crate) fn read(&self, row: &[Field<'_>], notation: Notation) -> Result<Option<LoggedCall>, RowError> {
         let mut row: Vec<&str> = row.iter().map(AsRef::as_ref).collect();
         // In two lines of a later month priority and kind are in one field.
         if row.len() + 1 == self.width
@@ -81,7 +81,7 @@ impl Columns {
             row.splice(self.priority..self.kind, [priority.trim(), kind.trim()]);
         }
         if row.len() < self.width {
-            return Err(Wrong::Unread(format!("expected {} fields, found {}", self.width, row.len())));
+            return Err(RowError::Unread(format!("expected {} fields, found {}", self.width, row.len())));
         }
         let queued_at = clock("q_start", row[self.q_start])?;
         // What never happened has the first instant of the day.
@@ -92,7 +92,7 @@ impl Columns {
             "HANG" | "PHANTOM" => return Ok(None),
             _ => {
                 let found = row[self.outcome];
-                return Err(Wrong::Unread(format!(
+                return Err(RowError::Unread(format!(
                     "outcome: expected AGENT, HANG or PHANTOM, found `{found}`"
                 )));
             }
@@ -118,15 +118,15 @@ impl Columns {
         let high = match whole("priority", row[self.priority])?.as_str() {
             "0" | "1" => false,
             "2" => true,
-            other => return Err(Wrong::Unread(format!("priority: expected 0, 1 or 2, found `{other}`"))),
+            other => return Err(RowError::Unread(format!("priority: expected 0, 1 or 2, found `{other}`"))),
         };
         let kind = row[self.kind].to_owned();
         if kind.is_empty() {
-            return Err(Wrong::Unread("type: this is empty".to_owned()));
+            return Err(RowError::Unread("type: this is empty".to_owned()));
         }
         let head_start = if high { HEAD_START } else { Millis::ZERO };
         let date = date.strftime("%y%m%d").to_string();
-        Ok(Some(Seen {
+        Ok(Some(LoggedCall {
             call: String::new(),
             place: Place::default(),
             kind,

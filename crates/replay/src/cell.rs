@@ -20,7 +20,7 @@ const EPOCH: Epoch = Epoch(1);
 
 /// A call was answered.
 #[derive(Debug, Clone, Copy)]
-pub(crate) struct Heard {
+pub(crate) struct AnsweredCall {
     pub at: Timestamp,
     pub call: usize,
     pub agent: usize,
@@ -159,13 +159,13 @@ impl Cell {
     }
 
     /// Time has passed.
-    pub(crate) fn passes(&mut self, at: Timestamp, heard: &mut Vec<Heard>) {
+    pub(crate) fn passes(&mut self, at: Timestamp, heard: &mut Vec<AnsweredCall>) {
         self.now = self.now.max(at);
         self.give(Input::Tick, heard);
     }
 
     /// An agent signs in and is ready.
-    pub(crate) fn begins(&mut self, at: Timestamp, agent: usize, heard: &mut Vec<Heard>) {
+    pub(crate) fn begins(&mut self, at: Timestamp, agent: usize, heard: &mut Vec<AnsweredCall>) {
         self.now = at;
         let agent_id = self.agents[agent].clone();
         let facts = vec![
@@ -187,7 +187,7 @@ impl Cell {
     }
 
     /// An agent takes no more contacts.
-    pub(crate) fn leaves(&mut self, at: Timestamp, agent: usize, heard: &mut Vec<Heard>) {
+    pub(crate) fn leaves(&mut self, at: Timestamp, agent: usize, heard: &mut Vec<AnsweredCall>) {
         self.now = at;
         let agent_id = self.agents[agent].clone();
         let fact = AgentFact::AgentBecameNotReady { agent_id, reason: "shift over".to_owned(), until: None };
@@ -195,7 +195,7 @@ impl Cell {
     }
 
     /// A call comes to its queue.
-    pub(crate) fn comes(&mut self, at: Timestamp, call: usize, it: &Call, heard: &mut Vec<Heard>) {
+    pub(crate) fn comes(&mut self, at: Timestamp, call: usize, it: &Call, heard: &mut Vec<AnsweredCall>) {
         self.now = at;
         let (queue_id, required_skills) = self.queues[it.queue].clone();
         let fact = ContactFact::ContactQueueRequested {
@@ -220,7 +220,7 @@ impl Cell {
     }
 
     /// A caller gives up, or its queue sends it elsewhere: for routing it is gone.
-    pub(crate) fn gives_up(&mut self, at: Timestamp, call: usize, heard: &mut Vec<Heard>) {
+    pub(crate) fn gives_up(&mut self, at: Timestamp, call: usize, heard: &mut Vec<AnsweredCall>) {
         self.now = at;
         let ended = self.ended(call, ContactEndCause::Abandoned);
         self.tell_contacts(vec![ended], heard);
@@ -232,7 +232,7 @@ impl Cell {
         at: Timestamp,
         call: usize,
         wrap_up: Millis,
-        heard: &mut Vec<Heard>,
+        heard: &mut Vec<AnsweredCall>,
     ) -> Option<usize> {
         self.now = at;
         let Talk { queue_id, offer_id, agent, token } = self.talks.remove(&call)?;
@@ -264,7 +264,7 @@ impl Cell {
     }
 
     /// A wrap-up is over.
-    pub(crate) fn free(&mut self, at: Timestamp, agent: usize, call: usize, heard: &mut Vec<Heard>) {
+    pub(crate) fn free(&mut self, at: Timestamp, agent: usize, call: usize, heard: &mut Vec<AnsweredCall>) {
         self.now = at;
         let Some(offer_id) = self.wrap_ups.remove(&call) else { return };
         let ended = AgentFact::WrapUpEnded {
@@ -289,7 +289,7 @@ impl Cell {
         }
     }
 
-    fn tell_agents(&mut self, facts: Vec<AgentFact>, heard: &mut Vec<Heard>) {
+    fn tell_agents(&mut self, facts: Vec<AgentFact>, heard: &mut Vec<AnsweredCall>) {
         let input = self.agents_record(facts);
         self.give(input, heard);
     }
@@ -300,7 +300,7 @@ impl Cell {
         Input::Agents { cell: CELL, position, outcome: outcome(self.now, position.0, facts) }
     }
 
-    fn tell_contacts(&mut self, facts: Vec<ContactFact>, heard: &mut Vec<Heard>) {
+    fn tell_contacts(&mut self, facts: Vec<ContactFact>, heard: &mut Vec<AnsweredCall>) {
         let input = self.contacts_record(facts);
         self.give(input, heard);
     }
@@ -312,7 +312,7 @@ impl Cell {
     }
 
     /// Gives routing an input, and does at once whatever comes of it.
-    fn give(&mut self, input: Input, heard: &mut Vec<Heard>) {
+    fn give(&mut self, input: Input, heard: &mut Vec<AnsweredCall>) {
         let mut inputs = VecDeque::from([input]);
         while let Some(input) = inputs.pop_front() {
             self.router.handle(self.now, input);
@@ -360,7 +360,7 @@ impl Cell {
         offer_id: OfferId,
         agent_id: AgentId,
         token: u64,
-        heard: &mut Vec<Heard>,
+        heard: &mut Vec<AnsweredCall>,
     ) -> Vec<Input> {
         let call = contact_id.as_str().rsplit('_').next().and_then(|name| name.parse().ok());
         let (Some(call), Some(agent)) = (call, self.agent_places.get(&agent_id).copied()) else {
@@ -370,7 +370,7 @@ impl Cell {
         let Some(queue_id) = queue_id else { return Vec::new() };
         let talk = Talk { queue_id: queue_id.clone(), offer_id: offer_id.clone(), agent, token };
         self.talks.insert(call, talk);
-        heard.push(Heard { at: self.now, call, agent });
+        heard.push(AnsweredCall { at: self.now, call, agent });
         let accepted = AgentFact::ReservationAccepted {
             agent_id: agent_id.clone(),
             offer_id: offer_id.clone(),

@@ -2,9 +2,9 @@
 
 /// A stream of numbers (SplitMix64, Steele, Lea and Flood 2014).
 #[derive(Debug, Clone)]
-pub struct Chance(u64);
+pub struct Rng(u64);
 
-impl Chance {
+impl Rng {
     /// The stream of a seed.
     pub fn new(seed: u64) -> Self {
         Self(seed)
@@ -40,7 +40,7 @@ mod tests {
 
     #[test]
     fn parts_are_spread_evenly_and_exponential_times_have_their_mean() {
-        let mut chance = Chance::new(7);
+        let mut chance = Rng::new(7);
         let count = 100_000;
         let sum: f64 = (0..count).map(|_| chance.part()).sum();
         assert!((sum / f64::from(count) - 0.5).abs() < 0.005);

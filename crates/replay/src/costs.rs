@@ -10,7 +10,7 @@ use crate::fault::Fault;
 use crate::notation::{DecimalMark, Evidence, Notation};
 use crate::rows::{Field, Rows, SEPARATORS, column};
 use crate::text::Text;
-use crate::values::Wrong;
+use crate::values::RowError;
 
 /// The names of columns are among so many lines at the beginning of a file.
 const TITLES_MAX: usize = 100;
@@ -66,9 +66,9 @@ pub fn read(file: &Text, notation: Notation) -> Result<Vec<Cost>, Fault> {
     let notation = evidence.complete(notation);
     let mut costs = Vec::new();
     for (line, row) in rows {
-        let cost = row.map_err(Wrong::Unread).and_then(|row| columns.read(line, &row, notation));
+        let cost = row.map_err(RowError::Unread).and_then(|row| columns.read(line, &row, notation));
         costs.push(cost.map_err(|wrong| match wrong {
-            Wrong::Unread(reason) | Wrong::TwoMeanings(reason) => fault(Some(line), reason),
+            RowError::Unread(reason) | RowError::TwoMeanings(reason) => fault(Some(line), reason),
         })?);
     }
     Ok(costs)
@@ -120,13 +120,13 @@ impl Columns {
         }))
     }
 
-    fn read(&self, line: usize, row: &[Field<'_>], notation: Notation) -> Result<Cost, Wrong> {
+    fn read(&self, line: usize, row: &[Field<'_>], notation: Notation) -> Result<Cost, RowError> {
         let field = |place: Option<usize>| place.and_then(|it| row.get(it)).map_or("", AsRef::as_ref);
         let text = |place| field(place).to_owned();
         let written = field(Some(self.date));
         if written.is_empty() {
             let reason = "this row has no date: take out sums and empty rows";
-            return Err(Wrong::Unread(reason.to_owned()));
+            return Err(RowError::Unread(reason.to_owned()));
         }
         let (amount, behind) = money(field(Some(self.amount)));
         let currency = match field(self.currency) {
@@ -150,7 +150,7 @@ impl Columns {
 }
 
 /// A date, also with a time behind it.
-fn day(what: &str, text: &str, notation: Notation) -> Result<Date, Wrong> {
+fn day(what: &str, text: &str, notation: Notation) -> Result<Date, RowError> {
     match moment(what, text, notation) {
         Ok(Moment::Local(local, _)) => Ok(local.date()),
         // The day counts as it is written, whatever the offset.
@@ -182,8 +182,8 @@ enum Marks {
 }
 
 /// A number with at most so many places, as a whole number of the last one: `1.234,50`, `1,234.50`, `1 234.5`, `-12`.
-fn decimal(what: &str, text: &str, places: usize, marks: Marks) -> Result<i64, Wrong> {
-    let unread = || Wrong::Unread(format!("{what}: expected a number such as 1234.50, found `{text}`"));
+fn decimal(what: &str, text: &str, places: usize, marks: Marks) -> Result<i64, RowError> {
+    let unread = || RowError::Unread(format!("{what}: expected a number such as 1234.50, found `{text}`"));
     let bare: String = text.chars().filter(|it| !it.is_whitespace() && *it != '\'' && *it != '’').collect();
     let (sign, bare) = bare.strip_prefix(['-', '−']).map_or((1, bare.as_str()), |rest| (-1, rest));
     let last = bare.rfind(['.', ',']);
@@ -198,7 +198,7 @@ fn decimal(what: &str, text: &str, places: usize, marks: Marks) -> Result<i64, W
             (bare.replace(mark, ""), "")
         }
         Some(_) if marks == Marks::Any(None) && thousands => {
-            return Err(Wrong::TwoMeanings(format!(
+            return Err(RowError::TwoMeanings(format!(
                 "{what}: `{text}` can be {whole}{fraction} or {whole} and a fraction: pass --decimal-mark point or comma"
             )));
         }

@@ -6,7 +6,7 @@ use jiff::tz::{Offset, TimeZone};
 use trunkline_domain::vocabulary::Timestamp;
 
 use crate::notation::{DateOrder, Notation};
-use crate::values::{Wrong, billionths, whole};
+use crate::values::{RowError, billionths, whole};
 
 /// The serial numbers that spreadsheets give the days from 1954 to 2119.
 const SERIAL_DAYS: std::ops::Range<i128> = 20_000..80_000;
@@ -41,7 +41,7 @@ pub(crate) enum Moment {
 }
 
 /// Reads a date, a time or both.
-pub(crate) fn moment(what: &str, text: &str, notation: Notation) -> Result<Moment, Wrong> {
+pub(crate) fn moment(what: &str, text: &str, notation: Notation) -> Result<Moment, RowError> {
     if let Ok(it) = text.parse::<jiff::Timestamp>() {
         return Ok(Moment::Instant(Timestamp(it.as_millisecond())));
     }
@@ -74,7 +74,7 @@ pub(crate) fn moment(what: &str, text: &str, notation: Notation) -> Result<Momen
 }
 
 /// A time of an event log, and whether it is an instant. A local time is kept as it is written, as if it were UTC.
-pub(crate) fn event_time(what: &str, text: &str, notation: Notation) -> Result<(Timestamp, bool), Wrong> {
+pub(crate) fn event_time(what: &str, text: &str, notation: Notation) -> Result<(Timestamp, bool), RowError> {
     if let (..=13, Ok(number)) = (text.len(), text.parse::<u64>()) {
         return Ok((unix_time(i128::from(number) * BILLION), true));
     }
@@ -89,8 +89,8 @@ pub(crate) fn event_time(what: &str, text: &str, notation: Notation) -> Result<(
 }
 
 /// A date without a time. Also reads YYMMDD, with or without the leading zeros that spreadsheets drop.
-pub(crate) fn date(what: &str, text: &str, notation: Notation) -> Result<Date, Wrong> {
-    let wrong = || Wrong::Unread(format!("{what}: expected YYMMDD, found `{text}`"));
+pub(crate) fn date(what: &str, text: &str, notation: Notation) -> Result<Date, RowError> {
+    let wrong = || RowError::Unread(format!("{what}: expected YYMMDD, found `{text}`"));
     let digits = whole(what, text)?;
     if let (3..=6 | 8, Ok(number)) = (digits.len(), digits.parse::<i32>()) {
         return ymd(number / 10_000, number / 100 % 100, number % 100).ok_or_else(wrong);
@@ -98,12 +98,12 @@ pub(crate) fn date(what: &str, text: &str, notation: Notation) -> Result<Date, W
     calendar_date(what, text, notation)?.ok_or_else(wrong)
 }
 
-fn unread(what: &str, text: &str) -> Wrong {
-    Wrong::Unread(format!("{what}: expected seconds since 1970 or a date and time, found `{text}`"))
+fn unread(what: &str, text: &str) -> RowError {
+    RowError::Unread(format!("{what}: expected seconds since 1970 or a date and time, found `{text}`"))
 }
 
 /// A number as a moment: YYYYMMDD[hhmmss], a spreadsheet's serial number, or Unix time.
-fn numeric(what: &str, text: &str, notation: Notation) -> Result<Option<Moment>, Wrong> {
+fn numeric(what: &str, text: &str, notation: Notation) -> Result<Option<Moment>, RowError> {
     if text.starts_with("19") || text.starts_with("20") {
         if let (14, Ok(local)) = (text.len(), DateTime::strptime("%Y%m%d%H%M%S", text)) {
             return Ok(Some(Moment::Local(local, None)));
@@ -172,7 +172,7 @@ fn offset(zone: &str) -> Option<Offset> {
 }
 
 /// A date of three numbers, or of two and the name of a month; `None` when the text is no date.
-fn calendar_date(what: &str, text: &str, notation: Notation) -> Result<Option<Date>, Wrong> {
+fn calendar_date(what: &str, text: &str, notation: Notation) -> Result<Option<Date>, RowError> {
     let lower = text.to_lowercase();
     let (mut numbers, mut named_month) = (Vec::new(), None);
     for word in lower.split(|it: char| !it.is_alphanumeric()).filter(|it| !it.is_empty()) {
@@ -199,7 +199,7 @@ fn in_order(
     text: &str,
     parts: [i32; 3],
     order: Option<DateOrder>,
-) -> Result<Option<Date>, Wrong> {
+) -> Result<Option<Date>, RowError> {
     let [first, second, last] = parts;
     let (dmy, mdy) = (ymd(last, second, first), ymd(last, first, second));
     let year_first = ymd(first, second, last);
@@ -213,7 +213,7 @@ fn in_order(
             let mut readings = [mdy, dmy, year_first.filter(|_| text.contains('-'))].into_iter().flatten();
             let one = readings.next();
             if let Some((one, other)) = one.zip(readings.find(|other| Some(*other) != one)) {
-                return Err(Wrong::TwoMeanings(format!(
+                return Err(RowError::TwoMeanings(format!(
                     "{what}: `{text}` can be {one} or {other}: write dates as year-month-day, or pass --date-order \
                      dmy, mdy or ymd"
                 )));
@@ -223,7 +223,7 @@ fn in_order(
     };
     // A wrong order would silently swap day and month in the file's other dates.
     if let (None, Some(_), Some(date)) = (chosen, order, dmy.or(mdy)) {
-        return Err(Wrong::TwoMeanings(format!(
+        return Err(RowError::TwoMeanings(format!(
             "{what}: `{text}` can only be {date}, which contradicts --date-order"
         )));
     }
@@ -250,8 +250,8 @@ mod tests {
             Ok(Moment::Local(local, zone)) => format!("{local} {}", zone.as_deref().unwrap_or("local")),
             Ok(Moment::Date(date)) => format!("date {date}"),
             Ok(Moment::Time(time)) => format!("time {time}"),
-            Err(Wrong::Unread(reason)) => format!("unread: {reason}"),
-            Err(Wrong::TwoMeanings(reason)) => format!("ambiguous: {reason}"),
+            Err(RowError::Unread(reason)) => format!("unread: {reason}"),
+            Err(RowError::TwoMeanings(reason)) => format!("ambiguous: {reason}"),
         }
     }
 
@@ -319,6 +319,6 @@ mod tests {
             assert_eq!(read(text), Ok("1999-01-03".to_owned()), "{text}");
         }
         assert_eq!(read("10103"), Ok("2001-01-03".to_owned()));
-        assert_eq!(read("990133"), Err(Wrong::Unread("date: expected YYMMDD, found `990133`".to_owned())));
+        assert_eq!(read("990133"), Err(RowError::Unread("date: expected YYMMDD, found `990133`".to_owned())));
     }
 }

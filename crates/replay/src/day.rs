@@ -6,7 +6,7 @@ use std::collections::BinaryHeap;
 use trunkline_domain::routing::ExpectedWait;
 use trunkline_domain::vocabulary::{Millis, QueuePlan, Timestamp};
 
-use crate::cell::{Cell, Heard};
+use crate::cell::{AnsweredCall, Cell};
 
 /// A queue and the skills that serve it, by name.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -166,7 +166,7 @@ pub fn play_and_tell(day: &Day, mut tell: impl FnMut(usize, ExpectedWait)) -> Ve
                 }
             }
         }
-        for Heard { at, call, agent } in heard.drain(..) {
+        for AnsweredCall { at, call, agent } in heard.drain(..) {
             ends[call] = End::Answered { agent, waited: at.since(day.calls[call].at) };
             events.push(Reverse((at + day.calls[call].talk, Event::Hangs { call })));
         }

@@ -4,15 +4,15 @@ use std::collections::BTreeMap;
 
 use trunkline_domain::vocabulary::Millis;
 
-use crate::chance::Chance;
+use crate::chance::Rng;
 use crate::patience::Patience;
-use crate::seen::{Outcome, Seen};
+use crate::seen::{LoggedCall, Outcome};
 
 /// With fewer callers of a kind who gave up, all kinds together say how long they would have waited.
 const GAVE_UP_MIN: usize = 100;
 
-pub(crate) struct Drawn {
-    chance: Chance,
+pub(crate) struct DurationSampler {
+    chance: Rng,
     talks: BTreeMap<String, Vec<Millis>>,
     patience: BTreeMap<String, Patience>,
     of_all: Patience,
@@ -20,8 +20,8 @@ pub(crate) struct Drawn {
     exits: BTreeMap<String, Patience>,
 }
 
-impl Drawn {
-    pub(crate) fn of(calls: &[Seen], seed: u64) -> Self {
+impl DurationSampler {
+    pub(crate) fn of(calls: &[LoggedCall], seed: u64) -> Self {
         let (mut talks, mut waits) = (BTreeMap::<_, Vec<_>>::new(), BTreeMap::<_, Vec<_>>::new());
         for call in calls {
             waits.entry(call.kind.clone()).or_default().push((call.waited, call.outcome));
@@ -40,7 +40,7 @@ impl Drawn {
             kinds.map(|(kind, waits)| (kind.clone(), left(waits, how))).collect()
         };
         let (patience, exits) = (of(Outcome::GaveUp, GAVE_UP_MIN), of(Outcome::FlowedOut, 1));
-        Self { chance: Chance::new(seed), talks, patience, of_all: left(&all, Outcome::GaveUp), exits }
+        Self { chance: Rng::new(seed), talks, patience, of_all: left(&all, Outcome::GaveUp), exits }
     }
 
     /// When a caller would have given up that was seen to wait for so long.

@@ -10,9 +10,9 @@ use crate::fault::{Fault, Place, Unread};
 use crate::log::Source;
 use crate::notation::{Evidence, Notation};
 use crate::rows::{Field, Rows, SEPARATORS};
-use crate::seen::{Seen, Told};
+use crate::seen::{LogContent, LoggedCall};
 use crate::text::Text;
-use crate::values::Wrong;
+use crate::values::RowError;
 use crate::{bank, queue_log};
 
 /// The names of columns, or the first line that can be read, are among so many lines at the beginning of a file.
@@ -26,7 +26,7 @@ enum Columns {
 
 /// What a row says.
 enum Item {
-    Call(Seen),
+    Call(LoggedCall),
     NotOffered,
     Event(queue_log::Event),
     Nothing,
@@ -63,7 +63,7 @@ impl Columns {
         evidence.complete(given)
     }
 
-    fn read(&self, row: &[Field<'_>], notation: Notation) -> Result<Item, Wrong> {
+    fn read(&self, row: &[Field<'_>], notation: Notation) -> Result<Item, RowError> {
         Ok(match self {
             Self::Bank(columns) => columns.read(row, notation)?.map_or(Item::NotOffered, Item::Call),
             Self::QueueLog(columns) => columns.read(row, notation)?.map_or(Item::Nothing, Item::Event),
@@ -77,7 +77,7 @@ pub(crate) struct Files {
     /// The kind of the first, and its name.
     first: Option<(Source, String)>,
     /// A list a file, in its order.
-    calls: Vec<Vec<Seen>>,
+    calls: Vec<Vec<LoggedCall>>,
     events: Vec<Vec<queue_log::Event>>,
     not_offered: usize,
     /// How often a row is in one of the files before, by its hash.
@@ -89,8 +89,8 @@ pub(crate) struct Files {
 
 /// What one file holds.
 #[derive(Default)]
-struct Kept {
-    calls: Vec<Seen>,
+struct FileContent {
+    calls: Vec<LoggedCall>,
     events: Vec<queue_log::Event>,
     /// How often each row is in it, by its hash.
     rows: HashMap<u64, usize>,
@@ -101,7 +101,7 @@ impl Files {
     pub(crate) fn read(&mut self, file: &Text, notation: Notation) -> Result<(), Fault> {
         let fault = |line, reason| Fault { file: file.name.clone(), line, reason };
         let begins = begins(&file.text).map_err(|(line, reason)| fault(Some(line), reason))?;
-        let Some(Begins { mut columns, rows, titles }) = begins else { return Ok(()) };
+        let Some(TableStart { mut columns, rows, titles }) = begins else { return Ok(()) };
         let (kind, first) = self.first.get_or_insert_with(|| (columns.source(), file.name.clone()));
         if *kind != columns.source() {
             let reason = format!("this is a log of another kind than {first}: replay one kind at a time");
@@ -113,12 +113,12 @@ impl Files {
         }
         let notation = columns.notation(rows.clone(), notation);
         let name: Arc<str> = file.name.as_str().into();
-        let (mut kept, mut good, mut wrong) = (Kept::default(), 0, None);
+        let (mut kept, mut good, mut wrong) = (FileContent::default(), 0, None);
         for (line, row) in rows {
             self.unread.lines += 1;
             let item = match &row {
                 Ok(row) => columns.read(row, notation),
-                Err(reason) => Err(Wrong::Unread(reason.clone())),
+                Err(reason) => Err(RowError::Unread(reason.clone())),
             };
             match item {
                 Ok(item) => {
@@ -130,9 +130,9 @@ impl Files {
                         &mut kept,
                     );
                 }
-                Err(Wrong::TwoMeanings(reason)) => return Err(fault(Some(line), reason)),
+                Err(RowError::TwoMeanings(reason)) => return Err(fault(Some(line), reason)),
                 // Files that were joined have their names of columns inside.
-                Err(Wrong::Unread(reason)) => match row.as_deref().ok().and_then(Columns::named) {
+                Err(RowError::Unread(reason)) => match row.as_deref().ok().and_then(Columns::named) {
                     Some(Ok(other)) if other.source() == columns.source() => columns = other,
                     _ => {
                         let fault = fault(Some(line), reason);
@@ -158,7 +158,7 @@ impl Files {
     }
 
     /// Keeps what a row says. A row that is in several files counts as often as in the one that has it most often.
-    fn take(&mut self, item: Item, row: &[Field<'_>], place: Place, kept: &mut Kept) {
+    fn take(&mut self, item: Item, row: &[Field<'_>], place: Place, kept: &mut FileContent) {
         let mut hasher = DefaultHasher::new();
         match &item {
             Item::Nothing => return,
@@ -174,7 +174,7 @@ impl Files {
             return;
         }
         match item {
-            Item::Call(call) => kept.calls.push(Seen { place, ..call }),
+            Item::Call(call) => kept.calls.push(LoggedCall { place, ..call }),
             Item::Event(event) => kept.events.push(queue_log::Event { place, ..event }),
             Item::NotOffered => self.not_offered += 1,
             Item::Nothing => {}
@@ -182,12 +182,12 @@ impl Files {
     }
 
     /// What all of it tells; `None` when all files are empty.
-    pub(crate) fn told(self) -> Option<(Source, Told)> {
+    pub(crate) fn told(self) -> Option<(Source, LogContent)> {
         let source = self.first?.0;
         let told = match source {
             Source::Bank => {
                 let calls = in_order(self.calls, |call| call.at);
-                Told { calls, not_offered: self.not_offered, ..Told::default() }
+                LogContent { calls, not_offered: self.not_offered, ..LogContent::default() }
             }
             Source::QueueLog => queue_log::tell(in_order(self.events, |event| event.at)),
         };
@@ -216,7 +216,7 @@ pub(crate) fn recognizes(file: &Text) -> bool {
 }
 
 /// Where the rows of a text begin.
-struct Begins<'a> {
+struct TableStart<'a> {
     columns: Columns,
     rows: Rows<'a>,
     /// Lines above the names of columns.
@@ -224,7 +224,7 @@ struct Begins<'a> {
 }
 
 /// Finds what separates the fields of a text, and which is which; `None` when it is empty. Errors have their line.
-fn begins(text: &str) -> Result<Option<Begins<'_>>, (usize, String)> {
+fn begins(text: &str) -> Result<Option<TableStart<'_>>, (usize, String)> {
     let mut place = Rows::new(text, SEPARATORS[0]);
     let mut titles = Vec::new();
     for _ in 0..TITLES_MAX {
@@ -232,14 +232,14 @@ fn begins(text: &str) -> Result<Option<Begins<'_>>, (usize, String)> {
             let mut rows = place.cut_at(separator);
             let Some((line, Ok(row))) = rows.next() else { continue };
             match Columns::named(&row) {
-                Some(Ok(columns)) => return Ok(Some(Begins { columns, rows, titles })),
+                Some(Ok(columns)) => return Ok(Some(TableStart { columns, rows, titles })),
                 Some(Err(reason)) => return Err((line, reason)),
                 None => {}
             }
             // What stands above is read like the rest, and says itself why it cannot be.
             if let Some(columns) = Columns::unnamed(&row) {
                 let rows = Rows::new(text, separator);
-                return Ok(Some(Begins { columns, rows, titles: Vec::new() }));
+                return Ok(Some(TableStart { columns, rows, titles: Vec::new() }));
             }
         }
         match place.pass_line() {

@@ -19,11 +19,11 @@ use trunkline_domain::vocabulary::{Millis, QueuePlan, Timestamp};
 
 use crate::agents::{Agents, agents};
 use crate::day::{Call, Day, End, Queue, Shift};
-use crate::drawn::Drawn;
+use crate::drawn::DurationSampler;
 use crate::fault::{Fault, Unread};
 use crate::files::Files;
 use crate::notation::Notation;
-use crate::seen::{Outcome, Told};
+use crate::seen::{LogContent, Outcome};
 use crate::text::Text;
 
 /// What a log was written by.
@@ -115,7 +115,7 @@ impl Log {
         Ok(Self { source, unread, repeated, ..Self::of(told, seed) })
     }
 
-    fn of(mut told: Told, seed: u64) -> Self {
+    fn of(mut told: LogContent, seed: u64) -> Self {
         // What came at one instant stays as it is written.
         told.calls.sort_by_key(|call| call.at);
         let calls = &told.calls;
@@ -143,7 +143,7 @@ impl Log {
             plan: QueuePlan::default(),
         };
         let mut open: BTreeMap<&str, (Timestamp, Timestamp)> = BTreeMap::new();
-        let mut drawn = Drawn::of(calls, seed);
+        let mut drawn = DurationSampler::of(calls, seed);
         for call in calls {
             let (waited, talk) = (call.waited, call.talk.as_ref());
             let length = talk.and_then(|talk| talk.length);

@@ -6,7 +6,7 @@
 
 use trunkline_domain::vocabulary::Millis;
 
-use crate::chance::Chance;
+use crate::chance::Rng;
 
 /// For how many callers of a hundred patience outlasts a time: a curve that falls in steps.
 #[derive(Debug, Clone, Default, PartialEq)]
@@ -45,7 +45,7 @@ impl Patience {
     }
 
     /// A patience that is longer than the time a caller was seen to wait; `None` when it is longer than anything seen.
-    pub fn draw(&self, longer_than: Millis, chance: &mut Chance) -> Option<Millis> {
+    pub fn draw(&self, longer_than: Millis, chance: &mut Rng) -> Option<Millis> {
         let wanted = self.outlasts(longer_than) * (1.0 - chance.part());
         // The first step at which fewer than so many are left.
         let at = self.steps.partition_point(|(_, part)| *part >= wanted);
@@ -86,7 +86,7 @@ mod tests {
     #[test]
     fn what_is_drawn_is_longer_than_what_was_seen_and_spread_as_estimated() {
         let patience = Patience::of((1..=100).map(|it| (s(it), true)));
-        let mut chance = Chance::new(3);
+        let mut chance = Rng::new(3);
         let drawn: Vec<_> = (0..20_000).map(|_| patience.draw(s(50), &mut chance)).collect();
         assert!(drawn.iter().all(|it| it.is_some_and(|it| it > s(50))), "all had given up by 100 s");
         let mean = drawn.iter().flatten().map(|it| it.0 as f64 / 1_000.0).sum::<f64>() / drawn.len() as f64;

@@ -18,7 +18,7 @@ pub(crate) enum Outcome {
 
 /// One offered call.
 #[derive(Debug, Clone)]
-pub(crate) struct Seen {
+pub(crate) struct LoggedCall {
     /// The call's id, which its other visits share; empty when the log has none.
     pub call: String,
     /// A line about the visit.
@@ -58,8 +58,8 @@ pub(crate) struct Presence {
 
 /// Everything a log tells.
 #[derive(Debug, Default)]
-pub(crate) struct Told {
-    pub calls: Vec<Seen>,
+pub(crate) struct LogContent {
+    pub calls: Vec<LoggedCall>,
     /// Calls that came to no queue.
     pub not_offered: usize,
     /// Visits of which the log has no end or no beginning, so that it does not tell how long they took.

@@ -78,7 +78,7 @@ impl Text {
         bytes: &[u8],
         encoding: Option<&'static Encoding>,
     ) -> Result<Vec<Self>, Fault> {
-        let fault = |(line, reason): Trouble| Fault { file: name.to_owned(), line, reason };
+        let fault = |(line, reason): DecodeError| Fault { file: name.to_owned(), line, reason };
         let single = |text| vec![Self { name: name.to_owned(), text: plain(text), has_siblings: false }];
         let bytes = unpacked(bytes).map_err(fault)?;
         if !workbook::may_be_workbook(&bytes) {
@@ -104,7 +104,7 @@ impl Text {
     }
 }
 
-type Trouble = (Option<usize>, String);
+type DecodeError = (Option<usize>, String);
 
 fn limited(from: impl Read) -> std::io::Result<Vec<u8>> {
     let mut bytes = Vec::new();
@@ -112,11 +112,11 @@ fn limited(from: impl Read) -> std::io::Result<Vec<u8>> {
     Ok(bytes)
 }
 
-fn unpacked(bytes: &[u8]) -> Result<Cow<'_, [u8]>, Trouble> {
+fn unpacked(bytes: &[u8]) -> Result<Cow<'_, [u8]>, DecodeError> {
     let mut bytes = Cow::Borrowed(bytes);
     if bytes.starts_with(&[0x1f, 0x8b]) {
         let unpacked = limited(MultiGzDecoder::new(&*bytes));
-        let damaged = |error: std::io::Error| -> Trouble {
+        let damaged = |error: std::io::Error| -> DecodeError {
             (None, format!("the compressed file is damaged or incomplete: {error}"))
         };
         bytes = unpacked.map_err(damaged)?.into();
@@ -130,7 +130,7 @@ fn unpacked(bytes: &[u8]) -> Result<Cow<'_, [u8]>, Trouble> {
     }
 }
 
-fn decoded(bytes: &[u8], named: Option<&'static Encoding>) -> Result<String, Trouble> {
+fn decoded(bytes: &[u8], named: Option<&'static Encoding>) -> Result<String, DecodeError> {
     let (bytes, encoding) = match Encoding::for_bom(bytes) {
         Some((marked, length)) => (&bytes[length..], Some(marked)),
         None => (bytes, unmarked_utf16(bytes).or(named)),

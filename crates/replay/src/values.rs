@@ -6,14 +6,14 @@ use crate::notation::Notation;
 
 /// Why a line is not taken.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub(crate) enum Wrong {
+pub(crate) enum RowError {
     /// It cannot be read; other lines can.
     Unread(String),
     /// It has two meanings, and so have others like it: the log has to say which.
     TwoMeanings(String),
 }
 
-impl From<String> for Wrong {
+impl From<String> for RowError {
     fn from(reason: String) -> Self {
         Self::Unread(reason)
     }
@@ -23,7 +23,7 @@ impl From<String> for Wrong {
 pub(crate) const SECONDS_MAX: i64 = 10_000_000;
 
 /// Billionths of `12`, `12.5`, `12,5`, `1,234.5` or `1.25E+1`; `None` when the text is no such number.
-pub(crate) fn billionths(what: &str, text: &str, notation: Notation) -> Result<Option<i128>, Wrong> {
+pub(crate) fn billionths(what: &str, text: &str, notation: Notation) -> Result<Option<i128>, RowError> {
     let digits = |it: &str| !it.is_empty() && it.bytes().all(|it| it.is_ascii_digit());
     let (number, exponent) = match text.split_once(['e', 'E']) {
         Some((number, exponent)) => match exponent.parse::<i32>() {
@@ -47,7 +47,7 @@ pub(crate) fn billionths(what: &str, text: &str, notation: Notation) -> Result<O
             Some(_) => (number, "0"),
             None => {
                 let (units, fraction) = (&number[..at], &number[at + 1..]);
-                return Err(Wrong::TwoMeanings(format!(
+                return Err(RowError::TwoMeanings(format!(
                     "{what}: `{text}` can be {units}{fraction} or {units} and a fraction: pass --decimal-mark point or comma"
                 )));
             }
@@ -59,7 +59,7 @@ pub(crate) fn billionths(what: &str, text: &str, notation: Notation) -> Result<O
     }
     // 1.2E+2 is exact, but a Unix time in this form has lost its seconds.
     if exponent > 4 && fraction.len() < exponent.unsigned_abs() as usize {
-        return Err(Wrong::Unread(format!(
+        return Err(RowError::Unread(format!(
             "{what}: a spreadsheet has cut digits off `{text}`: export the column as text"
         )));
     }
@@ -74,26 +74,26 @@ pub(crate) fn span(
     text: &str,
     unit_ms: i64,
     notation: Notation,
-) -> Result<Option<Millis>, Wrong> {
+) -> Result<Option<Millis>, RowError> {
     let ms =
         billionths(what, text, notation)?.map(|it| (it * i128::from(unit_ms) + 500_000_000) / 1_000_000_000);
     Ok(ms.and_then(|it| i64::try_from(it).ok()).filter(|it| *it <= SECONDS_MAX * 1_000).map(Millis))
 }
 
 /// A duration in seconds.
-pub(crate) fn seconds(what: &str, text: &str, notation: Notation) -> Result<Millis, Wrong> {
+pub(crate) fn seconds(what: &str, text: &str, notation: Notation) -> Result<Millis, RowError> {
     span(what, text, 1_000, notation)?
-        .ok_or_else(|| Wrong::Unread(format!("{what}: expected seconds, found `{text}`")))
+        .ok_or_else(|| RowError::Unread(format!("{what}: expected seconds, found `{text}`")))
 }
 
 /// A duration in milliseconds.
-pub(crate) fn milliseconds(what: &str, text: &str, notation: Notation) -> Result<Millis, Wrong> {
+pub(crate) fn milliseconds(what: &str, text: &str, notation: Notation) -> Result<Millis, RowError> {
     let span = span(what, text, 1, notation)?;
-    span.ok_or_else(|| Wrong::Unread(format!("{what}: expected milliseconds, found `{text}`")))
+    span.ok_or_else(|| RowError::Unread(format!("{what}: expected milliseconds, found `{text}`")))
 }
 
 /// The digits of a whole number: spreadsheets write 990103 as 990,103 or 9.90103E+5, too. Anything else stays as it is.
-pub(crate) fn whole(what: &str, text: &str) -> Result<String, Wrong> {
+pub(crate) fn whole(what: &str, text: &str) -> Result<String, RowError> {
     let groups: Vec<&str> = text.split([',', '.', ' ']).collect();
     if groups.len() > 1 && groups[0].len() <= 3 && groups[1..].iter().all(|group| group.len() == 3) {
         return Ok(groups.concat());
@@ -104,8 +104,8 @@ pub(crate) fn whole(what: &str, text: &str) -> Result<String, Wrong> {
 }
 
 /// A time of the clock, as H:MM:SS, also with AM or PM.
-pub(crate) fn clock(what: &str, text: &str) -> Result<Millis, Wrong> {
-    let wrong = || Wrong::Unread(format!("{what}: expected H:MM:SS, found `{text}`"));
+pub(crate) fn clock(what: &str, text: &str) -> Result<Millis, RowError> {
+    let wrong = || RowError::Unread(format!("{what}: expected H:MM:SS, found `{text}`"));
     let upper = text.to_ascii_uppercase();
     let (time, half) = match (upper.strip_suffix("AM"), upper.strip_suffix("PM")) {
         (Some(time), _) => (time.trim_end(), Some(0)),
@@ -129,11 +129,11 @@ pub(crate) fn clock(what: &str, text: &str) -> Result<Millis, Wrong> {
 mod tests {
     use super::*;
 
-    fn told<T>(result: Result<T, Wrong>, show: impl Fn(T) -> String) -> String {
+    fn told<T>(result: Result<T, RowError>, show: impl Fn(T) -> String) -> String {
         match result {
             Ok(value) => show(value),
-            Err(Wrong::Unread(reason)) => format!("unread: {reason}"),
-            Err(Wrong::TwoMeanings(reason)) => format!("two meanings: {reason}"),
+            Err(RowError::Unread(reason)) => format!("unread: {reason}"),
+            Err(RowError::TwoMeanings(reason)) => format!("two meanings: {reason}"),
         }
     }
 

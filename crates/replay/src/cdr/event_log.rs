@@ -10,9 +10,9 @@ use crate::day::Shift;
 use crate::fault::Fault;
 use crate::files::Files;
 use crate::log::Source;
-use crate::seen::{self, Seen, without};
+use crate::seen::{self, LoggedCall, without};
 use crate::text::Text;
-use crate::values::Wrong;
+use crate::values::RowError;
 
 /// Reads the files as one log, and adds the agents' attendance and the account of its lines to `records`.
 pub(super) fn read(files: &[&Text], options: &Options, records: &mut CallRecords) -> Result<Vec<Leg>, Fault> {
@@ -29,8 +29,8 @@ pub(super) fn read(files: &[&Text], options: &Options, records: &mut CallRecords
     for visit in &told.calls {
         match options.instant(TimeZone::UTC.to_datetime(instant(visit.at)), None, None) {
             Ok(queued_at) => legs.push(leg(visit, queued_at)),
-            Err(Wrong::Unread(reason)) => refused.push(visit.place.fault(reason)),
-            Err(Wrong::TwoMeanings(reason)) => return Err(visit.place.fault(reason)),
+            Err(RowError::Unread(reason)) => refused.push(visit.place.fault(reason)),
+            Err(RowError::TwoMeanings(reason)) => return Err(visit.place.fault(reason)),
         }
     }
     let in_zone = |at: Timestamp| {
@@ -74,7 +74,7 @@ fn instant(at: Timestamp) -> jiff::Timestamp {
     jiff::Timestamp::from_millisecond(at.0).unwrap_or_default()
 }
 
-fn leg(visit: &Seen, queued_at: Timestamp) -> Leg {
+fn leg(visit: &LoggedCall, queued_at: Timestamp) -> Leg {
     let outcome = match (visit.outcome, &visit.talk) {
         (seen::Outcome::GaveUp, _) => Outcome::Abandoned,
         (seen::Outcome::FlowedOut, _) => Outcome::FlowedOut,

@@ -26,7 +26,7 @@ use self::table::{Recognized, Tables};
 use crate::fault::Fault;
 use crate::notation::Notation;
 use crate::text::Text;
-use crate::values::Wrong;
+use crate::values::RowError;
 
 /// What the user says about the files.
 #[derive(Debug, Clone)]
@@ -127,14 +127,14 @@ impl Options {
         local: DateTime,
         abbreviation: Option<&str>,
         after: Option<Timestamp>,
-    ) -> Result<Timestamp, Wrong> {
+    ) -> Result<Timestamp, RowError> {
         let zone = self.zone.iana_name().unwrap_or("UTC");
         let shown = || local.strftime("%Y-%m-%d %H:%M:%S");
         let offsets: Vec<Offset> = match self.zone.to_ambiguous_timestamp(local).offset() {
             AmbiguousOffset::Unambiguous { offset } => vec![offset],
             AmbiguousOffset::Fold { before, after } => vec![before, after],
             AmbiguousOffset::Gap { .. } => {
-                return Err(Wrong::Unread(format!(
+                return Err(RowError::Unread(format!(
                     "{} does not exist in {zone}, where the clocks skip that hour: check --time-zone",
                     shown()
                 )));
@@ -155,13 +155,13 @@ impl Options {
                 let chosen =
                     self.repeated_hour.map(|it| if it == RepeatedHour::First { first } else { second });
                 [first, second].into_iter().find(follows).or(chosen).ok_or_else(|| {
-                    Wrong::TwoMeanings(format!(
+                    RowError::TwoMeanings(format!(
                         "{} occurs twice in {zone}, at {first} and at {second}: pass --repeated-hour first or second",
                         shown()
                     ))
                 })
             }
-            _ => Err(Wrong::TwoMeanings(format!(
+            _ => Err(RowError::TwoMeanings(format!(
                 "{} {} is not a time of {zone}: name the file's zone with --time-zone",
                 shown(),
                 abbreviation.unwrap_or_default()

@@ -12,7 +12,7 @@ use super::{DurationFormat, Options};
 use crate::datetime::{Moment, moment};
 use crate::notation::Notation;
 use crate::rows::Field;
-use crate::values::{SECONDS_MAX, Wrong, clock, span};
+use crate::values::{RowError, SECONDS_MAX, clock, span};
 
 /// From 1980 to 2100. Outside of it a number in a time column is something else, such as a duration.
 const PLAUSIBLE: std::ops::Range<Timestamp> = Timestamp(315_532_800_000)..Timestamp(4_102_444_800_000);
@@ -56,7 +56,11 @@ impl Row<'_> {
 
     /// A column's instant. `after` is an earlier instant of the same call: it supplies a missing date, and settles a time in
     /// the repeated hour.
-    pub(super) fn time(&self, column: Column, after: Option<Timestamp>) -> Result<Option<Timestamp>, Wrong> {
+    pub(super) fn time(
+        &self,
+        column: Column,
+        after: Option<Timestamp>,
+    ) -> Result<Option<Timestamp>, RowError> {
         // Switches and databases write zeros for an event that did not happen.
         let cell = self.cell(column).filter(|(_, text)| *text != "0" && !text.starts_with("0000-00-00"));
         let Some((place, text)) = cell else { return Ok(None) };
@@ -71,10 +75,10 @@ impl Row<'_> {
         let at = match moment(what, text, self.notation)? {
             Moment::Instant(at) => at,
             Moment::Local(local, abbreviation) => instant(local, abbreviation.as_deref())?,
-            Moment::Date(_) => return Err(Wrong::Unread(format!("{what}: `{text}` has no time of day"))),
+            Moment::Date(_) => return Err(RowError::Unread(format!("{what}: `{text}` has no time of day"))),
             Moment::Time(time) => {
                 let date = self.date(after)?;
-                let date = date.ok_or_else(|| Wrong::Unread(format!("{what}: `{text}` has no date")))?;
+                let date = date.ok_or_else(|| RowError::Unread(format!("{what}: `{text}` has no date")))?;
                 let at = instant(date.to_datetime(time), None)?;
                 match after.is_some_and(|after| at + Millis::from_secs(43_200) < after) {
                     true => instant(date.tomorrow().unwrap_or(date).to_datetime(time), None)?,
@@ -83,13 +87,13 @@ impl Row<'_> {
             }
         };
         if !PLAUSIBLE.contains(&at) {
-            return Err(Wrong::Unread(format!("{what}: expected a date and time, found `{text}`")));
+            return Err(RowError::Unread(format!("{what}: expected a date and time, found `{text}`")));
         }
         Ok(Some(at))
     }
 
     /// The date of a time of day: that of the date column, or else that of `after`.
-    fn date(&self, after: Option<Timestamp>) -> Result<Option<Date>, Wrong> {
+    fn date(&self, after: Option<Timestamp>) -> Result<Option<Date>, RowError> {
         let of = |at: Timestamp| {
             jiff::Timestamp::from_millisecond(at.0).ok().map(|at| self.options.zone.to_datetime(at).date())
         };
@@ -102,7 +106,7 @@ impl Row<'_> {
         })
     }
 
-    pub(super) fn duration(&self, column: Column) -> Result<Option<Millis>, Wrong> {
+    pub(super) fn duration(&self, column: Column) -> Result<Option<Millis>, RowError> {
         let Some((place, text)) = self.cell(column) else { return Ok(None) };
         let (unit_ms, format) = match self.header.unit(place) {
             Some(Unit::Millis(unit_ms)) => (unit_ms, self.options.duration_format),
@@ -117,7 +121,7 @@ impl Row<'_> {
         } else if unit_ms == 1_000 && text.len() > 7 && (text.starts_with("0.0") || text.starts_with("0,0")) {
             let length = span(what, text, 86_400_000, self.notation)?;
             if length.is_some_and(|it| it > Millis::ZERO) {
-                return Err(Wrong::TwoMeanings(format!(
+                return Err(RowError::TwoMeanings(format!(
                     "{what}: `{text}` can be seconds or a spreadsheet's fraction of a day: format the column as H:MM:SS"
                 )));
             }
@@ -128,11 +132,11 @@ impl Row<'_> {
         let length = length.filter(|it| *it <= Millis::from_secs(SECONDS_MAX));
         length
             .map(Some)
-            .ok_or_else(|| Wrong::Unread(format!("{what}: expected seconds or H:MM:SS, found `{text}`")))
+            .ok_or_else(|| RowError::Unread(format!("{what}: expected seconds or H:MM:SS, found `{text}`")))
     }
 
     /// Reads all times and durations. `created_at` is when the call began, if its id tells that.
-    pub(super) fn timing(&self, created_at: Option<Timestamp>) -> Result<Timing, Wrong> {
+    pub(super) fn timing(&self, created_at: Option<Timestamp>) -> Result<Timing, RowError> {
         let mut start = self.time(Column::Start, created_at)?;
         let dated = self.text(Column::Date).contains(':') || !self.header.has(Column::AnsweredAt);
         if !self.header.has(Column::Start) && !self.header.has(Column::QueuedAt) && dated {
@@ -165,7 +169,7 @@ impl Timing {
     }
 
     /// The segment of an answered row. `handling` has the agent and the result.
-    pub(super) fn answered(&self, queue: &str, handling: Handling) -> Result<Segment, Wrong> {
+    pub(super) fn answered(&self, queue: &str, handling: Handling) -> Result<Segment, RowError> {
         self.check_order()?;
         let talk = self.talk_time().ok_or("the call was answered, but its talk time is empty".to_owned())?;
         let [ring, hold, wrap_up] = [self.ring, self.hold, self.wrap_up].map(Option::unwrap_or_default);
@@ -181,7 +185,7 @@ impl Timing {
     }
 
     /// The segment of a row that no agent answered. Its whole length is the wait.
-    pub(super) fn unanswered(&self, queue: &str, outcome: Outcome) -> Result<Segment, Wrong> {
+    pub(super) fn unanswered(&self, queue: &str, outcome: Outcome) -> Result<Segment, RowError> {
         self.check_order()?;
         let until_end = self.start.zip(self.end).map(|(start, end)| end.since(start));
         let lengths = [self.wait, self.duration, until_end, self.billsec, self.ring, self.talk];
@@ -190,20 +194,24 @@ impl Timing {
         Ok(Segment { queue: queue.to_owned(), queued_at, wait, outcome })
     }
 
-    fn check_order(&self) -> Result<(), Wrong> {
+    fn check_order(&self) -> Result<(), RowError> {
         match [self.start, self.answer, self.end].into_iter().flatten().is_sorted() {
             true => Ok(()),
-            false => Err(Wrong::Unread("its start, answer and end are not in this order".to_owned())),
+            false => Err(RowError::Unread("its start, answer and end are not in this order".to_owned())),
         }
     }
 }
 
-fn no_time() -> Wrong {
-    Wrong::Unread("the time of the call is empty".to_owned())
+fn no_time() -> RowError {
+    RowError::Unread("the time of the call is empty".to_owned())
 }
 
 /// `1:02:03`, `26:00:00.5`, or `2:30` in a known format.
-fn clock_duration(what: &str, text: &str, format: Option<DurationFormat>) -> Result<Option<Millis>, Wrong> {
+fn clock_duration(
+    what: &str,
+    text: &str,
+    format: Option<DurationFormat>,
+) -> Result<Option<Millis>, RowError> {
     // A spreadsheet may show a minute as 12:01:00 AM.
     if text.ends_with(['M', 'm']) {
         return clock(what, text).map(Some);
@@ -218,7 +226,7 @@ fn clock_duration(what: &str, text: &str, format: Option<DurationFormat>) -> Res
         (Some(&[minutes, seconds @ ..60]), Some(DurationFormat::MinutesSeconds)) => minutes * 60 + seconds,
         (Some(&[hours, minutes @ ..60]), Some(DurationFormat::HoursMinutes)) => hours * 3_600 + minutes * 60,
         (Some(&[_, ..60]), None) => {
-            return Err(Wrong::TwoMeanings(format!(
+            return Err(RowError::TwoMeanings(format!(
                 "{what}: `{text}` can be minutes and seconds, or hours and minutes: pass --duration-format mm:ss or hh:mm"
             )));
         }
@@ -228,7 +236,7 @@ fn clock_duration(what: &str, text: &str, format: Option<DurationFormat>) -> Res
 }
 
 /// `90 s`, `1h 2m 3s` or `PT1M30S`.
-fn worded_duration(what: &str, text: &str, notation: Notation) -> Result<Option<Millis>, Wrong> {
+fn worded_duration(what: &str, text: &str, notation: Notation) -> Result<Option<Millis>, RowError> {
     let compact = text.to_lowercase().replace(' ', "");
     let (mut rest, mut total) = (compact.strip_prefix("pt").unwrap_or(&compact), None);
     while !rest.is_empty() {

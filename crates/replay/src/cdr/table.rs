@@ -15,7 +15,7 @@ use crate::files::says_something;
 use crate::notation::{Evidence, Notation};
 use crate::rows::{Field, Rows, SEPARATORS};
 use crate::text::Text;
-use crate::values::Wrong;
+use crate::values::RowError;
 
 /// The header is among so many lines at the beginning of a file.
 const TITLES_MAX: usize = 100;
@@ -156,9 +156,9 @@ impl<'a> Tables<'a> {
                     report.used_count += usize::from(is_new);
                     report.duplicate_count += usize::from(!is_new);
                 }
-                Err(Wrong::TwoMeanings(reason)) => return Err(fault(line, reason)),
+                Err(RowError::TwoMeanings(reason)) => return Err(fault(line, reason)),
                 // Exports that were joined into one file have a header each.
-                Err(Wrong::Unread(reason)) => match Header::new(&fields, &self.options.columns) {
+                Err(RowError::Unread(reason)) => match Header::new(&fields, &self.options.columns) {
                     Ok(next) if next.names == header.names => {}
                     Ok(next) if next.missing().is_none() => {
                         unused = self.announce(file, &next, report);
@@ -288,14 +288,14 @@ impl FileState {
 }
 
 /// Refuses a row that is cut off, or whose values have moved because one contains the separator.
-fn check_width(row: &Row<'_>, named: bool) -> Result<(), Wrong> {
+fn check_width(row: &Row<'_>, named: bool) -> Result<(), RowError> {
     let (expected, found) = (row.header.names.len(), row.fields.len());
     let needed = [Column::Talk, Column::Billsec, Column::Duration];
     let cut_off = needed.iter().flat_map(|it| row.header.places(*it)).any(|place| *place >= found);
     // VICIdial appends a lead's custom fields under a single header.
     let open_ended = !named || row.header.format == Format::Vicidial;
     if cut_off || !open_ended && row.fields.iter().skip(expected).any(|it| !it.is_empty()) {
-        return Err(Wrong::Unread(format!("expected {expected} fields, found {found}")));
+        return Err(RowError::Unread(format!("expected {expected} fields, found {found}")));
     }
     Ok(())
 }

@@ -28,8 +28,8 @@ use crate::datetime::event_time;
 use crate::fault::Place;
 use crate::notation::Notation;
 use crate::rows::{self, Field};
-use crate::seen::Told;
-use crate::values::{Wrong, milliseconds, seconds};
+use crate::seen::LogContent;
+use crate::values::{RowError, milliseconds, seconds};
 
 /// A line that matters.
 #[derive(Debug, Clone, PartialEq, Eq, Hash)]
@@ -40,13 +40,13 @@ pub(crate) struct Event {
     pub call: String,
     pub queue: String,
     pub member: String,
-    pub what: What,
+    pub what: QueueEvent,
     pub place: Place,
 }
 
 /// What happened. Spans are `None` where the line does not state them.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]
-pub(crate) enum What {
+pub(crate) enum QueueEvent {
     Added { paused: bool },
     Removed,
     SignedIn,
@@ -62,7 +62,7 @@ pub(crate) enum What {
     FlowedOut { waited: Option<Millis> },
 }
 
-impl What {
+impl QueueEvent {
     /// Whether a second such line of the same call, queue and instant can only be a copy.
     pub(crate) fn happens_once(self) -> bool {
         matches!(self.rank(), 1 | 3 | 4)
@@ -148,14 +148,16 @@ impl Columns {
         let time = |field: &Field<'_>| event_time("time", field, Notation::default());
         let begins = row.first().is_some_and(|first| time(first).is_ok_and(|(at, _)| at >= FIRST_LOG));
         let event = (4..row.len().min(8)).find(|place| known(&row[*place]))?;
-        (!matches!(time(&row[event - 4]), Err(Wrong::Unread(_))) && (event == 4 || !begins)).then_some(Self {
-            time: event - 4,
-            call: event - 3,
-            queue: event - 2,
-            member: event - 1,
-            event,
-            data: Data::From(event + 1),
-        })
+        (!matches!(time(&row[event - 4]), Err(RowError::Unread(_))) && (event == 4 || !begins)).then_some(
+            Self {
+                time: event - 4,
+                call: event - 3,
+                queue: event - 2,
+                member: event - 1,
+                event,
+                data: Data::From(event + 1),
+            },
+        )
     }
 
     fn data<'a>(&self, row: &'a [Field<'_>]) -> Vec<&'a str> {
@@ -179,15 +181,19 @@ impl Columns {
     }
 
     /// The event of a row; `None` of one that says nothing here.
-    pub(crate) fn read(&self, row: &[Field<'_>], notation: Notation) -> Result<Option<Event>, Wrong> {
+    pub(crate) fn read(&self, row: &[Field<'_>], notation: Notation) -> Result<Option<Event>, RowError> {
         let last = [self.time, self.call, self.queue, self.member, self.event].into_iter().max().unwrap_or(0);
         if row.len() <= last {
-            return Err(Wrong::Unread(format!("expected at least {} fields, found {}", last + 1, row.len())));
+            return Err(RowError::Unread(format!(
+                "expected at least {} fields, found {}",
+                last + 1,
+                row.len()
+            )));
         }
         let (at, instant) = event_time("time", &row[self.time], notation)?;
         let Some(what) = what(&row[self.event], &self.data(row), notation)? else { return Ok(None) };
         let needed = |name: &str, place: usize| match row[place].as_ref() {
-            "" | "NONE" => Err(Wrong::Unread(format!("{name}: this is empty"))),
+            "" | "NONE" => Err(RowError::Unread(format!("{name}: this is empty"))),
             text => Ok(text.to_owned()),
         };
         let some = |place: usize| match row[place].as_ref() {
@@ -195,7 +201,8 @@ impl Columns {
             text => text.to_owned(),
         };
         let of_call = what.rank() > 0;
-        let of_member = !matches!(what, What::Entered | What::GaveUp { .. } | What::FlowedOut { .. });
+        let of_member =
+            !matches!(what, QueueEvent::Entered | QueueEvent::GaveUp { .. } | QueueEvent::FlowedOut { .. });
         let queue = if of_call { needed("queue", self.queue)? } else { some(self.queue) };
         Ok(Some(Event {
             at,
@@ -211,7 +218,7 @@ impl Columns {
 }
 
 /// What an event says; `None` when that is nothing here.
-fn what(event: &str, data: &[&str], notation: Notation) -> Result<Option<What>, Wrong> {
+fn what(event: &str, data: &[&str], notation: Notation) -> Result<Option<QueueEvent>, RowError> {
     let span = |name: &str, place: usize| match data.get(place) {
         None | Some(&"") => Ok(None),
         Some(text) => seconds(name, text, notation).map(Some),
@@ -221,40 +228,42 @@ fn what(event: &str, data: &[&str], notation: Notation) -> Result<Option<What>, 
         Some(text) => milliseconds("ringtime", text, notation).map(Some),
     };
     Ok(Some(match event.to_ascii_uppercase().as_str() {
-        "ENTERQUEUE" => What::Entered,
+        "ENTERQUEUE" => QueueEvent::Entered,
         // What stands in the third place differs between versions, and is only needed to tell when the ringing began.
         "CONNECT" => {
-            What::Connected { waited: span("holdtime", 0)?, rang: span("ringtime", 2).unwrap_or(None) }
+            QueueEvent::Connected { waited: span("holdtime", 0)?, rang: span("ringtime", 2).unwrap_or(None) }
         }
         "COMPLETEAGENT" | "COMPLETECALLER" => {
-            What::Completed { waited: span("holdtime", 0)?, talked: span("calltime", 1)? }
+            QueueEvent::Completed { waited: span("holdtime", 0)?, talked: span("calltime", 1)? }
         }
         "ATTENDEDTRANSFER" if data.first() == Some(&"LINK") => {
-            What::Completed { waited: span("holdtime", 3)?, talked: span("calltime", 4)? }
+            QueueEvent::Completed { waited: span("holdtime", 3)?, talked: span("calltime", 4)? }
         }
         "ATTENDEDTRANSFER" | "BLINDTRANSFER" | "TRANSFER" => {
-            What::Completed { waited: span("holdtime", 2)?, talked: span("calltime", 3)? }
+            QueueEvent::Completed { waited: span("holdtime", 2)?, talked: span("calltime", 3)? }
         }
-        "ABANDON" => What::GaveUp { waited: span("waittime", 2)? },
-        "EXITWITHTIMEOUT" | "EXITEMPTY" | "WITHDRAW" => What::FlowedOut { waited: span("waittime", 2)? },
-        "EXITWITHKEY" => What::FlowedOut { waited: span("waittime", 3)? },
-        "SYSCOMPAT" => What::FlowedOut { waited: None },
-        "RINGNOANSWER" => What::RangOut { rang: rang? },
-        "RINGCANCELED" => What::RingCancelled { rang: rang? },
-        "ADDMEMBER" => What::Added { paused: data.first() == Some(&"PAUSED") },
-        "REMOVEMEMBER" => What::Removed,
-        "AGENTLOGIN" | "AGENTCALLBACKLOGIN" => What::SignedIn,
-        "AGENTLOGOFF" | "AGENTCALLBACKLOGOFF" => What::SignedOut { after: span("logintime", 1)? },
-        "PAUSE" | "PAUSEALL" => What::Paused,
-        "UNPAUSE" | "UNPAUSEALL" => What::Returned,
+        "ABANDON" => QueueEvent::GaveUp { waited: span("waittime", 2)? },
+        "EXITWITHTIMEOUT" | "EXITEMPTY" | "WITHDRAW" => {
+            QueueEvent::FlowedOut { waited: span("waittime", 2)? }
+        }
+        "EXITWITHKEY" => QueueEvent::FlowedOut { waited: span("waittime", 3)? },
+        "SYSCOMPAT" => QueueEvent::FlowedOut { waited: None },
+        "RINGNOANSWER" => QueueEvent::RangOut { rang: rang? },
+        "RINGCANCELED" => QueueEvent::RingCancelled { rang: rang? },
+        "ADDMEMBER" => QueueEvent::Added { paused: data.first() == Some(&"PAUSED") },
+        "REMOVEMEMBER" => QueueEvent::Removed,
+        "AGENTLOGIN" | "AGENTCALLBACKLOGIN" => QueueEvent::SignedIn,
+        "AGENTLOGOFF" | "AGENTCALLBACKLOGOFF" => QueueEvent::SignedOut { after: span("logintime", 1)? },
+        "PAUSE" | "PAUSEALL" => QueueEvent::Paused,
+        "UNPAUSE" | "UNPAUSEALL" => QueueEvent::Returned,
         other if OTHERS.contains(&other) => return Ok(None),
-        "" => return Err(Wrong::Unread("event: this is empty".to_owned())),
-        _ => return Err(Wrong::Unread(format!("event: Asterisk has no `{event}`"))),
+        "" => return Err(RowError::Unread("event: this is empty".to_owned())),
+        _ => return Err(RowError::Unread(format!("event: Asterisk has no `{event}`"))),
     }))
 }
 
 /// What the events of a log tell together; they are in the order of the log.
-pub(crate) fn tell(mut events: Vec<Event>) -> Told {
+pub(crate) fn tell(mut events: Vec<Event>) -> LogContent {
     events.sort_by_key(|event| (event.at, event.what.rank()));
     let joined = names::join(&mut events);
     let (mut visits, mut members) = (Visits::default(), Members::of(&events));
@@ -266,7 +275,7 @@ pub(crate) fn tell(mut events: Vec<Event>) -> Told {
     let (presence, serves) = members.told(events.last().map_or(Timestamp(0), |last| last.at));
     let (calls, cut_off, cut_off_lines) = visits.told();
     let instants = events.iter().all(|event| event.instant);
-    Told { calls, cut_off, cut_off_lines, presence, serves, joined, instants, ..Told::default() }
+    LogContent { calls, cut_off, cut_off_lines, presence, serves, joined, instants, ..LogContent::default() }
 }
 
 /// Queues, or anything else, by the name of what has them.

@@ -11,7 +11,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use trunkline_domain::vocabulary::{Millis, Timestamp};
 
 use super::presence::Times;
-use super::{Event, What};
+use super::{Event, QueueEvent};
 use crate::day::Shift;
 
 /// The log counts whole seconds.
@@ -64,16 +64,21 @@ pub(super) fn join(events: &mut [Event]) -> Vec<(String, String)> {
 
 /// Whether a line says that its member came or went.
 fn places(event: &Event) -> bool {
-    matches!(event.what, What::Added { .. } | What::Removed | What::SignedIn | What::SignedOut { .. })
+    matches!(
+        event.what,
+        QueueEvent::Added { .. } | QueueEvent::Removed | QueueEvent::SignedIn | QueueEvent::SignedOut { .. }
+    )
 }
 
 fn phones(events: &[Event]) -> Phones<'_> {
     let mut phones: BTreeMap<&str, BTreeMap<&str, Times>> = BTreeMap::new();
     let (Some(first), Some(last)) = (events.first(), events.last()) else { return Phones::new() };
-    for event in events.iter().filter(|event| matches!(event.what, What::Added { .. } | What::Removed)) {
+    for event in
+        events.iter().filter(|event| matches!(event.what, QueueEvent::Added { .. } | QueueEvent::Removed))
+    {
         let times = phones.entry(&event.member).or_default().entry(&event.queue);
         match event.what {
-            What::Added { .. } => times.or_default().begin(event.at),
+            QueueEvent::Added { .. } => times.or_default().begin(event.at),
             // It was there since the log begins.
             _ => times.or_insert_with(|| Times::since(first.at)).end(event.at),
         }
@@ -89,8 +94,10 @@ fn calls(events: &[Event]) -> Calls<'_> {
     let mut calls = Calls::new();
     for event in events {
         let rang = match event.what {
-            What::Connected { rang, .. } | What::RangOut { rang } | What::RingCancelled { rang } => rang,
-            What::Completed { .. } => {
+            QueueEvent::Connected { rang, .. }
+            | QueueEvent::RangOut { rang }
+            | QueueEvent::RingCancelled { rang } => rang,
+            QueueEvent::Completed { .. } => {
                 calls.entry(&event.member).or_default();
                 continue;
             }
@@ -118,7 +125,7 @@ fn time_of(event: &Event, phone: &BTreeMap<&str, Vec<Shift>>) -> Option<Shift> {
     let mut times = phone.iter().filter(|(queue, _)| event.queue.is_empty() || **queue == event.queue);
     times.find_map(|(_, times)| {
         let its = |time: &&Shift| match event.what {
-            What::Added { .. } => time.from <= event.at && event.at < time.until,
+            QueueEvent::Added { .. } => time.from <= event.at && event.at < time.until,
             _ => time.from < event.at && event.at <= time.until,
         };
         times.iter().find(its).copied()

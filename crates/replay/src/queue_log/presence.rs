@@ -13,7 +13,7 @@ use std::collections::BTreeSet;
 
 use trunkline_domain::vocabulary::{Millis, Timestamp};
 
-use super::{By, Event, What};
+use super::{By, Event, QueueEvent};
 use crate::day::Shift;
 use crate::seen::Presence;
 
@@ -89,7 +89,7 @@ impl Member {
         let Event { at, queue, .. } = event;
         let at = *at;
         match event.what {
-            What::Added { paused } => {
+            QueueEvent::Added { paused } => {
                 self.placed = true;
                 self.queues.insert(queue.clone());
                 if paused {
@@ -101,7 +101,7 @@ impl Member {
                 self.pause(at);
                 self.sign(at);
             }
-            What::Removed => {
+            QueueEvent::Removed => {
                 if !self.placed {
                     self.there.begin(first);
                 }
@@ -112,21 +112,21 @@ impl Member {
                     self.gone(at);
                 }
             }
-            What::SignedIn => {
+            QueueEvent::SignedIn => {
                 self.placed = true;
                 self.paused.clear();
                 self.there.begin(at);
                 self.pause(at);
                 self.sign(at);
             }
-            What::SignedOut { after } => {
+            QueueEvent::SignedOut { after } => {
                 if !self.placed {
                     self.there.begin(after.map_or(first, |after| at - after));
                 }
                 self.placed = true;
                 self.gone(at);
             }
-            What::Paused => {
+            QueueEvent::Paused => {
                 match queue.as_str() {
                     "" => self.paused = self.present_in().clone(),
                     _ => _ = self.paused.insert(queue.clone()),
@@ -134,7 +134,7 @@ impl Member {
                 self.pause(at);
                 self.sign(at);
             }
-            What::Returned => {
+            QueueEvent::Returned => {
                 // It was paused since before the log begins.
                 if self.sign_at.is_none() {
                     self.pauses.begin(first);
@@ -146,7 +146,7 @@ impl Member {
                 self.pause(at);
                 self.sign(at);
             }
-            What::Connected { rang, .. } => {
+            QueueEvent::Connected { rang, .. } => {
                 let at = at - rang.unwrap_or(Millis::ZERO);
                 if self.told && !self.placed {
                     self.there.begin(at);
@@ -154,15 +154,15 @@ impl Member {
                 self.sign(at);
                 self.talking = true;
             }
-            What::Completed { .. } => {
+            QueueEvent::Completed { .. } => {
                 self.talking = false;
                 self.sign(at);
             }
-            What::RangOut { rang } | What::RingCancelled { rang } if !self.talking => {
+            QueueEvent::RangOut { rang } | QueueEvent::RingCancelled { rang } if !self.talking => {
                 let rang_at = at - rang.unwrap_or(Millis::ZERO);
                 let from = entered.map_or(rang_at, |entered| entered.min(rang_at));
                 let from = self.sign_at.map_or(from, |sign| sign.max(from)) - MOMENT;
-                if matches!(event.what, What::RangOut { .. }) {
+                if matches!(event.what, QueueEvent::RangOut { .. }) {
                     self.missed.begin(from);
                 } else if self.missed.since.is_none() {
                     self.missed.over.push(Shift { from, until: at + MOMENT });
@@ -194,7 +194,10 @@ impl Members {
             let member = members.entry(event.member.clone()).or_default();
             member.told |= matches!(
                 event.what,
-                What::Added { .. } | What::Removed | What::SignedIn | What::SignedOut { .. }
+                QueueEvent::Added { .. }
+                    | QueueEvent::Removed
+                    | QueueEvent::SignedIn
+                    | QueueEvent::SignedOut { .. }
             );
             if !event.queue.is_empty() {
                 member.serves.insert(event.queue.clone());

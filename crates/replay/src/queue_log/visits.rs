@@ -2,9 +2,9 @@
 
 use trunkline_domain::vocabulary::{Millis, Timestamp};
 
-use super::{By, Event, What};
+use super::{By, Event, QueueEvent};
 use crate::fault::Place;
-use crate::seen::{Outcome, Seen, Talk};
+use crate::seen::{LoggedCall, Outcome, Talk};
 
 /// One call in one queue.
 struct Visit {
@@ -27,7 +27,7 @@ struct Connected {
 #[derive(Default)]
 pub(super) struct Visits {
     open: By<Vec<Visit>>,
-    calls: Vec<Seen>,
+    calls: Vec<LoggedCall>,
     cut_off: Vec<Visit>,
 }
 
@@ -40,24 +40,24 @@ impl Visits {
 
     pub(super) fn take(&mut self, event: &Event) {
         match event.what {
-            What::Entered => {
+            QueueEvent::Entered => {
                 let visit = Visit { entered: Some(event.at), ..continued(None, event) };
                 self.open.entry(event.call.clone()).or_default().push(visit);
             }
-            What::Connected { waited, rang } => {
+            QueueEvent::Connected { waited, rang } => {
                 let connected = Some(Connected { at: event.at, waited, rang, member: event.member.clone() });
                 let visit = Visit { connected, ..continued(self.close(event, false), event) };
                 self.open.entry(event.call.clone()).or_default().push(visit);
             }
-            What::Completed { waited, talked } => self.completed(event, waited, talked),
-            What::GaveUp { waited } => self.left(event, waited, Outcome::GaveUp),
-            What::FlowedOut { waited } => self.left(event, waited, Outcome::FlowedOut),
+            QueueEvent::Completed { waited, talked } => self.completed(event, waited, talked),
+            QueueEvent::GaveUp { waited } => self.left(event, waited, Outcome::GaveUp),
+            QueueEvent::FlowedOut { waited } => self.left(event, waited, Outcome::FlowedOut),
             _ => {}
         }
     }
 
     /// The complete visits, and the number and the lines of the incomplete ones.
-    pub(super) fn told(mut self) -> (Vec<Seen>, usize, Vec<Place>) {
+    pub(super) fn told(mut self) -> (Vec<LoggedCall>, usize, Vec<Place>) {
         for mut visit in std::mem::take(&mut self.open).into_values().flatten() {
             // It was answered, whatever became of it then.
             match visit.connected.take() {
@@ -132,10 +132,10 @@ fn continued(visit: Option<Visit>, event: &Event) -> Visit {
     visit
 }
 
-fn seen(visit: Visit, at: Timestamp, waited: Millis, outcome: Outcome, talk: Option<Talk>) -> Seen {
+fn seen(visit: Visit, at: Timestamp, waited: Millis, outcome: Outcome, talk: Option<Talk>) -> LoggedCall {
     let date = jiff::Timestamp::from_millisecond(at.0).map(|it| it.strftime("%y%m%d").to_string());
     let date = date.unwrap_or_default();
     let Visit { call, queue: kind, lines, .. } = visit;
     let place = lines.into_iter().next().unwrap_or_default();
-    Seen { call, place, kind, date, high: false, head_start: Millis::ZERO, at, waited, outcome, talk }
+    LoggedCall { call, place, kind, date, high: false, head_start: Millis::ZERO, at, waited, outcome, talk }
 }

@@ -9,7 +9,7 @@ use std::cmp::Reverse;
 use std::collections::{BTreeMap, BinaryHeap};
 
 use trunkline_domain::vocabulary::{Millis, Timestamp};
-use trunkline_replay::chance::Chance;
+use trunkline_replay::chance::Rng;
 use trunkline_replay::intervals::Counts;
 use trunkline_replay::{Agent, Call, Day, End, Queue, Shift, play};
 
@@ -37,7 +37,7 @@ struct Case {
 
 impl Case {
     fn day(&self, seed: u64, calls: usize) -> Day {
-        let mut chance = Chance::new(seed);
+        let mut chance = Rng::new(seed);
         let millis = |seconds: f64| Millis((seconds * 1_000.0).round() as i64);
         let skill = |nth: &usize| format!("skill-{nth}");
         let queues =

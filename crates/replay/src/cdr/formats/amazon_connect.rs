@@ -9,7 +9,7 @@ use crate::cdr::columns::{Column, Names};
 use crate::cdr::legs::{Leg, LegKind, Link};
 use crate::cdr::row::Row;
 use crate::rows::bare;
-use crate::values::Wrong;
+use crate::values::RowError;
 
 pub(super) const NAMES: Names = &[
     (Column::RecordId, "contact_id"),
@@ -36,7 +36,7 @@ pub(super) const NAMES: Names = &[
     (Column::Outcome, ""),
 ];
 
-pub(super) fn leg(row: &Row<'_>) -> Result<Leg, Wrong> {
+pub(super) fn leg(row: &Row<'_>) -> Result<Leg, RowError> {
     let (medium, method) = (row.text(Column::Medium), bare(row.text(Column::Direction)));
     if !medium.is_empty() && bare(medium) != "voice" {
         return Err(format!("channel {medium}: only calls are read").into());

@@ -12,7 +12,7 @@ use crate::cdr::columns::{Column, Names};
 use crate::cdr::legs::{Leg, LegKind, Link};
 use crate::cdr::row::Row;
 use crate::rows::{Field, bare};
-use crate::values::Wrong;
+use crate::values::RowError;
 
 pub(super) const NAMES: Names = &[
     (Column::CallId, "uniqueid"),
@@ -60,7 +60,7 @@ pub(super) fn implied_header(row: &[Field<'_>]) -> Option<String> {
     }
 }
 
-pub(super) fn leg(row: &Row<'_>) -> Result<Leg, Wrong> {
+pub(super) fn leg(row: &Row<'_>) -> Result<Leg, RowError> {
     let (id, channel, peer) =
         (row.text(Column::CallId), row.text(Column::Channel), row.text(Column::PeerChannel));
     let (data, dialled) = (row.text(Column::ApplicationData), row.text(Column::Dialled));

@@ -10,7 +10,7 @@ use crate::cdr::columns::{Column, Names};
 use crate::cdr::legs::{Leg, LegKind, Link};
 use crate::cdr::row::Row;
 use crate::rows::{Field, bare};
-use crate::values::Wrong;
+use crate::values::RowError;
 
 pub(super) const NAMES: Names = &[
     (Column::CallId, "uuid xml_cdr_uuid cc_member_session_uuid"),
@@ -43,7 +43,7 @@ pub(super) fn implied_header(row: &[Field<'_>]) -> Option<String> {
         .then(|| names.to_owned())
 }
 
-pub(super) fn leg(row: &Row<'_>) -> Result<Leg, Wrong> {
+pub(super) fn leg(row: &Row<'_>) -> Result<Leg, RowError> {
     let mut timing = row.timing(None)?;
     let queued = row.time(Column::QueuedAt, None)?.is_some();
     if queued {

@@ -7,7 +7,7 @@ use crate::cdr::columns::Column;
 use crate::cdr::legs::Leg;
 use crate::cdr::row::Row;
 use crate::rows::bare;
-use crate::values::Wrong;
+use crate::values::RowError;
 
 /// Outcomes that only say that an agent answered, and so are not imported as results.
 const ANSWERED: &str = "answered answer normalclearing yes y true 1 ja angenommen beantwortet";
@@ -23,7 +23,7 @@ const LIKELY_ABANDONED: &str = "busy userbusy besetzt failed congestion chanunav
 const LIKELY_FLOWED_OUT: &str =
     "flowedout overflow overflowed timeout timedout voicemail exitwithtimeout exitwithkey exitempty";
 
-pub(super) fn leg(row: &Row<'_>) -> Result<Leg, Wrong> {
+pub(super) fn leg(row: &Row<'_>) -> Result<Leg, RowError> {
     let timing = row.timing(None)?;
     let (queue, agent) = (row.text(Column::Queue), row.text(Column::Agent));
     let status = bare(outcome_text(row));

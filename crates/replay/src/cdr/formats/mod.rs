@@ -11,7 +11,7 @@ use super::columns::Names;
 use super::legs::Leg;
 use super::row::Row;
 use crate::rows::Field;
-use crate::values::Wrong;
+use crate::values::RowError;
 
 /// A number with so many digits is external.
 const EXTERNAL_DIGITS: usize = 7;
@@ -70,7 +70,7 @@ impl Format {
         }
     }
 
-    pub(super) fn leg(self, row: &Row<'_>) -> Result<Leg, Wrong> {
+    pub(super) fn leg(self, row: &Row<'_>) -> Result<Leg, RowError> {
         match self {
             Self::Generic => generic::leg(row),
             Self::Asterisk => asterisk::leg(row),

@@ -8,7 +8,7 @@ use crate::cdr::call::{Handling, Outcome};
 use crate::cdr::columns::{Column, Names};
 use crate::cdr::legs::Leg;
 use crate::cdr::row::Row;
-use crate::values::{Wrong, span};
+use crate::values::{RowError, span};
 
 pub(super) const NAMES: Names = &[
     (Column::CallId, "uniqueid"),
@@ -35,7 +35,7 @@ const FLOWED_OUT: [&str; 9] =
     ["TIMEOT", "AFTHRS", "NANQUE", "MAXCAL", "HXFER", "QVMAIL", "HOLDTO", "WAITTO", "CLOSOP"];
 const IN_PROGRESS: [&str; 3] = ["LIVE", "QUEUE", "INCALL"];
 
-pub(super) fn leg(row: &Row<'_>) -> Result<Leg, Wrong> {
+pub(super) fn leg(row: &Row<'_>) -> Result<Leg, RowError> {
     let mut timing = row.timing(None)?;
     let (user, status, queue) = (row.text(Column::Agent), row.text(Column::Outcome), row.text(Column::Queue));
     if row.header.has(Column::AnsweredAt) && timing.answer.is_none() {
