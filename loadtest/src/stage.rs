@@ -9,7 +9,9 @@ use serde_json::{Value, json};
 use tokio::task::JoinSet;
 use trunkline_rig::http::{Rest, list, text};
 use trunkline_rig::sipp::{self, Caller, Phone, Sipp};
-use trunkline_rig::{Cluster, Ear, Failure, Heard, Held, PATIENCE, Shape, unix_ms, until};
+use trunkline_rig::{
+    AudioProbe, Cluster, ClusterGuard, Failure, PATIENCE, ReceivedAudio, Shape, unix_ms, until,
+};
 
 use crate::facts::History;
 use crate::plan::{AGENTS, Intent, OPERATOR_KEY, Plan, PlannedCall, prompt_ms};
@@ -48,7 +50,7 @@ pub struct Stage {
     /// The plan.
     pub plan: Plan,
     /// The cluster.
-    pub cluster: Held,
+    pub cluster: ClusterGuard,
     /// The operator's view.
     pub operator: Rest,
     phones: Vec<Sipp>,
@@ -62,7 +64,7 @@ pub struct Evidence {
     /// By the plan's order.
     pub callers: Vec<CallerLog>,
     /// By the plan's order; empty for calls that were refused.
-    pub heard: Vec<Heard>,
+    pub heard: Vec<ReceivedAudio>,
     /// By agent.
     pub agents: Vec<AgentLog>,
     /// By agent.
@@ -92,7 +94,7 @@ impl Shift {
 ///
 /// # Errors
 /// When either fails; the message says what, and where to look.
-pub async fn start(options: &Options) -> Result<Held, Failure> {
+pub async fn start(options: &Options) -> Result<ClusterGuard, Failure> {
     match options.shape.brokers {
         0 => say("starting all services in one process"),
         count => say(&format!("starting {count} of Apache Kafka's brokers, then a process a service")),
@@ -109,7 +111,7 @@ impl Stage {
     ///
     /// # Errors
     /// When any of it fails; the message says what, and where to look.
-    pub async fn open(options: Options, cluster: Held) -> Result<Self, Failure> {
+    pub async fn open(options: Options, cluster: ClusterGuard) -> Result<Self, Failure> {
         let greeting_ms = |prompt: &str| prompt_ms(&options.prompt_dir, prompt);
         let plan = Plan::new(options.seed, options.call_count, greeting_ms);
         let operator = cluster.rest(OPERATOR_KEY);
@@ -153,7 +155,7 @@ impl Stage {
         }
         let mut evidence = Evidence {
             callers: vec![CallerLog::default(); self.plan.calls.len()],
-            heard: vec![Heard::default(); self.plan.calls.len()],
+            heard: vec![ReceivedAudio::default(); self.plan.calls.len()],
             ..Evidence::default()
         };
         while let Some(joined) = callers.join_next().await {
@@ -295,8 +297,12 @@ pub async fn agent_does(operator: &Rest, agent_id: &str, verb: &str, body: Value
 }
 
 /// One call, from its beginning to its end.
-async fn caller(server: &str, dir: &Path, call: PlannedCall) -> Result<(usize, CallerLog, Heard), Failure> {
-    let ear = Ear::open(call.tone_hz).await?;
+async fn caller(
+    server: &str,
+    dir: &Path,
+    call: PlannedCall,
+) -> Result<(usize, CallerLog, ReceivedAudio), Failure> {
+    let ear = AudioProbe::open(call.tone_hz).await?;
     let caller = Caller {
         number: &call.caller,
         dialled: call.dialled.number,

@@ -6,7 +6,7 @@ use rdkafka::ClientConfig;
 use rdkafka::consumer::{BaseConsumer, Consumer};
 use rdkafka::error::KafkaError;
 use rustix::process::Signal;
-use trunkline_rig::{Broker, Cluster, Failure, Process, State, Way, join_sites, until};
+use trunkline_rig::{Broker, Cluster, Failure, PartitionDirection, Process, State, join_sites, until};
 
 use crate::raft::netns;
 
@@ -281,8 +281,8 @@ impl Deed {
     ) -> Result<(), Failure> {
         let signal = match self {
             Self::Nothing => return Ok(()),
-            Self::CutOff => return cluster.cut_off(0, Way::Both, phones),
-            Self::CutOffOneWay => return cluster.cut_off(0, Way::Out, phones),
+            Self::CutOff => return cluster.cut_off(0, PartitionDirection::Both, phones),
+            Self::CutOffOneWay => return cluster.cut_off(0, PartitionDirection::Out, phones),
             Self::Kill | Self::Forget | Self::WrongClock => Signal::KILL,
             Self::Pause | Self::Vanish => Signal::STOP,
         };

@@ -20,7 +20,7 @@ use std::time::{Duration, Instant};
 
 use clap::Parser;
 use serde_json::json;
-use trunkline_rig::{Alone, Failure, SITES, Shape, beside_us, interrupted, tell_sites_apart};
+use trunkline_rig::{DirectoryLock, Failure, SITES, Shape, beside_us, interrupted, tell_sites_apart};
 
 use crate::faults::{FAULTS, Fault, Whom};
 use crate::repeat::REPEAT_COUNT_MAX;
@@ -167,7 +167,7 @@ async fn run(args: RunArgs) -> Result<bool, Failure> {
         rows.push(Row::of_voters(options.round.name, outcome.seconds, outcome.asked_count, &failed));
     }
     if args.names.iter().any(|name| ["all", taking_over::NAME].contains(&name.as_str())) {
-        let _alone = Alone::in_dir(&args.dir)?;
+        let _alone = DirectoryLock::in_dir(&args.dir)?;
         let outcome = tokio::select! {
             biased;
             () = interrupted() => return Err(Failure::new("interrupted")),
@@ -245,7 +245,7 @@ async fn calls(
     program: &Path,
     rows: &mut Vec<Row>,
 ) -> Result<(), Failure> {
-    let _alone = Alone::in_dir(&args.dir)?;
+    let _alone = DirectoryLock::in_dir(&args.dir)?;
     let brokers = if args.brokers == "3" { 3 } else { 1 };
     let sites = faults.iter().any(|fault| fault.needs_sites());
     let shape = match sites {

@@ -9,7 +9,7 @@ use trunkline_loadtest::stage::{agent_does, phone, phone_at};
 use trunkline_loadtest::withheld::Withheld;
 use trunkline_rig::http::{Rest, list, text};
 use trunkline_rig::sipp::Sipp;
-use trunkline_rig::{Cluster, Failure, Held, Shape, Trunkline, clear, unix_ms, within};
+use trunkline_rig::{Cluster, ClusterGuard, Failure, Shape, Trunkline, clear, unix_ms, within};
 
 use crate::alive::Alive;
 use crate::faults::{Fault, Whom, without_beginning};
@@ -43,7 +43,7 @@ const SETTLED_WITHIN: Duration = Duration::from_secs(60);
 /// A running cluster with agents at work.
 pub struct Scene {
     /// Its processes.
-    pub cluster: Held,
+    pub cluster: ClusterGuard,
     /// The command line, on the cluster's directory.
     pub trunkline: Trunkline,
     /// The operator's view.

@@ -8,7 +8,7 @@ use std::time::Duration;
 use tokio::task::JoinSet;
 use trunkline_loadtest::plan::OPEN;
 use trunkline_rig::sipp::{self, Message};
-use trunkline_rig::{Ear, Failure, PATIENCE, unix_ms};
+use trunkline_rig::{AudioProbe, Failure, PATIENCE, unix_ms};
 
 use crate::scene::Scene;
 
@@ -150,7 +150,7 @@ struct Caller {
 
 impl Caller {
     async fn call(self) -> Result<Call, Failure> {
-        let ear = Ear::open(self.tone_hz).await?;
+        let ear = AudioProbe::open(self.tone_hz).await?;
         let placed_at = unix_ms();
         let caller = sipp::Caller {
             number: &self.number,

@@ -76,7 +76,7 @@ pub struct Cluster {
 
 /// A guard that kills its cluster when it is dropped.
 #[derive(Debug)]
-pub struct Held {
+pub struct ClusterGuard {
     cluster: Cluster,
     left: bool,
 }
@@ -143,7 +143,7 @@ impl Cluster {
         program: &Path,
         places: Vec<Place>,
         settings: &[&str],
-    ) -> Result<Held, Failure> {
+    ) -> Result<ClusterGuard, Failure> {
         std::fs::create_dir_all(dir)?;
         let held = layout::voters(dir.canonicalize()?, &program.canonicalize()?, places, settings)?.hold();
         for process in &held.processes {
@@ -166,8 +166,8 @@ impl Cluster {
     }
 
     /// Ends it with this program, also when that gives up or fails.
-    pub fn hold(self) -> Held {
-        Held { cluster: self, left: false }
+    pub fn hold(self) -> ClusterGuard {
+        ClusterGuard { cluster: self, left: false }
     }
 
     /// The command line on its directory.
@@ -366,14 +366,14 @@ impl Cluster {
     }
 }
 
-impl Held {
+impl ClusterGuard {
     /// Lets it run on when this program ends.
     pub fn leave(mut self) {
         self.left = true;
     }
 }
 
-impl Deref for Held {
+impl Deref for ClusterGuard {
     type Target = Cluster;
 
     fn deref(&self) -> &Cluster {
@@ -381,7 +381,7 @@ impl Deref for Held {
     }
 }
 
-impl Drop for Held {
+impl Drop for ClusterGuard {
     fn drop(&mut self) {
         if self.left {
             return;

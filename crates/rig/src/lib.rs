@@ -5,18 +5,18 @@
 //! | a cluster: all services in one process, a process a service over Apache Kafka, or the voters of agent-state alone | [`Cluster`] |
 //! | one process of it: where it answers and logs; kill, pause, start again | [`Process`] |
 //! | the command line on a data directory | [`Trunkline`] |
-//! | callers and phones, played by sipp | [`sipp`]; what callers say and hear, [`Ear`] |
+//! | callers and phones, played by sipp | [`sipp`]; what callers say and hear, [`AudioProbe`] |
 //! | REST, metrics and health | [`http`] |
 //! | waiting for what must happen | [`until`] |
 //!
-//! Everything listens on loopback, on [`Ports`] that nothing else is given. What a program started through a [`Held`] cluster
+//! Everything listens on loopback, on [`Ports`] that nothing else is given. What a program started through a [`ClusterGuard`] cluster
 //! or a [`sipp::Sipp`] ends with it.
 
-mod alone;
+mod audio_probe;
 mod brokers;
 mod caught_up;
 mod cluster;
-mod ear;
+mod directory_lock;
 pub mod http;
 mod layout;
 mod machine;
@@ -31,17 +31,17 @@ mod wait;
 
 use std::time::{SystemTime, UNIX_EPOCH};
 
-pub use self::alone::Alone;
+pub use self::audio_probe::{AudioProbe, ReceivedAudio, tone_share};
 pub use self::brokers::{Broker, Brokers};
 pub use self::caught_up::caught_up;
-pub use self::cluster::{Cluster, Held, Shape, clear};
-pub use self::ear::{Ear, Heard, tone_share};
+pub use self::cluster::{Cluster, ClusterGuard, Shape, clear};
+pub use self::directory_lock::DirectoryLock;
 pub use self::layout::Place;
 pub use self::machine::machine;
 pub use self::ports::Ports;
 pub use self::process::{Process, State, cpu_ms};
 pub use self::secure::ADMIN;
-pub use self::site::{SITES, Way, join_sites, tell_sites_apart};
+pub use self::site::{PartitionDirection, SITES, join_sites, tell_sites_apart};
 pub use self::trunkline::{Output, Trunkline, beside_us};
 pub use self::wait::{PATIENCE, until, within};
 

@@ -1,6 +1,6 @@
 //! Three sites on one machine.
 //!
-//! The processes of a site run in a group of their own, by which a firewall recognises their packets ([`Way`]).
+//! The processes of a site run in a group of their own, by which a firewall recognises their packets ([`PartitionDirection`]).
 
 use std::process::Command;
 
@@ -14,7 +14,7 @@ const TABLE: &str = "inet trunkline_sites";
 
 /// The direction in which traffic between a site and the others is blocked.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Way {
+pub enum PartitionDirection {
     /// Nothing passes.
     Both,
     /// The others get nothing from the site. It still gets their packets.
@@ -60,7 +60,7 @@ impl Cluster {
     ///
     /// # Errors
     /// When the firewall refuses the rules, as outside a network of our own.
-    pub fn cut_off(&self, site: usize, way: Way, phones: &[Vec<u16>]) -> Result<(), Failure> {
+    pub fn cut_off(&self, site: usize, way: PartitionDirection, phones: &[Vec<u16>]) -> Result<(), Failure> {
         let of = |site: usize| -> Result<String, Failure> {
             let mut ports = self.ports_at(site)?;
             ports.extend(phones.get(site).into_iter().flatten());
@@ -78,7 +78,7 @@ impl Cluster {
         let mut rules = Vec::new();
         for other in (0..SITES.len()).filter(|other| *other != site) {
             rules.extend(drops(site, other)?);
-            if way == Way::Both {
+            if way == PartitionDirection::Both {
                 rules.extend(drops(other, site)?);
             }
         }

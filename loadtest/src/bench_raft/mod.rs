@@ -23,7 +23,7 @@ use std::time::{Duration, Instant};
 
 use hdrhistogram::Histogram;
 use serde::Serialize;
-use trunkline_rig::{Alone, Cluster, Failure, Place, machine};
+use trunkline_rig::{Cluster, DirectoryLock, Failure, Place, machine};
 
 use self::etcd::Etcd;
 use self::seats::{Agent, Key, Seat, Sizes};
@@ -101,7 +101,7 @@ pub async fn run(options: Options, out: &mut (dyn Write + Send)) -> Result<bool,
 }
 
 async fn measured(options: &Options, out: &mut (dyn Write + Send)) -> Result<bool, Failure> {
-    let _alone = Alone::in_dir(&options.dir)?;
+    let _alone = DirectoryLock::in_dir(&options.dir)?;
     if options.dir.exists() {
         std::fs::remove_dir_all(&options.dir)?;
     }

@@ -12,7 +12,7 @@ use rdkafka::ClientConfig;
 use rdkafka::consumer::{BaseConsumer, Consumer};
 use serde_json::{Value, json};
 use trunkline_rig::http::text;
-use trunkline_rig::{Cluster, Failure, Held, Process, Shape, State, clear, machine, within};
+use trunkline_rig::{Cluster, ClusterGuard, Failure, Process, Shape, State, clear, machine, within};
 use trunkline_runtime::event_log::settings::{LogSettings, log_settings};
 use trunkline_runtime::event_log::{KafkaLog, SharedLog};
 
@@ -103,7 +103,7 @@ pub async fn run(options: Options, out: &mut impl Write) -> Result<bool, Failure
 }
 
 /// A cluster that has folded a long history, with the number of its facts.
-async fn aged(options: &Options) -> Result<(Held, u64), Failure> {
+async fn aged(options: &Options) -> Result<(ClusterGuard, u64), Failure> {
     let cluster = made(&options.dir, options).await?;
     cluster.archive(0, None)?;
     let call_count = options.fact_count.div_ceil(history::FACTS);
@@ -120,7 +120,7 @@ async fn aged(options: &Options) -> Result<(Held, u64), Failure> {
 }
 
 /// The cluster of the last run.
-async fn old(options: &Options) -> Result<(Held, u64), Failure> {
+async fn old(options: &Options) -> Result<(ClusterGuard, u64), Failure> {
     let fact_count =
         std::fs::read_to_string(options.dir.join(FACTS))?.trim().parse().map_err(Failure::new)?;
     let mut cluster = Cluster::open(&options.dir.join("data"))?;
@@ -130,7 +130,7 @@ async fn old(options: &Options) -> Result<(Held, u64), Failure> {
     Ok((cluster, fact_count))
 }
 
-async fn made(dir: &Path, options: &Options) -> Result<Held, Failure> {
+async fn made(dir: &Path, options: &Options) -> Result<ClusterGuard, Failure> {
     let shape = Shape { voters: 1, brokers: 1, media: 1, routing: 1, ..Shape::default() };
     Ok(Cluster::make(&dir.join("data"), &options.program, shape).await?.hold())
 }

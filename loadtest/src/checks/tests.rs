@@ -36,7 +36,7 @@ fn plan_and_evidence() -> (Plan, Evidence) {
                 message("BYE", None, false, 5_000),
             ],
         }],
-        heard: vec![trunkline_rig::Heard::default()],
+        heard: vec![trunkline_rig::ReceivedAudio::default()],
         agents: vec![AgentLog::default(); AGENTS.len()],
         shifts: vec![shift(10_000); AGENTS.len()],
         withheld_ms: 0,

@@ -20,7 +20,7 @@ use serde_json::{Value, json};
 use trunkline_loadtest::facts::{each_fact, open_to_read};
 use trunkline_loadtest::floor::Floor;
 use trunkline_proto::agent_state::v1::{AgentActivity, ListAgentsRequest};
-use trunkline_rig::{Alone, Cluster, Failure, machine};
+use trunkline_rig::{Cluster, DirectoryLock, Failure, machine};
 
 use self::deeds::{Deed, Ground};
 use self::disks::Disks;
@@ -201,7 +201,7 @@ pub fn enter(rounds: &[Options], faults: &[&Fault]) -> Result<(), Failure> {
 /// When the round cannot be begun, or its logs not be read.
 pub async fn play(options: &Options) -> Result<Outcome, Failure> {
     let (began, round) = (Instant::now(), options.round);
-    let _alone = Alone::in_dir(&options.dir)?;
+    let _alone = DirectoryLock::in_dir(&options.dir)?;
     if options.dir.exists() {
         std::fs::remove_dir_all(&options.dir)?;
     }

@@ -5,7 +5,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use serde_json::Value;
-use trunkline_rig::{Failure, Held, Process, until};
+use trunkline_rig::{ClusterGuard, Failure, Process, until};
 
 use super::load::{Chance, Load, RECOVERED_WITHIN};
 
@@ -26,7 +26,7 @@ pub struct Blow {
 
 /// A round under way.
 pub struct Stage {
-    pub voters: Held,
+    pub voters: ClusterGuard,
     pub load: Arc<Load>,
     pub chance: Chance,
     /// Where the round keeps its files.

@@ -15,7 +15,7 @@ use tonic::Status;
 use trunkline_loadtest::facts::History;
 use trunkline_proto::agent_state::v1 as api;
 use trunkline_rig::http::{field, int, list};
-use trunkline_rig::{Cluster, Failure, Held, Shape, clear, unix_ms, within};
+use trunkline_rig::{Cluster, ClusterGuard, Failure, Shape, clear, unix_ms, within};
 use trunkline_runtime::agent_state_client::AgentStateClient;
 use trunkline_runtime::clock::Clock;
 use trunkline_runtime::id_generator::IdGenerator;
@@ -137,7 +137,7 @@ pub async fn play(dir: &Path, program: &Path) -> Result<Outcome, Failure> {
 }
 
 /// Signs the agents in, each with its phone.
-async fn sign_in(cluster: &Held, agents: &[Party]) -> Result<(), Failure> {
+async fn sign_in(cluster: &ClusterGuard, agents: &[Party]) -> Result<(), Failure> {
     let client = AgentStateClient::new(&cluster.grpc("agent-state"), IdGenerator::system(Clock::system()));
     for (nth, phone) in agents.iter().enumerate() {
         let (number, agent_id) = (nth + 1, format!("agt_{}", nth + 1));
@@ -163,7 +163,7 @@ async fn sign_in(cluster: &Held, agents: &[Party]) -> Result<(), Failure> {
 
 /// Each caller with its agent, when all of them talk.
 async fn pairs<'a>(
-    cluster: &Held,
+    cluster: &ClusterGuard,
     callers: &'a [Party],
     agents: &'a [Party],
 ) -> Result<Vec<(&'a Party, &'a Party)>, Failure> {
@@ -199,7 +199,7 @@ fn silence(heard_at: &[i64], hit_at: i64, gone_at: i64) -> Option<i64> {
 }
 
 async fn judge(
-    cluster: &Held,
+    cluster: &ClusterGuard,
     pairs: &[(&Party, &Party)],
     (hit_at, gone_at): (i64, i64),
     began: Instant,

@@ -10,7 +10,7 @@ use std::time::Duration;
 use tokio::net::UdpSocket;
 use tokio::task::JoinHandle;
 use trunkline_loadtest::bench_call::message::Message;
-use trunkline_rig::{Ear, Failure, Heard, tone_share};
+use trunkline_rig::{AudioProbe, Failure, ReceivedAudio, tone_share};
 
 /// How much of a packet is the tone of a party, when it comes from there.
 const TONE_SHARE_MIN: f64 = 0.8;
@@ -27,7 +27,7 @@ pub struct Party {
     pub local: SocketAddr,
     /// Its tone.
     pub tone_hz: u32,
-    ear: Arc<Ear>,
+    ear: Arc<AudioProbe>,
     line: Arc<Line>,
     task: JoinHandle<()>,
 }
@@ -71,7 +71,7 @@ impl Party {
     pub async fn open(tone_hz: u32) -> Result<Self, Failure> {
         let socket = UdpSocket::bind(("127.0.0.1", 0)).await?;
         let local = socket.local_addr()?;
-        let ear = Arc::new(Ear::open(tone_hz).await?);
+        let ear = Arc::new(AudioProbe::open(tone_hz).await?);
         let line = Arc::new(Line { socket, local, dialog: Mutex::default(), branch: AtomicU32::new(0) });
         let task = tokio::spawn(listen(Arc::clone(&line), Arc::clone(&ear)));
         Ok(Self { local, tone_hz, ear, line, task })
@@ -137,7 +137,7 @@ impl Party {
 
     /// When it heard a tone, as Unix times in ms.
     pub fn heard_at(&self, tone_hz: u32) -> Vec<i64> {
-        let Heard { packets, .. } = self.ear.heard();
+        let ReceivedAudio { packets, .. } = self.ear.heard();
         let that = packets.into_iter().filter(|(_, _, audio)| tone_share(audio, tone_hz) > TONE_SHARE_MIN);
         that.map(|(at, ..)| at).collect()
     }
@@ -203,7 +203,7 @@ fn audio_of(datagram: &[u8]) -> Option<SocketAddr> {
     format!("{}:{}", ip.trim(), audio.split(' ').next()?).parse().ok()
 }
 
-async fn listen(line: Arc<Line>, ear: Arc<Ear>) {
+async fn listen(line: Arc<Line>, ear: Arc<AudioProbe>) {
     let mut buffer = [0; 4_096];
     loop {
         let Ok((length, source)) = line.socket.recv_from(&mut buffer).await else { continue };
@@ -223,7 +223,7 @@ enum Answer {
     Request(String, String),
 }
 
-fn take(line: &Line, ear: &Ear, datagram: &[u8]) -> Option<Answer> {
+fn take(line: &Line, ear: &AudioProbe, datagram: &[u8]) -> Option<Answer> {
     let message = Message::parse(datagram)?;
     let call_id = message.header("call-id")?;
     let mut dialog = line.dialog();

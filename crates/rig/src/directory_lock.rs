@@ -10,9 +10,9 @@ use crate::Failure;
 
 /// An exclusive lock on a directory, held until it is dropped or the process ends in any way.
 #[derive(Debug)]
-pub struct Alone(#[expect(dead_code, reason = "holds the lock")] File);
+pub struct DirectoryLock(#[expect(dead_code, reason = "holds the lock")] File);
 
-impl Alone {
+impl DirectoryLock {
     /// Takes a directory, which need not be there. The lock is a file beside it, so that it may be emptied.
     ///
     /// # Errors
@@ -44,11 +44,11 @@ mod tests {
     fn a_directory_is_taken_once_at_a_time() {
         let dir = tempfile::tempdir().unwrap();
         let (one, other) = (dir.path().join("one"), dir.path().join("other"));
-        let held = Alone::in_dir(&one).unwrap();
-        let refused = Alone::in_dir(&one).unwrap_err().to_string();
+        let held = DirectoryLock::in_dir(&one).unwrap();
+        let refused = DirectoryLock::in_dir(&one).unwrap_err().to_string();
         assert!(refused.contains("is in use by another run"), "{refused}");
-        Alone::in_dir(&other).unwrap();
+        DirectoryLock::in_dir(&other).unwrap();
         drop(held);
-        Alone::in_dir(&one).unwrap();
+        DirectoryLock::in_dir(&one).unwrap();
     }
 }

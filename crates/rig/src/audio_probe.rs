@@ -15,7 +15,7 @@ const HEADER_LEN: usize = 12;
 
 /// The audio that was received.
 #[derive(Debug, Clone, Default)]
-pub struct Heard {
+pub struct ReceivedAudio {
     /// Packets, with the Unix time of their arrival in ms and their payload type and payload.
     pub packets: Vec<(i64, u8, Vec<u8>)>,
     /// Packets said.
@@ -23,15 +23,15 @@ pub struct Heard {
 }
 
 /// A caller's audio; speaks from the first packet heard on, to where that came from, or to where it is told.
-pub struct Ear {
+pub struct AudioProbe {
     /// Where it listens.
     pub port: u16,
     told: Arc<Mutex<Option<SocketAddr>>>,
-    heard: Arc<Mutex<Heard>>,
+    heard: Arc<Mutex<ReceivedAudio>>,
     task: JoinHandle<()>,
 }
 
-impl Ear {
+impl AudioProbe {
     /// Opens a socket and begins to listen.
     ///
     /// # Errors
@@ -39,7 +39,7 @@ impl Ear {
     pub async fn open(tone_hz: u32) -> std::io::Result<Self> {
         let socket = UdpSocket::bind(("127.0.0.1", 0)).await?;
         let port = socket.local_addr()?.port();
-        let heard = Arc::new(Mutex::new(Heard::default()));
+        let heard = Arc::new(Mutex::new(ReceivedAudio::default()));
         let told = Arc::default();
         let task = tokio::spawn(converse(socket, tone_hz, heard.clone(), Arc::clone(&told)));
         Ok(Self { port, told, heard, task })
@@ -51,7 +51,7 @@ impl Ear {
     }
 
     /// What was heard so far.
-    pub fn heard(&self) -> Heard {
+    pub fn heard(&self) -> ReceivedAudio {
         self.heard.lock().unwrap_or_else(PoisonError::into_inner).clone()
     }
 
@@ -61,7 +61,7 @@ impl Ear {
     }
 
     /// Ends it and gives what was heard.
-    pub fn close(self) -> Heard {
+    pub fn close(self) -> ReceivedAudio {
         self.task.abort();
         self.heard()
     }
@@ -70,7 +70,7 @@ impl Ear {
 async fn converse(
     socket: UdpSocket,
     tone_hz: u32,
-    heard: Arc<Mutex<Heard>>,
+    heard: Arc<Mutex<ReceivedAudio>>,
     told: Arc<Mutex<Option<SocketAddr>>>,
 ) {
     let mut buffer = [0; 2_048];
@@ -172,7 +172,7 @@ mod tests {
 
     #[tokio::test]
     async fn an_ear_answers_whom_it_hears_and_keeps_what_it_heard() {
-        let ear = Ear::open(400).await.unwrap();
+        let ear = AudioProbe::open(400).await.unwrap();
         let peer = UdpSocket::bind(("127.0.0.1", 0)).await.unwrap();
         peer.send_to(b"no audio", ("127.0.0.1", ear.port)).await.unwrap();
         peer.send_to(&tone_packet(&tone(650), 650, 0), ("127.0.0.1", ear.port)).await.unwrap();
