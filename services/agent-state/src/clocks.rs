@@ -17,7 +17,7 @@ use trunkline_runtime::clock::Clock;
 use trunkline_runtime::health::Component;
 
 use crate::config::Config;
-use crate::raft::{ANSWER_TIME_MAX, Asker, Consensus, majority_of};
+use crate::raft::{ANSWER_TIME_MAX, Consensus, PeerPoller, majority_of};
 
 /// The pause between two comparisons.
 const ROUND: Duration = Duration::from_secs(1);
@@ -109,7 +109,7 @@ impl Trust {
 pub struct Clocks(Arc<Shared>);
 
 struct Shared {
-    afresh: Afresh,
+    afresh: ClockFactory,
     skew_max: Millis,
     /// What commands are stamped by. It never goes back, so it is replaced when what it told was wrong.
     told: watch::Sender<Clock>,
@@ -119,11 +119,11 @@ struct Shared {
 }
 
 /// Creates a clock of this machine that is independent of the times that earlier ones returned.
-pub type Afresh = Arc<dyn Fn() -> Clock + Send + Sync>;
+pub type ClockFactory = Arc<dyn Fn() -> Clock + Send + Sync>;
 
 impl Clocks {
     /// `clock` is what is stamped by until a comparison says otherwise; it may be `skew_max` ahead of the other voters'.
-    pub fn new(clock: Clock, afresh: Afresh, skew_max: Millis) -> Self {
+    pub fn new(clock: Clock, afresh: ClockFactory, skew_max: Millis) -> Self {
         let (told, _) = watch::channel(clock);
         let (trust, _) = watch::channel(Trust::Waits);
         Self(Arc::new(Shared { afresh, skew_max, told, trust, wanted: Notify::new() }))
@@ -197,7 +197,7 @@ impl Clocks {
     }
 
     /// Takes a comparison into account; returns what was known before it.
-    fn compared(&self, compared: &Compared, began: &Began) -> Trust {
+    fn compared(&self, compared: &Compared, began: &RoundStart) -> Trust {
         let before = self.trust();
         // A clock that was found ahead is trusted again only well within the bound, so that a clock at the bound does not flap.
         let skew_max = match before {
@@ -242,7 +242,7 @@ struct Compared {
 }
 
 /// The clock readings at the start of a round.
-struct Began {
+struct RoundStart {
     at: Instant,
     told: Timestamp,
     wall: Timestamp,
@@ -254,12 +254,16 @@ struct Began {
 /// election and leads only while it agrees.
 pub async fn keep(config: &Config, consensus: &Consensus, component: &Component) -> std::convert::Infallible {
     let clocks = consensus.clocks();
-    let mut asker = Asker::new(consensus);
+    let mut asker = PeerPoller::new(consensus);
     let started = Instant::now();
     loop {
         let others = consensus.others().unwrap_or_else(|| config.others().cloned().collect());
-        let began =
-            Began { at: Instant::now(), told: clocks.now(), wall: clocks.wall(), waited: started.elapsed() };
+        let began = RoundStart {
+            at: Instant::now(),
+            told: clocks.now(),
+            wall: clocks.wall(),
+            waited: started.elapsed(),
+        };
         let grace = if clocks.trust().waits() { GRACE } else { ANSWER_TIME_MAX };
         let told = asker.ask_all(&others, grace, majority_of(&others)).await;
         let offsets = told.iter().map(|(_, it)| it.offset).collect();
@@ -318,7 +322,7 @@ mod tests {
 
     /// One round in which every other voter's clock stands at `theirs`, or no voter answers.
     fn round(clocks: &Clocks, others: usize, theirs: Option<i64>, waited: Duration) -> Trust {
-        let began = Began { at: Instant::now(), told: clocks.now(), wall: clocks.wall(), waited };
+        let began = RoundStart { at: Instant::now(), told: clocks.now(), wall: clocks.wall(), waited };
         let offsets = theirs.map_or(Vec::new(), |at| vec![Timestamp(at).since(began.wall); others]);
         clocks.compared(&Compared { offsets, voter_count: others + 1 }, &began);
         clocks.trust()

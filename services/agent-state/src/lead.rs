@@ -18,8 +18,8 @@ use trunkline_runtime::id_generator::IdGenerator;
 
 use crate::codes::Codes;
 use crate::outbox::{Outbox, OutboxError};
-use crate::raft::{ANSWER_TIME_MAX, Asker, Consensus, Party, ProposeError, Told};
-use crate::roster::{Lines, define_roster, has_call, let_finish, roster};
+use crate::raft::{ANSWER_TIME_MAX, Consensus, Party, PeerPoller, PeerReport, ProposeError};
+use crate::roster::{DeviceOwners, define_roster, has_call, let_finish, roster};
 
 /// The pause before something that failed is tried again.
 const PAUSE: Duration = Duration::from_millis(500);
@@ -103,7 +103,7 @@ impl Leading {
     /// command, and so would the group if that were a majority.
     async fn raise_feature_level(&self) {
         let wanted = self.consensus.feature_level_max();
-        let mut asker = Asker::new(&self.consensus);
+        let mut asker = PeerPoller::new(&self.consensus);
         let mut waited = 0;
         while self.consensus.feature_level() < wanted {
             let others = self.consensus.others().unwrap_or_default();
@@ -204,7 +204,7 @@ impl Leading {
         reader
             .fold_to_end(|delivered| delivered.outcome.facts.iter().for_each(|fact| directory.fold(fact)))
             .await?;
-        let mut lines = Lines::default();
+        let mut lines = DeviceOwners::default();
         loop {
             let now = self.consensus.clocks().now();
             self.codes.learn(&directory, now);
@@ -250,7 +250,7 @@ impl Leading {
     async fn define(
         &self,
         directory: &Directory,
-        lines: &mut Lines,
+        lines: &mut DeviceOwners,
         now: Timestamp,
     ) -> (bool, BTreeSet<AgentId>) {
         let mut wanted = roster(directory, now, self.log.cell_count());
@@ -297,7 +297,7 @@ impl Leading {
 }
 
 /// The voters that do not take part in rules of a level, each with why.
-fn behind(voters: &[String], told: &[(String, Told)], level: u32) -> Vec<String> {
+fn behind(voters: &[String], told: &[(String, PeerReport)], level: u32) -> Vec<String> {
     let why = |voter: &String| match told.iter().find(|(address, _)| address == voter) {
         Some((_, told)) if told.feature_level >= level => None,
         Some((_, told)) => Some(format!("{voter} takes part up to level {}", told.feature_level)),
@@ -317,7 +317,7 @@ mod tests {
     fn newer_rules_wait_for_whoever_does_not_know_them_or_does_not_tell() {
         let voters = ["a:1", "b:2", "c:3"].map(str::to_owned);
         let told = |address: &str, feature_level| {
-            let told = Told {
+            let told = PeerReport {
                 offset: Millis::ZERO,
                 term: 1,
                 role: Role::Follower,

@@ -6,7 +6,7 @@
 pub mod clocks;
 mod codes;
 mod config;
-pub mod door;
+pub mod convert;
 mod lead;
 mod outbox;
 pub mod raft;
@@ -32,7 +32,7 @@ use trunkline_runtime::platform::Platform;
 use trunkline_runtime::shutdown::Shutdown;
 use trunkline_runtime::telemetry::names;
 
-use crate::clocks::{Afresh, Clocks};
+use crate::clocks::{ClockFactory, Clocks};
 use crate::codes::Codes;
 pub use crate::config::Config;
 use crate::lead::Leading;
@@ -100,7 +100,7 @@ pub async fn run_by(
     config: Config,
     listener: TcpListener,
     platform: Platform,
-    afresh: Afresh,
+    afresh: ClockFactory,
     shutdown: Shutdown,
 ) -> Result<(), AgentStateError> {
     config.check().map_err(AgentStateError::Config)?;
@@ -229,7 +229,7 @@ async fn watch(
     let telemetry = &platform.telemetry;
     // The term this replica leads in, as of the last look, and what it does in it.
     let mut led: Option<Option<u64>> = None;
-    let mut duties: Option<Duties> = None;
+    let mut duties: Option<LeaderTasks> = None;
     loop {
         let permitted = trusted.borrow_and_update().permits();
         let seen = consensus.glance(LAG_MAX);
@@ -275,7 +275,7 @@ async fn watch(
                         address: config.advertise.clone(),
                         lane_epoch_every: config.lane_epoch_every,
                     };
-                    duties = Some(Duties(tokio::spawn(leading.run())));
+                    duties = Some(LeaderTasks(tokio::spawn(leading.run())));
                 }
                 // The leader publishes; a follower has nothing to.
                 None => {
@@ -319,9 +319,9 @@ async fn watch(
 }
 
 /// The leader's duties, which end when this is dropped.
-struct Duties(tokio::task::JoinHandle<()>);
+struct LeaderTasks(tokio::task::JoinHandle<()>);
 
-impl Duties {
+impl LeaderTasks {
     /// Ends them and waits until they have: nothing they do comes later, and nothing they say of the outbox.
     async fn end(mut self) {
         self.0.abort();
@@ -333,7 +333,7 @@ impl Duties {
     }
 }
 
-impl Drop for Duties {
+impl Drop for LeaderTasks {
     fn drop(&mut self) {
         self.0.abort();
     }

@@ -97,7 +97,7 @@ pub fn define_roster(command_id: String, roster: &Roster) -> Logged {
 
 /// Which agent each registered phone belongs to. A phone registers as a SIP user, so it follows that user to another agent.
 #[derive(Debug, Default)]
-pub struct Lines {
+pub struct DeviceOwners {
     /// The SIP user as which the phones of each agent registered.
     users: BTreeMap<AgentId, String>,
     /// Phones that have another agent now, of which agent-state does not know yet.
@@ -113,7 +113,7 @@ struct Move {
     device: Device,
 }
 
-impl Lines {
+impl DeviceOwners {
     /// Notes the phones whose SIP user has another agent now. The phone of an agent that finishes its last call stays there
     /// until then. So does a phone whose SIP user no agent has: its agent can be called until the registration ends.
     pub fn look(

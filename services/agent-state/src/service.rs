@@ -16,7 +16,7 @@ use trunkline_runtime::shutdown::Shutdown;
 use trunkline_runtime::telemetry::{Telemetry, extract, names};
 
 use crate::codes::Codes;
-use crate::door;
+use crate::convert;
 use crate::raft::{Consensus, Party, ProposeError};
 use crate::view::{all_agents, all_leases};
 use crate::watch;
@@ -59,8 +59,8 @@ impl Service {
         let span = traced.then(|| self.telemetry.server_span(names::span::RAFT_APPLY, &traceparent));
         let traceparent = span.as_ref().map_or(traceparent, |span| span.traceparent());
         let logged = api::LoggedCommand { proposed_at_ms, traceparent, action: Some(action) };
-        let command = door::command(logged.clone())?;
-        if door::highest_cell(&command.action).0 >= self.cell_count {
+        let command = convert::command(logged.clone())?;
+        if convert::highest_cell(&command.action).0 >= self.cell_count {
             let message = format!("the logs have {} cells", self.cell_count);
             return Err(status_of(RejectionKind::InvalidArgument, "UNKNOWN_CELL", message));
         }
@@ -72,7 +72,7 @@ impl Service {
         {
             Ok((_, Ok(done))) => ("done", Ok(done)),
             Ok((_, Err(rejection))) => {
-                (rejection.code(), Err(door::rejected(&rejection, self.consensus.clocks().wall())))
+                (rejection.code(), Err(convert::rejected(&rejection, self.consensus.clocks().wall())))
             }
             Err(error) => ("unanswered", Err(unanswered(&error))),
         };
@@ -160,7 +160,7 @@ macro_rules! command {
         $self.minted(&mut request.command_id);
         match $self.ask($name, from, Logged::$action(request)).await? {
             $done => Ok(Response::new($response)),
-            other => Err(door::unexpected(&other)),
+            other => Err(convert::unexpected(&other)),
         }
     }};
 }
@@ -182,7 +182,7 @@ impl AgentStateService for Service {
                 let session_id = session_id.to_string();
                 Ok(Response::new(api::SignInResponse { session_id, client_sequence }))
             }
-            other => Err(door::unexpected(&other)),
+            other => Err(convert::unexpected(&other)),
         }
     }
 
@@ -271,14 +271,14 @@ impl AgentStateService for Service {
         request: Request<api::GetWrapUpDraftRequest>,
     ) -> Result<Response<api::GetWrapUpDraftResponse>, Status> {
         let request = request.into_inner();
-        let agent_id: AgentId = door::id(&request.agent_id, "agent_id")?;
-        let offer_id = door::if_said(&request.offer_id, "offer_id")?;
+        let agent_id: AgentId = convert::id(&request.agent_id, "agent_id")?;
+        let offer_id = convert::if_said(&request.offer_id, "offer_id")?;
         self.confirmed(false).await?;
         let now = self.consensus.clocks().wall();
         let view = self.consensus.machine().view();
         let agent = view.machine.state().agents.get(&agent_id).ok_or(Rejection::NotSignedIn);
         let slot = agent.and_then(|agent| agent.served_slot(offer_id));
-        let draft = slot.map_err(|rejection| door::rejected(&rejection, now))?.draft().clone();
+        let draft = slot.map_err(|rejection| convert::rejected(&rejection, now))?.draft().clone();
         Ok(Response::new(api::GetWrapUpDraftResponse { wrap_up_code: draft.code, note: draft.note }))
     }
 
@@ -361,7 +361,7 @@ impl AgentStateService for Service {
         request: Request<api::ReserveAgentsRequest>,
     ) -> Result<Response<api::ReserveAgentsResponse>, Status> {
         command!(self, request, ReserveAgents, "reserve_agents", CommandResult::Reserved { answers } =>
-            api::ReserveAgentsResponse { answers: door::answers(answers) })
+            api::ReserveAgentsResponse { answers: convert::answers(answers) })
     }
 
     async fn accept_reservation(

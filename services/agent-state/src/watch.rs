@@ -16,7 +16,7 @@ use trunkline_domain::vocabulary::AgentId;
 use trunkline_proto::agent_state::v1 as api;
 use trunkline_runtime::shutdown::Shutdown;
 
-use crate::door;
+use crate::convert;
 use crate::raft::{Changes, Consensus, Leader, ProposeError};
 use crate::service::unanswered;
 use crate::view::{agent_view, agents_of};
@@ -58,7 +58,7 @@ pub fn watch(
         applied: consensus.machine().applied(),
         changes: consensus.watch(),
         stale_ok: request.stale_ok,
-        only: door::ids(&request.agent_ids, "agent_ids")?,
+        only: convert::ids(&request.agent_ids, "agent_ids")?,
         told: None,
         after_index: request.after_index,
         waiting: VecDeque::new(),

@@ -319,7 +319,7 @@ fn nothing_on_the_way_of_an_offer_waits_for_a_tick() {
         "services/media/src/ringing.rs",
         "services/media/src/reservation.rs",
         "services/media/src/rpc.rs",
-        "services/agent-state/src/door.rs",
+        "services/agent-state/src/convert.rs",
         "services/agent-state/src/outbox.rs",
         "services/agent-state/src/raft/propose.rs",
         "crates/runtime/src/event_log/",

@@ -20,7 +20,7 @@ use openraft::async_runtime::watch::WatchReceiver;
 use tokio::time::{Instant, MissedTickBehavior};
 
 use super::Consensus;
-use super::identify::{Asker, Told};
+use super::identify::{PeerPoller, PeerReport};
 use crate::config::Config;
 
 /// How often one that leads, or must not stand, looks at itself.
@@ -30,9 +30,9 @@ const OUTCOME_TIME_MIN: Duration = Duration::from_millis(150);
 
 /// When this replica last heard from a leader or granted a vote. Cheap to clone; clones share their state.
 #[derive(Clone)]
-pub struct Pulse(Arc<Mutex<Instant>>);
+pub struct LastHeartbeat(Arc<Mutex<Instant>>);
 
-impl Pulse {
+impl LastHeartbeat {
     /// One that begins now.
     pub fn new() -> Self {
         Self(Arc::new(Mutex::new(Instant::now())))
@@ -112,7 +112,7 @@ impl Consensus {
     }
 
     async fn stand(&self) -> Infallible {
-        let mut asker = Asker::new(self);
+        let mut asker = PeerPoller::new(self);
         loop {
             let permitted = self.clocks.trust().permits().is_ok();
             let (state, deserted, voting) = {
@@ -153,10 +153,10 @@ impl Consensus {
     /// Whether a majority of the voters, this one included, has heard of no leader for longer than its lease, and has no more of
     /// the log than this one. A candidate with a shorter log would be refused, and leave a higher term that the right candidate
     /// has to overtake.
-    async fn wanted(&self, asker: &mut Asker) -> bool {
+    async fn wanted(&self, asker: &mut PeerPoller) -> bool {
         let Some(others) = self.others() else { return false };
         let (own, silent_max) = (self.log_end(), self.timing.silent_max);
-        let enough = |told: &[(String, Told)]| {
+        let enough = |told: &[(String, PeerReport)]| {
             wanted_by_majority(told.iter().map(|(_, it)| it), others.len(), silent_max, own)
         };
         enough(&asker.ask_all(&others, Duration::ZERO, enough).await)
@@ -193,13 +193,13 @@ impl Consensus {
 /// Whether those of so many other voters who told, and one that stands with this end of its log, are a majority that misses a
 /// leader and has no more of the log.
 fn wanted_by_majority<'a>(
-    told: impl Iterator<Item = &'a Told>,
+    told: impl Iterator<Item = &'a PeerReport>,
     others: usize,
     silent_max: Duration,
     own: (u64, u64),
 ) -> bool {
     // Voters of a version that does not tell decide all the same, by their votes.
-    let misses = |it: &&Told| it.silent.is_none_or(|silent| silent >= silent_max && it.log_end <= own);
+    let misses = |it: &&PeerReport| it.silent.is_none_or(|silent| silent >= silent_max && it.log_end <= own);
     (told.filter(misses).count() + 1) * 2 > others + 1
 }
 
@@ -212,7 +212,7 @@ mod tests {
 
     #[test]
     fn nobody_stands_whom_a_majority_does_not_want() {
-        let told = |(silent_ms, log_end): (Option<u64>, _)| Told {
+        let told = |(silent_ms, log_end): (Option<u64>, _)| PeerReport {
             offset: Millis::ZERO,
             term: 4,
             role: Role::Follower,

@@ -14,7 +14,7 @@ use trunkline_proto::agent_state::v1::raft_service_client::RaftServiceClient;
 
 use super::Consensus;
 use super::members::Member;
-use super::network::{self, Reach};
+use super::network::{self, Reachability};
 use crate::clocks::Clocks;
 
 /// How long an answer is waited for. Half of it is how wrong an offset can be; below the shortest election time-out, so
@@ -42,12 +42,12 @@ pub struct Identity {
     /// Whether it belongs to a formed cluster.
     pub formed: bool,
     /// What else it told; nothing when it is of a version that does not.
-    pub told: Option<Told>,
+    pub told: Option<PeerReport>,
 }
 
 /// A peer's Raft status and clock offset.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Told {
+pub struct PeerReport {
     /// How far its clock is ahead of the one it was asked by; negative when it is behind.
     pub offset: Millis,
     /// Its term.
@@ -107,7 +107,7 @@ async fn ask(
         api::RaftRole::Leader => Some(Role::Leader),
         api::RaftRole::Learner => Some(Role::Learner),
     };
-    let told = role.map(|role| Told {
+    let told = role.map(|role| PeerReport {
         offset: clocks::offset(asked_at, Timestamp(answer.answered_at_ms), heard_at),
         term: answer.term,
         role,
@@ -128,20 +128,20 @@ fn member(it: api::RaftMember) -> Member {
 }
 
 /// Whether so many have answered that, with this replica, they are a majority of it and the others.
-pub fn majority_of(others: &[String]) -> impl Fn(&[(String, Told)]) -> bool + use<> {
+pub fn majority_of(others: &[String]) -> impl Fn(&[(String, PeerReport)]) -> bool + use<> {
     let voter_count = others.len() + 1;
     move |told| (told.len() + 1) * 2 > voter_count
 }
 
 /// Polls the other voters over persistent connections.
-pub struct Asker {
+pub struct PeerPoller {
     cluster: String,
     clocks: Clocks,
-    reach: Reach,
+    reach: Reachability,
     clients: BTreeMap<String, RaftServiceClient<Channel>>,
 }
 
-impl Asker {
+impl PeerPoller {
     /// Asks for this replica.
     pub fn new(consensus: &Consensus) -> Self {
         Self {
@@ -158,8 +158,8 @@ impl Asker {
         &mut self,
         addresses: &[String],
         grace: Duration,
-        enough: impl Fn(&[(String, Told)]) -> bool,
-    ) -> Vec<(String, Told)> {
+        enough: impl Fn(&[(String, PeerReport)]) -> bool,
+    ) -> Vec<(String, PeerReport)> {
         self.clients.retain(|address, _| addresses.contains(address));
         let mut asked = JoinSet::new();
         for address in addresses {

@@ -7,13 +7,13 @@ mod admin;
 mod commits;
 mod election;
 mod identify;
-mod line;
 mod members;
 mod message;
 mod network;
 mod propose;
 mod quorum;
 mod receive;
+mod replication;
 mod server;
 mod transfer;
 pub mod types;
@@ -33,13 +33,13 @@ use trunkline_proto::agent_state::v1 as api;
 use trunkline_runtime::shutdown::Shutdown;
 
 pub use self::admin::Admin;
-use self::election::{Pulse, Timing};
-pub use self::identify::{ANSWER_TIME_MAX, Asker, Identity, Role, Told, identify, majority_of};
+use self::election::{LastHeartbeat, Timing};
+pub use self::identify::{ANSWER_TIME_MAX, Identity, PeerPoller, PeerReport, Role, identify, majority_of};
 pub use self::members::{Added, ChangeError, Member, VOTER_COUNT_MAX};
-use self::network::Reach;
+use self::network::Reachability;
 pub use self::network::cause;
 pub use self::propose::ProposeError;
-use self::propose::{Proposer, Turn};
+use self::propose::{Proposer, WriteTurn};
 use self::quorum::Quorum;
 use self::receive::Receiver;
 pub use self::server::Server;
@@ -99,7 +99,7 @@ impl Leader {
 
 /// A replica's Raft status.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Standing {
+pub struct ReplicaStatus {
     /// The current leader.
     pub leader: Leader,
     /// The replica that leads, as far as this one knows.
@@ -116,9 +116,9 @@ pub struct Standing {
     pub deserted: bool,
 }
 
-/// As much of a [`Standing`] as is acted upon when it changes.
+/// As much of a [`ReplicaStatus`] as is acted upon when it changes.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub struct Glance {
+pub struct StatusSummary {
     runs: bool,
     term: u64,
     role: ServerState,
@@ -138,15 +138,15 @@ pub struct Consensus {
     wal: Wal,
     proposer: Proposer,
     clocks: Clocks,
-    reach: Reach,
+    reach: Reachability,
     receiver: Receiver,
     quorum: Quorum,
-    pulse: Pulse,
+    pulse: LastHeartbeat,
     timing: Timing,
     /// Whether it says that it is there, as the leader.
     speaks: Arc<AtomicBool>,
     /// Held while an entry with commands is under way, and while the leadership is handed over.
-    turn: Turn,
+    turn: WriteTurn,
     /// Held while the members are changed or the leadership is handed over.
     changing: Arc<Mutex<()>>,
     /// Whether it is about to stop.
@@ -188,12 +188,12 @@ impl Consensus {
         };
         let raft_config = Arc::new(raft_config.validate()?);
         let Store { node_id, wal, machine, .. } = store;
-        let reach = Reach::default();
+        let reach = Reachability::default();
         let found = wal.memory().last_log_id();
         let peers = network::Peers { cluster: config.cluster.clone(), node_id, reach: reach.clone() };
         let raft = Raft::new(node_id, raft_config, peers, wal.clone(), machine.clone()).await?;
         let quorum = Quorum::new(Duration::from_millis(2 * config.election_ms));
-        let (turn, changing, leaving) = (Turn::default(), Arc::default(), Arc::default());
+        let (turn, changing, leaving) = (WriteTurn::default(), Arc::default(), Arc::default());
         let time_max = Duration::from_millis(config.propose_timeout_ms);
         let proposer = Proposer::start(raft.clone(), quorum.clone(), turn.clone(), time_max);
         let cluster = config.cluster.clone();
@@ -208,7 +208,7 @@ impl Consensus {
             reach,
             receiver: Receiver::default(),
             quorum,
-            pulse: Pulse::new(),
+            pulse: LastHeartbeat::new(),
             timing: Timing::of(config),
             speaks: Arc::new(AtomicBool::new(true)),
             turn,
@@ -364,7 +364,7 @@ impl Consensus {
     }
 
     /// Where this replica stands now.
-    pub fn standing(&self) -> Standing {
+    pub fn standing(&self) -> ReplicaStatus {
         let metrics = self.raft.metrics();
         let metrics = metrics.borrow_watched();
         let leader_id = metrics.current_leader.filter(|id| *id == self.node_id || !self.lost());
@@ -385,7 +385,7 @@ impl Consensus {
             ServerState::Learner => Role::Learner,
             ServerState::Follower | ServerState::Shutdown => Role::Follower,
         };
-        Standing {
+        ReplicaStatus {
             leader,
             leader_id,
             role,
@@ -397,11 +397,11 @@ impl Consensus {
     }
 
     /// Where this replica stands now, at a glance; it is current when no more than `lag_max` entries are to be applied.
-    pub fn glance(&self, lag_max: u64) -> Glance {
+    pub fn glance(&self, lag_max: u64) -> StatusSummary {
         let metrics = self.raft.metrics();
         let metrics = metrics.borrow_watched();
         let applied = metrics.last_applied.map_or(0, |log_id| log_id.index);
-        Glance {
+        StatusSummary {
             runs: metrics.running_state.is_ok(),
             term: metrics.current_term,
             role: metrics.state,

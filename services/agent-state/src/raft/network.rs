@@ -1,6 +1,6 @@
 //! Sends openraft's messages to the other replicas over `RaftService`, each with a deadline and the id of its target.
 //!
-//! openraft logs every failed message, several a second while a voter is down. Its lines are switched off; [`Reach`]
+//! openraft logs every failed message, several a second while a voter is down. Its lines are switched off; [`Reachability`]
 //! logs one line when a voter stops answering and one when it answers again.
 
 #![allow(clippy::result_large_err, reason = "the error type is openraft's")]
@@ -29,8 +29,8 @@ use trunkline_runtime::grpc;
 use trunkline_runtime::tls::Identity;
 
 use super::commits;
-use super::line::Line;
 use super::message::{self, Chunk};
+use super::replication::ReplicationStream;
 use super::types::{Snapshot, SnapshotData, SnapshotMeta, TypeConfig, Vote};
 
 /// The largest message between replicas, in bytes.
@@ -56,7 +56,7 @@ pub struct Peers {
     /// This replica.
     pub node_id: u64,
     /// Which peers are reachable.
-    pub reach: Reach,
+    pub reach: Reachability,
 }
 
 /// The connection to one replica.
@@ -65,9 +65,9 @@ pub struct Peer {
     source: u64,
     target: u64,
     address: String,
-    reach: Reach,
+    reach: Reachability,
     client: RaftServiceClient<Channel>,
-    line: Line,
+    line: ReplicationStream,
 }
 
 impl RaftNetworkFactory<TypeConfig> for Peers {
@@ -81,7 +81,7 @@ impl RaftNetworkFactory<TypeConfig> for Peers {
             target,
             address: node.addr.clone(),
             reach: self.reach.clone(),
-            line: Line::new(client.clone()),
+            line: ReplicationStream::new(client.clone()),
             client,
         }
     }
@@ -98,7 +98,7 @@ impl Peer {
     /// The answer's payload, if it came in time and from the replica it was asked of.
     fn answer<T>(
         &self,
-        waits: Waits,
+        waits: InFlightRequest,
         answered: Result<Response<T>, Status>,
         parts: impl Fn(T) -> (u64, Vec<u8>),
     ) -> Result<Vec<u8>, RPCError<TypeConfig>> {
@@ -238,19 +238,19 @@ impl RaftNetworkV2<TypeConfig> for Peer {
 
 /// Which peers are reachable, and what was logged about each. Cheap to clone; clones share their state.
 #[derive(Clone, Default)]
-pub struct Reach(Arc<Mutex<BTreeMap<String, Voter>>>);
+pub struct Reachability(Arc<Mutex<BTreeMap<String, Voter>>>);
 
 /// A request in flight. Dropping it counts as a timeout.
-pub struct Waits {
-    reach: Reach,
+pub struct InFlightRequest {
+    reach: Reachability,
     address: String,
     over: bool,
 }
 
-impl Reach {
+impl Reachability {
     /// Notes that a request was sent to the replica at an address.
-    pub fn ask(&self, address: &str) -> Waits {
-        Waits { reach: self.clone(), address: address.to_owned(), over: false }
+    pub fn ask(&self, address: &str) -> InFlightRequest {
+        InFlightRequest { reach: self.clone(), address: address.to_owned(), over: false }
     }
 
     fn note(&self, address: &str, failed: Option<&str>) {
@@ -261,19 +261,19 @@ impl Reach {
         };
         let reason = failed.unwrap_or_default();
         match said {
-            Some(Said::Answers { silent_ms }) => {
+            Some(ReachabilityChange::Answers { silent_ms }) => {
                 tracing::info!(voter = address, silent_ms, "voter answers again");
             }
-            Some(Said::Silent { silent_ms }) => {
+            Some(ReachabilityChange::Silent { silent_ms }) => {
                 tracing::warn!(voter = address, silent_ms, reason, "voter does not answer");
             }
-            Some(Said::Awaited) => tracing::info!(voter = address, reason, "waits for a voter"),
+            Some(ReachabilityChange::Awaited) => tracing::info!(voter = address, reason, "waits for a voter"),
             None => {}
         }
     }
 }
 
-impl Waits {
+impl InFlightRequest {
     /// The voter answered, or could not.
     pub fn over(mut self, failed: Option<&Status>) {
         self.over = true;
@@ -281,7 +281,7 @@ impl Waits {
     }
 }
 
-impl Drop for Waits {
+impl Drop for InFlightRequest {
     fn drop(&mut self) {
         if !self.over {
             self.reach.note(&self.address, Some("no answer in time"));
@@ -300,7 +300,7 @@ struct Voter {
 
 /// A voter's reachability, to be logged.
 #[derive(Debug, PartialEq, Eq)]
-enum Said {
+enum ReachabilityChange {
     /// It answers again.
     Answers { silent_ms: u64 },
     /// It has stopped answering.
@@ -315,18 +315,22 @@ impl Voter {
     }
 
     /// Takes an answer, or that there was none, into account; gives what is to be said, once.
-    fn note(&mut self, answered: bool, now: Instant) -> Option<Said> {
+    fn note(&mut self, answered: bool, now: Instant) -> Option<ReachabilityChange> {
         let silent = now.saturating_duration_since(self.since);
         let silent_ms = u64::try_from(silent.as_millis()).unwrap_or(u64::MAX);
         if answered {
             let before = std::mem::replace(self, Self { since: now, answered: true, told: false });
-            return before.told.then_some(Said::Answers { silent_ms });
+            return before.told.then_some(ReachabilityChange::Answers { silent_ms });
         }
         if self.told || silent < SILENT_AFTER {
             return None;
         }
         self.told = true;
-        Some(if self.answered { Said::Silent { silent_ms } } else { Said::Awaited })
+        Some(if self.answered {
+            ReachabilityChange::Silent { silent_ms }
+        } else {
+            ReachabilityChange::Awaited
+        })
     }
 }
 
@@ -349,14 +353,14 @@ mod tests {
     #[test]
     fn one_line_when_a_voter_stops_answering_and_one_when_it_answers_again() {
         let begun = Instant::now();
-        let silent = |silent_ms| Some(Said::Silent { silent_ms });
+        let silent = |silent_ms| Some(ReachabilityChange::Silent { silent_ms });
         let mut voter = Voter::new(begun);
         for (at_ms, answered, said) in [
             (0, false, None),
             (1_999, false, None),
-            (2_000, false, Some(Said::Awaited)),
+            (2_000, false, Some(ReachabilityChange::Awaited)),
             (9_000, false, None),
-            (10_000, true, Some(Said::Answers { silent_ms: 10_000 })),
+            (10_000, true, Some(ReachabilityChange::Answers { silent_ms: 10_000 })),
             (10_100, true, None),
             // One message that is late is nothing to tell.
             (10_300, false, None),
@@ -365,7 +369,7 @@ mod tests {
             (12_400, false, silent(2_000)),
             (12_500, false, None),
             (72_500, false, None),
-            (72_600, true, Some(Said::Answers { silent_ms: 62_200 })),
+            (72_600, true, Some(ReachabilityChange::Answers { silent_ms: 62_200 })),
         ] {
             assert_eq!(voter.note(answered, begun + Duration::from_millis(at_ms)), said, "at {at_ms}");
         }
@@ -373,7 +377,7 @@ mod tests {
 
     #[test]
     fn a_question_that_is_given_up_was_not_answered() {
-        let reach = Reach::default();
+        let reach = Reachability::default();
         drop(reach.ask("v:1"));
         reach.ask("v:2").over(None);
         reach.ask("v:3").over(Some(&Status::unavailable("down")));

@@ -15,10 +15,10 @@ use trunkline_proto::agent_state::v1 as api;
 
 use super::quorum::Quorum;
 use super::types::{Applied, Proposed, Raft, TypeConfig};
-use super::waiting::{Lines, Pace, Party};
+use super::waiting::{FairQueue, Pace, Party};
 use crate::clocks::ClockError;
 
-/// Upper and lower bound on the length of the proposal queue. When it is full, a command is rejected; see [`Lines`].
+/// Upper and lower bound on the length of the proposal queue. When it is full, a command is rejected; see [`FairQueue`].
 const WAITING_COUNT_MAX: usize = 4096;
 const WAITING_COUNT_MIN: usize = 256;
 /// Between these, as many as are decided in this time: half of what an attempt of a client may take. After a longer wait the
@@ -84,12 +84,12 @@ impl Waiting {
 
 /// A command whose result is not awaited. It does not justify an entry of its own, and is added to the next one.
 #[derive(Default)]
-struct Rider {
+struct DeferredCommand {
     command: std::sync::Mutex<Option<api::LoggedCommand>>,
     came: Notify,
 }
 
-impl Rider {
+impl DeferredCommand {
     fn seat(&self) -> std::sync::MutexGuard<'_, Option<api::LoggedCommand>> {
         self.command.lock().unwrap_or_else(PoisonError::into_inner)
     }
@@ -112,19 +112,19 @@ impl Rider {
 /// Takes commands. Cheap to clone; clones share the lines.
 #[derive(Clone)]
 pub struct Proposer {
-    room: Arc<Entrance>,
-    rider: Arc<Rider>,
+    room: Arc<QueueGuard>,
+    rider: Arc<DeferredCommand>,
 }
 
 /// The queue of commands that wait for the next entry.
-struct Room {
-    lines: std::sync::Mutex<(Lines<Waiting>, Pace)>,
+struct ProposalQueue {
+    lines: std::sync::Mutex<(FairQueue<Waiting>, Pace)>,
     came: Notify,
     closed: AtomicBool,
 }
 
-impl Room {
-    fn lines(&self) -> MutexGuard<'_, (Lines<Waiting>, Pace)> {
+impl ProposalQueue {
+    fn lines(&self) -> MutexGuard<'_, (FairQueue<Waiting>, Pace)> {
         self.lines.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
@@ -171,9 +171,9 @@ impl Room {
 }
 
 /// Closes the proposal queue when no more commands can arrive.
-struct Entrance(Arc<Room>);
+struct QueueGuard(Arc<ProposalQueue>);
 
-impl Drop for Entrance {
+impl Drop for QueueGuard {
     fn drop(&mut self) {
         self.0.closed.store(true, Ordering::Release);
         self.0.came.notify_one();
@@ -181,16 +181,16 @@ impl Drop for Entrance {
 }
 
 /// The write lock: one entry is in flight at a time, and none during a leadership transfer.
-pub type Turn = Arc<Mutex<()>>;
+pub type WriteTurn = Arc<Mutex<()>>;
 
 impl Proposer {
     /// Opens the room in front of a replica. It closes when the last clone is gone.
-    pub fn start(raft: Raft, quorum: Quorum, turn: Turn, time_max: Duration) -> Self {
-        let lines = std::sync::Mutex::new((Lines::new(WAITING_COUNT_MAX), Pace::default()));
-        let room = Arc::new(Room { lines, came: Notify::new(), closed: AtomicBool::new(false) });
-        let rider = Arc::new(Rider::default());
+    pub fn start(raft: Raft, quorum: Quorum, turn: WriteTurn, time_max: Duration) -> Self {
+        let lines = std::sync::Mutex::new((FairQueue::new(WAITING_COUNT_MAX), Pace::default()));
+        let room = Arc::new(ProposalQueue { lines, came: Notify::new(), closed: AtomicBool::new(false) });
+        let rider = Arc::new(DeferredCommand::default());
         tokio::spawn(run(Writer { raft, quorum, time_max }, turn, room.clone(), rider.clone()));
-        Self { room: Arc::new(Entrance(room)), rider }
+        Self { room: Arc::new(QueueGuard(room)), rider }
     }
 
     /// Adds a command to the next entry, or to an entry of its own if none comes soon. It replaces a deferred command that is
@@ -216,7 +216,7 @@ impl Proposer {
     }
 }
 
-async fn run(writer: Writer, turn: Turn, room: Arc<Room>, rider: Arc<Rider>) {
+async fn run(writer: Writer, turn: WriteTurn, room: Arc<ProposalQueue>, rider: Arc<DeferredCommand>) {
     let mut first = None;
     loop {
         // Before the batch is made: what comes while others have their turn belongs to it.

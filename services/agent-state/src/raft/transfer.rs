@@ -237,20 +237,20 @@ impl Consensus {
     }
 
     /// Waits until something is so; says whether it became so in time.
-    async fn wait_for(&self, until: Instant, so: impl Fn(Seen<'_>) -> bool + Sync) -> bool {
+    async fn wait_for(&self, until: Instant, so: impl Fn(PeerView<'_>) -> bool + Sync) -> bool {
         let mut metrics = self.raft.metrics();
-        let became = metrics.wait_until(|metrics| so(Seen { own: self.node_id, metrics }));
+        let became = metrics.wait_until(|metrics| so(PeerView { own: self.node_id, metrics }));
         tokio::time::timeout_at(until, became).await.is_ok_and(|became| became.is_ok())
     }
 }
 
 /// A replica's view of its peers.
-struct Seen<'a> {
+struct PeerView<'a> {
     own: u64,
     metrics: &'a super::types::Metrics,
 }
 
-impl Seen<'_> {
+impl PeerView<'_> {
     /// Whether a voter has all of this leader's log.
     fn has_all(&self, node_id: u64) -> bool {
         let has = self.metrics.replication.as_ref().and_then(|them| *them.get(&node_id)?);

@@ -23,7 +23,7 @@ pub enum Party {
 
 /// Waiting commands, in one queue for each party.
 #[derive(Debug)]
-pub struct Lines<T> {
+pub struct FairQueue<T> {
     lines: BTreeMap<Party, BTreeMap<u64, T>>,
     count: usize,
     count_max: usize,
@@ -32,7 +32,7 @@ pub struct Lines<T> {
     places: Places,
 }
 
-impl<T> Lines<T> {
+impl<T> FairQueue<T> {
     /// Lines in which so many may wait altogether.
     pub fn new(count_max: usize) -> Self {
         let places = Places {
@@ -183,13 +183,13 @@ mod tests {
         Party::Peer(SocketAddr::from(([127, 0, 0, 1], port)))
     }
 
-    fn all(lines: &mut Lines<&'static str>) -> Vec<&'static str> {
+    fn all(lines: &mut FairQueue<&'static str>) -> Vec<&'static str> {
         std::iter::from_fn(|| lines.leave()).collect()
     }
 
     #[test]
     fn parties_are_served_in_turns_and_each_in_the_order_it_asked() {
-        let mut lines = Lines::new(10);
+        let mut lines = FairQueue::new(10);
         for (party, command) in [(1, "a1"), (1, "a2"), (1, "a3"), (2, "b1"), (3, "c1"), (3, "c2")] {
             assert_eq!(lines.join(peer(party), command, command), None);
         }
@@ -200,7 +200,7 @@ mod tests {
 
     #[test]
     fn who_floods_is_refused_and_nobody_else() {
-        let mut lines = Lines::new(4);
+        let mut lines = FairQueue::new(4);
         for command in ["f1", "f2", "f3", "f4"] {
             assert_eq!(lines.join(peer(1), command, command), None);
         }
@@ -212,7 +212,7 @@ mod tests {
 
     #[test]
     fn who_was_refused_has_its_place_when_it_asks_again() {
-        let mut lines = Lines::new(2);
+        let mut lines = FairQueue::new(2);
         for command in ["f1", "f2"] {
             lines.join(peer(1), command, command);
         }
@@ -226,7 +226,7 @@ mod tests {
 
     #[test]
     fn a_command_asked_for_twice_waits_twice_and_is_told_twice() {
-        let mut lines = Lines::new(9);
+        let mut lines = FairQueue::new(9);
         for told in ["first", "second"] {
             assert_eq!(lines.join(peer(1), "same", told), None);
         }
@@ -252,7 +252,7 @@ mod tests {
 
     #[test]
     fn what_is_remembered_is_bounded() {
-        let mut lines = Lines::new(2);
+        let mut lines = FairQueue::new(2);
         for nth in 0..1_000 {
             let command = format!("cmd_{nth}");
             lines.join(peer(1), &command, nth);

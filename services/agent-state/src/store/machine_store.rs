@@ -16,15 +16,15 @@ use tokio::sync::watch;
 use trunkline_domain::agent_state::{DirtyKeys, Machine};
 use trunkline_runtime::error_chain;
 
+use super::checkpointer::Checkpointer;
 use super::disk::SharedDisk;
 use super::failure::Failure;
 use super::feed::Feed;
-use super::keeper::Keeper;
 use super::snapshot;
 use super::state_db::{Meta, StateDb};
 use super::wal::Progress;
 use super::{StoreError, io_error, rows};
-use crate::door;
+use crate::convert;
 use crate::raft::types::{
     Applied, BareSnapshotMeta, Entry, LogId, Proposed, Snapshot, SnapshotData, SnapshotMeta,
     StoredMembership, TypeConfig,
@@ -37,7 +37,7 @@ pub struct MachineStore(Arc<Owned>);
 /// The resources that are released when the last clone is dropped.
 struct Owned {
     shared: Arc<Shared>,
-    keeper: Keeper,
+    keeper: Checkpointer,
 }
 
 struct Shared {
@@ -96,7 +96,8 @@ impl MachineStore {
             failure,
         });
         let kept = shared.clone();
-        let keeper = Keeper::start(move || kept.keep().map_err(|error| kept.failure.note(error)).is_ok());
+        let keeper =
+            Checkpointer::start(move || kept.keep().map_err(|error| kept.failure.note(error)).is_ok());
         let keeper = keeper.map_err(io_error("start the keeper of", &shared.quarantine))?;
         Ok(Self(Arc::new(Owned { shared, keeper })))
     }
@@ -221,7 +222,7 @@ impl RaftStateMachine<TypeConfig> for MachineStore {
                     EntryPayload::Blank => {}
                     EntryPayload::Normal(Proposed(batch)) => {
                         // An entry this program cannot read must stop it: to pass over it would make replicas differ.
-                        let commands = door::commands(&batch)
+                        let commands = convert::commands(&batch)
                             .map_err(|source| self.fail(StoreError::Entry { index: log_id.index, source }))?;
                         for command in commands {
                             replies.push(view.machine.apply(log_id.index, log_id.leader_id.term, command));

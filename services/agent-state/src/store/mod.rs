@@ -9,12 +9,12 @@
 //! ```
 //! All files except sled's own go through [`disk`], and `tests/it/crash_points.rs` ends them at every step.
 
+mod checkpointer;
 pub mod codec;
 pub mod disk;
 pub mod failure;
 pub mod feed;
 mod identity;
-mod keeper;
 mod log_store;
 mod machine_store;
 mod rows;
@@ -99,7 +99,7 @@ pub enum StoreError {
         index: u64,
         /// Why.
         #[source]
-        source: crate::door::DoorError,
+        source: crate::convert::DoorError,
     },
     /// A snapshot is not one.
     #[error("could not read a snapshot")]

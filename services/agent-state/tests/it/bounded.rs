@@ -210,13 +210,13 @@ async fn a_snapshot_of_newer_rules_is_not_installed() {
 }
 
 /// A disk on which a newer snapshot is written right behind the first look at the names.
-struct Meanwhile {
+struct RacingDisk {
     looked: AtomicBool,
     meta: SnapshotMeta,
     state: Vec<u8>,
 }
 
-impl Disk for Meanwhile {
+impl Disk for RacingDisk {
     fn list(&self, dir: &Path) -> io::Result<Vec<PathBuf>> {
         let names = RealDisk.list(dir);
         if !self.looked.swap(true, Ordering::SeqCst) {
@@ -260,7 +260,7 @@ fn a_snapshot_that_a_newer_one_removes_while_it_is_looked_for_is_no_failure() {
         last_membership: Default::default(),
     };
     snapshot::write(&RealDisk, dir.path(), &meta(1), &state).unwrap();
-    let disk = Meanwhile { looked: AtomicBool::new(false), meta: meta(2), state: state.clone() };
+    let disk = RacingDisk { looked: AtomicBool::new(false), meta: meta(2), state: state.clone() };
     let (found, _) = snapshot::newest(&disk, dir.path(), dir.path()).unwrap().unwrap();
     assert_eq!(found, meta(2));
 }

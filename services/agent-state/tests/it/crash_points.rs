@@ -8,8 +8,8 @@ use std::path::PathBuf;
 use std::time::Instant;
 
 use crash::disk::{Fault, SimDisk};
-use crash::history::{History, Since, Tally};
-use crash::platter::{Image, Word};
+use crash::history::{History, LyingSince, Tally};
+use crash::simulated_disk::{Image, SyncHonesty};
 use trunkline_agent_state::raft::types::{Entry, LeaderId, LogId};
 use trunkline_agent_state::store::Store;
 use trunkline_agent_state::store::wal::frame::{self, Place, Record};
@@ -66,7 +66,7 @@ fn the_same_seed_gives_the_same_history() {
 
 /// A disk that lies is found out, and soon; else a true one proves nothing.
 #[track_caller]
-fn found_out(word: Word, since: Since, by: &str) {
+fn found_out(word: SyncHonesty, since: LyingSince, by: &str) {
     let (mut tried, mut found) = (0, Vec::new());
     for seed in 1..30 {
         let mut history = History::lied_to(seed, word, since);
@@ -84,16 +84,24 @@ fn found_out(word: Word, since: Since, by: &str) {
 
 #[test]
 fn a_disk_whose_file_syncs_do_nothing_is_found_out() {
-    found_out(Word::FilesNotSynced, Since::Birth, "refused to start");
-    found_out(Word::FilesNotSynced, Since::Opened, "acknowledged records are lost");
-    found_out(Word::FilesNotSynced, Since::Restart, "behind a restart: acknowledged records are lost");
+    found_out(SyncHonesty::FilesNotSynced, LyingSince::Birth, "refused to start");
+    found_out(SyncHonesty::FilesNotSynced, LyingSince::Opened, "acknowledged records are lost");
+    found_out(
+        SyncHonesty::FilesNotSynced,
+        LyingSince::Restart,
+        "behind a restart: acknowledged records are lost",
+    );
 }
 
 #[test]
 fn a_disk_whose_directory_syncs_do_nothing_is_found_out() {
-    found_out(Word::NamesNotSynced, Since::Birth, "refused to start");
-    found_out(Word::NamesNotSynced, Since::Opened, "acknowledged records are lost");
-    found_out(Word::NamesNotSynced, Since::Restart, "behind a restart: acknowledged records are lost");
+    found_out(SyncHonesty::NamesNotSynced, LyingSince::Birth, "refused to start");
+    found_out(SyncHonesty::NamesNotSynced, LyingSince::Opened, "acknowledged records are lost");
+    found_out(
+        SyncHonesty::NamesNotSynced,
+        LyingSince::Restart,
+        "behind a restart: acknowledged records are lost",
+    );
 }
 
 /// Where the frames of a segment begin.

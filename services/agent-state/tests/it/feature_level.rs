@@ -4,7 +4,7 @@ use crate::common;
 use common::*;
 use tonic::Code;
 use trunkline_agent_state::Config;
-use trunkline_agent_state::door;
+use trunkline_agent_state::convert;
 use trunkline_domain::agent_state::FEATURE_LEVEL;
 use trunkline_domain::facts::{Agent, DirectoryFact, NotReadyReason, Operator, Queue, WrapUpMode};
 use trunkline_domain::samples::{self, FactRecorder, revision};
@@ -169,8 +169,8 @@ fn the_door_refuses_a_level_it_does_not_know() {
         })),
     };
     for level in 0..=FEATURE_LEVEL {
-        assert!(door::command(raise(level)).is_ok());
+        assert!(convert::command(raise(level)).is_ok());
     }
-    let refused = door::command(raise(FEATURE_LEVEL + 1)).unwrap_err();
+    let refused = convert::command(raise(FEATURE_LEVEL + 1)).unwrap_err();
     assert_eq!(refused.to_string(), "feature_level is not known here");
 }

@@ -2,7 +2,7 @@
 //!
 //! `golden/<version>.wal.txt` holds the payloads of Raft entries, `golden/<version>.state.txt` the snapshot that the
 //! older program made after them; both as hex. No file is ever written again.
-use trunkline_agent_state::door;
+use trunkline_agent_state::convert;
 use trunkline_agent_state::store::snapshot::{decode_state, encode_state};
 use trunkline_domain::agent_state::{Action, Activity, Command, FEATURE_LEVEL, Machine, State};
 
@@ -51,7 +51,7 @@ impl Version {
     fn replayed(&self) -> Machine {
         let mut machine = Machine::default();
         for (place, payload) in self.entries().iter().enumerate() {
-            for command in door::commands(payload).unwrap() {
+            for command in convert::commands(payload).unwrap() {
                 let _ = machine.apply(place as u64 + 1, 3, command);
             }
         }

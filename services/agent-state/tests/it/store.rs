@@ -7,7 +7,7 @@ use std::path::PathBuf;
 use std::sync::mpsc;
 
 use crash::disk::SimDisk;
-use crash::platter::Image;
+use crash::simulated_disk::Image;
 use openraft::testing::log::{StoreBuilder, Suite};
 use tempfile::TempDir;
 use trunkline_agent_state::raft::types::{Entry, LeaderId, LogId, Proposed, StorageError, TypeConfig, Vote};

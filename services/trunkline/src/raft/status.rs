@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
 use futures::future::join_all;
-use trunkline_agent_state::raft::{Identity, Member, Role, Told, cause, identify};
+use trunkline_agent_state::raft::{Identity, Member, PeerReport, Role, cause, identify};
 use trunkline_domain::agent_state::clocks::ahead;
 use trunkline_domain::vocabulary::Millis;
 use trunkline_runtime::clock::Clock;
@@ -26,7 +26,7 @@ const PAUSE: Duration = Duration::from_millis(25);
 struct Voter {
     address: String,
     /// Or why there is no answer.
-    told: Result<(u64, Told), String>,
+    told: Result<(u64, PeerReport), String>,
 }
 
 /// What all of them told.
@@ -88,7 +88,7 @@ impl Status {
     }
 
     /// What a replica is; not the role it sees itself in when it does not belong to the cluster.
-    fn role(&self, node_id: u64, told: &Told) -> &'static str {
+    fn role(&self, node_id: u64, told: &PeerReport) -> &'static str {
         match self.members.is_empty() || self.members.iter().any(|it| it.node_id == node_id) {
             true => name(told.role),
             false => "no member",
@@ -135,7 +135,7 @@ impl Status {
     }
 
     /// How far a voter's clock is ahead of the median of all that answered, in ms, by the rule that voters judge themselves by.
-    fn clock_offset(&self, of: &Told) -> Option<Millis> {
+    fn clock_offset(&self, of: &PeerReport) -> Option<Millis> {
         let told: Vec<_> = self.voters.iter().filter_map(|it| it.told.as_ref().ok()).collect();
         let mut offsets: Vec<_> = told.iter().map(|(_, told)| told.offset - of.offset).collect();
         // Its own is counted by the rule.
@@ -159,7 +159,7 @@ impl Status {
             let answered = told().count();
             return Err(format!("no leader is known to a majority: {answered} of {count} voters answered"));
         };
-        let leads = |told: &Told| told.term == term && told.role == Role::Leader;
+        let leads = |told: &PeerReport| told.term == term && told.role == Role::Leader;
         let found = told().find(|(_, (node_id, told))| *node_id == leader && leads(told));
         found.map(|(address, _)| address.as_str()).ok_or_else(|| {
             format!("{voices} of {count} voters follow {leader}, which does not say that it leads")
@@ -338,7 +338,7 @@ async fn ask_all(
 struct Seen(BTreeMap<u64, BTreeMap<usize, (u32, String)>>);
 
 impl Seen {
-    fn note(&mut self, place: usize, told: &Told) {
+    fn note(&mut self, place: usize, told: &PeerReport) {
         let state = (told.feature_level, told.state_hash.clone());
         self.0.entry(told.applied_index).or_default().insert(place, state);
     }
@@ -389,7 +389,7 @@ mod tests {
                 let members = Vec::new();
                 (
                     id,
-                    Told {
+                    PeerReport {
                         offset,
                         term,
                         role,

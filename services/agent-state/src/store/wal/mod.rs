@@ -30,7 +30,7 @@ use self::frame::Record;
 use self::memory::Memory;
 pub use self::progress::Progress;
 pub use self::recover::{Recovered, recover};
-use self::writer::{Done, Job, Writer};
+use self::writer::{Job, WriteCallback, Writer};
 use crate::raft::types::LogId;
 use crate::store::disk::{Disk, RealDisk, SharedDisk, make_durably};
 use crate::store::failure::Failure;
@@ -190,7 +190,7 @@ impl Wal {
     ///
     /// # Errors
     /// When a record does not follow; then none of them was taken.
-    pub fn write(&self, records: Vec<Record>, sync: bool, done: Done) -> Result<(), String> {
+    pub fn write(&self, records: Vec<Record>, sync: bool, done: WriteCallback) -> Result<(), String> {
         let mut memory = self.memory();
         let mut next = None;
         for record in &records {

@@ -4,7 +4,7 @@
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::{Arc, Condvar, Mutex, MutexGuard, PoisonError};
 
-use super::writer::Done;
+use super::writer::WriteCallback;
 
 /// Counts writes. Cheap to clone; clones are the same.
 #[derive(Clone, Default)]
@@ -34,7 +34,7 @@ struct Counted {
 
 impl Progress {
     /// Counts a write, which is durable once the result is told that it is.
-    pub(super) fn count(&self, done: Done) -> Done {
+    pub(super) fn count(&self, done: WriteCallback) -> WriteCallback {
         let number = self.0.taken.fetch_add(1, Ordering::AcqRel) + 1;
         let counted = Counted { progress: self.clone(), number, told: false };
         Box::new(move |result| {

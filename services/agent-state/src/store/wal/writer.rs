@@ -22,7 +22,7 @@ const ROOM_MAX: u64 = 1 << 20;
 const ROOM_MIN: u64 = 4 << 10;
 
 /// Called once, when the records are durable or have failed.
-pub type Done = Box<dyn FnOnce(io::Result<()>) + Send>;
+pub type WriteCallback = Box<dyn FnOnce(io::Result<()>) + Send>;
 
 /// A request to the writer.
 pub enum Job {
@@ -33,7 +33,7 @@ pub enum Job {
         /// Whether `done` waits for them to be durable, or only for them to be written.
         sync: bool,
         /// The callback that receives the result.
-        done: Done,
+        done: WriteCallback,
     },
     /// End.
     Stop,
@@ -127,7 +127,7 @@ impl Writer {
         let mut stopped = false;
         while !stopped {
             let Ok(first) = jobs.recv() else { return };
-            let mut waiting: Vec<Done> = Vec::new();
+            let mut waiting: Vec<WriteCallback> = Vec::new();
             let (mut sync, mut bytes) = (false, Vec::new());
             let mut next = Some(first);
             while let Some(job) = next {
@@ -173,7 +173,7 @@ impl Writer {
     }
 
     /// Writes the group, makes it durable, and tells everybody who waits.
-    fn finish(&mut self, bytes: &mut Vec<u8>, sync: bool, waiting: &mut Vec<Done>) {
+    fn finish(&mut self, bytes: &mut Vec<u8>, sync: bool, waiting: &mut Vec<WriteCallback>) {
         let written = match &self.failed {
             Some(reason) => Err(reason.clone()),
             None => self.write(bytes, sync).map_err(|error| self.fail(error)),

@@ -4,23 +4,23 @@ use std::ops::Range;
 
 use openraft::EntryPayload;
 use prost::Message;
-use trunkline_agent_state::door;
+use trunkline_agent_state::convert;
 use trunkline_agent_state::raft::types::{Entry, Proposed};
 use trunkline_domain::agent_state::Machine;
 use trunkline_proto::agent_state::v1 as api;
 use trunkline_proto::agent_state::v1::logged_command::Action;
 
-use super::dice::Dice;
+use super::rng::Rng;
 
 const AGENTS: [&str; 3] = ["agt_anna", "agt_ben", "agt_cem"];
 
 /// A payload of commands with these numbers.
-pub fn batch(numbers: Range<u64>, dice: &mut Dice) -> Vec<u8> {
+pub fn batch(numbers: Range<u64>, dice: &mut Rng) -> Vec<u8> {
     let commands = numbers.map(|number| command(number, dice)).collect();
     api::LoggedBatch { commands }.encode_to_vec()
 }
 
-fn command(number: u64, dice: &mut Dice) -> api::LoggedCommand {
+fn command(number: u64, dice: &mut Rng) -> api::LoggedCommand {
     let command_id = format!("cmd_{number}");
     let agent_id = dice.pick(&AGENTS).to_owned();
     let action = match dice.below(8) {
@@ -51,7 +51,7 @@ fn command(number: u64, dice: &mut Dice) -> api::LoggedCommand {
 /// What applying an entry does to the machine; a rejection changes it as well.
 pub fn fold(machine: &mut Machine, entry: &Entry) {
     let EntryPayload::Normal(Proposed(batch)) = &entry.payload else { return };
-    for command in door::commands(batch).unwrap() {
+    for command in convert::commands(batch).unwrap() {
         let _ = machine.apply(entry.log_id.index, entry.log_id.leader_id.term, command);
     }
     machine.take_touched();

@@ -8,7 +8,7 @@ use std::sync::{Arc, Condvar, Mutex, MutexGuard};
 use trunkline_agent_state::raft::types::LogId;
 use trunkline_agent_state::store::disk::{Disk, DiskFile};
 
-use super::platter::Image;
+use super::simulated_disk::Image;
 
 /// A file, whatever it is called.
 pub type Inode = usize;

@@ -14,10 +14,10 @@ use trunkline_domain::agent_state::{Machine, State};
 use trunkline_runtime::error_chain;
 
 use super::commands::{self, fold};
-use super::dice::Dice;
 use super::disk::{Fault, Mark, Op, SimDisk};
 use super::oracle::{Oracle, place};
-use super::platter::{Image, Luck, Platter, Word};
+use super::rng::Rng;
+use super::simulated_disk::{Image, SimulatedDisk, SyncHonesty, UnsyncedSurvival};
 
 /// Counts of the cases that were run.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
@@ -40,7 +40,7 @@ pub struct Tally {
 
 /// Since when a disk lies.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Since {
+pub enum LyingSince {
     Birth,
     /// The replica is made; its directories, its first segment and its id are where they should be.
     Opened,
@@ -51,19 +51,19 @@ pub enum Since {
 pub struct History {
     pub oracle: Oracle,
     pub tally: Tally,
-    pub platter: Platter,
+    pub platter: SimulatedDisk,
     root: TempDir,
     disk: SimDisk,
     store: Option<Store>,
     twin: Machine,
-    dice: Dice,
+    dice: Rng,
     runtime: Runtime,
     /// The last entry applied.
     applied: Option<LogId>,
     /// What the newest snapshot is of that may be relied on.
     snapshot: Option<LogId>,
-    word: Word,
-    since: Since,
+    word: SyncHonesty,
+    since: LyingSince,
     segment_bytes: u64,
     /// Numbers commands, so that no two are the same.
     told: u64,
@@ -72,15 +72,15 @@ pub struct History {
 impl History {
     /// A replica without anything.
     pub fn new(seed: u64) -> Self {
-        Self::lied_to(seed, Word::Kept, Since::Birth)
+        Self::lied_to(seed, SyncHonesty::Kept, LyingSince::Birth)
     }
 
     /// As [`History::new`], on a disk that does not keep its word.
-    pub fn lied_to(seed: u64, word: Word, since: Since) -> Self {
+    pub fn lied_to(seed: u64, word: SyncHonesty, since: LyingSince) -> Self {
         let root = TempDir::new().unwrap();
         let disk = SimDisk::of(root.path(), &Image::default());
-        let platter = Platter::of(root.path(), &Image::default(), &disk);
-        let mut dice = Dice::new(seed);
+        let platter = SimulatedDisk::of(root.path(), &Image::default(), &disk);
+        let mut dice = Rng::new(seed);
         let segment_bytes = dice.pick(&[700, 2_000, 8_000, 1 << 20]);
         let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build().unwrap();
         let (oracle, twin) = (Oracle::new(), Machine::from_state(State::default()));
@@ -108,11 +108,11 @@ impl History {
 
     /// Does so many steps; after each, every crash point in it is tried.
     pub fn run(&mut self, steps: u64) -> Result<(), String> {
-        if self.since == Since::Birth {
+        if self.since == LyingSince::Birth {
             self.platter.lie(self.word);
         }
         self.reopen()?;
-        if self.since == Since::Opened {
+        if self.since == LyingSince::Opened {
             self.platter.lie(self.word);
         }
         for number in 0..steps {
@@ -396,11 +396,11 @@ impl History {
         self.store = None;
         self.examine()?;
         self.tally.faults += 1;
-        let image = self.platter.crash(Luck::any(&mut self.dice), &mut self.dice);
+        let image = self.platter.crash(UnsyncedSurvival::any(&mut self.dice), &mut self.dice);
         self.oracle.check(&image)?;
         self.disk = SimDisk::of(self.root.path(), &image);
-        self.platter = Platter::of(self.root.path(), &image, &self.disk);
-        if self.since != Since::Restart {
+        self.platter = SimulatedDisk::of(self.root.path(), &image, &self.disk);
+        if self.since != LyingSince::Restart {
             self.platter.lie(self.word);
         }
         self.oracle.sealed = false;
@@ -430,9 +430,11 @@ impl History {
     }
 
     fn points(&mut self) -> Result<(), String> {
-        for luck in
-            [Luck::any(&mut self.dice), Luck { names: 0, writes: 0, torn: 0 }, Luck::any(&mut self.dice)]
-        {
+        for luck in [
+            UnsyncedSurvival::any(&mut self.dice),
+            UnsyncedSurvival { names: 0, writes: 0, torn: 0 },
+            UnsyncedSurvival::any(&mut self.dice),
+        ] {
             let image = self.platter.crash(luck, &mut self.dice);
             self.oracle.check(&image)?;
             self.tally.points += 1;
@@ -442,7 +444,7 @@ impl History {
             }
         }
         let mut platter = self.platter.clone();
-        if self.since == Since::Restart && self.oracle.node_id.is_some() {
+        if self.since == LyingSince::Restart && self.oracle.node_id.is_some() {
             platter.lie(self.word);
         }
         self.oracle.check_twice(platter, self.root.path(), &mut self.dice)?;
@@ -465,12 +467,12 @@ impl History {
 
     /// The disk at rest: everything is there.
     pub fn rest(&mut self) -> Image {
-        self.platter.crash(Luck::ALL, &mut self.dice)
+        self.platter.crash(UnsyncedSurvival::ALL, &mut self.dice)
     }
 }
 
 /// Every file is as likely, and the end of one, where the newest stands, as likely as the rest.
-fn any_byte(image: &Image, dice: &mut Dice) -> Option<(PathBuf, usize)> {
+fn any_byte(image: &Image, dice: &mut Rng) -> Option<(PathBuf, usize)> {
     let files: Vec<_> = image.files.iter().filter(|(_, bytes)| !bytes.is_empty()).collect();
     if files.is_empty() {
         return None;

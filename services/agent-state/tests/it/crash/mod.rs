@@ -2,8 +2,8 @@
 #![allow(dead_code, clippy::unwrap_used, reason = "tests")]
 
 pub mod commands;
-pub mod dice;
 pub mod disk;
 pub mod history;
 pub mod oracle;
-pub mod platter;
+pub mod rng;
+pub mod simulated_disk;

@@ -8,8 +8,8 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
 
-use super::dice::Dice;
 use super::disk::{Inode, Op, SimDisk, write};
+use super::rng::Rng;
 
 const SECTOR: u64 = 512;
 
@@ -22,7 +22,7 @@ pub struct Image {
 
 /// Whether the disk keeps its word. A disk that does not is a planted bug.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Word {
+pub enum SyncHonesty {
     Kept,
     /// A file's sync does nothing.
     FilesNotSynced,
@@ -63,7 +63,7 @@ struct File {
 
 /// How much of what was not synced is there.
 #[derive(Debug, Clone, Copy)]
-pub struct Luck {
+pub struct UnsyncedSurvival {
     /// Of a hundred names.
     pub names: u64,
     /// Of a hundred writes.
@@ -72,25 +72,25 @@ pub struct Luck {
     pub torn: u64,
 }
 
-impl Luck {
+impl UnsyncedSurvival {
     /// The machine went on, and only the process ended.
     pub const ALL: Self = Self { names: 100, writes: 100, torn: 0 };
 
-    pub fn any(dice: &mut Dice) -> Self {
+    pub fn any(dice: &mut Rng) -> Self {
         let share = [0, 0, 50, 80, 100];
         Self { names: dice.pick(&share), writes: dice.pick(&share), torn: dice.pick(&[0, 30, 60]) }
     }
 }
 
 #[derive(Debug, Clone)]
-pub struct Platter {
+pub struct SimulatedDisk {
     root: PathBuf,
-    word: Word,
+    word: SyncHonesty,
     dirs: BTreeMap<PathBuf, Directory>,
     files: BTreeMap<Inode, File>,
 }
 
-impl Platter {
+impl SimulatedDisk {
     /// A simulated disk with the contents of an image.
     pub fn of(root: &Path, image: &Image, disk: &SimDisk) -> Self {
         let mut dirs = BTreeMap::from([(root.to_owned(), Directory::default())]);
@@ -108,11 +108,11 @@ impl Platter {
                 files.insert(inode, File { durable, pending: Vec::new() });
             }
         }
-        Self { root: root.to_owned(), word: Word::Kept, dirs, files }
+        Self { root: root.to_owned(), word: SyncHonesty::Kept, dirs, files }
     }
 
     /// From now on this is what its syncs are worth.
-    pub fn lie(&mut self, word: Word) {
+    pub fn lie(&mut self, word: SyncHonesty) {
         self.word = word;
     }
 
@@ -137,7 +137,7 @@ impl Platter {
                 self.file(*inode).pending.push(Change::Write { offset: *offset, bytes: bytes.clone() });
             }
             Op::SetLen { inode, len } => self.file(*inode).pending.push(Change::SetLen(*len)),
-            Op::Sync { inode } if self.word != Word::FilesNotSynced => {
+            Op::Sync { inode } if self.word != SyncHonesty::FilesNotSynced => {
                 let file = self.file(*inode);
                 for change in std::mem::take(&mut file.pending) {
                     change.apply(&mut file.durable);
@@ -147,7 +147,7 @@ impl Platter {
                 // Lengths are the journal's, and a journal that fails stops its file system: not what is tried here.
                 self.file(*inode).pending.retain(|change| matches!(change, Change::SetLen(_)));
             }
-            Op::SyncDir(path) if self.word != Word::NamesNotSynced => {
+            Op::SyncDir(path) if self.word != SyncHonesty::NamesNotSynced => {
                 // The one above the root is not ours.
                 if let Some(dir) = self.dirs.get_mut(path) {
                     for naming in std::mem::take(&mut dir.pending) {
@@ -198,7 +198,7 @@ impl Platter {
     }
 
     /// What is found after a crash now.
-    pub fn crash(&self, luck: Luck, dice: &mut Dice) -> Image {
+    pub fn crash(&self, luck: UnsyncedSurvival, dice: &mut Rng) -> Image {
         let mut image = Image::default();
         let mut dirs = vec![self.root.clone()];
         while let Some(dir) = dirs.pop() {
@@ -256,7 +256,7 @@ impl Change {
 }
 
 impl File {
-    fn crash(&self, luck: Luck, dice: &mut Dice) -> Vec<u8> {
+    fn crash(&self, luck: UnsyncedSurvival, dice: &mut Rng) -> Vec<u8> {
         let mut found = self.durable.clone();
         for change in &self.pending {
             if !dice.chance(luck.writes) {
@@ -274,7 +274,7 @@ impl File {
 }
 
 /// Writes a part of it.
-fn tear(file: &mut Vec<u8>, offset: u64, bytes: &[u8], dice: &mut Dice) {
+fn tear(file: &mut Vec<u8>, offset: u64, bytes: &[u8], dice: &mut Rng) {
     let len = bytes.len() as u64;
     let put = |file: &mut Vec<u8>, since: u64, until: u64| {
         let part =
@@ -294,7 +294,7 @@ fn tear(file: &mut Vec<u8>, offset: u64, bytes: &[u8], dice: &mut Dice) {
             let end = (offset + len) as usize;
             if dice.chance(50) && file.len() < end {
                 let (junk, noise) = (dice.chance(30), dice.roll());
-                let mut noise = Dice::new(noise);
+                let mut noise = Rng::new(noise);
                 file.resize_with(end, || if junk { noise.roll() as u8 } else { 0 });
             }
             let mut since = 0;

@@ -13,7 +13,7 @@ use trunkline_proto::agent_state::v1 as api;
 use trunkline_proto::agent_state::v1::raft_service_client::RaftServiceClient;
 
 /// The replication stream to one follower, opened on demand.
-pub struct Line {
+pub struct ReplicationStream {
     client: RaftServiceClient<Channel>,
     call: Option<Call>,
     /// Whether the follower is of a version that takes each request in a call of its own.
@@ -25,7 +25,7 @@ struct Call {
     answers: Streaming<api::AppendStreamResponse>,
 }
 
-impl Line {
+impl ReplicationStream {
     /// A stream to the replica behind this client.
     pub fn new(client: RaftServiceClient<Channel>) -> Self {
         Self { client, call: None, apart: false }
@@ -206,7 +206,7 @@ mod tests {
         }
     }
 
-    async fn ask(line: &mut Line, text: &str) -> Result<String, Code> {
+    async fn ask(line: &mut ReplicationStream, text: &str) -> Result<String, Code> {
         // No more than a request that is never answered has to wait.
         let time_max = Duration::from_millis(if text == "never" { 20 } else { 20_000 });
         let request = api::AppendStreamRequest { payload: text.to_owned().into(), ..Default::default() };
@@ -217,8 +217,9 @@ mod tests {
     #[tokio::test]
     async fn one_call_takes_all_requests_until_one_is_not_answered() {
         let listener = TcpListener::bind("127.0.0.1:0").unwrap();
-        let mut line =
-            Line::new(RaftServiceClient::new(grpc::channel(&listener.local_addr().unwrap().to_string())));
+        let mut line = ReplicationStream::new(RaftServiceClient::new(grpc::channel(
+            &listener.local_addr().unwrap().to_string(),
+        )));
         let echo = Echo::default();
         let server = echo.serve(listener, &Shutdown::new());
         for text in ["a", "b", "c"] {
@@ -238,7 +239,7 @@ mod tests {
     async fn a_follower_of_an_old_version_is_asked_in_calls_of_their_own_until_it_is_a_newer_one() {
         let listener = TcpListener::bind("127.0.0.1:0").unwrap();
         let address = listener.local_addr().unwrap();
-        let mut line = Line::new(RaftServiceClient::new(grpc::channel(&address.to_string())));
+        let mut line = ReplicationStream::new(RaftServiceClient::new(grpc::channel(&address.to_string())));
         let (old, stop) = (Echo { old: true, ..Echo::default() }, Shutdown::new());
         let server = old.serve(listener, &stop);
         for text in ["a", "b"] {

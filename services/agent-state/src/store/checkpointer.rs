@@ -13,30 +13,30 @@ use std::time::Duration;
 const KEEP_EVERY: Duration = Duration::from_secs(1);
 
 /// The handle that wakes the thread. Dropping it stops and joins the thread.
-pub struct Keeper {
-    bell: Arc<Bell>,
+pub struct Checkpointer {
+    bell: Arc<Wakeup>,
     thread: Option<JoinHandle<()>>,
 }
 
 #[derive(Default)]
-struct Bell {
-    state: Mutex<Rung>,
+struct Wakeup {
+    state: Mutex<WakeupState>,
     changed: Condvar,
 }
 
 #[derive(Default)]
-struct Rung {
+struct WakeupState {
     due: bool,
     stopped: bool,
 }
 
-impl Keeper {
+impl Checkpointer {
     /// Calls `keep` some time after something became due, and never twice at once; no more once it gives `false`.
     ///
     /// # Errors
     /// When the system refuses the thread.
     pub fn start(mut keep: impl FnMut() -> bool + Send + 'static) -> std::io::Result<Self> {
-        let bell = Arc::new(Bell::default());
+        let bell = Arc::new(Wakeup::default());
         let heard = bell.clone();
         let run = move || while heard.wait() && keep() {};
         let thread = std::thread::Builder::new().name("agent-state-db".to_owned()).spawn(run)?;
@@ -53,7 +53,7 @@ impl Keeper {
     }
 }
 
-impl Drop for Keeper {
+impl Drop for Checkpointer {
     fn drop(&mut self) {
         self.bell.rung().stopped = true;
         self.bell.changed.notify_one();
@@ -62,15 +62,15 @@ impl Drop for Keeper {
     }
 }
 
-impl Bell {
-    fn rung(&self) -> MutexGuard<'_, Rung> {
+impl Wakeup {
+    fn rung(&self) -> MutexGuard<'_, WakeupState> {
         self.state.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
     /// Waits until something is due and a while has passed; says whether there is something. What is due when it is stopped
     /// comes at once.
     fn wait(&self) -> bool {
-        let idle = |rung: &mut Rung| !rung.due && !rung.stopped;
+        let idle = |rung: &mut WakeupState| !rung.due && !rung.stopped;
         let rung = self.changed.wait_while(self.rung(), idle).unwrap_or_else(PoisonError::into_inner);
         let pause = self.changed.wait_timeout_while(rung, KEEP_EVERY, |rung| !rung.stopped);
         let (mut rung, _) = pause.unwrap_or_else(PoisonError::into_inner);
@@ -88,7 +88,7 @@ mod tests {
     fn what_is_due_is_kept_at_the_latest_when_it_ends() {
         let kept = Arc::new(AtomicU32::new(0));
         let counted = kept.clone();
-        let keeper = Keeper::start(move || {
+        let keeper = Checkpointer::start(move || {
             counted.fetch_add(1, Ordering::Relaxed);
             true
         });
@@ -99,6 +99,6 @@ mod tests {
         drop(keeper);
         // Once for all of them, unless the machine stood still in the middle.
         assert!((1..1_000).contains(&kept.load(Ordering::Relaxed)));
-        drop(Keeper::start(|| unreachable!("nothing was due")).unwrap());
+        drop(Checkpointer::start(|| unreachable!("nothing was due")).unwrap());
     }
 }

@@ -2,9 +2,9 @@
 
 /// Splitmix64 (Steele, Lea and Flood, 2014): any seed is a good one.
 #[derive(Debug, Clone)]
-pub struct Dice(u64);
+pub struct Rng(u64);
 
-impl Dice {
+impl Rng {
     pub fn new(seed: u64) -> Self {
         Self(seed)
     }
