@@ -12,7 +12,7 @@ use trunkline_runtime::facts::FactReader;
 use trunkline_runtime::host::sources::{Mark, Marks};
 
 use crate::at_work::AtWork;
-use crate::store::Hand;
+use crate::store::OpenWork;
 
 /// Everything of the directory is in this partition.
 pub(crate) const DIRECTORY: Cell = Cell(0);
@@ -47,7 +47,7 @@ pub(crate) struct Inputs {
 
 impl Inputs {
     /// Goes on where the work in hand was kept.
-    pub async fn open(log: &SharedLog, cell: Cell, hand: Hand) -> Result<Self, LogError> {
+    pub async fn open(log: &SharedLog, cell: Cell, hand: OpenWork) -> Result<Self, LogError> {
         let mark = |name: LogName| hand.marks.0.get(&(name, cell));
         Ok(Self {
             cell,
@@ -59,14 +59,14 @@ impl Inputs {
     }
 
     /// The work in hand, with how far the logs were read.
-    pub fn hand(&self, directory: &FactReader<DirectoryFact>) -> Hand {
+    pub fn hand(&self, directory: &FactReader<DirectoryFact>) -> OpenWork {
         let marks = [
             ((LogName::Contacts, self.cell), mark_of(&self.contacts)),
             ((LogName::Agents, self.cell), mark_of(&self.agents)),
             ((LogName::Directory, DIRECTORY), mark_of(directory)),
         ];
         let marks: BTreeMap<_, _> = marks.into_iter().filter_map(|(of, mark)| Some((of, mark?))).collect();
-        Hand { talks: self.talks.clone(), engagements: self.at_work.lock().clone(), marks: Marks(marks) }
+        OpenWork { talks: self.talks.clone(), engagements: self.at_work.lock().clone(), marks: Marks(marks) }
     }
 
     /// The records that were taken into account.

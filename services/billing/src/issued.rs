@@ -7,11 +7,11 @@ use trunkline_domain::billing::{
 };
 use trunkline_domain::vocabulary::{CompanyId, DisputeId, InvoiceId};
 
-use crate::store::{Settling, Shelf, Store, StoreError};
+use crate::store::{CompanyDocuments, Settling, Store, StoreError};
 
 /// What can be asked of the issuer.
 #[derive(Debug, Clone)]
-pub(crate) enum Order {
+pub(crate) enum IssuerCommand {
     /// To issue the invoice of a month; maybe without the figures on which credits depend.
     Issue { month: Month, without_figures: bool },
     /// To take an invoice back.
@@ -30,7 +30,7 @@ pub(crate) enum Order {
 
 /// What came of an order. It is durable.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub(crate) enum Done {
+pub(crate) enum IssuerResult {
     Document(InvoiceId),
     Dispute(DisputeId),
     /// So many costs were new.
@@ -38,10 +38,10 @@ pub(crate) enum Done {
 }
 
 /// An order of a company, with the place for its answer. When the issuer ends before it answers, the place is dropped.
-pub(crate) struct Asked {
+pub(crate) struct IssuerRequest {
     pub company_id: CompanyId,
-    pub order: Order,
-    pub answer: oneshot::Sender<Result<Done, Refused>>,
+    pub order: IssuerCommand,
+    pub answer: oneshot::Sender<Result<IssuerResult, Refused>>,
 }
 
 /// What a month is read for.
@@ -55,8 +55,8 @@ pub(crate) enum Purpose {
 
 /// Everything that the invoice of a month follows from. Only the work of that month is read, and of earlier months that changed since
 /// they were last added up.
-pub(crate) struct Folio {
-    pub shelf: Shelf,
+pub(crate) struct InvoiceMonth {
+    pub shelf: CompanyDocuments,
     pub ledger: Ledger,
     unpriced: Unpriced,
     settled: Settled,
@@ -64,7 +64,7 @@ pub(crate) struct Folio {
     pub settling: Option<Settling>,
 }
 
-impl Folio {
+impl InvoiceMonth {
     /// Reads it. Blocks.
     ///
     /// # Errors

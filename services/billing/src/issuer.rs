@@ -23,7 +23,7 @@ use trunkline_runtime::id_generator::IdGenerator;
 use trunkline_runtime::platform::Platform;
 use trunkline_runtime::shutdown::Shutdown;
 
-use crate::issued::{Asked, Done, Folio, Order, Purpose};
+use crate::issued::{InvoiceMonth, IssuerCommand, IssuerRequest, IssuerResult, Purpose};
 use crate::ledger_log::{LedgerLog, Stopped};
 use crate::store::{Settling, Store, StoreError};
 use crate::view::SharedView;
@@ -120,8 +120,8 @@ struct Issuer<'a> {
 }
 
 impl Issuer<'_> {
-    async fn take(&mut self, asked: Asked) -> Result<(), Stopped> {
-        let Asked { company_id, order, answer } = asked;
+    async fn take(&mut self, asked: IssuerRequest) -> Result<(), Stopped> {
+        let IssuerRequest { company_id, order, answer } = asked;
         let now = self.platform.clock.now();
         let (terms, mint) = (self.view.lock().terms.clone(), self.platform.mint.clone());
         let decided = self.store.run(move |store| decide(&mint, store, &terms, &company_id, &order, now));
@@ -200,7 +200,7 @@ impl Issuer<'_> {
 }
 
 /// What was decided, and for an invoice the place of its month among those that need not be added up again.
-type Decided = Result<(Decision<Done>, Option<Settling>), Refused>;
+type Decided = Result<(Decision<IssuerResult>, Option<Settling>), Refused>;
 
 /// What becomes of an order, by everything that is known. Blocks.
 fn decide(
@@ -208,28 +208,28 @@ fn decide(
     store: &Store,
     terms: &Terms,
     company_id: &CompanyId,
-    order: &Order,
+    order: &IssuerCommand,
     now: Timestamp,
 ) -> Result<Decided, StoreError> {
-    if let Order::Issue { month, without_figures } = order {
-        let folio = Folio::read(store, terms, company_id, *month, Purpose::Issue)?;
+    if let IssuerCommand::Issue { month, without_figures } = order {
+        let folio = InvoiceMonth::read(store, terms, company_id, *month, Purpose::Issue)?;
         let decision = issue(&folio.books(terms, *without_figures), company_id, *month, &mint.invoice(), now);
-        return Ok(decision.map(|it| (it.map(Done::Document), folio.settling)));
+        return Ok(decision.map(|it| (it.map(IssuerResult::Document), folio.settling)));
     }
     let shelf = store.shelf(company_id)?;
     let (documents, disputes) = (&shelf.documents, &shelf.disputes);
-    let document = |it: Decision<_>| it.map(Done::Document);
-    let dispute = |it: Decision<_>| it.map(Done::Dispute);
+    let document = |it: Decision<_>| it.map(IssuerResult::Document);
+    let dispute = |it: Decision<_>| it.map(IssuerResult::Dispute);
     let decision = match order {
-        Order::Issue { .. } => return Ok(Err(Refused::OutOfRange)),
-        Order::Cancel { invoice_id, reason } => {
+        IssuerCommand::Issue { .. } => return Ok(Err(Refused::OutOfRange)),
+        IssuerCommand::Cancel { invoice_id, reason } => {
             cancel(documents, company_id, invoice_id, reason, &mint.invoice(), now).map(document)
         }
-        Order::Credit { invoice_id, credits, reason, request_key } => {
+        IssuerCommand::Credit { invoice_id, credits, reason, request_key } => {
             let (words, note) = ((reason.as_str(), request_key.as_str()), mint.invoice());
             credit(documents, company_id, invoice_id, credits, words, &note, now).map(document)
         }
-        Order::Object(objection) => {
+        IssuerCommand::Object(objection) => {
             let Some(invoice) = documents.get(company_id, &objection.invoice_id) else {
                 return Ok(Err(Refused::UnknownInvoice));
             };
@@ -249,19 +249,19 @@ fn decide(
                 .and_then(|items| object(documents, disputes, company_id, objection, items, &mint.dispute()))
                 .map(dispute)
         }
-        Order::Answer { dispute_id, credited_micros, answer: words } => {
+        IssuerCommand::Answer { dispute_id, credited_micros, answer: words } => {
             let note = mint.invoice();
             answer(documents, disputes, company_id, dispute_id, *credited_micros, words, &note, now)
                 .map(dispute)
         }
-        Order::Withdraw { dispute_id } => withdraw(disputes, company_id, dispute_id).map(dispute),
-        Order::Record(costs) => {
+        IssuerCommand::Withdraw { dispute_id } => withdraw(disputes, company_id, dispute_id).map(dispute),
+        IssuerCommand::Record(costs) => {
             let item_ids = costs.iter().filter_map(|it| cost_item(company_id, &it.reference));
             let known = store.measured(item_ids)?;
             let recorded = |it: &_| known.get(it).cloned();
             let facts = record_costs(terms, recorded, company_id, costs, now);
             facts.map_err(|(place, error)| Refused::Cost { place, error }).map(|facts| {
-                let done = Done::Recorded(u32::try_from(facts.len()).unwrap_or(u32::MAX));
+                let done = IssuerResult::Recorded(u32::try_from(facts.len()).unwrap_or(u32::MAX));
                 if facts.is_empty() { Decision::Stands(done) } else { Decision::Decided(done, facts) }
             })
         }

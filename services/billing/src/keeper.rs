@@ -19,7 +19,7 @@ use crate::figures::Figures;
 use crate::inputs::{DIRECTORY, Inputs, WORK_COUNT_MAX, reader};
 use crate::ledger_log::{LedgerLog, Stopped};
 use crate::price::waiting_of;
-use crate::store::{Hand, Store};
+use crate::store::{OpenWork, Store};
 use crate::view::SharedView;
 
 /// A process that was killed reads so much of the logs again.
@@ -117,7 +117,7 @@ async fn fold(platform: &Platform, view: &SharedView, cell: Cell, store: &Store)
     let mut terms = Terms::default();
     let fold = |terms: &mut Terms, facts: &[_]| facts.iter().for_each(|it| terms.fold(it));
     directory.fold_to_end(|it| fold(&mut terms, &it.outcome.facts)).await?;
-    let mut inputs = Inputs::open(log, cell, Hand::default()).await?;
+    let mut inputs = Inputs::open(log, cell, OpenWork::default()).await?;
     if let Some(decided) = ledger.consumed(LogName::Contacts) {
         while let Some(next) = inputs.contacts.next_to(decided).await? {
             let work = inputs.talked_alone(&next);

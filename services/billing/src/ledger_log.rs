@@ -10,7 +10,7 @@ use trunkline_runtime::facts::FactReader;
 use trunkline_runtime::host::sources::Mark;
 
 use crate::inputs::{mark_of, reader};
-use crate::store::{Read, Store, StoreError, Waiting};
+use crate::store::{ReadPosition, Store, StoreError, Waiting};
 
 /// So many facts go into the store in one step.
 const FACT_COUNT: usize = 4_096;
@@ -121,13 +121,13 @@ impl LedgerLog {
         waiting: Vec<Waiting>,
     ) -> Result<(), StoreError> {
         let Some(mark) = mark_of(&self.reader) else { return Ok(()) };
-        let (fold, cell, read) = (self.fold, self.cell, Read { mark, proof: self.proof.clone() });
+        let (fold, cell, read) = (self.fold, self.cell, ReadPosition { mark, proof: self.proof.clone() });
         self.store.run(move |store| store.enter(fold, cell, &records, &waiting, &read)).await
     }
 }
 
 /// Whether a log is the one that a store has read: it goes on behind the mark, and has the same fact before it.
-async fn same_log(log: &SharedLog, cell: Cell, known: &Read) -> Result<bool, LogError> {
+async fn same_log(log: &SharedLog, cell: Cell, known: &ReadPosition) -> Result<bool, LogError> {
     let Mark { position, .. } = &known.mark;
     if log.end(BillingFact::LOG, cell).await? < Some(*position) {
         return Ok(false);

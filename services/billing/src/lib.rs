@@ -35,7 +35,7 @@ use trunkline_runtime::platform::Platform;
 use trunkline_runtime::shutdown::Shutdown;
 
 pub use crate::config::BillingConfig;
-use crate::service::Bills;
+use crate::service::BillingApi;
 use crate::store::{Store, StoreError};
 use crate::view::SharedView;
 
@@ -108,7 +108,7 @@ pub async fn run(
         let (platform, view, group) = issuer;
         issuer::run(&platform, ttl, &address, &view, &component, &group).await;
     });
-    let bills = Arc::new(Bills::new(view, platform.clock.clone()).beside(&platform).with_fonts(fonts));
+    let bills = Arc::new(BillingApi::new(view, platform.clock.clone()).beside(&platform).with_fonts(fonts));
     let routes = Routes::new(BillingServiceServer::from_arc(bills.clone()))
         .add_service(AgreementServiceServer::from_arc(bills));
     let routes = platform.audit_direct_calls("billing", routes, &shutdown);

@@ -12,11 +12,11 @@ use trunkline_runtime::telemetry::names::{self, attribute, span};
 use crate::inputs::Inputs;
 use crate::ledger_log::Stopped;
 use crate::owner::Owner;
-use crate::store::{Standing, Waiting};
+use crate::store::{ItemStatus, Waiting};
 
 /// What is known in the store of work that is to be priced.
-struct Known {
-    items: BTreeMap<ItemId, Standing>,
+struct StoredWork {
+    items: BTreeMap<ItemId, ItemStatus>,
     sequences: BTreeMap<CompanyId, u64>,
 }
 
@@ -29,12 +29,12 @@ pub(crate) fn waiting_of(
     terms: &Terms,
     cell: Cell,
     rated: &[Rated],
-    known: &BTreeMap<ItemId, Standing>,
+    known: &BTreeMap<ItemId, ItemStatus>,
     again: Option<&CompanyId>,
 ) -> Vec<Waiting> {
     let mut waiting = Vec::new();
     for (work, facts) in rated {
-        if known.get(&work.item_id) == Some(&Standing::Decided) && again.is_none() {
+        if known.get(&work.item_id) == Some(&ItemStatus::Decided) && again.is_none() {
             continue;
         }
         let mut parts: BTreeMap<CompanyId, Vec<UnpricedPart>> = BTreeMap::new();
@@ -83,7 +83,7 @@ impl Owner<'_> {
         Ok(())
     }
 
-    async fn known(&mut self, rated: &[Rated]) -> Result<Known, Stopped> {
+    async fn known(&mut self, rated: &[Rated]) -> Result<StoredWork, Stopped> {
         let facts = || rated.iter().flat_map(|(_, facts)| facts);
         let mut item_ids: Vec<ItemId> = rated.iter().map(|(work, _)| work.item_id.clone()).collect();
         item_ids.extend(facts().filter_map(|it| it.item_id().cloned()));
@@ -93,13 +93,13 @@ impl Owner<'_> {
         company_ids.sort_unstable();
         company_ids.dedup();
         let asked = self.store.run(move |store| {
-            Ok(Known { items: store.standing(item_ids)?, sequences: store.sequences(company_ids)? })
+            Ok(StoredWork { items: store.standing(item_ids)?, sequences: store.sequences(company_ids)? })
         });
         Ok(asked.await?)
     }
 
     /// The items of work that was not priced before, each with its span.
-    fn decide(&self, rated: &[Rated], mut known: Known) -> (Vec<Recorded<BillingFact>>, Vec<Span>) {
+    fn decide(&self, rated: &[Rated], mut known: StoredWork) -> (Vec<Recorded<BillingFact>>, Vec<Span>) {
         let mut items = Vec::new();
         for (work, facts) in rated {
             if known.items.contains_key(&work.item_id) {
@@ -111,7 +111,7 @@ impl Owner<'_> {
                     continue;
                 }
                 // The same work may be there twice.
-                known.items.insert(item_id.clone(), Standing::Decided);
+                known.items.insert(item_id.clone(), ItemStatus::Decided);
                 let sequence = known.sequences.entry(fact.company_id().clone()).or_default();
                 *sequence += 1;
                 items.push(self.record("b", work, fact.clone(), *sequence));

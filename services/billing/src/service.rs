@@ -46,7 +46,7 @@ use crate::store::{Store, StoreError};
 use crate::view::{SharedView, View};
 
 /// Answers from the view and the store.
-pub(crate) struct Bills {
+pub(crate) struct BillingApi {
     view: SharedView,
     clock: Clock,
     pages: Pages,
@@ -58,7 +58,7 @@ pub(crate) struct Bills {
     fonts: Arc<[Vec<u8>]>,
 }
 
-impl Bills {
+impl BillingApi {
     /// Answers from `view`; `clock` says which month is the current one.
     pub fn new(view: SharedView, clock: Clock) -> Self {
         Self {
@@ -168,7 +168,7 @@ fn caught_up(view: &View) -> Result<(), Status> {
 }
 
 #[tonic::async_trait]
-impl BillingService for Bills {
+impl BillingService for BillingApi {
     async fn get_running_invoice(
         &self,
         request: Request<GetRunningInvoiceRequest>,

@@ -33,7 +33,7 @@ use trunkline_runtime::telemetry::Telemetry;
 
 use crate::ledger_log::Stopped;
 use crate::owner::own;
-use crate::service::Bills;
+use crate::service::BillingApi;
 use crate::store::Store;
 use crate::view::SharedView;
 
@@ -53,12 +53,12 @@ fn call(n: u32) -> Call {
 }
 
 /// Writes one log under one epoch.
-struct Scribe<F> {
+struct LogWriter<F> {
     writer: FactWriter<F>,
     pen: FactRecorder,
 }
 
-impl<F: WireFact> Scribe<F> {
+impl<F: WireFact> LogWriter<F> {
     async fn open(log: &SharedLog, lane: &str) -> Self {
         let (writer, _) = FactWriter::open(log, Cell(0), lane, Epoch(1)).await.unwrap();
         Self { writer, pen: FactRecorder::default() }
@@ -73,9 +73,9 @@ impl<F: WireFact> Scribe<F> {
 /// A world with one company for each unit, one agent in the team of the one that pays by signed-in time.
 struct World {
     platform: Platform,
-    directory: Scribe<DirectoryFact>,
-    contacts: Scribe<ContactFact>,
-    agents: Scribe<AgentFact>,
+    directory: LogWriter<DirectoryFact>,
+    contacts: LogWriter<ContactFact>,
+    agents: LogWriter<AgentFact>,
 }
 
 fn contract(unit: UsageUnit, price: &str, per_secs: i64, increment_secs: i64, minimum: &str) -> Contract {
@@ -97,9 +97,9 @@ impl World {
         let log: SharedLog = Arc::new(log);
         let (clock, _) = Clock::manual(Timestamp(START + 3_600_000));
         let mint = IdGenerator::seeded(1);
-        let directory = Scribe::open(&log, "directory/0").await;
-        let contacts = Scribe::open(&log, "media/nod_n").await;
-        let agents = Scribe::open(&log, "agents").await;
+        let directory = LogWriter::open(&log, "directory/0").await;
+        let contacts = LogWriter::open(&log, "media/nod_n").await;
+        let agents = LogWriter::open(&log, "agents").await;
         let platform = Platform {
             log,
             clock,
@@ -244,7 +244,7 @@ async fn each_company_pays_for_its_unit_and_every_line_leads_to_its_items_and_fa
     world.call(3, 200_000, UsageUnit::WorkTime).await;
     owned.until_items(4).await;
 
-    let bills = Bills::new(owned.view.clone(), world.platform.clock.clone());
+    let bills = BillingApi::new(owned.view.clone(), world.platform.clock.clone());
     // 31 s in steps of 6 s are 36 s; talk 31 s + wrap-up 20 s in steps of 60 s are 60 s; 90 minutes.
     let expected = [
         (UsageUnit::TalkTime, vec![("ctr_talk-time/1/talk_time", 2, 62_000, 72_000, 580_000)]),
@@ -318,7 +318,7 @@ async fn what_cannot_be_answered_is_refused_with_its_reason() {
     let mut world = World::new(dir.path()).await;
     world.define(-1_000).await;
     let view = SharedView::new(world.store("early"), world.platform.health.component("billing"), 1);
-    let early = Bills::new(view, world.platform.clock.clone());
+    let early = BillingApi::new(view, world.platform.clock.clone());
     let talk = company(UsageUnit::TalkTime);
     assert_eq!(early.get_running_invoice(ask(&talk, "")).await.unwrap_err().code(), Code::Unavailable);
     assert!(!world.platform.health.ready());
@@ -326,7 +326,7 @@ async fn what_cannot_be_answered_is_refused_with_its_reason() {
     let owned = world.own(1);
     owned.until_items(0).await;
     assert!(world.platform.health.ready());
-    let bills = Bills::new(owned.view.clone(), world.platform.clock.clone());
+    let bills = BillingApi::new(owned.view.clone(), world.platform.clock.clone());
     let stranger = CompanyId::from_name("nobody").unwrap();
     let cases = [(&stranger, "2026-01", Code::NotFound), (&talk, "January", Code::InvalidArgument)];
     for (company_id, month, code) in cases {
@@ -412,7 +412,7 @@ async fn a_contract_that_looks_back_prices_earlier_work_whenever_billing_reads_i
     world.directory.write(-1_000, [revision(1, START - 1_000), company_only]).await;
     let owned = world.own(1);
     world.call(1, 0, UsageUnit::TalkTime).await;
-    let bills = Bills::new(owned.view.clone(), world.platform.clock.clone());
+    let bills = BillingApi::new(owned.view.clone(), world.platform.clock.clone());
     let unpriced = async || {
         let answer = bills.list_unpriced_work(Request::new(ListUnpricedWorkRequest {})).await;
         answer.map(|it| it.into_inner().work).unwrap_or_default()

@@ -9,7 +9,7 @@ use trunkline_domain::vocabulary::{Cell, CompanyId, Timestamp};
 use trunkline_runtime::health::Component;
 
 use crate::at_work::AtWork;
-use crate::issued::Asked;
+use crate::issued::IssuerRequest;
 use crate::release::Releasing;
 use crate::store::Store;
 
@@ -22,7 +22,7 @@ pub(crate) struct View {
     /// Of each cell: the agents at work.
     pub at_work: BTreeMap<Cell, AtWork>,
     /// Where the issuer takes orders, while it does.
-    pub orders: Option<mpsc::Sender<Asked>>,
+    pub orders: Option<mpsc::Sender<IssuerRequest>>,
     /// Where the owner of each cell takes decisions about suspended work, while it does.
     pub releases: BTreeMap<Cell, mpsc::Sender<Releasing>>,
     /// Why a cell is not caught up; absent when it is.

@@ -9,7 +9,7 @@ use trunkline_domain::vocabulary::Currency;
 use trunkline_invoices::{Decimal, Language, Unit};
 
 use super::quantity::Quantity;
-use super::words::{Words, fill};
+use super::words::{Translations, fill};
 
 /// A line as its reader sees it.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -23,7 +23,7 @@ pub(crate) struct ExplainedLine {
 
 /// The lines of one document, in their order.
 pub(crate) fn explain(lines: &[InvoiceLine], currency: Currency, language: Language) -> Vec<ExplainedLine> {
-    let writer = LineWriter { words: Words::of(language), language, currency };
+    let writer = LineWriter { words: Translations::of(language), language, currency };
     let explain = |line: &InvoiceLine| {
         let (details, band) = details_of(line);
         ExplainedLine {
@@ -107,7 +107,7 @@ fn carries_credit(line: &InvoiceLine) -> bool {
 }
 
 struct LineWriter {
-    words: &'static Words,
+    words: &'static Translations,
     language: Language,
     currency: Currency,
 }

@@ -21,7 +21,7 @@ use trunkline_invoices::{
 pub(crate) use lines::explain;
 use lines::{ExplainedLine, LineId};
 use quantity::Quantity;
-use words::Words;
+use words::Translations;
 
 /// Why something cannot be printed.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
@@ -81,7 +81,7 @@ fn said(text: &str) -> Option<String> {
 impl Print<'_> {
     /// The document, with its sums.
     pub fn document(self) -> Result<Document, PrintError> {
-        let (issued, words) = (self.issued, Words::of(self.language));
+        let (issued, words) = (self.issued, Translations::of(self.language));
         let Seller { party: seller, account, .. } = &issued.seller;
         let Invoicing { party: buyer, reference, payment_day_count, .. } = &issued.invoicing;
         let mut lines = Vec::new();
@@ -257,7 +257,7 @@ fn account_of(it: &BankAccount) -> Option<Account> {
 }
 
 /// What the units of contracts with one price mean. The prices of others have names that the contract explains.
-fn definitions(lines: &[InvoiceLine], words: &Words) -> Vec<Definition> {
+fn definitions(lines: &[InvoiceLine], words: &Translations) -> Vec<Definition> {
     let on_it =
         |unit: &str| lines.iter().any(|line| LineId::parse(&line.line_id).is_some_and(|it| it.rest == unit));
     let units = words.units.iter().filter(|(unit, ..)| on_it(unit));

@@ -4,7 +4,7 @@ use trunkline_domain::facts::Activity;
 use trunkline_invoices::Language;
 
 /// A text with `{}` is a template for [`fill`].
-pub(super) struct Words {
+pub(super) struct Translations {
     language: Language,
     /// The units of contracts with one price: the name in the line, as people call it, and its meaning.
     pub units: [(&'static str, &'static str, &'static str); 3],
@@ -43,7 +43,7 @@ pub(super) struct Words {
     pub set_off: &'static str,
 }
 
-static ENGLISH: Words = Words {
+static ENGLISH: Translations = Translations {
     language: Language::English,
     units: [
         (
@@ -99,7 +99,7 @@ static ENGLISH: Words = Words {
     set_off: "Will be set off against the next invoice.",
 };
 
-static GERMAN: Words = Words {
+static GERMAN: Translations = Translations {
     language: Language::German,
     units: [
         (
@@ -159,7 +159,7 @@ static GERMAN: Words = Words {
     set_off: "Wird mit der nächsten Rechnung verrechnet.",
 };
 
-static RUSSIAN: Words = Words {
+static RUSSIAN: Translations = Translations {
     language: Language::Russian,
     units: [
         (
@@ -215,7 +215,7 @@ static RUSSIAN: Words = Words {
     set_off: "Будет зачтено в следующем счёте.",
 };
 
-impl Words {
+impl Translations {
     pub fn of(language: Language) -> &'static Self {
         match language {
             Language::English => &ENGLISH,

@@ -6,10 +6,10 @@ use trunkline_domain::vocabulary::CompanyId;
 use trunkline_proto::billing::v1::{GetWorkBalanceRequest, GetWorkBalanceResponse};
 use trunkline_proto::convert::work_parts;
 
-use super::{Bills, bad_id, refused};
+use super::{BillingApi, bad_id, refused};
 
 pub(super) async fn get(
-    bills: &Bills,
+    bills: &BillingApi,
     request: GetWorkBalanceRequest,
 ) -> Result<GetWorkBalanceResponse, Status> {
     let company_id = CompanyId::parse(&request.company_id).map_err(|error| bad_id(&error))?;

@@ -10,10 +10,10 @@ use trunkline_proto::convert::{priced_per, tariff};
 use trunkline_proto::directory::v1::Calendar;
 
 use super::issued::company;
-use super::{Bills, caught_up, refused};
+use super::{BillingApi, caught_up, refused};
 
 #[tonic::async_trait]
-impl AgreementService for Bills {
+impl AgreementService for BillingApi {
     async fn list_contracts(
         &self,
         request: Request<ListContractsRequest>,

@@ -12,8 +12,8 @@ use trunkline_proto::convert::recorded_cost;
 use trunkline_runtime::grpc::{RejectionKind, status_of};
 
 use super::issued::company;
-use super::{Bills, caught_up, refused};
-use crate::issued::{Done, Order};
+use super::{BillingApi, caught_up, refused};
+use crate::issued::{IssuerCommand, IssuerResult};
 
 /// Costs in one request, at most.
 const COST_COUNT_MAX: usize = 1_000;
@@ -24,7 +24,7 @@ const PAGE_SIZE: usize = 1_000;
 const NOON: Millis = Millis(12 * 3_600_000);
 
 pub(super) async fn record(
-    bills: &Bills,
+    bills: &BillingApi,
     request: RecordCostsRequest,
 ) -> Result<RecordCostsResponse, Status> {
     let company_id = company(&request.company_id)?;
@@ -41,11 +41,13 @@ pub(super) async fn record(
     let mut costs = request.costs.iter().enumerate().map(read).collect::<Result<Vec<_>, _>>()?;
     name_costs(&mut costs);
     let count = u32::try_from(costs.len()).unwrap_or(u32::MAX);
-    match bills.order(&company_id, Order::Record(costs)).await? {
-        Done::Recorded(recorded_count) => {
+    match bills.order(&company_id, IssuerCommand::Record(costs)).await? {
+        IssuerResult::Recorded(recorded_count) => {
             Ok(RecordCostsResponse { recorded_count, known_count: count.saturating_sub(recorded_count) })
         }
-        Done::Document(_) | Done::Dispute(_) => Err(Status::internal("costs were taken for a document")),
+        IssuerResult::Document(_) | IssuerResult::Dispute(_) => {
+            Err(Status::internal("costs were taken for a document"))
+        }
     }
 }
 
@@ -80,7 +82,7 @@ fn entry(it: &Wanted, zone: &str) -> Result<CostEntry, String> {
     })
 }
 
-pub(super) async fn list(bills: &Bills, request: ListCostsRequest) -> Result<ListCostsResponse, Status> {
+pub(super) async fn list(bills: &BillingApi, request: ListCostsRequest) -> Result<ListCostsResponse, Status> {
     let company_id = company(&request.company_id)?;
     let behind: Option<(i64, String)> = match request.page_token.as_str() {
         "" => None,

@@ -11,15 +11,15 @@ use trunkline_proto::billing::v1::{
 use trunkline_proto::convert::rated_items;
 
 use super::issued::{company, invoice, read_back, refused};
-use super::{Bills, bad_id};
-use crate::issued::{Done, Order};
+use super::{BillingApi, bad_id};
+use crate::issued::{IssuerCommand, IssuerResult};
 
 fn dispute(text: &str) -> Result<DisputeId, Status> {
     DisputeId::parse(text).map_err(|error| bad_id(&error))
 }
 
 async fn find(
-    bills: &Bills,
+    bills: &BillingApi,
     company_id: &CompanyId,
     dispute_id: &DisputeId,
 ) -> Result<wire::Dispute, Status> {
@@ -29,14 +29,21 @@ async fn find(
 }
 
 /// Has the issuer decide about a dispute, and shows it.
-async fn settle(bills: &Bills, company_id: &CompanyId, order: Order) -> Result<wire::Dispute, Status> {
+async fn settle(
+    bills: &BillingApi,
+    company_id: &CompanyId,
+    order: IssuerCommand,
+) -> Result<wire::Dispute, Status> {
     match bills.order(company_id, order).await? {
-        Done::Dispute(dispute_id) => find(bills, company_id, &dispute_id).await,
-        Done::Document(_) | Done::Recorded(_) => Err(refused(&Refused::UnknownDispute)),
+        IssuerResult::Dispute(dispute_id) => find(bills, company_id, &dispute_id).await,
+        IssuerResult::Document(_) | IssuerResult::Recorded(_) => Err(refused(&Refused::UnknownDispute)),
     }
 }
 
-pub(super) async fn open(bills: &Bills, request: OpenDisputeRequest) -> Result<OpenDisputeResponse, Status> {
+pub(super) async fn open(
+    bills: &BillingApi,
+    request: OpenDisputeRequest,
+) -> Result<OpenDisputeResponse, Status> {
     let company_id = company(&request.company_id)?;
     let contact_id = match request.contact_id.as_str() {
         "" => None,
@@ -49,12 +56,12 @@ pub(super) async fn open(bills: &Bills, request: OpenDisputeRequest) -> Result<O
         claim: request.claim,
         claimed_micros: request.claimed_micros,
     };
-    let dispute = settle(bills, &company_id, Order::Object(objection)).await?;
+    let dispute = settle(bills, &company_id, IssuerCommand::Object(objection)).await?;
     Ok(OpenDisputeResponse { dispute: Some(dispute) })
 }
 
 pub(super) async fn list(
-    bills: &Bills,
+    bills: &BillingApi,
     request: ListDisputesRequest,
 ) -> Result<ListDisputesResponse, Status> {
     let company_id = company(&request.company_id)?;
@@ -73,28 +80,34 @@ pub(super) async fn list(
     Ok(ListDisputesResponse { disputes: disputes.collect() })
 }
 
-pub(super) async fn get(bills: &Bills, request: GetDisputeRequest) -> Result<GetDisputeResponse, Status> {
+pub(super) async fn get(
+    bills: &BillingApi,
+    request: GetDisputeRequest,
+) -> Result<GetDisputeResponse, Status> {
     let (company_id, dispute_id) = (company(&request.company_id)?, dispute(&request.dispute_id)?);
     read_back(&bills.view.lock())?;
     Ok(GetDisputeResponse { dispute: Some(find(bills, &company_id, &dispute_id).await?) })
 }
 
 pub(super) async fn answer(
-    bills: &Bills,
+    bills: &BillingApi,
     request: AnswerDisputeRequest,
 ) -> Result<AnswerDisputeResponse, Status> {
     let (company_id, dispute_id) = (company(&request.company_id)?, dispute(&request.dispute_id)?);
-    let order =
-        Order::Answer { dispute_id, credited_micros: request.credited_micros, answer: request.answer };
+    let order = IssuerCommand::Answer {
+        dispute_id,
+        credited_micros: request.credited_micros,
+        answer: request.answer,
+    };
     Ok(AnswerDisputeResponse { dispute: Some(settle(bills, &company_id, order).await?) })
 }
 
 pub(super) async fn withdraw(
-    bills: &Bills,
+    bills: &BillingApi,
     request: WithdrawDisputeRequest,
 ) -> Result<WithdrawDisputeResponse, Status> {
     let (company_id, dispute_id) = (company(&request.company_id)?, dispute(&request.dispute_id)?);
-    let dispute = settle(bills, &company_id, Order::Withdraw { dispute_id }).await?;
+    let dispute = settle(bills, &company_id, IssuerCommand::Withdraw { dispute_id }).await?;
     Ok(WithdrawDisputeResponse { dispute: Some(dispute) })
 }
 

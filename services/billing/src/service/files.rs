@@ -19,7 +19,7 @@ use trunkline_runtime::grpc::{RejectionKind, status_of};
 use super::issued::{company, invoice, read_back, refused};
 use super::lines::requested_language;
 use super::workbook::Workbook;
-use super::{Bills, rows};
+use super::{BillingApi, rows};
 use crate::print::{Print, explain};
 
 /// Stands for the id of what is not issued.
@@ -28,7 +28,7 @@ const PREVIEW: &str = "preview";
 const PART_LEN: usize = 64 * 1024;
 
 /// What a file is made of.
-struct Told {
+struct FileContent {
     kind: Kind,
     /// Or why there is nothing to print: nothing says how the company is invoiced. Its items can be seen all the same.
     says: Result<IssuedDocument, Status>,
@@ -41,7 +41,7 @@ struct Told {
 }
 
 pub(super) async fn download(
-    bills: &Bills,
+    bills: &BillingApi,
     request: DownloadInvoiceRequest,
 ) -> Result<BoxStream<'static, Result<DownloadInvoiceResponse, Status>>, Status> {
     let company_id = company(&request.company_id)?;
@@ -112,14 +112,14 @@ fn write(
     written.map_err(|error| unprintable(&error))
 }
 
-async fn issued(bills: &Bills, company_id: &CompanyId, invoice_id: &str) -> Result<Told, Status> {
+async fn issued(bills: &BillingApi, company_id: &CompanyId, invoice_id: &str) -> Result<FileContent, Status> {
     let invoice_id = invoice(invoice_id)?;
     read_back(&bills.view.lock())?;
     let shelf = bills.shelf(company_id).await?;
     let found = shelf.documents.get(company_id, &invoice_id);
     let found = found.ok_or_else(|| refused(&Refused::UnknownInvoice))?;
     let says = IssuedDocument::clone(&found.says);
-    Ok(Told {
+    Ok(FileContent {
         kind: if found.corrects.is_some() { Kind::CreditNote } else { Kind::Invoice },
         month: says.month.clone(),
         name: says.printed_number.replace('/', "-"),
@@ -129,14 +129,14 @@ async fn issued(bills: &Bills, company_id: &CompanyId, invoice_id: &str) -> Resu
     })
 }
 
-async fn running(bills: &Bills, company_id: &CompanyId, month: &str) -> Result<Told, Status> {
+async fn running(bills: &BillingApi, company_id: &CompanyId, month: &str) -> Result<FileContent, Status> {
     let month = {
         let view = bills.view.lock();
         super::caught_up(&view)?;
         bills.month(&view, month)?
     };
     let draft = bills.draft(company_id, month).await?;
-    Ok(Told {
+    Ok(FileContent {
         kind: Kind::Preview,
         month: month.to_string(),
         name: format!("{company_id}-{month}-{PREVIEW}"),
@@ -151,7 +151,7 @@ fn line_names(lines: &[InvoiceLine], currency: Option<Currency>) -> BTreeMap<Str
     lines.iter().zip(explained).map(|(line, it)| (line.line_id.clone(), it.name)).collect()
 }
 
-impl Told {
+impl FileContent {
     /// Empty for the line of work that became known after the invoice was issued.
     fn line_name(&self, line_id: &str) -> &str {
         self.line_names.get(line_id).map_or("", String::as_str)
@@ -192,7 +192,12 @@ fn as_issued(draft: Draft) -> Result<IssuedDocument, Status> {
 }
 
 /// All items of a month, as CSV.
-async fn item_rows(bills: &Bills, company_id: &str, told: &Told, currency: &str) -> Result<Vec<u8>, Status> {
+async fn item_rows(
+    bills: &BillingApi,
+    company_id: &str,
+    told: &FileContent,
+    currency: &str,
+) -> Result<Vec<u8>, Status> {
     let mut table = rows::HEAD.to_owned();
     let mut page_token = String::new();
     loop {
@@ -209,9 +214,9 @@ async fn item_rows(bills: &Bills, company_id: &str, told: &Told, currency: &str)
 
 /// The same as a workbook.
 async fn workbook(
-    bills: &Bills,
+    bills: &BillingApi,
     company_id: &CompanyId,
-    told: &Told,
+    told: &FileContent,
 ) -> Result<BoxStream<'static, Result<DownloadInvoiceResponse, Status>>, Status> {
     let (zone, staff) = {
         let view = bills.view.lock();
@@ -236,7 +241,7 @@ async fn workbook(
     }
 }
 
-impl Bills {
+impl BillingApi {
     /// The next items of a month. Agents are left out where the operator hides them from clients.
     async fn items(
         &self,

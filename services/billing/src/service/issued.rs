@@ -15,18 +15,22 @@ use trunkline_proto::convert::{vat_sums, work_parts};
 use trunkline_runtime::grpc::{RejectionKind, status_of};
 
 use super::lines::{explained_lines, requested_language};
-use super::{Bills, bad_id, caught_up, refused as not_billable};
-use crate::issued::{Asked, Done, Folio, Order, Purpose};
-use crate::store::Shelf;
+use super::{BillingApi, bad_id, caught_up, refused as not_billable};
+use crate::issued::{InvoiceMonth, IssuerCommand, IssuerRequest, IssuerResult, Purpose};
+use crate::store::CompanyDocuments;
 use crate::view::View;
 
 /// Documents in one answer, at most, and when no number is asked for.
 const PAGE_SIZE_MAX: usize = 1_000;
 const PAGE_SIZE: usize = 100;
 
-impl Bills {
+impl BillingApi {
     /// Has the issuer decide, once billing knows everything; answers when the decision is durable.
-    pub(super) async fn order(&self, company_id: &CompanyId, order: Order) -> Result<Done, Status> {
+    pub(super) async fn order(
+        &self,
+        company_id: &CompanyId,
+        order: IssuerCommand,
+    ) -> Result<IssuerResult, Status> {
         let unavailable = |message: &str| status_of(RejectionKind::Unavailable, "NOT_ISSUING", message);
         let orders = {
             let view = self.view.lock();
@@ -35,25 +39,25 @@ impl Bills {
         };
         let orders = orders.ok_or_else(|| unavailable("no process issues documents now"))?;
         let (answer, answered) = oneshot::channel();
-        let asked = Asked { company_id: company_id.clone(), order, answer };
+        let asked = IssuerRequest { company_id: company_id.clone(), order, answer };
         orders.try_send(asked).map_err(|_| unavailable("too many requests wait to be issued"))?;
         let interrupted = |_| unavailable("the issuer was interrupted: send the same request again");
         answered.await.map_err(interrupted)?.map_err(|it| refused(&it))
     }
 
     /// Has a document issued, and shows it.
-    async fn document(&self, company_id: &CompanyId, order: Order) -> Result<Invoice, Status> {
+    async fn document(&self, company_id: &CompanyId, order: IssuerCommand) -> Result<Invoice, Status> {
         let done = self.order(company_id, order).await?;
         let shelf = self.shelf(company_id).await?;
         let document = match &done {
-            Done::Document(invoice_id) => shelf.documents.get(company_id, invoice_id),
-            Done::Dispute(_) | Done::Recorded(_) => None,
+            IssuerResult::Document(invoice_id) => shelf.documents.get(company_id, invoice_id),
+            IssuerResult::Dispute(_) | IssuerResult::Recorded(_) => None,
         };
         document.map(|it| answer(it, Language::English)).ok_or_else(|| refused(&Refused::UnknownInvoice))
     }
 
     /// Everything that was issued to a company.
-    pub(super) async fn shelf(&self, company_id: &CompanyId) -> Result<Shelf, Status> {
+    pub(super) async fn shelf(&self, company_id: &CompanyId) -> Result<CompanyDocuments, Status> {
         let company_id = company_id.clone();
         self.ask(move |store, _| store.shelf(&company_id).map(Ok)).await
     }
@@ -139,12 +143,12 @@ pub(super) fn answer(document: &Document, language: Language) -> Invoice {
     }
 }
 
-impl Bills {
+impl BillingApi {
     /// The invoice of a month as it would be now.
     pub(super) async fn draft(&self, company_id: &CompanyId, month: Month) -> Result<Draft, Status> {
         let (company_id, now) = (company_id.clone(), self.clock.now());
         let draft = self.ask(move |store, terms| {
-            let folio = Folio::read(store, terms, &company_id, month, Purpose::Show)?;
+            let folio = InvoiceMonth::read(store, terms, &company_id, month, Purpose::Show)?;
             let draft = draft(&folio.books(terms, false), &company_id, month, now);
             Ok(draft.map_err(|error| not_billable(&error)))
         });
@@ -176,7 +180,7 @@ fn preview_of(draft: Draft, language: Language) -> Invoice {
 }
 
 pub(super) async fn preview(
-    bills: &Bills,
+    bills: &BillingApi,
     request: PreviewInvoiceRequest,
 ) -> Result<PreviewInvoiceResponse, Status> {
     let company_id = company(&request.company_id)?;
@@ -206,7 +210,7 @@ pub(super) async fn preview(
 }
 
 pub(super) async fn issue(
-    bills: &Bills,
+    bills: &BillingApi,
     request: IssueInvoiceRequest,
 ) -> Result<IssueInvoiceResponse, Status> {
     let company_id = company(&request.company_id)?;
@@ -214,13 +218,13 @@ pub(super) async fn issue(
         let message = format!("`{}` is not a month: expected YYYY-MM", request.month);
         status_of(RejectionKind::InvalidArgument, "MALFORMED_MONTH", message)
     })?;
-    let order = Order::Issue { month, without_figures: request.without_figures };
+    let order = IssuerCommand::Issue { month, without_figures: request.without_figures };
     let invoice = bills.document(&company_id, order).await?;
     Ok(IssueInvoiceResponse { invoice: Some(invoice) })
 }
 
 pub(super) async fn list(
-    bills: &Bills,
+    bills: &BillingApi,
     request: ListInvoicesRequest,
 ) -> Result<ListInvoicesResponse, Status> {
     let company_id = company(&request.company_id)?;
@@ -255,7 +259,10 @@ pub(super) async fn list(
     Ok(ListInvoicesResponse { invoices, next_page_token: next_page_token.unwrap_or_default() })
 }
 
-pub(super) async fn get(bills: &Bills, request: GetInvoiceRequest) -> Result<GetInvoiceResponse, Status> {
+pub(super) async fn get(
+    bills: &BillingApi,
+    request: GetInvoiceRequest,
+) -> Result<GetInvoiceResponse, Status> {
     let (company_id, invoice_id) = (company(&request.company_id)?, invoice(&request.invoice_id)?);
     read_back(&bills.view.lock())?;
     let shelf = bills.shelf(&company_id).await?;
@@ -265,22 +272,22 @@ pub(super) async fn get(bills: &Bills, request: GetInvoiceRequest) -> Result<Get
 }
 
 pub(super) async fn cancel(
-    bills: &Bills,
+    bills: &BillingApi,
     request: CancelInvoiceRequest,
 ) -> Result<CancelInvoiceResponse, Status> {
     let (company_id, invoice_id) = (company(&request.company_id)?, invoice(&request.invoice_id)?);
-    let order = Order::Cancel { invoice_id, reason: request.reason };
+    let order = IssuerCommand::Cancel { invoice_id, reason: request.reason };
     Ok(CancelInvoiceResponse { credit_note: Some(bills.document(&company_id, order).await?) })
 }
 
 pub(super) async fn credit(
-    bills: &Bills,
+    bills: &BillingApi,
     request: CreditInvoiceRequest,
 ) -> Result<CreditInvoiceResponse, Status> {
     let (company_id, invoice_id) = (company(&request.company_id)?, invoice(&request.invoice_id)?);
     let credits = request.credits.into_iter();
     let credits = credits.map(|it| LineCredit { line_id: it.line_id, amount_micros: it.amount_micros });
-    let order = Order::Credit {
+    let order = IssuerCommand::Credit {
         invoice_id,
         credits: credits.collect(),
         reason: request.reason,

@@ -14,7 +14,7 @@ use trunkline_proto::billing::v1::{
 use trunkline_proto::convert::counted_span;
 use trunkline_runtime::grpc::{RejectionKind, status_of};
 
-use super::{Bills, bad_id, refused};
+use super::{BillingApi, bad_id, refused};
 
 /// Items in one answer, at most.
 const PAGE_SIZE_MAX: usize = 10_000;
@@ -77,7 +77,7 @@ fn key(item: &RatedItem) -> (i64, &str) {
 }
 
 pub(super) async fn list(
-    bills: &Bills,
+    bills: &BillingApi,
     request: ListRatedItemsRequest,
 ) -> Result<ListRatedItemsResponse, Status> {
     let company_id = CompanyId::parse(&request.company_id).map_err(|error| bad_id(&error))?;

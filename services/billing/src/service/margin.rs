@@ -10,7 +10,7 @@ use trunkline_runtime::grpc::{DEADLINE_DEFAULT, RejectionKind, channel_to, statu
 use trunkline_runtime::tls::Identity;
 
 use super::issued::company;
-use super::{Bills, caught_up, refused};
+use super::{BillingApi, caught_up, refused};
 
 const QUARTER: Millis = Millis(900_000);
 /// So much time is asked for at once.
@@ -18,7 +18,7 @@ const SPAN: Millis = Millis(6 * 3_600_000);
 /// Of one answer, in bytes: six hours of ten thousand agents.
 const ANSWER_BYTES_MAX: usize = 128 * 1024 * 1024;
 
-pub(super) async fn get(bills: &Bills, request: GetMarginRequest) -> Result<GetMarginResponse, Status> {
+pub(super) async fn get(bills: &BillingApi, request: GetMarginRequest) -> Result<GetMarginResponse, Status> {
     let company_id = company(&request.company_id)?;
     let (month, from, to) = {
         let view = bills.view.lock();

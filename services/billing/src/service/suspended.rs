@@ -11,7 +11,7 @@ use trunkline_proto::billing::v1::{
 };
 use trunkline_runtime::grpc::{RejectionKind, status_of};
 
-use super::{Bills, bad_id, caught_up, refused as not_billable};
+use super::{BillingApi, bad_id, caught_up, refused as not_billable};
 use crate::release::Releasing;
 use crate::store::{Place, Waiting};
 
@@ -33,7 +33,7 @@ fn refused(refusal: &ReleaseRejection) -> Status {
 }
 
 pub(super) async fn list(
-    bills: &Bills,
+    bills: &BillingApi,
     request: ListSuspendedWorkRequest,
 ) -> Result<ListSuspendedWorkResponse, Status> {
     let company_id = CompanyId::parse(&request.company_id).map_err(|error| bad_id(&error))?;
@@ -105,7 +105,7 @@ fn shown(it: &Waiting) -> SuspendedWork {
 }
 
 pub(super) async fn release(
-    bills: &Bills,
+    bills: &BillingApi,
     request: ReleaseWorkRequest,
 ) -> Result<ReleaseWorkResponse, Status> {
     let company_id = CompanyId::parse(&request.company_id).map_err(|error| bad_id(&error))?;

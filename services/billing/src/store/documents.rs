@@ -13,7 +13,7 @@ use super::{Store, StoreError, bad_row, failed};
 
 /// What was issued to a company, and what it disputes.
 #[derive(Debug, Clone, Default)]
-pub(crate) struct Shelf {
+pub(crate) struct CompanyDocuments {
     /// Invoices and credit notes. The next number of each seller is known too.
     pub documents: Documents,
     /// Disputes about them.
@@ -47,9 +47,9 @@ impl Store {
     ///
     /// # Errors
     /// When the store cannot be read.
-    pub fn shelf(&self, company_id: &CompanyId) -> Result<Shelf, StoreError> {
+    pub fn shelf(&self, company_id: &CompanyId) -> Result<CompanyDocuments, StoreError> {
         let read = self.reading()?;
-        let mut shelf = Shelf::default();
+        let mut shelf = CompanyDocuments::default();
         let series = read.open_table(SERIES).map_err(failed("read"))?;
         for row in series.iter().map_err(failed("read"))? {
             let (seller_id, last) = row.map_err(failed("read"))?;

@@ -13,12 +13,12 @@ use super::documents::put_document;
 use super::rows::{fact_of, fact_row, state_of, state_row};
 use super::settled::unsettle;
 use super::tables::{COMPANIES, FIGURES, ITEMS, Key, MARKS, META, TOTALS_KEY, number_of, shelf};
-use super::waiting::Waits;
+use super::waiting::UnpricedTables;
 use super::{Store, StoreError, Waiting, bad_row, failed};
 
 /// How far a fold has read a partition of the billing log.
 #[derive(Debug, Clone)]
-pub(crate) struct Read {
+pub(crate) struct ReadPosition {
     /// The last record read, with the lanes there.
     pub mark: Mark,
     /// A fact that stands behind a position: it tells whether a log is the one that was folded.
@@ -38,7 +38,7 @@ pub(crate) struct Totals {
 
 /// What is known of a company.
 #[derive(Debug, Clone, Copy)]
-pub(super) struct Known {
+pub(super) struct CompanyState {
     pub number: u32,
     /// The last fact of its stream.
     pub sequence: u64,
@@ -48,7 +48,7 @@ pub(super) struct Known {
     pub settled_until: i64,
 }
 
-impl Known {
+impl CompanyState {
     pub fn of((number, sequence, longest, settled_until): (u32, u64, i64, i64)) -> Self {
         Self { number, sequence, longest, settled_until }
     }
@@ -57,7 +57,7 @@ impl Known {
 /// The companies that a transaction is about.
 pub(super) struct Companies<'t> {
     table: Table<'t, &'static str, (u32, u64, i64, i64)>,
-    known: BTreeMap<CompanyId, Known>,
+    known: BTreeMap<CompanyId, CompanyState>,
 }
 
 impl<'t> Companies<'t> {
@@ -66,17 +66,17 @@ impl<'t> Companies<'t> {
     }
 
     /// What is known of a company; a new one gets the next number.
-    pub fn get(&mut self, company_id: &CompanyId) -> Result<&mut Known, StoreError> {
+    pub fn get(&mut self, company_id: &CompanyId) -> Result<&mut CompanyState, StoreError> {
         if !self.known.contains_key(company_id) {
             let row = self.table.get(company_id.as_str()).map_err(failed("read"))?.map(|it| it.value());
             let known = match row {
-                Some(row) => Known::of(row),
+                Some(row) => CompanyState::of(row),
                 None => {
                     let next = redb::ReadableTableMetadata::len(&self.table).map_err(failed("read"))? + 1;
                     let number = u32::try_from(next).unwrap_or(u32::MAX);
                     let row = (number, 0, 0, i64::MIN);
                     self.table.insert(company_id.as_str(), row).map_err(failed("write"))?;
-                    Known::of(row)
+                    CompanyState::of(row)
                 }
             };
             self.known.insert(company_id.clone(), known);
@@ -119,10 +119,10 @@ impl Store {
         cell: Cell,
         records: &[Delivered<BillingFact>],
         waiting: &[Waiting],
-        read: &Read,
+        read: &ReadPosition,
     ) -> Result<(), StoreError> {
         self.write(|write| {
-            let mut entering = Entering::open(write)?;
+            let mut entering = LedgerTransaction::open(write)?;
             for record in records {
                 for (nth, recorded) in record.outcome.facts.iter().enumerate() {
                     if recorded.fact.of_ledger() {
@@ -200,16 +200,16 @@ fn revision_of(row: &[u8]) -> Result<u32, StoreError> {
 }
 
 /// The tables of the ledger in one transaction.
-struct Entering<'t> {
+struct LedgerTransaction<'t> {
     write: &'t WriteTransaction,
     items: Table<'t, &'static str, (u8, u32, i64)>,
     shelves: BTreeMap<EntryKind, Table<'t, Key, &'static [u8]>>,
     companies: Companies<'t>,
-    waits: Waits<'t>,
+    waits: UnpricedTables<'t>,
     totals: Totals,
 }
 
-impl<'t> Entering<'t> {
+impl<'t> LedgerTransaction<'t> {
     fn open(write: &'t WriteTransaction) -> Result<Self, StoreError> {
         let totals = totals_of(&write.open_table(META).map_err(failed("read"))?)?;
         let mut shelves = BTreeMap::new();
@@ -221,7 +221,7 @@ impl<'t> Entering<'t> {
             items: write.open_table(ITEMS).map_err(failed("write"))?,
             shelves,
             companies: Companies::open(write)?,
-            waits: Waits::open(write)?,
+            waits: UnpricedTables::open(write)?,
             totals,
         })
     }

@@ -10,7 +10,7 @@
 
 mod documents;
 mod enter;
-mod hand;
+mod open_work;
 mod read;
 mod rows;
 mod settled;
@@ -27,10 +27,10 @@ use redb::{Database, Durability, ReadTransaction, ReadableDatabase, WriteTransac
 use tokio::sync::Notify;
 use trunkline_runtime::{error_chain, stores};
 
-pub(crate) use self::documents::Shelf;
-pub(crate) use self::enter::Read;
-pub(crate) use self::hand::Hand;
-pub(crate) use self::read::Standing;
+pub(crate) use self::documents::CompanyDocuments;
+pub(crate) use self::enter::ReadPosition;
+pub(crate) use self::open_work::OpenWork;
+pub(crate) use self::read::ItemStatus;
 use self::rows::RowError;
 pub(crate) use self::settled::Settling;
 pub(crate) use self::waiting::{Place, Waiting};
@@ -116,13 +116,13 @@ fn bad_row(what: impl ToString) -> impl FnOnce(RowError) -> StoreError {
 #[derive(Clone)]
 pub(crate) struct Store {
     path: Arc<Path>,
-    opened: Arc<RwLock<Opened>>,
+    opened: Arc<RwLock<OpenDatabase>>,
     /// Set for those who build on what the store has: another edition may have less.
     edition: Option<u64>,
     flaw: Arc<Notify>,
 }
 
-struct Opened {
+struct OpenDatabase {
     /// Absent after a failure: the database does not go on after one, it is opened again.
     db: Option<Arc<Database>>,
     /// How often it was opened.
@@ -158,7 +158,7 @@ impl Store {
     pub fn open(path: &Path) -> Result<Self, StoreError> {
         let db = open_database(path)?;
         let version = tables::make(&db)?;
-        let opened = Opened { db: Some(Arc::new(db)), edition: 0, changed: AtomicBool::new(false) };
+        let opened = OpenDatabase { db: Some(Arc::new(db)), edition: 0, changed: AtomicBool::new(false) };
         let store = Self {
             path: path.into(),
             opened: Arc::new(RwLock::new(opened)),

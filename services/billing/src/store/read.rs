@@ -9,14 +9,14 @@ use trunkline_domain::kernel::{Projection, StateHash};
 use trunkline_domain::vocabulary::{Cell, CompanyId, EventId, ItemId, LogName, Position, Timestamp};
 use trunkline_runtime::host::sources::{Mark, Marks};
 
-use super::enter::{Known, Totals, mark_name, totals_of};
+use super::enter::{CompanyState, Totals, mark_name, totals_of};
 use super::rows::{RowError, fact_of, state_of};
 use super::tables::{COMPANIES, FIGURES, ITEMS, KINDS, MARKS, META, number_of, shelf};
-use super::{Read, Store, StoreError, bad_row, failed};
+use super::{ReadPosition, Store, StoreError, bad_row, failed};
 
 /// How an item stands.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) enum Standing {
+pub(crate) enum ItemStatus {
     /// It is priced, measured or released: nothing more comes of the work.
     Decided,
     /// Its work could not be priced.
@@ -40,7 +40,7 @@ impl Store {
         let Some(row) = companies.get(company_id.as_str()).map_err(failed("read"))? else {
             return Ok(ledger);
         };
-        let known = Known::of(row.value());
+        let known = CompanyState::of(row.value());
         ledger.reach(company_id.as_str(), known.sequence);
         let (from, to) = (reach.0.0, reach.1.0);
         for kind in KINDS {
@@ -71,14 +71,14 @@ impl Store {
     pub fn standing(
         &self,
         item_ids: impl IntoIterator<Item = ItemId>,
-    ) -> Result<BTreeMap<ItemId, Standing>, StoreError> {
+    ) -> Result<BTreeMap<ItemId, ItemStatus>, StoreError> {
         let read = self.reading()?;
         let items = read.open_table(ITEMS).map_err(failed("read"))?;
         let mut found = BTreeMap::new();
         for item_id in item_ids {
             if let Some(row) = items.get(item_id.as_str()).map_err(failed("read"))? {
                 let unrated = row.value().0 == number_of(EntryKind::Unrated);
-                let standing = if unrated { Standing::Unrated } else { Standing::Decided };
+                let standing = if unrated { ItemStatus::Unrated } else { ItemStatus::Decided };
                 found.insert(item_id, standing);
             }
         }
@@ -183,7 +183,7 @@ impl Store {
     ///
     /// # Errors
     /// When the store cannot be read.
-    pub fn read_to(&self, fold: &str, log: LogName, cell: Cell) -> Result<Option<Read>, StoreError> {
+    pub fn read_to(&self, fold: &str, log: LogName, cell: Cell) -> Result<Option<ReadPosition>, StoreError> {
         let read = self.reading()?;
         let marks = read.open_table(MARKS).map_err(failed("read"))?;
         let name = mark_name(fold, cell);
@@ -192,6 +192,6 @@ impl Store {
             state_of(row.value()).map_err(bad_row(&name))?;
         let marks = Marks::from_bytes(&marks).ok_or(RowError::State).map_err(bad_row(&name))?;
         let mark: Option<Mark> = marks.0.get(&(log, cell)).cloned();
-        Ok(mark.map(|mark| Read { mark, proof }))
+        Ok(mark.map(|mark| ReadPosition { mark, proof }))
     }
 }

@@ -8,7 +8,7 @@ use trunkline_domain::facts::InvoiceLine;
 use trunkline_domain::kernel::StateHash;
 use trunkline_domain::vocabulary::{CompanyId, Timestamp};
 
-use super::enter::{Companies, Known};
+use super::enter::{Companies, CompanyState};
 use super::rows::{state_of, state_row};
 use super::tables::{COMPANIES, META, SETTLED, SETTLINGS_KEY};
 use super::{Store, StoreError, bad_row, failed};
@@ -102,7 +102,7 @@ impl Store {
 
 fn put(
     write: &WriteTransaction,
-    known: &Known,
+    known: &CompanyState,
     it: &Settling,
     lines: Option<Vec<InvoiceLine>>,
 ) -> Result<(), StoreError> {
@@ -115,7 +115,7 @@ fn put(
 /// Something of the time from `from` to `to` came: months that follow from it are added up again.
 pub(super) fn unsettle(
     write: &WriteTransaction,
-    known: &Known,
+    known: &CompanyState,
     from: Timestamp,
     to: Timestamp,
 ) -> Result<(), StoreError> {

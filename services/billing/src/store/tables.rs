@@ -23,18 +23,18 @@ pub const COMPANIES: TableDefinition<&str, (u32, u64, i64, i64)> = TableDefiniti
 
 /// Company, time, item.
 pub type Key = (u32, i64, &'static str);
-type Shelf = TableDefinition<'static, Key, &'static [u8]>;
-const PRICED: Shelf = TableDefinition::new("priced");
-const MEASURED: Shelf = TableDefinition::new("measured");
-const UNRATED: Shelf = TableDefinition::new("unrated");
-const RELEASED: Shelf = TableDefinition::new("released");
+type BytesTable = TableDefinition<'static, Key, &'static [u8]>;
+const PRICED: BytesTable = TableDefinition::new("priced");
+const MEASURED: BytesTable = TableDefinition::new("measured");
+const UNRATED: BytesTable = TableDefinition::new("unrated");
+const RELEASED: BytesTable = TableDefinition::new("released");
 /// Where the entry of an item is: kind, company, time.
 pub const ITEMS: TableDefinition<&str, (u8, u32, i64)> = TableDefinition::new("items");
 
 /// Work that is suspended, by its end.
-pub const SUSPENDED: Shelf = TableDefinition::new("suspended");
+pub const SUSPENDED: BytesTable = TableDefinition::new("suspended");
 /// Work that the contract of its company does not charge, by its end. Another contract may look back and price it.
-pub const UNCHARGED: Shelf = TableDefinition::new("uncharged");
+pub const UNCHARGED: BytesTable = TableDefinition::new("uncharged");
 /// The count and time of both, by company, month and unit; without a unit when a contract makes it free.
 pub const UNPRICED: TableDefinition<(u32, &str, &str), (u64, i64)> = TableDefinition::new("unpriced");
 
@@ -48,7 +48,7 @@ pub const SERIES: TableDefinition<&str, u64> = TableDefinition::new("series");
 pub const SETTLED: TableDefinition<(u32, &str), &[u8]> = TableDefinition::new("settled");
 
 /// The table of a kind of entry.
-pub const fn shelf(kind: EntryKind) -> Shelf {
+pub const fn shelf(kind: EntryKind) -> BytesTable {
     match kind {
         EntryKind::Priced => PRICED,
         EntryKind::Measured => MEASURED,

@@ -75,8 +75,8 @@ fn record(position: u64, recorded: &Recorded<BillingFact>) -> Delivered<BillingF
     Delivered { position: Position(position), lane: "billing/0".to_owned(), outcome }
 }
 
-fn read(position: u64) -> Read {
-    Read { mark: Mark { position: Position(position), fence: FenceState::new() }, proof: None }
+fn read(position: u64) -> ReadPosition {
+    ReadPosition { mark: Mark { position: Position(position), fence: FenceState::new() }, proof: None }
 }
 
 proptest! {

@@ -28,12 +28,12 @@ pub(crate) struct Waiting {
 pub(crate) type Place = (Timestamp, String);
 
 type Row = (Cell, Work, Vec<UnpricedPart>);
-type Shelf<'t> = Table<'t, Key, &'static [u8]>;
+type UnpricedList<'t> = Table<'t, Key, &'static [u8]>;
 
 /// The tables of such work in one transaction.
-pub(super) struct Waits<'t> {
-    suspended: Shelf<'t>,
-    uncharged: Shelf<'t>,
+pub(super) struct UnpricedTables<'t> {
+    suspended: UnpricedList<'t>,
+    uncharged: UnpricedList<'t>,
     counts: Table<'t, (u32, &'static str, &'static str), (u64, i64)>,
 }
 
@@ -41,7 +41,7 @@ fn unit_word(part: &UnpricedPart) -> &'static str {
     part.suspended.map_or("", UsageUnit::as_str)
 }
 
-impl<'t> Waits<'t> {
+impl<'t> UnpricedTables<'t> {
     pub fn open(write: &'t WriteTransaction) -> Result<Self, StoreError> {
         Ok(Self {
             suspended: write.open_table(SUSPENDED).map_err(failed("write"))?,

@@ -51,7 +51,7 @@ fn cost(description: &str, currency: &str, rate_billionths: i64) -> CostEntry {
 }
 
 /// The rows of a workbook, as text.
-async fn rows(bills: &Bills, company_id: &CompanyId) -> Vec<Vec<String>> {
+async fn rows(bills: &BillingApi, company_id: &CompanyId) -> Vec<Vec<String>> {
     let request = DownloadInvoiceRequest {
         company_id: company_id.to_string(),
         invoice_id: "preview".to_owned(),
@@ -96,7 +96,7 @@ async fn a_cost_is_charged_once_however_often_its_file_is_recorded_and_stands_in
         tokio::time::sleep(Duration::from_millis(1)).await;
     }
 
-    let bills = Bills::new(owned.view.clone(), world.platform.clock.clone()).beside(&world.platform);
+    let bills = BillingApi::new(owned.view.clone(), world.platform.clock.clone()).beside(&world.platform);
     let record = async |costs: Vec<CostEntry>| {
         let request = RecordCostsRequest { company_id: company_id.to_string(), costs };
         let answer = bills.record_costs(Request::new(request)).await.map(tonic::Response::into_inner);

@@ -70,7 +70,7 @@ fn tariff(seat_price: &str) -> Tariff {
 
 /// Three calls of 31 s on a Thursday: two at 10:00, which fill the first band, and one under the surcharge. One of three was answered
 /// in time. Seats cost more from the 22nd.
-async fn month(dir: &Path) -> (World, Owned, Bills) {
+async fn month(dir: &Path) -> (World, Owned, BillingApi) {
     let mut world = World::new(dir).await;
     let agreed =
         Term { target_basis_points: 8_000, ..Term::new(TERM, TermMetric::ServiceLevel, TermPeriod::Month) };
@@ -116,12 +116,12 @@ async fn month(dir: &Path) -> (World, Owned, Bills) {
         rules_version: 0,
         rule_change: String::new(),
     };
-    Scribe::open(&world.platform.log, "reports/0")
+    LogWriter::open(&world.platform.log, "reports/0")
         .await
         .write(0, [ReportFact::FiguresPublished(published)])
         .await;
     let owned = world.own(1);
-    let bills = Bills::new(owned.view.clone(), world.platform.clock.clone());
+    let bills = BillingApi::new(owned.view.clone(), world.platform.clock.clone());
     let complete = |lines: &[InvoiceLine]| {
         lines.iter().map(|it| it.billed_ms).sum::<i64>() == 108_000
             && lines.iter().any(|it| it.amount_micros < 0)

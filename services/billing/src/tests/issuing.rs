@@ -60,7 +60,7 @@ impl World {
             let store = view.lock().store.session();
             issuer::own(&platform, Epoch(epoch), &view, &store, || {}).await.unwrap_err()
         });
-        Issuing { bills: Bills::new(owned.view.clone(), self.platform.clock.clone()), owned, issuer }
+        Issuing { bills: BillingApi::new(owned.view.clone(), self.platform.clock.clone()), owned, issuer }
     }
 
     /// Checks that the numbers of the seller are 1, 2, 3 … in the log, and that no month stands on two invoices; returns the
@@ -94,7 +94,7 @@ impl World {
 struct Issuing {
     owned: Owned,
     issuer: JoinHandle<Stopped>,
-    bills: Bills,
+    bills: BillingApi,
 }
 
 impl Issuing {

@@ -50,7 +50,7 @@ async fn work_that_goes_on_over_a_restart_is_measured_from_its_beginning() {
     world.contacts.write(160_000, [call.disconnected(), call.ended(ContactEndCause::Completed)]).await;
     let last = world.own_with(3, &store);
     last.until_items(2).await;
-    let bills = Bills::new(last.view.clone(), world.platform.clock.clone());
+    let bills = BillingApi::new(last.view.clone(), world.platform.clock.clone());
     let invoice = bills.get_running_invoice(ask(&call.company_id, "")).await.unwrap().into_inner();
     assert_eq!(invoice.lines[0].measured_ms, 31_000 + 60_000);
     last.kill().await;
@@ -145,7 +145,7 @@ async fn a_store_with_a_flaw_answers_until_a_new_one_is_there() {
     store.flaw_found();
     // It answers and prices all the time. The owner ends when its store was replaced.
     let mut call_count = 1;
-    let bills = Bills::new(owned.view.clone(), world.platform.clock.clone());
+    let bills = BillingApi::new(owned.view.clone(), world.platform.clock.clone());
     while !owned.task.is_finished() {
         let answer = bills.get_running_invoice(ask(&company(UsageUnit::TalkTime), "")).await;
         assert_eq!(answer.unwrap().into_inner().lines.len(), 1);
@@ -187,7 +187,7 @@ async fn a_contact_transferred_over_the_end_of_a_month_and_a_restart_is_rounded_
         .await;
     let again = world.own_with(2, &store);
     again.until_items(2).await;
-    let bills = Bills::new(again.view.clone(), world.platform.clock.clone());
+    let bills = BillingApi::new(again.view.clone(), world.platform.clock.clone());
     // 7 s and 8 s are 18 s in steps of 6 s, not 12 s twice.
     for (month, billed_ms) in [("2026-01", 7_000), ("2026-02", 11_000)] {
         let invoice = bills.get_running_invoice(ask(&first.company_id, month)).await.unwrap().into_inner();

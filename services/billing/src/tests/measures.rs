@@ -60,7 +60,7 @@ impl World {
 
 /// Asks until the lines are as they should be.
 pub(super) async fn lines_when(
-    bills: &Bills,
+    bills: &BillingApi,
     company_id: &CompanyId,
     ready: impl Fn(&[InvoiceLine]) -> bool,
 ) -> Vec<InvoiceLine> {
@@ -109,7 +109,7 @@ async fn announcements_and_numbers_outside_have_lines_that_lead_to_their_facts()
     world.contacts.write(20_000, [greeting, call.requested()]).await;
     world.contacts.write(60_000, [outside, call.ended(ContactEndCause::Completed)]).await;
 
-    let bills = Bills::new(owned.view.clone(), world.platform.clock.clone());
+    let bills = BillingApi::new(owned.view.clone(), world.platform.clock.clone());
     let lines = lines_when(&bills, &call.company_id, |lines| amount_of(lines, "menu").is_some()).await;
     assert_eq!((amount_of(&lines, "menu"), amount_of(&lines, "outside")), (Some(20_000), Some(300_000)));
     let request = ListRatedItemsRequest {
@@ -131,13 +131,13 @@ async fn service_below_a_term_takes_a_part_off_as_soon_as_its_figures_are_publis
     let mut world = World::new(dir.path()).await;
     world.define_tariff().await;
     let owned = world.own(1);
-    let bills = Bills::new(owned.view.clone(), world.platform.clock.clone());
+    let bills = BillingApi::new(owned.view.clone(), world.platform.clock.clone());
     let company_id = id("cmp_tariff");
     let lines = lines_when(&bills, &company_id, |_| true).await;
     assert_eq!((amount_of(&lines, "platform"), amount_of(&lines, TERM)), (Some(1_000_000_000), Some(0)));
     assert!(lines.iter().any(|it| it.description.ends_with("no figures are published yet")), "{lines:?}");
 
-    let mut reports = Scribe::open(&world.platform.log, "reports/0").await;
+    let mut reports = LogWriter::open(&world.platform.log, "reports/0").await;
     let figure = Figure {
         queue_id: None,
         name: Figure::name_of_term(TERM),
@@ -174,7 +174,7 @@ async fn a_session_counts_while_it_goes_on_and_has_one_item_when_it_ends() {
     let owned = world.own(1);
     let (agent_id, company_id) = (id("agt_anna"), company(UsageUnit::SignedInTime));
     world.agents.write(0, [signed_in(&agent_id)]).await;
-    let bills = Bills::new(owned.view.clone(), world.platform.clock.clone());
+    let bills = BillingApi::new(owned.view.clone(), world.platform.clock.clone());
     let lines = lines_when(&bills, &company_id, |lines| !lines.is_empty()).await;
     assert_eq!((lines[0].amount_micros, lines[0].measured_ms), (21_500_000, 3_600_000));
     assert_eq!(owned.item_count(), 0);

@@ -13,7 +13,7 @@ impl World {
     }
 }
 
-async fn suspended(bills: &Bills, company_id: &CompanyId) -> Vec<SuspendedWork> {
+async fn suspended(bills: &BillingApi, company_id: &CompanyId) -> Vec<SuspendedWork> {
     let request = ListSuspendedWorkRequest {
         company_id: company_id.to_string(),
         month: "2026-01".into(),
@@ -23,7 +23,7 @@ async fn suspended(bills: &Bills, company_id: &CompanyId) -> Vec<SuspendedWork> 
 }
 
 /// By fate, with count and time.
-async fn balance(bills: &Bills, company_id: &CompanyId) -> Vec<(WorkFate, u64, i64)> {
+async fn balance(bills: &BillingApi, company_id: &CompanyId) -> Vec<(WorkFate, u64, i64)> {
     let request = GetWorkBalanceRequest { company_id: company_id.to_string(), month: "2026-01".into() };
     let parts = bills.get_work_balance(Request::new(request)).await.unwrap().into_inner().parts;
     parts.iter().map(|it| (it.fate(), it.work_count, it.measured_ms)).collect()
@@ -42,7 +42,7 @@ async fn a_session_that_never_began_is_charged_for_the_time_that_the_operator_sa
     while store.totals().unwrap().unrated_count == 0 {
         tokio::time::sleep(Duration::from_millis(1)).await;
     }
-    let bills = Bills::new(owned.view.clone(), world.platform.clock.clone());
+    let bills = BillingApi::new(owned.view.clone(), world.platform.clock.clone());
     let work = suspended(&bills, &company_id).await;
     assert_eq!(work.len(), 1);
     assert_eq!(
@@ -85,7 +85,7 @@ async fn a_session_that_never_began_is_charged_for_the_time_that_the_operator_sa
     let anew = world.own(2);
     anew.until_items(1).await;
     assert_eq!(anew.hash(), hash);
-    let bills = Bills::new(anew.view.clone(), world.platform.clock.clone());
+    let bills = BillingApi::new(anew.view.clone(), world.platform.clock.clone());
     assert_eq!(suspended(&bills, &company_id).await, []);
     anew.kill().await;
 }
@@ -100,7 +100,7 @@ async fn work_without_a_contract_is_made_free_or_waits_for_one() {
     let owned = world.own(1);
     world.call(1, 0, UsageUnit::TalkTime).await;
     world.call(2, 100_000, UsageUnit::TalkTime).await;
-    let bills = Bills::new(owned.view.clone(), world.platform.clock.clone());
+    let bills = BillingApi::new(owned.view.clone(), world.platform.clock.clone());
     owned.until_items(0).await;
     while suspended(&bills, &company_id).await.len() < 4 {
         tokio::time::sleep(Duration::from_millis(1)).await;

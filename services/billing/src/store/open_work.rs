@@ -11,7 +11,7 @@ use super::{Store, StoreError, bad_row, failed};
 
 /// The work in hand of a cell.
 #[derive(Debug, Clone, Default)]
-pub(crate) struct Hand {
+pub(crate) struct OpenWork {
     /// Conversations.
     pub talks: Talks,
     /// Engagements and sessions.
@@ -25,7 +25,7 @@ impl Store {
     ///
     /// # Errors
     /// When the database refuses.
-    pub fn keep(&self, cell: Cell, hand: Hand) -> Result<(), StoreError> {
+    pub fn keep(&self, cell: Cell, hand: OpenWork) -> Result<(), StoreError> {
         let row = state_row(&((hand.talks, hand.engagements), hand.marks.to_bytes()));
         self.write(|write| {
             let mut table = write.open_table(HAND).map_err(failed("write"))?;
@@ -38,7 +38,7 @@ impl Store {
     ///
     /// # Errors
     /// When the store cannot be read.
-    pub fn hand(&self, cell: Cell) -> Result<Option<Hand>, StoreError> {
+    pub fn hand(&self, cell: Cell) -> Result<Option<OpenWork>, StoreError> {
         let read = self.reading()?;
         let table = read.open_table(HAND).map_err(failed("read"))?;
         let Some(row) = table.get(cell.to_string().as_str()).map_err(failed("read"))? else {
@@ -47,6 +47,6 @@ impl Store {
         let ((talks, engagements), marks): ((Talks, Engagements), Vec<u8>) =
             state_of(row.value()).map_err(bad_row("the work in hand"))?;
         let marks = Marks::from_bytes(&marks).ok_or(RowError::State).map_err(bad_row("the work in hand"))?;
-        Ok(Some(Hand { talks, engagements, marks }))
+        Ok(Some(OpenWork { talks, engagements, marks }))
     }
 }
