@@ -15,7 +15,7 @@ use trunkline_runtime::session_token::{LIFE_MAX, PassKind, SessionToken};
 use trunkline_runtime::telemetry;
 
 use crate::audit::AuditDoor;
-use crate::service::{Ask, Gate, author_of};
+use crate::service::{OwnerHandle, OwnerRequest, author_of};
 
 /// For how long a link to a new password counts when nothing is said.
 const INVITED_FOR: Millis = Millis(3 * 24 * 3_600_000);
@@ -25,7 +25,7 @@ const OVERLAP_MAX: Millis = Millis(31 * 24 * 3_600_000);
 const KEY_PREFIX: &str = "tk_";
 
 /// A request that concerns people or API keys.
-pub(crate) enum Wish {
+pub(crate) enum AccessRequest {
     /// A change by its author.
     Change { author: String, change: AccessChange },
     /// The password that the person of a link chose.
@@ -35,7 +35,7 @@ pub(crate) enum Wish {
 }
 
 pub(crate) struct Access {
-    pub gate: Gate,
+    pub gate: OwnerHandle,
     pub platform: Platform,
     pub audit: AuditDoor,
 }
@@ -48,12 +48,12 @@ impl Access {
         let now = self.platform.clock.now();
         let (send, told) = tokio::sync::oneshot::channel();
         let read = Box::new(move |keys: &Keys| drop(send.send(read(keys, now))));
-        self.gate.ask(|answer| Ask::Read { read, answer }).await?;
+        self.gate.ask(|answer| OwnerRequest::Read { read, answer }).await?;
         told.await.map_err(|_| Status::internal("nothing was read"))
     }
 
-    async fn change(&self, wish: Wish, traceparent: String) -> Result<String, Status> {
-        self.gate.ask(|answer| Ask::Access { wish, traceparent, answer }).await
+    async fn change(&self, wish: AccessRequest, traceparent: String) -> Result<String, Status> {
+        self.gate.ask(|answer| OwnerRequest::Access { wish, traceparent, answer }).await
     }
 
     async fn person(&self, login: String) -> Result<Option<pb::PersonView>, Status> {
@@ -124,10 +124,12 @@ impl AccessService for Access {
     ) -> Result<Response<pb::AddPersonResponse>, Status> {
         let traceparent = telemetry::extract(&request);
         let it = request.into_inner();
-        let said = Said { login: &it.login, role: it.role, companies: &it.companies, agent_id: &it.agent_id };
+        let said =
+            PersonInput { login: &it.login, role: it.role, companies: &it.companies, agent_id: &it.agent_id };
         let person = Person { name: it.name, language: it.language, subject: it.subject, ..said.person()? };
         let (login, author) = (person.login.clone(), author_of(&it.author)?);
-        self.change(Wish::Change { author, change: AccessChange::AddPerson(person) }, traceparent).await?;
+        self.change(AccessRequest::Change { author, change: AccessChange::AddPerson(person) }, traceparent)
+            .await?;
         Ok(Response::new(pb::AddPersonResponse { person: self.person(login).await? }))
     }
 
@@ -137,10 +139,15 @@ impl AccessService for Access {
     ) -> Result<Response<pb::ChangePersonResponse>, Status> {
         let traceparent = telemetry::extract(&request);
         let it = request.into_inner();
-        let said = Said { login: &it.login, role: it.role, companies: &it.companies, agent_id: &it.agent_id };
+        let said =
+            PersonInput { login: &it.login, role: it.role, companies: &it.companies, agent_id: &it.agent_id };
         let person = Person { name: it.name, language: it.language, subject: it.subject, ..said.person()? };
         let (login, author) = (person.login.clone(), author_of(&it.author)?);
-        self.change(Wish::Change { author, change: AccessChange::ChangePerson(person) }, traceparent).await?;
+        self.change(
+            AccessRequest::Change { author, change: AccessChange::ChangePerson(person) },
+            traceparent,
+        )
+        .await?;
         Ok(Response::new(pb::ChangePersonResponse { person: self.person(login).await? }))
     }
 
@@ -151,8 +158,11 @@ impl AccessService for Access {
         let traceparent = telemetry::extract(&request);
         let it = request.into_inner();
         let (login, author) = (login_of(&it.login), author_of(&it.author)?);
-        self.change(Wish::Change { author, change: AccessChange::RemovePerson { login } }, traceparent)
-            .await?;
+        self.change(
+            AccessRequest::Change { author, change: AccessChange::RemovePerson { login } },
+            traceparent,
+        )
+        .await?;
         Ok(Response::new(pb::RemovePersonResponse {}))
     }
 
@@ -185,7 +195,7 @@ impl AccessService for Access {
     ) -> Result<Response<pb::SignPersonOutResponse>, Status> {
         let traceparent = telemetry::extract(&request);
         let login = login_of(&request.into_inner().login);
-        self.change(Wish::SignOut { login }, traceparent).await?;
+        self.change(AccessRequest::SignOut { login }, traceparent).await?;
         Ok(Response::new(pb::SignPersonOutResponse {}))
     }
 
@@ -195,7 +205,7 @@ impl AccessService for Access {
     ) -> Result<Response<pb::SetPasswordResponse>, Status> {
         let traceparent = telemetry::extract(&request);
         let pb::SetPasswordRequest { link, password_hash } = request.into_inner();
-        let login = self.change(Wish::SetPassword { link, password_hash }, traceparent).await?;
+        let login = self.change(AccessRequest::SetPassword { link, password_hash }, traceparent).await?;
         Ok(Response::new(pb::SetPasswordResponse { login }))
     }
 
@@ -205,10 +215,12 @@ impl AccessService for Access {
     ) -> Result<Response<pb::AdmitPersonResponse>, Status> {
         let traceparent = telemetry::extract(&request);
         let it = request.into_inner();
-        let said = Said { login: &it.login, role: it.role, companies: &it.companies, agent_id: &it.agent_id };
+        let said =
+            PersonInput { login: &it.login, role: it.role, companies: &it.companies, agent_id: &it.agent_id };
         let person = Person { name: it.name, subject: it.subject.clone(), ..said.person()? };
         let author = format!("{PROVIDER_AUTHOR}{}", it.subject.split(':').next().unwrap_or_default());
-        self.change(Wish::Change { author, change: AccessChange::Admit(person) }, traceparent).await?;
+        self.change(AccessRequest::Change { author, change: AccessChange::Admit(person) }, traceparent)
+            .await?;
         let login = self.read(move |keys, now| {
             let mut people = keys.directory().people(now);
             people.find(|known| known.subject == it.subject).map(|known| known.login.clone())
@@ -240,7 +252,7 @@ impl AccessService for Access {
         let (name, company_id) = (it.name.trim().to_owned(), company_id.map_err(bad_id)?);
         let key = ApiKey { name: name.clone(), key_sha256, company_id, expires_at, ..ApiKey::default() };
         let author = author_of(&it.author)?;
-        self.change(Wish::Change { author, change: AccessChange::AddKey(key) }, traceparent).await?;
+        self.change(AccessRequest::Change { author, change: AccessChange::AddKey(key) }, traceparent).await?;
         Ok(Response::new(pb::AddApiKeyResponse { secret, key: self.key(name).await? }))
     }
 
@@ -257,7 +269,7 @@ impl AccessService for Access {
         let (name, overlap) = (it.name.clone(), Millis(it.overlap_ms));
         let (author, change) =
             (author_of(&it.author)?, AccessChange::RotateKey { name, key_sha256, overlap });
-        self.change(Wish::Change { author, change }, traceparent).await?;
+        self.change(AccessRequest::Change { author, change }, traceparent).await?;
         Ok(Response::new(pb::RotateApiKeyResponse { secret, key: self.key(it.name).await? }))
     }
 
@@ -268,7 +280,8 @@ impl AccessService for Access {
         let traceparent = telemetry::extract(&request);
         let pb::RevokeApiKeyRequest { name, author } = request.into_inner();
         let author = author_of(&author)?;
-        self.change(Wish::Change { author, change: AccessChange::RevokeKey { name } }, traceparent).await?;
+        self.change(AccessRequest::Change { author, change: AccessChange::RevokeKey { name } }, traceparent)
+            .await?;
         Ok(Response::new(pb::RevokeApiKeyResponse {}))
     }
 }
@@ -278,14 +291,14 @@ fn login_of(text: &str) -> String {
 }
 
 /// The fields of a person in a request that need parsing.
-struct Said<'a> {
+struct PersonInput<'a> {
     login: &'a str,
     role: i32,
     companies: &'a [String],
     agent_id: &'a str,
 }
 
-impl Said<'_> {
+impl PersonInput<'_> {
     /// The person, without name, language and subject.
     fn person(&self) -> Result<Person, Status> {
         let companies = self.companies.iter().map(|text| CompanyId::parse(text).map_err(bad_id));

@@ -5,11 +5,11 @@
 
 mod contracts;
 mod draft;
+mod external;
 mod flows;
 mod keys;
 mod lower;
 mod numbers;
-mod outside;
 mod parties;
 mod people;
 mod plans;

@@ -15,9 +15,9 @@ use trunkline_runtime::platform::Platform;
 use trunkline_runtime::session_token::PassKind;
 use trunkline_runtime::shutdown::Shutdown;
 
-use crate::access::{Wish, link_void, refused};
+use crate::access::{AccessRequest, link_void, refused};
 use crate::document::PlacedProblem;
-use crate::service::{Answer, Ask, Gate, Order, Planned};
+use crate::service::{Answer, ApplyRequest, OwnerHandle, OwnerRequest, Planned};
 
 /// The lease and the lane of the directory's one writer.
 const LANE: &str = "directory/0";
@@ -25,7 +25,13 @@ const LANE: &str = "directory/0";
 const CELL: Cell = Cell(0);
 
 /// Owns the directory whenever no other process does, until shutdown begins.
-pub(crate) async fn run(platform: &Platform, ttl: Millis, address: &str, gate: &Gate, shutdown: &Shutdown) {
+pub(crate) async fn run(
+    platform: &Platform,
+    ttl: Millis,
+    address: &str,
+    gate: &OwnerHandle,
+    shutdown: &Shutdown,
+) {
     let health = platform.health.component("directory");
     let seat = OwnerSpec { resource: LANE.to_owned(), address: address.to_owned(), ttl };
     // Each tenure begins and ends with the gate closed: a question is answered by an owner or not at all.
@@ -40,7 +46,12 @@ pub(crate) async fn run(platform: &Platform, ttl: Millis, address: &str, gate: &
     gate.close();
 }
 
-async fn own(platform: &Platform, epoch: Epoch, gate: &Gate, health: &Component) -> Result<(), LogError> {
+async fn own(
+    platform: &Platform,
+    epoch: Epoch,
+    gate: &OwnerHandle,
+    health: &Component,
+) -> Result<(), LogError> {
     health.not_ready("folds the directory log");
     let (writer, fence) = FactWriter::open(&platform.log, CELL, LANE, epoch).await?;
     let mut reader = FactReader::open(&platform.log, CELL, ReadFrom::Start).await?;
@@ -53,25 +64,25 @@ async fn own(platform: &Platform, epoch: Epoch, gate: &Gate, health: &Component)
     while let Some(ask) = asks.recv().await {
         match ask {
             // An asker that has gone loses nothing with its answer.
-            Ask::Plan { mut order, answer } => {
+            OwnerRequest::Plan { mut order, answer } => {
                 let kept = owner.keep_changes(&mut order);
                 let _ = answer.send(owner.plan(&order).map(|it| it.noting(kept)));
             }
-            Ask::List { answer } => {
+            OwnerRequest::List { answer } => {
                 let _ = answer.send(Ok(owner.state.directory().planned(platform.clock.now())));
             }
-            Ask::Apply { order, answer } => kept(owner.apply(*order).await, answer)?,
-            Ask::EndPass { pass_id, expires_at, answer } => {
+            OwnerRequest::Apply { order, answer } => kept(owner.apply(*order).await, answer)?,
+            OwnerRequest::EndPass { pass_id, expires_at, answer } => {
                 kept(owner.end_pass(pass_id, expires_at).await, answer)?;
             }
-            Ask::Access { wish, traceparent, answer } => {
+            OwnerRequest::Access { wish, traceparent, answer } => {
                 kept(owner.change_access(wish, &traceparent).await, answer)?;
             }
-            Ask::Record { fact, traceparent, answer } => {
+            OwnerRequest::Record { fact, traceparent, answer } => {
                 let (name, now) = (format!("d-f-{}", platform.mint.name()), platform.clock.now());
                 kept(owner.keep(&name, now, &traceparent, vec![fact]).await, answer)?;
             }
-            Ask::Read { read, answer } => {
+            OwnerRequest::Read { read, answer } => {
                 read(&owner.state.keys);
                 let _ = answer.send(Ok(()));
             }
@@ -123,14 +134,14 @@ struct Owner<'a> {
 
 impl Owner<'_> {
     /// Takes over into a document what the portal changed last, and says where the document wants something else.
-    fn keep_changes(&self, order: &mut Order) -> Vec<PlacedProblem> {
+    fn keep_changes(&self, order: &mut ApplyRequest) -> Vec<PlacedProblem> {
         let Some(wanted) = &mut order.command.wanted else { return Vec::new() };
         let notices = wanted.keep(self.state.directory(), self.platform.clock.now());
         order.place(&notices)
     }
 
     /// What an order would do now.
-    fn plan(&self, order: &Order) -> Result<Planned, Status> {
+    fn plan(&self, order: &ApplyRequest) -> Result<Planned, Status> {
         let revision = self.state.directory().revision();
         match self.state.directory().foresee(self.platform.clock.now(), &order.command) {
             Ok(ChangePreview { changes, notices, .. }) => {
@@ -144,7 +155,7 @@ impl Owner<'_> {
     }
 
     /// Applies an order as one revision. The outer error is the log's: the owner must begin again.
-    async fn apply(&mut self, mut order: Order) -> Result<Result<Planned, Status>, LogError> {
+    async fn apply(&mut self, mut order: ApplyRequest) -> Result<Result<Planned, Status>, LogError> {
         let now = self.platform.clock.now();
         let kept = self.keep_changes(&mut order);
         // What the facts change, in words, for the answer; whether they may is decided below.
@@ -152,7 +163,7 @@ impl Owner<'_> {
             Ok(planned) if planned.result.is_ok() => planned,
             refused => return Ok(refused),
         };
-        let Order { command, traceparent, .. } = order;
+        let ApplyRequest { command, traceparent, .. } = order;
         let (revision, author) = (planned.revision, command.author.clone());
         let facts = match self.state.directory().decide(now, command) {
             Ok(facts) if facts.is_empty() => return Ok(Ok(planned)),
@@ -190,20 +201,20 @@ impl Owner<'_> {
     /// Changes a person or a key as one revision, and says whose login or which name it was.
     async fn change_access(
         &mut self,
-        wish: Wish,
+        wish: AccessRequest,
         traceparent: &str,
     ) -> Result<Result<String, Status>, LogError> {
         let now = self.platform.clock.now();
         let (author, change) = match wish {
-            Wish::Change { author, change } => (author, change),
-            Wish::SetPassword { link, password_hash } => {
+            AccessRequest::Change { author, change } => (author, change),
+            AccessRequest::SetPassword { link, password_hash } => {
                 let found = self.state.keys.person(PassKind::Password, &link, now);
                 let Some(login) = found.map(|(_, person)| person.login.clone()) else {
                     return Ok(Err(link_void()));
                 };
                 (login.clone(), AccessChange::SetPassword { login, password_hash })
             }
-            Wish::SignOut { login } => {
+            AccessRequest::SignOut { login } => {
                 if self.state.directory().person(&login, now).is_none() {
                     return Ok(Err(refused(&AccessRejection::PersonUnknown { login })));
                 }

@@ -22,7 +22,7 @@ use trunkline_runtime::platform::Platform;
 use trunkline_runtime::shutdown::Shutdown;
 use trunkline_runtime::{lease, telemetry};
 
-use crate::access::{Access, Wish};
+use crate::access::{Access, AccessRequest};
 use crate::audit::{self, AuditDoor, Auditor};
 use crate::document::{Document, PlacedProblem};
 use crate::owner;
@@ -81,7 +81,7 @@ pub async fn run(
 ) -> Result<(), DirectoryError> {
     let platform = platform.for_service("directory");
     let address = listener.local_addr().map_err(DirectoryError::Address)?.to_string();
-    let (gate, door, ttl) = (Gate::default(), AuditDoor::default(), Millis(config.lease_ttl_ms));
+    let (gate, door, ttl) = (OwnerHandle::default(), AuditDoor::default(), Millis(config.lease_ttl_ms));
     let trail = AuditTrail::open(&platform, "directory");
     let api = Api { gate: gate.clone(), platform: platform.clone(), trail: trail.clone() };
     let access = Access { gate: gate.clone(), platform: platform.clone(), audit: door.clone() };
@@ -110,17 +110,17 @@ pub async fn run(
 }
 
 /// A request to the directory's owner.
-pub(crate) enum Ask {
+pub(crate) enum OwnerRequest {
     /// What an order would change.
-    Plan { order: Box<Order>, answer: Answer<Planned> },
+    Plan { order: Box<ApplyRequest>, answer: Answer<Planned> },
     /// To change it.
-    Apply { order: Box<Order>, answer: Answer<Planned> },
+    Apply { order: Box<ApplyRequest>, answer: Answer<Planned> },
     /// What is planned for later.
     List { answer: Answer<Vec<core::Planned>> },
     /// Revokes a session token.
     EndPass { pass_id: String, expires_at: Timestamp, answer: Answer<()> },
     /// To change a person or a key; the answer is the person's login or the key's name.
-    Access { wish: Wish, traceparent: String, answer: Answer<String> },
+    Access { wish: AccessRequest, traceparent: String, answer: Answer<String> },
     /// To record a fact that belongs to no revision.
     Record { fact: DirectoryFact, traceparent: String, answer: Answer<()> },
     /// To read what is configured.
@@ -133,14 +133,14 @@ pub(crate) type Read = Box<dyn FnOnce(&Keys) + Send>;
 pub(crate) type Answer<T> = oneshot::Sender<Result<T, Status>>;
 
 /// A document to apply, or a planned revision to withdraw, or both.
-pub(crate) struct Order {
+pub(crate) struct ApplyRequest {
     /// Where the parts of `command.wanted` stand.
     pub document: Option<Document>,
     pub command: ApplyRevision,
     pub traceparent: String,
 }
 
-impl Order {
+impl ApplyRequest {
     /// Problems at their places in the document, if there is one.
     pub(crate) fn place(&self, problems: &[core::Problem]) -> Vec<PlacedProblem> {
         let whole = |it: &core::Problem| PlacedProblem {
@@ -172,17 +172,17 @@ impl Planned {
 
 /// The request channel to the owner: open while this process owns the directory.
 #[derive(Clone)]
-pub(crate) struct Gate(Arc<watch::Sender<Option<mpsc::Sender<Ask>>>>);
+pub(crate) struct OwnerHandle(Arc<watch::Sender<Option<mpsc::Sender<OwnerRequest>>>>);
 
-impl Default for Gate {
+impl Default for OwnerHandle {
     fn default() -> Self {
         Self(Arc::new(watch::Sender::new(None)))
     }
 }
 
-impl Gate {
+impl OwnerHandle {
     /// Opens the gate; what comes through is in the receiver.
-    pub(crate) fn open(&self) -> mpsc::Receiver<Ask> {
+    pub(crate) fn open(&self) -> mpsc::Receiver<OwnerRequest> {
         let (sender, receiver) = mpsc::channel(ASKS_MAX);
         self.0.send_replace(Some(sender));
         receiver
@@ -203,7 +203,7 @@ impl Gate {
         let _ = self.0.subscribe().wait_for(Option::is_none).await;
     }
 
-    pub(crate) async fn ask<T>(&self, ask: impl FnOnce(Answer<T>) -> Ask) -> Result<T, Status> {
+    pub(crate) async fn ask<T>(&self, ask: impl FnOnce(Answer<T>) -> OwnerRequest) -> Result<T, Status> {
         let not_owner = || {
             let reason = "this process does not own the directory now";
             grpc::status_of(RejectionKind::Unavailable, "NOT_OWNER", reason)
@@ -223,13 +223,13 @@ impl Gate {
 }
 
 struct Api {
-    gate: Gate,
+    gate: OwnerHandle,
     platform: Platform,
     trail: AuditTrail,
 }
 
 /// A document as a request brings it.
-struct Sent {
+struct SubmittedDocument {
     file_name: String,
     text: String,
     effective_at_ms: i64,
@@ -240,7 +240,7 @@ struct Sent {
 }
 
 /// The result of a plan or an apply, converted for the response.
-struct Came {
+struct ApplyResult {
     revision: u64,
     changes: Vec<pb::Change>,
     problems: Vec<pb::Problem>,
@@ -263,15 +263,19 @@ impl Api {
     }
 
     /// Reads a document, and has the owner plan or apply it.
-    async fn order(&self, sent: Sent, ask: fn(Box<Order>, Answer<Planned>) -> Ask) -> Result<Came, Status> {
-        let Sent { file_name, text, author, traceparent, base_revision, .. } = sent;
+    async fn order(
+        &self,
+        sent: SubmittedDocument,
+        ask: fn(Box<ApplyRequest>, Answer<Planned>) -> OwnerRequest,
+    ) -> Result<ApplyResult, Status> {
+        let SubmittedDocument { file_name, text, author, traceparent, base_revision, .. } = sent;
         let (document, source_sha256) = read(text).await?;
         let document = match document {
             Ok(document) => document,
             Err(problems) => {
                 let problems = problems.into_iter().map(|it| problem(it, &file_name)).collect();
                 let (changes, notices) = (Vec::new(), Vec::new());
-                return Ok(Came { revision: base_revision, changes, problems, notices });
+                return Ok(ApplyResult { revision: base_revision, changes, problems, notices });
             }
         };
         let mut notices = document.place(&core::notices(&document.wanted));
@@ -284,12 +288,12 @@ impl Api {
             source_sha256,
             cell_count: self.platform.log.cell_count(),
         };
-        let order = Box::new(Order { document: Some(document), command, traceparent });
+        let order = Box::new(ApplyRequest { document: Some(document), command, traceparent });
         let planned = self.gate.ask(|answer| ask(order, answer)).await?;
         notices.extend(planned.notices);
         let notices = notices.into_iter().map(|it| problem(it, &file_name)).collect();
         let (changes, problems) = told(planned.result, &file_name);
-        Ok(Came { revision: planned.revision, changes, problems, notices })
+        Ok(ApplyResult { revision: planned.revision, changes, problems, notices })
     }
 }
 
@@ -320,7 +324,7 @@ impl DirectoryService for Api {
         request: Request<pb::PlanDirectoryRequest>,
     ) -> Result<Response<pb::PlanDirectoryResponse>, Status> {
         let it = request.into_inner();
-        let sent = Sent {
+        let sent = SubmittedDocument {
             file_name: it.file_name,
             text: it.document,
             effective_at_ms: it.effective_at_ms,
@@ -329,8 +333,8 @@ impl DirectoryService for Api {
             author: String::new(),
             traceparent: String::new(),
         };
-        let came = self.order(sent, |order, answer| Ask::Plan { order, answer }).await?;
-        let Came { revision: base_revision, changes, problems, notices } = came;
+        let came = self.order(sent, |order, answer| OwnerRequest::Plan { order, answer }).await?;
+        let ApplyResult { revision: base_revision, changes, problems, notices } = came;
         Ok(Response::new(pb::PlanDirectoryResponse { base_revision, changes, problems, notices }))
     }
 
@@ -341,7 +345,7 @@ impl DirectoryService for Api {
         let (traceparent, audited) = (telemetry::extract(&request), request.metadata().contains_key(AUDITED));
         let it = request.into_inner();
         let (author, base_revision) = (it.author.clone(), it.base_revision);
-        let sent = Sent {
+        let sent = SubmittedDocument {
             author: author_of(&it.author)?,
             file_name: it.file_name,
             text: it.document,
@@ -350,8 +354,8 @@ impl DirectoryService for Api {
             base_revision: it.base_revision,
             traceparent,
         };
-        let came = self.order(sent, |order, answer| Ask::Apply { order, answer }).await?;
-        let Came { revision, changes, problems, notices } = came;
+        let came = self.order(sent, |order, answer| OwnerRequest::Apply { order, answer }).await?;
+        let ApplyResult { revision, changes, problems, notices } = came;
         if problems.is_empty() && revision != base_revision {
             self.note(audited, "configuration_applied", &author, revision, &changes);
         }
@@ -362,7 +366,7 @@ impl DirectoryService for Api {
         &self,
         _: Request<pb::ListPlannedRevisionsRequest>,
     ) -> Result<Response<pb::ListPlannedRevisionsResponse>, Status> {
-        let planned = self.gate.ask(|answer| Ask::List { answer }).await?;
+        let planned = self.gate.ask(|answer| OwnerRequest::List { answer }).await?;
         let revision = |it: core::Planned| pb::PlannedRevision {
             revision: it.revision,
             author: it.author,
@@ -388,10 +392,10 @@ impl DirectoryService for Api {
             source_sha256: String::new(),
             cell_count: self.platform.log.cell_count(),
         };
-        let order = Box::new(Order { document: None, command, traceparent });
+        let order = Box::new(ApplyRequest { document: None, command, traceparent });
         let planned = match it.dry_run {
-            true => self.gate.ask(|answer| Ask::Plan { order, answer }).await?,
-            false => self.gate.ask(|answer| Ask::Apply { order, answer }).await?,
+            true => self.gate.ask(|answer| OwnerRequest::Plan { order, answer }).await?,
+            false => self.gate.ask(|answer| OwnerRequest::Apply { order, answer }).await?,
         };
         let (changes, problems) = told(planned.result, "");
         let revision = planned.revision;
@@ -413,7 +417,7 @@ impl DirectoryService for Api {
         let expires_at = Timestamp(expires_at_ms);
         // What has ended by itself needs no record.
         if expires_at > self.platform.clock.now() {
-            self.gate.ask(|answer| Ask::EndPass { pass_id, expires_at, answer }).await?;
+            self.gate.ask(|answer| OwnerRequest::EndPass { pass_id, expires_at, answer }).await?;
         }
         Ok(Response::new(pb::EndPassResponse {}))
     }

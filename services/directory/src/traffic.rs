@@ -13,13 +13,13 @@ use trunkline_runtime::grpc::{RejectionKind, status_of};
 use trunkline_runtime::platform::Platform;
 use trunkline_runtime::telemetry;
 
-use crate::service::{Ask, Gate, author_of};
+use crate::service::{OwnerHandle, OwnerRequest, author_of};
 
 /// The pace when a request names none.
 const PERCENT_PER_MINUTE: u32 = 10;
 
 pub(crate) struct Sites {
-    pub gate: Gate,
+    pub gate: OwnerHandle,
     pub platform: Platform,
     pub trail: AuditTrail,
 }
@@ -48,7 +48,7 @@ impl TrafficService for Sites {
             let traffic = keys.directory().traffic();
             drop(send.send(traffic.map(|it| answer(it, now)).unwrap_or_default()));
         });
-        self.gate.ask(|answer| Ask::Read { read, answer }).await?;
+        self.gate.ask(|answer| OwnerRequest::Read { read, answer }).await?;
         told.await.map(Response::new).map_err(|_| Status::internal("nothing was read"))
     }
 
@@ -73,7 +73,7 @@ impl TrafficService for Sites {
             author: author.clone(),
             moved_at: self.platform.clock.now(),
         };
-        self.gate.ask(|answer| Ask::Record { fact, traceparent, answer }).await?;
+        self.gate.ask(|answer| OwnerRequest::Record { fact, traceparent, answer }).await?;
         // A gateway notes what it is asked itself.
         if !audited {
             self.trail.note(AuditEntry {

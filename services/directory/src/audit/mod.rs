@@ -4,9 +4,9 @@
 //! does not block configuration changes.
 
 mod register;
-mod scribe;
 mod search;
 mod service;
+mod writer;
 
 use std::sync::{Arc, Mutex, PoisonError, RwLock};
 
@@ -17,8 +17,8 @@ use trunkline_domain::vocabulary::Cell;
 use trunkline_runtime::grpc::{RejectionKind, status_of};
 
 pub(crate) use self::register::Register;
-pub(crate) use self::scribe::run;
 pub(crate) use self::service::Auditor;
+pub(crate) use self::writer::run;
 
 /// The lease and the lane of the audit log's one writer.
 const LANE: &str = "audit/0";

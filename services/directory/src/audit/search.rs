@@ -18,13 +18,13 @@ const PAGE_SIZE_MAX: usize = 1_000;
 const CHUNKS_MAX: usize = 60;
 
 /// The filter of an audit log search.
-struct Wanted {
+struct AuditFilter {
     from: Timestamp,
     to: Timestamp,
     request: ListAuditEntriesRequest,
 }
 
-impl Wanted {
+impl AuditFilter {
     fn of(request: ListAuditEntriesRequest) -> Result<Self, Status> {
         let to = if request.to_ms == 0 { i64::MAX } else { request.to_ms };
         if to <= request.from_ms {
@@ -67,7 +67,7 @@ pub(super) async fn list(
             status_of(RejectionKind::InvalidArgument, "MALFORMED_PAGE_TOKEN", reason)
         })?,
     };
-    let wanted = Wanted::of(request)?;
+    let wanted = AuditFilter::of(request)?;
     door.opened()?;
     let older = |before: u64| {
         let found = door.read(|it| {

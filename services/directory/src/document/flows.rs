@@ -6,7 +6,7 @@ use trunkline_domain::vocabulary::{
 };
 
 use super::lower::{Lower, unplaced};
-use super::schema::{self, Text, Whole};
+use super::schema::{self, DocumentSchema, Text};
 
 /// How long a caller has for a key.
 const KEY_WITHIN: Millis = Millis(5_000);
@@ -105,7 +105,7 @@ impl Lower {
         at: &str,
         prompt: Option<&Text>,
         wait: Option<&Text>,
-        tries: Option<&Whole>,
+        tries: Option<&DocumentSchema>,
     ) -> Asking {
         Asking {
             prompt: self.optional_text(at, "prompt", prompt),

@@ -32,47 +32,47 @@ pub const NEEDED: &str = "needed";
 pub const NOTHING: &str = "–";
 
 /// The placeholder for a missing key. For a required key it is a value without a source location.
-pub(super) trait Absent {
+pub(super) trait MissingKey {
     fn absent() -> Self;
 }
 
-impl Absent for Spanned<String> {
+impl MissingKey for Spanned<String> {
     fn absent() -> Self {
         Spanned::new(String::new(), Location::UNKNOWN, Location::UNKNOWN)
     }
 }
 
-impl Absent for Spanned<i64> {
+impl MissingKey for Spanned<i64> {
     fn absent() -> Self {
         Spanned::new(0, Location::UNKNOWN, Location::UNKNOWN)
     }
 }
 
-impl<T> Absent for Spanned<Vec<T>> {
+impl<T> MissingKey for Spanned<Vec<T>> {
     fn absent() -> Self {
         Spanned::new(Vec::new(), Location::UNKNOWN, Location::UNKNOWN)
     }
 }
 
-impl<T> Absent for Vec<T> {
+impl<T> MissingKey for Vec<T> {
     fn absent() -> Self {
         Vec::new()
     }
 }
 
-impl<T> Absent for Option<T> {
+impl<T> MissingKey for Option<T> {
     fn absent() -> Self {
         None
     }
 }
 
-impl Absent for bool {
+impl MissingKey for bool {
     fn absent() -> Self {
         false
     }
 }
 
-pub(super) fn absent<T: Absent>() -> T {
+pub(super) fn absent<T: MissingKey>() -> T {
     T::absent()
 }
 

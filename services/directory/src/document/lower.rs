@@ -19,7 +19,7 @@ use trunkline_domain::vocabulary::{
 };
 
 use super::numbers::{self, NumberPlan};
-use super::schema::{self, Text, Whole};
+use super::schema::{self, DocumentSchema, Text};
 use super::terms::Retention;
 use super::{Document, PlacedProblem, Places, scalars};
 
@@ -218,7 +218,7 @@ impl Lower {
         &mut self,
         at: &str,
         key: &str,
-        node: Option<&Whole>,
+        node: Option<&DocumentSchema>,
         what: &str,
     ) -> T {
         let Some(node) = node else { return T::default() };

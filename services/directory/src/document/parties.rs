@@ -12,7 +12,7 @@ const UNTAXED: [(&str, &str); 5] =
     [("reverse_charge", "AE"), ("export", "G"), ("exempt", "E"), ("zero", "Z"), ("outside_scope", "O")];
 
 /// The details that sellers and companies have in common.
-struct Particulars<'a> {
+struct PartyDetails<'a> {
     address: Option<&'a Spanned<schema::Address>>,
     vat_id: Option<&'a Text>,
     registration: Option<&'a Text>,
@@ -52,7 +52,7 @@ fn vat(text: &str) -> Result<(String, u32), String> {
 
 impl Lower {
     pub(super) fn seller(&mut self, at: &str, node: &schema::Seller) -> Seller {
-        let particulars = Particulars {
+        let particulars = PartyDetails {
             address: node.address.as_ref(),
             vat_id: node.vat_id.as_ref(),
             registration: node.registration.as_ref(),
@@ -78,7 +78,7 @@ impl Lower {
     }
 
     pub(super) fn invoicing(&mut self, at: &str, node: &schema::Invoicing, company: &str) -> Invoicing {
-        let particulars = Particulars {
+        let particulars = PartyDetails {
             address: node.address.as_ref(),
             vat_id: node.vat_id.as_ref(),
             registration: node.registration.as_ref(),
@@ -110,7 +110,7 @@ impl Lower {
         }
     }
 
-    fn party(&mut self, at: &str, name: String, node: &Particulars<'_>) -> LegalParty {
+    fn party(&mut self, at: &str, name: String, node: &PartyDetails<'_>) -> LegalParty {
         let (endpoint_scheme, endpoint) = node.electronic_address.map_or_else(Default::default, |node| {
             self.read(format!("{at}.electronic_address"), node, Default::default(), electronic_address)
         });

@@ -7,7 +7,7 @@ use trunkline_domain::vocabulary::{
 };
 
 use super::lower::Lower;
-use super::schema::{self, Text, Whole};
+use super::schema::{self, DocumentSchema, Text};
 
 impl Lower {
     pub(super) fn plan(&mut self, at: &str, node: &schema::Queue) -> QueuePlan {
@@ -55,7 +55,7 @@ impl Lower {
     }
 
     fn ring(&mut self, at: &str, node: &schema::Ring) -> Ring {
-        let mut count = |key: &str, node: &Option<Whole>, otherwise| match node {
+        let mut count = |key: &str, node: &Option<DocumentSchema>, otherwise| match node {
             None => otherwise,
             node => self.whole(at, key, node.as_ref(), "a number of phones: 1, 2, …"),
         };

@@ -23,7 +23,7 @@ pub(super) use queue::{
 pub(super) use terms::{PARTS as TERM_PARTS, Retention, Term};
 
 pub(super) type Text = Spanned<String>;
-pub(super) type Whole = Spanned<i64>;
+pub(super) type DocumentSchema = Spanned<i64>;
 
 parts! {
     /// The document. It states everything: what it leaves out is removed.
@@ -59,7 +59,7 @@ parts! {
         /// Why agents may be not ready. Without it, any word will do.
         not_ready_reasons: Vec<Spanned<NotReadyReason>> = NOTHING, "list, at most 100";
         /// How many contacts may wait in a cell. Then companies that have more than an even part of it are turned away.
-        waiting_count_max: Option<Whole> = "20000", "count";
+        waiting_count_max: Option<DocumentSchema> = "20000", "count";
         /// Where calls to numbers outside go: the first, unless another is named.
         trunks: Vec<Spanned<Trunk>> = NOTHING, "list";
         /// The time zones of numbers outside, for callbacks. For all others the operator's zone counts.
@@ -114,7 +114,7 @@ parts! {
         /// Whether the account registers, so that the carrier sends its calls there.
         registers: Option<Text> = "no", "`yes` or `no`";
         /// Its part of the calls, in proportion to the other trunks. Trunks without one are tried last, in their order.
-        weight: Option<Whole> = "0", "count, at most 1000";
+        weight: Option<DocumentSchema> = "0", "count, at most 1000";
     }
 
     /// How a carrier writes telephone numbers.
@@ -178,17 +178,17 @@ parts! {
         /// Its name, as on invoices.
         name: Text = NEEDED, "text";
         /// The partition of the logs that its contacts are in. It never changes.
-        cell: Option<Whole> = "0", "number";
+        cell: Option<DocumentSchema> = "0", "number";
         /// A contact answered within this counts for the service level.
         service_level_threshold: Text = NEEDED, "span, at most 1h";
         /// While fewer agents work for it, its contacts come before those of others.
-        guaranteed_agents: Option<Whole> = "0", "count";
+        guaranteed_agents: Option<DocumentSchema> = "0", "count";
         /// While so many agents work for it, its contacts come after those of others; 0 for no quota.
-        quota_agents: Option<Whole> = "0", "count";
+        quota_agents: Option<DocumentSchema> = "0", "count";
         /// While so many agents work for it, its contacts wait although agents are free; 0 for no limit.
-        agents_max: Option<Whole> = "0", "count";
+        agents_max: Option<DocumentSchema> = "0", "count";
         /// How many contacts may wait in all its queues. More are turned away; 0 for no limit.
-        waiting_count_max: Option<Whole> = "0", "count";
+        waiting_count_max: Option<DocumentSchema> = "0", "count";
         /// The terms of service that it agreed on, at most 100.
         terms: Vec<Spanned<Term>> = NOTHING, "list";
         /// How long reports keep its contacts. Without it, for ever.
@@ -266,7 +266,7 @@ parts! {
         /// The name that is shown.
         name: Text = NEEDED, "text";
         /// The partition of the logs that it serves. It never changes.
-        cell: Option<Whole> = "0", "number";
+        cell: Option<DocumentSchema> = "0", "number";
         /// Where it works.
         site: Option<Text> = NOTHING, "`sit_…`";
         /// What it can do, at a level of 1 to 10; without one, at the highest.
@@ -292,7 +292,7 @@ parts! {
         /// The channel.
         channel: Text = NEEDED, "`voice`, `chat`, `email` or `task`";
         /// How many contacts at once; of voice 1.
-        capacity: Option<Whole> = "1", "1 to 25";
+        capacity: Option<DocumentSchema> = "1", "1 to 25";
         /// The channels of which contacts are offered while one of this channel is under way.
         interrupted_by: Vec<Text> = NOTHING, "list of channels";
     }

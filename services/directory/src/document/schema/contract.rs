@@ -2,7 +2,7 @@
 
 use serde_saphyr::Spanned;
 
-use super::{Text, Whole};
+use super::{DocumentSchema, Text};
 use crate::document::keys::{NEEDED, NOTHING, parts};
 
 parts! {
@@ -12,7 +12,7 @@ parts! {
         /// Its id.
         id: Text = NEEDED, "`ctr_…`";
         /// The number of the version.
-        version: Whole = NEEDED, "1, 2, 3, …";
+        version: DocumentSchema = NEEDED, "1, 2, 3, …";
         /// From when it counts; a first version may look back. Without it, from the date of the revision that brings it.
         effective_from: Option<Text> = NOTHING, "`2026-01-01` or `2026-01-01T00:00:00Z`";
         /// What is paid for: talk time; with hold and wrap-up; or the signed-in time of the agents with this `team_company`.
@@ -80,7 +80,7 @@ parts! {
         /// Contacts with less time than this are free.
         short: Option<Text> = "0s", "span";
         /// How many short contacts a month are free; 0 for all.
-        short_count_max: Option<Whole> = "0", "count";
+        short_count_max: Option<DocumentSchema> = "0", "count";
         /// What is free each month.
         free: Option<Text> = NOTHING, "`500m`, or a count";
         /// Other prices for more, in ascending order.
@@ -112,7 +112,7 @@ parts! {
         /// What one costs.
         price: Text = NEEDED, "`1900.00 EUR`";
         /// How many there are.
-        count: Option<Whole> = "1", "count";
+        count: Option<DocumentSchema> = "1", "count";
         /// How often it is due. What is due once is due in the month in which the contract begins.
         due: Option<Text> = "monthly", "`monthly` or `once`";
         /// Whether a month that the contract does not fill costs its part, by calendar days. Versions within a month always share the fee by days.
@@ -174,6 +174,6 @@ parts! {
         /// At most this part of the fees at risk.
         max: Option<Text> = NOTHING, "`10%`";
         /// There is none in a month with more contacts than this, as when more came than was forecast; 0 for no limit.
-        contact_count_max: Option<Whole> = "0", "count";
+        contact_count_max: Option<DocumentSchema> = "0", "count";
     }
 }

@@ -2,7 +2,7 @@
 
 use serde_saphyr::Spanned;
 
-use super::{Destination, Text, Whole};
+use super::{Destination, DocumentSchema, Text};
 use crate::document::keys::{NEEDED, NOTHING, parts};
 
 parts! {
@@ -21,7 +21,7 @@ parts! {
         /// From now on the caller hears prompts from the folder of this language.
         language: Option<Text> = NOTHING, "code, as `de`";
         /// From now on this is added to the priority of queues. The smallest is served first.
-        priority: Option<Whole> = NOTHING, "-1000 to 1000";
+        priority: Option<DocumentSchema> = NOTHING, "-1000 to 1000";
         /// The beginning of a number decides: the caller's, the one that was dialled, or the digits typed last.
         number: Option<Text> = NOTHING, "`caller`, `dialled` or `digits`";
         /// A program of the company says who calls: its answer decides.
@@ -52,7 +52,7 @@ parts! {
         /// How long the caller has for a key behind the prompt.
         wait: Option<Text> = "5s", "span, 1s to 1m";
         /// How often the caller is asked.
-        tries: Option<Whole> = "3", "1 to 10";
+        tries: Option<DocumentSchema> = "3", "1 to 10";
     }
 
     /// A question that is answered by digits. `#` ends them, `*` begins anew.
@@ -60,13 +60,13 @@ parts! {
         /// What the caller hears. A key cuts it short.
         prompt: Option<Text> = NOTHING, "prompt";
         /// How many digits there are at least.
-        least: Option<Whole> = "1", "1 to 30";
+        least: Option<DocumentSchema> = "1", "1 to 30";
         /// How many there are at most. The last one ends the step.
-        most: Whole = NEEDED, "1 to 30";
+        most: DocumentSchema = NEEDED, "1 to 30";
         /// How long the caller has for each.
         wait: Option<Text> = "5s", "span, 1s to 1m";
         /// How often the caller is asked.
-        tries: Option<Whole> = "3", "1 to 10";
+        tries: Option<DocumentSchema> = "3", "1 to 10";
         /// Whether the digits are written down nowhere and shown to no agent, as those of a card.
         secret: bool = "false", "`true` or `false`";
     }

@@ -2,7 +2,7 @@
 
 use serde_saphyr::Spanned;
 
-use super::{Text, Whole};
+use super::{DocumentSchema, Text};
 use crate::document::keys::{NEEDED, NOTHING, parts};
 
 parts! {
@@ -87,7 +87,7 @@ parts! {
         /// What it asked to see on its invoices, such as a cost centre.
         reference: Option<Text> = NOTHING, "text";
         /// So many days after the day of issue the payment is due.
-        payment_days: Option<Whole> = "30", "0 to 365";
+        payment_days: Option<DocumentSchema> = "30", "0 to 365";
         /// The rate of VAT, or why there is none. `reverse_charge`: the company owes the tax; `outside_scope`: the service is not subject
         /// to VAT, as is usual for a business outside the EU; `export`: an exempt export; `exempt` and `zero`: the law taxes the service so.
         vat: Text = NEEDED, "`19 %`, `reverse_charge`, `outside_scope`, `export`, `exempt` or `zero`";

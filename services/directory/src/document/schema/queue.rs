@@ -2,7 +2,7 @@
 
 use serde_saphyr::Spanned;
 
-use super::{Text, Whole};
+use super::{DocumentSchema, Text};
 use crate::document::keys::{NEEDED, NOTHING, parts};
 
 parts! {
@@ -15,7 +15,7 @@ parts! {
         /// What an agent needs: all of these. Each is a skill, at some level, or not, or one of several.
         required_skills: Vec<Text> = NOTHING, "list of `skl_a`, `skl_a >= 5`, `skl_a 3-7`, `not skl_a`, `skl_a or skl_b`";
         /// A smaller one is served first.
-        priority: Option<Whole> = "0", "-1000 to 1000";
+        priority: Option<DocumentSchema> = "0", "-1000 to 1000";
         /// How long an agent's phone rings.
         offer_timeout: Text = NEEDED, "span, 1s to 5m";
         /// How long wrap-up may take; 0s for none.
@@ -23,9 +23,9 @@ parts! {
         /// How long a contact may wait before it leaves the queue; 0s for no limit.
         wait_max: Option<Text> = "0s", "span, at most 24h";
         /// How many contacts may wait. More are turned away; 0 for no limit.
-        waiting_count_max: Option<Whole> = "0", "count";
+        waiting_count_max: Option<DocumentSchema> = "0", "count";
         /// After how many missed offers in a row an agent is not ready; 0 for never.
-        miss_count_max: Option<Whole> = "0", "count";
+        miss_count_max: Option<DocumentSchema> = "0", "count";
         /// How long an agent that missed a contact is not offered it again.
         reoffer_after: Option<Text> = "30s", "span, at most 1h";
         /// How wrap-up ends. `timed`: at its deadline or when the agent says so; `timed_forced`: not before its deadline;
@@ -41,7 +41,7 @@ parts! {
         /// After how long it is ready again by itself; 0s for when it says so.
         miss_return: Option<Text> = "0s", "span, at most 24h";
         /// A smaller tier is served first, whatever the priorities.
-        tier: Option<Whole> = "0", "0 to 100";
+        tier: Option<DocumentSchema> = "0", "0 to 100";
         /// Its contacts are served as if they had come so much earlier.
         head_start: Option<Text> = "0s", "span, at most 24h";
         /// How the priority of a contact changes while it waits.
@@ -85,11 +85,11 @@ parts! {
     /// Ringing at several phones.
     Ring at "companies[].queues[].ring" {
         /// At how many phones it begins.
-        at_once: Option<Whole> = "1", "1 to 32";
+        at_once: Option<DocumentSchema> = "1", "1 to 32";
         /// After how long one more phone rings, each time; 0s for never.
         one_more_every: Option<Text> = "0s", "span, shorter than `offer_timeout`";
         /// At how many phones it rings at most. Without it, as many as `at_once`.
-        most: Option<Whole> = NOTHING, "1 to 32";
+        most: Option<DocumentSchema> = NOTHING, "1 to 32";
     }
 
     /// A way out of a queue. It has either `when` or `key`.
@@ -150,7 +150,7 @@ parts! {
         /// front of the queue.
         first: Option<Text> = "agent", "`agent` or `caller`";
         /// How often the caller is called at most.
-        attempts: Option<Whole> = "3", "1 to 10";
+        attempts: Option<DocumentSchema> = "3", "1 to 10";
         /// How long it takes from one attempt to the next.
         retry: Option<Text> = "15m", "span, 1m to 24h";
         /// How long the caller's phone rings.
@@ -168,9 +168,9 @@ parts! {
         /// How often it changes.
         every: Text = NEEDED, "span, 1s to 24h";
         /// By how much it becomes smaller each time.
-        by: Option<Whole> = "1", "1 to `most`";
+        by: Option<DocumentSchema> = "1", "1 to `most`";
         /// By how much altogether.
-        most: Whole = NEEDED, "1 to 1000";
+        most: DocumentSchema = NEEDED, "1 to 1000";
     }
 
     /// The agent that a caller talked to last.
@@ -190,7 +190,7 @@ parts! {
         /// What an agent needs from then on.
         required_skills: Option<Vec<Text>> = NOTHING, "list, as in the queue";
         /// The priority from then on.
-        priority: Option<Whole> = NOTHING, "-1000 to 1000";
+        priority: Option<DocumentSchema> = NOTHING, "-1000 to 1000";
         /// Short for `to: { queue: … }`.
         overflow: Option<Text> = NOTHING, "`que_…`";
         /// Where it goes. Only in the last step.

@@ -13,13 +13,13 @@ use trunkline_runtime::platform::Platform;
 use trunkline_runtime::shutdown::Shutdown;
 
 use super::{AuditDoor, Batch, CELL, LANE, Register};
-use crate::service::Gate;
+use crate::service::OwnerHandle;
 
 /// Owns the audit log whenever this process owns the directory, until shutdown begins.
 pub(crate) async fn run(
     platform: &Platform,
     ttl: Millis,
-    gate: &Gate,
+    gate: &OwnerHandle,
     door: &AuditDoor,
     shutdown: &Shutdown,
 ) {
