@@ -14,9 +14,9 @@ use trunkline_proto::reporting::v1::GetReportRequest;
 use trunkline_runtime::grpc::{RejectionKind, status_of};
 
 use crate::Gateway;
+use crate::principal::Principal;
 use crate::problem::Problem;
 use crate::surface::Route;
-use crate::visitor::Visitor;
 
 /// A company's whole history is scanned this seldom. It changes only by imports and retention.
 const HISTORY_CACHED_FOR: Millis = Millis(3_600_000);
@@ -33,7 +33,7 @@ pub(crate) struct ServingAgents(Mutex<BTreeMap<CompanyId, (Timestamp, BTreeSet<A
 /// NOT_FOUND for an unknown company, or the status of reporting when a client's agents cannot be listed.
 pub(crate) async fn answer(
     gateway: &Gateway,
-    visitor: &Visitor,
+    visitor: &Principal,
     route: &Route,
     request: &DynamicMessage,
 ) -> Result<DynamicMessage, Status> {
@@ -61,7 +61,7 @@ fn of_operator(gateway: &Gateway, request: &pb::ListNamesRequest) -> Result<pb::
 
 async fn of_company(
     gateway: &Gateway,
-    visitor: &Visitor,
+    visitor: &Principal,
     request: pb::ListCompanyNamesRequest,
 ) -> Result<pb::ListCompanyNamesResponse, Status> {
     let now = gateway.platform.clock.now();
@@ -84,7 +84,7 @@ impl ServingAgents {
     async fn of(
         &self,
         gateway: &Gateway,
-        visitor: &Visitor,
+        visitor: &Principal,
         company_id: &CompanyId,
         now: Timestamp,
     ) -> Result<BTreeSet<AgentId>, Status> {

@@ -14,10 +14,10 @@ use http::{HeaderMap, HeaderValue};
 use prost_reflect::{DynamicMessage, Kind, ReflectMessage, Value};
 use tonic::Streaming;
 
-use crate::listening::Heard;
+use crate::listening::StreamItem;
+use crate::principal::Principal;
 use crate::problem::Problem;
 use crate::surface::Route;
-use crate::visitor::Visitor;
 use crate::{Gateway, listening, transcode};
 
 /// What a client that was cut off sends.
@@ -52,7 +52,7 @@ pub(crate) fn resume(message: &mut DynamicMessage, headers: &HeaderMap) -> Resul
 pub(crate) fn response(
     gateway: &Arc<Gateway>,
     route: &Route,
-    visitor: Visitor,
+    visitor: Principal,
     messages: Streaming<DynamicMessage>,
 ) -> Response {
     let (service, visitor) = (route.service.name(), Arc::new(visitor));
@@ -62,10 +62,10 @@ pub(crate) fn response(
         async move {
             let mut messages = messages?;
             let (text, rest) = match listening::next(&gateway, &visitor, &mut messages).await {
-                Heard::Message(message) => (event(&message), Some(messages)),
-                Heard::End => return None,
-                Heard::SignedOut => (problem(&Problem::signed_out()), None),
-                Heard::Failed(status) => (problem(&Problem::of(service, &status)), None),
+                StreamItem::Message(message) => (event(&message), Some(messages)),
+                StreamItem::End => return None,
+                StreamItem::SignedOut => (problem(&Problem::signed_out()), None),
+                StreamItem::Failed(status) => (problem(&Problem::of(service, &status)), None),
             };
             Some((Ok::<_, std::convert::Infallible>(Bytes::from(text)), rest))
         }

@@ -18,13 +18,14 @@ mod listening;
 mod media_nodes;
 mod names;
 mod numbers;
+mod oidc;
 mod openapi;
 mod page;
 mod passthrough;
+mod principal;
 mod problem;
 mod providers;
 mod rates;
-mod referral;
 mod rest;
 mod roles;
 mod server;
@@ -32,7 +33,6 @@ mod session;
 mod surface;
 mod transcode;
 mod upstream;
-mod visitor;
 
 use std::net::SocketAddr;
 use std::sync::{Arc, Mutex};
@@ -65,12 +65,12 @@ pub use surface::{Surface, SurfaceError};
 
 use audit::Audit;
 use display_names::ServingAgents;
+use principal::Principal;
 use providers::Provider;
 use rates::Rates;
 use session::SignIns;
 use surface::{Route, Service};
 use upstream::Upstreams;
-use visitor::Visitor;
 
 /// The largest request body taken, in bytes.
 pub const BODY_BYTES_MAX: usize = 1024 * 1024;
@@ -201,7 +201,7 @@ impl Gateway {
     /// Answers an admitted unary request of any protocol: calls the service, audits, and hides what the client may not see.
     async fn call(
         &self,
-        visitor: &Visitor,
+        visitor: &Principal,
         route: &Route,
         request: DynamicMessage,
         traceparent: &str,
@@ -286,8 +286,8 @@ fn router(gateway: Arc<Gateway>) -> Router {
         .route("/session/ways", get(session::ways))
         .route("/session/links", post(session::link))
         .route("/session/password", post(session::password))
-        .route("/session/start", get(referral::start))
-        .route("/session/callback", get(referral::back))
+        .route("/session/start", get(oidc::start))
+        .route("/session/callback", get(oidc::back))
         .fallback(anything_else)
         .with_state(gateway)
 }

@@ -10,13 +10,13 @@ use trunkline_runtime::keys::Caller;
 use trunkline_runtime::session_token::PassKind;
 
 use crate::Gateway;
-use crate::visitor::Visitor;
+use crate::principal::Principal;
 
 /// How often a silent stream looks whether its client may still listen.
 const LOOK_EVERY: Duration = Duration::from_secs(1);
 
 /// The next item of a client's stream.
-pub(crate) enum Heard {
+pub(crate) enum StreamItem {
     Message(DynamicMessage),
     /// The service ended the stream, or the gateway ends, or the client may hear something else than before: it asks again.
     End,
@@ -26,7 +26,7 @@ pub(crate) enum Heard {
 }
 
 /// Whether a client is still authorised for its stream.
-enum Still {
+enum AccessCheck {
     Yes,
     SignedOut,
     /// Role or companies of the person are others now.
@@ -36,31 +36,31 @@ enum Still {
 /// The next message of a client's stream.
 pub(crate) async fn next(
     gateway: &Gateway,
-    visitor: &Visitor,
+    visitor: &Principal,
     messages: &mut Streaming<DynamicMessage>,
-) -> Heard {
+) -> StreamItem {
     loop {
         let next = tokio::select! {
             biased;
-            () = gateway.shutdown.begun() => return Heard::End,
+            () = gateway.shutdown.begun() => return StreamItem::End,
             next = messages.message() => Some(next),
             () = tokio::time::sleep(LOOK_EVERY) => None,
         };
         match (still(gateway, visitor), next) {
-            (Still::SignedOut, _) => return Heard::SignedOut,
-            (Still::Changed, _) => return Heard::End,
-            (Still::Yes, None) => {}
-            (Still::Yes, Some(Ok(Some(mut message)))) => {
+            (AccessCheck::SignedOut, _) => return StreamItem::SignedOut,
+            (AccessCheck::Changed, _) => return StreamItem::End,
+            (AccessCheck::Yes, None) => {}
+            (AccessCheck::Yes, Some(Ok(Some(mut message)))) => {
                 gateway.cover(&visitor.caller, &mut message);
-                return Heard::Message(message);
+                return StreamItem::Message(message);
             }
-            (Still::Yes, Some(Ok(None))) => return Heard::End,
-            (Still::Yes, Some(Err(status))) => return Heard::Failed(status),
+            (AccessCheck::Yes, Some(Ok(None))) => return StreamItem::End,
+            (AccessCheck::Yes, Some(Err(status))) => return StreamItem::Failed(status),
         }
     }
 }
 
-fn still(gateway: &Gateway, visitor: &Visitor) -> Still {
+fn still(gateway: &Gateway, visitor: &Principal) -> AccessCheck {
     let (keys, now) = (gateway.keys.read(), gateway.platform.clock.now());
     let caller = match &visitor.pass {
         Some((_, text)) => {
@@ -72,14 +72,14 @@ fn still(gateway: &Gateway, visitor: &Visitor) -> Still {
         }
     };
     match (caller, &visitor.caller) {
-        (None, _) => Still::SignedOut,
+        (None, _) => AccessCheck::SignedOut,
         (Some(Caller::Person(now)), Caller::Person(before))
             if (now.role, &now.companies, &now.agent_id)
                 == (before.role, &before.companies, &before.agent_id) =>
         {
-            Still::Yes
+            AccessCheck::Yes
         }
-        (Some(now), before) if now == *before => Still::Yes,
-        _ => Still::Changed,
+        (Some(now), before) if now == *before => AccessCheck::Yes,
+        _ => AccessCheck::Changed,
     }
 }

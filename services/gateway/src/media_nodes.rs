@@ -21,13 +21,13 @@ const KNOWN_FOR: Duration = Duration::from_secs(2);
 pub(crate) struct MediaNodes {
     agent_state: AgentStateClient,
     time_max: Duration,
-    known: Mutex<Known>,
+    known: Mutex<NodeCache>,
     /// How many requests were about nothing in particular.
     count: AtomicU64,
 }
 
 #[derive(Default)]
-struct Known {
+struct NodeCache {
     nodes: BTreeMap<String, Channel>,
     at: Option<Instant>,
 }

@@ -18,11 +18,11 @@ use trunkline_runtime::telemetry::Span;
 use trunkline_runtime::telemetry::names::attribute;
 
 use crate::codec::DynamicCodec;
-use crate::listening::Heard;
+use crate::listening::StreamItem;
+use crate::principal::Principal;
 use crate::problem::Problem;
 use crate::roles::{Access, Reach, access, reach};
 use crate::surface::Route;
-use crate::visitor::Visitor;
 use crate::{BODY_BYTES_MAX, Gateway, listening};
 
 /// Whether a request is gRPC.
@@ -80,7 +80,7 @@ pub(crate) async fn handle(gateway: &Arc<Gateway>, request: Request<Body>, span:
 async fn stream(
     gateway: &Arc<Gateway>,
     request: Request<Body>,
-    visitor: Visitor,
+    visitor: Principal,
     route: &Route,
     span: &Span,
 ) -> http::Response<tonic::body::Body> {
@@ -97,10 +97,10 @@ async fn stream(
         Ok(tonic::Response::new(unfold(state, |(gateway, visitor, messages)| async move {
             let mut messages = messages?;
             let (told, rest) = match listening::next(&gateway, &visitor, &mut messages).await {
-                Heard::Message(message) => (Ok(message), Some(messages)),
-                Heard::End => return None,
-                Heard::SignedOut => (Err(refused(&Problem::signed_out())), None),
-                Heard::Failed(status) => (Err(status), None),
+                StreamItem::Message(message) => (Ok(message), Some(messages)),
+                StreamItem::End => return None,
+                StreamItem::SignedOut => (Err(refused(&Problem::signed_out())), None),
+                StreamItem::Failed(status) => (Err(status), None),
             };
             Some((told, (gateway, visitor, rest)))
         })))
@@ -115,7 +115,7 @@ async fn stream(
 }
 
 /// The client and the RPC it asks for. What is not there and what a client may never use look the same.
-fn admitted<'a>(gateway: &'a Gateway, request: &Request<Body>) -> Result<(Visitor, &'a Route), Status> {
+fn admitted<'a>(gateway: &'a Gateway, request: &Request<Body>) -> Result<(Principal, &'a Route), Status> {
     // Each gRPC request is a POST, also one that only reads.
     let visitor = gateway
         .visitor(request.extensions(), request.headers(), true)
@@ -129,7 +129,7 @@ fn admitted<'a>(gateway: &'a Gateway, request: &Request<Body>) -> Result<(Visito
 /// A client asks about its own companies only, as the path would say over REST.
 fn may_ask(
     gateway: &Gateway,
-    visitor: &Visitor,
+    visitor: &Principal,
     route: &Route,
     message: &mut DynamicMessage,
 ) -> Result<(), Status> {

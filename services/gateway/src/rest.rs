@@ -13,10 +13,10 @@ use trunkline_runtime::keys::Caller;
 use trunkline_runtime::telemetry::names::{self, attribute, span};
 use trunkline_runtime::telemetry::{Span, TRACEPARENT, Traceparent};
 
+use crate::principal::changes;
 use crate::problem::Problem;
 use crate::roles::{Access, access};
-use crate::surface::{Body as BodyRule, Bound, Found, Route};
-use crate::visitor::changes;
+use crate::surface::{Body as BodyRule, Bound, Route, RouteMatch};
 use crate::{BODY_BYTES_MAX, Gateway, etag, events, files, passthrough, transcode};
 
 /// The document of what can be called. Needs no key: it says nothing about anybody.
@@ -62,18 +62,18 @@ async fn rest(gateway: &Arc<Gateway>, request: Request<Body>, span: &Span) -> Re
     let visitor = gateway.visitor(&head.extensions, &head.headers, changes(&head.method))?;
     let caller = &visitor.caller;
     let (route, bound) = match gateway.surface.find(&head.method, head.uri.path()) {
-        Found::Route(route, bound) => match may_use(caller, route, &bound) {
+        RouteMatch::Route(route, bound) => match may_use(caller, route, &bound) {
             Access::Granted => (route, bound),
             Access::Forbidden => return Err(Problem::forbidden()),
             Access::Hidden => return Err(Problem::nothing()),
         },
-        Found::OtherMethods(routes, bound)
+        RouteMatch::OtherMethods(routes, bound)
             if routes.iter().any(|route| may_use(caller, route, &bound) == Access::Granted) =>
         {
             let allow: Vec<String> = routes.iter().map(|route| route.method.to_string()).collect();
             return Err(Problem::method_not_allowed(&allow));
         }
-        Found::OtherMethods(..) | Found::Nothing => return Err(Problem::nothing()),
+        RouteMatch::OtherMethods(..) | RouteMatch::Nothing => return Err(Problem::nothing()),
     };
     span.set(attribute::HTTP_ROUTE, &route.template);
     let body = match route.body {

@@ -23,10 +23,10 @@ use trunkline_runtime::session_token::{PassKind, SessionToken};
 use crate::Gateway;
 use crate::attempts::Attempts;
 use crate::audit::Actor;
+use crate::principal::{COOKIE_NAME, Peer, cookie, cookie_named, from_portal, masked};
 use crate::problem::Problem;
 use crate::providers::Provider;
 use crate::rest::{fresh_json, receive};
-use crate::visitor::{COOKIE_NAME, Peer, cookie, cookie_named, from_portal, masked};
 
 /// Passwords checked at a time: each takes a core and 19 MiB or more.
 const CHECKS_MAX: usize = 2;

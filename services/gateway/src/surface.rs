@@ -112,7 +112,7 @@ enum Part {
 pub(crate) type Bound = Vec<(String, String)>;
 
 /// The result of matching a path against the routes.
-pub(crate) enum Found<'a> {
+pub(crate) enum RouteMatch<'a> {
     Route(&'a Route, Bound),
     /// There is something, under these methods.
     OtherMethods(Vec<&'a Route>, Bound),
@@ -166,18 +166,20 @@ impl Surface {
     }
 
     /// What the raw path of a request leads to.
-    pub(crate) fn find(&self, method: &Method, path: &str) -> Found<'_> {
+    pub(crate) fn find(&self, method: &Method, path: &str) -> RouteMatch<'_> {
         let mut others: Vec<(&Route, Bound)> = Vec::new();
         for route in &self.routes {
             match route.bind(path) {
-                Some(bound) if route.method == *method => return Found::Route(route, bound),
+                Some(bound) if route.method == *method => return RouteMatch::Route(route, bound),
                 Some(bound) => others.push((route, bound)),
                 None => {}
             }
         }
         match others.first().map(|(_, bound)| bound.clone()) {
-            Some(bound) => Found::OtherMethods(others.into_iter().map(|(route, _)| route).collect(), bound),
-            None => Found::Nothing,
+            Some(bound) => {
+                RouteMatch::OtherMethods(others.into_iter().map(|(route, _)| route).collect(), bound)
+            }
+            None => RouteMatch::Nothing,
         }
     }
 
@@ -352,9 +354,9 @@ mod tests {
     fn found(method: &Method, path: &str) -> String {
         let surface = Surface::of_schemas().unwrap();
         match surface.find(method, path) {
-            Found::Route(route, bound) => format!("{} {bound:?}", route.rpc.name()),
-            Found::OtherMethods(routes, _) => format!("use {}", routes[0].method),
-            Found::Nothing => "nothing".to_owned(),
+            RouteMatch::Route(route, bound) => format!("{} {bound:?}", route.rpc.name()),
+            RouteMatch::OtherMethods(routes, _) => format!("use {}", routes[0].method),
+            RouteMatch::Nothing => "nothing".to_owned(),
         }
     }
 
@@ -448,7 +450,7 @@ mod tests {
         assert_eq!(undeclared(&pool), ["GetMargin"]);
         let surface = Surface::of(&pool).unwrap();
         assert!(surface.rpc("/trunkline.billing.v1.BillingService/GetMargin").is_none());
-        assert!(matches!(surface.find(&Method::GET, "/v1/margin/cmp_a"), Found::Nothing));
+        assert!(matches!(surface.find(&Method::GET, "/v1/margin/cmp_a"), RouteMatch::Nothing));
     }
 
     #[test]

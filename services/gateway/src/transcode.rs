@@ -168,13 +168,13 @@ mod tests {
     use http::Method;
 
     use super::*;
-    use crate::surface::{Found, Surface};
+    use crate::surface::{RouteMatch, Surface};
 
     #[track_caller]
     fn check(method: Method, target: &str, body: &str, expected: Expect) {
         let surface = Surface::of_schemas().unwrap();
         let (path, query) = target.split_once('?').unwrap_or((target, ""));
-        let Found::Route(route, bound) = surface.find(&method, path) else { panic!("no route") };
+        let RouteMatch::Route(route, bound) = surface.find(&method, path) else { panic!("no route") };
         let outcome = match request(route, &bound, query, body.as_bytes()) {
             Ok(message) => {
                 let mut text = Vec::new();

@@ -33,22 +33,22 @@ const CLOCKS_DIFFER_MAX: Millis = Millis(60_000);
 
 /// Claims beyond those of the standard, as they came.
 #[derive(Debug, Clone, Serialize, Deserialize)]
-struct Others {
+struct ExtraClaims {
     #[serde(flatten)]
     all: Map<String, Value>,
 }
 
-impl AdditionalClaims for Others {}
+impl AdditionalClaims for ExtraClaims {}
 
 type Fields = IdTokenFields<
-    Others,
+    ExtraClaims,
     EmptyExtraTokenFields,
     CoreGenderClaim,
     CoreJweContentEncryptionAlgorithm,
     CoreJwsSigningAlgorithm,
 >;
 type Party = Client<
-    Others,
+    ExtraClaims,
     CoreAuthDisplay,
     CoreGenderClaim,
     CoreJweContentEncryptionAlgorithm,
@@ -78,7 +78,7 @@ pub(crate) enum ProviderError {
 
 /// The state of a pending sign-in, kept in the person's browser until the provider redirects back.
 #[derive(Debug, Clone, Serialize, Deserialize)]
-pub(crate) struct Begun {
+pub(crate) struct PendingSignIn {
     pub(crate) provider: String,
     pub(crate) state: String,
     nonce: String,
@@ -116,7 +116,11 @@ impl Provider {
     ///
     /// # Errors
     /// When the provider was never heard of and does not answer.
-    pub(crate) async fn begin(&self, to: &str, until: Timestamp) -> Result<(String, Begun), ProviderError> {
+    pub(crate) async fn begin(
+        &self,
+        to: &str,
+        until: Timestamp,
+    ) -> Result<(String, PendingSignIn), ProviderError> {
         let party = self.party(self.metadata().await?);
         let (challenge, verifier) = PkceCodeChallenge::new_random_sha256();
         let flow = CoreAuthenticationFlow::AuthorizationCode;
@@ -125,7 +129,7 @@ impl Provider {
             asked = asked.add_scope(Scope::new(scope.clone()));
         }
         let (address, state, nonce) = asked.set_pkce_challenge(challenge).url();
-        let begun = Begun {
+        let begun = PendingSignIn {
             provider: self.config.id.clone(),
             state: state.secret().clone(),
             nonce: nonce.secret().clone(),
@@ -142,7 +146,7 @@ impl Provider {
     /// When it does not answer, or says something that is not for this gateway and this person now.
     pub(crate) async fn finish(
         &self,
-        begun: &Begun,
+        begun: &PendingSignIn,
         code: &str,
         now: Timestamp,
     ) -> Result<(Claims, String), ProviderError> {
@@ -185,7 +189,8 @@ impl Provider {
         let mut all = object(&claims);
         // Many providers have groups and addresses only in the user information, and some have no such endpoint.
         if let Ok(asked) = party.user_info(told.access_token().clone(), Some(claims.subject().clone())) {
-            let asked: Result<UserInfoClaims<Others, CoreGenderClaim>, _> = asked.request_async(&send).await;
+            let asked: Result<UserInfoClaims<ExtraClaims, CoreGenderClaim>, _> =
+                asked.request_async(&send).await;
             match asked {
                 Ok(user_info) => claims::merge(&mut all, object(&user_info)),
                 Err(error) => {

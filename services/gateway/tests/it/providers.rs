@@ -158,7 +158,7 @@ async fn raw_with_cookies(address: &str, request: &str) -> (Answer, BTreeMap<Str
 
 /// What the stand-in answers next.
 #[derive(Clone)]
-struct Says {
+struct MockResponse {
     issuer: String,
     /// Changes the claims of a good token.
     claims: fn(&mut Value),
@@ -179,7 +179,7 @@ struct Says {
 }
 
 struct StandIn {
-    says: Arc<Mutex<Says>>,
+    says: Arc<Mutex<MockResponse>>,
     server: tokio::task::JoinHandle<()>,
 }
 
@@ -199,7 +199,7 @@ impl StandIn {
     async fn start() -> Self {
         let listener = tokio::net::TcpListener::bind("127.0.0.1:0").await.unwrap();
         let issuer = format!("http://{}", listener.local_addr().unwrap());
-        let says = Says {
+        let says = MockResponse {
             issuer,
             claims: |_| {},
             head: |_| {},
@@ -218,7 +218,7 @@ impl StandIn {
         let pair =
             EcdsaKeyPair::from_pkcs8(&ECDSA_P256_SHA256_FIXED_SIGNING, pkcs8.as_ref(), &random).unwrap();
         let state = (Arc::clone(&says), Arc::new(pair));
-        type Shared = State<(Arc<Mutex<Says>>, Arc<EcdsaKeyPair>)>;
+        type Shared = State<(Arc<Mutex<MockResponse>>, Arc<EcdsaKeyPair>)>;
         let about = |State((says, _)): Shared| async move {
             let issuer = says.lock().unwrap().issuer.clone();
             axum::Json(json!({
@@ -284,7 +284,7 @@ impl StandIn {
     }
 
     /// Signs a person in who comes back with what `change` makes of the answers; says where the gateway leads then.
-    async fn signs_in(&self, scene: &Scene, change: impl FnOnce(&mut Says)) -> String {
+    async fn signs_in(&self, scene: &Scene, change: impl FnOnce(&mut MockResponse)) -> String {
         self.returns(scene, change).await.0
     }
 
@@ -301,7 +301,7 @@ impl StandIn {
     }
 
     /// As [`StandIn::signs_in`], with the header of the cookies that the browser has then.
-    async fn returns(&self, scene: &Scene, change: impl FnOnce(&mut Says)) -> (String, String) {
+    async fn returns(&self, scene: &Scene, change: impl FnOnce(&mut MockResponse)) -> (String, String) {
         let (address, way) = start(scene).await;
         let asked = parameters(&address);
         assert_eq!(
@@ -325,7 +325,7 @@ impl StandIn {
 }
 
 /// What a provider gets wrong.
-type Change = fn(&mut Says);
+type Change = fn(&mut MockResponse);
 
 #[tokio::test]
 async fn a_token_that_is_not_for_this_gateway_and_person_now_signs_nobody_in() {

@@ -49,9 +49,9 @@ const SLOW_REPORT: Duration = Duration::from_millis(1_500);
 
 /// What the services behind the gateway were asked.
 #[derive(Clone, Default)]
-pub struct Asked(pub Arc<Mutex<Vec<String>>>);
+pub struct RecordedCalls(pub Arc<Mutex<Vec<String>>>);
 
-impl Asked {
+impl RecordedCalls {
     fn note(&self, what: String) {
         self.0.lock().unwrap().push(what);
     }
@@ -67,7 +67,7 @@ impl Asked {
 
 #[derive(Clone)]
 struct Reporting {
-    asked: Asked,
+    asked: RecordedCalls,
     /// By contact, whose it is.
     contacts: BTreeMap<&'static str, &'static str>,
 }
@@ -208,7 +208,7 @@ impl ReportingService for Reporting {
 /// A voter: a follower sends to the leader, the leader takes what a desktop asks, but for `GoReady`.
 #[derive(Clone)]
 struct Voter {
-    asked: Asked,
+    asked: RecordedCalls,
     leader: Option<String>,
 }
 
@@ -342,7 +342,7 @@ fn nobody() -> String {
 
 pub struct Scene {
     pub address: String,
-    pub asked: Asked,
+    pub asked: RecordedCalls,
     pub health: Health,
     pub shutdown: Shutdown,
     pub directory: Option<Directory>,
@@ -387,7 +387,7 @@ impl Scene {
         data: TempDir,
         directory: Option<Directory>,
     ) -> Self {
-        let (asked, shutdown, health) = (Asked::default(), Shutdown::new(), Health::new());
+        let (asked, shutdown, health) = (RecordedCalls::default(), Shutdown::new(), Health::new());
         let contacts = BTreeMap::from([("ctc_a", "cmp_aurora"), ("ctc_b", "cmp_boreal")]);
         let reporting = Reporting { asked: asked.clone(), contacts };
         let leader = Voter { asked: asked.clone(), leader: None };

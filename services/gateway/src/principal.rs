@@ -29,7 +29,7 @@ const ACCESS: &str = "AccessService";
 pub(crate) struct Peer(pub(crate) SocketAddr);
 
 /// The client of a request.
-pub(crate) struct Visitor {
+pub(crate) struct Principal {
     pub(crate) caller: Caller,
     /// For the audit log.
     pub(crate) actor: Actor,
@@ -49,7 +49,7 @@ impl Gateway {
         extensions: &Extensions,
         headers: &HeaderMap,
         changes: bool,
-    ) -> Result<Visitor, Problem> {
+    ) -> Result<Principal, Problem> {
         if !self.following.is_ready() {
             let detail = "the gateway does not know the keys now";
             return Err(Problem::new(StatusCode::SERVICE_UNAVAILABLE, "NOT_READY", detail));
@@ -63,7 +63,7 @@ impl Gateway {
             let actor = Actor::key(name, self.address(extensions, headers));
             self.audit.key_used(&actor, now);
             let credential = headers.get(AUTHORIZATION).cloned();
-            return Ok(Visitor { caller, actor, credential, pass: None });
+            return Ok(Principal { caller, actor, credential, pass: None });
         };
         let Some((pass, person)) = keys.person(PassKind::SignedIn, text, now) else {
             return Err(Problem::signed_out());
@@ -73,7 +73,7 @@ impl Gateway {
         }
         self.count(|| format!("person {}", person.login))?;
         let word = keys.vouch(self.platform.mint.name(), now);
-        Ok(Visitor {
+        Ok(Principal {
             actor: Actor::person(&person.login, person.role.as_str(), self.address(extensions, headers)),
             caller: Caller::Person(person.clone().into()),
             credential: word.and_then(|word| HeaderValue::try_from(word).ok()),
@@ -100,7 +100,7 @@ impl Gateway {
     /// callers by their digits.
     pub(crate) fn admit(
         &self,
-        visitor: &Visitor,
+        visitor: &Principal,
         route: &Route,
         message: &mut DynamicMessage,
     ) -> Result<(), Problem> {

@@ -13,12 +13,12 @@ use trunkline_proto::directory::v1::AdmitPersonRequest;
 
 use crate::Gateway;
 use crate::audit::Actor;
+use crate::principal::cookie_named;
 use crate::problem::Problem;
 use crate::providers::{
-    Begun, Claims, Provider, ProviderError, email_unverified, groups_left_out, person, subject,
+    Claims, PendingSignIn, Provider, ProviderError, email_unverified, groups_left_out, person, subject,
 };
 use crate::session;
-use crate::visitor::cookie_named;
 
 /// The cookie that waits for the person to come back.
 const COOKIE_NAME: &str = "trunkline_referral";
@@ -30,7 +30,7 @@ const HEARD_WITHIN: Duration = Duration::from_secs(2);
 
 /// The identity provider to sign in with, and the view to open afterwards.
 #[derive(Deserialize)]
-pub(crate) struct Start {
+pub(crate) struct SignInQuery {
     provider: String,
     #[serde(default)]
     to: String,
@@ -38,7 +38,7 @@ pub(crate) struct Start {
 
 /// The query parameters of the provider's redirect back to the gateway.
 #[derive(Deserialize)]
-pub(crate) struct Back {
+pub(crate) struct CallbackQuery {
     #[serde(default)]
     state: String,
     #[serde(default)]
@@ -85,7 +85,7 @@ impl From<ProviderError> for SignInError {
 }
 
 /// Sends a person to a provider.
-pub(crate) async fn start(State(gateway): State<Arc<Gateway>>, Query(start): Query<Start>) -> Response {
+pub(crate) async fn start(State(gateway): State<Arc<Gateway>>, Query(start): Query<SignInQuery>) -> Response {
     let Some(provider) = gateway.provider(&start.provider) else { return Problem::nothing().into_response() };
     let (to, until) = (view(&start.to), gateway.platform.clock.now() + AWAY_MAX);
     match provider.begin(to, until).await {
@@ -102,10 +102,10 @@ pub(crate) async fn back(
     State(gateway): State<Arc<Gateway>>,
     extensions: Extensions,
     headers: HeaderMap,
-    Query(back): Query<Back>,
+    Query(back): Query<CallbackQuery>,
 ) -> Response {
     let begun = cookie_named(&headers, COOKIE_NAME).and_then(|text| hex::decode(text).ok());
-    let begun = begun.and_then(|bytes| serde_json::from_slice::<Begun>(&bytes).ok());
+    let begun = begun.and_then(|bytes| serde_json::from_slice::<PendingSignIn>(&bytes).ok());
     let to = begun.as_ref().map_or("/", |it| view(&it.to)).to_owned();
     let address = gateway.address(&extensions, &headers);
     let signed_in = match begun {
@@ -129,7 +129,11 @@ pub(crate) async fn back(
 }
 
 /// The login of the person who came back, and the ID token.
-async fn sign_in(gateway: &Gateway, begun: &Begun, back: &Back) -> Result<(String, String), SignInError> {
+async fn sign_in(
+    gateway: &Gateway,
+    begun: &PendingSignIn,
+    back: &CallbackQuery,
+) -> Result<(String, String), SignInError> {
     let now = gateway.platform.clock.now();
     if back.state != begun.state || begun.expires_at_ms <= now.0 {
         return Err(SignInError::Expired);
