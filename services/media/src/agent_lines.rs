@@ -7,18 +7,18 @@ use std::collections::BTreeMap;
 use tokio::sync::mpsc;
 use trunkline_domain::vocabulary::AgentId;
 
-use crate::letter::Letter;
+use crate::message::CallMessage;
 use crate::plane::LegHandle;
 
 /// The lines of agents, each with the task that owns its call.
 #[derive(Default)]
 pub(crate) struct AgentLines {
     newest: BTreeMap<AgentId, LegHandle>,
-    lines: BTreeMap<LegHandle, (AgentId, mpsc::Sender<Letter>)>,
+    lines: BTreeMap<LegHandle, (AgentId, mpsc::Sender<CallMessage>)>,
 }
 
 impl AgentLines {
-    pub fn begin(&mut self, agent_id: &AgentId, line: LegHandle, owner: &mpsc::Sender<Letter>) {
+    pub fn begin(&mut self, agent_id: &AgentId, line: LegHandle, owner: &mpsc::Sender<CallMessage>) {
         self.newest.insert(agent_id.clone(), line);
         self.lines.insert(line, (agent_id.clone(), owner.clone()));
     }
@@ -33,13 +33,13 @@ impl AgentLines {
     }
 
     /// The task of an agent's newest call.
-    pub fn call_of(&self, agent_id: &AgentId) -> Option<mpsc::Sender<Letter>> {
+    pub fn call_of(&self, agent_id: &AgentId) -> Option<mpsc::Sender<CallMessage>> {
         let (_, owner) = self.on(*self.newest.get(agent_id)?)?;
         Some(owner).filter(|owner| !owner.is_closed())
     }
 
     /// The agent on a line, and the task of its call.
-    pub fn on(&self, line: LegHandle) -> Option<(AgentId, mpsc::Sender<Letter>)> {
+    pub fn on(&self, line: LegHandle) -> Option<(AgentId, mpsc::Sender<CallMessage>)> {
         self.lines.get(&line).cloned()
     }
 }

@@ -55,12 +55,12 @@ pub(crate) struct OtherLeg {
     pub agent: Option<(OfferId, AgentLeg)>,
     pub outside: Option<OutsideLeg>,
     /// The agent's reservation.
-    pub reserved: Option<Held>,
+    pub reserved: Option<InheritedReservation>,
     pub dialled: Option<Box<Dialled>>,
 }
 
 /// A reservation that the lost node had.
-pub(crate) struct Held {
+pub(crate) struct InheritedReservation {
     pub offer_id: OfferId,
     pub agent_id: AgentId,
     pub token: u64,
@@ -70,7 +70,7 @@ pub(crate) struct Held {
 }
 
 /// The result of the directory lookup for a call.
-struct Found {
+struct DirectoryLookup {
     plan: Plan,
     cell: Cell,
     shown_as: String,
@@ -97,7 +97,7 @@ pub(crate) fn arrive(node: &Node, transaction: ServerTransaction) -> Arrival {
         let shared = directory.companies(at).nth(1).is_some();
         (caller_number, dialled, forwarded_by, found, shared, directory.revision())
     };
-    let Found { mut plan, cell, shown_as } = found;
+    let DirectoryLookup { mut plan, cell, shown_as } = found;
     let to_tag = node.stack.unique();
     let dialog = Dialog::of_caller(&invite, &to_tag, source.clone());
     let withheld_numbers = if withheld { WithheldNumbers::of(&invite) } else { WithheldNumbers::default() };
@@ -196,8 +196,8 @@ fn look_up(
     dialled: Option<&PhoneNumber>,
     ring_ms: i64,
     at: Timestamp,
-) -> Found {
-    let unknown = || Found {
+) -> DirectoryLookup {
+    let unknown = || DirectoryLookup {
         plan: Plan::Refuse {
             company_id: None,
             flow_id: None,
@@ -213,7 +213,7 @@ fn look_up(
     if caller.blocked(directory, &company_id, at) {
         let (company_id, flow_id) = (Some(company_id), Some(flow_id));
         let plan = Plan::Refuse { company_id, flow_id, cause: ContactEndCause::Blocked, status: None };
-        return Found { plan, cell: company.cell, shown_as: String::new() };
+        return DirectoryLookup { plan, cell: company.cell, shown_as: String::new() };
     }
     let flow = directory.flow(&flow_id, at);
     let queue = flow.and_then(|flow| directory.queue(&flow.queue_id, at));
@@ -221,7 +221,7 @@ fn look_up(
     let service = DestinationResolver::new(directory, at, &|| mint.leg()).service(company, flow, queue);
     let shown_as = shown_as(company, queue);
     let service = Service { ring_ms: Millis(ring_ms), ..service };
-    Found { plan: Plan::Serve(Box::new(service)), cell: company.cell, shown_as }
+    DirectoryLookup { plan: Plan::Serve(Box::new(service)), cell: company.cell, shown_as }
 }
 
 /// Opens ports for the caller's audio, and writes the body of our 200.

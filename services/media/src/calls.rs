@@ -15,17 +15,17 @@ use trunkline_runtime::telemetry;
 
 use crate::colleagues;
 use crate::desk::{about, not_done, not_opened, refused, text};
-use crate::letter::{Handling, Letter, NotDone};
+use crate::message::{CallControl, CallMessage, NotDone};
 use crate::node::Node;
-use crate::opened::Placed;
+use crate::opened::CallPlacement;
 use crate::placing::{NotPlaced, Presence, call_customer};
 use crate::rpc::{gone, id};
 
 /// Answers `trunkline.media.v1.CallService`.
-pub(crate) struct Calls(pub Arc<Node>);
+pub(crate) struct CallApi(pub Arc<Node>);
 
-impl Calls {
-    async fn handle(&self, contact_id: &str, agent_id: &str, handling: Handling) -> Result<(), Status> {
+impl CallApi {
+    async fn handle(&self, contact_id: &str, agent_id: &str, handling: CallControl) -> Result<(), Status> {
         let (contact_id, agent_id): (ContactId, AgentId) = (id(contact_id)?, id(agent_id)?);
         let contact = self.0.contact(&contact_id).ok_or_else(|| gone(&contact_id))?;
         let done = handling.to(agent_id, &contact).await.ok_or_else(|| gone(&contact_id))?;
@@ -33,7 +33,7 @@ impl Calls {
     }
 }
 
-impl Calls {
+impl CallApi {
     /// Whether agent-state can reserve an agent for a call. When it does not answer, it decides later.
     async fn ready(&self, agent_id: String) -> bool {
         let request = ListAgentsRequest { stale_ok: true, agent_ids: vec![agent_id] };
@@ -75,7 +75,7 @@ fn not_placed(why: NotPlaced) -> Status {
 }
 
 #[tonic::async_trait]
-impl CallService for Calls {
+impl CallService for CallApi {
     async fn place_call(
         &self,
         request: Request<api::PlaceCallRequest>,
@@ -85,7 +85,7 @@ impl CallService for Calls {
         let agent_id: AgentId = id(&it.agent_id)?;
         let named = if it.queue_id.is_empty() { CallFor::Unnamed } else { CallFor::Queue(id(&it.queue_id)?) };
         let about = about(it.reference, it.subject, String::new(), it.agent_id)?;
-        let (node, from) = (&self.0, Placed::AtDesk);
+        let (node, from) = (&self.0, CallPlacement::AtDesk);
         let placed = match target("", &it.to_agent_id, &it.to_number)? {
             Target::Queue(_) => Err(NotPlaced::OwnNumber),
             Target::Agent(colleague_id) => {
@@ -120,7 +120,7 @@ impl CallService for Calls {
         let api::TransferCallRequest { contact_id, agent_id, to_queue_id, to_agent_id, to_number, note } =
             request.into_inner();
         let (target, note) = (target(&to_queue_id, &to_agent_id, &to_number)?, text("note", note, 0, 200)?);
-        self.handle(&contact_id, &agent_id, Handling::Transfer { target, note }).await?;
+        self.handle(&contact_id, &agent_id, CallControl::Transfer { target, note }).await?;
         Ok(Response::new(api::TransferCallResponse {}))
     }
 
@@ -130,7 +130,7 @@ impl CallService for Calls {
     ) -> Result<Response<api::ConsultCallResponse>, Status> {
         let api::ConsultCallRequest { contact_id, agent_id, to_agent_id, to_number } = request.into_inner();
         let target = target("", &to_agent_id, &to_number)?;
-        self.handle(&contact_id, &agent_id, Handling::Consult(target)).await?;
+        self.handle(&contact_id, &agent_id, CallControl::Consult(target)).await?;
         Ok(Response::new(api::ConsultCallResponse {}))
     }
 
@@ -139,7 +139,7 @@ impl CallService for Calls {
         request: Request<api::JoinCallRequest>,
     ) -> Result<Response<api::JoinCallResponse>, Status> {
         let api::JoinCallRequest { contact_id, agent_id } = request.into_inner();
-        self.handle(&contact_id, &agent_id, Handling::Join).await?;
+        self.handle(&contact_id, &agent_id, CallControl::Join).await?;
         Ok(Response::new(api::JoinCallResponse {}))
     }
 
@@ -148,7 +148,7 @@ impl CallService for Calls {
         request: Request<api::HandOverCallRequest>,
     ) -> Result<Response<api::HandOverCallResponse>, Status> {
         let api::HandOverCallRequest { contact_id, agent_id } = request.into_inner();
-        self.handle(&contact_id, &agent_id, Handling::HandOver).await?;
+        self.handle(&contact_id, &agent_id, CallControl::HandOver).await?;
         Ok(Response::new(api::HandOverCallResponse {}))
     }
 
@@ -166,7 +166,7 @@ impl CallService for Calls {
                 return Err(refused("NO_ACTION", "the request names no action"));
             }
         };
-        self.handle(&contact_id, &agent_id, Handling::Record(wish)).await?;
+        self.handle(&contact_id, &agent_id, CallControl::Record(wish)).await?;
         Ok(Response::new(api::RecordCallResponse {}))
     }
 
@@ -184,7 +184,7 @@ impl CallService for Calls {
         };
         let contact = self.0.contact(&contact_id).ok_or_else(|| gone(&contact_id))?;
         let (reply, answer) = oneshot::channel();
-        let sent = contact.send(Letter::Listen { agent_id, heard_by, reply }).await;
+        let sent = contact.send(CallMessage::Listen { agent_id, heard_by, reply }).await;
         let done = sent.is_ok().then_some(answer).ok_or_else(|| gone(&contact_id))?.await;
         done.map_err(|_| gone(&contact_id))?.map_err(|why| not_done(&contact_id, why))?;
         Ok(Response::new(api::ListenToCallResponse {}))
@@ -202,7 +202,7 @@ impl CallService for Calls {
             return Err(not_done(&contact_id, NotDone::Refused("NOT_READY", why)));
         }
         let (reply, answer) = oneshot::channel();
-        let sent = contact.send(Letter::TakeCaller { supervisor_id, reply }).await;
+        let sent = contact.send(CallMessage::TakeCaller { supervisor_id, reply }).await;
         let done = sent.is_ok().then_some(answer).ok_or_else(|| gone(&contact_id))?.await;
         done.map_err(|_| gone(&contact_id))?.map_err(|why| not_done(&contact_id, why))?;
         Ok(Response::new(api::TakeOverCallResponse {}))
@@ -213,7 +213,7 @@ impl CallService for Calls {
         request: Request<api::ResumeCallRequest>,
     ) -> Result<Response<api::ResumeCallResponse>, Status> {
         let api::ResumeCallRequest { contact_id, agent_id } = request.into_inner();
-        self.handle(&contact_id, &agent_id, Handling::Resume).await?;
+        self.handle(&contact_id, &agent_id, CallControl::Resume).await?;
         Ok(Response::new(api::ResumeCallResponse {}))
     }
 }

@@ -13,9 +13,9 @@ use trunkline_domain::vocabulary::{AgentId, ContactId, LegId, Millis, Timestamp}
 
 use crate::dialled::DialledInvite;
 use crate::legs::Session;
-use crate::letter::{Called, INBOX_LEN_MAX, Letter, PhoneSignal};
+use crate::message::{CallMessage, CalledPhone, INBOX_LEN_MAX, PhoneSignal};
 use crate::node::Node;
-use crate::opened::{NotOpened, Placed};
+use crate::opened::{CallPlacement, NotOpened};
 use crate::placing::{NotPlaced, Presence};
 use crate::plane::{PlaneError, RINGING};
 use crate::ringing::hang_up_late;
@@ -36,7 +36,7 @@ pub(crate) async fn call(
     node: &Arc<Node>,
     agent_id: &AgentId,
     colleague_id: &AgentId,
-    from: Placed,
+    from: CallPlacement,
 ) -> Result<(), NotPlaced> {
     node.open().ok_or(NotOpened::Closed)?;
     if agent_id == colleague_id {
@@ -57,11 +57,11 @@ pub(crate) async fn call(
     }
     let (outbox, inbox) = mpsc::channel(INBOX_LEN_MAX);
     let (invite, own) = match from {
-        Placed::AtDesk => {
+        CallPlacement::AtDesk => {
             (None, ring(node, agent_id, colleague_id, None, &outbox).map_err(|_| NotOpened::Full)?)
         }
-        Placed::ByPhone(dialled) => {
-            let (invite, dialog, session) = dialled.give(node, &outbox, Letter::DialledInvite);
+        CallPlacement::ByPhone(dialled) => {
+            let (invite, dialog, session) = dialled.give(node, &outbox, CallMessage::DialledInvite);
             (Some(invite), SideLine::dialled(node, dialog, session))
         }
     };
@@ -81,7 +81,7 @@ fn ring(
     agent_id: &AgentId,
     with: &AgentId,
     other: Option<&Session>,
-    owner: &mpsc::Sender<Letter>,
+    owner: &mpsc::Sender<CallMessage>,
 ) -> Result<SideLine, PlaneError> {
     let from = {
         let directory = node.directory.read().unwrap_or_else(PoisonError::into_inner);
@@ -94,7 +94,7 @@ fn ring(
 
 struct Colleagues {
     node: Arc<Node>,
-    outbox: mpsc::Sender<Letter>,
+    outbox: mpsc::Sender<CallMessage>,
     agent_id: AgentId,
     colleague_id: AgentId,
     /// The INVITE of a phone that has dialled, until it is answered.
@@ -106,7 +106,7 @@ struct Colleagues {
 }
 
 impl Colleagues {
-    async fn run(mut self, mut inbox: mpsc::Receiver<Letter>, place: ContactId) {
+    async fn run(mut self, mut inbox: mpsc::Receiver<CallMessage>, place: ContactId) {
         let mut next = if self.invite.is_some() { self.ring_colleague().await } else { Continue(()) };
         let status = loop {
             if let Break(status) = next {
@@ -130,7 +130,7 @@ impl Colleagues {
         // A phone may have been answered in the same moment.
         inbox.close();
         while let Some(letter) = inbox.recv().await {
-            if let Letter::Phone { signal: PhoneSignal::Answered { dialog, .. }, .. } = letter {
+            if let CallMessage::Phone { signal: PhoneSignal::Answered { dialog, .. }, .. } = letter {
                 hang_up_late(&node, *dialog).await;
             }
         }
@@ -145,22 +145,22 @@ impl Colleagues {
         timers.map(|it| it.due_at).fold(self.ends_at, Timestamp::min)
     }
 
-    async fn read(&mut self, letter: Letter) -> Next {
+    async fn read(&mut self, letter: CallMessage) -> Next {
         match letter {
-            Letter::Phone { called: Called::Side(leg_id), signal, .. } => {
+            CallMessage::Phone { called: CalledPhone::Side(leg_id), signal, .. } => {
                 self.signal(&leg_id, signal).await?
             }
-            Letter::Request(transaction) => self.request(&transaction)?,
-            Letter::DialledInvite(ServerSignal::Acked(ack)) => {
+            CallMessage::Request(transaction) => self.request(&transaction)?,
+            CallMessage::DialledInvite(ServerSignal::Acked(ack)) => {
                 self.own.session.acknowledged(&self.node, &ack)
             }
             // RFC 3261 §9.2: after the final response a CANCEL changes nothing.
-            Letter::DialledInvite(ServerSignal::Cancelled) if self.invite.is_none() => {}
-            Letter::DialledInvite(_) => return Break(487),
-            Letter::PhoneCalls { transaction, .. } => {
+            CallMessage::DialledInvite(ServerSignal::Cancelled) if self.invite.is_none() => {}
+            CallMessage::DialledInvite(_) => return Break(487),
+            CallMessage::PhoneCalls { transaction, .. } => {
                 transaction.responder.respond(Message::response(&transaction.request, 486, "trunkline"));
             }
-            Letter::Drain => return Break(503),
+            CallMessage::Drain => return Break(503),
             // Any other message is about a caller, and there is none.
             _ => {}
         }

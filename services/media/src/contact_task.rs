@@ -40,22 +40,22 @@ use trunkline_domain::vocabulary::{
 use self::dialling::Dialling;
 use self::keypad::Keypad;
 use self::listening::Listener;
-use self::recording::Taped;
+use self::recording::ActiveRecording;
 pub(crate) use self::regaining::start_again;
 use self::second::SecondCall;
 use crate::arrival::Arrival;
-use crate::generation::Generation;
 use crate::legs::{ANSWERED_ELSEWHERE, AgentLeg, CallOutside, CallerLeg, OutsideLeg};
-use crate::letter::{INBOX_LEN_MAX, Letter, NotDone};
+use crate::message::{CallMessage, INBOX_LEN_MAX, NotDone};
 use crate::node::Node;
 use crate::plane::LegHandle;
-use crate::reservation::{Reservation, Standing, Word};
+use crate::reservation::{Reservation, ReservationState, ReservationUpdate};
 use crate::ringing::next_hop;
 use crate::sip::message::Message;
 use crate::sip::privacy::WithheldNumbers;
 use crate::stream::FactStream;
 use crate::trace::Trace;
 use crate::voicemail::Recording;
+use crate::writer::LeasedWriter;
 
 /// How far apart the two reports of one key may be.
 const SAME_PRESS: Millis = Millis(500);
@@ -72,10 +72,10 @@ enum KeySource {
 /// Starts the task of a contact, which the node can reach from now on.
 pub(crate) fn start(
     node: &Arc<Node>,
-    generation: Arc<Generation>,
+    generation: Arc<LeasedWriter>,
     arrival: Arrival,
-    inbox: mpsc::Receiver<Letter>,
-    outbox: mpsc::Sender<Letter>,
+    inbox: mpsc::Receiver<CallMessage>,
+    outbox: mpsc::Sender<CallMessage>,
 ) {
     let contact_id = arrival.stream.contact_id.clone();
     node.meet(contact_id.clone(), arrival.company_id.clone(), outbox.clone());
@@ -94,7 +94,7 @@ pub(crate) fn start(
 }
 
 /// Starts the task of a contact that has no caller on a line.
-pub(crate) fn start_away(node: &Arc<Node>, generation: &Arc<Generation>, arrival: Arrival) {
+pub(crate) fn start_away(node: &Arc<Node>, generation: &Arc<LeasedWriter>, arrival: Arrival) {
     let (outbox, inbox) = mpsc::channel(INBOX_LEN_MAX);
     let contact_id = arrival.stream.contact_id.clone();
     start(node, Arc::clone(generation), arrival, inbox, outbox);
@@ -104,13 +104,13 @@ pub(crate) fn start_away(node: &Arc<Node>, generation: &Arc<Generation>, arrival
 /// One contact, and all that media holds for it.
 struct ContactTask {
     node: Arc<Node>,
-    generation: Arc<Generation>,
+    generation: Arc<LeasedWriter>,
     stream: FactStream,
     /// Decides what the contact does.
     engine: Contact,
-    inbox: mpsc::Receiver<Letter>,
+    inbox: mpsc::Receiver<CallMessage>,
     /// For calls and recordings that write to this contact.
-    outbox: mpsc::Sender<Letter>,
+    outbox: mpsc::Sender<CallMessage>,
     caller: CallerLeg,
     caller_number: Option<String>,
     /// The caller withheld the number, so it is never displayed.
@@ -134,7 +134,7 @@ struct ContactTask {
     /// The message that the caller is leaving.
     recording: Option<Recording>,
     /// The recording of the conversation.
-    taped: Option<Taped>,
+    taped: Option<ActiveRecording>,
     /// The lines of those that the caller talks to. The first is the agent's.
     with_caller: Vec<LegHandle>,
     /// Supervisors that listen.
@@ -147,9 +147,9 @@ struct ContactTask {
     last_at: Timestamp,
     closed: bool,
     accepts_pending: u32,
-    takes: Takes,
+    takes: PendingAccepts,
     /// Accepted reservations that agent-state was told about, with the channel for further changes.
-    reported: BTreeMap<OfferId, watch::Sender<Word>>,
+    reported: BTreeMap<OfferId, watch::Sender<ReservationUpdate>>,
     /// How many parties of a lost node have been invited again and have not answered yet.
     regaining: u32,
     /// Dropped when they have: the contact's facts are this node's then.
@@ -157,14 +157,14 @@ struct ContactTask {
 }
 
 /// Agents that accepted the contact on their desktops, and wait for agent-state to grant it.
-type Takes = BTreeMap<OfferId, (AgentId, oneshot::Sender<Result<(), NotDone>>)>;
+type PendingAccepts = BTreeMap<OfferId, (AgentId, oneshot::Sender<Result<(), NotDone>>)>;
 
 async fn run(
     node: Arc<Node>,
-    generation: Arc<Generation>,
+    generation: Arc<LeasedWriter>,
     arrival: Arrival,
-    inbox: mpsc::Receiver<Letter>,
-    outbox: mpsc::Sender<Letter>,
+    inbox: mpsc::Receiver<CallMessage>,
+    outbox: mpsc::Sender<CallMessage>,
 ) {
     info!(contact_id = %arrival.stream.contact_id, "contact arrived");
     let revealed = |number: Option<PhoneNumber>| number.map(|number| number.reveal().to_owned());
@@ -199,7 +199,7 @@ async fn run(
         last_at: arrival.at,
         closed: false,
         accepts_pending: 0,
-        takes: Takes::new(),
+        takes: PendingAccepts::new(),
         reported: BTreeMap::new(),
         regaining: 0,
         claimed: None,
@@ -363,7 +363,7 @@ impl ContactTask {
             Output::Connect(lines) => self.connect(&lines).await,
             Output::Consulting { offer_id, agent_id, token } => {
                 let reservation = Reservation { offer_id, agent_id, token, epoch: self.generation.epoch() };
-                self.report(reservation, Standing::Consulting);
+                self.report(reservation, ReservationState::Consulting);
             }
             Output::JoinOutside { leg_id } => self.join_outside(&leg_id),
             Output::RingToAgent { offer_id } => self.ring_to_agent(&offer_id).await,
@@ -375,11 +375,14 @@ impl ContactTask {
             Output::Release { offer_id, agent_id, token, outcome } => {
                 self.agent_off_line(&offer_id);
                 let reservation = Reservation { offer_id, agent_id, token, epoch: self.generation.epoch() };
-                self.report(reservation, Standing::Over(outcome));
+                self.report(reservation, ReservationState::Over(outcome));
             }
             Output::Hold { offer_id, agent_id, token, on_hold } => {
                 let reservation = Reservation { offer_id, agent_id, token, epoch: self.generation.epoch() };
-                self.report(reservation, if on_hold { Standing::OnHold } else { Standing::Connected });
+                self.report(
+                    reservation,
+                    if on_hold { ReservationState::OnHold } else { ReservationState::Connected },
+                );
             }
             Output::BeginRecording { company_id, recording } => {
                 self.begin_recording(&company_id, recording).await;
@@ -398,7 +401,7 @@ impl ContactTask {
     }
 
     /// Tells agent-state how an accepted reservation stands, after all it was told about that reservation before.
-    fn report(&mut self, reservation: Reservation, standing: Standing) {
+    fn report(&mut self, reservation: Reservation, standing: ReservationState) {
         let (offer_id, word) = (reservation.offer_id.clone(), (standing, self.trace.traceparent()));
         let words = match self.reported.remove(&offer_id) {
             Some(words) => {
@@ -407,7 +410,7 @@ impl ContactTask {
             }
             None => self.node.report(reservation, word, None),
         };
-        if !matches!(standing, Standing::Over(_)) {
+        if !matches!(standing, ReservationState::Over(_)) {
             self.reported.insert(offer_id, words);
         }
     }

@@ -16,9 +16,9 @@ use trunkline_runtime::grpc::{RejectionKind, status_of};
 use trunkline_runtime::guard::may_ask_about;
 use trunkline_runtime::telemetry;
 
-use crate::letter::{Deed, NotDone};
+use crate::message::{ContactAction, NotDone};
 use crate::node::Node;
-use crate::opened::{Arranged, NotOpened, Order};
+use crate::opened::{NotOpened, OpenRequest, ScheduledCallback};
 use crate::rpc::{gone, id};
 
 const MINUTE: i64 = 60_000;
@@ -27,7 +27,7 @@ const DAY: i64 = 86_400_000;
 const DUE_AHEAD_MAX: Millis = Millis(31 * DAY);
 
 /// Answers `trunkline.media.v1.ContactService`.
-pub(crate) struct Desk(pub Arc<Node>);
+pub(crate) struct ContactApi(pub Arc<Node>);
 
 pub(crate) fn refused(code: &'static str, why: impl Into<String>) -> Status {
     status_of(RejectionKind::InvalidArgument, code, why.into())
@@ -85,7 +85,7 @@ pub(crate) fn not_opened(why: &NotOpened) -> Status {
     status_of(kind, code, why.to_string())
 }
 
-impl Desk {
+impl ContactApi {
     /// The company of a queue that the agent can serve. Other queues are not there for the agent.
     fn served(&self, agent_id: &AgentId, queue_id: &QueueId) -> Result<CompanyId, Status> {
         let at = self.0.now();
@@ -108,12 +108,12 @@ impl Desk {
         Ok(())
     }
 
-    async fn open(&self, order: Order, traceparent: &str) -> Result<(String, bool), Status> {
+    async fn open(&self, order: OpenRequest, traceparent: &str) -> Result<(String, bool), Status> {
         let opened = self.0.open_contact(order, traceparent).await;
         opened.map(|(contact_id, known)| (contact_id.to_string(), known)).map_err(|why| not_opened(&why))
     }
 
-    async fn does(&self, contact_id: &str, deed: Deed) -> Result<(), Status> {
+    async fn does(&self, contact_id: &str, deed: ContactAction) -> Result<(), Status> {
         let contact_id: ContactId = id(contact_id)?;
         let contact = self.0.contact(&contact_id).ok_or_else(|| gone(&contact_id))?;
         let done = deed.to(&contact).await.ok_or_else(|| gone(&contact_id))?;
@@ -133,7 +133,7 @@ pub(crate) fn not_done(contact_id: &ContactId, why: NotDone) -> Status {
     status_of(RejectionKind::FailedPrecondition, code, format!("contact {contact_id} {why}"))
 }
 
-fn arranged(request: &api::ScheduleCallbackRequest, now: Timestamp) -> Result<Arranged, Status> {
+fn arranged(request: &api::ScheduleCallbackRequest, now: Timestamp) -> Result<ScheduledCallback, Status> {
     let number =
         PhoneNumber::parse(&request.number).map_err(|error| refused("BAD_NUMBER", error.to_string()))?;
     let due_at = Timestamp(if request.due_at_ms == 0 { now.0 } else { request.due_at_ms });
@@ -165,11 +165,11 @@ fn arranged(request: &api::ScheduleCallbackRequest, now: Timestamp) -> Result<Ar
         hours: CallingHours::ALWAYS,
         trunk_id: None,
     };
-    Ok(Arranged { number, terms, due_at, owner, placed: None })
+    Ok(ScheduledCallback { number, terms, due_at, owner, placed: None })
 }
 
 #[tonic::async_trait]
-impl ContactService for Desk {
+impl ContactService for ContactApi {
     async fn open_contact(
         &self,
         request: Request<api::OpenContactRequest>,
@@ -179,7 +179,8 @@ impl ContactService for Desk {
         let api::OpenContactRequest { company_id, queue_id, reference, subject, link, author } =
             request.into_inner();
         let about = about(reference, subject, link, author)?;
-        let order = Order { company_id: id(&company_id)?, queue_id: id(&queue_id)?, about, callback: None };
+        let order =
+            OpenRequest { company_id: id(&company_id)?, queue_id: id(&queue_id)?, about, callback: None };
         let (contact_id, known) = self.open(order, &traceparent).await?;
         Ok(Response::new(api::OpenContactResponse { contact_id, known }))
     }
@@ -195,7 +196,7 @@ impl ContactService for Desk {
         let api::ScheduleCallbackRequest { company_id, queue_id, reference, subject, link, author, .. } =
             request;
         let about = about(reference, subject, link, author)?;
-        let order = Order { company_id: id(&company_id)?, queue_id: id(&queue_id)?, about, callback };
+        let order = OpenRequest { company_id: id(&company_id)?, queue_id: id(&queue_id)?, about, callback };
         let (contact_id, known) = self.open(order, &traceparent).await?;
         Ok(Response::new(api::ScheduleCallbackResponse { contact_id, known }))
     }
@@ -219,7 +220,7 @@ impl ContactService for Desk {
         let callback = Some(callback);
         let about = about(it.reference, it.subject, String::new(), it.agent_id)?;
         let (contact_id, known) =
-            self.open(Order { company_id, queue_id, about, callback }, &traceparent).await?;
+            self.open(OpenRequest { company_id, queue_id, about, callback }, &traceparent).await?;
         Ok(Response::new(api::PromiseCallbackResponse { contact_id, known }))
     }
 
@@ -229,7 +230,7 @@ impl ContactService for Desk {
     ) -> Result<Response<api::CloseContactResponse>, Status> {
         may_ask_about(&request, &request.get_ref().company_id)?;
         let api::CloseContactRequest { company_id, contact_id } = request.into_inner();
-        self.does(&contact_id, Deed::Close(id(&company_id)?)).await?;
+        self.does(&contact_id, ContactAction::Close(id(&company_id)?)).await?;
         Ok(Response::new(api::CloseContactResponse {}))
     }
 
@@ -238,7 +239,7 @@ impl ContactService for Desk {
         request: Request<api::TakeContactRequest>,
     ) -> Result<Response<api::TakeContactResponse>, Status> {
         let api::TakeContactRequest { contact_id, agent_id } = request.into_inner();
-        self.does(&contact_id, Deed::Take(id(&agent_id)?)).await?;
+        self.does(&contact_id, ContactAction::Take(id(&agent_id)?)).await?;
         Ok(Response::new(api::TakeContactResponse {}))
     }
 
@@ -247,7 +248,7 @@ impl ContactService for Desk {
         request: Request<api::DeclineContactRequest>,
     ) -> Result<Response<api::DeclineContactResponse>, Status> {
         let api::DeclineContactRequest { contact_id, agent_id } = request.into_inner();
-        self.does(&contact_id, Deed::Decline(id(&agent_id)?)).await?;
+        self.does(&contact_id, ContactAction::Decline(id(&agent_id)?)).await?;
         Ok(Response::new(api::DeclineContactResponse {}))
     }
 
@@ -256,7 +257,7 @@ impl ContactService for Desk {
         request: Request<api::CompleteContactRequest>,
     ) -> Result<Response<api::CompleteContactResponse>, Status> {
         let api::CompleteContactRequest { contact_id, agent_id } = request.into_inner();
-        self.does(&contact_id, Deed::Complete(id(&agent_id)?)).await?;
+        self.does(&contact_id, ContactAction::Complete(id(&agent_id)?)).await?;
         Ok(Response::new(api::CompleteContactResponse {}))
     }
 }

@@ -3,14 +3,14 @@
 use tokio::sync::mpsc;
 
 use crate::legs::{Incoming, SDP, Session, audio_near};
-use crate::letter::Letter;
+use crate::message::CallMessage;
 use crate::node::Node;
 use crate::sip::dialog::Dialog;
-use crate::sip::door::ALLOW;
 use crate::sip::message::Message;
 use crate::sip::refreshing::Refreshing;
 use crate::sip::reliable;
 use crate::sip::stack::{Peer, ServerSignal, ServerTransaction};
+use crate::sip::validator::ALLOW;
 
 /// A phone's call that no task owns yet.
 pub(crate) struct Dialled {
@@ -58,8 +58,8 @@ impl Dialled {
     pub fn give(
         self,
         node: &Node,
-        owner: &mpsc::Sender<Letter>,
-        letter: fn(ServerSignal) -> Letter,
+        owner: &mpsc::Sender<CallMessage>,
+        letter: fn(ServerSignal) -> CallMessage,
     ) -> (DialledInvite, Dialog, Session) {
         node.expect(&self.dialog.call_id, &self.dialog.local_tag, owner.clone());
         tokio::spawn(forward(self.signals, owner.clone(), letter));
@@ -102,8 +102,8 @@ impl DialledInvite {
 /// Tells a task what becomes of an INVITE.
 pub(crate) async fn forward(
     mut signals: mpsc::UnboundedReceiver<ServerSignal>,
-    owner: mpsc::Sender<Letter>,
-    letter: fn(ServerSignal) -> Letter,
+    owner: mpsc::Sender<CallMessage>,
+    letter: fn(ServerSignal) -> CallMessage,
 ) {
     while let Some(signal) = signals.recv().await {
         if owner.send(letter(signal)).await.is_err() {

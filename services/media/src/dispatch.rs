@@ -9,14 +9,14 @@ use trunkline_runtime::telemetry::names;
 use crate::arrival;
 use crate::contact_task;
 use crate::dialled::forward;
-use crate::letter::{INBOX_LEN_MAX, Letter};
+use crate::message::{CallMessage, INBOX_LEN_MAX};
 use crate::node::Node;
 use crate::phone_calls;
 use crate::plane::PlaneEvent;
 use crate::registrar;
-use crate::sip::door::ALLOW;
 use crate::sip::message::{Message, Method};
 use crate::sip::stack::{ServerTransaction, lock};
+use crate::sip::validator::ALLOW;
 
 /// Takes SIP requests until the stack ends. Never waits: a request that takes time gets a task of its own.
 pub(crate) async fn requests(node: Arc<Node>, mut requests: mpsc::UnboundedReceiver<ServerTransaction>) {
@@ -36,7 +36,7 @@ fn take(node: &Arc<Node>, transaction: ServerTransaction) {
     if let Some(local_tag) = request.to_tag() {
         match node.in_dialog(request.call_id(), &local_tag) {
             // A full inbox drops the transaction, and the request is answered 500.
-            Some(contact) => drop(contact.try_send(Letter::Request(transaction))),
+            Some(contact) => drop(contact.try_send(CallMessage::Request(transaction))),
             None => transaction.responder.respond(Message::response(request, 481, "trunkline")),
         }
         return;
@@ -80,7 +80,7 @@ fn invite(node: &Arc<Node>, transaction: ServerTransaction) {
     if let Some(session) = &arrival.caller.session {
         node.listen(session.media.handle, &outbox);
     }
-    tokio::spawn(forward(signals, outbox.clone(), Letter::Invite));
+    tokio::spawn(forward(signals, outbox.clone(), CallMessage::Invite));
     contact_task::start(node, generation, arrival, inbox, outbox);
 }
 
@@ -96,18 +96,18 @@ pub(crate) async fn audio(node: Arc<Node>, mut events: mpsc::Receiver<PlaneEvent
                 if let Some(contact) = node.listener(leg) {
                     let played_ms = Millis(i64::try_from(played_ms).unwrap_or(i64::MAX));
                     // The contact must learn of this even when its inbox is full. The wait ends when it reads.
-                    let _ = contact.send(Letter::Played { played_ms }).await;
+                    let _ = contact.send(CallMessage::Played { played_ms }).await;
                 }
             }
             // A key is lost when the contact's inbox is full: the caller presses faster than the contact reads.
             PlaneEvent::KeyPressed { leg, key } => {
                 if let Some(contact) = node.listener(leg) {
-                    let _ = contact.try_send(Letter::Key(key));
+                    let _ = contact.try_send(CallMessage::Key(key));
                 }
             }
             PlaneEvent::Typed { leg, command } => {
                 if let Some((_, contact)) = lock(&node.agent_lines).on(leg) {
-                    let _ = contact.try_send(Letter::Typed { line: leg, command });
+                    let _ = contact.try_send(CallMessage::Typed { line: leg, command });
                 }
             }
             PlaneEvent::Latched { .. } => {}

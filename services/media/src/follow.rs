@@ -15,7 +15,7 @@ use trunkline_runtime::snapshots;
 use trunkline_runtime::spool::SpoolState;
 
 use crate::known::KnownAgents;
-use crate::letter::Letter;
+use crate::message::CallMessage;
 use crate::node::Node;
 use crate::sip::stack::lock;
 
@@ -92,7 +92,7 @@ fn know_agents(node: &Node, outcome: &Outcome<AgentFact>) -> Vec<NodeId> {
             && let Some(contact) = node.contact(contact_id)
         {
             // The phone of a call's agent hangs up by itself. For a digital contact only this fact tells that the agent is gone.
-            let given_back = Letter::GivenBack { offer_id: offer_id.clone() };
+            let given_back = CallMessage::GivenBack { offer_id: offer_id.clone() };
             tokio::spawn(async move { drop(contact.send(given_back).await) });
         }
     }

@@ -7,7 +7,7 @@ use tokio::sync::mpsc;
 use trunkline_domain::vocabulary::Millis;
 
 use crate::legs::{ANSWERED_ELSEWHERE, Cancel};
-use crate::letter::{Called, Letter, PhoneSignal};
+use crate::message::{CallMessage, CalledPhone, PhoneSignal};
 use crate::node::Node;
 use crate::ringing::{Callee, call_phone, hang_up_late};
 use crate::sip::message::Message;
@@ -20,9 +20,9 @@ const OTHERS_RING_IN: Millis = Millis(2_000);
 pub(crate) async fn call_phones(
     node: Arc<Node>,
     mut calls: Vec<(Message, String)>,
-    called: Called,
+    called: CalledPhone,
     cancel: Cancel,
-    contact: mpsc::Sender<Letter>,
+    contact: mpsc::Sender<CallMessage>,
 ) {
     if calls.len() == 1
         && let Some((invite, uri)) = calls.pop()
@@ -39,7 +39,7 @@ pub(crate) async fn call_phones(
         let outbox = outbox.clone();
         tokio::spawn(async move {
             while let Some(letter) = signals.recv().await {
-                if let Letter::Phone { signal, at, .. } = letter {
+                if let CallMessage::Phone { signal, at, .. } = letter {
                     let _ = outbox.send((nth, signal, at)).await;
                 }
             }
@@ -65,7 +65,7 @@ pub(crate) async fn call_phones(
                     refused = true;
                     phones.iter().for_each(|phone| phone.cancel(None));
                     let (signal, at) = (PhoneSignal::Refused(status), node.now());
-                    let _ = contact.send(Letter::Phone { called: called.clone(), signal, at }).await;
+                    let _ = contact.send(CallMessage::Phone { called: called.clone(), signal, at }).await;
                 }
                 continue;
             }
@@ -74,7 +74,7 @@ pub(crate) async fn call_phones(
         match signal {
             PhoneSignal::Alerting => {
                 if ringing.is_empty() {
-                    let _ = contact.send(Letter::Phone { called: called.clone(), signal, at }).await;
+                    let _ = contact.send(CallMessage::Phone { called: called.clone(), signal, at }).await;
                 }
                 ringing.insert(nth);
             }
@@ -88,9 +88,9 @@ pub(crate) async fn call_phones(
                 (live, answered) = (live - 1, true);
                 let others = phones.iter().enumerate().filter(|(other, _)| *other != nth);
                 others.for_each(|(_, phone)| phone.cancel(Some(ANSWERED_ELSEWHERE)));
-                let told = contact.send(Letter::Phone { called: called.clone(), signal, at }).await;
+                let told = contact.send(CallMessage::Phone { called: called.clone(), signal, at }).await;
                 if let Err(unsent) = told
-                    && let Letter::Phone { signal: PhoneSignal::Answered { dialog, .. }, .. } = unsent.0
+                    && let CallMessage::Phone { signal: PhoneSignal::Answered { dialog, .. }, .. } = unsent.0
                 {
                     hang_up_late(&node, *dialog).await;
                 }
@@ -114,6 +114,6 @@ pub(crate) async fn call_phones(
             Some(status) => PhoneSignal::Refused(status),
             None => PhoneSignal::Unreachable,
         };
-        let _ = contact.send(Letter::Phone { called, signal, at: node.now() }).await;
+        let _ = contact.send(CallMessage::Phone { called, signal, at: node.now() }).await;
     }
 }

@@ -16,7 +16,7 @@ use crate::sip::reliable::{self, Repeated};
 use crate::sip::stack::{Peer, Responder, Transport};
 use crate::wire::Codec;
 use crate::wire::sdes::{Key, MASTER_LEN, Suite};
-use crate::wire::sdp::{self, Agreed, Direction, Local, Profile, SdpError};
+use crate::wire::sdp::{self, Direction, Local, NegotiatedAudio, Profile, SdpError};
 
 /// The content type of a session description.
 pub(crate) const SDP: &str = "application/sdp";
@@ -41,7 +41,7 @@ pub(crate) struct Session {
     /// What was offered since the last answer.
     offered: Option<Profile>,
     mint: IdGenerator,
-    pub agreed: Option<Agreed>,
+    pub agreed: Option<NegotiatedAudio>,
 }
 
 impl Session {
@@ -155,7 +155,7 @@ impl Session {
         self.agree(sdp::accept(&session, &self.local()).map_err(refused)?)
     }
 
-    fn agree(&mut self, agreed: Agreed) -> Result<(), ()> {
+    fn agree(&mut self, agreed: NegotiatedAudio) -> Result<(), ()> {
         let ip = agreed.remote.ip();
         if ip.is_ipv4() != self.address.is_ipv4() && !ip.is_unspecified() {
             let (theirs, ours) = if ip.is_ipv4() { ("IPv4", "IPv6") } else { ("IPv6", "IPv4") };
@@ -285,7 +285,7 @@ impl CallerLeg {
         let peer = self.dialog.as_ref().map_or(&unknown, |dialog| &dialog.peer);
         let response = Message::response(invite, status, to_tag)
             .with("Contact", node.stack.contact("", peer, invite.uri()))
-            .with("Allow", crate::sip::door::ALLOW);
+            .with("Allow", crate::sip::validator::ALLOW);
         Some((response, responder))
     }
 
@@ -314,7 +314,7 @@ pub(crate) struct AgentLeg {
 
 /// The party at an external number.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) enum Whom {
+pub(crate) enum ExternalParty {
     /// The caller, who is called back.
     Caller,
     /// Another person, to whom the caller is sent.
@@ -323,7 +323,7 @@ pub(crate) enum Whom {
 
 /// A call to an external number that is not answered yet.
 pub(crate) struct CallOutside {
-    pub whom: Whom,
+    pub whom: ExternalParty,
     pub session: Session,
     pub local_tag: String,
     pub call_id: String,

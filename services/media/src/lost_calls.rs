@@ -8,7 +8,7 @@ use trunkline_domain::facts::SipDialog;
 use trunkline_domain::media::{FailoverAction, Input, LiveContact, LostCall, OtherSide, TakenOver};
 use trunkline_domain::vocabulary::{ContactId, Millis, NodeId, Party, Timestamp};
 
-use crate::arrival::{Arrival, Held, OtherLeg};
+use crate::arrival::{Arrival, InheritedReservation, OtherLeg};
 use crate::legs::{AgentLeg, CODECS, CallerLeg, Cancel, OutsideLeg, Session};
 use crate::node::Node;
 use crate::plane::PlaneError;
@@ -102,7 +102,7 @@ impl Lost<'_> {
                     acked: true,
                 };
                 other.agent = Some((offer_id.clone(), leg));
-                other.reserved = Some(Held {
+                other.reserved = Some(InheritedReservation {
                     offer_id: offer_id.clone(),
                     agent_id: agent_id.clone(),
                     token,

@@ -21,19 +21,19 @@ use trunkline_runtime::telemetry::names;
 
 use crate::agent_lines::AgentLines;
 use crate::config::MediaConfig;
-use crate::customers::Customers;
-use crate::generation::Generation;
-use crate::guests::Guests;
-use crate::letter::Letter;
+use crate::crm_lookup::CrmLookup;
+use crate::message::CallMessage;
 use crate::plane::{LegHandle, LegStats, MediaPlane};
-use crate::recordings::shelf::Shelf;
+use crate::recordings::store::RecordingStore;
 use crate::references::References;
+use crate::registry::ContactRegistry;
 use crate::sip::dialog::Dialog;
 use crate::sip::digest::Guard;
 use crate::sip::stack::{Stack, lock};
 use crate::sites::Sites;
 use crate::trunks::Trunks;
 use crate::waiting;
+use crate::writer::LeasedWriter;
 
 /// The node's addresses for audio of one kind, IPv4 or IPv6.
 #[derive(Debug, Clone, Copy)]
@@ -70,22 +70,22 @@ pub(crate) struct Node {
     /// What this node knows of the other sites.
     pub sites: Mutex<Sites>,
     /// The recordings of conversations.
-    pub recordings: Shelf,
+    pub recordings: RecordingStore,
     /// Programs of companies that say who calls.
-    pub customers: Customers,
+    pub customers: CrmLookup,
     /// The processes of routing.
     pub routing: Vec<Channel>,
-    contacts: Mutex<Guests>,
+    contacts: Mutex<ContactRegistry>,
     /// The contact of each dialog, by Call-ID and our tag.
-    dialogs: Mutex<BTreeMap<(String, String), mpsc::Sender<Letter>>>,
+    dialogs: Mutex<BTreeMap<(String, String), mpsc::Sender<CallMessage>>>,
     /// The contact that hears about the audio of a leg.
-    listeners: Mutex<BTreeMap<LegHandle, mpsc::Sender<Letter>>>,
+    listeners: Mutex<BTreeMap<LegHandle, mpsc::Sender<CallMessage>>>,
     /// The names that contacts have in the systems they come from.
     pub references: Mutex<References>,
     /// The ownership under which new contacts begin.
-    generation: Mutex<Option<Arc<Generation>>>,
+    generation: Mutex<Option<Arc<LeasedWriter>>>,
     /// The ownership before that, until its contacts have ended.
-    before: Mutex<Option<Arc<Generation>>>,
+    before: Mutex<Option<Arc<LeasedWriter>>>,
 }
 
 impl Node {
@@ -98,7 +98,7 @@ impl Node {
         agent_state: AgentStateClient,
         audio: AudioHome,
         passwords: Guard,
-        recordings: Shelf,
+        recordings: RecordingStore,
     ) -> Self {
         let spool = SpoolOptions {
             after: Duration::from_millis(config.spool_after_ms),
@@ -109,7 +109,7 @@ impl Node {
         let allowed = config.lookup_networks().unwrap_or_default();
         Self {
             spool: Spool::new(spool, &platform.telemetry),
-            customers: Customers::new(allowed, config.lookup_token_dir.clone()),
+            customers: CrmLookup::new(allowed, config.lookup_token_dir.clone()),
             routing: waiting::channels(&platform.endpoints.routing),
             config,
             platform,
@@ -156,27 +156,27 @@ impl Node {
     }
 
     /// The ownership under which new contacts begin. `None` without a lease.
-    pub fn generation(&self) -> Option<Arc<Generation>> {
+    pub fn generation(&self) -> Option<Arc<LeasedWriter>> {
         lock(&self.generation).clone().filter(|generation| !generation.ended.is_cancelled())
     }
 
     /// The ownership under which a contact may begin now. Also `None` while the node drains, while its lease is in
     /// doubt, and while the spool is so full that the rest of its room is kept for the ends of contacts that are
     /// live.
-    pub fn open(&self) -> Option<Arc<Generation>> {
+    pub fn open(&self) -> Option<Arc<LeasedWriter>> {
         let closed = self.draining.load(Ordering::Acquire) || self.spool.short_of_room();
         self.generation().filter(|generation| !closed && generation.tenure().valid(self.now()))
     }
 
     /// Begins an ownership. With `None`, the node takes no more contacts.
-    pub fn own(&self, generation: Option<Arc<Generation>>) {
+    pub fn own(&self, generation: Option<Arc<LeasedWriter>>) {
         if let Some(before) = std::mem::replace(&mut *lock(&self.generation), generation) {
             *lock(&self.before) = Some(before);
         }
     }
 
     /// Takes out the ownership before this one, whose contacts may still be live.
-    pub fn previous(&self) -> Option<Arc<Generation>> {
+    pub fn previous(&self) -> Option<Arc<LeasedWriter>> {
         lock(&self.before).take()
     }
 
@@ -194,21 +194,21 @@ impl Node {
         lock(&self.contacts).room_for(company_id, self.config.contact_count_max, shared)
     }
 
-    pub fn contact(&self, contact_id: &ContactId) -> Option<mpsc::Sender<Letter>> {
+    pub fn contact(&self, contact_id: &ContactId) -> Option<mpsc::Sender<CallMessage>> {
         lock(&self.contacts).get(contact_id).cloned()
     }
 
-    pub fn every_contact(&self) -> Vec<mpsc::Sender<Letter>> {
+    pub fn every_contact(&self) -> Vec<mpsc::Sender<CallMessage>> {
         lock(&self.contacts).all().cloned().collect()
     }
 
     /// The contact that a request inside a dialog is for.
-    pub fn in_dialog(&self, call_id: &str, local_tag: &str) -> Option<mpsc::Sender<Letter>> {
+    pub fn in_dialog(&self, call_id: &str, local_tag: &str) -> Option<mpsc::Sender<CallMessage>> {
         lock(&self.dialogs).get(&(call_id.to_owned(), local_tag.to_owned())).cloned()
     }
 
     /// Requests inside this dialog go to `contact` from now on.
-    pub fn expect(&self, call_id: &str, local_tag: &str, contact: mpsc::Sender<Letter>) {
+    pub fn expect(&self, call_id: &str, local_tag: &str, contact: mpsc::Sender<CallMessage>) {
         lock(&self.dialogs).insert((call_id.to_owned(), local_tag.to_owned()), contact);
     }
 
@@ -217,7 +217,12 @@ impl Node {
     }
 
     /// A contact begins.
-    pub fn meet(&self, contact_id: ContactId, company_id: Option<CompanyId>, contact: mpsc::Sender<Letter>) {
+    pub fn meet(
+        &self,
+        contact_id: ContactId,
+        company_id: Option<CompanyId>,
+        contact: mpsc::Sender<CallMessage>,
+    ) {
         if lock(&self.contacts).meet(contact_id, company_id, contact) {
             self.platform.telemetry.gauge(names::CONTACTS_LIVE, &[]).add(1);
         }
@@ -240,12 +245,12 @@ impl Node {
     }
 
     /// The contact that hears about the audio of a leg.
-    pub fn listener(&self, leg: LegHandle) -> Option<mpsc::Sender<Letter>> {
+    pub fn listener(&self, leg: LegHandle) -> Option<mpsc::Sender<CallMessage>> {
         lock(&self.listeners).get(&leg).cloned()
     }
 
     /// Tells a contact from now on what becomes of its caller's audio.
-    pub fn listen(self: &Arc<Self>, leg: LegHandle, contact: &mpsc::Sender<Letter>) {
+    pub fn listen(self: &Arc<Self>, leg: LegHandle, contact: &mpsc::Sender<CallMessage>) {
         lock(&self.listeners).insert(leg, contact.clone());
         if self.config.media_timeout_ms > 0 {
             tokio::spawn(watch_audio(Arc::clone(self), leg, contact.clone()));
@@ -297,7 +302,7 @@ impl Node {
 }
 
 /// Tells a contact when its caller has sent no audio for `media_timeout_ms`.
-async fn watch_audio(node: Arc<Node>, leg: LegHandle, contact: mpsc::Sender<Letter>) {
+async fn watch_audio(node: Arc<Node>, leg: LegHandle, contact: mpsc::Sender<CallMessage>) {
     let silence_max = Duration::from_millis(node.config.media_timeout_ms);
     let mut heard = 0;
     loop {
@@ -305,7 +310,7 @@ async fn watch_audio(node: Arc<Node>, leg: LegHandle, contact: mpsc::Sender<Lett
         let Ok(stats) = node.plane.stats(leg).await else { return };
         if stats.rtp_received_count == heard {
             // A contact whose caller is on hold goes on, and is asked again.
-            if contact.send(Letter::MediaTimeout).await.is_err() {
+            if contact.send(CallMessage::MediaTimeout).await.is_err() {
                 return;
             }
         }

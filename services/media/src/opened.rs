@@ -14,8 +14,8 @@ use crate::arrival::{Arrival, OtherLeg};
 use crate::contact_task;
 use crate::dialled::Dialled;
 use crate::legs::CallerLeg;
-use crate::letter::Deed;
 use crate::lookup::service_without_flow;
+use crate::message::ContactAction;
 use crate::node::Node;
 use crate::sip::stack::lock;
 use crate::stream::FactStream;
@@ -26,26 +26,26 @@ use crate::trace::Trace;
 pub(crate) const AWAY_COUNT_MAX: usize = 50_000;
 
 /// A contact to open.
-pub(crate) struct Order {
+pub(crate) struct OpenRequest {
     pub company_id: CompanyId,
     pub queue_id: QueueId,
     pub about: About,
     /// The callback that was arranged. `None` for a digital contact.
-    pub callback: Option<Arranged>,
+    pub callback: Option<ScheduledCallback>,
 }
 
 /// A callback at a time that was arranged.
-pub(crate) struct Arranged {
+pub(crate) struct ScheduledCallback {
     pub number: PhoneNumber,
     pub terms: CallbackTerms,
     pub due_at: Timestamp,
     pub owner: Option<Owner>,
     /// Set when the owner calls a customer now, who was promised nothing.
-    pub placed: Option<Placed>,
+    pub placed: Option<CallPlacement>,
 }
 
 /// From where an agent makes a call.
-pub(crate) enum Placed {
+pub(crate) enum CallPlacement {
     /// From a desktop: the agent's phone has to be called.
     AtDesk,
     /// From the phone, with this call.
@@ -81,15 +81,15 @@ impl Node {
     /// had the order's reference already: that one's id is returned then, and no contact is opened.
     pub async fn open_contact(
         self: &Arc<Self>,
-        order: Order,
+        order: OpenRequest,
         traceparent: &str,
     ) -> Result<(ContactId, bool), NotOpened> {
         let generation = self.open().ok_or(NotOpened::Closed)?;
-        let Order { company_id, queue_id, about, mut callback } = order;
+        let OpenRequest { company_id, queue_id, about, mut callback } = order;
         let (first, dialled): (fn(_) -> Input, _) = match callback.as_mut().and_then(|it| it.placed.take()) {
             None => (Input::Opened, None),
-            Some(Placed::AtDesk) => (Input::Placed, None),
-            Some(Placed::ByPhone(dialled)) => (Input::Placed, Some(dialled)),
+            Some(CallPlacement::AtDesk) => (Input::Placed, None),
+            Some(CallPlacement::ByPhone(dialled)) => (Input::Placed, Some(dialled)),
         };
         let (at, contact_id) = (self.now(), self.platform.mint.contact());
         let (begun, told) = oneshot::channel();
@@ -107,7 +107,7 @@ impl Node {
             if callback.is_some() && directory.operator(at).is_some() && directory.trunk(None, at).is_none() {
                 return Err(NotOpened::NoTrunk);
             }
-            let promise = callback.map(|Arranged { number, terms, due_at, owner, .. }| {
+            let promise = callback.map(|ScheduledCallback { number, terms, due_at, owner, .. }| {
                 let time_zone = directory.zone_of(&number, at).ok_or(NotOpened::NoOperator)?.to_owned();
                 Ok(Box::new(Promise { number, time_zone, terms, due_at: Some(due_at), owner }))
             });
@@ -152,7 +152,7 @@ impl Node {
         if let Some(known) = known {
             // The contact's first facts may still be on their way to the log: it answers once they are there.
             return match self.contact(&known) {
-                Some(contact) if Deed::Nothing.to(&contact).await.is_some() => Ok((known, true)),
+                Some(contact) if ContactAction::Nothing.to(&contact).await.is_some() => Ok((known, true)),
                 _ => Err(NotOpened::Closed),
             };
         }

@@ -12,9 +12,9 @@ use trunkline_domain::vocabulary::{AgentId, OfferId, Timestamp};
 
 use crate::colleagues;
 use crate::dialled::Dialled;
-use crate::letter::Letter;
+use crate::message::CallMessage;
 use crate::node::Node;
-use crate::opened::Placed;
+use crate::opened::CallPlacement;
 use crate::placing::{self, NotPlaced, Presence};
 use crate::registrar;
 use crate::sip::fields::{NameAddr, Uri};
@@ -64,7 +64,7 @@ pub(crate) fn take(node: &Arc<Node>, transaction: ServerTransaction, agent: &Age
     let agent_id = agent.agent_id.clone();
     if let Some(owner) = lock(&node.agent_lines).call_of(&agent_id) {
         // A full inbox drops the transaction, and the call is answered 500.
-        return drop(owner.try_send(Letter::PhoneCalls { transaction, agent_id, target }));
+        return drop(owner.try_send(CallMessage::PhoneCalls { transaction, agent_id, target }));
     }
     let (node, request, responder) = (Arc::clone(node), request.clone(), responder.clone());
     tokio::spawn(async move {
@@ -94,7 +94,7 @@ async fn first_call(
         return Ok(());
     }
     let Some(dialled) = Dialled::take(node, transaction, None).await else { return Ok(()) };
-    let (line, from) = (dialled.session.media.handle, Placed::ByPhone(Box::new(dialled)));
+    let (line, from) = (dialled.session.media.handle, CallPlacement::ByPhone(Box::new(dialled)));
     let placed = match (target, presence) {
         (Target::Queue(_), _) => Err(NotPlaced::OwnNumber),
         (Target::Agent(colleague_id), _) => colleagues::call(node, agent_id, &colleague_id, from).await,

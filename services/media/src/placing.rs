@@ -10,7 +10,7 @@ use trunkline_proto::agent_state::v1::{AgentActivity, ListAgentsRequest};
 use trunkline_proto::common::v1::Channel;
 
 use crate::node::Node;
-use crate::opened::{Arranged, NotOpened, Order, Placed};
+use crate::opened::{CallPlacement, NotOpened, OpenRequest, ScheduledCallback};
 
 /// How long an agent that has dialled waits for agent-state.
 const ANSWER_TIME_MAX: Duration = Duration::from_secs(3);
@@ -81,7 +81,7 @@ pub(crate) async fn call_customer(
     agent_id: &AgentId,
     (number, named): (PhoneNumber, &CallFor),
     about: About,
-    from: Placed,
+    from: CallPlacement,
     traceparent: &str,
 ) -> Result<ContactId, NotPlaced> {
     let now = node.now();
@@ -94,8 +94,9 @@ pub(crate) async fn call_customer(
         return Err(NotPlaced::NoPhone(agent_id.clone()));
     }
     let (terms, owner) = placed_terms(agent_id.clone(), now);
-    let callback = Some(Arranged { number, terms, due_at: now, owner: Some(owner), placed: Some(from) });
+    let callback =
+        Some(ScheduledCallback { number, terms, due_at: now, owner: Some(owner), placed: Some(from) });
     let (contact_id, _) =
-        node.open_contact(Order { company_id, queue_id, about, callback }, traceparent).await?;
+        node.open_contact(OpenRequest { company_id, queue_id, about, callback }, traceparent).await?;
     Ok(contact_id)
 }

@@ -18,14 +18,14 @@ use trunkline_runtime::spool::{SpoolError, SpooledWriter};
 use trunkline_runtime::telemetry::names::span;
 
 use crate::arrival::Arrival;
-use crate::generation::{Generation, Stilled};
 use crate::known::{KnownAgents, KnownContacts};
-use crate::letter::Letter;
 use crate::lost_calls::{Lost, Next, hang_up};
+use crate::message::CallMessage;
 use crate::node::Node;
 use crate::reservation::Reservation;
 use crate::resumed::resume;
 use crate::stream::FactStream;
+use crate::writer::{LeasedWriter, PausedWriter};
 
 /// The lane of this node's facts. Its lease has the same name.
 pub(crate) fn lane(node: &Node) -> String {
@@ -42,9 +42,9 @@ pub(crate) fn lane(node: &Node) -> String {
 pub(crate) async fn begin(
     node: &Arc<Node>,
     lease: &Lease,
-    stilled: &mut Option<Stilled>,
+    stilled: &mut Option<PausedWriter>,
     first: bool,
-) -> Result<(Arc<Generation>, Vec<Arrival>), SpoolError> {
+) -> Result<(Arc<LeasedWriter>, Vec<Arrival>), SpoolError> {
     let lane = lane(node);
     let log = &node.platform.log;
     for cell in (0..log.cell_count()).map(Cell) {
@@ -52,13 +52,13 @@ pub(crate) async fn begin(
     }
     let mut writers = Vec::new();
     match fence(node, lease, &lane, &mut writers, stilled.is_some(), first).await {
-        Ok(Left { kept, moved }) => {
+        Ok(RecoveredState { kept, moved }) => {
             for contact in moved.iter().filter_map(|contact_id| node.contact(contact_id)) {
-                tokio::spawn(async move { drop(contact.send(Letter::TakenOver).await) });
+                tokio::spawn(async move { drop(contact.send(CallMessage::TakenOver).await) });
             }
             let generation = match stilled.take() {
                 Some(stilled) => stilled.go_on(lease, writers, &moved),
-                None => Arc::new(Generation::new(lease, writers)),
+                None => Arc::new(LeasedWriter::new(lease, writers)),
             };
             Ok((generation, kept))
         }
@@ -73,7 +73,7 @@ pub(crate) async fn begin(
 
 /// The contacts recovered from an earlier tenure.
 #[derive(Default)]
-struct Left {
+struct RecoveredState {
     /// Contacts that go on.
     kept: Vec<Arrival>,
     /// Contacts that this node knows, and that another node has taken over.
@@ -89,10 +89,10 @@ async fn fence(
     writers: &mut Vec<SpooledWriter<ContactFact>>,
     go_on: bool,
     first: bool,
-) -> Result<Left, SpoolError> {
+) -> Result<RecoveredState, SpoolError> {
     let lives = |contact_id: &ContactId| go_on && node.contact(contact_id).is_some();
     let log = &node.platform.log;
-    let (mut lost_count, mut left, mut calls) = (0, Left::default(), BTreeSet::new());
+    let (mut lost_count, mut left, mut calls) = (0, RecoveredState::default(), BTreeSet::new());
     for cell in (0..log.cell_count()).map(Cell) {
         let (writer, fence) = SpooledWriter::open(log, &node.spool, cell, lane, lease.epoch).await?;
         writers.push(writer);

@@ -22,7 +22,7 @@ const PHONE_COUNT_MAX: usize = 5;
 const FLOW_EXPIRES_S_MAX: u32 = 540;
 
 /// The operation that a REGISTER requests.
-enum Wish {
+enum RegisterRequest {
     /// The list of registered phones.
     Query,
     /// To remove all phones (`Contact: *`).
@@ -123,7 +123,7 @@ fn reached_at(uri: &str, source: &Peer) -> String {
     format!("{uri}{RECEIVED}{}{suffix}", source.address)
 }
 
-fn wish(node: &Node, request: &Message, source: &Peer) -> Result<Wish, Message> {
+fn wish(node: &Node, request: &Message, source: &Peer) -> Result<RegisterRequest, Message> {
     let answer = |status| Message::response(request, status, "registrar");
     let contacts = request.list("contact");
     let general = match request.value("expires") {
@@ -132,7 +132,11 @@ fn wish(node: &Node, request: &Message, source: &Peer) -> Result<Wish, Message> 
     };
     if contacts.iter().any(|contact| contact == "*") {
         // RFC 3261 §10.3: `*` stands alone and with Expires: 0.
-        return if contacts.len() == 1 && general == Some(0) { Ok(Wish::Clear) } else { Err(answer(400)) };
+        return if contacts.len() == 1 && general == Some(0) {
+            Ok(RegisterRequest::Clear)
+        } else {
+            Err(answer(400))
+        };
     }
     let mut bindings = Vec::new();
     for contact in &contacts {
@@ -157,7 +161,7 @@ fn wish(node: &Node, request: &Message, source: &Peer) -> Result<Wish, Message> 
         let longest = config.register_expires_s_max.min(open_for.max(config.register_expires_s_min));
         bindings.push(Binding { name, uri, expires: expires.min(longest) });
     }
-    Ok(if bindings.is_empty() { Wish::Query } else { Wish::Bind(bindings) })
+    Ok(if bindings.is_empty() { RegisterRequest::Query } else { RegisterRequest::Bind(bindings) })
 }
 
 async fn bind(node: &Node, request: &Message, source: &Peer, agent: &Agent, now: Timestamp) -> Message {
@@ -175,9 +179,11 @@ async fn bind(node: &Node, request: &Message, source: &Peer, agent: &Agent, now:
             .collect()
     };
     let changes: Vec<(DeviceId, String, u32)> = match wish {
-        Wish::Query => Vec::new(),
-        Wish::Clear => phones.iter().map(|(id, phone)| (id.clone(), phone.contact_uri.clone(), 0)).collect(),
-        Wish::Bind(bindings) => {
+        RegisterRequest::Query => Vec::new(),
+        RegisterRequest::Clear => {
+            phones.iter().map(|(id, phone)| (id.clone(), phone.contact_uri.clone(), 0)).collect()
+        }
+        RegisterRequest::Bind(bindings) => {
             let change = |it: Binding| (device_id(&agent.agent_id, &it.name), it.uri, it.expires);
             bindings.into_iter().map(change).collect()
         }

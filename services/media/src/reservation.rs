@@ -15,7 +15,7 @@ use trunkline_runtime::agent_state_client::{AgentStateClient, undecided};
 use trunkline_runtime::grpc::reason_of;
 use trunkline_runtime::id_generator::IdGenerator;
 
-use crate::letter::Letter;
+use crate::message::CallMessage;
 use crate::node::Node;
 
 /// The reason of agent-state's refusal when the lease was lost.
@@ -36,7 +36,7 @@ pub(crate) struct Reservation {
 
 /// The state of a reservation.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) enum Standing {
+pub(crate) enum ReservationState {
     /// The agent talks to the caller, or has the digital contact.
     Connected,
     /// One party holds the other.
@@ -49,7 +49,7 @@ pub(crate) enum Standing {
 
 /// The state of a reservation, and the trace that it belongs to. When the state changes several times during an
 /// attempt, agent-state is told only the latest.
-pub(crate) type Word = (Standing, String);
+pub(crate) type ReservationUpdate = (ReservationState, String);
 
 impl Node {
     /// Asks agent-state to accept the reservation, and tells the contact the answer. An error counts as a refusal,
@@ -58,7 +58,7 @@ impl Node {
         &self,
         reservation: Reservation,
         traceparent: &str,
-        contact: mpsc::Sender<Letter>,
+        contact: mpsc::Sender<CallMessage>,
     ) -> impl Future<Output = ()> + Send + 'static {
         let client = self.agent_state.with_traceparent(traceparent);
         let Reservation { offer_id, agent_id, token, epoch } = reservation;
@@ -75,13 +75,18 @@ impl Node {
             if let Err(status) = &answer {
                 info!(%offer_id, reason = status.message(), "agent-state did not accept an agent's answer");
             }
-            let _ = contact.send(Letter::Accept { offer_id, granted: answer.is_ok() }).await;
+            let _ = contact.send(CallMessage::Accept { offer_id, granted: answer.is_ok() }).await;
         }
     }
 
     /// Tells agent-state the state of an accepted reservation: first `word`, then what the returned channel is sent.
     /// Ends with the reservation, or when the channel closes. The reservation of a lost node, `from`, is taken over before.
-    pub fn report(&self, reservation: Reservation, word: Word, from: Option<NodeId>) -> watch::Sender<Word> {
+    pub fn report(
+        &self,
+        reservation: Reservation,
+        word: ReservationUpdate,
+        from: Option<NodeId>,
+    ) -> watch::Sender<ReservationUpdate> {
         let (words, mut heard) = watch::channel(word);
         let (client, mint) = (self.agent_state.clone(), self.platform.mint.clone());
         let own = self.platform.node_id.clone();
@@ -91,11 +96,11 @@ impl Node {
             }
             let node_id = own.to_string();
             let Reservation { offer_id, agent_id, token, mut epoch } = reservation;
-            let mut told = Standing::Connected;
+            let mut told = ReservationState::Connected;
             loop {
                 let (standing, traceparent) = heard.borrow_and_update().clone();
                 let client = client.with_traceparent(&traceparent);
-                if let Standing::Over(outcome) = standing {
+                if let ReservationState::Over(outcome) = standing {
                     let request = |command_id, epoch: Epoch| api::ReleaseReservationRequest {
                         command_id,
                         agent_id: agent_id.to_string(),
@@ -114,8 +119,8 @@ impl Node {
                         agent_id: agent_id.to_string(),
                         offer_id: offer_id.to_string(),
                         token,
-                        on_hold: standing != Standing::Connected,
-                        consulting: standing == Standing::Consulting,
+                        on_hold: standing != ReservationState::Connected,
+                        consulting: standing == ReservationState::Consulting,
                         node_id: node_id.clone(),
                         media_epoch: epoch.0,
                     };
@@ -133,7 +138,7 @@ impl Node {
 
     /// Tells agent-state that a reservation has ended.
     pub fn release(&self, reservation: Reservation, outcome: ReleaseOutcome, traceparent: String) {
-        drop(self.report(reservation, (Standing::Over(outcome), traceparent), None));
+        drop(self.report(reservation, (ReservationState::Over(outcome), traceparent), None));
     }
 
     /// Keeps an agent that is reserved for a live contact, when this node has another lease than before. If agent-state has

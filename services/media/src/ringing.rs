@@ -6,7 +6,7 @@ use tokio::sync::mpsc;
 use trunkline_domain::vocabulary::{Millis, Timestamp};
 
 use crate::legs::{Cancel, SDP, Session};
-use crate::letter::{Called, Letter, PhoneSignal};
+use crate::message::{CallMessage, CalledPhone, PhoneSignal};
 use crate::node::Node;
 use crate::sip::dialog::Dialog;
 use crate::sip::message::{Message, Method};
@@ -32,7 +32,7 @@ pub(crate) fn invitation(
         .with("Call-ID", &call_id)
         .with("CSeq", "1 INVITE")
         .with("Contact", node.stack.contact("", &peer, Some(uri)))
-        .with("Allow", crate::sip::door::ALLOW)
+        .with("Allow", crate::sip::validator::ALLOW)
         .with("Supported", format!("{}, {}", reliable::EXTENSION, refreshing::EXTENSION))
         .with_body(SDP, session.offer_over(peer.transport));
     (invite, local_tag, call_id)
@@ -70,13 +70,13 @@ pub(crate) async fn call_phone(
     node: Arc<Node>,
     invite: Message,
     callee: Callee,
-    called: Called,
+    called: CalledPhone,
     cancel: Cancel,
-    contact: mpsc::Sender<Letter>,
+    contact: mpsc::Sender<CallMessage>,
 ) {
     let Callee { uri, peer, mut account } = callee;
     let tell = async |signal: PhoneSignal, at: Timestamp| {
-        contact.send(Letter::Phone { called: called.clone(), signal, at }).await.is_ok()
+        contact.send(CallMessage::Phone { called: called.clone(), signal, at }).await.is_ok()
     };
     let found = match peer {
         Some(peer) => Ok(peer),
@@ -127,7 +127,7 @@ pub(crate) async fn call_phone(
                 if !std::mem::replace(&mut provisional, true) {
                     if cancelled {
                         node.stack.cancel(&call.request, target.clone(), cancel.reason()).await;
-                    } else if matches!(called, Called::Outside(_)) {
+                    } else if matches!(called, CalledPhone::Outside(_)) {
                         tell(PhoneSignal::Trying, now).await;
                     }
                 }

@@ -18,14 +18,14 @@ use trunkline_proto::media::v1::{
 use trunkline_runtime::grpc::{RejectionKind, status_of};
 use trunkline_runtime::telemetry;
 
-use crate::letter::{Letter, OfferReply};
+use crate::message::{CallMessage, OfferReply};
 use crate::node::Node;
 use crate::sip::stack::lock;
 
 /// Answers `trunkline.media.v1.MediaService`.
-pub(crate) struct Commands(pub Arc<Node>);
+pub(crate) struct MediaApi(pub Arc<Node>);
 
-impl Commands {
+impl MediaApi {
     /// Refuses a command of a routing owner that another owner has replaced.
     fn check_epoch(&self, cell: u32, epoch: u64) -> Result<(), Status> {
         lock(&self.0.routing_owners).admit(Cell(cell), Epoch(epoch)).map_err(|newest| {
@@ -97,7 +97,7 @@ fn flow_out(reason: i32) -> Result<FlowOutReason, Status> {
 }
 
 #[tonic::async_trait]
-impl MediaService for Commands {
+impl MediaService for MediaApi {
     async fn offer_contact(
         &self,
         request: Request<OfferContactRequest>,
@@ -133,7 +133,7 @@ impl MediaService for Commands {
             device_uri,
         });
         let (reply, answer) = oneshot::channel();
-        let letter = Letter::Offer { offer, traceparent, reply };
+        let letter = CallMessage::Offer { offer, traceparent, reply };
         contact.send(letter).await.map_err(|_| gone(&contact_id))?;
         match answer.await {
             Ok(OfferReply::Taken) => Ok(Response::new(OfferContactResponse {})),
@@ -150,7 +150,7 @@ impl MediaService for Commands {
         self.check_epoch(cell, routing_epoch)?;
         if let Some(contact) = self.0.contact(&contact_id) {
             let (reply, answer) = oneshot::channel();
-            if contact.send(Letter::CancelOffer { offer_id, reply }).await.is_ok() {
+            if contact.send(CallMessage::CancelOffer { offer_id, reply }).await.is_ok() {
                 let _ = answer.await;
             }
         }
@@ -179,7 +179,7 @@ impl MediaService for Commands {
         self.check_epoch(cell, routing_epoch)?;
         if let Some(contact) = self.0.contact(&contact_id) {
             let (reply, answer) = oneshot::channel();
-            if contact.send(Letter::Leave { visit, reason, to, reply }).await.is_ok() {
+            if contact.send(CallMessage::Leave { visit, reason, to, reply }).await.is_ok() {
                 let _ = answer.await;
             }
         }

@@ -23,31 +23,31 @@ use trunkline_runtime::lease::{AcquireError, Candidate, ExpiryPolicy, LeaseError
 use trunkline_runtime::platform::Platform;
 use trunkline_runtime::shutdown::Shutdown;
 
-use crate::calls::Calls;
+use crate::calls::CallApi;
 use crate::config::MediaConfig;
 use crate::contact_task;
-use crate::desk::Desk;
+use crate::desk::ContactApi;
 use crate::dispatch;
 use crate::error::MediaError;
 use crate::follow;
-use crate::generation::Stilled;
-use crate::letter::Letter;
+use crate::message::CallMessage;
 use crate::node::{AudioHome, Node};
 use crate::phone_calls;
 use crate::plane::{DEFAULT_MUSIC, MediaPlane};
-use crate::recordings::answer::Recordings;
-use crate::recordings::shelf::{self, Shelf};
+use crate::recordings::answer::RecordingApi;
+use crate::recordings::store::{self, RecordingStore};
 use crate::recovery;
-use crate::rpc::Commands;
+use crate::rpc::MediaApi;
+use crate::sip::addresses::Unusable;
 use crate::sip::digest::Guard;
-use crate::sip::homes::Unusable;
 use crate::sip::stack::{Stack, StackConfig};
 use crate::sip::tls::Certificates;
 use crate::sites;
 use crate::standby::Standby;
 use crate::taking_over;
 use crate::trunks;
-use crate::voicemail::answer::Voicemails;
+use crate::voicemail::answer::VoicemailApi;
+use crate::writer::PausedWriter;
 
 /// How long contacts have to end after the grace period.
 const LAST_WORDS: Duration = Duration::from_secs(2);
@@ -123,7 +123,8 @@ impl Media {
         }
         let ip = config.rtp_ip.unwrap_or(stack.local().ip());
         let audio = AudioHome { ip, advertised: stack.advertised().ip() };
-        let recordings = Shelf::open(&config.recordings, &platform.data_dir.join("media").join("recordings"));
+        let recordings =
+            RecordingStore::open(&config.recordings, &platform.data_dir.join("media").join("recordings"));
         let recordings = recordings.map_err(MediaError::Config)?;
         let passwords = Guard::new(secret);
         let node = Node::new(config, platform, stack, plane, agent_state, audio, passwords, recordings);
@@ -201,7 +202,7 @@ impl Media {
         });
         let recordings = node.platform.health.component("media/recordings");
         followers.spawn("media recordings", {
-            let (kept, ended) = (shelf::keep(Arc::clone(&node), recordings), followers.clone());
+            let (kept, ended) = (store::keep(Arc::clone(&node), recordings), followers.clone());
             async move {
                 tokio::select! {
                     biased;
@@ -210,11 +211,11 @@ impl Media {
                 }
             }
         });
-        let routes = Routes::new(MediaServiceServer::new(Commands(Arc::clone(&node))))
-            .add_service(ContactServiceServer::new(Desk(Arc::clone(&node))))
-            .add_service(CallServiceServer::new(Calls(Arc::clone(&node))))
-            .add_service(VoicemailServiceServer::new(Voicemails(Arc::clone(&node))))
-            .add_service(RecordingServiceServer::new(Recordings(Arc::clone(&node))));
+        let routes = Routes::new(MediaServiceServer::new(MediaApi(Arc::clone(&node))))
+            .add_service(ContactServiceServer::new(ContactApi(Arc::clone(&node))))
+            .add_service(CallServiceServer::new(CallApi(Arc::clone(&node))))
+            .add_service(VoicemailServiceServer::new(VoicemailApi(Arc::clone(&node))))
+            .add_service(RecordingServiceServer::new(RecordingApi(Arc::clone(&node))));
         let served = tokio::select! {
             served = node.platform.serve(listener, routes, &followers) => served.map_err(MediaError::from),
             owned = own(&node, &address, &shutdown) => owned,
@@ -342,7 +343,7 @@ async fn read_music(node: &Node) {
 
 /// Prepares the ownership before this one for a new lease: live contacts wait until it goes on. Contacts whose facts could not
 /// be stored end now. Their facts would be void, and `recovery::begin` records their ends.
-async fn still(node: &Node, stilled: &mut Option<Stilled>) {
+async fn still(node: &Node, stilled: &mut Option<PausedWriter>) {
     if let Some(before) = node.previous() {
         if before.ended.is_cancelled() {
             gone(node, LAST_WORDS).await;
@@ -354,7 +355,7 @@ async fn still(node: &Node, stilled: &mut Option<Stilled>) {
     if stilled
         .as_ref()
         .is_some_and(|it| it.generation.ended.is_cancelled() || it.since.elapsed() > STILLED_MAX)
-        && let Some(Stilled { generation, .. }) = stilled.take()
+        && let Some(PausedWriter { generation, .. }) = stilled.take()
     {
         warn!("contacts end: their facts could not be stored for too long");
         generation.ended.cancel();
@@ -366,11 +367,11 @@ async fn still(node: &Node, stilled: &mut Option<Stilled>) {
 async fn drain(node: &Arc<Node>) {
     node.draining.store(true, Ordering::Release);
     for contact in node.every_contact() {
-        let _ = contact.try_send(Letter::NodeStops);
+        let _ = contact.try_send(CallMessage::NodeStops);
     }
     tokio::join!(gone(node, Duration::from_millis(node.config.drain_ms)), trunks::leave(node));
     for contact in node.every_contact() {
-        let _ = contact.try_send(Letter::Drain);
+        let _ = contact.try_send(CallMessage::Drain);
     }
     gone(node, LAST_WORDS).await;
     // The last releases and BYEs are still being sent.

@@ -9,15 +9,15 @@ use trunkline_domain::vocabulary::{ContactId, LegId};
 
 use crate::forking::call_phones;
 use crate::legs::{AgentLeg, Cancel, SDP, Session};
-use crate::letter::{Called, Letter};
+use crate::message::{CallMessage, CalledPhone};
 use crate::node::Node;
 use crate::plane::PlaneError;
 use crate::ringing::{invitation, next_hop};
 use crate::sip::dialog::Dialog;
-use crate::sip::door::ALLOW;
 use crate::sip::message::{Message, Method};
 use crate::sip::refreshing::Refreshing;
 use crate::sip::stack::Peer;
+use crate::sip::validator::ALLOW;
 
 /// One person's line, from the first ring on.
 pub(crate) struct SideLine {
@@ -41,7 +41,7 @@ impl SideLine {
         from: &str,
         about: Option<&ContactId>,
         other: Option<&Session>,
-        owner: &mpsc::Sender<Letter>,
+        owner: &mpsc::Sender<CallMessage>,
     ) -> Result<Self, PlaneError> {
         let near = phones.first().map(|uri| node.stack.outlook(uri));
         let mut session = Session::towards(node, other, near.as_ref())?;
@@ -56,7 +56,7 @@ impl SideLine {
             calls.push((call_id, local_tag));
         }
         let (leg_id, cancel) = (node.platform.mint.leg(), Cancel::default());
-        let called = Called::Side(leg_id.clone());
+        let called = CalledPhone::Side(leg_id.clone());
         tokio::spawn(call_phones(Arc::clone(node), invites, called, cancel.clone(), owner.clone()));
         Ok(Self { leg_id, session, calls, cancel, dialog: None })
     }

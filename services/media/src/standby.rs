@@ -17,7 +17,7 @@ use trunkline_runtime::shutdown::Shutdown;
 use trunkline_runtime::snapshots;
 
 use crate::known::KnownContacts;
-use crate::letter::Letter;
+use crate::message::CallMessage;
 use crate::node::Node;
 use crate::recovery::lane;
 
@@ -130,7 +130,7 @@ fn tell_contacts(node: &Arc<Node>, delivered: &Delivered<ContactFact>) {
     }
     for recorded in &delivered.outcome.facts {
         if let Some(contact) = node.contact(recorded.fact.contact_id()) {
-            tokio::spawn(async move { drop(contact.send(Letter::TakenOver).await) });
+            tokio::spawn(async move { drop(contact.send(CallMessage::TakenOver).await) });
         }
     }
 }

@@ -20,13 +20,13 @@ use trunkline_proto::agent_state::v1::ListLeasesRequest;
 use trunkline_runtime::lease::{AcquireError, Candidate, ExpiryPolicy, Lease};
 
 use crate::contact_task;
-use crate::generation::Generation;
 use crate::lost_calls::{Lost, Next, hang_up};
 use crate::node::Node;
 use crate::sip::stack::lock;
 use crate::sites::describe_node;
 use crate::standby::Standby;
 use crate::stream::FactStream;
+use crate::writer::LeasedWriter;
 
 /// How long a node may take to say that it lives.
 const ANSWER_TIME_MAX: Duration = Duration::from_secs(1);
@@ -156,7 +156,7 @@ async fn ask_for(node: &Node, lane: &str) -> Option<Lease> {
 }
 
 /// Records the end of a call that cannot go on.
-async fn end(node: &Node, generation: &Generation, lost: &Lost<'_>) {
+async fn end(node: &Node, generation: &LeasedWriter, lost: &Lost<'_>) {
     let mut stream = FactStream::behind(lost.contact_id, lost.live);
     let (cell, traceparent) = (lost.live.cell, &lost.live.traceparent);
     let facts = lost.live.lost(lost.contact_id, lost.at, None).into_iter();

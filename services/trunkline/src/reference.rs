@@ -46,7 +46,7 @@ fn sections() -> impl IntoIterator<Item = Section> {
             = trunkline_gateway::ProviderConfig;
         "media" "MediaConfig" in "../../media/src/config.rs" = trunkline_media::MediaConfig;
         "media.plane" "PlaneConfig" in "../../media/src/plane/mod.rs" = trunkline_media::plane::PlaneConfig;
-        "media.recordings" "RecordingsConfig" in "../../media/src/recordings/shelf.rs"
+        "media.recordings" "RecordingsConfig" in "../../media/src/recordings/store.rs"
             = trunkline_media::RecordingsConfig;
         "media.sip_tls" "SipTlsConfig" in "../../media/src/sip/tls.rs" = trunkline_media::SipTlsConfig;
         "reporting" "ReportingConfig" in "../../reporting/src/config.rs" = trunkline_reporting::ReportingConfig;

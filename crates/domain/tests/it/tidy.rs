@@ -281,7 +281,7 @@ const ASLEEP: &[(&str, usize, &str)] = &[
         1,
         "a phone of a lost node has a request under way: invited again",
     ),
-    ("services/media/src/generation.rs", 1, "facts that nobody acts upon"),
+    ("services/media/src/writer.rs", 1, "facts that nobody acts upon"),
     ("services/media/src/ringing.rs", 1, "until a phone has been silent for too long"),
     ("services/media/src/reservation.rs", 1, "agent-state did not answer: asked again"),
     (
@@ -314,7 +314,7 @@ fn nothing_on_the_way_of_an_offer_waits_for_a_tick() {
         "services/routing/src/",
         "services/media/src/arrival.rs",
         "services/media/src/contact_task",
-        "services/media/src/generation.rs",
+        "services/media/src/writer.rs",
         "services/media/src/legs.rs",
         "services/media/src/ringing.rs",
         "services/media/src/reservation.rs",

@@ -13,7 +13,7 @@ use trunkline_domain::vocabulary::{AgentId, Channel, LegId, Millis, Owner, Phone
 use super::recording::refused;
 use super::{ContactTask, Fenced};
 use crate::legs::Session;
-use crate::letter::{Handling, NotDone};
+use crate::message::{CallControl, NotDone};
 
 /// How long an external number rings after a transfer.
 const RINGS_FOR: Millis = Millis(30_000);
@@ -24,10 +24,10 @@ impl ContactTask {
         &mut self,
         now: Timestamp,
         agent_id: &AgentId,
-        handling: Handling,
+        handling: CallControl,
     ) -> Result<Result<(), NotDone>, Fenced> {
         let note = match &handling {
-            Handling::Transfer { note, .. } => Some(note.chars().filter(|it| !it.is_control()).collect()),
+            CallControl::Transfer { note, .. } => Some(note.chars().filter(|it| !it.is_control()).collect()),
             _ => None,
         };
         match self.input_for(now, agent_id, handling) {
@@ -47,7 +47,7 @@ impl ContactTask {
         &self,
         now: Timestamp,
         agent_id: &AgentId,
-        handling: Handling,
+        handling: CallControl,
     ) -> Result<Input, NotDone> {
         if self.engine.held_by(agent_id).is_none() {
             return Err(NotDone::NotTheirs);
@@ -57,34 +57,34 @@ impl ContactTask {
         }
         let answered = self.engine.consults();
         match handling {
-            Handling::Transfer { target, note } => {
+            CallControl::Transfer { target, note } => {
                 let (to, owner) = self.way_to(now, agent_id, &target)?;
                 Ok(Input::Transfer(Box::new(Transfer { target, to, owner, note })))
             }
-            Handling::Consult(_) if answered.is_some() => {
+            CallControl::Consult(_) if answered.is_some() => {
                 Err(NotDone::Refused("CONSULTS", "has an agent that has called another person already"))
             }
-            Handling::Consult(Target::Agent(colleague)) => {
+            CallControl::Consult(Target::Agent(colleague)) => {
                 self.colleague(now, agent_id, &colleague)?;
                 Ok(Input::Consult(ConsultedParty::Agent(colleague)))
             }
-            Handling::Consult(Target::Number(number)) => {
+            CallControl::Consult(Target::Number(number)) => {
                 self.may_call(now, &number)?;
                 let leg_id = self.node.platform.mint.leg();
                 Ok(Input::Consult(ConsultedParty::Number { leg_id, number }))
             }
-            Handling::Consult(Target::Queue(_)) => Err(NotDone::Refused(
+            CallControl::Consult(Target::Queue(_)) => Err(NotDone::Refused(
                 "NOT_A_PERSON",
                 "cannot be kept waiting for a whole queue: hand it on there",
             )),
-            Handling::Record(wish) => match self.engine.refuses_recording(wish) {
+            CallControl::Record(wish) => match self.engine.refuses_recording(wish) {
                 Some(why) => Err(refused(why)),
                 None => Ok(Input::Recording(wish)),
             },
-            Handling::Resume if answered.is_some() => Ok(Input::Resume),
-            Handling::Join if answered == Some(true) => Ok(Input::Join),
-            Handling::HandOver if answered.is_some() => Ok(Input::HandOver),
-            Handling::Join | Handling::HandOver | Handling::Resume => {
+            CallControl::Resume if answered.is_some() => Ok(Input::Resume),
+            CallControl::Join if answered == Some(true) => Ok(Input::Join),
+            CallControl::HandOver if answered.is_some() => Ok(Input::HandOver),
+            CallControl::Join | CallControl::HandOver | CallControl::Resume => {
                 Err(NotDone::Refused("NOBODY_THERE", "has no other person on the line"))
             }
         }

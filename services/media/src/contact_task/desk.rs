@@ -5,7 +5,7 @@ use trunkline_domain::media::Input;
 use trunkline_domain::vocabulary::{OfferId, Timestamp};
 
 use super::{ContactTask, Fenced};
-use crate::letter::{Deed, NotDone};
+use crate::message::{ContactAction, NotDone};
 
 /// The SIP status for a person that refuses (RFC 3261 §21.6.2).
 const DECLINED: u16 = 603;
@@ -14,12 +14,12 @@ impl ContactTask {
     pub(super) async fn at_desk(
         &mut self,
         now: Timestamp,
-        deed: Deed,
+        deed: ContactAction,
         reply: oneshot::Sender<Result<(), NotDone>>,
     ) -> Result<(), Fenced> {
         let input = match deed {
-            Deed::Nothing => Ok(None),
-            Deed::Take(agent_id) => match self.engine.offer_to(&agent_id).cloned() {
+            ContactAction::Nothing => Ok(None),
+            ContactAction::Take(agent_id) => match self.engine.offer_to(&agent_id).cloned() {
                 Some(offer_id) => {
                     // The agent is answered when agent-state has decided.
                     self.takes.insert(offer_id.clone(), (agent_id, reply));
@@ -29,17 +29,19 @@ impl ContactTask {
                 None if self.engine.held_by(&agent_id).is_some() => Ok(None),
                 None => Err(NotDone::NotTheirs),
             },
-            Deed::Decline(agent_id) => match self.engine.offer_to(&agent_id).cloned() {
+            ContactAction::Decline(agent_id) => match self.engine.offer_to(&agent_id).cloned() {
                 Some(offer_id) => Ok(Some(Input::AgentRefused { offer_id, status: DECLINED })),
                 None => Err(NotDone::NotTheirs),
             },
-            Deed::Complete(agent_id) => match self.engine.held_by(&agent_id).cloned() {
+            ContactAction::Complete(agent_id) => match self.engine.held_by(&agent_id).cloned() {
                 Some(offer_id) => Ok(Some(Input::AgentBye { offer_id })),
                 None => Err(NotDone::NotTheirs),
             },
-            Deed::Close(company_id) if self.engine.company_id() != Some(&company_id) => Err(NotDone::NotOurs),
-            Deed::Close(_) if !self.engine.outlives_its_node() => Err(NotDone::IsACall),
-            Deed::Close(_) => Ok(Some(Input::Closed)),
+            ContactAction::Close(company_id) if self.engine.company_id() != Some(&company_id) => {
+                Err(NotDone::NotOurs)
+            }
+            ContactAction::Close(_) if !self.engine.outlives_its_node() => Err(NotDone::IsACall),
+            ContactAction::Close(_) => Ok(Some(Input::Closed)),
         };
         if let Ok(Some(input)) = &input {
             self.turn(now, input.clone()).await?;

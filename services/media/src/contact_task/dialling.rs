@@ -6,7 +6,7 @@ use trunkline_domain::vocabulary::{LegId, OfferId};
 
 use super::{ContactTask, Fenced};
 use crate::dialled::{Dialled, DialledInvite};
-use crate::letter::Letter;
+use crate::message::CallMessage;
 use crate::side_line::SideLine;
 use crate::sip::stack::ServerSignal;
 
@@ -25,7 +25,7 @@ pub(super) struct Dialling {
 
 impl ContactTask {
     pub(super) fn take_dialled(&mut self, dialled: Dialled) {
-        let (invite, dialog, session) = dialled.give(&self.node, &self.outbox, Letter::DialledInvite);
+        let (invite, dialog, session) = dialled.give(&self.node, &self.outbox, CallMessage::DialledInvite);
         self.dialling.invite = Some(invite);
         self.dialling.line = Some(SideLine::dialled(&self.node, dialog, session));
     }

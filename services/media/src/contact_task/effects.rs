@@ -9,7 +9,7 @@ use trunkline_domain::vocabulary::{AgentId, ContactEndCause, LegId, OfferId};
 use super::ContactTask;
 use crate::forking::call_phones;
 use crate::legs::{AgentLeg, Cancel, SDP, Session};
-use crate::letter::Called;
+use crate::message::CalledPhone;
 use crate::plane::{DEFAULT_MUSIC, PlaneError};
 use crate::ringing::{invitation, next_hop};
 use crate::sip::message::{Message, Method};
@@ -124,7 +124,7 @@ impl ContactTask {
         debug!(%offer_id, %agent_id, %leg_id, phone_count = calls.len(), "calling an agent's phones");
         let cancel = Cancel::default();
         let (node, outbox) = (Arc::clone(&self.node), self.outbox.clone());
-        let called = Called::Agent(offer_id.clone());
+        let called = CalledPhone::Agent(offer_id.clone());
         tokio::spawn(call_phones(node, invites, called, cancel.clone(), outbox));
         let agent = AgentLeg {
             leg_id: leg_id.clone(),

@@ -5,7 +5,7 @@ use trunkline_domain::media::{FeatureKeyMatch, FeatureKeys, KeyCommand, REFUSED}
 use trunkline_domain::vocabulary::{AgentId, Key, OfferId, Timestamp};
 
 use super::{ContactTask, Fenced, SAME_PRESS};
-use crate::letter::{Handling, NotDone};
+use crate::message::{CallControl, NotDone};
 use crate::plane::LegHandle;
 use crate::sip::stack::lock;
 use crate::targets::target_named;
@@ -70,13 +70,13 @@ impl ContactTask {
         let target = |digits: &str| target_named(&self.node, digits, now);
         let handling = match command {
             KeyCommand::Transfer(digits) => {
-                target(&digits).map(|target| Handling::Transfer { target, note: String::new() })
+                target(&digits).map(|target| CallControl::Transfer { target, note: String::new() })
             }
-            KeyCommand::Consult(digits) => target(&digits).map(Handling::Consult),
-            KeyCommand::Join => Some(Handling::Join),
-            KeyCommand::HandOver => Some(Handling::HandOver),
-            KeyCommand::Resume => Some(Handling::Resume),
-            KeyCommand::Record(wish) => Some(Handling::Record(wish)),
+            KeyCommand::Consult(digits) => target(&digits).map(CallControl::Consult),
+            KeyCommand::Join => Some(CallControl::Join),
+            KeyCommand::HandOver => Some(CallControl::HandOver),
+            KeyCommand::Resume => Some(CallControl::Resume),
+            KeyCommand::Record(wish) => Some(CallControl::Record(wish)),
             KeyCommand::Unknown => None,
         };
         let done = match handling {

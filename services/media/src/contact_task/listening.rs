@@ -7,7 +7,7 @@ use trunkline_domain::media::{Input, SupervisorRefusal};
 use trunkline_domain::vocabulary::{AgentId, LegId, MonitorMode, OfferId, Timestamp};
 
 use super::{ContactTask, Fenced};
-use crate::letter::{NotDone, PhoneSignal};
+use crate::message::{NotDone, PhoneSignal};
 use crate::plane::{Audience, LegHandle};
 use crate::side_line::SideLine;
 use crate::sip::stack::ServerTransaction;

@@ -9,8 +9,8 @@ use trunkline_domain::media::{CallSignal, Input};
 use trunkline_domain::vocabulary::{LegId, OfferId, PhoneNumber, Timestamp, TrunkId};
 
 use super::{ContactTask, Fenced};
-use crate::legs::{CallOutside, CallerLeg, Cancel, HOPS_MAX, OutsideLeg, Session, Whom};
-use crate::letter::{Called, PhoneSignal};
+use crate::legs::{CallOutside, CallerLeg, Cancel, ExternalParty, HOPS_MAX, OutsideLeg, Session};
+use crate::message::{CalledPhone, PhoneSignal};
 use crate::numbers;
 use crate::plane::RINGING;
 use crate::ringing::{invitation, next_hop};
@@ -47,7 +47,7 @@ impl ContactTask {
         let agent = offer_id.and_then(|offer_id| self.agents.get(offer_id));
         let near = self.near_trunk(trunk_id);
         let session = self.session_beside(agent.and_then(|agent| agent.session.as_ref()), near.as_ref());
-        self.call(Whom::Caller, leg_id, number, trunk_id, self.dialled.clone(), session.ok());
+        self.call(ExternalParty::Caller, leg_id, number, trunk_id, self.dialled.clone(), session.ok());
     }
 
     /// Lets an agent hear that the phone of the person it called rings. A phone that made the call itself does so
@@ -79,7 +79,7 @@ impl ContactTask {
         let near = self.near_trunk(trunk_id);
         let session = self.session_beside(self.caller.session.as_ref(), near.as_ref());
         let shown = self.shown_number().map(str::to_owned);
-        self.call(Whom::Other, leg_id, number, trunk_id, shown, session.ok());
+        self.call(ExternalParty::Other, leg_id, number, trunk_id, shown, session.ok());
     }
 
     /// Calls a number for an agent.
@@ -90,7 +90,7 @@ impl ContactTask {
         shown: Option<String>,
         session: Option<Session>,
     ) {
-        self.call(Whom::Other, leg_id, number, None, shown, session);
+        self.call(ExternalParty::Other, leg_id, number, None, shown, session);
     }
 
     /// Lets the caller and the external number hear each other.
@@ -125,7 +125,7 @@ impl ContactTask {
 
     fn call(
         &mut self,
-        whom: Whom,
+        whom: ExternalParty,
         leg_id: LegId,
         number: &PhoneNumber,
         trunk_id: Option<&TrunkId>,
@@ -144,7 +144,7 @@ impl ContactTask {
             let signal = CallSignal::Failed(CallFailure::Unreachable);
             return self.again.push_back(Input::Called { leg_id, signal });
         };
-        let hops = if whom == Whom::Other { self.caller.hops_left() } else { HOPS_MAX };
+        let hops = if whom == ExternalParty::Other { self.caller.hops_left() } else { HOPS_MAX };
         if hops == 0 {
             warn!(%leg_id, "did not call a number outside: the call has come round again and again");
             let signal = CallSignal::Failed(CallFailure::Unreachable);
@@ -152,7 +152,7 @@ impl ContactTask {
         }
         // A carrier may take a foreign number only from a call that says through which of its own numbers it came (RFC 5806).
         let handed_on = shown.is_some() && shown.as_deref() == self.shown_number();
-        let dialled = self.dialled.as_deref().filter(|_| whom == Whom::Other && handed_on);
+        let dialled = self.dialled.as_deref().filter(|_| whom == ExternalParty::Other && handed_on);
         let dialled = dialled.and_then(|dialled| PhoneNumber::kept(dialled).ok());
         let shown = shown.and_then(|shown| PhoneNumber::kept(&shown).ok());
         let at = |trunk: &Trunk| {
@@ -185,7 +185,7 @@ impl ContactTask {
         let routes = trunks.into_iter().map(route).collect();
         debug!(%leg_id, trunk_id = %first.trunk_id, ?whom, "calling a number outside");
         self.node.expect(&call_id, &local_tag, self.outbox.clone());
-        let (cancel, called) = (Cancel::default(), Called::Outside(leg_id.clone()));
+        let (cancel, called) = (Cancel::default(), CalledPhone::Outside(leg_id.clone()));
         let (node, contact) = (Arc::clone(&self.node), self.outbox.clone());
         let call = CallThrough { node, called, cancel: cancel.clone(), contact };
         tokio::spawn(call.run(invite, routes));
@@ -256,7 +256,7 @@ impl ContactTask {
                 let (mut dialog, target) = (*dialog.clone(), next_hop(&self.node, &dialog).await);
                 self.node.stack.acknowledge(dialog.ack_invite(), target.clone()).await;
                 if heard && !call.given_up {
-                    if call.whom == Whom::Caller {
+                    if call.whom == ExternalParty::Caller {
                         self.node.listen(call.session.media.handle, &self.outbox);
                         self.caller = CallerLeg::reached(dialog, call.session);
                         self.settle_remote();

@@ -4,35 +4,35 @@ use trunkline_domain::media::Input;
 
 use super::{ContactTask, Fenced, KeySource};
 use crate::legs::ANSWERED_ELSEWHERE;
-use crate::letter::{Called, Letter, OfferReply};
+use crate::message::{CallMessage, CalledPhone, OfferReply};
 use crate::plane::SILENCE;
 
 impl ContactTask {
-    pub(super) async fn read(&mut self, letter: Letter) -> Result<(), Fenced> {
+    pub(super) async fn read(&mut self, letter: CallMessage) -> Result<(), Fenced> {
         let now = self.node.now();
         match letter {
-            Letter::Request(transaction) => self.request(transaction).await,
-            Letter::Invite(signal) => self.invite_signal(signal).await,
-            Letter::Phone { called: Called::Agent(offer_id), signal, at } => {
+            CallMessage::Request(transaction) => self.request(transaction).await,
+            CallMessage::Invite(signal) => self.invite_signal(signal).await,
+            CallMessage::Phone { called: CalledPhone::Agent(offer_id), signal, at } => {
                 self.agent_signal(offer_id, signal, at).await
             }
-            Letter::Phone { called: Called::Outside(leg_id), signal, at } => {
+            CallMessage::Phone { called: CalledPhone::Outside(leg_id), signal, at } => {
                 self.outside_signal(leg_id, signal, at).await
             }
-            Letter::Phone { called: Called::Side(leg_id), signal, at } => {
+            CallMessage::Phone { called: CalledPhone::Side(leg_id), signal, at } => {
                 self.listener_signal(&leg_id, signal, at).await
             }
-            Letter::Listen { agent_id, heard_by, reply } => {
+            CallMessage::Listen { agent_id, heard_by, reply } => {
                 let done = self.listen(now, &agent_id, heard_by).await?;
                 let _ = reply.send(done);
                 Ok(())
             }
-            Letter::TakeCaller { supervisor_id, reply } => {
+            CallMessage::TakeCaller { supervisor_id, reply } => {
                 let done = self.take_caller(now, supervisor_id).await?;
                 let _ = reply.send(done);
                 Ok(())
             }
-            Letter::Played { played_ms } => {
+            CallMessage::Played { played_ms } => {
                 self.caller.play_count = self.caller.play_count.saturating_sub(1);
                 // Another prompt has replaced this one, and the contact has gone on from it.
                 if self.caller.play_count > 0 {
@@ -43,13 +43,15 @@ impl ContactTask {
                 }
                 self.turn(now, Input::PromptFinished { played_ms }).await
             }
-            Letter::Key(key) => self.pressed(now, key, KeySource::Audio).await,
-            Letter::Answered { number, answer } => self.turn(now, Input::Answered { number, answer }).await,
-            Letter::VoicemailOver => self.turn(now, Input::VoicemailOver).await,
+            CallMessage::Key(key) => self.pressed(now, key, KeySource::Audio).await,
+            CallMessage::Answered { number, answer } => {
+                self.turn(now, Input::Answered { number, answer }).await
+            }
+            CallMessage::VoicemailOver => self.turn(now, Input::VoicemailOver).await,
             // The next recording may have begun meanwhile.
-            Letter::RecordingCut(number) if !self.records(number) => Ok(()),
-            Letter::RecordingCut(_) => self.turn(now, Input::RecordingCut).await,
-            Letter::Offer { offer, traceparent, reply } => {
+            CallMessage::RecordingCut(number) if !self.records(number) => Ok(()),
+            CallMessage::RecordingCut(_) => self.turn(now, Input::RecordingCut).await,
+            CallMessage::Offer { offer, traceparent, reply } => {
                 if !self.agents.contains_key(&offer.offer_id) {
                     self.trace.offered(&offer, &traceparent);
                 }
@@ -58,7 +60,7 @@ impl ContactTask {
                 let _ = reply.send(if closed { OfferReply::Gone } else { OfferReply::Taken });
                 Ok(())
             }
-            Letter::CancelOffer { offer_id, reply } => {
+            CallMessage::CancelOffer { offer_id, reply } => {
                 // Routing may hear sooner than this node that another agent has the caller. The phone is told why all the same.
                 if self.accepts_pending > 0 {
                     self.cancel_agent(&offer_id, Some(ANSWERED_ELSEWHERE));
@@ -67,25 +69,25 @@ impl ContactTask {
                 let _ = reply.send(());
                 Ok(())
             }
-            Letter::Leave { visit, reason, to, reply } => {
+            CallMessage::Leave { visit, reason, to, reply } => {
                 self.turn(now, Input::Leave { visit, reason, to }).await?;
                 let _ = reply.send(());
                 Ok(())
             }
-            Letter::Handling { agent_id, handling, reply } => {
+            CallMessage::Handling { agent_id, handling, reply } => {
                 let done = self.handle_call(now, &agent_id, handling).await?;
                 let _ = reply.send(done);
                 Ok(())
             }
-            Letter::PhoneCalls { transaction, agent_id, target } => {
+            CallMessage::PhoneCalls { transaction, agent_id, target } => {
                 self.phone_calls(transaction, &agent_id, target).await
             }
-            Letter::SecondInvite(signal) => self.second_signal(signal).await,
-            Letter::DialledInvite(signal) => self.dialled_signal(signal).await,
-            Letter::Typed { line, command } => self.typed(now, line, command).await,
-            Letter::GivenBack { offer_id } => self.turn(now, Input::GivenBack { offer_id }).await,
-            Letter::Desk { deed, reply } => self.at_desk(now, deed, reply).await,
-            Letter::Accept { offer_id, granted } => {
+            CallMessage::SecondInvite(signal) => self.second_signal(signal).await,
+            CallMessage::DialledInvite(signal) => self.dialled_signal(signal).await,
+            CallMessage::Typed { line, command } => self.typed(now, line, command).await,
+            CallMessage::GivenBack { offer_id } => self.turn(now, Input::GivenBack { offer_id }).await,
+            CallMessage::Desk { deed, reply } => self.at_desk(now, deed, reply).await,
+            CallMessage::Accept { offer_id, granted } => {
                 self.accepts_pending -= 1;
                 let decided = offer_id.clone();
                 let input = match granted {
@@ -98,18 +100,18 @@ impl ContactTask {
                 Ok(())
             }
             // A party on hold may send no audio.
-            Letter::MediaTimeout if self.caller_holds() => Ok(()),
-            Letter::MediaTimeout => self.turn(now, Input::MediaTimeout).await,
-            Letter::Regained { line, answer } => self.regained(line, answer).await,
-            Letter::Refreshed { line, answer } => self.refreshed(line, answer).await,
-            Letter::TakenOver => {
+            CallMessage::MediaTimeout if self.caller_holds() => Ok(()),
+            CallMessage::MediaTimeout => self.turn(now, Input::MediaTimeout).await,
+            CallMessage::Regained { line, answer } => self.regained(line, answer).await,
+            CallMessage::Refreshed { line, answer } => self.refreshed(line, answer).await,
+            CallMessage::TakenOver => {
                 self.leave_to_other_node().await;
                 Ok(())
             }
-            Letter::Gone(line) => self.gone(now, line).await,
-            Letter::LateAnswer(ack) => self.late_answer(&ack, now).await,
-            Letter::NodeStops if !self.engine.outlives_its_node() => Ok(()),
-            Letter::NodeStops | Letter::Drain => self.turn(now, Input::Drain).await,
+            CallMessage::Gone(line) => self.gone(now, line).await,
+            CallMessage::LateAnswer(ack) => self.late_answer(&ack, now).await,
+            CallMessage::NodeStops if !self.engine.outlives_its_node() => Ok(()),
+            CallMessage::NodeStops | CallMessage::Drain => self.turn(now, Input::Drain).await,
         }
     }
 }

@@ -5,12 +5,12 @@ use trunkline_domain::media::{Input, RecordingRefusal};
 use trunkline_domain::vocabulary::CompanyId;
 
 use super::ContactTask;
-use crate::letter::NotDone;
+use crate::message::NotDone;
 use crate::plane::LegHandle;
 use crate::recordings::Recording;
 
 /// An active recording, and the legs that it captures.
-pub(super) struct Taped {
+pub(super) struct ActiveRecording {
     recording: Recording,
     number: u32,
     paused: bool,
@@ -22,7 +22,7 @@ impl ContactTask {
         let (contact_id, outbox) = (&self.stream.contact_id, self.outbox.clone());
         match Recording::begin(&self.node, company_id, contact_id, number, outbox).await {
             Ok(recording) => {
-                self.taped = Some(Taped { recording, number, paused: false, heard: Vec::new() });
+                self.taped = Some(ActiveRecording { recording, number, paused: false, heard: Vec::new() });
                 self.hear_lines();
             }
             Err(error) => {

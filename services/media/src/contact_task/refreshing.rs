@@ -7,7 +7,7 @@ use trunkline_domain::vocabulary::{Party, Timestamp};
 
 use super::regaining::{TRIES, invite_again};
 use super::{ContactTask, Fenced};
-use crate::letter::Letter;
+use crate::message::CallMessage;
 use crate::ringing::next_hop;
 use crate::sip::message::{Message, Method};
 use crate::sip::refreshing::Refreshing;
@@ -54,13 +54,13 @@ impl ContactTask {
         tokio::spawn(async move {
             while let Some(answer) = call.responses.recv().await {
                 if is_gone(&answer) {
-                    let _ = contact.send(Letter::Gone(line.clone())).await;
+                    let _ = contact.send(CallMessage::Gone(line.clone())).await;
                 }
             }
         });
     }
 
-    /// Refreshes the session with a side that takes no UPDATE. The answer comes as [`Letter::Refreshed`].
+    /// Refreshes the session with a side that takes no UPDATE. The answer comes as [`CallMessage::Refreshed`].
     fn refresh_by_invite(&mut self, line: LegRef) {
         let (node, contact) = (Arc::clone(&self.node), self.outbox.clone());
         let Some((dialog, session)) = self.party(&line) else { return };
@@ -68,7 +68,7 @@ impl ContactTask {
         dialog.skip(TRIES);
         tokio::spawn(async move {
             let answer = invite_again(&node, again, &offer).await.map(Box::new);
-            let _ = contact.send(Letter::Refreshed { line, answer }).await;
+            let _ = contact.send(CallMessage::Refreshed { line, answer }).await;
         });
     }
 

@@ -11,18 +11,18 @@ use trunkline_domain::vocabulary::{LegId, Party};
 
 use super::{ContactTask, Fenced};
 use crate::arrival::{Arrival, OtherLeg};
-use crate::generation::Generation;
 use crate::legs::{SDP, Session};
-use crate::letter::{INBOX_LEN_MAX, Letter};
+use crate::message::{CallMessage, INBOX_LEN_MAX};
 use crate::node::Node;
 use crate::numbers;
-use crate::reservation::{Reservation, Standing};
+use crate::reservation::{Reservation, ReservationState};
 use crate::ringing::next_hop;
 use crate::sip::dialog::Dialog;
-use crate::sip::door::ALLOW;
 use crate::sip::message::{Message, Method};
 use crate::sip::refreshing::{INTERVAL, Refreshing};
 use crate::sip::stack::lock;
+use crate::sip::validator::ALLOW;
+use crate::writer::LeasedWriter;
 
 /// How long a party may take to answer.
 const ANSWERS_WITHIN: Duration = Duration::from_secs(5);
@@ -32,7 +32,7 @@ pub(super) const TRIES: u32 = 4;
 const PAUSE: Duration = Duration::from_millis(700);
 
 /// Starts the task of a contact that an earlier run of this node had, or another node that was lost.
-pub(crate) fn start_again(node: &Arc<Node>, generation: &Arc<Generation>, arrival: Arrival) {
+pub(crate) fn start_again(node: &Arc<Node>, generation: &Arc<LeasedWriter>, arrival: Arrival) {
     let (Some(dialog), Some(session)) = (&arrival.caller.dialog, &arrival.caller.session) else {
         return super::start_away(node, generation, arrival);
     };
@@ -92,7 +92,7 @@ impl ContactTask {
         }
         if let Some(held) = other.reserved {
             self.agent_on_line(&held.agent_id, &held.offer_id);
-            let standing = if held.on_hold { Standing::OnHold } else { Standing::Connected };
+            let standing = if held.on_hold { ReservationState::OnHold } else { ReservationState::Connected };
             let (offer_id, epoch) = (held.offer_id, self.generation.epoch());
             let reservation =
                 Reservation { offer_id: offer_id.clone(), agent_id: held.agent_id, token: held.token, epoch };
@@ -116,7 +116,7 @@ impl ContactTask {
         }
     }
 
-    /// Invites a party again. The answer comes as [`Letter::Regained`].
+    /// Invites a party again. The answer comes as [`CallMessage::Regained`].
     pub(super) fn regain(&mut self, line: LegRef) {
         self.regaining += 1;
         let node = Arc::clone(&self.node);
@@ -130,7 +130,7 @@ impl ContactTask {
             let invited = invite_again(&node, again, &offer);
             let invited = tokio::time::timeout(ANSWERS_WITHIN, invited).await;
             let answer = invited.ok().flatten().map(Box::new);
-            let _ = outbox.send(Letter::Regained { line, answer }).await;
+            let _ = outbox.send(CallMessage::Regained { line, answer }).await;
         });
     }
 

@@ -8,14 +8,14 @@ use trunkline_domain::vocabulary::{AgentId, OfferId, Timestamp};
 use super::{ContactTask, Fenced};
 use crate::dialled::{Dialled, DialledInvite};
 use crate::legs::Session;
-use crate::letter::{Handling, Letter, NotDone};
+use crate::message::{CallControl, CallMessage, NotDone};
 use crate::ringing::next_hop;
 use crate::side_line::renegotiate;
 use crate::sip::dialog::Dialog;
-use crate::sip::door::ALLOW;
 use crate::sip::fields::NameAddr;
 use crate::sip::message::{Message, Method};
 use crate::sip::stack::{Peer, Responder, ServerSignal, ServerTransaction};
+use crate::sip::validator::ALLOW;
 use crate::targets::{replaced, target_of};
 
 /// The second call of an agent's phone.
@@ -44,9 +44,9 @@ impl ContactTask {
         let Some(dialled) = Dialled::take(&self.node, transaction, self.caller.session.as_ref()).await else {
             return Ok(());
         };
-        let (invite, dialog, session) = dialled.give(&self.node, &self.outbox, Letter::SecondInvite);
+        let (invite, dialog, session) = dialled.give(&self.node, &self.outbox, CallMessage::SecondInvite);
         self.second = Some(SecondCall { offer_id, invite, dialog, session, answered: false });
-        match self.handle_call(arrived_at, agent_id, Handling::Consult(target)).await? {
+        match self.handle_call(arrived_at, agent_id, CallControl::Consult(target)).await? {
             Ok(()) => self.ring_second(false),
             Err(why) => {
                 debug!(contact_id = %self.stream.contact_id, ?why, "refused the second call of an agent's phone");
@@ -165,19 +165,19 @@ impl ContactTask {
         };
         let handling = match replaced(&to.uri) {
             Some(replaced) if self.second.as_ref().is_some_and(|it| replaced.names(&it.dialog)) => {
-                Ok(Handling::HandOver)
+                Ok(CallControl::HandOver)
             }
             // The phone hands over its second call, and names the one with the caller.
             Some(replaced)
                 if self.agents.values().filter_map(|it| it.dialog.as_ref()).any(|it| replaced.names(it)) =>
             {
-                Ok(Handling::HandOver)
+                Ok(CallControl::HandOver)
             }
             Some(_) => Err(NotDone::NotTheirs),
             None => {
                 let target = target_of(&self.node, &to.uri, at);
                 target
-                    .map(|target| Handling::Transfer { target, note: String::new() })
+                    .map(|target| CallControl::Transfer { target, note: String::new() })
                     .ok_or(NotDone::NotTheirs)
             }
         };

@@ -7,13 +7,13 @@ use trunkline_domain::vocabulary::{OfferId, Party, Timestamp};
 
 use super::{ContactTask, Fenced, KeySource};
 use crate::legs::{SDP, Session};
-use crate::letter::{Letter, PhoneSignal};
+use crate::message::{CallMessage, PhoneSignal};
 use crate::sip::dialog::Dialog;
-use crate::sip::door::ALLOW;
 use crate::sip::info;
 use crate::sip::message::{Message, Method};
 use crate::sip::refreshing::Refreshing;
 use crate::sip::stack::{ServerSignal, ServerTransaction};
+use crate::sip::validator::ALLOW;
 
 impl ContactTask {
     /// Answers a request that one of the parties sent inside its dialog.
@@ -271,10 +271,13 @@ impl ContactTask {
 }
 
 /// Brings the ACK of a re-INVITE to the contact.
-async fn answer_in_ack(mut signals: mpsc::UnboundedReceiver<ServerSignal>, contact: mpsc::Sender<Letter>) {
+async fn answer_in_ack(
+    mut signals: mpsc::UnboundedReceiver<ServerSignal>,
+    contact: mpsc::Sender<CallMessage>,
+) {
     while let Some(signal) = signals.recv().await {
         if let ServerSignal::Acked(ack) = signal {
-            let _ = contact.send(Letter::LateAnswer(ack)).await;
+            let _ = contact.send(CallMessage::LateAnswer(ack)).await;
             return;
         }
     }

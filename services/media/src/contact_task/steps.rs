@@ -7,8 +7,8 @@ use trunkline_domain::media::{Answer, Input, Question, place, wait};
 use trunkline_domain::vocabulary::{Millis, Spoken, spoken};
 
 use super::ContactTask;
-use crate::customers::Asked;
-use crate::letter::Letter;
+use crate::crm_lookup::LookupRequest;
+use crate::message::CallMessage;
 
 /// The language of numbers for a caller whose flow has named none.
 const LANGUAGE_DEFAULT: &str = "en";
@@ -29,7 +29,7 @@ impl ContactTask {
                 Answer::Hours { open: directory.open(&calendar_id, self.node.now()) }
             }
             Question::Customer { url, wait_ms, digits } => {
-                let asked = Asked {
+                let asked = LookupRequest {
                     contact_id: self.stream.contact_id.to_string(),
                     company_id: self.engine.company_id().map(ToString::to_string).unwrap_or_default(),
                     caller: self.shown_number().map(ToOwned::to_owned),
@@ -43,7 +43,7 @@ impl ContactTask {
                         warn!(contact_id = asked.contact_id, reason, "a program did not say who calls");
                     };
                     let answer = Answer::Customer(answer.inspect_err(told).ok());
-                    let _ = contact.send(Letter::Answered { number, answer }).await;
+                    let _ = contact.send(CallMessage::Answered { number, answer }).await;
                 });
                 return;
             }

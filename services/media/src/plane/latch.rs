@@ -25,11 +25,11 @@ pub struct Latch {
     latched: Option<SocketAddr>,
     window: Duration,
     window_ends: Option<Instant>,
-    stranger: Option<Stranger>,
+    stranger: Option<CandidateSource>,
 }
 
 #[derive(Debug, Clone, Copy)]
-struct Stranger {
+struct CandidateSource {
     source: SocketAddr,
     ssrc: u32,
     sequence: u16,
@@ -87,7 +87,7 @@ impl Latch {
         if count >= STRANGER_COUNT {
             return self.lock(source);
         }
-        self.stranger = Some(Stranger { source, ssrc, sequence, count });
+        self.stranger = Some(CandidateSource { source, ssrc, sequence, count });
         Verdict::Drop
     }
 

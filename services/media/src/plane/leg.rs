@@ -11,13 +11,13 @@ use tokio::sync::mpsc;
 use tokio::sync::mpsc::error::TrySendError;
 use trunkline_domain::vocabulary::Key;
 
-use super::keys::{Commands, Keys};
+use super::dtmf::{DtmfDetector, FeatureKeyReader};
 use super::latch::{Latch, Verdict};
 use super::player::{Music, Player};
 use super::relay::{Outlet, Stamp};
-use super::secrecy::Secrecy;
+use super::srtp_context::SrtpContext;
 use super::tones::Tones;
-use super::{Heard, LegHandle, PlaneEvent, PlayEnd, RemoteMedia};
+use super::{LegHandle, PlaneEvent, PlayEnd, ReceivedAudio, RemoteMedia};
 use crate::wire::Codec;
 use crate::wire::rtp::{HEADER_LEN, Header, PACKET_LEN_MAX, Packet};
 use crate::wire::sdp::TELEPHONE_EVENT;
@@ -147,18 +147,18 @@ pub(super) struct Leg {
     /// The room in which the leg hears others.
     pub(super) room: Option<u64>,
     /// A recording that also gets the peer's audio.
-    pub(super) ear: Option<mpsc::Sender<Heard>>,
+    pub(super) ear: Option<mpsc::Sender<ReceivedAudio>>,
     /// Set for an agent that may type commands.
-    pub(super) commands: Option<Commands>,
+    pub(super) commands: Option<FeatureKeyReader>,
     player: Option<Player>,
     /// The place where the last music stopped.
     music: Option<Music>,
     remote: Option<Format>,
     /// `None` for plain RTP.
-    secrecy: Option<Box<Secrecy>>,
+    secrecy: Option<Box<SrtpContext>>,
     latch: Latch,
     outlet: Outlet,
-    keys: Keys,
+    keys: DtmfDetector,
     tones: Tones,
     tally: Tally,
     stats: LegStats,
@@ -192,7 +192,7 @@ impl Leg {
                 u16::from_be_bytes([e & 0x7f, f]),
                 u32::from_be_bytes([g, h, i, j]),
             ),
-            keys: Keys::default(),
+            keys: DtmfDetector::default(),
             tones: Tones::default(),
             tally: Tally::default(),
             stats: LegStats::default(),
@@ -202,7 +202,7 @@ impl Leg {
     pub(super) fn set_remote(&mut self, now: Instant, remote: RemoteMedia) {
         let RemoteMedia { address, codec, payload_type, telephone_event, keys } = remote;
         self.latch.signal(now, address);
-        Secrecy::signal(&mut self.secrecy, keys);
+        SrtpContext::signal(&mut self.secrecy, keys);
         self.remote = Some(Format { codec, payload_type, telephone_event });
     }
 
@@ -316,7 +316,8 @@ impl Leg {
         let Header { ssrc, timestamp, .. } = packet.header;
         let payload = buffer[packet.payload_start..packet.payload_end].into();
         // When the recording is too slow, the packet is lost.
-        if let Err(TrySendError::Closed(_)) = ear.try_send(Heard { at: now, ssrc, timestamp, codec, payload })
+        if let Err(TrySendError::Closed(_)) =
+            ear.try_send(ReceivedAudio { at: now, ssrc, timestamp, codec, payload })
         {
             self.ear = None;
         }

@@ -28,16 +28,16 @@
 //!   [`PlaneError::Busy`]. Events that do not fit the channel wait in the shard, at most one for each prompt. Key
 //!   presses are then lost.
 
-mod keys;
+mod dtmf;
 pub mod latch;
 pub mod leg;
 pub mod library;
+mod mixer;
 mod player;
 mod ports;
 mod relay;
-mod room;
-mod secrecy;
 mod shard;
+mod srtp_context;
 mod tones;
 
 use std::net::{IpAddr, SocketAddr};
@@ -56,8 +56,8 @@ use crate::wire::Codec;
 use crate::wire::sdes::Keys;
 pub use leg::LegStats;
 pub use library::{BEEP, DEFAULT_MUSIC, Library, LibraryError, RINGING, SILENCE};
+pub use mixer::Audience;
 use ports::Ports;
-pub use room::Audience;
 use shard::{Command, Shard};
 
 /// The settings of the media plane.
@@ -199,7 +199,7 @@ pub enum PlaneEvent {
 
 /// A packet of audio, as it was received.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Heard {
+pub struct ReceivedAudio {
     /// When the packet arrived.
     pub at: Instant,
     /// The SSRC of its source.
@@ -389,7 +389,7 @@ impl MediaPlane {
     ///
     /// # Errors
     /// When the thread is busy.
-    pub fn listen(&self, leg: LegHandle, ear: mpsc::Sender<Heard>) -> Result<(), PlaneError> {
+    pub fn listen(&self, leg: LegHandle, ear: mpsc::Sender<ReceivedAudio>) -> Result<(), PlaneError> {
         self.send(leg, Command::Listen { leg, ear: Some(ear) })
     }
 

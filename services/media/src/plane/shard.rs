@@ -14,10 +14,10 @@ use tokio::sync::{mpsc, oneshot};
 
 use super::leg::{Leg, LegStats, Received};
 use super::library::Clip;
+use super::mixer::{Audience, Mixer};
 use super::player::Player;
 use super::ports::Sockets;
-use super::room::{Audience, Room};
-use super::{Heard, LegHandle, PlaneError, PlaneEvent, RemoteMedia};
+use super::{LegHandle, PlaneError, PlaneEvent, ReceivedAudio, RemoteMedia};
 use crate::wire::rtp::PACKET_LEN_MAX;
 
 const WAKE: Token = Token(0);
@@ -36,7 +36,7 @@ pub(super) enum Command {
     SetRemote { leg: LegHandle, remote: RemoteMedia },
     Play { leg: LegHandle, prompt: String, clip: Arc<Clip> },
     Music { leg: LegHandle, clips: Arc<[Arc<Clip>]> },
-    Listen { leg: LegHandle, ear: Option<mpsc::Sender<Heard>> },
+    Listen { leg: LegHandle, ear: Option<mpsc::Sender<ReceivedAudio>> },
     Stop { leg: LegHandle },
     Keypad { leg: LegHandle },
     Bridge { a: LegHandle, b: LegHandle },
@@ -113,7 +113,7 @@ struct Worker {
     events: mpsc::Sender<PlaneEvent>,
     latch_window: Duration,
     legs: HashMap<u64, Leg>,
-    rooms: HashMap<u64, Room>,
+    rooms: HashMap<u64, Mixer>,
     /// When each leg's next packet is due. Entries of prompts and music that have ended are skipped by their serial.
     due: BinaryHeap<Reverse<(Instant, u64, u64)>>,
     /// Legs that still have packets to read after their turn.
@@ -279,7 +279,7 @@ impl Worker {
         }
         let there = legs.iter().map(|(leg, audience)| (leg.number, *audience));
         let there = there.filter(|(number, _)| self.legs.contains_key(number));
-        self.rooms.insert(serial, Room::new(now, there));
+        self.rooms.insert(serial, Mixer::new(now, there));
         self.due.push(Reverse((now, ROOM, serial)));
     }
 

@@ -12,8 +12,8 @@ use trunkline_proto::media::v1::recording_service_server::RecordingService;
 use trunkline_proto::media::v1::{GetRecordingRequest, GetRecordingResponse};
 use trunkline_runtime::grpc::{RejectionKind, status_of};
 
-use super::sealed::Opened;
-use super::shelf::Name;
+use super::encryption::DecryptingReader;
+use super::store::RecordingName;
 use crate::node::Node;
 use crate::rpc::id;
 
@@ -21,14 +21,14 @@ use crate::rpc::id;
 const PART_COUNT_MAX: usize = 4;
 
 /// Answers `trunkline.media.v1.RecordingService`.
-pub(crate) struct Recordings(pub Arc<Node>);
+pub(crate) struct RecordingApi(pub Arc<Node>);
 
 fn unreadable() -> Status {
     status_of(RejectionKind::Unavailable, "RECORDING_UNREADABLE", "the recording cannot be read now")
 }
 
 #[tonic::async_trait]
-impl RecordingService for Recordings {
+impl RecordingService for RecordingApi {
     type GetRecordingStream = Pin<Box<dyn Stream<Item = Result<GetRecordingResponse, Status>> + Send>>;
 
     /// Another company's recording and a missing one get the same answer: not found.
@@ -39,7 +39,7 @@ impl RecordingService for Recordings {
         let GetRecordingRequest { company_id, contact_id, recording } = request.into_inner();
         let (company_id, contact_id): (CompanyId, ContactId) = (id(&company_id)?, id(&contact_id)?);
         let recording = recording.max(1);
-        let name = Name::new(&company_id, &contact_id, recording);
+        let name = RecordingName::new(&company_id, &contact_id, recording);
         let found = self.0.recordings.get(&name).await.map_err(|error| {
             error!(%name, %error, "could not read a recording");
             unreadable()
@@ -54,7 +54,7 @@ impl RecordingService for Recordings {
         let key = self.0.recordings.key(&name);
         let (sender, receiver) = mpsc::channel(PART_COUNT_MAX);
         tokio::task::spawn_blocking(move || {
-            let Some(mut opened) = Opened::new(&file, &key) else {
+            let Some(mut opened) = DecryptingReader::new(&file, &key) else {
                 error!(%name, "a file on the shelf is no recording");
                 let _ = sender.blocking_send(Err(unreadable()));
                 return;

@@ -5,8 +5,8 @@
 //! on disk until then is a recording: the next run of the node puts it into the recording store.
 
 pub(crate) mod answer;
-mod sealed;
-pub(crate) mod shelf;
+mod encryption;
+pub(crate) mod store;
 mod track;
 
 use std::time::Duration;
@@ -17,12 +17,12 @@ use tokio_util::sync::CancellationToken;
 use tracing::error;
 use trunkline_domain::vocabulary::{CompanyId, ContactId};
 
-use self::sealed::Sealed;
-use self::shelf::Name;
+use self::encryption::EncryptingWriter;
+use self::store::RecordingName;
 use self::track::{Side, Track};
-use crate::letter::Letter;
+use crate::message::CallMessage;
 use crate::node::Node;
-use crate::plane::Heard;
+use crate::plane::ReceivedAudio;
 use crate::voicemail::on_disk;
 
 /// How often the audio goes to the disk.
@@ -37,9 +37,9 @@ const LENGTH_MAX: Duration = Duration::from_secs(4 * 3_600);
 /// A recording that is under way. Dropping this ends the recording.
 pub(crate) struct Recording {
     /// Takes what the caller says.
-    pub caller: mpsc::Sender<Heard>,
+    pub caller: mpsc::Sender<ReceivedAudio>,
     /// Takes what everybody else says that the caller hears.
-    pub others: mpsc::Sender<Heard>,
+    pub others: mpsc::Sender<ReceivedAudio>,
     stop: CancellationToken,
 }
 
@@ -53,12 +53,12 @@ impl Recording {
         company_id: &CompanyId,
         contact_id: &ContactId,
         number: u32,
-        contact: mpsc::Sender<Letter>,
+        contact: mpsc::Sender<CallMessage>,
     ) -> std::io::Result<Self> {
-        let name = Name::new(company_id, contact_id, number);
+        let name = RecordingName::new(company_id, contact_id, number);
         let (key, path) = (node.recordings.key(&name), node.recordings.begin(&name));
         let begins_at = std::time::Instant::now();
-        let file = on_disk(move || Sealed::create(&path, &key)).await;
+        let file = on_disk(move || EncryptingWriter::create(&path, &key)).await;
         if file.is_err() {
             node.recordings.end(&name);
         }
@@ -77,7 +77,7 @@ impl Recording {
             shelf.end(&name);
             if !whole {
                 // The contact may have ended meanwhile.
-                let _ = contact.send(Letter::RecordingCut(number)).await;
+                let _ = contact.send(CallMessage::RecordingCut(number)).await;
             }
         });
         Ok(Self { caller, others, stop })
@@ -93,15 +93,15 @@ impl Drop for Recording {
 /// The task that writes one recording.
 struct Recorder {
     /// The file. `None` during a write, and after one that failed.
-    file: Option<Sealed>,
+    file: Option<EncryptingWriter>,
     track: Track,
-    heard: [(Side, mpsc::Receiver<Heard>); 2],
+    heard: [(Side, mpsc::Receiver<ReceivedAudio>); 2],
     stop: CancellationToken,
 }
 
 impl Recorder {
     /// Writes until the recording ends. Returns whether it was ended by its contact.
-    async fn run(mut self, name: &Name) -> bool {
+    async fn run(mut self, name: &RecordingName) -> bool {
         let began = Instant::now();
         let mut next = began;
         loop {

@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, VecDeque};
 use std::time::{Duration, Instant};
 
-use crate::plane::Heard;
+use crate::plane::ReceivedAudio;
 use crate::voicemail::tape::{Tape, samples};
 use crate::wire::Codec;
 
@@ -36,7 +36,7 @@ impl Track {
     }
 
     /// Takes a packet. Audio for a time that is written already is lost.
-    pub fn take(&mut self, side: Side, heard: &Heard) {
+    pub fn take(&mut self, side: Side, heard: &ReceivedAudio) {
         if self.tapes.len() >= SOURCE_COUNT_MAX && !self.tapes.contains_key(&heard.ssrc) {
             self.tapes.clear();
         }
@@ -78,7 +78,7 @@ mod tests {
         let begins_at = Instant::now();
         let at = |ms| begins_at + Duration::from_millis(ms);
         let mut track = Track::new(begins_at, Duration::from_secs(1));
-        let packet = |ssrc, ms, sample| Heard {
+        let packet = |ssrc, ms, sample| ReceivedAudio {
             at: at(ms),
             ssrc,
             timestamp: ms as u32 * 8,

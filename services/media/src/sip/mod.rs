@@ -4,13 +4,12 @@
 //! [`stack::ClientTransaction`]s. Both carry our own [`message::Message`]s, so the rest of the service does not
 //! depend on rsipstack.
 
+pub mod addresses;
 pub mod dialog;
 pub mod digest;
-pub mod door;
 pub mod fields;
 mod finding;
 mod forked;
-pub mod homes;
 pub mod info;
 pub mod message;
 pub mod peer;
@@ -22,3 +21,4 @@ pub mod stack;
 mod tcp;
 pub mod tls;
 mod transactions;
+pub mod validator;

@@ -112,9 +112,9 @@ mod tests {
     use super::*;
 
     #[derive(Debug)]
-    struct Heard(tokio::sync::mpsc::UnboundedSender<Message>);
+    struct ProvisionalResult(tokio::sync::mpsc::UnboundedSender<Message>);
 
-    impl Respond for Heard {
+    impl Respond for ProvisionalResult {
         fn respond(&self, response: Message) {
             self.0.send(response).unwrap();
         }
@@ -133,7 +133,7 @@ mod tests {
     async fn a_response_is_repeated_until_it_is_acknowledged() {
         let (sender, mut heard) = tokio::sync::mpsc::unbounded_channel();
         let ringing = Message::response(&invite(), 180, "them");
-        let mut repeated = Repeated::send(Responder(Arc::new(Heard(sender))), ringing, 7);
+        let mut repeated = Repeated::send(Responder(Arc::new(ProvisionalResult(sender))), ringing, 7);
         let first = heard.recv().await.unwrap();
         assert_eq!((first.value("rseq"), first.value("require")), (Some("3"), Some("100rel")));
         assert_eq!(heard.recv().await.unwrap().value("rseq"), Some("3"));

@@ -20,14 +20,14 @@ use trunkline_runtime::id_generator::IdGenerator;
 use trunkline_runtime::network::Network;
 use trunkline_runtime::telemetry::{Counter, Telemetry, names};
 
-use super::door::{Door, KEEPALIVE, Verdict, response_address};
-use super::homes::{self, Homes, Unusable};
+use super::addresses::{self, LocalAddresses, Unusable};
 use super::message::{Message, Method};
 pub use super::peer::{Peer, Transport};
 use super::servers::Servers;
 use super::tcp;
 use super::tls::Certificates;
 use super::transactions::Transactions;
+use super::validator::{KEEPALIVE, MessageValidator, Verdict, response_address};
 
 /// How long the other side may repeat a 2xx, and so how long we keep its ACK: 64·T1.
 const ACK_KEPT_FOR: Duration = Duration::from_secs(32);
@@ -116,28 +116,28 @@ pub struct ClientTransaction {
 }
 
 /// Says whether an INVITE from outside the trunks is admitted.
-type Admits = Box<dyn Fn(&Message, &Peer) -> bool + Send + Sync>;
+type InviteFilter = Box<dyn Fn(&Message, &Peer) -> bool + Send + Sync>;
 
 /// The stack. Clones share the same sockets, which close when the token is cancelled.
 #[derive(Clone)]
 pub struct Stack(pub(super) Arc<Shared>);
 
 pub(super) struct Shared {
-    pub homes: Homes,
+    pub homes: LocalAddresses,
     pub certificates: Option<Certificates>,
     pub clock: Clock,
     pub mint: IdGenerator,
     pub token: CancellationToken,
     pub transactions: Transactions,
     pub flows: tcp::Flows,
-    pub door: Mutex<Door>,
+    pub door: Mutex<MessageValidator>,
     telemetry: Telemetry,
     pub limits: Limits,
     trunks: Vec<Network>,
     pub servers: Servers,
     pub acks: Mutex<BTreeMap<String, (Message, Peer)>>,
     tag_salt: AtomicU64,
-    admits: OnceLock<Admits>,
+    admits: OnceLock<InviteFilter>,
 }
 
 /// How much may be open at the same time.
@@ -162,15 +162,15 @@ impl Stack {
         let ips = |main: SocketAddr| -> Vec<IpAddr> {
             std::iter::once(main.ip()).chain(ipv6.map(IpAddr::V6)).collect()
         };
-        let (udp, listeners) = homes::bind(&ips(listen), listen.port()).await?;
+        let (udp, listeners) = addresses::bind(&ips(listen), listen.port()).await?;
         let (mut tls_listeners, mut certificates) = (Vec::new(), None);
         if let Some((listen, files)) = tls {
-            tls_listeners = homes::bind_tcp(&ips(listen), listen.port()).await?;
+            tls_listeners = addresses::bind_tcp(&ips(listen), listen.port()).await?;
             certificates = Some(files);
         }
         let tls_port = tls_listeners.first().map(TcpListener::local_addr).transpose();
         let tls_port = tls_port.map_err(Unusable::at(listen))?.map(|it| it.port());
-        let homes = Homes::new(udp, advertised, tls_port).map_err(Unusable::at(listen))?;
+        let homes = LocalAddresses::new(udp, advertised, tls_port).map_err(Unusable::at(listen))?;
         let (transactions, incoming) = Transactions::start(&homes, token.clone()).await;
         let tag_salt = AtomicU64::new(mint.random());
         let shared = Arc::new(Shared {

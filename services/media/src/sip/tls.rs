@@ -64,10 +64,10 @@ struct Current {
 /// The node's certificate, and the authorities that it trusts.
 pub struct Certificates {
     config: SipTlsConfig,
-    seen: Mutex<Seen>,
+    seen: Mutex<LoadedFiles>,
 }
 
-struct Seen {
+struct LoadedFiles {
     current: Current,
     contents: Contents,
     looked_at: Instant,
@@ -85,7 +85,7 @@ impl Certificates {
     pub fn open(config: &SipTlsConfig) -> Result<Self, FilesError> {
         let contents = Contents::read(config)?;
         let current = contents.parse(config)?;
-        let seen = Mutex::new(Seen { current, contents, looked_at: Instant::now() });
+        let seen = Mutex::new(LoadedFiles { current, contents, looked_at: Instant::now() });
         Ok(Self { config: config.clone(), seen })
     }
 

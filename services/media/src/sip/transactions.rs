@@ -20,11 +20,11 @@ use tokio_util::sync::CancellationToken;
 use tracing::{debug, warn};
 use trunkline_runtime::telemetry::Counter;
 
-use super::door::response_address;
+use super::addresses::{LocalAddress, LocalAddresses};
 use super::fields::Via;
-use super::homes::{Home, Homes};
 use super::message::{Message, Method};
 use super::stack::{Peer, Respond, Responder, ServerSignal, ServerTransaction, Shared, Transport};
+use super::validator::response_address;
 
 pub(super) struct Transactions {
     endpoint: Endpoint,
@@ -33,9 +33,9 @@ pub(super) struct Transactions {
 }
 
 impl Transactions {
-    pub async fn start(homes: &Homes, token: CancellationToken) -> (Self, TransactionReceiver) {
+    pub async fn start(homes: &LocalAddresses, token: CancellationToken) -> (Self, TransactionReceiver) {
         let mut udp = Vec::new();
-        for Home { udp: conn, local, .. } in homes.all() {
+        for LocalAddress { udp: conn, local, .. } in homes.all() {
             let inner = UdpInner { conn: conn.clone(), addr: sip_addr(&Peer::new(*local, Transport::Udp)) };
             let connection = UdpConnection::attach(inner, None, Some(token.clone())).await;
             udp.push((*local, SipConnection::Udp(connection)));

@@ -8,7 +8,7 @@ use trunkline_domain::facts::Trunk;
 use trunkline_domain::vocabulary::Millis;
 
 use crate::legs::Cancel;
-use crate::letter::{Called, Letter, PhoneSignal};
+use crate::message::{CallMessage, CalledPhone, PhoneSignal};
 use crate::node::Node;
 use crate::ringing::{Callee, call_phone, hang_up_late};
 use crate::sip::message::{Message, Start};
@@ -43,9 +43,9 @@ enum Attempt {
 /// A call to an external number.
 pub(crate) struct CallThrough {
     pub node: Arc<Node>,
-    pub called: Called,
+    pub called: CalledPhone,
     pub cancel: Cancel,
-    pub contact: mpsc::Sender<Letter>,
+    pub contact: mpsc::Sender<CallMessage>,
 }
 
 impl CallThrough {
@@ -116,12 +116,13 @@ impl CallThrough {
                     None
                 }
             };
-            let Some(Letter::Phone { signal, at, .. }) = letter else {
+            let Some(CallMessage::Phone { signal, at, .. }) = letter else {
                 if !last && !cancelled {
                     return Attempt::Next;
                 }
                 let signal = if cancelled { PhoneSignal::Gone } else { PhoneSignal::Unreachable };
-                let _ = contact.send(Letter::Phone { called: called.clone(), signal, at: node.now() }).await;
+                let _ =
+                    contact.send(CallMessage::Phone { called: called.clone(), signal, at: node.now() }).await;
                 return Attempt::Over;
             };
             let (passes, over) = match &signal {
@@ -140,8 +141,8 @@ impl CallThrough {
                 return Attempt::Next;
             }
             // When the contact is over, `call_phone` hangs up: the closed channel has no receiver for the signal.
-            if let Err(unsent) = contact.send(Letter::Phone { called: called.clone(), signal, at }).await
-                && let Letter::Phone { signal: PhoneSignal::Answered { dialog, .. }, .. } = unsent.0
+            if let Err(unsent) = contact.send(CallMessage::Phone { called: called.clone(), signal, at }).await
+                && let CallMessage::Phone { signal: PhoneSignal::Answered { dialog, .. }, .. } = unsent.0
             {
                 hang_up_late(node, *dialog).await;
             }

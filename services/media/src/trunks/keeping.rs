@@ -29,7 +29,7 @@ const REGISTERED_FOR_S: i64 = 600;
 const REFUSED_PAUSE: Millis = Millis(60_000);
 
 /// A trunk, with the times of its next OPTIONS ping and registration.
-struct Kept {
+struct MonitoredTrunk {
     trunk: Trunk,
     asked_again_at: Timestamp,
     registered_again_at: Timestamp,
@@ -40,14 +40,14 @@ struct Kept {
 /// Looks after the trunks until the node ends. `component` says which of them do not answer.
 pub(crate) async fn keep(node: Arc<Node>, component: Component) {
     component.ready();
-    let mut kept: BTreeMap<TrunkId, Kept> = BTreeMap::new();
+    let mut kept: BTreeMap<TrunkId, MonitoredTrunk> = BTreeMap::new();
     loop {
         let now = node.now();
         let trunks = trunks_of(&node, now);
         lock(&node.trunks).retain(&trunks);
         kept.retain(|_, it| trunks.contains(&it.trunk));
         for trunk in trunks {
-            kept.entry(trunk.trunk_id.clone()).or_insert_with(|| Kept::new(&node, trunk, now));
+            kept.entry(trunk.trunk_id.clone()).or_insert_with(|| MonitoredTrunk::new(&node, trunk, now));
         }
         let asked = kept.values_mut().map(|it| it.look_after(&node, now));
         futures::future::join_all(asked).await;
@@ -69,7 +69,7 @@ pub(crate) async fn leave(node: &Node) {
     let now = node.now();
     let registered = trunks_of(node, now).into_iter().filter(|trunk| trunk.registers);
     let left = registered.map(|trunk| async {
-        let mut kept = Kept::new(node, trunk, now);
+        let mut kept = MonitoredTrunk::new(node, trunk, now);
         let contact = kept.contact(node);
         let asked = [("Contact", contact), ("Expires", "0".to_owned())];
         if kept.ask(node, Method::Register, &asked).await.is_none() {
@@ -81,7 +81,7 @@ pub(crate) async fn leave(node: &Node) {
     let _ = tokio::time::timeout(LEFT_IN, left).await;
 }
 
-impl Kept {
+impl MonitoredTrunk {
     fn new(node: &Node, trunk: Trunk, now: Timestamp) -> Self {
         let call_id = node.stack.unique();
         Self { trunk, asked_again_at: now, registered_again_at: now, call_id, cseq: 0 }

@@ -13,14 +13,14 @@ use super::file::{on_disk, read};
 use crate::node::Node;
 
 /// Answers `trunkline.media.v1.VoicemailService`.
-pub(crate) struct Voicemails(pub Arc<Node>);
+pub(crate) struct VoicemailApi(pub Arc<Node>);
 
 fn bad_id(error: IdError) -> Status {
     status_of(RejectionKind::InvalidArgument, "MALFORMED_ID", error.to_string())
 }
 
 #[tonic::async_trait]
-impl VoicemailService for Voicemails {
+impl VoicemailService for VoicemailApi {
     /// Another company's message and a missing one get the same answer: not found.
     async fn get_voicemail(
         &self,

@@ -21,9 +21,9 @@ use trunkline_domain::vocabulary::{CompanyId, ContactId, Millis};
 pub(crate) use self::file::on_disk;
 use self::file::{Recorded, finish};
 use self::tape::Tape;
-use crate::letter::Letter;
+use crate::message::CallMessage;
 use crate::node::Node;
-use crate::plane::Heard;
+use crate::plane::ReceivedAudio;
 use crate::wire::g711::CLOCK_HZ;
 
 /// How many packets may wait for the disk: 20 s of audio. Further packets are lost, and the message has silence
@@ -60,8 +60,8 @@ impl Recording {
     pub fn begin(
         file: Recorded,
         path: PathBuf,
-        heard: mpsc::Receiver<Heard>,
-        contact: mpsc::Sender<Letter>,
+        heard: mpsc::Receiver<ReceivedAudio>,
+        contact: mpsc::Sender<CallMessage>,
     ) -> Self {
         let stop = CancellationToken::new();
         let begins_at = Instant::now() + Duration::from_millis(TONE_MS.0.unsigned_abs());
@@ -111,12 +111,12 @@ struct Recorder {
     loud_at: Instant,
     /// The end of the last packet in which the caller spoke, as a sample.
     loud_until: u64,
-    contact: mpsc::Sender<Letter>,
+    contact: mpsc::Sender<CallMessage>,
     stop: CancellationToken,
 }
 
 impl Recorder {
-    async fn run(mut self, mut heard: mpsc::Receiver<Heard>, path: PathBuf) -> Option<Voicemail> {
+    async fn run(mut self, mut heard: mpsc::Receiver<ReceivedAudio>, path: PathBuf) -> Option<Voicemail> {
         let silence = Duration::from_millis(SILENCE_MS_MAX.0.unsigned_abs());
         let (mut batch, mut silent) = (Vec::new(), false);
         while !silent {
@@ -144,7 +144,7 @@ impl Recorder {
         tokio::select! {
             biased;
             () = self.stop.cancelled() => {}
-            _ = self.contact.send(Letter::VoicemailOver) => {}
+            _ = self.contact.send(CallMessage::VoicemailOver) => {}
         }
         let end = if self.loud_until == 0 { 0 } else { self.loud_until + FADES_FOR };
         let recorded = self.recorded.take();
@@ -155,7 +155,7 @@ impl Recorder {
         .await
     }
 
-    async fn write(&mut self, batch: Vec<Heard>) -> std::io::Result<()> {
+    async fn write(&mut self, batch: Vec<ReceivedAudio>) -> std::io::Result<()> {
         let mut placed = Vec::with_capacity(batch.len());
         for heard in batch {
             let Some(position) = self.tape.place(&heard) else { continue };
@@ -193,7 +193,7 @@ async fn finished(
 }
 
 /// Whether a packet has speech in it.
-fn loud(heard: &Heard) -> bool {
+fn loud(heard: &ReceivedAudio) -> bool {
     let sum: u32 = heard.payload.iter().map(|code| u32::from(heard.codec.decode(*code).unsigned_abs())).sum();
     sum >= LOUD_MIN * heard.payload.len() as u32
 }

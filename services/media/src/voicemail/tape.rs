@@ -2,7 +2,7 @@
 
 use std::time::{Duration, Instant};
 
-use crate::plane::Heard;
+use crate::plane::ReceivedAudio;
 use crate::wire::g711::CLOCK_HZ;
 
 /// How far a packet may be ahead of the clock, in samples: 1 s. A sender's clock may run a little fast, or its first
@@ -30,7 +30,7 @@ impl Tape {
     }
 
     /// The first sample of a packet, counted from the beginning of the recording. `None` for audio from before that.
-    pub fn place(&mut self, heard: &Heard) -> Option<u64> {
+    pub fn place(&mut self, heard: &ReceivedAudio) -> Option<u64> {
         let passed = match heard.at.checked_duration_since(self.begins_at) {
             Some(passed) => samples(passed),
             None => -samples(self.begins_at.duration_since(heard.at)),
@@ -65,7 +65,7 @@ mod tests {
             let span = Duration::from_millis(ms.unsigned_abs());
             let at = if *ms < 0 { begins_at - span } else { begins_at + span };
             let payload = vec![0; 160].into();
-            tape.place(&Heard { at, ssrc: *ssrc, timestamp: *timestamp, codec: Codec::Pcmu, payload })
+            tape.place(&ReceivedAudio { at, ssrc: *ssrc, timestamp: *timestamp, codec: Codec::Pcmu, payload })
         };
         packets.iter().map(place).collect()
     }

@@ -51,7 +51,7 @@ pub enum Profile {
 
 /// The audio parameters negotiated by SDP offer and answer.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub struct Agreed {
+pub struct NegotiatedAudio {
     /// The address on which the other side receives audio. `0.0.0.0` is the old way to hold (RFC 3264 §8.4).
     pub remote: SocketAddr,
     /// The codec in both directions.
@@ -66,7 +66,7 @@ pub struct Agreed {
     pub keys: Option<Keys>,
 }
 
-impl Agreed {
+impl NegotiatedAudio {
     /// Whether the other side holds us: it does not want our audio.
     pub fn held(&self) -> bool {
         !self.direction.sends() || self.remote.ip().is_unspecified()
@@ -178,7 +178,7 @@ pub fn offer(local: &Local<'_>) -> String {
 ///
 /// # Errors
 /// When we can use no stream of the offer. The SIP answer is 488 then.
-pub fn answer(offer: &Session, local: &Local<'_>) -> Result<(String, Agreed), SdpError> {
+pub fn answer(offer: &Session, local: &Local<'_>) -> Result<(String, NegotiatedAudio), SdpError> {
     let audio = Audio::of(offer)?;
     let chosen = audio.codecs.iter().find(|(codec, _)| local.codecs.contains(codec));
     let Some((codec, payload_type)) = chosen.copied() else {
@@ -205,14 +205,17 @@ pub fn answer(offer: &Session, local: &Local<'_>) -> Result<(String, Agreed), Sd
         }
     }
     let telephone_event = audio.telephone_event;
-    Ok((text, Agreed { remote: audio.address, codec, payload_type, telephone_event, direction, keys }))
+    Ok((
+        text,
+        NegotiatedAudio { remote: audio.address, codec, payload_type, telephone_event, direction, keys },
+    ))
 }
 
 /// What the other side's answer to our offer agreed to.
 ///
 /// # Errors
 /// When the other side refused the stream, or answered with a codec or an encryption that we did not offer.
-pub fn accept(answer: &Session, local: &Local<'_>) -> Result<Agreed, SdpError> {
+pub fn accept(answer: &Session, local: &Local<'_>) -> Result<NegotiatedAudio, SdpError> {
     let audio = Audio::of(answer)?;
     let chosen = audio.codecs.iter().find(|(codec, _)| local.codecs.contains(codec));
     let Some((codec, payload_type)) = chosen.copied() else {
@@ -237,7 +240,7 @@ pub fn accept(answer: &Session, local: &Local<'_>) -> Result<Agreed, SdpError> {
             Some(Keys { ours: *ours, theirs: theirs.key })
         }
     };
-    Ok(Agreed {
+    Ok(NegotiatedAudio {
         remote: audio.address,
         codec,
         payload_type,

@@ -17,7 +17,7 @@ fn local(direction: Direction, codecs: &[Codec]) -> Local<'_> {
 }
 
 /// One line with codec, payload type, type of telephone-event, address and our direction; or the error.
-fn agreed(result: Result<Agreed, SdpError>) -> String {
+fn agreed(result: Result<NegotiatedAudio, SdpError>) -> String {
     match result {
         Ok(it) => format!(
             "{} {} {:?} {} {}{}",
@@ -170,7 +170,7 @@ fn crypto(tag: u32, suite: Suite, byte: u8) -> String {
     Crypto { tag, key: Key { suite, master: [byte; 30], number_len: 0 } }.line().trim_end().to_owned()
 }
 
-fn keys(agreed: &Agreed) -> Option<(&'static str, u8, u8)> {
+fn keys(agreed: &NegotiatedAudio) -> Option<(&'static str, u8, u8)> {
     agreed.keys.map(|keys| (keys.ours.suite.name(), keys.ours.master[0], keys.theirs.master[0]))
 }
 

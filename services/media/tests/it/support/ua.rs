@@ -15,7 +15,7 @@ use super::PATIENCE;
 
 /// One phone with its own socket or connection.
 pub struct Ua {
-    line: Line,
+    line: TestTransport,
     /// The address it sends to.
     pub peer: SocketAddr,
     /// Its own address.
@@ -34,7 +34,7 @@ impl Ua {
     pub async fn at(ip: &str, peer: SocketAddr) -> Self {
         let socket = UdpSocket::bind((ip, 0)).await.unwrap();
         let address = socket.local_addr().unwrap();
-        Self { line: Line::Udp(socket), peer, address, branch: 0, seen: Mutex::default() }
+        Self { line: TestTransport::Udp(socket), peer, address, branch: 0, seen: Mutex::default() }
     }
 
     /// A phone or carrier on an encrypted connection.
@@ -44,7 +44,7 @@ impl Ua {
         address: SocketAddr,
     ) -> Self {
         let (read, write) = tokio::io::split(stream);
-        let line = Line::Stream {
+        let line = TestTransport::Stream {
             read: Mutex::new((Box::new(read), Vec::new())),
             write: Mutex::new(Box::new(write)),
         };
@@ -53,7 +53,9 @@ impl Ua {
 
     /// Ends the phone's connection, and waits until the node has done the same.
     pub async fn disconnect(self) {
-        let Line::Stream { read, write } = self.line else { panic!("a datagram needs no connection") };
+        let TestTransport::Stream { read, write } = self.line else {
+            panic!("a datagram needs no connection")
+        };
         write.into_inner().shutdown().await.unwrap();
         let read = async { read.into_inner().0.read_to_end(&mut Vec::new()).await };
         // Some systems report the end as an error.
@@ -66,7 +68,7 @@ impl Ua {
     }
 
     fn secured(&self) -> bool {
-        matches!(self.line, Line::Stream { .. })
+        matches!(self.line, TestTransport::Stream { .. })
     }
 
     /// A session description with an open port that is never read.
@@ -252,7 +254,7 @@ impl Ua {
 }
 
 /// The transport that carries the SIP messages.
-enum Line {
+enum TestTransport {
     Udp(UdpSocket),
     Stream {
         /// With the bytes that were read and are no whole message yet.
@@ -261,7 +263,7 @@ enum Line {
     },
 }
 
-impl Line {
+impl TestTransport {
     async fn send(&self, bytes: &[u8], peer: SocketAddr) {
         match self {
             Self::Udp(socket) => drop(socket.send_to(bytes, peer).await.unwrap()),

@@ -22,7 +22,7 @@ use trunkline_runtime::spool::{SpoolError, SpooledWriter};
 const HELD_MAX: Duration = Duration::from_millis(20);
 
 /// Writes this node's facts under its lease.
-pub(crate) struct Generation {
+pub(crate) struct LeasedWriter {
     /// One lane for each cell, in order.
     lanes: Vec<Lane>,
     /// Cancelled when this ownership ends. Nothing more is recorded then, and every contact under it ends.
@@ -42,20 +42,20 @@ struct Lane {
 }
 
 /// A writer that is paused between two leases. Contacts that want to record a fact wait. When this is dropped, they end.
-pub(crate) struct Stilled {
-    pub generation: Arc<Generation>,
+pub(crate) struct PausedWriter {
+    pub generation: Arc<LeasedWriter>,
     pub since: Instant,
     lanes: Vec<OwnedRwLockWriteGuard<SpooledWriter<ContactFact>>>,
 }
 
-impl Stilled {
+impl PausedWriter {
     /// Lets the contacts go on under a new lease.
     pub fn go_on(
         self,
         lease: &Lease,
         writers: Vec<SpooledWriter<ContactFact>>,
         moved: &BTreeSet<ContactId>,
-    ) -> Arc<Generation> {
+    ) -> Arc<LeasedWriter> {
         let Self { generation, lanes, .. } = self;
         let moved = moved.iter().map(ToString::to_string);
         generation.moved.write().unwrap_or_else(PoisonError::into_inner).extend(moved);
@@ -66,7 +66,7 @@ impl Stilled {
     }
 }
 
-impl Generation {
+impl LeasedWriter {
     pub fn new(lease: &Lease, writers: Vec<SpooledWriter<ContactFact>>) -> Self {
         let lane =
             |writer| Lane { writer: Arc::new(tokio::sync::RwLock::new(writer)), held: Mutex::default() };
@@ -91,14 +91,14 @@ impl Generation {
     }
 
     /// Waits until everything sent is durable, and ends the writers. What is not in the log stays in the spool.
-    pub async fn still(self: &Arc<Self>) -> Stilled {
+    pub async fn still(self: &Arc<Self>) -> PausedWriter {
         let mut lanes = Vec::new();
         for lane in &self.lanes {
             let writer = Arc::clone(&lane.writer).write_owned().await;
             writer.end().await;
             lanes.push(writer);
         }
-        Stilled { generation: Arc::clone(self), since: Instant::now(), lanes }
+        PausedWriter { generation: Arc::clone(self), since: Instant::now(), lanes }
     }
 
     /// Records the facts of one decision. Returns when they are durable, in the log or in this node's spool. Many

@@ -48,12 +48,12 @@ pub enum Verdict {
 
 /// The validator, with the requests of the last 32 s.
 #[derive(Debug, Default)]
-pub struct Door {
+pub struct MessageValidator {
     branches: BTreeMap<String, String>,
     order: VecDeque<(Timestamp, String)>,
 }
 
-impl Door {
+impl MessageValidator {
     /// Checks one datagram or frame that came from `source`.
     pub fn admit(&mut self, raw: &[u8], source: SocketAddr, now: Timestamp) -> Verdict {
         if raw.iter().all(u8::is_ascii_whitespace) {
@@ -229,7 +229,7 @@ fn stamp_via(message: &mut Message, source: SocketAddr) {
     *value = stamped;
 }
 
-/// Where a UDP response to `request` goes: along the topmost Via, as [`Door::admit`] wrote it.
+/// Where a UDP response to `request` goes: along the topmost Via, as [`MessageValidator::admit`] wrote it.
 pub fn response_address(request: &Message, source: SocketAddr) -> SocketAddr {
     let top = request.list("via").into_iter().next().unwrap_or_default();
     let Some(via) = Via::parse(&top) else { return source };
@@ -251,7 +251,7 @@ mod tests {
     }
 
     fn verdict(raw: &str) -> String {
-        match Door::default().admit(raw.as_bytes(), source(), Timestamp(0)) {
+        match MessageValidator::default().admit(raw.as_bytes(), source(), Timestamp(0)) {
             Verdict::Pass(_) => "pass".to_owned(),
             Verdict::Answer(answer) => answer.status().unwrap().to_string(),
             Verdict::Drop(reason) => reason.to_owned(),
@@ -288,7 +288,7 @@ mod tests {
 
     #[test]
     fn the_same_request_on_another_way_is_merged_and_on_the_same_way_a_retransmission() {
-        let mut door = Door::default();
+        let mut door = MessageValidator::default();
         let mut admit = |raw: &str, at| door.admit(raw.as_bytes(), source(), Timestamp(at));
         assert!(matches!(admit(GOOD, 0), Verdict::Pass(_)));
         assert!(matches!(admit(GOOD, 1), Verdict::Pass(_)));
@@ -299,7 +299,9 @@ mod tests {
 
     #[test]
     fn the_answer_goes_back_where_the_request_came_from() {
-        let Verdict::Pass(request) = Door::default().admit(GOOD.as_bytes(), source(), Timestamp(0)) else {
+        let Verdict::Pass(request) =
+            MessageValidator::default().admit(GOOD.as_bytes(), source(), Timestamp(0))
+        else {
             panic!("refused");
         };
         assert_eq!(
@@ -308,7 +310,9 @@ mod tests {
         );
         assert_eq!(response_address(&request, source()), source());
         let raw = GOOD.replace(";rport", "");
-        let Verdict::Pass(request) = Door::default().admit(raw.as_bytes(), source(), Timestamp(0)) else {
+        let Verdict::Pass(request) =
+            MessageValidator::default().admit(raw.as_bytes(), source(), Timestamp(0))
+        else {
             panic!("refused");
         };
         assert_eq!(response_address(&request, source()), "127.0.0.1:5070".parse().unwrap());

@@ -19,7 +19,7 @@ use trunkline_runtime::event_log::settings::{BucketKey, place};
 use trunkline_runtime::health::Component;
 use trunkline_runtime::id_generator::time_of;
 
-use super::sealed::{Key, MasterKey, read};
+use super::encryption::{Key, MasterKey, read};
 use crate::node::Node;
 use crate::sip::stack::lock;
 use crate::voicemail::on_disk;
@@ -80,12 +80,12 @@ impl RecordingsConfig {
 
 /// The name of a recording: its day, its contact and its number. The company is its folder.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
-pub(crate) struct Name {
+pub(crate) struct RecordingName {
     pub company_id: CompanyId,
     text: String,
 }
 
-impl Name {
+impl RecordingName {
     pub fn new(company_id: &CompanyId, contact_id: &ContactId, number: u32) -> Self {
         // The day on which the contact came, so that its id is enough to find the file.
         let text = format!("{}.{contact_id}.{number}", day(time_of(contact_id.as_str()).unwrap_or_default()));
@@ -93,7 +93,7 @@ impl Name {
     }
 }
 
-impl fmt::Display for Name {
+impl fmt::Display for RecordingName {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "{}/{}", self.company_id, self.text)
     }
@@ -106,7 +106,7 @@ fn day(at: Timestamp) -> String {
 
 /// The recordings of a node. Cheap to clone.
 #[derive(Clone)]
-pub(crate) struct Shelf(Arc<Inner>);
+pub(crate) struct RecordingStore(Arc<Inner>);
 
 struct Inner {
     master: MasterKey,
@@ -114,11 +114,11 @@ struct Inner {
     desk: PathBuf,
     place: Arc<dyn ArchiveStore>,
     /// Those that are being written.
-    live: Mutex<BTreeSet<Name>>,
+    live: Mutex<BTreeSet<RecordingName>>,
     finished: Notify,
 }
 
-impl Shelf {
+impl RecordingStore {
     /// The recording store of a node with this directory.
     ///
     /// # Errors
@@ -140,22 +140,22 @@ impl Shelf {
     }
 
     /// What encrypts a recording.
-    pub fn key(&self, name: &Name) -> Key {
+    pub fn key(&self, name: &RecordingName) -> Key {
         self.0.master.of(name)
     }
 
-    fn path(&self, name: &Name) -> PathBuf {
+    fn path(&self, name: &RecordingName) -> PathBuf {
         self.0.desk.join(name.to_string())
     }
 
     /// A recording begins; gives the path of its file.
-    pub fn begin(&self, name: &Name) -> PathBuf {
+    pub fn begin(&self, name: &RecordingName) -> PathBuf {
         lock(&self.0.live).insert(name.clone());
         self.path(name)
     }
 
     /// Nothing more is written to a recording.
-    pub fn end(&self, name: &Name) {
+    pub fn end(&self, name: &RecordingName) {
         lock(&self.0.live).remove(name);
         self.0.finished.notify_one();
     }
@@ -164,7 +164,7 @@ impl Shelf {
     ///
     /// # Errors
     /// When the place or the disk cannot be read.
-    pub async fn get(&self, name: &Name) -> Result<Option<Bytes>, PlaceError> {
+    pub async fn get(&self, name: &RecordingName) -> Result<Option<Bytes>, PlaceError> {
         if let Some(file) = self.placed(name).await? {
             return Ok(Some(file));
         }
@@ -177,7 +177,7 @@ impl Shelf {
         }
     }
 
-    async fn placed(&self, name: &Name) -> Result<Option<Bytes>, PlaceError> {
+    async fn placed(&self, name: &RecordingName) -> Result<Option<Bytes>, PlaceError> {
         match self.0.place.get(&name.to_string()).await {
             Err(PlaceError::Missing) => Ok(None),
             file => file.map(Some),
@@ -206,7 +206,7 @@ impl Shelf {
     }
 
     /// Returns whether the place has exactly this file now, be it from an earlier attempt.
-    async fn upload(&self, name: &Name, file: Bytes) -> Result<bool, PlaceError> {
+    async fn upload(&self, name: &RecordingName, file: Bytes) -> Result<bool, PlaceError> {
         let stored = self.0.place.put_new(&name.to_string(), file.clone()).await?;
         Ok(stored || self.placed(name).await? == Some(file))
     }
@@ -230,14 +230,14 @@ impl Shelf {
 }
 
 /// The recordings on a node's desk.
-fn names_in(desk: &Path) -> std::io::Result<Vec<Name>> {
+fn names_in(desk: &Path) -> std::io::Result<Vec<RecordingName>> {
     let mut names = Vec::new();
     for folder in std::fs::read_dir(desk)? {
         let folder = folder?;
         let Ok(company_id) = folder.file_name().to_string_lossy().parse::<CompanyId>() else { continue };
         for file in std::fs::read_dir(folder.path())? {
             let text = file?.file_name().to_string_lossy().into_owned();
-            names.push(Name { company_id: company_id.clone(), text });
+            names.push(RecordingName { company_id: company_id.clone(), text });
         }
     }
     Ok(names)
@@ -299,11 +299,12 @@ mod tests {
     #[tokio::test]
     async fn a_finished_recording_is_moved_once_and_found_wherever_it_is() {
         let dir = tempfile::tempdir().unwrap();
-        let shelf = Shelf::open(&RecordingsConfig::default(), dir.path()).unwrap();
+        let shelf = RecordingStore::open(&RecordingsConfig::default(), dir.path()).unwrap();
         let company_id: CompanyId = "cmp_acme".parse().unwrap();
         // Both came on 30 July 2016, the first example of the ULID specification.
-        let names = [1, 2]
-            .map(|number| Name::new(&company_id, &"ctc_01aryz6s41tsv4rrffq69g5fav".parse().unwrap(), number));
+        let names = [1, 2].map(|number| {
+            RecordingName::new(&company_id, &"ctc_01aryz6s41tsv4rrffq69g5fav".parse().unwrap(), number)
+        });
         for name in &names {
             let path = shelf.begin(name);
             std::fs::create_dir_all(path.parent().unwrap()).unwrap();
@@ -332,11 +333,15 @@ mod tests {
         assert!(config("/srv").check().unwrap_err().starts_with("place: `/srv`: expected a folder"));
     }
 
-    fn first_recording() -> Name {
-        Name::new(&"cmp_acme".parse().unwrap(), &"ctc_01aryz6s41tsv4rrffq69g5fav".parse().unwrap(), 1)
+    fn first_recording() -> RecordingName {
+        RecordingName::new(
+            &"cmp_acme".parse().unwrap(),
+            &"ctc_01aryz6s41tsv4rrffq69g5fav".parse().unwrap(),
+            1,
+        )
     }
 
-    fn record(shelf: &Shelf, name: &Name, audio: &str) -> PathBuf {
+    fn record(shelf: &RecordingStore, name: &RecordingName, audio: &str) -> PathBuf {
         let path = shelf.begin(name);
         std::fs::create_dir_all(path.parent().unwrap()).unwrap();
         std::fs::write(&path, audio).unwrap();
@@ -346,7 +351,7 @@ mod tests {
     #[test]
     fn a_recording_that_begins_while_others_are_put_away_stays_on_the_disk() {
         let dir = tempfile::tempdir().unwrap();
-        let shelf = Shelf::open(&RecordingsConfig::default(), dir.path()).unwrap();
+        let shelf = RecordingStore::open(&RecordingsConfig::default(), dir.path()).unwrap();
         // The only thread for the disk is busy, so the listing waits until the recording has begun.
         let runtime = tokio::runtime::Builder::new_current_thread().max_blocking_threads(1).build().unwrap();
         let (go_on, wait) = std::sync::mpsc::channel::<()>();
@@ -365,7 +370,7 @@ mod tests {
     async fn the_local_file_is_deleted_only_when_the_place_has_the_same_bytes() {
         let dir = tempfile::tempdir().unwrap();
         let (shelf, name) =
-            (Shelf::open(&RecordingsConfig::default(), dir.path()).unwrap(), first_recording());
+            (RecordingStore::open(&RecordingsConfig::default(), dir.path()).unwrap(), first_recording());
         for (audio, moved) in [("half", true), ("half", true), ("half and the rest", false)] {
             let path = record(&shelf, &name, audio);
             shelf.end(&name);

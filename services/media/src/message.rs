@@ -1,6 +1,6 @@
 //! The messages that a contact's task receives, and which part of the node sends each.
 //!
-//! Each contact has an inbox of [`Letter`]s. The task that owns the contact reads them one after the other, so
+//! Each contact has an inbox of [`CallMessage`]s. The task that owns the contact reads them one after the other, so
 //! nothing else changes the contact.
 
 use std::fmt;
@@ -19,13 +19,13 @@ use crate::sip::stack::{ServerSignal, ServerTransaction};
 pub(crate) const INBOX_LEN_MAX: usize = 256;
 
 /// A message to a contact's task.
-pub(crate) enum Letter {
+pub(crate) enum CallMessage {
     /// A party sent a request inside its dialog.
     Request(ServerTransaction),
     /// The caller's INVITE was cancelled, or our answer to it was acknowledged, or never was.
     Invite(ServerSignal),
     /// A phone that media calls rang, answered or refused.
-    Phone { called: Called, signal: PhoneSignal, at: Timestamp },
+    Phone { called: CalledPhone, signal: PhoneSignal, at: Timestamp },
     /// The media plane has played a prompt, or stopped it.
     Played { played_ms: Millis },
     /// The caller pressed a key.
@@ -42,9 +42,9 @@ pub(crate) enum Letter {
     Leave { visit: u32, reason: FlowOutReason, to: NextDestination, reply: oneshot::Sender<()> },
     /// An agent at its desk, or the program that opened the contact, does something to it. Answered once the facts of
     /// that are durable.
-    Desk { deed: Deed, reply: oneshot::Sender<Result<(), NotDone>> },
+    Desk { deed: ContactAction, reply: oneshot::Sender<Result<(), NotDone>> },
     /// An agent does something with the caller it talks to. Answered once the facts of that are durable.
-    Handling { agent_id: AgentId, handling: Handling, reply: oneshot::Sender<Result<(), NotDone>> },
+    Handling { agent_id: AgentId, handling: CallControl, reply: oneshot::Sender<Result<(), NotDone>> },
     /// A supervisor listens, or is heard by others than before. Answered once the phone rings, or the change is in the log.
     Listen { agent_id: AgentId, heard_by: MonitorMode, reply: oneshot::Sender<Result<(), NotDone>> },
     /// A supervisor takes the caller over from its agent. Answered once the facts of that are durable.
@@ -92,7 +92,7 @@ pub(crate) enum OfferReply {
 
 /// The phone that media calls.
 #[derive(Clone)]
-pub(crate) enum Called {
+pub(crate) enum CalledPhone {
     /// The phone of the agent that this offer is for.
     Agent(OfferId),
     /// An external number, on this leg.
@@ -101,7 +101,7 @@ pub(crate) enum Called {
     Side(LegId),
 }
 
-impl fmt::Display for Called {
+impl fmt::Display for CalledPhone {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             Self::Agent(offer_id) => offer_id.fmt(f),
@@ -130,7 +130,7 @@ pub(crate) enum PhoneSignal {
 
 /// An action of an agent or an API client on a digital contact.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub(crate) enum Deed {
+pub(crate) enum ContactAction {
     /// This agent takes the contact.
     Take(AgentId),
     /// This agent refuses the contact.
@@ -145,7 +145,7 @@ pub(crate) enum Deed {
 
 /// An agent's call control command, such as a transfer or a consultation.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub(crate) enum Handling {
+pub(crate) enum CallControl {
     /// Transfers the caller. `note` is for the next agent.
     Transfer { target: Target, note: String },
     /// Calls another person while the caller waits.
@@ -160,16 +160,20 @@ pub(crate) enum Handling {
     Record(RecordingWish),
 }
 
-impl Handling {
+impl CallControl {
     /// Does this to a contact. `None` when the contact is over.
-    pub async fn to(self, agent_id: AgentId, contact: &mpsc::Sender<Letter>) -> Option<Result<(), NotDone>> {
+    pub async fn to(
+        self,
+        agent_id: AgentId,
+        contact: &mpsc::Sender<CallMessage>,
+    ) -> Option<Result<(), NotDone>> {
         let (reply, answer) = oneshot::channel();
-        contact.send(Letter::Handling { agent_id, handling: self, reply }).await.ok()?;
+        contact.send(CallMessage::Handling { agent_id, handling: self, reply }).await.ok()?;
         answer.await.ok()
     }
 }
 
-/// Why a contact refuses a [`Deed`] or a [`Handling`].
+/// Why a contact refuses a [`ContactAction`] or a [`CallControl`].
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum NotDone {
     /// The contact is not offered to this agent, and the agent does not have it.
@@ -196,11 +200,11 @@ impl NotDone {
     }
 }
 
-impl Deed {
+impl ContactAction {
     /// Does this to a contact. `None` when the contact is over.
-    pub async fn to(self, contact: &mpsc::Sender<Letter>) -> Option<Result<(), NotDone>> {
+    pub async fn to(self, contact: &mpsc::Sender<CallMessage>) -> Option<Result<(), NotDone>> {
         let (reply, answer) = oneshot::channel();
-        contact.send(Letter::Desk { deed: self, reply }).await.ok()?;
+        contact.send(CallMessage::Desk { deed: self, reply }).await.ok()?;
         answer.await.ok()
     }
 }

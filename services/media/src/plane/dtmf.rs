@@ -25,7 +25,7 @@ const APART_MIN: Duration = Duration::from_millis(40);
 
 /// Detects DTMF digits by tracking the latest packets of a key press.
 #[derive(Debug, Default)]
-pub(super) struct Keys(Option<Run>);
+pub(super) struct DtmfDetector(Option<Run>);
 
 #[derive(Debug)]
 struct Run {
@@ -37,7 +37,7 @@ struct Run {
     told_at: Instant,
 }
 
-impl Keys {
+impl DtmfDetector {
     /// Reads a telephone-event. Returns the key if this is the first packet of its press.
     pub(super) fn hear(&mut self, now: Instant, header: &Header, payload: &[u8]) -> Option<Key> {
         let [event, flags, high, low, ..] = *payload else { return None };
@@ -67,14 +67,14 @@ impl Keys {
 
 /// Reads an agent's feature codes from the DTMF digits of its leg.
 #[derive(Debug, Default)]
-pub(super) struct Commands {
+pub(super) struct FeatureKeyReader {
     keys: FeatureKeys,
     pressed_at: Option<Instant>,
     /// Whether the latest press belongs to a command. None of its packets is relayed then.
     pub(super) kept: bool,
 }
 
-impl Commands {
+impl FeatureKeyReader {
     /// Takes a press. Returns the command that it completes.
     pub(super) fn press(&mut self, now: Instant, key: Key) -> Option<KeyCommand> {
         let pause = now.saturating_duration_since(self.pressed_at.replace(now).unwrap_or(now));
@@ -96,7 +96,7 @@ mod tests {
 
     /// The keys that are reported when one packet comes every 20 ms.
     fn told(packets: &[Packet]) -> String {
-        let (mut keys, mut now, mut told) = (Keys::default(), Instant::now(), String::new());
+        let (mut keys, mut now, mut told) = (DtmfDetector::default(), Instant::now(), String::new());
         for (marker, timestamp, event, end, duration) in packets {
             let header =
                 Header { marker: *marker, payload_type: 101, sequence: 0, timestamp: *timestamp, ssrc: 1 };
@@ -156,7 +156,7 @@ mod tests {
 
     #[test]
     fn a_stream_that_begins_anew_is_heard_wherever_its_time_begins() {
-        let mut keys = Keys::default();
+        let mut keys = DtmfDetector::default();
         let begun = Instant::now();
         let told =
             [(1, 70_000, 0), (2, 1_000, 100), (2, 1_000, 120), (3, 1_000, 200)].map(|(ssrc, at, ms)| {
@@ -170,7 +170,7 @@ mod tests {
     fn what_is_no_key_or_comes_faster_than_anybody_presses_is_not_told() {
         assert_eq!(told(&press(16, 1_000)), "");
         let header = Header { marker: true, payload_type: 101, sequence: 0, timestamp: 0, ssrc: 1 };
-        assert_eq!(Keys::default().hear(Instant::now(), &header, &[1, 0]), None);
+        assert_eq!(DtmfDetector::default().hear(Instant::now(), &header, &[1, 0]), None);
         // One key every 20 ms: at most every second one is reported.
         let flood: Vec<Packet> = (0..100).map(|n| (true, n * 160, (n % 10) as u8, true, 160)).collect();
         assert!(told(&flood).len() <= 51, "{}", told(&flood));

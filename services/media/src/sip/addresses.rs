@@ -12,7 +12,7 @@ use super::peer::{Peer, Transport};
 const ATTEMPT_COUNT_MAX: usize = 32;
 
 /// One of the node's addresses.
-pub(super) struct Home {
+pub(super) struct LocalAddress {
     pub udp: Arc<UdpSocket>,
     pub local: SocketAddr,
     /// The address that peers are told.
@@ -20,12 +20,12 @@ pub(super) struct Home {
 }
 
 /// The node's addresses, the main one first. Not empty.
-pub(super) struct Homes {
-    all: Vec<Home>,
+pub(super) struct LocalAddresses {
+    all: Vec<LocalAddress>,
     tls_port: Option<u16>,
 }
 
-impl Homes {
+impl LocalAddresses {
     /// `advertised` is for the main address.
     pub fn new(
         udp: Vec<UdpSocket>,
@@ -37,17 +37,17 @@ impl Homes {
             let local = udp.local_addr()?;
             let told = advertised.take().unwrap_or(local);
             let port = if told.port() == 0 { local.port() } else { told.port() };
-            Ok(Home { udp: Arc::new(udp), local, advertised: SocketAddr::new(told.ip(), port) })
+            Ok(LocalAddress { udp: Arc::new(udp), local, advertised: SocketAddr::new(told.ip(), port) })
         };
         let all = udp.into_iter().map(home).collect::<io::Result<_>>()?;
         Ok(Self { all, tls_port })
     }
 
-    pub fn all(&self) -> &[Home] {
+    pub fn all(&self) -> &[LocalAddress] {
         &self.all
     }
 
-    pub fn main(&self) -> &Home {
+    pub fn main(&self) -> &LocalAddress {
         &self.all[0]
     }
 
@@ -56,7 +56,7 @@ impl Homes {
     }
 
     /// The address from which the node talks to `ip`.
-    pub fn near(&self, ip: IpAddr) -> &Home {
+    pub fn near(&self, ip: IpAddr) -> &LocalAddress {
         self.all.iter().find(|home| home.local.is_ipv4() == ip.is_ipv4()).unwrap_or_else(|| self.main())
     }
 

@@ -16,7 +16,7 @@ use ring::aead::{AES_256_GCM, Aad, LessSafeKey, MAX_TAG_LEN, NONCE_LEN, Nonce, U
 use ring::hkdf::{HKDF_SHA256, Prk, Salt};
 use sha2::{Digest as _, Sha256};
 
-use super::shelf::Name;
+use super::store::RecordingName;
 use crate::wire::wav;
 
 const MAGIC: &[u8; 8] = b"TRKREC01";
@@ -71,7 +71,7 @@ impl MasterKey {
     }
 
     /// The key of one recording.
-    pub fn of(&self, name: &Name) -> Key {
+    pub fn of(&self, name: &RecordingName) -> Key {
         let company = Salt::new(HKDF_SHA256, name.company_id.as_str().as_bytes()).extract(&self.0);
         Key { company, name: name.to_string() }
     }
@@ -95,13 +95,13 @@ fn nonce(part: u64) -> Nonce {
 }
 
 /// A recording that is being written.
-pub(super) struct Sealed {
+pub(super) struct EncryptingWriter {
     file: File,
     key: LessSafeKey,
     part: u64,
 }
 
-impl Sealed {
+impl EncryptingWriter {
     /// Makes the file.
     pub fn create(path: &Path, key: &Key) -> io::Result<Self> {
         let mut salt = [0; SALT_LEN];
@@ -134,14 +134,14 @@ fn head(last: bool, length: usize) -> [u8; HEAD_LEN] {
 }
 
 /// A recording that is read.
-pub(super) struct Opened<'a> {
+pub(super) struct DecryptingReader<'a> {
     key: LessSafeKey,
     parts: std::vec::IntoIter<(u64, [u8; HEAD_LEN], &'a [u8])>,
     /// The length of its audio.
     byte_count: usize,
 }
 
-impl<'a> Opened<'a> {
+impl<'a> DecryptingReader<'a> {
     /// Reads the form of a file. `None` when it is no recording.
     pub fn new(file: &'a [u8], key: &Key) -> Option<Self> {
         let rest = file.strip_prefix(MAGIC)?;
@@ -194,12 +194,12 @@ pub(super) fn read(path: &Path) -> io::Result<Vec<u8>> {
 mod tests {
     use super::*;
 
-    fn name(company: &str, number: u32) -> Name {
-        Name::new(&company.parse().unwrap(), &"ctc_1".parse().unwrap(), number)
+    fn name(company: &str, number: u32) -> RecordingName {
+        RecordingName::new(&company.parse().unwrap(), &"ctc_1".parse().unwrap(), number)
     }
 
     fn audio(file: &[u8], key: &Key) -> Result<Vec<u8>, ()> {
-        let mut opened = Opened::new(file, key).ok_or(())?;
+        let mut opened = DecryptingReader::new(file, key).ok_or(())?;
         let mut audio = opened.header();
         while let Some(part) = opened.next_part() {
             audio.extend(part.map_err(drop)?);
@@ -213,14 +213,14 @@ mod tests {
         let master = MasterKey::read_or_make(&dir.path().join("key")).unwrap();
         let again = MasterKey::read_or_make(&dir.path().join("key")).unwrap();
         let (path, key) = (dir.path().join("a/recording"), master.of(&name("cmp_acme", 1)));
-        let mut file = Sealed::create(&path, &key).unwrap();
+        let mut file = EncryptingWriter::create(&path, &key).unwrap();
         file.write(&[1; 1_000], false).unwrap();
         file.write(&[2; 500], true).unwrap();
         let written = read(&path).unwrap();
         let heard = audio(&written, &again.of(&name("cmp_acme", 1))).unwrap();
         let expected = [&wav::ulaw_stereo_header(1_500)[..], &[1; 1_000], &[2; 500]].concat();
         assert_eq!(heard, expected);
-        assert_eq!(Opened::new(&written, &key).unwrap().file_len(), expected.len());
+        assert_eq!(DecryptingReader::new(&written, &key).unwrap().file_len(), expected.len());
         assert!(!written.windows(50).any(|it| it == [1; 50]), "nothing is readable");
 
         for other in [name("cmp_bolt", 1), name("cmp_acme", 2)] {

@@ -37,7 +37,7 @@ impl Audience {
 }
 
 /// Mixes the audio of the legs in a conference.
-pub(super) struct Room {
+pub(super) struct Mixer {
     members: Vec<Member>,
     /// When the next packets are due.
     pub next_at: Instant,
@@ -51,7 +51,7 @@ struct Member {
     heard: bool,
 }
 
-impl Room {
+impl Mixer {
     pub fn new(now: Instant, legs: impl IntoIterator<Item = (u64, Audience)>) -> Self {
         let member = |(leg, audience)| Member { leg, audience, said: VecDeque::new(), heard: false };
         Self { members: legs.into_iter().map(member).collect(), next_at: now }
@@ -113,7 +113,7 @@ mod tests {
     #[test]
     fn each_hears_the_others_and_not_itself() {
         let now = Instant::now();
-        let mut room = Room::new(now, [1, 2, 3].map(|leg| (leg, Audience::All)));
+        let mut room = Mixer::new(now, [1, 2, 3].map(|leg| (leg, Audience::All)));
         let codec = Codec::Pcma;
         let level = |sample: i16| codec.decode(codec.encode(sample));
         let said = [(1, 1_000), (2, 200), (3, -4_000)];
@@ -139,7 +139,7 @@ mod tests {
             (Audience::One(agent), [anna, caller + vera, caller + anna]),
             (Audience::All, [anna + vera, caller + vera, caller + anna]),
         ] {
-            let mut room = Room::new(now, [(1, Audience::All), (2, Audience::All), (3, audience)]);
+            let mut room = Mixer::new(now, [(1, Audience::All), (2, Audience::All), (3, audience)]);
             for (leg, sample) in [(1, 1_000), (2, 200), (3, -4_000)] {
                 (0..2).for_each(|_| room.take(leg, Codec::Pcmu, &[Codec::Pcmu.encode(sample); FRAME_LEN]));
             }
@@ -151,7 +151,7 @@ mod tests {
     #[test]
     fn who_says_nothing_is_silent_and_who_says_too_much_does_not_fall_behind() {
         let now = Instant::now();
-        let mut room = Room::new(now, [1, 2].map(|leg| (leg, Audience::All)));
+        let mut room = Mixer::new(now, [1, 2].map(|leg| (leg, Audience::All)));
         assert_eq!(room.mix(now)[0].1, [0; FRAME_LEN]);
         for nth in 0..20_i16 {
             room.take(2, Codec::Pcmu, &[Codec::Pcmu.encode(nth * 1_000); FRAME_LEN]);

@@ -34,7 +34,7 @@ type Https = Client<HttpsConnector<HttpConnector<Resolver>>, Full<Bytes>>;
 
 /// The request of a CRM lookup.
 #[derive(Debug, Serialize)]
-pub(crate) struct Asked {
+pub(crate) struct LookupRequest {
     pub contact_id: String,
     pub company_id: String,
     /// Absent when the caller withholds its number.
@@ -47,7 +47,7 @@ pub(crate) struct Asked {
 /// The response of a CRM lookup. Other keys are ignored.
 #[derive(Debug, Default, Deserialize)]
 #[serde(default)]
-struct Answered {
+struct LookupResponse {
     answer: String,
     note: String,
     language: String,
@@ -55,13 +55,13 @@ struct Answered {
 }
 
 /// The HTTP client for CRM lookups in companies' systems.
-pub(crate) struct Customers {
+pub(crate) struct CrmLookup {
     client: OnceLock<Result<Https, String>>,
     allowed: Arc<[Network]>,
     token_dir: PathBuf,
 }
 
-impl Customers {
+impl CrmLookup {
     /// `allowed` are networks without public addresses that may be asked.
     pub fn new(allowed: Vec<Network>, token_dir: PathBuf) -> Self {
         Self { client: OnceLock::new(), allowed: allowed.into(), token_dir }
@@ -71,7 +71,7 @@ impl Customers {
     ///
     /// # Errors
     /// Why nothing is known about the caller, as a sentence.
-    pub async fn ask(&self, url: &str, wait_ms: Millis, asked: &Asked) -> Result<Customer, String> {
+    pub async fn ask(&self, url: &str, wait_ms: Millis, asked: &LookupRequest) -> Result<Customer, String> {
         let wait = Duration::from_millis(u64::try_from(wait_ms.0).unwrap_or(0));
         match tokio::time::timeout(wait, self.send(url, asked)).await {
             Ok(answer) => answer,
@@ -79,7 +79,7 @@ impl Customers {
         }
     }
 
-    async fn send(&self, url: &str, asked: &Asked) -> Result<Customer, String> {
+    async fn send(&self, url: &str, asked: &LookupRequest) -> Result<Customer, String> {
         let client = self.client.get_or_init(|| client(Arc::clone(&self.allowed))).as_ref()?;
         let uri: Uri = url.parse().map_err(|error| format!("the address cannot be read: {error}"))?;
         let host = uri.host().unwrap_or_default().to_owned();
@@ -124,7 +124,7 @@ impl Customers {
 }
 
 fn read(body: &[u8]) -> Result<Customer, String> {
-    let Answered { answer, note, language, priority } =
+    let LookupResponse { answer, note, language, priority } =
         serde_json::from_slice(body).map_err(|error| format!("the answer cannot be read: {error}"))?;
     let word = |text: &str, len_max: usize| {
         text.len() <= len_max && text.bytes().all(|b| b.is_ascii_alphanumeric() || b == b'-' || b == b'_')
@@ -166,8 +166,8 @@ mod tests {
 
     use super::*;
 
-    fn asked() -> Asked {
-        Asked {
+    fn asked() -> LookupRequest {
+        LookupRequest {
             contact_id: "ctc_1".to_owned(),
             company_id: "cmp_acme".to_owned(),
             caller: Some("+4930111111".to_owned()),
@@ -202,8 +202,8 @@ mod tests {
         (format!("http://{address}/callers"), requests)
     }
 
-    fn customers(allowed: &[&str], token_dir: PathBuf) -> Customers {
-        Customers::new(allowed.iter().map(|it| Network::parse(it).unwrap()).collect(), token_dir)
+    fn customers(allowed: &[&str], token_dir: PathBuf) -> CrmLookup {
+        CrmLookup::new(allowed.iter().map(|it| Network::parse(it).unwrap()).collect(), token_dir)
     }
 
     #[tokio::test]

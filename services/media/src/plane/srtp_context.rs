@@ -6,13 +6,13 @@ use crate::wire::sdes::Keys;
 use crate::wire::srtp::{Opener, Refusal, Sealer};
 
 /// A leg's SRTP keys, and the state of both streams under them.
-pub(super) struct Secrecy {
+pub(super) struct SrtpContext {
     keys: Keys,
     sealer: Sealer,
     opener: Opener,
 }
 
-impl Secrecy {
+impl SrtpContext {
     fn new(keys: Keys) -> Self {
         Self { keys, sealer: Sealer::new(&keys.ours), opener: Opener::new(&keys.theirs) }
     }

@@ -9,28 +9,28 @@ use std::collections::{BTreeMap, BTreeSet};
 use tokio::sync::mpsc;
 use trunkline_domain::vocabulary::{CompanyId, ContactId};
 
-use crate::letter::Letter;
+use crate::message::CallMessage;
 
 /// One part in this many stays free of a flood.
 const SPARED: usize = 8;
 
 /// The live contacts of a node.
 #[derive(Default)]
-pub(crate) struct Guests {
-    contacts: BTreeMap<ContactId, (mpsc::Sender<Letter>, Option<CompanyId>)>,
+pub(crate) struct ContactRegistry {
+    contacts: BTreeMap<ContactId, (mpsc::Sender<CallMessage>, Option<CompanyId>)>,
     /// How many contacts each company has. Has no entry for a company without contacts.
     companies: BTreeMap<CompanyId, usize>,
     /// Contacts without a caller on a line. They take none of the room.
     away: BTreeSet<ContactId>,
 }
 
-impl Guests {
+impl ContactRegistry {
     /// A contact begins. Returns whether it is new to this node.
     pub fn meet(
         &mut self,
         contact_id: ContactId,
         company_id: Option<CompanyId>,
-        contact: mpsc::Sender<Letter>,
+        contact: mpsc::Sender<CallMessage>,
     ) -> bool {
         let news = self.forget(&contact_id).is_none();
         if let Some(company_id) = company_id.clone() {
@@ -41,7 +41,7 @@ impl Guests {
     }
 
     /// A contact has ended.
-    pub fn forget(&mut self, contact_id: &ContactId) -> Option<mpsc::Sender<Letter>> {
+    pub fn forget(&mut self, contact_id: &ContactId) -> Option<mpsc::Sender<CallMessage>> {
         let (contact, company_id) = self.contacts.remove(contact_id)?;
         self.away.remove(contact_id);
         self.uncount(company_id);
@@ -68,11 +68,11 @@ impl Guests {
         }
     }
 
-    pub fn get(&self, contact_id: &ContactId) -> Option<&mpsc::Sender<Letter>> {
+    pub fn get(&self, contact_id: &ContactId) -> Option<&mpsc::Sender<CallMessage>> {
         self.contacts.get(contact_id).map(|(contact, _)| contact)
     }
 
-    pub fn all(&self) -> impl Iterator<Item = &mpsc::Sender<Letter>> {
+    pub fn all(&self) -> impl Iterator<Item = &mpsc::Sender<CallMessage>> {
         self.contacts.values().map(|(contact, _)| contact)
     }
 
@@ -105,9 +105,9 @@ mod tests {
 
     /// Companies call one after the other. Returns how many calls of each got in.
     fn let_in(most: usize, shared: bool, turns: &[(&str, usize)]) -> Vec<usize> {
-        let mut guests = Guests::default();
+        let mut guests = ContactRegistry::default();
         let mut count = 0;
-        let mut comes = |guests: &mut Guests, name: &str| {
+        let mut comes = |guests: &mut ContactRegistry, name: &str| {
             let company_id = CompanyId::from_name(name).unwrap();
             let room = guests.room_for(&company_id, most, shared);
             if room {
@@ -130,7 +130,7 @@ mod tests {
 
     #[test]
     fn who_has_gone_leaves_its_place() {
-        let mut guests = Guests::default();
+        let mut guests = ContactRegistry::default();
         let company_id = CompanyId::from_name("a").unwrap();
         let contact_id = ContactId::from_name("1").unwrap();
         guests.meet(contact_id.clone(), Some(company_id.clone()), mpsc::channel(1).0);
