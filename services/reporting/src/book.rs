@@ -16,9 +16,9 @@ use trunkline_proto::convert::WireFact;
 use trunkline_runtime::error_chain;
 use trunkline_runtime::event_log::FenceState;
 
-use crate::rows::{Folder, SheetRow, Story, WatermarkRow};
+use crate::rows::{SheetRow, StoredContact, Story, WatermarkRow};
 use crate::service::Desks;
-use crate::store::{Applied, Checkpoint, Kept, Past, Recalled, Store, StoreError, day_of};
+use crate::store::{Applied, Checkpoint, Recalled, RetentionDays, Store, StoreError, StoreSnapshot, day_of};
 
 /// A partition of a log.
 pub type Partition = (LogName, Cell);
@@ -50,7 +50,7 @@ pub struct Watermark {
 
 /// Everything in memory. Folds, watermarks and stories change together, under one lock, and are stored together.
 #[derive(Default)]
-pub struct Book {
+pub struct ReportState {
     /// The projections.
     pub reporting: Reporting,
     /// The contacts at agents' desks.
@@ -99,13 +99,13 @@ pub trait Folded: WireFact {
     /// Whether the fact may concern a contact that left memory, so that it has to come back.
     const RECALLS: bool = false;
     /// Takes one fact into account.
-    fn fold(book: &mut Book, event: &Recorded<Self>);
+    fn fold(book: &mut ReportState, event: &Recorded<Self>);
 }
 
 impl Folded for ContactFact {
     const RECALLS: bool = true;
 
-    fn fold(book: &mut Book, event: &Recorded<Self>) {
+    fn fold(book: &mut ReportState, event: &Recorded<Self>) {
         book.reporting.contacts.fold(event);
         if let ContactFact::ContactEnded { contact_id, .. } = &event.fact {
             book.ended.insert((event.meta.occurred_at, contact_id.clone()));
@@ -116,7 +116,7 @@ impl Folded for ContactFact {
 impl Folded for AgentFact {
     const RECALLS: bool = true;
 
-    fn fold(book: &mut Book, event: &Recorded<Self>) {
+    fn fold(book: &mut ReportState, event: &Recorded<Self>) {
         if let AgentFact::AgentSignedOut { agent_id, .. } = &event.fact {
             // It ends all work of the agent, and names no contact.
             book.changed.contacts.extend(book.reporting.agents.handlings.open_of(agent_id).cloned());
@@ -130,7 +130,7 @@ impl Folded for AgentFact {
 }
 
 impl Folded for DirectoryFact {
-    fn fold(book: &mut Book, event: &Recorded<Self>) {
+    fn fold(book: &mut ReportState, event: &Recorded<Self>) {
         book.reporting.definitions.fold(event);
         book.directory.fold(event);
         book.agent_numbers.take(&event.fact);
@@ -138,14 +138,14 @@ impl Folded for DirectoryFact {
 }
 
 impl Folded for RoutingFact {
-    fn fold(_: &mut Book, _: &Recorded<Self>) {}
+    fn fold(_: &mut ReportState, _: &Recorded<Self>) {}
 }
 
 impl Folded for BillingFact {
-    fn fold(_: &mut Book, _: &Recorded<Self>) {}
+    fn fold(_: &mut ReportState, _: &Recorded<Self>) {}
 }
 
-impl Book {
+impl ReportState {
     /// A book whose past is in `store`.
     pub fn new(store: Option<Store>) -> Self {
         Self { store, ..Self::default() }
@@ -233,7 +233,7 @@ impl Book {
     }
 
     /// Takes over what another book knows of the directory, whose log is otherwise folded from the start.
-    pub fn take_definitions(&mut self, other: &mut Book) {
+    pub fn take_definitions(&mut self, other: &mut ReportState) {
         self.directory = std::mem::take(&mut other.directory);
         self.agent_numbers = std::mem::take(&mut other.agent_numbers);
         self.reporting.definitions = std::mem::take(&mut other.reporting.definitions);
@@ -256,7 +256,7 @@ impl Book {
     }
 
     /// Puts a stored contact back that belongs into memory.
-    pub fn restore(&mut self, contact_id: &ContactId, folder: Folder) {
+    pub fn restore(&mut self, contact_id: &ContactId, folder: StoredContact) {
         if let Some(record) = folder.record {
             self.ended.extend(record.end.map(|end| (end.at, contact_id.clone())));
             self.reporting.contacts.restore(record);
@@ -281,14 +281,18 @@ impl Book {
     }
 
     /// What each company keeps of its contacts. A removed company keeps its last limits.
-    pub fn kept(&self, now: Timestamp) -> Vec<(CompanyId, Kept)> {
+    pub fn kept(&self, now: Timestamp) -> Vec<(CompanyId, RetentionDays)> {
         let since = |days: u32| (days > 0).then(|| day_of(now) - i32::try_from(days).unwrap_or(i32::MAX));
         let kept = |company: &Company| {
             let (callers_since, contacts_since) =
                 (since(company.personal_day_count), since(company.contact_day_count));
-            (company.company_id.clone(), Kept { callers_since, contacts_since })
+            (company.company_id.clone(), RetentionDays { callers_since, contacts_since })
         };
-        self.directory.last_companies(now).map(kept).filter(|(_, kept)| *kept != Kept::default()).collect()
+        self.directory
+            .last_companies(now)
+            .map(kept)
+            .filter(|(_, kept)| *kept != RetentionDays::default())
+            .collect()
     }
 
     /// Facts folded, of all logs.
@@ -308,8 +312,8 @@ impl Book {
     }
 
     /// Everything that is in memory of a contact.
-    pub fn folder(&self, contact_id: &ContactId) -> Folder {
-        Folder {
+    pub fn folder(&self, contact_id: &ContactId) -> StoredContact {
+        StoredContact {
             record: self.reporting.contacts.get(contact_id).cloned(),
             work: self.work_of(contact_id).clone(),
             story: self.stories.get(contact_id).cloned().unwrap_or_default(),
@@ -377,7 +381,7 @@ impl Book {
     /// Booked time that is not in `past`.
     pub fn unstored<'a>(
         &'a self,
-        past: Option<&Past>,
+        past: Option<&StoreSnapshot>,
     ) -> impl Iterator<Item = (&'a (Timestamp, AgentId), &'a Quarter)> + use<'a> {
         let stored = past.is_some_and(|it| it.checkpoint_number() >= self.checkpoint_number);
         let writing = self.writing.iter().filter(move |_| !stored);
@@ -391,7 +395,7 @@ impl Book {
     }
 
     /// Work that was over an hour ago for contacts that never came: another process reports them.
-    fn orphans(&self) -> Vec<(ContactId, Folder)> {
+    fn orphans(&self) -> Vec<(ContactId, StoredContact)> {
         let Reporting { contacts, agents, .. } = &self.reporting;
         let newest_at = agents.newest_at().unwrap_or_default();
         let orphan = |contact_id: &&ContactId| {
@@ -407,7 +411,7 @@ impl Book {
     ///
     /// # Errors
     /// When the store cannot be read.
-    pub fn whole(&self) -> Result<(Option<Past>, impl Iterator<Item = &ContactRecord>), StoreError> {
+    pub fn whole(&self) -> Result<(Option<StoreSnapshot>, impl Iterator<Item = &ContactRecord>), StoreError> {
         let past = self.store.as_ref().map(Store::past).transpose()?;
         let stored = past.as_ref().is_some_and(|it| it.checkpoint_number() >= self.checkpoint_number);
         let here = move |it: &&ContactRecord| !stored || !self.closing.contains(&it.contact_id);

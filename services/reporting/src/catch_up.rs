@@ -23,11 +23,11 @@ struct Shared {
     component: Component,
     /// Whether reports are answered from another book meanwhile, or from this one as it was a moment ago.
     beside: bool,
-    behind: Mutex<Behind>,
+    behind: Mutex<CatchUpProgress>,
     moved: Notify,
 }
 
-struct Behind {
+struct CatchUpProgress {
     /// Each with the time it has come to.
     partitions: BTreeMap<Partition, Timestamp>,
     /// Those that cannot be read now.
@@ -39,7 +39,7 @@ struct Behind {
     told: Instant,
 }
 
-impl Behind {
+impl CatchUpProgress {
     /// The share of the records that were read, in percent.
     fn percent(&self) -> u64 {
         let sum = |length: fn(&[u64; 3]) -> u64| self.ways.values().map(length).sum::<u64>();
@@ -68,7 +68,7 @@ impl CatchUp {
 
     fn begun(component: Component, partitions: impl IntoIterator<Item = Partition>, beside: bool) -> Self {
         let now = Instant::now();
-        let behind = Behind {
+        let behind = CatchUpProgress {
             partitions: partitions.into_iter().map(|it| (it, Timestamp(i64::MIN))).collect(),
             stopped: BTreeSet::new(),
             ways: BTreeMap::new(),
@@ -79,7 +79,7 @@ impl CatchUp {
         Self(Arc::new(Shared { component, beside, behind: Mutex::new(behind), moved: Notify::new() }))
     }
 
-    fn behind(&self) -> MutexGuard<'_, Behind> {
+    fn behind(&self) -> MutexGuard<'_, CatchUpProgress> {
         self.0.behind.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
@@ -94,7 +94,7 @@ impl CatchUp {
         self.until(|behind| behind.partitions.is_empty()).await;
     }
 
-    async fn until(&self, reached: impl Fn(&Behind) -> bool) {
+    async fn until(&self, reached: impl Fn(&CatchUpProgress) -> bool) {
         loop {
             let mut moved = std::pin::pin!(self.0.moved.notified());
             moved.as_mut().enable();
@@ -132,7 +132,9 @@ impl CatchUp {
             }
         }
         self.0.moved.notify_waiters();
-        let near = |behind: &Behind| behind.partitions.values().min().is_none_or(|it| at <= *it + AHEAD_MAX);
+        let near = |behind: &CatchUpProgress| {
+            behind.partitions.values().min().is_none_or(|it| at <= *it + AHEAD_MAX)
+        };
         self.until(near).await;
     }
 

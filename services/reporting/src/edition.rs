@@ -12,7 +12,7 @@ use trunkline_runtime::shutdown::Shutdown;
 use crate::catch_up::CatchUp;
 use crate::folds::{Folds, partitions};
 use crate::follow::SharedBook;
-use crate::keeper::Keeper;
+use crate::keeper::Checkpointer;
 use crate::store::{Store, StoreError};
 use crate::{ReportingConfig, ReportingError, rebuild};
 
@@ -32,7 +32,7 @@ pub(crate) struct Edition {
     /// Everything that answers has it. Its content is replaced together with the store.
     pub(crate) book: SharedBook,
     pub(crate) catch_up: CatchUp,
-    pub(crate) keeper: Keeper,
+    pub(crate) keeper: Checkpointer,
     pub(crate) folds: Option<Folds>,
 }
 
@@ -99,7 +99,7 @@ impl Edition {
 
 /// Puts the new store into the place of the old one. One that cannot be read is put aside, and the logs are folded from the begin.
 /// Blocks.
-fn take_place(path: &Path) -> Result<(Store, crate::book::Book), StoreError> {
+fn take_place(path: &Path) -> Result<(Store, crate::book::ReportState), StoreError> {
     let refused = |source| StoreError::File { path: path.to_owned(), source };
     std::fs::rename(rebuild::path_beside(path), path).map_err(refused)?;
     Store::open_or_quarantine(path)

@@ -14,7 +14,7 @@ use trunkline_runtime::facts::FactReader;
 use trunkline_runtime::telemetry::Telemetry;
 use trunkline_runtime::telemetry::names::{self, attribute, span};
 
-use crate::book::{Book, Folded};
+use crate::book::{Folded, ReportState};
 use crate::catch_up::CatchUp;
 
 /// The pause before a partition that could not be read is read again.
@@ -26,7 +26,7 @@ pub struct SharedBook(Arc<Shared>);
 
 #[derive(Default)]
 struct Shared {
-    book: Mutex<Book>,
+    book: Mutex<ReportState>,
     /// A fold waits for a checkpoint.
     wanted: Notify,
     /// A checkpoint was written, or could not be.
@@ -35,12 +35,12 @@ struct Shared {
 
 impl SharedBook {
     /// A book that others can use.
-    pub fn new(book: Book) -> Self {
+    pub fn new(book: ReportState) -> Self {
         Self(Arc::new(Shared { book: Mutex::new(book), ..Shared::default() }))
     }
 
     /// The book, alone. A panic while it was held has stopped the process's group of tasks already.
-    pub fn lock(&self) -> MutexGuard<'_, Book> {
+    pub fn lock(&self) -> MutexGuard<'_, ReportState> {
         self.0.book.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
@@ -143,7 +143,7 @@ async fn read<F: Folded + Traced>(
 /// What is traced of a fact that was folded as it came. A rebuild tells nothing again.
 pub trait Traced: LogFact {
     /// Traces what reporting did with the fact.
-    fn tell(_: &Telemetry, _: &Book, _: &Recorded<Self>) {}
+    fn tell(_: &Telemetry, _: &ReportState, _: &Recorded<Self>) {}
 }
 
 impl Traced for AgentFact {}
@@ -153,7 +153,7 @@ impl Traced for BillingFact {}
 
 impl Traced for ContactFact {
     /// A contact that ended is counted in the cells its visits began in.
-    fn tell(telemetry: &Telemetry, book: &Book, event: &Recorded<Self>) {
+    fn tell(telemetry: &Telemetry, book: &ReportState, event: &Recorded<Self>) {
         let ContactFact::ContactEnded { contact_id, .. } = &event.fact else { return };
         let visits = book.reporting.contacts.get(contact_id).map(|it| it.history.queues.as_slice());
         for visit in visits.unwrap_or_default() {

@@ -4,7 +4,7 @@ use std::path::Path;
 
 use trunkline_domain::reporting::ContactRecord;
 
-use crate::rows::Folder;
+use crate::rows::StoredContact;
 use crate::store::{Checkpoint, Store, StoreError};
 
 /// Contacts in one transaction.
@@ -20,7 +20,7 @@ pub fn write(data_dir: &Path, contacts: impl IntoIterator<Item = ContactRecord>)
     let mut contacts = contacts.into_iter().peekable();
     while let Some(record) = contacts.next() {
         let contact_id = record.contact_id.clone();
-        batch.closed.push((contact_id, Folder { record: Some(record), ..Folder::default() }));
+        batch.closed.push((contact_id, StoredContact { record: Some(record), ..StoredContact::default() }));
         count += 1;
         if batch.closed.len() == BATCH_LEN || contacts.peek().is_none() {
             store.apply(&batch)?;

@@ -17,13 +17,13 @@ const AGAIN_AFTER: Duration = Duration::from_secs(2);
 const FORGETS_EVERY: Duration = Duration::from_secs(600);
 
 /// Writes the store.
-pub(crate) struct Keeper {
+pub(crate) struct Checkpointer {
     store: Store,
     component: Component,
     clock: Clock,
 }
 
-impl Keeper {
+impl Checkpointer {
     pub(crate) fn new(store: Store, component: Component, clock: Clock) -> Self {
         component.ready();
         Self { store, component, clock }

@@ -33,16 +33,16 @@ use trunkline_runtime::grpc::ServeError;
 use trunkline_runtime::platform::Platform;
 use trunkline_runtime::shutdown::Shutdown;
 
-use crate::book::Book;
+use crate::book::ReportState;
 use crate::catch_up::CatchUp;
 pub use crate::config::ReportingConfig;
 use crate::edition::Edition;
 pub use crate::exports::ExportsConfig;
 use crate::folds::{Folds, partitions};
 use crate::follow::SharedBook;
-use crate::keeper::Keeper;
+use crate::keeper::Checkpointer;
 use crate::publisher::Revisions;
-use crate::service::Reports;
+use crate::service::ReportingApi;
 use crate::store::{Store, StoreError};
 
 /// Why reporting ended otherwise than asked.
@@ -118,15 +118,16 @@ pub async fn run(
     let catch_up = CatchUp::new(component.clone(), partitions);
     let folds = Folds::begin(&platform, &config, &shutdown, &book, &catch_up);
     copies::begin(&platform, &config, &shutdown, &book, &catch_up);
-    let keeper = Keeper::new(store, platform.health.component("reporting/store"), platform.clock.clone());
+    let keeper =
+        Checkpointer::new(store, platform.health.component("reporting/store"), platform.clock.clone());
 
     let address = listener.local_addr().map_err(ServeError::Listen)?.to_string();
     let figures = Arc::new(book.clone());
     publisher::begin(&platform, &config, &shutdown, &address, figures, &component, &published);
     let (log, clock) = (platform.log.clone(), platform.clock.clone());
     let awaited = anew.then(|| catch_up.clone());
-    let reports = Reports::new(book.clone(), log, clock, config.clone(), published, awaited);
-    let source = Arc::new(exports::Past::new(reports.clone(), book.clone(), platform.clock.clone()));
+    let reports = ReportingApi::new(book.clone(), log, clock, config.clone(), published, awaited);
+    let source = Arc::new(exports::ReportSource::new(reports.clone(), book.clone(), platform.clock.clone()));
     let exports = exports::start(&config.exports, source, &platform, component.clone(), &shutdown).await?;
     let routes = Routes::new(ReportingServiceServer::new(reports)).add_service(exports);
     let (process, folds) = (shutdown.clone(), Some(folds));
@@ -153,7 +154,11 @@ pub async fn run(
 
 /// The book as stored, if the logs have all that it was folded from. Otherwise they are not the logs it was folded
 /// from, and it begins anew.
-async fn up_to_date(log: &SharedLog, store: Store, book: Book) -> Result<(Store, Book), ReportingError> {
+async fn up_to_date(
+    log: &SharedLog,
+    store: Store,
+    book: ReportState,
+) -> Result<(Store, ReportState), ReportingError> {
     for ((name, cell), watermark) in &book.watermarks {
         let known = cell.0 < log.cell_count();
         let end = if known { log.end(*name, *cell).await? } else { None };

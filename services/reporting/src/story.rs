@@ -11,7 +11,7 @@ use trunkline_runtime::event_log::{LogError, ReadFrom, RecordStream, SharedLog};
 
 use crate::call_state::CallState;
 use crate::fact_lines::{arrange, name_parties};
-use crate::rows::{Chapter, Story};
+use crate::rows::{RecordRef, Story};
 
 /// Records read for one story, at most; a longer story is cut at the end.
 pub const CHAPTER_COUNT_MAX: usize = 2_000;
@@ -20,7 +20,7 @@ const READ_ON_MAX: u64 = 200;
 
 /// What the logs tell of a contact.
 #[derive(Debug, Default)]
-pub struct Told {
+pub struct ContactStory {
     /// Its facts, in order of time, then of the flow.
     pub lines: Vec<FactLine>,
     /// What agents wrote about it, in order of time.
@@ -38,14 +38,14 @@ pub struct Told {
 pub async fn tell(
     log: &SharedLog,
     contact_id: &ContactId,
-    chapters: impl IntoIterator<Item = (Chapter, Option<Position>)>,
-) -> Result<Told, LogError> {
+    chapters: impl IntoIterator<Item = (RecordRef, Option<Position>)>,
+) -> Result<ContactStory, LogError> {
     let chapters: Vec<_> = chapters.into_iter().take(CHAPTER_COUNT_MAX).collect();
     // To open a partition of a distant log takes longer than to read from it, so all are asked at once.
     let partitions =
         chapters.chunk_by(|((name, cell, _), _), ((next, other, _), _)| (name, cell) == (next, other));
     let records = try_join_all(partitions.map(|it| read(log, it))).await?;
-    let mut told = Told::default();
+    let mut told = ContactStory::default();
     for (chapter, event) in records.into_iter().flatten() {
         if contact_of(&event.fact) == Some(contact_id) {
             told.lines.push(line(chapter, &event));
@@ -63,11 +63,11 @@ pub async fn tell(
 ///
 /// # Errors
 /// As of [`tell`].
-pub async fn notes(log: &SharedLog, contact_id: &ContactId, story: Story) -> Result<Told, LogError> {
+pub async fn notes(log: &SharedLog, contact_id: &ContactId, story: Story) -> Result<ContactStory, LogError> {
     tell(log, contact_id, story.into_iter().filter(|((name, ..), _)| *name == LogName::Agents)).await
 }
 
-impl Told {
+impl ContactStory {
     fn learn(&mut self, event: &Recorded<AnyFact>) {
         match &event.fact {
             AnyFact::Contacts(fact) => self.call.fold(fact),
@@ -87,8 +87,8 @@ impl Told {
 /// Reads records of one partition, given in order, each with the one before it that counts.
 async fn read(
     log: &SharedLog,
-    chapters: &[(Chapter, Option<Position>)],
-) -> Result<Vec<(Chapter, Recorded<AnyFact>)>, LogError> {
+    chapters: &[(RecordRef, Option<Position>)],
+) -> Result<Vec<(RecordRef, Recorded<AnyFact>)>, LogError> {
     let mut events = Vec::new();
     let mut reading: Option<(Box<dyn RecordStream>, Position)> = None;
     for &(chapter @ (name, cell, position), before) in chapters {
@@ -142,7 +142,7 @@ fn name_of(fact: &AnyFact) -> &'static str {
     }
 }
 
-fn line((log, cell, position): Chapter, event: &Recorded<AnyFact>) -> FactLine {
+fn line((log, cell, position): RecordRef, event: &Recorded<AnyFact>) -> FactLine {
     let mut line = FactLine {
         event_id: event.meta.event_id.to_string(),
         log: log.as_str().to_owned(),

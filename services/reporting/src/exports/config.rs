@@ -6,7 +6,7 @@ use std::path::PathBuf;
 use serde::Deserialize;
 use trunkline_runtime::config::{Secret, within};
 
-use super::desk::Limits;
+use super::queue::Limits;
 use super::targets::Targets;
 
 /// Section `reporting.exports`.

@@ -13,12 +13,12 @@
 //! into a backup.
 
 mod config;
-mod desk;
+mod queue;
 mod record;
 mod runner;
 mod service;
-mod shelf;
 mod source;
+mod store;
 mod tables;
 mod targets;
 
@@ -30,10 +30,10 @@ use trunkline_runtime::platform::Platform;
 use trunkline_runtime::shutdown::Shutdown;
 
 pub use config::ExportsConfig;
-use desk::Desk;
-use service::Exports;
-pub(crate) use shelf::ShelfError;
-pub(crate) use source::{Past, Source};
+use queue::ExportQueue;
+use service::ExportApi;
+pub(crate) use source::{ReportSource, Source};
+pub(crate) use store::ShelfError;
 use targets::Targets;
 
 /// Takes up the exports that an earlier process left, and returns the service that answers for them. Files are written
@@ -44,13 +44,13 @@ pub(crate) async fn start(
     platform: &Platform,
     caught_up: Component,
     shutdown: &Shutdown,
-) -> Result<ExportServiceServer<Exports>, ShelfError> {
+) -> Result<ExportServiceServer<ExportApi>, ShelfError> {
     let targets = Arc::new(Targets::new(config).map_err(ShelfError::Settings)?);
     let (dir, limits) = (platform.data_dir.join("reporting").join("exports"), config.limits());
     let (clock, mint) = (platform.clock.clone(), platform.mint.clone());
-    let desk = tokio::task::spawn_blocking(move || Desk::open(&dir, limits, clock, mint)).await??;
+    let desk = tokio::task::spawn_blocking(move || ExportQueue::open(&dir, limits, clock, mint)).await??;
     let desk = Arc::new(desk);
     let run = runner::run(desk.clone(), source.clone(), targets.clone(), caught_up, shutdown.clone());
     shutdown.spawn("reporting/exports", run);
-    Ok(ExportServiceServer::new(Exports::new(desk, source, targets)))
+    Ok(ExportServiceServer::new(ExportApi::new(desk, source, targets)))
 }

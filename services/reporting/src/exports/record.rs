@@ -8,32 +8,33 @@ use trunkline_exports::{Attempts, Format, Frequency, Schedule};
 /// A table that can be exported.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
-pub(super) enum What {
+pub(super) enum ExportTable {
     Contacts,
     Intervals,
     Timesheets,
     Terms,
 }
 
-impl What {
-    pub(super) const ALL: [What; 4] = [What::Contacts, What::Intervals, What::Timesheets, What::Terms];
+impl ExportTable {
+    pub(super) const ALL: [ExportTable; 4] =
+        [ExportTable::Contacts, ExportTable::Intervals, ExportTable::Timesheets, ExportTable::Terms];
 
     /// Its word in requests and file names.
     pub(super) fn as_str(self) -> &'static str {
         match self {
-            What::Contacts => "contacts",
-            What::Intervals => "intervals",
-            What::Timesheets => "timesheets",
-            What::Terms => "terms",
+            ExportTable::Contacts => "contacts",
+            ExportTable::Intervals => "intervals",
+            ExportTable::Timesheets => "timesheets",
+            ExportTable::Terms => "terms",
         }
     }
 }
 
 /// What a file is to have. Checked when it was asked for.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-pub(super) struct Order {
+pub(super) struct ExportRequest {
     pub(super) company_id: String,
-    pub(super) what: What,
+    pub(super) what: ExportTable,
     /// As `Period::parse` reads it, never empty.
     pub(super) period: String,
     pub(super) time_zone: String,
@@ -41,7 +42,7 @@ pub(super) struct Order {
     pub(super) format: String,
 }
 
-impl Order {
+impl ExportRequest {
     pub(super) fn format(&self) -> Format {
         Format::parse(&self.format).unwrap_or(Format::Csv)
     }
@@ -69,7 +70,7 @@ pub(super) struct ExportRecord {
     /// The request that asked for it.
     #[serde(default)]
     pub(super) command_id: String,
-    pub(super) order: Order,
+    pub(super) order: ExportRequest,
     /// Days of its period.
     pub(super) day_count: u32,
     pub(super) created_at_ms: i64,
@@ -136,7 +137,7 @@ pub(super) struct ScheduleRecord {
     #[serde(default)]
     pub(super) command_id: String,
     pub(super) company_id: String,
-    pub(super) what: What,
+    pub(super) what: ExportTable,
     pub(super) every: String,
     /// Of the week or month; zero for a day.
     pub(super) on_day: u32,
@@ -185,8 +186,8 @@ impl ScheduleRecord {
 
     /// The files that one due time asks for, each with where it goes. Parquet goes into folders and buckets by days, which
     /// is how programs look for it there.
-    pub(super) fn orders(&self) -> Vec<(Order, Vec<Destination>)> {
-        let order = |period: &str| Order {
+    pub(super) fn orders(&self) -> Vec<(ExportRequest, Vec<Destination>)> {
+        let order = |period: &str| ExportRequest {
             company_id: self.company_id.clone(),
             what: self.what,
             period: period.to_owned(),
@@ -215,7 +216,7 @@ mod tests {
             schedule_id: "sch_a".to_owned(),
             command_id: String::new(),
             company_id: "cmp_aurora".to_owned(),
-            what: What::Contacts,
+            what: ExportTable::Contacts,
             every: "month".to_owned(),
             on_day: 1,
             at: "06:00".to_owned(),

@@ -14,8 +14,8 @@ use trunkline_runtime::error_chain;
 use trunkline_runtime::health::Component;
 use trunkline_runtime::shutdown::Shutdown;
 
-use super::desk::{Desk, Due, Progress};
-use super::record::{ExportRecord, Order, What};
+use super::queue::{Due, ExportQueue, Progress};
+use super::record::{ExportRecord, ExportRequest, ExportTable};
 use super::source::Source;
 use super::tables;
 use super::targets::Targets;
@@ -25,7 +25,7 @@ const AGAIN_AFTER: Duration = Duration::from_secs(1);
 
 /// Runs until shutdown. Files that are not whole by then are begun again at the next start.
 pub(super) async fn run(
-    desk: Arc<Desk>,
+    desk: Arc<ExportQueue>,
     source: Arc<dyn Source>,
     targets: Arc<Targets>,
     caught_up: Component,
@@ -61,7 +61,7 @@ pub(super) async fn run(
     while writers.join_next().await.is_some() {}
 }
 
-async fn due(desk: &Arc<Desk>) -> Option<Due> {
+async fn due(desk: &Arc<ExportQueue>) -> Option<Due> {
     let desk = desk.clone();
     match tokio::task::spawn_blocking(move || desk.due()).await {
         Ok(Ok(due)) => Some(due),
@@ -77,7 +77,7 @@ async fn due(desk: &Arc<Desk>) -> Option<Due> {
 }
 
 async fn write_one(
-    desk: Arc<Desk>,
+    desk: Arc<ExportQueue>,
     source: Arc<dyn Source>,
     record: ExportRecord,
     progress: Arc<Progress>,
@@ -109,7 +109,7 @@ async fn write_one(
     note(desk, move |desk| desk.written(&export_id, written)).await;
 }
 
-async fn deliver_one(desk: Arc<Desk>, targets: Arc<Targets>, record: ExportRecord, place: usize) {
+async fn deliver_one(desk: Arc<ExportQueue>, targets: Arc<Targets>, record: ExportRecord, place: usize) {
     let export_id = record.export_id.clone();
     let (path, _) = desk.places(&export_id);
     let outcome = targets.deliver(&record, place, &path).await;
@@ -124,8 +124,8 @@ async fn deliver_one(desk: Arc<Desk>, targets: Arc<Targets>, record: ExportRecor
 
 /// Takes something down. What the disk refuses is lost at a restart, and then done again.
 async fn note(
-    desk: Arc<Desk>,
-    what: impl FnOnce(&Desk) -> Result<(), super::shelf::ShelfError> + Send + 'static,
+    desk: Arc<ExportQueue>,
+    what: impl FnOnce(&ExportQueue) -> Result<(), super::store::ShelfError> + Send + 'static,
 ) {
     match tokio::task::spawn_blocking(move || what(&desk)).await {
         Ok(Ok(())) => {}
@@ -137,7 +137,7 @@ async fn note(
 /// Writes the rows of an order, day by day.
 fn write(
     source: &dyn Source,
-    order: &Order,
+    order: &ExportRequest,
     path: &Path,
     progress: &Progress,
     bytes_max: u64,
@@ -176,7 +176,7 @@ fn in_words(error: &WriteError) -> String {
 fn write_day(
     source: &dyn Source,
     company_id: &CompanyId,
-    what: What,
+    what: ExportTable,
     day: &StepSpan,
     file: &mut TableFile,
     progress: &Progress,
@@ -199,12 +199,12 @@ fn write_day(
     };
     let range = (day.from, day.to);
     let walked = match what {
-        What::Contacts => source.contacts(company_id, range, &mut |it| put(tables::contact(it))),
-        What::Intervals => source.intervals(company_id, range, &mut |it| put(tables::interval(it))),
-        What::Timesheets => {
+        ExportTable::Contacts => source.contacts(company_id, range, &mut |it| put(tables::contact(it))),
+        ExportTable::Intervals => source.intervals(company_id, range, &mut |it| put(tables::interval(it))),
+        ExportTable::Timesheets => {
             source.timesheets(company_id, range, &mut |it| put(tables::timesheet(&day.label, it)))
         }
-        What::Terms => source.terms(company_id, range, &mut |it| put(tables::term(&day.label, it))),
+        ExportTable::Terms => source.terms(company_id, range, &mut |it| put(tables::term(&day.label, it))),
     };
     walked.map_err(|error| error_chain(&*error))?;
     failed.map_or(Ok(()), Err)

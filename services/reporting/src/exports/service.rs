@@ -21,8 +21,8 @@ use trunkline_proto::reporting::v1::{
 use trunkline_runtime::error_chain;
 use trunkline_runtime::grpc::{RejectionKind, status_of};
 
-use super::desk::{Desk, Progress, Refusal};
-use super::record::{Destination, ExportRecord, Order, Outcome, ScheduleRecord, What};
+use super::queue::{ExportQueue, Progress, Refusal};
+use super::record::{Destination, ExportRecord, ExportRequest, ExportTable, Outcome, ScheduleRecord};
 use super::source::Source;
 use super::targets::Targets;
 
@@ -33,8 +33,8 @@ const PART_BYTES: usize = 256 * 1024;
 const PART_COUNT_MAX: usize = 2;
 
 /// Answers from the desk.
-pub struct Exports {
-    desk: Arc<Desk>,
+pub struct ExportApi {
+    desk: Arc<ExportQueue>,
     source: Arc<dyn Source>,
     targets: Arc<Targets>,
 }
@@ -43,8 +43,8 @@ fn invalid(reason: &'static str, message: impl Into<String>) -> Status {
     status_of(RejectionKind::InvalidArgument, reason, message.into())
 }
 
-impl Exports {
-    pub(super) fn new(desk: Arc<Desk>, source: Arc<dyn Source>, targets: Arc<Targets>) -> Self {
+impl ExportApi {
+    pub(super) fn new(desk: Arc<ExportQueue>, source: Arc<dyn Source>, targets: Arc<Targets>) -> Self {
         Self { desk, source, targets }
     }
 
@@ -58,10 +58,10 @@ impl Exports {
         Err(status_of(RejectionKind::NotFound, "UNKNOWN_COMPANY", "no such company"))
     }
 
-    fn what(word: &str) -> Result<What, Status> {
-        let what = What::ALL.into_iter().find(|it| it.as_str() == word);
+    fn what(word: &str) -> Result<ExportTable, Status> {
+        let what = ExportTable::ALL.into_iter().find(|it| it.as_str() == word);
         what.ok_or_else(|| {
-            let words = What::ALL.map(What::as_str).join(", ");
+            let words = ExportTable::ALL.map(ExportTable::as_str).join(", ");
             invalid("UNKNOWN_TABLE", format!("what: expected one of {words}"))
         })
     }
@@ -73,7 +73,7 @@ impl Exports {
     /// Runs what may wait for the disk.
     async fn ask<T: Send + 'static>(
         &self,
-        what: impl FnOnce(&Desk) -> Result<T, Refusal> + Send + 'static,
+        what: impl FnOnce(&ExportQueue) -> Result<T, Refusal> + Send + 'static,
     ) -> Result<T, Status> {
         let desk = self.desk.clone();
         match tokio::task::spawn_blocking(move || what(&desk)).await {
@@ -115,7 +115,7 @@ fn status(refusal: &Refusal) -> Status {
 }
 
 #[tonic::async_trait]
-impl ExportService for Exports {
+impl ExportService for ExportApi {
     type GetExportFileStream = Pin<Box<dyn Stream<Item = Result<GetExportFileResponse, Status>> + Send>>;
 
     async fn create_export(
@@ -130,7 +130,7 @@ impl ExportService for Exports {
         let period = Period::parse(&it.period, &time_zone, now)
             .and_then(|period| period.steps(Step::Day).map(|_| period.name))
             .map_err(|error| invalid("INVALID_PERIOD", error.to_string()))?;
-        let order = Order { company_id, what, period, time_zone, format };
+        let order = ExportRequest { company_id, what, period, time_zone, format };
         let record = self.ask(move |desk| desk.create(order, &it.command_id)).await?;
         Ok(Response::new(CreateExportResponse { export: Some(self.shown(&record, None)) }))
     }
@@ -281,7 +281,7 @@ fn send(
     }
 }
 
-impl Exports {
+impl ExportApi {
     fn shown(&self, it: &ExportRecord, progress: Option<&Progress>) -> Export {
         let (order, day_count) = (&it.order, it.day_count);
         let (state, row_count, written_day_count, error) = match (&it.outcome, progress) {

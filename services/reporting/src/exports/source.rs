@@ -16,12 +16,12 @@ use trunkline_proto::reporting::v1::{
 use trunkline_runtime::clock::Clock;
 
 use crate::follow::SharedBook;
-use crate::rows::Folder;
-use crate::service::{Reports, record_answer};
-use crate::store::Wanted;
+use crate::rows::StoredContact;
+use crate::service::{ReportingApi, record_answer};
+use crate::store::ContactFilter;
 
 /// Takes one row; breaks off when no further one is wanted.
-pub(crate) type Each<'a, T> = &'a mut dyn FnMut(&T) -> ControlFlow<()>;
+pub(crate) type RowSink<'a, T> = &'a mut dyn FnMut(&T) -> ControlFlow<()>;
 
 /// Why rows cannot be read.
 pub(crate) type SourceError = Box<dyn Error + Send + Sync>;
@@ -39,7 +39,7 @@ pub(crate) trait Source: Send + Sync + 'static {
         &self,
         company_id: &CompanyId,
         range: (Timestamp, Timestamp),
-        each: Each<'_, ContactRecord>,
+        each: RowSink<'_, ContactRecord>,
     ) -> Result<(), SourceError>;
 
     /// The interval cells that start, by start, then by queue.
@@ -47,7 +47,7 @@ pub(crate) trait Source: Send + Sync + 'static {
         &self,
         company_id: &CompanyId,
         range: (Timestamp, Timestamp),
-        each: Each<'_, IntervalCell>,
+        each: RowSink<'_, IntervalCell>,
     ) -> Result<(), SourceError>;
 
     /// What agents did for the company, by agent.
@@ -55,7 +55,7 @@ pub(crate) trait Source: Send + Sync + 'static {
         &self,
         company_id: &CompanyId,
         range: (Timestamp, Timestamp),
-        each: Each<'_, TimesheetLine>,
+        each: RowSink<'_, TimesheetLine>,
     ) -> Result<(), SourceError>;
 
     /// The agreed terms as they stood at the end.
@@ -63,14 +63,14 @@ pub(crate) trait Source: Send + Sync + 'static {
         &self,
         company_id: &CompanyId,
         range: (Timestamp, Timestamp),
-        each: Each<'_, TermState>,
+        each: RowSink<'_, TermState>,
     ) -> Result<(), SourceError>;
 }
 
 /// The reports of this process, without names of agents that the operator hides from companies. Small tables come as every client
 /// gets them, contacts from book and store.
-pub(crate) struct Past {
-    reports: Reports,
+pub(crate) struct ReportSource {
+    reports: ReportingApi,
     book: SharedBook,
     clock: Clock,
     runtime: Handle,
@@ -79,9 +79,9 @@ pub(crate) struct Past {
 /// So much time of intervals is asked for at once: they are limited in number.
 const INTERVALS_AT_ONCE: Millis = Millis::from_secs(3_600);
 
-impl Past {
+impl ReportSource {
     /// To be called on a runtime, which answers what it asks.
-    pub(crate) fn new(reports: Reports, book: SharedBook, clock: Clock) -> Self {
+    pub(crate) fn new(reports: ReportingApi, book: SharedBook, clock: Clock) -> Self {
         Self { reports, book, clock, runtime: Handle::current() }
     }
 
@@ -99,7 +99,7 @@ impl Past {
     }
 }
 
-impl Source for Past {
+impl Source for ReportSource {
     fn knows(&self, company_id: &CompanyId) -> bool {
         self.book.lock().reporting.definitions.thresholds.contains_key(company_id)
     }
@@ -114,9 +114,9 @@ impl Source for Past {
         &self,
         company_id: &CompanyId,
         (from, to): (Timestamp, Timestamp),
-        each: Each<'_, ContactRecord>,
+        each: RowSink<'_, ContactRecord>,
     ) -> Result<(), SourceError> {
-        let wanted = Wanted { from: Some(from), to: Some(to), ..Wanted::default() };
+        let wanted = ContactFilter { from: Some(from), to: Some(to), ..ContactFilter::default() };
         let (past, mut rows) = {
             let book = self.book.lock();
             let (past, records) = book.whole()?;
@@ -124,7 +124,7 @@ impl Source for Past {
             let ours = ours.filter(|it| (from..to).contains(&it.arrived_at));
             let rows =
                 ours.map(|it| ((it.arrived_at, it.contact_id.clone()), Some(book.folder(&it.contact_id))));
-            (past, rows.collect::<Vec<((Timestamp, ContactId), Option<Folder>)>>())
+            (past, rows.collect::<Vec<((Timestamp, ContactId), Option<StoredContact>)>>())
         };
         if let Some(past) = &past {
             let stored = past.contacts(company_id, &wanted, None, usize::MAX)?;
@@ -155,7 +155,7 @@ impl Source for Past {
         &self,
         company_id: &CompanyId,
         (mut from, to): (Timestamp, Timestamp),
-        each: Each<'_, IntervalCell>,
+        each: RowSink<'_, IntervalCell>,
     ) -> Result<(), SourceError> {
         while from < to {
             let until = to.min(from + INTERVALS_AT_ONCE);
@@ -174,7 +174,7 @@ impl Source for Past {
         &self,
         company_id: &CompanyId,
         (from, to): (Timestamp, Timestamp),
-        each: Each<'_, TimesheetLine>,
+        each: RowSink<'_, TimesheetLine>,
     ) -> Result<(), SourceError> {
         let request = ListTimesheetsRequest { from_ms: from.0, until_ms: to.0, ..Default::default() };
         let mut lines = self.answer(self.reports.list_timesheets(Request::new(request)))?.lines;
@@ -192,7 +192,7 @@ impl Source for Past {
         &self,
         company_id: &CompanyId,
         (_, to): (Timestamp, Timestamp),
-        each: Each<'_, TermState>,
+        each: RowSink<'_, TermState>,
     ) -> Result<(), SourceError> {
         let request =
             ListTermsRequest { company_id: company_id.to_string(), at_ms: to.0 - 1, period: String::new() };

@@ -5,7 +5,7 @@ use jiff::tz::TimeZone;
 use trunkline_exports::{Column, Kind, Table, Value};
 use trunkline_proto::reporting::v1::{ContactRecord, IntervalCell, TermState, TermValue, TimesheetLine};
 
-use super::record::What;
+use super::record::ExportTable;
 
 const fn column(name: &'static str, kind: Kind) -> Column {
     Column::new(name, kind)
@@ -93,12 +93,12 @@ const TERMS: [Column; 12] = [
     column("verdict", Kind::Text),
 ];
 
-pub(super) fn table(what: What, time_zone: TimeZone) -> Table {
+pub(super) fn table(what: ExportTable, time_zone: TimeZone) -> Table {
     let columns = match what {
-        What::Contacts => CONTACTS.to_vec(),
-        What::Intervals => INTERVALS.to_vec(),
-        What::Timesheets => TIMESHEETS.to_vec(),
-        What::Terms => TERMS.to_vec(),
+        ExportTable::Contacts => CONTACTS.to_vec(),
+        ExportTable::Intervals => INTERVALS.to_vec(),
+        ExportTable::Timesheets => TIMESHEETS.to_vec(),
+        ExportTable::Terms => TERMS.to_vec(),
     };
     Table { name: what.as_str(), columns, time_zone }
 }
@@ -223,7 +223,7 @@ mod tests {
 
     /// Writes one row, and returns it under its columns.
     #[track_caller]
-    fn check(what: What, row: Vec<Value>, expected: [&str; 2]) {
+    fn check(what: ExportTable, row: Vec<Value>, expected: [&str; 2]) {
         let file = tempfile::NamedTempFile::new().unwrap();
         let mut table = TableFile::create(file.path(), Format::Csv, table(what, TimeZone::UTC)).unwrap();
         table.write(&row).unwrap();
@@ -243,7 +243,7 @@ mod tests {
             ..TimesheetLine::default()
         };
         check(
-            What::Timesheets,
+            ExportTable::Timesheets,
             timesheet("2026-12-24", &worked),
             [
                 "day,agent_id,activity,channel,duration_ms,contact_time_ms",
@@ -266,7 +266,7 @@ mod tests {
             ..TermState::default()
         };
         check(
-            What::Terms,
+            ExportTable::Terms,
             term("2026-12-24", &kept),
             [
                 "day,term,metric,version,period,agreed_share,agreed_time_ms,day_share,day_time_ms,period_share,period_time_ms,verdict",

@@ -10,9 +10,9 @@
 //!
 //! An owner also measures every period that was published under earlier counting rules, a few in each round.
 
-mod news;
 mod revisions;
 mod source;
+mod tail;
 mod terms;
 #[cfg(test)]
 mod tests;
@@ -38,11 +38,11 @@ use trunkline_runtime::host::owner::{ColdStandby, IdleReason, OwnerSpec, hold};
 use trunkline_runtime::platform::Platform;
 use trunkline_runtime::shutdown::Shutdown;
 
-use self::news::News;
 use self::revisions::Mark;
 pub(crate) use self::revisions::Revisions;
 pub(crate) use self::source::FigureSource;
 use self::source::{INPUTS, Reached};
+use self::tail::TailReader;
 use crate::ReportingConfig;
 use crate::store::StoreError;
 
@@ -223,7 +223,7 @@ impl Publisher {
         for name in INPUTS {
             let [before, last] = rounds.get(&name).copied().unwrap_or_default();
             let reached = now.iter().find(|it| it.log == name).map(|it| it.position);
-            news.push(News::open(log, name, self.cell, before.or(last).or(reached)).await?);
+            news.push(TailReader::open(log, name, self.cell, before.or(last).or(reached)).await?);
         }
         let directory = FactReader::open(log, DIRECTORY, ReadFrom::Start).await?;
         let (definitions, touched, search) = (Directory::default(), BTreeMap::new(), Search::default());
@@ -270,7 +270,7 @@ struct Owner<'a> {
     ledger: FactReader<ReportFact>,
     directory: FactReader<DirectoryFact>,
     definitions: Directory,
-    news: Vec<News>,
+    news: Vec<TailReader>,
     /// Published periods with news, and the last of these: the fact and its contact.
     touched: BTreeMap<Span, (EventId, ContactId)>,
     search: Search,

@@ -13,9 +13,9 @@ use trunkline_domain::vocabulary::{
 use trunkline_runtime::error_chain;
 
 use super::terms;
-use crate::book::Book;
+use crate::book::ReportState;
 use crate::follow::SharedBook;
-use crate::store::{Past, StoreError};
+use crate::store::{StoreError, StoreSnapshot};
 
 /// The logs that figures of a cell are made of, besides the directory.
 pub(crate) const INPUTS: [LogName; 2] = [LogName::Contacts, LogName::Agents];
@@ -128,7 +128,7 @@ fn within(span: &Span, company_id: &CompanyId, at: Timestamp) -> bool {
     span.company_id == *company_id && (span.from..span.to).contains(&at)
 }
 
-fn reached(book: &Book, cell: Cell) -> Reached {
+fn reached(book: &ReportState, cell: Cell) -> Reached {
     let mut reached = Reached::default();
     for (log, cell) in INPUTS.map(|log| (log, cell)).into_iter().chain([(LogName::Directory, Cell(0))]) {
         let Some(watermark) = book.watermarks.get(&(log, cell)) else { continue };
@@ -151,7 +151,7 @@ fn version(definitions: &Definitions, span: &Span) -> u32 {
 fn figures(
     span: &Span,
     definitions: &Definitions,
-    past: Option<&Past>,
+    past: Option<&StoreSnapshot>,
     here: &[Vec<CountedVisit>],
 ) -> Option<Vec<Figure>> {
     let mut thresholds = definitions.thresholds_of(&span.company_id);

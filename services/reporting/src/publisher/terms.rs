@@ -5,7 +5,7 @@ use trunkline_domain::reporting::{CountedVisit, Definitions, Share, Span, TermMe
 use trunkline_domain::vocabulary::Millis;
 
 use super::source::readable;
-use crate::store::Past;
+use crate::store::StoreSnapshot;
 
 /// Copies of the visits of those contacts that belong to the company of a span.
 pub(super) fn of_company(
@@ -20,7 +20,7 @@ pub(super) fn of_company(
 pub(super) fn figures(
     span: &Span,
     definitions: &Definitions,
-    past: Option<&Past>,
+    past: Option<&StoreSnapshot>,
     here: &[Vec<CountedVisit>],
 ) -> Option<Vec<Figure>> {
     // A day is written with two hyphens.

@@ -13,7 +13,7 @@ use trunkline_runtime::platform::Endpoints;
 use trunkline_runtime::telemetry::Telemetry;
 
 use super::*;
-use crate::book::Book;
+use crate::book::ReportState;
 use crate::catch_up::CatchUp;
 use crate::follow::{SharedBook, follow};
 
@@ -22,12 +22,12 @@ const START: i64 = 1_767_258_000_000;
 const HOUR: i64 = 3_600_000;
 const DAY: &str = "2026-01-01";
 
-struct Scribe<F> {
+struct LogWriter<F> {
     writer: FactWriter<F>,
     pen: FactRecorder,
 }
 
-impl<F: WireFact> Scribe<F> {
+impl<F: WireFact> LogWriter<F> {
     async fn open(log: &SharedLog, lane: &str) -> Self {
         let (writer, _) = FactWriter::open(log, Cell(0), lane, Epoch(1)).await.unwrap();
         Self { writer, pen: FactRecorder::default() }
@@ -45,7 +45,7 @@ struct World {
     dir: PathBuf,
     platform: Platform,
     clock: ManualClock,
-    contacts: Scribe<ContactFact>,
+    contacts: LogWriter<ContactFact>,
     book: SharedBook,
     folded: Component,
     folds: Vec<JoinHandle<()>>,
@@ -57,13 +57,13 @@ impl World {
         let log: SharedLog = Arc::new(log);
         let (clock, manual) = Clock::manual(Timestamp(START));
         let mint = IdGenerator::seeded(1);
-        let mut directory = Scribe::open(&log, "directory/0").await;
+        let mut directory = LogWriter::open(&log, "directory/0").await;
         let company = DirectoryFact::CompanyDefined(samples::company("aurora"));
         let operator = DirectoryFact::OperatorDefined(samples::operator());
         directory.write(-HOUR, [revision(1, START - HOUR), operator, company]).await;
-        let contacts = Scribe::open(&log, "media/nod_n").await;
+        let contacts = LogWriter::open(&log, "media/nod_n").await;
         let health = Health::new();
-        let (folded, book) = (health.component("reporting"), SharedBook::new(Book::default()));
+        let (folded, book) = (health.component("reporting"), SharedBook::new(ReportState::default()));
         let platform = Platform {
             log,
             clock,
@@ -239,7 +239,7 @@ async fn a_day_that_was_published_under_earlier_rules_changes_only_by_a_dated_co
         rules_version: 0,
         rule_change: String::new(),
     };
-    let mut reports = Scribe::open(&world.platform.log, "reports/0").await;
+    let mut reports = LogWriter::open(&world.platform.log, "reports/0").await;
     reports.write(15 * HOUR, [ReportFact::FiguresPublished(old.clone())]).await;
 
     world.clock.advance(Millis(20 * HOUR));

@@ -113,7 +113,7 @@ mod tests {
     use trunkline_domain::vocabulary::Millis;
 
     use super::*;
-    use crate::rows::{Folder, FolderRow, seal, unseal};
+    use crate::rows::{FolderRow, StoredContact, seal, unseal};
 
     /// A row as store version 6 wrote it: a call that overflowed, and then went to a colleague in a warm transfer.
     const ROW_V6: &[u8] = b"\
@@ -140,13 +140,13 @@ mod tests {
 
     #[test]
     fn a_row_of_version_6_has_both_queues_and_both_agents_and_can_be_written_again() {
-        let folder = unseal::<FolderRow>(ROW_V6).and_then(Folder::try_from).unwrap();
+        let folder = unseal::<FolderRow>(ROW_V6).and_then(StoredContact::try_from).unwrap();
         let record = folder.record.as_ref().unwrap();
         let mut figures = Figures::default();
         figures.add_contact(&stays_with(record, &folder.work, Timestamp(0)), Scope::COMPANY);
         assert_eq!((figures.visits.entered, figures.answered_wait_ms), (1, Millis(5_510)));
         assert_eq!((record.talked_ms(), figures.work.wrap_up_ms), (Millis(4_528), Millis(4_000)));
-        let again = unseal::<FolderRow>(&seal(&FolderRow::from(&folder))).and_then(Folder::try_from);
+        let again = unseal::<FolderRow>(&seal(&FolderRow::from(&folder))).and_then(StoredContact::try_from);
         assert_eq!(again.unwrap(), folder);
     }
 }

@@ -9,14 +9,14 @@ use trunkline_domain::vocabulary::{AgentId, Cell, LogName, Millis, OfferId, Posi
 use super::{ContactRow, RowError};
 
 /// A record that tells part of a contact's story: its partition, its position.
-pub type Chapter = (LogName, Cell, Position);
+pub type RecordRef = (LogName, Cell, Position);
 
 /// The records of a contact, each with the one before it in its partition that counts.
-pub type Story = BTreeMap<Chapter, Option<Position>>;
+pub type Story = BTreeMap<RecordRef, Option<Position>>;
 
 /// Everything that is kept of one contact.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
-pub struct Folder {
+pub struct StoredContact {
     /// Absent as long as only other logs have spoken of it.
     pub record: Option<ContactRecord>,
     /// What agents did for it.
@@ -25,7 +25,7 @@ pub struct Folder {
     pub story: Story,
 }
 
-/// A [`Folder`], and where its lines are once it is closed.
+/// A [`StoredContact`], and where its lines are once it is closed.
 #[derive(Clone, PartialEq, Message)]
 pub struct FolderRow {
     #[prost(message, optional, tag = "1")]
@@ -115,8 +115,8 @@ impl FolderRow {
     }
 }
 
-impl From<&Folder> for FolderRow {
-    fn from(it: &Folder) -> Self {
+impl From<&StoredContact> for FolderRow {
+    fn from(it: &StoredContact) -> Self {
         let work = |((agent_id, offer_id), it): (&(AgentId, OfferId), &Handling)| WorkRow {
             agent_id: agent_id.to_string(),
             offer_id: offer_id.to_string(),
@@ -131,7 +131,7 @@ impl From<&Folder> for FolderRow {
             wrap_up_code: it.wrap_up_code.clone(),
             notes: it.notes.iter().map(|(at, text)| NoteRow { noted_at: at.0, text: text.clone() }).collect(),
         };
-        let chapter = |((log, cell, position), after): (&Chapter, &Option<Position>)| ChapterRow {
+        let chapter = |((log, cell, position), after): (&RecordRef, &Option<Position>)| ChapterRow {
             log: LogName::ALL.iter().position(|it| it == log).unwrap_or_default() as u32,
             cell: cell.0,
             position: position.0,
@@ -146,7 +146,7 @@ impl From<&Folder> for FolderRow {
     }
 }
 
-impl TryFrom<FolderRow> for Folder {
+impl TryFrom<FolderRow> for StoredContact {
     type Error = RowError;
 
     fn try_from(row: FolderRow) -> Result<Self, RowError> {

@@ -14,7 +14,7 @@ use trunkline_runtime::event_log::{FenceState, LaneState};
 pub use self::agent::{QuarterRow, SheetRow};
 pub use self::contact::{ContactRow, party_word};
 pub use self::contact_v6::entry_v6;
-pub use self::folder::{Chapter, Folder, FolderRow, PlaceRow, Story};
+pub use self::folder::{FolderRow, PlaceRow, RecordRef, StoredContact, Story};
 
 /// The version of every row. A store of another version is built anew.
 pub const VERSION: u8 = 7;

@@ -8,9 +8,9 @@ use trunkline_proto::reporting::v1::{
 };
 
 use super::answers::{record_answer, voicemail_answer};
-use super::{PAGE_SIZE_DEFAULT, PAGE_SIZE_MAX, Reports, read_token, unreadable};
-use crate::rows::Folder;
-use crate::store::Wanted;
+use super::{PAGE_SIZE_DEFAULT, PAGE_SIZE_MAX, ReportingApi, read_token, unreadable};
+use crate::rows::StoredContact;
+use crate::store::ContactFilter;
 
 fn size_of(wanted: u32) -> usize {
     match wanted as usize {
@@ -24,7 +24,7 @@ fn token(last: Option<&(Timestamp, ContactId)>, more: bool) -> String {
     last.filter(|_| more).map_or_else(String::new, |(at, contact_id)| format!("{}.{contact_id}", at.0))
 }
 
-impl Reports {
+impl ReportingApi {
     pub(super) fn contacts(&self, request: &ListContactsRequest) -> Result<ListContactsResponse, Status> {
         self.contacts_of(request, &self.wanted(request)?)
     }
@@ -33,7 +33,7 @@ impl Reports {
     pub(super) fn contacts_of(
         &self,
         request: &ListContactsRequest,
-        wanted: &Wanted,
+        wanted: &ContactFilter,
     ) -> Result<ListContactsResponse, Status> {
         let before = read_token(&request.page_token)?;
         let size = size_of(request.page_size);
@@ -47,7 +47,7 @@ impl Reports {
             let row = |it: &ContactRecord| {
                 ((it.arrived_at, it.contact_id.clone()), Some(book.folder(&it.contact_id)))
             };
-            let here: Vec<((Timestamp, ContactId), Option<Folder>)> = ours.map(row).collect();
+            let here: Vec<((Timestamp, ContactId), Option<StoredContact>)> = ours.map(row).collect();
             (past, company_id, here)
         };
         let mut total = here.len() as u64;

@@ -13,11 +13,11 @@ use trunkline_runtime::event_log::LogError;
 use trunkline_runtime::grpc::{RejectionKind, status_of};
 
 use super::answers::record_answer;
-use super::{Reports, bad_id, final_result};
-use crate::book::Book;
+use super::{ReportingApi, bad_id, final_result};
+use crate::book::ReportState;
 use crate::rows::Story;
-use crate::store::Wanted;
-use crate::story::{self, Told};
+use crate::store::ContactFilter;
+use crate::story::{self, ContactStory};
 
 /// Earlier contacts of the same customer that are shown, at most.
 const PAST_MAX: u32 = 10;
@@ -47,7 +47,7 @@ impl Desks {
 }
 
 /// Where a contact is at a desk. After a restart those that were answered before are known by the work for them.
-fn place(book: &Book, agent_id: &AgentId, contact_id: &ContactId) -> Option<(CompanyId, QueueId)> {
+fn place(book: &ReportState, agent_id: &AgentId, contact_id: &ContactId) -> Option<(CompanyId, QueueId)> {
     if let Some(place) = book.desks.0.get(&(agent_id.clone(), contact_id.clone())) {
         return Some(place.clone());
     }
@@ -57,10 +57,10 @@ fn place(book: &Book, agent_id: &AgentId, contact_id: &ContactId) -> Option<(Com
 }
 
 /// Nothing when the log cannot be read now, so that the agent sees the rest.
-fn or_empty(contact_id: &ContactId, told: Result<Told, LogError>) -> Told {
+fn or_empty(contact_id: &ContactId, told: Result<ContactStory, LogError>) -> ContactStory {
     told.unwrap_or_else(|error| {
         tracing::warn!(%contact_id, %error, "could not read the facts of a contact");
-        Told::default()
+        ContactStory::default()
     })
 }
 
@@ -71,7 +71,7 @@ struct Desk {
     past: Vec<(ContactId, Story)>,
 }
 
-impl Reports {
+impl ReportingApi {
     pub(super) async fn desk_contact(
         &self,
         request: GetDeskContactRequest,
@@ -82,7 +82,8 @@ impl Reports {
         let Desk { mut answer, story, past } =
             self.blocking(move |it| it.desk(&agent_id, &wanted)).await?.into_inner();
         let live = story.into_iter().filter(|((log, ..), _)| *log != LogName::Routing);
-        let Told { notes, call, .. } = or_empty(&contact_id, story::tell(&self.log, &contact_id, live).await);
+        let ContactStory { notes, call, .. } =
+            or_empty(&contact_id, story::tell(&self.log, &contact_id, live).await);
         answer.notes = notes;
         answer.set_recording_state(call.recording);
         answer.set_consultation_state(call.consultation);
@@ -90,7 +91,7 @@ impl Reports {
         let told =
             past.into_iter().map(|(contact_id, story)| async move { self.notes(&contact_id, story).await });
         let told = futures::future::join_all(told).await;
-        for (past, Told { notes, wrap_up_code, .. }) in answer.past_contacts.iter_mut().zip(told) {
+        for (past, ContactStory { notes, wrap_up_code, .. }) in answer.past_contacts.iter_mut().zip(told) {
             past.wrap_up_code =
                 past.contact.as_ref().map(|it| final_result(it, wrap_up_code)).unwrap_or_default();
             past.notes = notes;
@@ -99,7 +100,7 @@ impl Reports {
     }
 
     /// What agents wrote about a contact.
-    async fn notes(&self, contact_id: &ContactId, story: Story) -> Told {
+    async fn notes(&self, contact_id: &ContactId, story: Story) -> ContactStory {
         or_empty(contact_id, story::notes(&self.log, contact_id, story).await)
     }
 
@@ -162,7 +163,11 @@ impl Reports {
             page_size: PAST_MAX + 1,
             ..ListContactsRequest::default()
         };
-        let wanted = Wanted { caller: caller.reveal().to_owned(), whole_caller: true, ..Wanted::default() };
+        let wanted = ContactFilter {
+            caller: caller.reveal().to_owned(),
+            whole_caller: true,
+            ..ContactFilter::default()
+        };
         Ok(self.contacts_of(&request, &wanted)?.contacts)
     }
 }

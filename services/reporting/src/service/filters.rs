@@ -10,12 +10,12 @@ use trunkline_domain::vocabulary::{Channel, CompanyId, ContactEndCause, Millis, 
 use trunkline_proto::reporting::v1::ListContactsRequest;
 use trunkline_runtime::grpc::{RejectionKind, status_of};
 
-use super::Reports;
+use super::ReportingApi;
 use super::report::{EVER, bad_period, optional};
-use crate::store::Wanted;
+use crate::store::ContactFilter;
 
-impl Reports {
-    pub(super) fn wanted(&self, request: &ListContactsRequest) -> Result<Wanted, Status> {
+impl ReportingApi {
+    pub(super) fn wanted(&self, request: &ListContactsRequest) -> Result<ContactFilter, Status> {
         let mut wanted = plain_filters(request)?;
         let book = self.book.lock();
         let company_id = self.known_company(&book, &request.company_id)?;
@@ -85,7 +85,7 @@ fn drill_target(
     Ok(Some(DrillTarget::Term(Box::new(meter), part.unwrap_or(TermPart::Numerator))))
 }
 
-fn plain_filters(request: &ListContactsRequest) -> Result<Wanted, Status> {
+fn plain_filters(request: &ListContactsRequest) -> Result<ContactFilter, Status> {
     let ListContactsRequest { from_ms, to_ms, waited_ms_min, waited_ms_max, .. } = *request;
     if to_ms != 0 && to_ms <= from_ms {
         return Err(refuse("to_ms is not behind from_ms"));
@@ -103,7 +103,7 @@ fn plain_filters(request: &ListContactsRequest) -> Result<Wanted, Status> {
     let causes = ContactEndCause::ALL.into_iter().map(ContactEndCause::as_str);
     let outcomes = ["answered", "abandoned", "left", "live"].into_iter().chain(causes);
     choice("outcome", &request.outcome, &outcomes.map(|it| (it, ())).collect::<Vec<_>>())?;
-    Ok(Wanted {
+    Ok(ContactFilter {
         from: (from_ms != 0).then_some(Timestamp(from_ms)),
         to: (to_ms != 0).then_some(Timestamp(to_ms)),
         queue_id: optional(&request.queue_id)?,

@@ -16,10 +16,10 @@ use trunkline_domain::reporting::{Activity, Figures, Period, Scope};
 use trunkline_domain::vocabulary::{AgentId, CompanyId, Millis, QueueId, TermPeriod, Timestamp, level_of};
 use trunkline_proto::reporting::v1::{GetLiveBoardResponse, LiveQueue, LiveWait, WatchLiveResponse};
 
-use super::Reports;
+use super::ReportingApi;
 use super::answers::figures_answer;
 use super::snapshot::Snapshot;
-use crate::book::Book;
+use crate::book::ReportState;
 
 /// How often counts are made at most, and told at least.
 const MADE_EVERY: Duration = Duration::from_millis(250);
@@ -28,11 +28,11 @@ const TOLD_EVERY: Duration = Duration::from_secs(10);
 const WAIT_COUNT_MAX: usize = 100;
 
 /// The last counts of each company that is watched.
-pub(super) type Boards = Arc<Mutex<BTreeMap<CompanyId, Made>>>;
+pub(super) type Boards = Arc<Mutex<BTreeMap<CompanyId, CachedBoard>>>;
 
 /// Counts, when they were made, and from how many facts.
 #[derive(Clone)]
-pub(super) struct Made {
+pub(super) struct CachedBoard {
     at: Instant,
     fact_count: u64,
     counts: Arc<WatchLiveResponse>,
@@ -68,12 +68,12 @@ fn teams(
 }
 
 /// The live counts of a company.
-pub(super) fn board(book: &Book, company_id: &CompanyId, now: Timestamp) -> GetLiveBoardResponse {
+pub(super) fn board(book: &ReportState, company_id: &CompanyId, now: Timestamp) -> GetLiveBoardResponse {
     board_of(book, company_id, &teams(&book.directory, company_id, now))
 }
 
 fn board_of(
-    book: &Book,
+    book: &ReportState,
     company_id: &CompanyId,
     teams: &BTreeMap<QueueId, (String, Vec<AgentId>)>,
 ) -> GetLiveBoardResponse {
@@ -90,9 +90,9 @@ fn board_of(
     }
 }
 
-impl Reports {
+impl ReportingApi {
     /// The counts of a company as they are now, or were a moment ago.
-    fn live(&self, company_id: &CompanyId) -> Result<Made, Status> {
+    fn live(&self, company_id: &CompanyId) -> Result<CachedBoard, Status> {
         let mut boards = self.boards.lock().unwrap_or_else(PoisonError::into_inner);
         if let Some(made) = boards.get(company_id).filter(|it| it.at.elapsed() < MADE_EVERY) {
             return Ok(made.clone());
@@ -103,7 +103,7 @@ impl Reports {
         Ok(made)
     }
 
-    fn count(&self, company_id: &CompanyId) -> Result<Made, Status> {
+    fn count(&self, company_id: &CompanyId) -> Result<CachedBoard, Status> {
         let now = self.clock.now();
         let zone = self.time_zone();
         let today = Period::holding(TermPeriod::Day, now, &zone).map(|it| (it.from, it.to));
@@ -184,7 +184,7 @@ impl Reports {
             queue.expected_wait_ms = expected_wait(queue, by_queue.get(&queue_id), agents).0;
         }
         counts.today = Some(figures_answer(&figures));
-        Ok(Made { at: Instant::now(), fact_count, counts: Arc::new(counts) })
+        Ok(CachedBoard { at: Instant::now(), fact_count, counts: Arc::new(counts) })
     }
 }
 
@@ -203,7 +203,7 @@ fn expected_wait(queue: &LiveQueue, today: Option<&Figures>, agent_count: u64) -
 
 /// The counts of a company whenever they change, and once in a while.
 pub(super) fn watch(
-    reports: Reports,
+    reports: ReportingApi,
     company_id: CompanyId,
 ) -> impl Stream<Item = Result<WatchLiveResponse, Status>> + Send {
     unfold(Some(None::<(Instant, u64)>), move |told| {

@@ -35,13 +35,13 @@ use trunkline_runtime::grpc::{RejectionKind, status_of};
 pub use self::answers::record_answer;
 pub use self::desk::Desks;
 use crate::ReportingConfig;
-use crate::book::Book;
+use crate::book::ReportState;
 use crate::catch_up::CatchUp;
 use crate::follow::SharedBook;
 use crate::publisher::Revisions;
-use crate::rows::Folder;
+use crate::rows::StoredContact;
 use crate::store::StoreError;
-use crate::story::{self, Told};
+use crate::story::{self, ContactStory};
 
 /// Contacts or messages on a page when nothing is said, and at most.
 const PAGE_SIZE_DEFAULT: usize = 100;
@@ -49,7 +49,7 @@ const PAGE_SIZE_MAX: usize = 1_000;
 
 /// Answers from the book, and from the store for what is over.
 #[derive(Clone)]
-pub struct Reports {
+pub struct ReportingApi {
     book: SharedBook,
     log: SharedLog,
     clock: Clock,
@@ -60,7 +60,7 @@ pub struct Reports {
     awaited: Option<CatchUp>,
 }
 
-impl Reports {
+impl ReportingApi {
     /// Refuses while reports are computed anew and no earlier ones are there.
     fn complete(&self) -> Result<(), Status> {
         let Some(progress) = self.awaited.as_ref().and_then(CatchUp::progress) else { return Ok(()) };
@@ -70,7 +70,7 @@ impl Reports {
 
     /// The company of a request. One that was never defined and one of another operator are both not there. One that another
     /// process reports makes the gateway ask that one.
-    fn known_company(&self, book: &Book, text: &str) -> Result<CompanyId, Status> {
+    fn known_company(&self, book: &ReportState, text: &str) -> Result<CompanyId, Status> {
         let company_id = company_of(text)?;
         self.complete()?;
         if !book.reporting.definitions.thresholds.contains_key(&company_id) {
@@ -143,7 +143,7 @@ fn no_such_contact() -> Status {
 }
 
 #[tonic::async_trait]
-impl ReportingService for Reports {
+impl ReportingService for ReportingApi {
     type WatchLiveStream = Pin<Box<dyn Stream<Item = Result<WatchLiveResponse, Status>> + Send>>;
 
     async fn list_intervals(
@@ -204,7 +204,7 @@ impl ReportingService for Reports {
             tracing::error!(%contact_id, error = error_chain(&error), "story cannot be read");
             status_of(RejectionKind::Unavailable, "LOG_UNREADABLE", "the facts cannot be read now")
         })?;
-        let Told { lines: facts, notes, wrap_up_code, .. } = told;
+        let ContactStory { lines: facts, notes, wrap_up_code, .. } = told;
         let contact = record_answer(&record, &found.work);
         Ok(Response::new(GetContactResponse {
             wrap_up_code: final_result(&contact, wrap_up_code),
@@ -274,7 +274,7 @@ impl ReportingService for Reports {
     }
 }
 
-impl Reports {
+impl ReportingApi {
     fn callbacks(&self, request: &ListCallbacksRequest) -> Result<ListCallbacksResponse, Status> {
         let agent_id = &request.agent_id;
         let book = self.book.lock();
@@ -293,7 +293,11 @@ impl Reports {
     }
 
     /// Everything that is kept of a contact, and the company that is asked for. A company that was never defined may have some.
-    fn folder_of(&self, company_id: &str, contact_id: &ContactId) -> Result<(CompanyId, Folder), Status> {
+    fn folder_of(
+        &self,
+        company_id: &str,
+        contact_id: &ContactId,
+    ) -> Result<(CompanyId, StoredContact), Status> {
         let known = self.known_company(&self.book.lock(), company_id);
         let company_id = known.or_else(|status| match status.code() {
             tonic::Code::NotFound => company_of(company_id),
@@ -303,7 +307,7 @@ impl Reports {
     }
 
     /// Everything that is kept of a contact.
-    fn folder(&self, contact_id: &ContactId) -> Result<Folder, Status> {
+    fn folder(&self, contact_id: &ContactId) -> Result<StoredContact, Status> {
         let book = self.book.lock();
         if book.reporting.contacts.get(contact_id).is_some() {
             return Ok(book.folder(contact_id));
@@ -318,7 +322,7 @@ impl Reports {
     }
 }
 
-fn watermarks(book: &Book) -> impl Iterator<Item = api::Watermark> {
+fn watermarks(book: &ReportState) -> impl Iterator<Item = api::Watermark> {
     book.watermarks.iter().map(|((log, cell), it)| api::Watermark {
         log: log.as_str().to_owned(),
         cell: cell.0,

@@ -13,7 +13,7 @@ use trunkline_proto::reporting::v1::{
 use trunkline_runtime::grpc::{RejectionKind, status_of};
 
 use super::answers::{cell_answer, figures_answer};
-use super::{Reports, bad_id, unreadable};
+use super::{ReportingApi, bad_id, unreadable};
 
 /// Interval cells in one answer, at most: a queue's for 100 days. A client that asks for more is told to narrow the range.
 const CELL_COUNT_MAX: usize = 9_600;
@@ -38,7 +38,7 @@ enum By {
     Agent,
 }
 
-impl Reports {
+impl ReportingApi {
     pub(super) fn intervals(&self, request: &ListIntervalsRequest) -> Result<ListIntervalsResponse, Status> {
         let from = if request.from_ms == 0 { -EVER } else { request.from_ms.clamp(-EVER, EVER) };
         let to = if request.to_ms == 0 { EVER } else { request.to_ms.clamp(-EVER, EVER) };

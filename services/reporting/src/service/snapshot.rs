@@ -5,9 +5,9 @@ use trunkline_domain::reporting::{Counted, CountedVisit, Definitions, Scope, sta
 use trunkline_domain::vocabulary::{CompanyId, Timestamp};
 use trunkline_proto::reporting::v1 as api;
 
-use super::{Reports, unreadable, watermarks};
-use crate::book::Book;
-use crate::store::Past;
+use super::{ReportingApi, unreadable, watermarks};
+use crate::book::ReportState;
+use crate::store::StoreSnapshot;
 
 /// The contacts of a company that have a visit beginning in a range of time.
 pub(super) struct Snapshot {
@@ -17,12 +17,12 @@ pub(super) struct Snapshot {
     /// How far the contacts log was read.
     pub watermarks: Vec<api::Watermark>,
     range: (Timestamp, Timestamp),
-    past: Option<Past>,
+    past: Option<StoreSnapshot>,
     /// The visits of each contact in memory.
     here: Vec<Vec<CountedVisit>>,
 }
 
-impl Reports {
+impl ReportingApi {
     /// The visits of a company that began in `from..to`.
     pub(super) fn snapshot(
         &self,
@@ -38,7 +38,7 @@ impl Reports {
 impl Snapshot {
     /// The visits of a company that began in `from..to`.
     pub(super) fn of(
-        book: &Book,
+        book: &ReportState,
         company_id: CompanyId,
         range: (Timestamp, Timestamp),
         now: Timestamp,

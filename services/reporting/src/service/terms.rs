@@ -5,10 +5,10 @@ use trunkline_domain::reporting::{Period, TermMeter, TermState, TermValue, Verdi
 use trunkline_domain::vocabulary::{Millis, TermMetric, TermPeriod, Timestamp, Treatment};
 use trunkline_proto::reporting::v1::{self as api, ListTermsRequest, ListTermsResponse};
 
-use super::Reports;
+use super::ReportingApi;
 use super::report::bad_period;
 
-impl Reports {
+impl ReportingApi {
     pub(super) fn terms(&self, request: &ListTermsRequest) -> Result<ListTermsResponse, Status> {
         let now = if request.at_ms == 0 { self.clock.now() } else { Timestamp(request.at_ms) };
         let (mut meters, at) = {

@@ -9,12 +9,12 @@ use trunkline_proto::reporting::v1::{ListTimesheetsRequest, ListTimesheetsRespon
 use trunkline_runtime::grpc::{RejectionKind, status_of};
 
 use super::report::optional;
-use super::{Reports, unreadable};
+use super::{ReportingApi, unreadable};
 
 /// The longest day has 25 hours.
 const DAY_MAX: Millis = Millis(25 * 3_600_000);
 
-impl Reports {
+impl ReportingApi {
     pub(super) fn timesheets(
         &self,
         request: &ListTimesheetsRequest,

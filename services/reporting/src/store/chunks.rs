@@ -8,13 +8,13 @@ use trunkline_domain::reporting::{ContactHandlings, ContactRecord, stays_with};
 use trunkline_domain::vocabulary::{ContactEndCause, Timestamp};
 
 use super::columns::{
-    ABANDONED, ANSWERED, CHUNK_LEN, GONE, LEFT, Line, Row as _, StayLine, ids, packed, put_id, result_key,
+    ABANDONED, ANSWERED, CHUNK_LEN, GONE, IndexRow, LEFT, Row as _, StayLine, ids, packed, put_id, result_key,
 };
 use super::names::Names;
 use super::stays;
 use super::tables::{ChunkKey, HEADS, IDS, LINES, NUMBERS, STAYS};
 use super::{StoreError, bad_row, failed};
-use crate::rows::{Folder, PlaceRow, RowError, seal, unseal};
+use crate::rows::{PlaceRow, RowError, StoredContact, seal, unseal};
 
 /// A day in milliseconds.
 pub(super) const DAY_MS: i64 = 86_400_000;
@@ -81,7 +81,7 @@ pub(super) fn forget_lines(write: &WriteTransaction, key: ChunkKey, gone: &[u32]
     let mut rows = column(&lines, key, head.lines_sum)?;
     if !rows.is_empty() {
         for line in gone {
-            if let Some(last) = rows.get_mut((*line as usize + 1) * Line::WIDTH - 1) {
+            if let Some(last) = rows.get_mut((*line as usize + 1) * IndexRow::WIDTH - 1) {
                 *last = GONE;
             }
         }
@@ -149,7 +149,7 @@ impl<'a> Chunks<'a> {
     pub(super) fn add(
         &mut self,
         names: &Names,
-        folder: &Folder,
+        folder: &StoredContact,
         record: &ContactRecord,
     ) -> Result<PlaceRow, StoreError> {
         let company = names.number(record.company_id.as_ref().map_or("", |it| it.as_str()));
@@ -249,8 +249,8 @@ pub(super) fn outcome_of(record: &ContactRecord) -> u8 {
 }
 
 /// What a contact is searched by.
-fn line_of(names: &Names, record: &ContactRecord, work: &ContactHandlings, begin: i64) -> Line {
-    Line {
+fn line_of(names: &Names, record: &ContactRecord, work: &ContactHandlings, begin: i64) -> IndexRow {
+    IndexRow {
         arrived: short(record.arrived_at.0 - begin),
         waited: short(record.waited_ms().0),
         result: result_key(record.result(work)),
@@ -262,5 +262,5 @@ fn line_of(names: &Names, record: &ContactRecord, work: &ContactHandlings, begin
 
 /// The ids of a chunk that are not gone.
 pub(super) fn present<'a>(lines: &'a [u8], names: &'a [u8]) -> impl Iterator<Item = &'a str> {
-    Line::all(lines).zip(ids(names)).filter(|(line, _)| line.outcome != GONE).map(|(_, id)| id)
+    IndexRow::all(lines).zip(ids(names)).filter(|(line, _)| line.outcome != GONE).map(|(_, id)| id)
 }

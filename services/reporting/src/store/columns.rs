@@ -24,7 +24,7 @@ pub const LEFT: u8 = 2;
 
 /// What a closed contact is searched by. Names are numbers of the store's table of names; zero is none.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
-pub struct Line {
+pub struct IndexRow {
     /// Milliseconds since the beginning of the day.
     pub arrived: u32,
     /// All waits together.
@@ -117,7 +117,7 @@ fn put(rows: &mut Vec<u8>, numbers: &[u32], last: u8) {
     rows.push(last);
 }
 
-impl Row for Line {
+impl Row for IndexRow {
     const WIDTH: usize = 21;
 
     fn put(&self, rows: &mut Vec<u8>) {
@@ -226,7 +226,7 @@ mod tests {
 
     #[test]
     fn rows_come_back_as_they_were_written() {
-        let line = Line {
+        let line = IndexRow {
             arrived: 86_399_999,
             waited: 7,
             result: 70_000,
@@ -237,10 +237,10 @@ mod tests {
         let stay =
             StayLine { line: 4_095, entered: u32::MAX, wrap_up: 1, leaving: 0x83, ..StayLine::default() };
         let (mut lines, mut stays) = (Vec::new(), Vec::new());
-        Line::default().put(&mut lines);
+        IndexRow::default().put(&mut lines);
         line.put(&mut lines);
         stay.put(&mut stays);
-        assert_eq!(Line::all(&lines).collect::<Vec<_>>(), [Line::default(), line]);
+        assert_eq!(IndexRow::all(&lines).collect::<Vec<_>>(), [IndexRow::default(), line]);
         assert_eq!(StayLine::all(&stays).collect::<Vec<_>>(), [stay]);
         let mut names = Vec::new();
         ["ctc_a", "ctc_b-2"].iter().for_each(|id| put_id(&mut names, id));

@@ -26,11 +26,11 @@ use trunkline_runtime::{error_chain, stores};
 
 pub use self::chunks::day_of;
 use self::names::Names;
-pub use self::pages::Wanted;
-pub use self::read::Past;
-pub use self::retention::Kept;
+pub use self::pages::ContactFilter;
+pub use self::read::StoreSnapshot;
+pub use self::retention::RetentionDays;
 pub use self::write::{Applied, Checkpoint, Recalled};
-use crate::book::Book;
+use crate::book::ReportState;
 use crate::rows::{RowError, VERSION, VERSION_READ_MIN};
 
 /// What may be held of the store in memory, in bytes.
@@ -130,7 +130,7 @@ impl Store {
     ///
     /// # Errors
     /// When even an empty store cannot be made.
-    pub fn open_or_quarantine(path: &Path) -> Result<(Self, Book), StoreError> {
+    pub fn open_or_quarantine(path: &Path) -> Result<(Self, ReportState), StoreError> {
         // A damaged file may make the database panic; for us that is one more way not to open.
         match std::panic::catch_unwind(|| Self::open(path)) {
             Ok(Ok(opened)) => return Ok(opened),
@@ -150,7 +150,7 @@ impl Store {
     ///
     /// # Errors
     /// When it cannot be opened or read.
-    pub fn open(path: &Path) -> Result<(Self, Book), StoreError> {
+    pub fn open(path: &Path) -> Result<(Self, ReportState), StoreError> {
         let db = open(path)?;
         let flaw = Flaw::default();
         let outdated = tables::make(&db)? < VERSION;
@@ -168,7 +168,7 @@ impl Store {
     ///
     /// # Errors
     /// When the file cannot be put aside or made.
-    pub fn begin_anew(self) -> Result<(Self, Book), StoreError> {
+    pub fn begin_anew(self) -> Result<(Self, ReportState), StoreError> {
         let path = self.path.clone();
         drop(self);
         let refused = |source| StoreError::File { path: path.to_path_buf(), source };

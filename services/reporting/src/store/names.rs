@@ -9,7 +9,7 @@ use super::tables::NAMES;
 use super::{StoreError, failed};
 
 #[derive(Default)]
-struct Known {
+struct NameTable {
     numbers: BTreeMap<String, u32>,
     /// By number; the first is 1.
     texts: Vec<String>,
@@ -18,14 +18,14 @@ struct Known {
 }
 
 /// The table of names. There are as many as queues and agents, so it is in memory.
-pub struct Names(RwLock<Known>);
+pub struct Names(RwLock<NameTable>);
 
 impl Names {
     /// Reads those on disk.
     pub fn read(db: &Database) -> Result<Self, StoreError> {
         let read = db.begin_read().map_err(failed("read"))?;
         let table = read.open_table(NAMES).map_err(failed("read"))?;
-        let mut known = Known::default();
+        let mut known = NameTable::default();
         for entry in table.iter().map_err(failed("read"))? {
             let (_, text) = entry.map_err(failed("read"))?;
             known.texts.push(text.value().to_owned());

@@ -10,10 +10,10 @@ use trunkline_domain::vocabulary::{AgentId, Channel, CompanyId, ContactId, Milli
 
 use super::chunks::{DAY_MS, HeadRow, day_of, intact, outcome_of, read_head, short};
 use super::columns::{
-    ABANDONED, ANSWERED, GONE, LEFT, Line, Row as _, contains, ids, pack, packed, result_key,
+    ABANDONED, ANSWERED, GONE, IndexRow, LEFT, Row as _, contains, ids, pack, packed, result_key,
 };
 use super::names::Names;
-use super::read::Past;
+use super::read::StoreSnapshot;
 use super::stays::{self, StayDecoder};
 use super::tables::{ChunkKey, HEADS, IDS, LINES, NUMBERS, STAYS};
 use super::{StoreError, bad_row, failed};
@@ -21,7 +21,7 @@ use crate::rows::{RowError, unseal};
 
 /// Which contacts are asked for; what is not set, does not matter.
 #[derive(Debug, Clone, Default)]
-pub struct Wanted {
+pub struct ContactFilter {
     /// Arrived at or after this.
     pub from: Option<Timestamp>,
     /// Arrived before this.
@@ -59,14 +59,14 @@ pub struct Page {
     pub total: u64,
 }
 
-/// The words of [`Line::outcome`].
+/// The words of [`IndexRow::outcome`].
 fn outcome_code(word: &str) -> Option<u8> {
     [("answered", ANSWERED), ("abandoned", ABANDONED), ("left", LEFT)]
         .into_iter()
         .find_map(|(known, code)| (known == word).then_some(code))
 }
 
-impl Wanted {
+impl ContactFilter {
     /// Whether a contact in memory is asked for.
     pub fn matches(&self, record: &ContactRecord, work: &ContactHandlings, now: Timestamp) -> bool {
         let outcome = || match (self.outcome.as_str(), record.end) {
@@ -115,8 +115,8 @@ impl Wanted {
     }
 }
 
-/// [`Wanted`] for lines. `None` when no line can match.
-struct Sieve {
+/// [`ContactFilter`] for lines. `None` when no line can match.
+struct IndexFilter {
     queue: Option<u32>,
     agent: Option<u32>,
     outcome: Option<u8>,
@@ -130,8 +130,8 @@ struct Sieve {
     waited: std::ops::RangeInclusive<u32>,
 }
 
-impl Sieve {
-    fn of(wanted: &Wanted, names: &Names) -> Option<Self> {
+impl IndexFilter {
+    fn of(wanted: &ContactFilter, names: &Names) -> Option<Self> {
         let number = |id: Option<&str>| match id {
             None => Some(None),
             Some(text) => names.find(text).map(Some),
@@ -161,7 +161,7 @@ impl Sieve {
             && *waited == (0..=u32::MAX)
     }
 
-    fn takes(&self, line: &Line) -> bool {
+    fn takes(&self, line: &IndexRow) -> bool {
         line.outcome != GONE
             && self.channel.is_none_or(|it| it == line.source[0])
             && self.origin.is_none_or(|it| it == line.source[1])
@@ -172,7 +172,7 @@ impl Sieve {
     }
 }
 
-impl Past {
+impl StoreSnapshot {
     /// The closed contacts of a company that are asked for, newest first: at most `size` that arrived before `before` (arrival,
     /// then id), and how many there are in all.
     ///
@@ -181,7 +181,7 @@ impl Past {
     pub fn contacts(
         &self,
         company_id: &CompanyId,
-        wanted: &Wanted,
+        wanted: &ContactFilter,
         before: Option<&(Timestamp, ContactId)>,
         size: usize,
     ) -> Result<Page, StoreError> {
@@ -191,13 +191,13 @@ impl Past {
     fn page(
         &self,
         company_id: &CompanyId,
-        wanted: &Wanted,
+        wanted: &ContactFilter,
         before: Option<&(Timestamp, ContactId)>,
         size: usize,
     ) -> Result<Page, StoreError> {
         let mut page = Page::default();
         let Some(company) = self.names.find(company_id.as_str()) else { return Ok(page) };
-        let Some(sieve) = Sieve::of(wanted, &self.names) else { return Ok(page) };
+        let Some(sieve) = IndexFilter::of(wanted, &self.names) else { return Ok(page) };
         if wanted.outcome == "live" {
             return Ok(page);
         }
@@ -250,7 +250,7 @@ impl Past {
         &self,
         key: ChunkKey,
         head: &HeadRow,
-        (sieve, wanted): (&Sieve, &Wanted),
+        (sieve, wanted): (&IndexFilter, &ContactFilter),
         decoder: &mut StayDecoder<'_>,
     ) -> Result<Vec<bool>, StoreError> {
         let mut taken = vec![false; head.line_count as usize];
@@ -272,7 +272,7 @@ impl Past {
         &self,
         key: ChunkKey,
         head: &HeadRow,
-        (sieve, wanted): (&Sieve, &Wanted),
+        (sieve, wanted): (&IndexFilter, &ContactFilter),
         mut each: impl FnMut(u32, u32),
     ) -> Result<(), StoreError> {
         let lines = self.read.open_table(LINES).map_err(failed("read"))?;
@@ -281,7 +281,7 @@ impl Past {
         let numbers = if sieve.digits == 0 { None } else { numbers.get(key).map_err(failed("read"))? };
         let numbers = numbers.as_ref().map(|it| intact(it.value(), head.numbers_sum)).transpose()?;
         let (begin, hidden) = (i64::from(key.1) * DAY_MS, self.hidden.get(&key));
-        for (place, line) in Line::all(intact(lines.value(), head.lines_sum)?).enumerate() {
+        for (place, line) in IndexRow::all(intact(lines.value(), head.lines_sum)?).enumerate() {
             if !sieve.takes(&line) || !wanted.in_time(Timestamp(begin + i64::from(line.arrived))) {
                 continue;
             }

@@ -16,11 +16,11 @@ use super::tables::{
 };
 use super::write::{Recalled, TakenOutRow, set_hash};
 use super::{Flaw, Store, StoreError, bad_row, failed};
-use crate::book::{Book, Watermark};
-use crate::rows::{Folder, FolderRow, QuarterRow, RowError, SheetRow, WatermarkRow, unseal};
+use crate::book::{ReportState, Watermark};
+use crate::rows::{FolderRow, QuarterRow, RowError, SheetRow, StoredContact, WatermarkRow, unseal};
 
 /// What the store held at one moment, without the contacts that came back into memory since.
-pub struct Past {
+pub struct StoreSnapshot {
     pub(super) read: ReadTransaction,
     pub(super) names: Arc<Names>,
     checkpoint_number: u64,
@@ -35,12 +35,12 @@ impl Store {
     ///
     /// # Errors
     /// When the database refuses.
-    pub fn past(&self) -> Result<Past, StoreError> {
+    pub fn past(&self) -> Result<StoreSnapshot, StoreError> {
         let read = self.db()?.begin_read().map_err(failed("read"))?;
         let meta = read.open_table(META).map_err(failed("read"))?;
         let number = meta.get(NUMBER_KEY).map_err(failed("read"))?;
         let number = number.and_then(|it| it.value().try_into().ok()).map_or(0, u64::from_le_bytes);
-        Ok(Past {
+        Ok(StoreSnapshot {
             read,
             names: self.names.clone(),
             checkpoint_number: number,
@@ -60,14 +60,14 @@ impl Store {
     }
 
     /// What belongs into memory.
-    pub(super) fn load(&self) -> Result<Book, StoreError> {
+    pub(super) fn load(&self) -> Result<ReportState, StoreError> {
         let past = self.past()?;
-        let mut book = Book::new(Some(self.clone()));
+        let mut book = ReportState::new(Some(self.clone()));
         book.restore_checkpoint_number(past.checkpoint_number);
         let open = past.read.open_table(OPEN).map_err(failed("read"))?;
         for entry in open.iter().map_err(failed("read"))? {
             let (key, row) = entry.map_err(failed("read"))?;
-            let row = unseal::<FolderRow>(row.value()).and_then(Folder::try_from);
+            let row = unseal::<FolderRow>(row.value()).and_then(StoredContact::try_from);
             let contact_id = ContactId::parse(key.value()).map_err(RowError::Id);
             book.restore(&contact_id.map_err(bad_row(key.value()))?, row.map_err(bad_row(key.value()))?);
         }
@@ -115,11 +115,11 @@ fn closed(read: &ReadTransaction, contact_id: &ContactId) -> Result<Option<Recal
     let Some(row) = closed.get(contact_id.as_str()).map_err(failed("read"))? else { return Ok(None) };
     let row: FolderRow = unseal(row.value()).map_err(bad_row(contact_id))?;
     let place = row.place.ok_or(RowError::Field("place")).map_err(bad_row(contact_id))?;
-    let folder = Folder::try_from(row).map_err(bad_row(contact_id))?;
+    let folder = StoredContact::try_from(row).map_err(bad_row(contact_id))?;
     Ok((!folder.story.is_empty()).then_some(Recalled { folder, place }))
 }
 
-impl Past {
+impl StoreSnapshot {
     /// The last checkpoint it has.
     pub fn checkpoint_number(&self) -> u64 {
         self.checkpoint_number
@@ -143,14 +143,14 @@ impl Past {
     ///
     /// # Errors
     /// When the database refuses or the row cannot be read.
-    pub fn folder(&self, contact_id: &ContactId) -> Result<Option<Folder>, StoreError> {
+    pub fn folder(&self, contact_id: &ContactId) -> Result<Option<StoredContact>, StoreError> {
         self.noted(self.read_folder(contact_id))
     }
 
-    fn read_folder(&self, contact_id: &ContactId) -> Result<Option<Folder>, StoreError> {
+    fn read_folder(&self, contact_id: &ContactId) -> Result<Option<StoredContact>, StoreError> {
         let closed = self.read.open_table(CLOSED).map_err(failed("read"))?;
         let row = closed.get(contact_id.as_str()).map_err(failed("read"))?;
-        let folder = row.map(|it| unseal::<FolderRow>(it.value()).and_then(Folder::try_from));
+        let folder = row.map(|it| unseal::<FolderRow>(it.value()).and_then(StoredContact::try_from));
         folder.transpose().map_err(bad_row(contact_id))
     }
 

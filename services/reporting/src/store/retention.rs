@@ -7,11 +7,11 @@ use trunkline_domain::vocabulary::CompanyId;
 use super::chunks::{HeadRow, present};
 use super::tables::{CLOSED, ChunkKey, HEADS, IDS, LINES, NUMBERS, VOICEMAILS};
 use super::{Store, StoreError, bad_row, failed};
-use crate::rows::{Folder, FolderRow, seal, unseal};
+use crate::rows::{FolderRow, StoredContact, seal, unseal};
 
 /// What a company keeps, in days since the epoch (UTC); nothing is forgotten where there is no day.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
-pub struct Kept {
+pub struct RetentionDays {
     /// Callers of contacts that ended before this day are forgotten.
     pub callers_since: Option<i32>,
     /// Contacts that ended before this day are forgotten.
@@ -23,7 +23,7 @@ impl Store {
     ///
     /// # Errors
     /// When the database refuses or a row cannot be read; nothing is forgotten then.
-    pub fn forget(&self, company_id: &CompanyId, kept: Kept) -> Result<bool, StoreError> {
+    pub fn forget(&self, company_id: &CompanyId, kept: RetentionDays) -> Result<bool, StoreError> {
         let Some(company) = self.names.find(company_id.as_str()) else { return Ok(false) };
         let mut write = self.db()?.begin_write().map_err(failed("write"))?;
         write.set_quick_repair(true);
@@ -77,7 +77,7 @@ fn forget_contacts(write: &WriteTransaction, key: ChunkKey, whole: bool) -> Resu
         let Some(row) = row else { continue };
         let row: FolderRow = unseal(&row).map_err(bad_row(&contact_id))?;
         let place = row.place;
-        let mut folder = Folder::try_from(row).map_err(bad_row(&contact_id))?;
+        let mut folder = StoredContact::try_from(row).map_err(bad_row(&contact_id))?;
         let Some(record) = &mut folder.record else { continue };
         if whole {
             if let Some(voicemail) = &record.voicemail {
@@ -109,7 +109,7 @@ mod tests {
     use trunkline_domain::vocabulary::Timestamp;
 
     use super::*;
-    use crate::book::Book;
+    use crate::book::ReportState;
 
     #[test]
     fn the_callers_of_a_removed_company_are_forgotten() {
@@ -122,9 +122,9 @@ mod tests {
             samples::revision(2, 1),
             retired,
         ];
-        let mut book = Book::default();
+        let mut book = ReportState::default();
         samples::record(0, 0, facts).facts.iter().for_each(|it| book.directory.fold(it));
-        let kept = Kept { callers_since: Some(7), contacts_since: None };
+        let kept = RetentionDays { callers_since: Some(7), contacts_since: None };
         assert_eq!(book.kept(Timestamp(9 * 86_400_000)), [(samples::id("cmp_aurora"), kept)]);
     }
 }

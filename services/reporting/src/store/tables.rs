@@ -32,7 +32,7 @@ pub const VOICEMAILS: TableDefinition<(u32, i64, &str), ()> = TableDefinition::n
 pub type ChunkKey = (u32, i32, u32);
 /// What a chunk holds, without its rows.
 pub const HEADS: TableDefinition<ChunkKey, &[u8]> = TableDefinition::new("heads");
-/// [`super::columns::Line`]
+/// [`super::columns::IndexRow`]
 pub const LINES: TableDefinition<ChunkKey, &[u8]> = TableDefinition::new("lines");
 /// Packed numbers of callers.
 pub const NUMBERS: TableDefinition<ChunkKey, &[u8]> = TableDefinition::new("numbers");

@@ -20,12 +20,12 @@ use trunkline_runtime::event_log::FenceState;
 
 use super::*;
 use crate::book::Folded;
-use crate::rows::Folder;
+use crate::rows::StoredContact;
 
 /// The core's own generator, so that a seed says everything.
-struct Chance(u64);
+struct Rng(u64);
 
-impl Chance {
+impl Rng {
     fn below(&mut self, bound: u64) -> u64 {
         self.0 = self.0.wrapping_add(0x9e37_79b9_7f4a_7c15);
         let mut it = self.0;
@@ -36,15 +36,15 @@ impl Chance {
 }
 
 /// A book with its store, and the fold that keeps everything.
-struct Twins {
+struct StoreAndModel {
     store: Store,
-    book: Book,
+    book: ReportState,
     whole: Reporting,
     pen: FactRecorder,
     positions: BTreeMap<&'static str, u64>,
 }
 
-impl Twins {
+impl StoreAndModel {
     fn new(path: &Path) -> Self {
         let (store, book) = Store::open_or_quarantine(path).unwrap();
         let (whole, pen, positions) = (Reporting::default(), FactRecorder::default(), BTreeMap::new());
@@ -122,19 +122,23 @@ impl Twins {
     fn agree_on_pages(
         &self,
         company_id: &CompanyId,
-        past: &Past,
+        past: &StoreSnapshot,
         here: &[&trunkline_domain::reporting::ContactRecord],
     ) {
         let day = Timestamp(86_400_000);
         let mut wanted = vec![
-            Wanted::default(),
-            Wanted { outcome: "answered".into(), ..Wanted::default() },
-            Wanted { outcome: "media_lost".into(), from: Some(day), ..Wanted::default() },
-            Wanted { queue_id: Some(id("que_orders")), to: Some(day), ..Wanted::default() },
-            Wanted { caller: "77".into(), waited_min: Millis(1_000), ..Wanted::default() },
-            Wanted { agent_id: Some(id("agt_a1")), waited_max: Some(Millis(400_000)), ..Wanted::default() },
-            Wanted { origin: Some(Origin::ManualOutbound), ..Wanted::default() },
-            Wanted { result: "sale".into(), ..Wanted::default() },
+            ContactFilter::default(),
+            ContactFilter { outcome: "answered".into(), ..ContactFilter::default() },
+            ContactFilter { outcome: "media_lost".into(), from: Some(day), ..ContactFilter::default() },
+            ContactFilter { queue_id: Some(id("que_orders")), to: Some(day), ..ContactFilter::default() },
+            ContactFilter { caller: "77".into(), waited_min: Millis(1_000), ..ContactFilter::default() },
+            ContactFilter {
+                agent_id: Some(id("agt_a1")),
+                waited_max: Some(Millis(400_000)),
+                ..ContactFilter::default()
+            },
+            ContactFilter { origin: Some(Origin::ManualOutbound), ..ContactFilter::default() },
+            ContactFilter { result: "sale".into(), ..ContactFilter::default() },
         ];
         for (nth, (_, count)) in FIGURE_COUNTS.into_iter().enumerate() {
             let drill_down = DrillDown {
@@ -145,7 +149,10 @@ impl Twins {
                 agent_id: (nth % 3 == 2).then(|| id("agt_a1")),
                 waited: Millis::ZERO..=Millis(i64::MAX),
             };
-            wanted.push(Wanted { drill_down: Some(RefCell::new(drill_down)), ..Wanted::default() });
+            wanted.push(ContactFilter {
+                drill_down: Some(RefCell::new(drill_down)),
+                ..ContactFilter::default()
+            });
         }
         for wanted in &wanted {
             let matches = |it: &&trunkline_domain::reporting::ContactRecord| {
@@ -181,7 +188,7 @@ impl Twins {
     }
 }
 
-fn story(chance: &mut Chance, n: u64) -> Vec<(i64, Result<ContactFact, Vec<AgentFact>>)> {
+fn story(chance: &mut Rng, n: u64) -> Vec<(i64, Result<ContactFact, Vec<AgentFact>>)> {
     let call = Call {
         agent_id: id(&format!("agt_a{}", chance.below(3))),
         queue_id: id(if chance.below(3) == 0 { "que_returns" } else { "que_orders" }),
@@ -198,7 +205,7 @@ fn story(chance: &mut Chance, n: u64) -> Vec<(i64, Result<ContactFact, Vec<Agent
         };
     }
     let mut facts = vec![(at, Ok(arrived))];
-    let mut later = |chance: &mut Chance, most: u64| {
+    let mut later = |chance: &mut Rng, most: u64| {
         at += i64::try_from(chance.below(most)).unwrap();
         at
     };
@@ -260,8 +267,8 @@ fn the_store_and_what_is_in_memory_are_together_what_was_folded() {
     for seed in 0..if std::env::var_os("TRUNKLINE_LONG").is_some() { 200 } else { 4 } {
         let dir = tempfile::tempdir().unwrap();
         let path = dir.path().join("store.redb");
-        let mut chance = Chance(seed);
-        let mut twins = Twins::new(&path);
+        let mut chance = Rng(seed);
+        let mut twins = StoreAndModel::new(&path);
         let company_id: CompanyId = id("cmp_aurora");
         twins.directory(0, [revision(1, 0), DirectoryFact::CompanyDefined(samples::company("aurora"))]);
         let agents: [AgentId; 3] = [0, 1, 2].map(|n| id(&format!("agt_a{n}")));
@@ -295,11 +302,11 @@ fn the_store_and_what_is_in_memory_are_together_what_was_folded() {
         twins.agree(&company_id, last);
         twins.checkpoint();
         twins.agree(&company_id, last);
-        let Twins { store, book, whole, pen, positions } = twins;
+        let StoreAndModel { store, book, whole, pen, positions } = twins;
         drop((store, book));
         let (store, mut book) = Store::open(&path).unwrap();
         book.reporting.definitions = whole.definitions.clone();
-        Twins { store, book, whole, pen, positions }.agree(&company_id, last);
+        StoreAndModel { store, book, whole, pen, positions }.agree(&company_id, last);
     }
 }
 
@@ -307,7 +314,7 @@ fn the_store_and_what_is_in_memory_are_together_what_was_folded() {
 #[test]
 fn a_company_keeps_callers_and_contacts_as_long_as_it_says() {
     let dir = tempfile::tempdir().unwrap();
-    let mut twins = Twins::new(&dir.path().join("store.redb"));
+    let mut twins = StoreAndModel::new(&dir.path().join("store.redb"));
     let company_id: CompanyId = id("cmp_aurora");
     let day = 86_400_000;
     for (n, at) in [(1, day), (2, 5 * day)] {
@@ -320,22 +327,22 @@ fn a_company_keeps_callers_and_contacts_as_long_as_it_says() {
     }
     twins.contact(6 * day, [samples::call("c3").arrived()]);
     twins.checkpoint();
-    let left = |twins: &Twins| {
+    let left = |twins: &StoreAndModel| {
         let past = twins.store.past().unwrap();
         let mut visits = 0;
         past.stays(&company_id, (Timestamp(0), Timestamp(i64::MAX)), |_| visits += 1).unwrap();
         let ids = ["ctc_c1", "ctc_c2"].map(|it| ContactId::parse(it).unwrap());
-        let noted = |it: &Folder| it.work.values().any(|it| !it.notes.is_empty());
+        let noted = |it: &StoredContact| it.work.values().any(|it| !it.notes.is_empty());
         let notes = ids.each_ref().map(|it| past.folder(it).unwrap().as_ref().is_some_and(noted));
         let records = ids.map(|it| past.folder(&it).unwrap().and_then(|it| it.record));
         let callers = records.clone().map(|it| it.is_some_and(|it| it.caller.is_some()));
         assert_eq!(notes, callers, "notes go with the caller");
-        let listed = past.contacts(&company_id, &Wanted::default(), None, 9).unwrap();
+        let listed = past.contacts(&company_id, &ContactFilter::default(), None, 9).unwrap();
         (visits, records.map(|it| it.is_some()), callers, listed.total, listed.contacts.len())
     };
     assert_eq!(left(&twins), (2, [true, true], [true, true], 2, 2));
-    let forget = |twins: &Twins, callers_since, contacts_since| {
-        while twins.store.forget(&company_id, Kept { callers_since, contacts_since }).unwrap() {}
+    let forget = |twins: &StoreAndModel, callers_since, contacts_since| {
+        while twins.store.forget(&company_id, RetentionDays { callers_since, contacts_since }).unwrap() {}
     };
     forget(&twins, Some(3), None);
     assert_eq!(left(&twins), (2, [true, true], [false, true], 2, 2));

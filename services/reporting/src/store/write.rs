@@ -14,7 +14,9 @@ use super::tables::{
 };
 use super::{Store, StoreError, bad_row, failed};
 use crate::book::Partition;
-use crate::rows::{Folder, FolderRow, PlaceRow, QuarterRow, SheetRow, Story, WatermarkRow, seal, unseal};
+use crate::rows::{
+    FolderRow, PlaceRow, QuarterRow, SheetRow, StoredContact, Story, WatermarkRow, seal, unseal,
+};
 
 /// What changed since the last checkpoint.
 #[derive(Default)]
@@ -22,13 +24,13 @@ pub struct Checkpoint {
     /// Checkpoints are numbered.
     pub number: u64,
     /// Contacts that stay in memory.
-    pub open: Vec<(ContactId, Folder)>,
+    pub open: Vec<(ContactId, StoredContact)>,
     /// Contacts that are over and leave it. Each has a record.
-    pub closed: Vec<(ContactId, Folder)>,
+    pub closed: Vec<(ContactId, StoredContact)>,
     /// Contacts that came back into memory and are still among the closed ones of the store.
     pub recalled: BTreeMap<ContactId, Recalled>,
     /// Work for contacts that another process reports.
-    pub orphans: Vec<(ContactId, Folder)>,
+    pub orphans: Vec<(ContactId, StoredContact)>,
     /// What other logs said of contacts that left it before.
     pub late: Vec<(ContactId, Story)>,
     /// Timesheets.
@@ -43,7 +45,7 @@ pub struct Checkpoint {
 #[derive(Debug, Clone)]
 pub struct Recalled {
     /// Everything that was kept of it.
-    pub folder: Folder,
+    pub folder: StoredContact,
     /// Where its line is.
     pub place: PlaceRow,
 }
@@ -58,7 +60,7 @@ pub struct Digest {
 }
 
 impl Digest {
-    fn of(contact_id: &ContactId, folder: &Folder) -> Self {
+    fn of(contact_id: &ContactId, folder: &StoredContact) -> Self {
         let mut record = SetHash::default();
         folder.record.iter().for_each(|it| record.add(&it.state_hash()));
         Self { record, work: HandlingIndex::hash_of(contact_id, &folder.work) }
@@ -95,7 +97,7 @@ impl Store {
     /// # Errors
     /// When the database refuses; nothing is stored then.
     pub fn apply(&self, checkpoint: &Checkpoint) -> Result<Applied, StoreError> {
-        let digests = |folders: &[(ContactId, Folder)]| {
+        let digests = |folders: &[(ContactId, StoredContact)]| {
             folders.iter().map(|(contact_id, folder)| Digest::of(contact_id, folder)).collect()
         };
         let (closed, orphans) = (digests(&checkpoint.closed), digests(&checkpoint.orphans));
@@ -151,7 +153,7 @@ impl Store {
             let Some(row) = row else { continue };
             let row: FolderRow = unseal(&row).map_err(bad_row(contact_id))?;
             let place = row.place;
-            let mut folder = Folder::try_from(row).map_err(bad_row(contact_id))?;
+            let mut folder = StoredContact::try_from(row).map_err(bad_row(contact_id))?;
             folder.story.extend(story.iter().map(|(chapter, before)| (*chapter, *before)));
             let row = FolderRow::from(&folder).at(place);
             closed.insert(contact_id.as_str(), seal(&row).as_slice()).map_err(failed("write"))?;

@@ -93,7 +93,7 @@ async fn a_schedule_mails_its_file_and_puts_it_into_a_bucket_and_tells_what_fail
     let storage = Peer::start("storage", dir.path());
     let mail = Peer::start("mail", dir.path());
     let log = open_log(dir.path());
-    let mut scribes = Scribes::open(&log).await;
+    let mut scribes = LogWriters::open(&log).await;
     scribes.call(1, 10_000).await;
     let (clock, hands) = Clock::manual(Timestamp(START));
     let config = settings(dir.path(), busy_server(), storage.port);

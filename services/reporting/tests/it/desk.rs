@@ -51,8 +51,8 @@ async fn at_desk(running: &Running, call: &Call) -> Result<GetDeskContactRespons
 async fn a_desk_shows_the_contact_in_hand_with_scripts_codes_and_earlier_notes() {
     let dir = tempfile::tempdir().unwrap();
     let log = open_log(dir.path());
-    let mut scribes = Scribes::open(&log).await;
-    let mut directory = Scribe::open(&log, "directory/0", 2).await;
+    let mut scribes = LogWriters::open(&log).await;
+    let mut directory = LogWriter::open(&log, "directory/0", 2).await;
     let codes = vec![WrapUpCode { code: "sale".to_owned(), meaning: "Signed".to_owned() }];
     let aurora =
         DirectoryFact::CompanyDefined(Company { wrap_up_codes: codes, ..samples::company("aurora") });
@@ -101,7 +101,7 @@ async fn a_reloaded_desk_learns_that_the_recording_is_paused_and_a_colleague_rin
 
     let dir = tempfile::tempdir().unwrap();
     let log = open_log(dir.path());
-    let mut scribes = Scribes::open(&log).await;
+    let mut scribes = LogWriters::open(&log).await;
     let (paused, resumed) = (call(1), call(2));
     for call in [&paused, &resumed] {
         let (contact_id, recording) = (call.contact_id.clone(), 1);

@@ -76,13 +76,13 @@ async fn file(
 }
 
 /// Makes a good request a bad one.
-type Spoil<T> = fn(&mut T);
+type RequestMutation<T> = fn(&mut T);
 
 #[tokio::test(flavor = "multi_thread")]
 async fn an_export_has_the_rows_of_its_period_and_outlives_the_process() {
     let dir = tempfile::tempdir().unwrap();
     let log = open_log(dir.path());
-    let mut scribes = Scribes::open(&log).await;
+    let mut scribes = LogWriters::open(&log).await;
     scribes.call(1, 10_000).await;
     scribes.call(2, 20_000).await;
     // The next day.
@@ -135,7 +135,7 @@ async fn an_export_has_the_rows_of_its_period_and_outlives_the_process() {
 async fn files_have_numbers_of_agents_where_the_operator_hides_their_names() {
     let dir = tempfile::tempdir().unwrap();
     let log = open_log(dir.path());
-    let mut scribes = Scribes::open(&log).await;
+    let mut scribes = LogWriters::open(&log).await;
     scribes.call(1, 10_000).await;
     let operator = Operator { agents_unnamed: true, ..samples::operator() };
     let facts = [revision(2, START - 500), DirectoryFact::OperatorDefined(operator)];
@@ -166,7 +166,7 @@ fn with_folder(share: &Path) -> ReportingConfig {
 async fn a_schedule_delivers_each_day_and_a_failure_is_shown_and_made_good() {
     let dir = tempfile::tempdir().unwrap();
     let log = open_log(dir.path());
-    let mut scribes = Scribes::open(&log).await;
+    let mut scribes = LogWriters::open(&log).await;
     scribes.call(1, 10_000).await;
     let (share, (clock, hands)) = (dir.path().join("share"), Clock::manual(Timestamp(START)));
     let running = Running::with(&log, dir.path(), with_folder(&share), clock.clone()).await;
@@ -222,11 +222,11 @@ async fn a_schedule_delivers_each_day_and_a_failure_is_shown_and_made_good() {
 async fn what_cannot_be_exported_or_delivered_is_refused_at_once() {
     let dir = tempfile::tempdir().unwrap();
     let log = open_log(dir.path());
-    Scribes::open(&log).await;
+    LogWriters::open(&log).await;
     let running = Running::with(&log, dir.path(), with_folder(dir.path()), Clock::system()).await;
     let mut exporter = client(&running);
     let reason = |status: Status| grpc::reason_of(&status).unwrap().to_owned();
-    let cases: [(Spoil<CreateExportRequest>, &str); 8] = [
+    let cases: [(RequestMutation<CreateExportRequest>, &str); 8] = [
         (|it| it.company_id = "aurora".to_owned(), "MALFORMED_ID"),
         (|it| it.company_id = "cmp_nobody".to_owned(), "UNKNOWN_COMPANY"),
         (|it| it.what = "../contacts".to_owned(), "UNKNOWN_TABLE"),
@@ -242,7 +242,7 @@ async fn what_cannot_be_exported_or_delivered_is_refused_at_once() {
         let refused = exporter.create_export(request.clone()).await.unwrap_err();
         assert_eq!(reason(refused), expected, "{request:?}");
     }
-    let cases: [(Spoil<CreateScheduleRequest>, &str); 6] = [
+    let cases: [(RequestMutation<CreateScheduleRequest>, &str); 6] = [
         (|it| it.target.clear(), "NO_DESTINATION"),
         (|it| it.target = "../share".to_owned(), "UNKNOWN_TARGET"),
         (|it| it.recipients = vec!["a@example.com\r\nBcc: b@example.com".to_owned()], "INVALID_RECIPIENT"),

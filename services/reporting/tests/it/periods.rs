@@ -17,7 +17,7 @@ fn request(period: &str, step: &str, by: &str) -> GetReportRequest {
 async fn a_report_adds_up_in_any_step_and_group_and_names_its_metrics() {
     let dir = tempfile::tempdir().unwrap();
     let log = open_log(dir.path());
-    let mut scribes = Scribes::open(&log).await;
+    let mut scribes = LogWriters::open(&log).await;
     let minute = 60_000;
     for (n, at) in [(1, 10_000), (2, 40 * minute), (3, 26 * 60 * minute)] {
         scribes.call(n, at).await;
@@ -65,7 +65,7 @@ async fn a_report_adds_up_in_any_step_and_group_and_names_its_metrics() {
 async fn contacts_are_filtered_and_counted_and_time_is_told_by_period() {
     let dir = tempfile::tempdir().unwrap();
     let log = open_log(dir.path());
-    let mut scribes = Scribes::open(&log).await;
+    let mut scribes = LogWriters::open(&log).await;
     for (n, at) in [(1, 10_000), (2, 200_000), (3, 2_000_000)] {
         scribes.call(n, at).await;
     }
@@ -105,7 +105,7 @@ async fn contacts_are_filtered_and_counted_and_time_is_told_by_period() {
 async fn live_counts_are_streamed_when_a_caller_comes() {
     let dir = tempfile::tempdir().unwrap();
     let log = open_log(dir.path());
-    let mut scribes = Scribes::open(&log).await;
+    let mut scribes = LogWriters::open(&log).await;
     let mut running = Running::start(&log, dir.path(), 500).await;
     let request = WatchLiveRequest { company_id: company().to_string() };
     let mut counts = running.client.watch_live(request).await.unwrap().into_inner();

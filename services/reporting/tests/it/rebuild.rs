@@ -66,7 +66,7 @@ async fn replaced(store: &Path, number: u64) {
 async fn an_older_or_damaged_store_answers_until_a_new_one_is_there() {
     let dir = tempfile::tempdir().unwrap();
     let log = open_log(dir.path());
-    let mut scribes = Scribes::open(&log).await;
+    let mut scribes = LogWriters::open(&log).await;
     for (n, at) in [(1, 10_000), (2, 100_000), (3, 3_600_000)] {
         scribes.call(n, at).await;
     }

@@ -13,7 +13,7 @@ use trunkline_proto::reporting::v1::{
 async fn a_contact_is_found_in_its_cell_its_record_and_its_story() {
     let dir = tempfile::tempdir().unwrap();
     let log = open_log(dir.path());
-    let mut scribes = Scribes::open(&log).await;
+    let mut scribes = LogWriters::open(&log).await;
     let mut running = Running::start(&log, dir.path(), 500).await;
     scribes.call(1, 10_000).await;
     running.hash_at(OPENED + CALL).await;
@@ -74,7 +74,7 @@ async fn a_contact_is_found_in_its_cell_its_record_and_its_story() {
 async fn what_is_unknown_or_somebody_elses_is_not_found_and_nonsense_is_refused() {
     let dir = tempfile::tempdir().unwrap();
     let log = open_log(dir.path());
-    let mut scribes = Scribes::open(&log).await;
+    let mut scribes = LogWriters::open(&log).await;
     scribes.call(1, 10_000).await;
     let mut running = Running::start(&log, dir.path(), 500).await;
     for (company_id, contact_id, code) in [
@@ -99,7 +99,7 @@ async fn what_is_unknown_or_somebody_elses_is_not_found_and_nonsense_is_refused(
 async fn pages_go_on_where_the_last_one_ended_until_there_is_no_token() {
     let dir = tempfile::tempdir().unwrap();
     let log = open_log(dir.path());
-    let mut scribes = Scribes::open(&log).await;
+    let mut scribes = LogWriters::open(&log).await;
     for n in 1..=5 {
         scribes.contacts.write(i64::from(n), [call(n).arrived()]).await;
     }
@@ -123,7 +123,7 @@ async fn pages_go_on_where_the_last_one_ended_until_there_is_no_token() {
 async fn a_restart_goes_on_from_the_store_and_comes_to_what_a_rebuild_comes_to() {
     let dir = tempfile::tempdir().unwrap();
     let log = open_log(dir.path());
-    let mut scribes = Scribes::open(&log).await;
+    let mut scribes = LogWriters::open(&log).await;
     let mut running = Running::start(&log, dir.path(), 50).await;
     scribes.call(1, 10_000).await;
     let live = running.hash_at(OPENED + CALL).await;
@@ -150,7 +150,7 @@ async fn a_restart_goes_on_from_the_store_and_comes_to_what_a_rebuild_comes_to()
 async fn a_kill_between_fold_and_checkpoint_loses_nothing_and_doubles_nothing() {
     let dir = tempfile::tempdir().unwrap();
     let log = open_log(dir.path());
-    let mut scribes = Scribes::open(&log).await;
+    let mut scribes = LogWriters::open(&log).await;
     scribes.call(1, 10_000).await;
     Running::start(&log, dir.path(), 50).await.stop().await;
     // With a checkpoint a minute, what comes now is folded and never stored.
@@ -169,7 +169,7 @@ async fn a_kill_between_fold_and_checkpoint_loses_nothing_and_doubles_nothing() 
 async fn a_store_that_is_deleted_or_damaged_is_rebuilt_to_the_same_state() {
     let dir = tempfile::tempdir().unwrap();
     let log = open_log(dir.path());
-    let mut scribes = Scribes::open(&log).await;
+    let mut scribes = LogWriters::open(&log).await;
     scribes.call(1, 10_000).await;
     scribes.call(2, 100_000).await;
     let facts = OPENED + 2 * CALL;
@@ -195,10 +195,10 @@ async fn a_store_that_is_deleted_or_damaged_is_rebuilt_to_the_same_state() {
 async fn a_store_ahead_of_its_log_is_not_believed() {
     let (one, other) = (tempfile::tempdir().unwrap(), tempfile::tempdir().unwrap());
     let long = open_log(one.path());
-    Scribes::open(&long).await.call(1, 10_000).await;
+    LogWriters::open(&long).await.call(1, 10_000).await;
     Running::start(&long, one.path(), 50).await.stop().await;
     let short = open_log(other.path());
-    Scribes::open(&short).await;
+    LogWriters::open(&short).await;
     let mut running = Running::start(&short, one.path(), 50).await;
     let hash = running.hash_at(OPENED).await;
     running.stop().await;
@@ -209,12 +209,12 @@ async fn a_store_ahead_of_its_log_is_not_believed() {
 async fn what_a_superseded_owner_appends_has_no_effect_live_or_rebuilt() {
     let dir = tempfile::tempdir().unwrap();
     let log = open_log(dir.path());
-    let mut zombie = Scribes::open(&log).await;
+    let mut zombie = LogWriters::open(&log).await;
     zombie.call(1, 10_000).await;
     let facts = OPENED + CALL;
     let mut running = Running::start(&log, dir.path(), 50).await;
     let live = running.hash_at(facts).await;
-    let mut owner = Scribe::<ContactFact>::open(&log, "media/nod_n", 2).await;
+    let mut owner = LogWriter::<ContactFact>::open(&log, "media/nod_n", 2).await;
     zombie.contacts.write(90_000, [call(2).arrived()]).await;
     owner.write(91_000, [call(3).arrived()]).await;
     let after = running.hash_at(facts + 1).await;

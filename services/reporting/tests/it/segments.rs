@@ -25,15 +25,15 @@ fn wrapped_up(call: &Call, code: &str) -> AgentFact {
 
 /// Contact 1 overflows, is answered after 25 s by Anna, and goes to Ben in a warm transfer. The callers of contacts 2
 /// and 3 give up after 2 s and 9 s. Anna places call 4.
-async fn write_day(log: &SharedLog) -> Scribes {
-    let mut scribes = Scribes::open(log).await;
+async fn write_day(log: &SharedLog) -> LogWriters {
+    let mut scribes = LogWriters::open(log).await;
     let service_level = ServiceLevel { short_ms: Millis::from_secs(3), ..ServiceLevel::DEFAULT };
     let term = Term::new("abandons", TermMetric::Abandonment, TermPeriod::Day);
     let terms = vec![Term { service_level, target_basis_points: 500, ..term }];
     let aurora = DirectoryFact::CompanyDefined(Company { terms, ..samples::company("aurora") });
     scribes.directory.write(-500, [revision(2, START - 500), aurora]).await;
 
-    let Scribes { contacts, agents, .. } = &mut scribes;
+    let LogWriters { contacts, agents, .. } = &mut scribes;
     let first = call(1);
     let anna = Call { visit: 2, queue_id: id("que_support"), ..first.clone() };
     let ben = Call { visit: 3, offer_id: id("ofr_ben"), agent_id: id("agt_ben"), ..anna.clone() };

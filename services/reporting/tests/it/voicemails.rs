@@ -41,7 +41,7 @@ async fn pages(running: &mut Running) -> Vec<Vec<Voicemail>> {
 async fn messages_are_listed_by_when_they_were_left_also_from_the_store() {
     let dir = tempfile::tempdir().unwrap();
     let log = open_log(dir.path());
-    let mut scribes = Scribes::open(&log).await;
+    let mut scribes = LogWriters::open(&log).await;
     for n in 1..=4 {
         scribes.contacts.write(i64::from(n), [call(n).arrived()]).await;
     }

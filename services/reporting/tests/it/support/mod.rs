@@ -39,12 +39,12 @@ pub fn call(n: u32) -> Call {
 }
 
 /// Writes one log under one epoch.
-pub struct Scribe<F> {
+pub struct LogWriter<F> {
     writer: FactWriter<F>,
     pen: FactRecorder,
 }
 
-impl<F: WireFact> Scribe<F> {
+impl<F: WireFact> LogWriter<F> {
     pub async fn open(log: &SharedLog, lane: &str, epoch: u64) -> Self {
         let (writer, _) = FactWriter::open(log, Cell(0), lane, Epoch(epoch)).await.unwrap();
         Self { writer, pen: FactRecorder::default() }
@@ -56,33 +56,33 @@ impl<F: WireFact> Scribe<F> {
     }
 }
 
-pub struct Scribes {
-    pub directory: Scribe<DirectoryFact>,
-    pub contacts: Scribe<ContactFact>,
-    pub agents: Scribe<AgentFact>,
-    pub routing: Scribe<RoutingFact>,
-    pub billing: Scribe<BillingFact>,
+pub struct LogWriters {
+    pub directory: LogWriter<DirectoryFact>,
+    pub contacts: LogWriter<ContactFact>,
+    pub agents: LogWriter<AgentFact>,
+    pub routing: LogWriter<RoutingFact>,
+    pub billing: LogWriter<BillingFact>,
 }
 
-impl Scribes {
+impl LogWriters {
     /// Opens all lanes and says what the directory says.
     pub async fn open(log: &SharedLog) -> Self {
-        let mut directory = Scribe::open(log, "directory/0", 1).await;
+        let mut directory = LogWriter::open(log, "directory/0", 1).await;
         let company = DirectoryFact::CompanyDefined(samples::company("aurora"));
         let queue = DirectoryFact::QueueDefined(samples::queue("orders"));
         let agent = DirectoryFact::AgentDefined(samples::agent("anna"));
         directory.write(-1_000, [revision(1, START - 1_000), company, queue, agent]).await;
-        let mut agents = Scribe::open(log, "agents", 1).await;
+        let mut agents = LogWriter::open(log, "agents", 1).await;
         let Call { agent_id, node_id, .. } = call(0);
         agents.write(0, [signed_in(&agent_id)]).await;
         agents.write(1_000, [AgentFact::AgentBecameReady { agent_id: agent_id.clone() }]).await;
         agents.write(1_000, [registered(&agent_id, &node_id)]).await;
         Self {
             directory,
-            contacts: Scribe::open(log, "media/nod_n", 1).await,
+            contacts: LogWriter::open(log, "media/nod_n", 1).await,
             agents,
-            routing: Scribe::open(log, "routing/0", 1).await,
-            billing: Scribe::open(log, "billing/0", 1).await,
+            routing: LogWriter::open(log, "routing/0", 1).await,
+            billing: LogWriter::open(log, "billing/0", 1).await,
         }
     }
 
@@ -193,7 +193,7 @@ impl Running {
     }
 }
 
-/// Facts in one [`Scribes::call`], and in [`Scribes::open`].
+/// Facts in one [`LogWriters::call`], and in [`LogWriters::open`].
 pub const CALL: u64 = 5 + 5 + 1 + 1;
 pub const OPENED: u64 = 7;
 

@@ -32,26 +32,26 @@ pub enum ShelfError {
 }
 
 /// The directory. Every call blocks until the disk has what it was given.
-pub(super) struct Shelf {
+pub(super) struct ExportStore {
     dir: PathBuf,
 }
 
 /// What has a file of its own.
-pub(super) trait Kept: Serialize + DeserializeOwned {
+pub(super) trait StoredItem: Serialize + DeserializeOwned {
     /// The folder.
     const FOLDER: &'static str;
     /// The name of the file.
     fn id(&self) -> &str;
 }
 
-impl Kept for ExportRecord {
+impl StoredItem for ExportRecord {
     const FOLDER: &'static str = "jobs";
     fn id(&self) -> &str {
         &self.export_id
     }
 }
 
-impl Kept for ScheduleRecord {
+impl StoredItem for ScheduleRecord {
     const FOLDER: &'static str = "schedules";
     fn id(&self) -> &str {
         &self.schedule_id
@@ -63,7 +63,7 @@ fn failed(action: &'static str, path: &Path) -> impl FnOnce(io::Error) -> ShelfE
     move |source| ShelfError::Io { action, path, source }
 }
 
-impl Shelf {
+impl ExportStore {
     pub(super) fn open(dir: &Path) -> Result<Self, ShelfError> {
         for folder in [ExportRecord::FOLDER, ScheduleRecord::FOLDER, "files"] {
             let path = dir.join(folder);
@@ -73,7 +73,7 @@ impl Shelf {
     }
 
     /// Everything of a kind. A damaged file stays where it is, for a person, and is told.
-    pub(super) fn all<T: Kept>(&self) -> Result<Vec<T>, ShelfError> {
+    pub(super) fn all<T: StoredItem>(&self) -> Result<Vec<T>, ShelfError> {
         let folder = self.dir.join(T::FOLDER);
         let mut all = Vec::new();
         for entry in fs::read_dir(&folder).map_err(failed("read", &folder))? {
@@ -93,7 +93,7 @@ impl Shelf {
     }
 
     /// Keeps one, in place of what has its id.
-    pub(super) fn put<T: Kept>(&self, it: &T) -> Result<(), ShelfError> {
+    pub(super) fn put<T: StoredItem>(&self, it: &T) -> Result<(), ShelfError> {
         let folder = self.dir.join(T::FOLDER);
         let (path, partial) =
             (folder.join(format!("{}.json", it.id())), folder.join(format!("{}.partial", it.id())));
@@ -108,7 +108,7 @@ impl Shelf {
     }
 
     /// Forgets one. Whatever is gone already is gone.
-    pub(super) fn remove<T: Kept>(&self, id: &str) -> Result<(), ShelfError> {
+    pub(super) fn remove<T: StoredItem>(&self, id: &str) -> Result<(), ShelfError> {
         remove(&self.dir.join(T::FOLDER).join(format!("{id}.json")))
     }
 

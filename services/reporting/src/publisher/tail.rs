@@ -10,7 +10,7 @@ use trunkline_runtime::event_log::{LogError, Pace, ReadFrom, RecordStream, Share
 
 /// A reader of one partition that begins anywhere. It passes over records of owners that were replaced, as far as it has
 /// seen their successors. One that it takes all the same costs a look at a contact that did not change.
-pub(crate) struct News {
+pub(crate) struct TailReader {
     log: LogName,
     cell: Cell,
     stream: Box<dyn RecordStream>,
@@ -18,7 +18,7 @@ pub(crate) struct News {
     epochs: BTreeMap<String, Epoch>,
 }
 
-impl News {
+impl TailReader {
     /// What comes behind `after`; everything when it is absent or no longer kept.
     ///
     /// # Errors

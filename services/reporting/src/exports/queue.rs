@@ -13,8 +13,8 @@ use trunkline_exports::{Failure, Written};
 use trunkline_runtime::clock::Clock;
 use trunkline_runtime::id_generator::IdGenerator;
 
-use super::record::{Delivery, Destination, ExportRecord, Order, Outcome, ScheduleRecord};
-use super::shelf::{Shelf, ShelfError};
+use super::record::{Delivery, Destination, ExportRecord, ExportRequest, Outcome, ScheduleRecord};
+use super::store::{ExportStore, ShelfError};
 
 /// Exports of one company that may wait.
 const WAITING_COUNT_MAX: usize = 10;
@@ -79,8 +79,8 @@ struct State {
 }
 
 /// The state, and the directory that has it.
-pub(super) struct Desk {
-    shelf: Shelf,
+pub(super) struct ExportQueue {
+    shelf: ExportStore,
     limits: Limits,
     clock: Clock,
     mint: IdGenerator,
@@ -89,14 +89,14 @@ pub(super) struct Desk {
     pub(super) changed: Notify,
 }
 
-impl Desk {
+impl ExportQueue {
     pub(super) fn open(
         dir: &Path,
         limits: Limits,
         clock: Clock,
         mint: IdGenerator,
     ) -> Result<Self, ShelfError> {
-        let shelf = Shelf::open(dir)?;
+        let shelf = ExportStore::open(dir)?;
         let exports = shelf.all::<ExportRecord>()?.into_iter().map(|it| (it.export_id.clone(), it));
         let schedules = shelf.all::<ScheduleRecord>()?.into_iter().map(|it| (it.schedule_id.clone(), it));
         let state = State { exports: exports.collect(), schedules: schedules.collect(), ..State::default() };
@@ -109,7 +109,7 @@ impl Desk {
     }
 
     /// Takes an order. A command that was heard before gets the export that it got then.
-    pub(super) fn create(&self, order: Order, command_id: &str) -> Result<ExportRecord, Refusal> {
+    pub(super) fn create(&self, order: ExportRequest, command_id: &str) -> Result<ExportRecord, Refusal> {
         let mut state = self.state();
         let of_company = || state.exports.values().filter(|it| it.order.company_id == order.company_id);
         let known = of_company().find(|it| !command_id.is_empty() && it.command_id == command_id);
@@ -128,7 +128,7 @@ impl Desk {
     fn add(
         &self,
         state: &mut State,
-        order: Order,
+        order: ExportRequest,
         command_id: &str,
         schedule_id: Option<String>,
         to: Vec<Destination>,
