@@ -4,11 +4,11 @@
 //! decisions, and then carries out their effects. One task owns one partition or stands by for it.
 
 mod config;
+mod effect_queue;
 mod effects;
-mod known;
-mod line;
 mod owner;
 mod readiness;
+mod recovered;
 mod service;
 mod standby;
 #[cfg(test)]
@@ -28,10 +28,10 @@ use trunkline_runtime::platform::Platform;
 use trunkline_runtime::shutdown::Shutdown;
 
 pub use crate::config::RoutingConfig;
-pub use crate::known::Known;
 use crate::readiness::Readiness;
-use crate::service::{Desk, Queues};
-use crate::standby::Warm;
+pub use crate::recovered::RecoveredRouter;
+use crate::service::{OwnerHandle, RoutingApi};
+use crate::standby::WarmStandby;
 
 /// Why routing ended otherwise than asked.
 #[derive(Debug, thiserror::Error)]
@@ -60,14 +60,14 @@ pub async fn run(
     let readiness = Readiness::new(platform.health.component("routing"), cells());
     let mut desks = Vec::new();
     for cell in cells() {
-        let (desk, readiness) = (Desk::default(), readiness.clone());
+        let (desk, readiness) = (OwnerHandle::default(), readiness.clone());
         desks.push(desk.clone());
         let seat =
             OwnerSpec { resource: owner::lane_of(cell), address: address.clone(), ttl: config.lease_ttl() };
         let (platform, group) = (platform.clone(), shutdown.clone());
         shutdown.spawn("routing/owner", async move {
             let idle = |idle| readiness.idle(cell, idle);
-            let stand_by = || Warm::begin(&platform, cell);
+            let stand_by = || WarmStandby::begin(&platform, cell);
             hold(&platform, &seat, &group, idle, stand_by, |grant, warm| {
                 // The router is part of it.
                 Box::pin(owner::own(&platform, cell, grant, warm, &readiness, &desk))
@@ -75,7 +75,7 @@ pub async fn run(
             .await;
         });
     }
-    let routes = Routes::new(RoutingServiceServer::new(Queues::new(desks)));
+    let routes = Routes::new(RoutingServiceServer::new(RoutingApi::new(desks)));
     platform.serve(listener, routes, &shutdown).await?;
     Ok(())
 }

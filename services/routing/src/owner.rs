@@ -15,13 +15,13 @@ use trunkline_runtime::host::owner::Grant;
 use trunkline_runtime::platform::Platform;
 use trunkline_runtime::telemetry::{Gauge, names};
 
+use crate::effect_queue::EffectQueue;
 use crate::effects::Effects;
-use crate::line::Line;
 use crate::readiness::Readiness;
-use crate::service::{Deed, Desk};
-use crate::standby::{TakenOver, Warm};
+use crate::service::{OwnerHandle, QueueCommand};
+use crate::standby::{TakenOver, WarmStandby};
 use crate::trace::Traces;
-use crate::watch::Teller;
+use crate::watch::QueuePublisher;
 
 /// Answers of agent-state and media that may wait for the owner.
 const ANSWERS_MAX: usize = 1024;
@@ -41,9 +41,9 @@ pub(crate) async fn own(
     platform: &Platform,
     cell: Cell,
     grant: Grant,
-    warm: Warm,
+    warm: WarmStandby,
     readiness: &Readiness,
-    desk: &Desk,
+    desk: &OwnerHandle,
 ) -> Result<(), LogError> {
     let (clock, epoch, began) = (&platform.clock, grant.epoch, Instant::now());
     readiness.not_ready(cell, format!("takes over {}", lane_of(cell)));
@@ -54,7 +54,7 @@ pub(crate) async fn own(
     let (answers, mut answered) = mpsc::channel(ANSWERS_MAX);
     let effects = Effects::new(platform, cell, &grant, answers);
     let waiting = Waiting { gauge: platform.telemetry.gauge(names::QUEUE_WAITING, &[]), shown: 0 };
-    let teller = Teller::new(epoch);
+    let teller = QueuePublisher::new(epoch);
     let mut owner = Owner {
         platform,
         writer,
@@ -63,7 +63,7 @@ pub(crate) async fn own(
         effects,
         outgoing: Outgoing::default(),
         held_until: None,
-        line: Line::default(),
+        line: EffectQueue::default(),
         waiting,
         teller,
     };
@@ -105,7 +105,7 @@ pub(crate) async fn own(
             }
             Some(ask) = asks.recv() => {
                 match ask.answer(&owner.router) {
-                    Some(Deed::Order(order, reply)) => {
+                    Some(QueueCommand::Order(order, reply)) => {
                         let answer = owner.router.order(clock.now(), &order);
                         owner.carry_out().await?;
                         // The client gets its reply once the command is durable.
@@ -113,7 +113,7 @@ pub(crate) async fn own(
                         owner.send_out().await?;
                         owner.line.put(move |_| drop(reply.send(answer)));
                     }
-                    Some(Deed::Watch(reply)) => drop(reply.send(owner.teller.join(&mut owner.router))),
+                    Some(QueueCommand::Watch(reply)) => drop(reply.send(owner.teller.join(&mut owner.router))),
                     None => {}
                 }
                 continue;
@@ -133,9 +133,9 @@ struct Owner<'a> {
     outgoing: Outgoing,
     /// When an outcome that is held goes out by itself; `None` while there is none.
     held_until: Option<Instant>,
-    line: Line,
+    line: EffectQueue,
     waiting: Waiting,
-    teller: Teller,
+    teller: QueuePublisher,
 }
 
 impl Owner<'_> {

@@ -26,7 +26,7 @@ const ASKS_MAX: usize = 64;
 const ANSWER_TIME_MAX: Duration = Duration::from_secs(1);
 
 /// A query from a client.
-pub(crate) enum Ask {
+pub(crate) enum QueueQuery {
     /// The queues of a company, or of all.
     Queues(Option<CompanyId>, oneshot::Sender<Vec<pb::QueueView>>),
     /// Why a contact waits; nothing when it does not.
@@ -38,19 +38,19 @@ pub(crate) enum Ask {
 }
 
 /// A request that the owner must run itself, because it changes state.
-pub(crate) enum Deed {
+pub(crate) enum QueueCommand {
     /// To be carried out; answered once that is durable.
     Order(SupervisorCommand, oneshot::Sender<Result<u32, OrderRefused>>),
     /// To be told of changes.
     Watch(oneshot::Sender<Watched>),
 }
 
-impl Ask {
+impl QueueQuery {
     /// Answers a query from the router's state, or returns the command to run. The client may be gone.
-    pub(crate) fn answer(self, router: &Router) -> Option<Deed> {
+    pub(crate) fn answer(self, router: &Router) -> Option<QueueCommand> {
         match self {
-            Self::Order(order, reply) => return Some(Deed::Order(order, reply)),
-            Self::Watch(reply) => return Some(Deed::Watch(reply)),
+            Self::Order(order, reply) => return Some(QueueCommand::Order(order, reply)),
+            Self::Watch(reply) => return Some(QueueCommand::Watch(reply)),
             Self::Queues(company_id, reply) => drop(reply.send(views::queues(router, company_id.as_ref()))),
             Self::Explain(contact_id, reply) => drop(reply.send(views::explained(router, &contact_id))),
         }
@@ -61,17 +61,17 @@ impl Ask {
 /// The request channel to one cell's owner. It is open only while this process owns the cell, so that a standby refuses at once.
 /// Cheap to clone; clones share the channel.
 #[derive(Clone, Default)]
-pub(crate) struct Desk(Arc<Mutex<Option<mpsc::Sender<Ask>>>>);
+pub(crate) struct OwnerHandle(Arc<Mutex<Option<mpsc::Sender<QueueQuery>>>>);
 
-impl Desk {
+impl OwnerHandle {
     /// Opens it, until the receiver is dropped. What is asked is in the receiver.
-    pub(crate) fn open(&self) -> mpsc::Receiver<Ask> {
+    pub(crate) fn open(&self) -> mpsc::Receiver<QueueQuery> {
         let (sender, receiver) = mpsc::channel(ASKS_MAX);
         *self.0.lock().unwrap_or_else(PoisonError::into_inner) = Some(sender);
         receiver
     }
 
-    async fn ask<T>(&self, ask: impl FnOnce(oneshot::Sender<T>) -> Ask) -> Result<T, Status> {
+    async fn ask<T>(&self, ask: impl FnOnce(oneshot::Sender<T>) -> QueueQuery) -> Result<T, Status> {
         let not_owned =
             || status_of(RejectionKind::Unavailable, "NOT_OWNED", "the partition has no owner here now");
         let sender = self.0.lock().unwrap_or_else(PoisonError::into_inner).clone().ok_or_else(not_owned)?;
@@ -118,10 +118,10 @@ fn order_refused(why: &OrderRefused) -> Status {
 }
 
 /// Answers `trunkline.routing.v1.RoutingService`.
-pub(crate) struct Queues(Vec<Desk>);
+pub(crate) struct RoutingApi(Vec<OwnerHandle>);
 
-impl Queues {
-    pub(crate) fn new(desks: Vec<Desk>) -> Self {
+impl RoutingApi {
+    pub(crate) fn new(desks: Vec<OwnerHandle>) -> Self {
         Self(desks)
     }
 
@@ -131,7 +131,7 @@ impl Queues {
         let (mut refused, mut away) = (None, None);
         for desk in &self.0 {
             let order = order.clone();
-            match desk.ask(|reply| Ask::Order(order, reply)).await {
+            match desk.ask(|reply| QueueQuery::Order(order, reply)).await {
                 Ok(Ok(count)) => return Ok(count),
                 // It may be a matter for another partition.
                 Ok(Err(why @ (OrderRefused::NotWaiting(_) | OrderRefused::NotOwned))) => {
@@ -155,7 +155,7 @@ fn wanted_for(for_ms: i64) -> Millis {
 }
 
 #[tonic::async_trait]
-impl RoutingService for Queues {
+impl RoutingService for RoutingApi {
     async fn replan_queue(
         &self,
         request: Request<pb::ReplanQueueRequest>,
@@ -257,7 +257,7 @@ impl RoutingService for Queues {
         let mut queues = Vec::new();
         for desk in &self.0 {
             let company_id = company_id.clone();
-            queues.extend(desk.ask(|reply| Ask::Queues(company_id, reply)).await?);
+            queues.extend(desk.ask(|reply| QueueQuery::Queues(company_id, reply)).await?);
         }
         queues.sort_by(|a, b| a.queue_id.cmp(&b.queue_id));
         Ok(Response::new(pb::ListQueuesResponse { queues }))
@@ -271,7 +271,7 @@ impl RoutingService for Queues {
     ) -> Result<Response<Self::WatchQueuesStream>, Status> {
         let mut cells = Vec::new();
         for desk in &self.0 {
-            cells.push(desk.ask(Ask::Watch).await?);
+            cells.push(desk.ask(QueueQuery::Watch).await?);
         }
         Ok(Response::new(Box::pin(watch::stream(cells, request.into_inner())?)))
     }
@@ -285,7 +285,7 @@ impl RoutingService for Queues {
         let mut refused = None;
         for desk in &self.0 {
             let asked = contact_id.clone();
-            match desk.ask(|reply| Ask::Explain(asked, reply)).await {
+            match desk.ask(|reply| QueueQuery::Explain(asked, reply)).await {
                 Ok(Some(explained)) => return Ok(Response::new(explained)),
                 Ok(None) => {}
                 // It may wait in a partition that is another's.

@@ -19,7 +19,7 @@ use trunkline_runtime::platform::Platform;
 use trunkline_runtime::snapshots;
 use trunkline_runtime::telemetry::Telemetry;
 
-use crate::known::{Known, input_of};
+use crate::recovered::{RecoveredRouter, input_of};
 use crate::trace::Traces;
 
 /// Records of the contacts log that a standby buffers for its takeover. At this limit it stops reading the contacts log until the
@@ -28,7 +28,7 @@ use crate::trace::Traces;
 const BACKLOG_MAX: usize = 16_384;
 
 /// A cell's logs, folded without deciding anything.
-pub(crate) struct Warm {
+pub(crate) struct WarmStandby {
     clock: Clock,
     telemetry: Telemetry,
     log: SharedLog,
@@ -53,7 +53,7 @@ pub(crate) struct TakenOver {
 /// The state of the folds.
 struct Folded {
     cell: Cell,
-    known: Known,
+    known: RecoveredRouter,
     backlog: VecDeque<Delivered<ContactFact>>,
     backlog_max: usize,
 }
@@ -65,7 +65,7 @@ pub(crate) struct Feeds {
     others: Sources,
 }
 
-impl Warm {
+impl WarmStandby {
     /// Opens the logs, behind a snapshot if there is one, and folds them to where they end now.
     ///
     /// # Errors
@@ -74,7 +74,7 @@ impl Warm {
         Self::keeping(platform, cell, BACKLOG_MAX).await
     }
 
-    /// As [`Warm::begin`], keeping at most so many records of the contacts log.
+    /// As [`WarmStandby::begin`], keeping at most so many records of the contacts log.
     pub(crate) async fn keeping(
         platform: &Platform,
         cell: Cell,
@@ -82,7 +82,7 @@ impl Warm {
     ) -> Result<Self, LogError> {
         let log = &platform.log;
         let others = Sources::all_cells(log, &[LogName::Directory, LogName::Agents]);
-        let (known, marks) = snapshots::begin::<Known>(log, cell).await;
+        let (known, marks) = snapshots::begin::<RecoveredRouter>(log, cell).await;
         let mut warm = Self {
             clock: platform.clock.clone(),
             telemetry: platform.telemetry.clone(),
@@ -161,7 +161,7 @@ impl Warm {
     }
 }
 
-impl Standby for Warm {
+impl Standby for WarmStandby {
     type Error = LogError;
 
     async fn step(&mut self) -> Result<(), LogError> {

@@ -19,9 +19,9 @@ use trunkline_runtime::platform::{Endpoints, Platform};
 use trunkline_runtime::snapshots::{Fold, extend};
 use trunkline_runtime::telemetry::Telemetry;
 
-use crate::known::Known;
 use crate::owner::lane_of;
-use crate::standby::{TakenOver, Warm};
+use crate::recovered::RecoveredRouter;
+use crate::standby::{TakenOver, WarmStandby};
 
 const CELL: Cell = Cell(0);
 
@@ -83,11 +83,11 @@ impl Scene {
         owner
     }
 
-    async fn standby(&self) -> Warm {
-        Warm::begin(&self.platform, CELL).await.unwrap()
+    async fn standby(&self) -> WarmStandby {
+        WarmStandby::begin(&self.platform, CELL).await.unwrap()
     }
 
-    async fn take_over(&self, warm: Warm, epoch: u64) -> Result<TakenOver, LogError> {
+    async fn take_over(&self, warm: WarmStandby, epoch: u64) -> Result<TakenOver, LogError> {
         let log = &self.platform.log;
         let (writer, fence) = FactWriter::open(log, CELL, &lane_of(CELL), Epoch(epoch)).await.unwrap();
         warm.take_over(&writer, fence).await
@@ -114,7 +114,7 @@ impl Owner {
 }
 
 /// Steps until the standby has folded `count` records.
-async fn steps(warm: &mut Warm, count: usize) {
+async fn steps(warm: &mut WarmStandby, count: usize) {
     for _ in 0..count {
         warm.step().await.unwrap();
     }
@@ -163,7 +163,7 @@ async fn a_standby_that_may_keep_no_more_reads_on_when_some_were_consumed_and_a_
     let mut scene = Scene::new().await;
     let mut owner = scene.own(10).await;
     scene.come(5).await;
-    let mut warm = Warm::keeping(&scene.platform, CELL, 2).await.unwrap();
+    let mut warm = WarmStandby::keeping(&scene.platform, CELL, 2).await.unwrap();
     assert_eq!(warm.backlog_len(), 2);
     owner.consume(3).await;
     // Each that is known to be consumed makes room for the next.
@@ -221,7 +221,7 @@ async fn a_standby_that_followed_knows_what_one_that_begins_now_knows() {
 
 /// The snapshots in the folder of the scene.
 fn snapshot(scene: &Scene) -> std::path::PathBuf {
-    scene._data.path().join(format!("test/snapshots/routing-0.v{}", Known::VERSION))
+    scene._data.path().join(format!("test/snapshots/routing-0.v{}", RecoveredRouter::VERSION))
 }
 
 #[tokio::test]
@@ -232,8 +232,14 @@ async fn a_standby_that_begins_with_a_snapshot_knows_what_one_that_reads_everyth
         scene.come(round * 3).await;
         let mut owner = scene.own(round).await;
         owner.consume(scene.told_count - 2).await;
-        read.push(extend::<Known>(&scene.platform.log, CELL, &mut taken, 5).await.unwrap().is_some());
-        assert_eq!(extend::<Known>(&scene.platform.log, CELL, &mut taken, 5).await, Ok(None), "nothing new");
+        read.push(
+            extend::<RecoveredRouter>(&scene.platform.log, CELL, &mut taken, 5).await.unwrap().is_some(),
+        );
+        assert_eq!(
+            extend::<RecoveredRouter>(&scene.platform.log, CELL, &mut taken, 5).await,
+            Ok(None),
+            "nothing new"
+        );
     }
     assert_eq!(read, [true; 4]);
     scene.come(2).await;
@@ -244,7 +250,7 @@ async fn a_standby_that_begins_with_a_snapshot_knows_what_one_that_reads_everyth
     // A damaged one is passed over.
     std::fs::write(snapshot(&scene), &file[..file.len() - 1]).unwrap();
     let from_damaged = scene.standby().await;
-    let known = |warm: &Warm| (warm.router().state_hash(), warm.backlog_len());
+    let known = |warm: &WarmStandby| (warm.router().state_hash(), warm.backlog_len());
     assert_eq!(known(&from_snapshot), known(&from_start));
     assert_eq!(known(&from_snapshot), known(&from_damaged));
     assert_eq!(known(&from_snapshot).1, 4);
@@ -260,7 +266,7 @@ async fn the_snapshot_of_another_log_is_passed_over() {
     scene.own(1).await.consume(5).await;
     other.come(6).await;
     other.own(2).await.consume(4).await;
-    extend::<Known>(&other.platform.log, CELL, &mut None, 1).await.unwrap();
+    extend::<RecoveredRouter>(&other.platform.log, CELL, &mut None, 1).await.unwrap();
     std::fs::create_dir_all(snapshot(&scene).parent().unwrap()).unwrap();
     std::fs::copy(snapshot(&other), snapshot(&scene)).unwrap();
     assert_eq!(waiting(scene.standby().await.router()).len(), 5);

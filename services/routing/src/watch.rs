@@ -33,11 +33,11 @@ const QUEUE_COUNT_MAX: usize = 1_000;
 /// The queues of one cell, as its owner last saw them.
 struct Board {
     epoch: Epoch,
-    told: Mutex<Told>,
+    told: Mutex<PublishedQueues>,
 }
 
 #[derive(Default)]
-struct Told {
+struct PublishedQueues {
     /// Rises with each look that saw something new.
     version: u64,
     /// When each changed last, and how it looks since; those that are gone keep their place.
@@ -45,12 +45,12 @@ struct Told {
 }
 
 impl Board {
-    fn told(&self) -> MutexGuard<'_, Told> {
+    fn told(&self) -> MutexGuard<'_, PublishedQueues> {
         self.told.lock().unwrap_or_else(PoisonError::into_inner)
     }
 }
 
-impl Told {
+impl PublishedQueues {
     /// Looks at these queues; says whether one looks different.
     fn look(&mut self, router: &Router, changed: Option<BTreeSet<QueueId>>) -> bool {
         let version = self.version + 1;
@@ -69,7 +69,7 @@ impl Told {
 }
 
 /// Publishes a cell's queues to the clients that watch them.
-pub(crate) struct Teller {
+pub(crate) struct QueuePublisher {
     epoch: Epoch,
     /// The board and its latest version; `None` while there are no watchers.
     board: Option<(Arc<Board>, watch::Sender<u64>)>,
@@ -80,7 +80,7 @@ pub(crate) struct Teller {
     alone_since: Option<Instant>,
 }
 
-impl Teller {
+impl QueuePublisher {
     pub(crate) fn new(epoch: Epoch) -> Self {
         Self { epoch, board: None, looked_at: Instant::now(), due: None, alone_since: None }
     }

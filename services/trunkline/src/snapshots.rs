@@ -6,7 +6,7 @@ use std::time::Duration;
 use clap::Args;
 use trunkline_domain::vocabulary::Cell;
 use trunkline_media::{KnownAgents, KnownContacts};
-use trunkline_routing::Known;
+use trunkline_routing::RecoveredRouter;
 use trunkline_runtime::event_log::SharedLog;
 use trunkline_runtime::host::sources::Marks;
 use trunkline_runtime::snapshots::{Fold, extend};
@@ -72,7 +72,7 @@ impl Taken {
     async fn round(&mut self, log: &SharedLog, count: u64) -> Vec<Outcome> {
         let mut outcomes = vec![one::<KnownAgents>(log, Cell(0), &mut self.agents, count).await];
         for (cell, [routing, contacts]) in (0..).map(Cell).zip(&mut self.cells) {
-            outcomes.push(one::<Known>(log, cell, routing, count).await);
+            outcomes.push(one::<RecoveredRouter>(log, cell, routing, count).await);
             outcomes.push(one::<KnownContacts>(log, cell, contacts, count).await);
         }
         outcomes

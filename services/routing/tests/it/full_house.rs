@@ -6,7 +6,7 @@ use crate::support;
 
 use std::time::{Duration, Instant};
 
-use support::apart::Apart;
+use support::apart::ServiceProcess;
 use support::*;
 use trunkline_domain::facts::*;
 use trunkline_domain::samples::{Call, id};
@@ -30,7 +30,7 @@ fn waits(nth: usize, now: Timestamp) -> Call {
 }
 
 /// What waits, as the owner lists it; `None` when this process does not own the partition.
-async fn listed(process: &Apart) -> Option<QueueView> {
+async fn listed(process: &ServiceProcess) -> Option<QueueView> {
     let queues = process.client.clone().list_queues(ListQueuesRequest::default()).await.ok()?.into_inner();
     queues.queues.into_iter().find(|queue| queue.queue_id == "que_rest")
 }

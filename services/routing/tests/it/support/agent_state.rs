@@ -15,14 +15,14 @@ use trunkline_runtime::clock::Clock;
 use trunkline_runtime::grpc::{self, RejectionKind};
 use trunkline_runtime::lease::{LEASE_HELD, tell_holder};
 
-use super::{Told, agent, call, node};
+use super::{ForeignLog, agent, call, node};
 
 /// An agent-state that knows leases of routing and reservations.
 #[derive(Clone)]
 pub struct Fake(Arc<Mutex<State>>);
 
 pub struct State {
-    agents: Told<AgentFact>,
+    agents: ForeignLog<AgentFact>,
     clock: Clock,
     /// Epochs and tokens are made of it.
     pub index: u64,
@@ -53,7 +53,7 @@ pub struct State {
 }
 
 impl State {
-    fn new(agents: Told<AgentFact>, clock: Clock) -> Self {
+    fn new(agents: ForeignLog<AgentFact>, clock: Clock) -> Self {
         Self {
             agents,
             clock,
@@ -126,7 +126,7 @@ impl State {
 }
 
 impl Fake {
-    pub(super) fn new(agents: Told<AgentFact>, clock: Clock) -> Self {
+    pub(super) fn new(agents: ForeignLog<AgentFact>, clock: Clock) -> Self {
         Self(Arc::new(Mutex::new(State::new(agents, clock))))
     }
 

@@ -16,7 +16,7 @@ use trunkline_runtime::shutdown::Shutdown;
 use super::{Floor, PATIENCE, listener, timely};
 
 /// One run of the service, as a process of its own would be: at the machine's time, with default settings.
-pub struct Apart {
+pub struct ServiceProcess {
     pub health: Health,
     pub client: RoutingServiceClient<Channel>,
     shutdown: Shutdown,
@@ -33,7 +33,7 @@ pub struct Frozen {
 
 impl Floor {
     /// Starts the service as `name`.
-    pub fn start_apart(&self, name: &str) -> Apart {
+    pub fn start_apart(&self, name: &str) -> ServiceProcess {
         let (health, shutdown, listener) = (Health::new(), Shutdown::new(), listener());
         let client = RoutingServiceClient::new(grpc::channel(&listener.local_addr().unwrap().to_string()));
         let platform = self.platform(name, &Clock::system(), &health);
@@ -52,11 +52,11 @@ impl Floor {
             drop(runtime);
             let _ = died.send(());
         });
-        Apart { health, client, shutdown, runtime: handle, kill, dead }
+        ServiceProcess { health, client, shutdown, runtime: handle, kill, dead }
     }
 }
 
-impl Apart {
+impl ServiceProcess {
     /// Ends the process as a SIGKILL would.
     pub async fn kill(self) {
         let _ = self.kill.send(());

@@ -56,8 +56,8 @@ pub struct Floor {
     pub offers: mpsc::UnboundedReceiver<OfferContactRequest>,
     agent_state_address: String,
     outside: Shutdown,
-    directory: Told<DirectoryFact>,
-    contacts: Told<ContactFact>,
+    directory: ForeignLog<DirectoryFact>,
+    contacts: ForeignLog<ContactFact>,
 }
 
 /// One run of the routing service.
@@ -68,13 +68,13 @@ pub struct Process {
 }
 
 /// A log written by another service.
-pub struct Told<F> {
+pub struct ForeignLog<F> {
     writer: FactWriter<F>,
     pen: FactRecorder,
     at: Clock,
 }
 
-impl<F: WireFact> Told<F> {
+impl<F: WireFact> ForeignLog<F> {
     async fn open(log: &Arc<EmbeddedLog>, lane: &str, at: &Clock) -> Self {
         let shared: trunkline_runtime::event_log::SharedLog = log.clone();
         let (writer, _) = FactWriter::open(&shared, Cell(0), lane, Epoch(1)).await.unwrap();
@@ -106,11 +106,11 @@ impl Floor {
         let options = EmbeddedOptions::new(data.path().join("log"), "test", 1);
         let log = Arc::new(EmbeddedLog::open(options).unwrap().0);
         let outside = Shutdown::new();
-        let mut directory = Told::open(&log, "directory/0", &clock).await;
+        let mut directory = ForeignLog::open(&log, "directory/0", &clock).await;
         directory.tell(definitions(clock.now())).await.unwrap();
-        let agents = Told::open(&log, "agents", &clock).await;
+        let agents = ForeignLog::open(&log, "agents", &clock).await;
         let agent_state = Fake::new(agents, clock.clone());
-        let contacts = Told::open(&log, "media/nod_one", &clock).await;
+        let contacts = ForeignLog::open(&log, "media/nod_one", &clock).await;
         let (sender, offers) = mpsc::unbounded_channel();
         let media = FakeMedia::new(sender);
         let media_address = serve(Routes::new(MediaServiceServer::new(media.clone())), &outside);

@@ -9,7 +9,7 @@ use trunkline_runtime::event_log::{AppendTicket, LogError};
 use crate::effects::Effects;
 
 /// An effect that runs once everything before it is durable.
-type Deed = Box<dyn FnOnce(&mut Effects) + Send>;
+type DeferredEffect = Box<dyn FnOnce(&mut Effects) + Send>;
 
 /// How long an append may be under way before offers wait for it too: so much of what telephones rang for could be missing in the log
 /// when an owner dies.
@@ -17,19 +17,19 @@ const BEHIND_MAX: Duration = Duration::from_millis(100);
 
 enum Step {
     Durable(AppendTicket, Instant),
-    Do(Deed),
+    Do(DeferredEffect),
 }
 
 /// Effects queued behind the appends that they depend on. The owner does not wait for the disk: it goes on deciding, and many
 /// appends share one flush.
 #[derive(Default)]
-pub(crate) struct Line {
+pub(crate) struct EffectQueue {
     steps: VecDeque<Step>,
     /// How many of them are effects.
     deed_count: usize,
 }
 
-impl Line {
+impl EffectQueue {
     pub(crate) fn append(&mut self, ticket: AppendTicket) {
         self.steps.push_back(Step::Durable(ticket, Instant::now()));
     }

@@ -12,13 +12,13 @@ use trunkline_runtime::snapshots::{Fold, ReadLimit};
 use crate::trace::Contexts;
 
 /// The recovered router before it makes decisions, and the trace contexts of its live contacts.
-pub struct Known {
+pub struct RecoveredRouter {
     pub(crate) router: Router,
     pub(crate) contexts: Contexts,
 }
-saved_records!(Known { router, contexts });
+saved_records!(RecoveredRouter { router, contexts });
 
-impl Known {
+impl RecoveredRouter {
     /// Takes a record of routing's own log into account.
     pub(crate) fn own(&mut self, now: Timestamp, outcome: Outcome<RoutingFact>) {
         outcome.facts.iter().for_each(|fact| self.contexts.fold(fact));
@@ -39,7 +39,7 @@ impl Known {
 }
 
 /// A snapshot has no directory: that log is short, and is read from its beginning.
-impl Fold for Known {
+impl Fold for RecoveredRouter {
     const NAME: &'static str = "routing";
     const VERSION: u32 = 1;
 
@@ -93,7 +93,7 @@ mod tests {
 
     #[test]
     fn a_state_comes_back_whole() {
-        let (mut known, mut pen) = (Known::new(Cell(0)), FactRecorder::default());
+        let (mut known, mut pen) = (RecoveredRouter::new(Cell(0)), FactRecorder::default());
         let caller = |name, digest| Call { caller_digest: CallerDigest::new(digest), ..call(name) };
         let (one, two, three, four) = (call("one"), caller("two", 2), caller("three", 3), call("four"));
         let away = RoutingFact::ContactTurnedAway {
@@ -130,9 +130,9 @@ mod tests {
             Delivered { position: Position(0), lane: "agents".to_owned(), outcome },
         ));
         let bytes = saved(&known);
-        let back: Known = restored(&bytes).unwrap();
+        let back: RecoveredRouter = restored(&bytes).unwrap();
         assert_eq!((back.router.state_hash(), &back.contexts), (known.router.state_hash(), &known.contexts));
         assert!(saved(&back) == bytes);
-        assert!(restored::<Known>(&bytes[1..]).is_none());
+        assert!(restored::<RecoveredRouter>(&bytes[1..]).is_none());
     }
 }
