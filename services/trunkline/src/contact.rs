@@ -24,7 +24,7 @@ pub(crate) struct ContactArgs {
 }
 
 /// One fact of the story.
-struct Line {
+struct StoryLine {
     log: LogName,
     position: Position,
     meta: Meta,
@@ -121,10 +121,10 @@ fn line<F: LogFact>(
     position: Position,
     recorded: &Recorded<F>,
     any: fn(F) -> AnyFact,
-) -> Option<Line> {
+) -> Option<StoryLine> {
     let ours =
         recorded.meta.correlation_id.as_ref() == Some(wanted) || recorded.fact.contact() == Some(wanted);
-    ours.then(|| Line {
+    ours.then(|| StoryLine {
         log: F::LOG,
         position,
         meta: recorded.meta.clone(),
@@ -164,7 +164,7 @@ fn print_text(cells: &[(Timestamp, String)], items: &[&Item]) {
 fn print_json(
     record: &ContactRecord,
     handlings: &ContactHandlings,
-    lines: &[Line],
+    lines: &[StoryLine],
     cells: &[(Timestamp, String)],
     items: &[&Item],
 ) {

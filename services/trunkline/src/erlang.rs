@@ -229,16 +229,16 @@ mod tests {
     use super::*;
 
     #[derive(Parser)]
-    struct Line {
+    struct OutputLine {
         #[command(flatten)]
         erlang: ErlangArgs,
     }
 
     #[track_caller]
     fn check(line: &str, expected: Expect) {
-        let told = match Line::try_parse_from(std::iter::once("erlang").chain(line.split(' '))) {
+        let told = match OutputLine::try_parse_from(std::iter::once("erlang").chain(line.split(' '))) {
             Err(why) => why.to_string(),
-            Ok(Line { erlang: ErlangArgs { formula } }) => match &formula {
+            Ok(OutputLine { erlang: ErlangArgs { formula } }) => match &formula {
                 Formula::B(args) => lines(args),
                 Formula::C(args) => agents(args, None),
                 Formula::A(args) => agents(&args.agents, Some(args.patience)),

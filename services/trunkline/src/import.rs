@@ -119,7 +119,7 @@ fn definitions(directory: &Directory, company: &Company, now: Timestamp) -> Defi
     definitions
 }
 
-fn print_summary(import: &Import, before: &Before, now: Timestamp) {
+fn print_summary(import: &Import, before: &EarlierImports, now: Timestamp) {
     let count =
         |test: &dyn Fn(&Call) -> bool| before.missing.iter().filter(|nth| test(&import.calls[**nth])).count();
     let answered = |call: &Call| call.segments.iter().any(|it| it.handling().is_some());
@@ -161,7 +161,7 @@ struct Importer {
 
 /// What earlier imports wrote.
 #[derive(Default)]
-struct Before {
+struct EarlierImports {
     /// The positions of the calls that the log does not have.
     missing: Vec<usize>,
     /// The positions of the calls that came from other files.
@@ -177,19 +177,20 @@ struct Before {
 }
 
 impl Importer {
-    async fn before(&self, log: &SharedLog) -> Result<Before, LogError> {
+    async fn before(&self, log: &SharedLog) -> Result<EarlierImports, LogError> {
         let mut imported = ImportedCalls::new(&self.import);
         let mut reader = FactReader::<ContactFact>::open(log, self.cell, ReadFrom::Start).await?;
         reader.fold_to_end(|it| it.outcome.facts.iter().for_each(|fact| imported.fold(fact))).await?;
         let duplicates = imported.duplicates();
         let missing =
             (0..self.import.calls.len()).filter(|nth| !duplicates.contains(nth) && !imported.written(*nth));
-        let mut before = Before { missing: missing.collect(), duplicates, ..Before::default() };
+        let mut before =
+            EarlierImports { missing: missing.collect(), duplicates, ..EarlierImports::default() };
         self.work_before(log, &mut before).await?;
         Ok(before)
     }
 
-    async fn work_before(&self, log: &SharedLog, before: &mut Before) -> Result<(), LogError> {
+    async fn work_before(&self, log: &SharedLog, before: &mut EarlierImports) -> Result<(), LogError> {
         let ours = format!("{IMPORTED}{}-", self.import.name);
         let mut began: BTreeMap<AgentId, Timestamp> = BTreeMap::new();
         let mut reader = FactReader::<AgentFact>::open(log, self.cell, ReadFrom::Start).await?;
@@ -269,7 +270,7 @@ impl Importer {
     }
 
     /// Writes what agents did, as far as it is not there. Gives of how many agents.
-    async fn write_work(&self, log: &SharedLog, before: &Before) -> Result<usize, LogError> {
+    async fn write_work(&self, log: &SharedLog, before: &EarlierImports) -> Result<usize, LogError> {
         let counts = |nth| !before.duplicates.contains(&nth);
         let all = self.import.agent_events(counts, &before.sessions);
         let missing = all.get(before.work_count..).unwrap_or_default();

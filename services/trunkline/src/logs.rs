@@ -20,12 +20,12 @@ const STALLED_AFTER: Duration = Duration::from_millis(1_500);
 
 /// A log open for writing.
 #[derive(Clone)]
-pub(crate) enum Opened {
+pub(crate) enum OpenLog {
     Embedded(Arc<EmbeddedLog>),
     Kafka(Arc<KafkaLog>),
 }
 
-impl Opened {
+impl OpenLog {
     pub(crate) fn shared(&self) -> Arc<dyn EventLog> {
         match self {
             Self::Embedded(log) => log.clone(),
@@ -109,10 +109,10 @@ pub(crate) async fn open(
     section: &LogSettings,
     mint: &IdGenerator,
     component: &Component,
-) -> Result<(Opened, String), Failure> {
+) -> Result<(OpenLog, String), Failure> {
     if section.kind == LogKind::Embedded {
         let (log, cluster) = open_embedded(data, section, mint)?;
-        return Ok((Opened::Embedded(Arc::new(log)), cluster));
+        return Ok((OpenLog::Embedded(Arc::new(log)), cluster));
     }
     let mut said = false;
     loop {
@@ -126,7 +126,7 @@ pub(crate) async fn open(
                         "its log takes nothing until `trunkline topics create` has made the missing topic";
                     tracing::warn!(%error, advice, "a topic is missing and could not be created");
                 }
-                return Ok((Opened::Kafka(Arc::new(log)), section.cluster.clone()));
+                return Ok((OpenLog::Kafka(Arc::new(log)), section.cluster.clone()));
             }
             Err(error @ KafkaOpenError::Unreachable { .. }) => {
                 component.not_ready(format!("waits for the event log: {error}"));

@@ -30,7 +30,7 @@ pub(crate) async fn run(args: SnapshotArgs) -> Result<(), Failure> {
             "snapshots are kept beside the archive, and `log.archive` names none".to_owned(),
         ));
     }
-    let mut taken = Taken::new(&log);
+    let mut taken = SnapshotProgress::new(&log);
     let mut rows = Vec::new();
     for (name, outcome) in taken.round(&log, 1).await {
         let count = outcome.map_err(|reason| Failure::world(format!("snapshot {name}: {reason}")))?;
@@ -42,7 +42,7 @@ pub(crate) async fn run(args: SnapshotArgs) -> Result<(), Failure> {
 
 /// Takes snapshots whenever the logs have `count` new records; never ends. What goes wrong is logged when it begins.
 pub(crate) async fn keep(log: &SharedLog, count: u64) -> Infallible {
-    let mut taken = Taken::new(log);
+    let mut taken = SnapshotProgress::new(log);
     let mut failing = None;
     loop {
         let outcomes = taken.round(log, count).await;
@@ -56,14 +56,14 @@ pub(crate) async fn keep(log: &SharedLog, count: u64) -> Infallible {
 }
 
 /// How far the last snapshots came.
-struct Taken {
+struct SnapshotProgress {
     agents: Option<Marks>,
     cells: Vec<[Option<Marks>; 2]>,
 }
 
 type Outcome = (String, Result<Option<u64>, String>);
 
-impl Taken {
+impl SnapshotProgress {
     fn new(log: &SharedLog) -> Self {
         Self { agents: None, cells: (0..log.cell_count()).map(|_| [None, None]).collect() }
     }

@@ -42,7 +42,7 @@ pub(crate) struct TailArgs {
 }
 
 /// One fact, ready to print.
-struct Line {
+struct FactLine {
     log: LogName,
     position: Position,
     name: &'static str,
@@ -54,7 +54,7 @@ pub(crate) async fn run(args: TailArgs) -> Result<(), Failure> {
     let log = args.source.open().await?;
     let wanted: Vec<LogName> =
         if args.log == "all" { LogName::ALL.to_vec() } else { vec![history::log_named(&args.log)?] };
-    let (sender, mut lines) = tokio::sync::mpsc::channel::<Result<Line, LogError>>(1024);
+    let (sender, mut lines) = tokio::sync::mpsc::channel::<Result<FactLine, LogError>>(1024);
     for name in &wanted {
         for cell in (0..log.cell_count()).map(Cell).filter(|cell| args.cell.is_none_or(|only| only == cell.0))
         {
@@ -111,7 +111,7 @@ async fn feed<F: WireFact>(
     log: &SharedLog,
     cell: Cell,
     follow: bool,
-    lines: &tokio::sync::mpsc::Sender<Result<Line, LogError>>,
+    lines: &tokio::sync::mpsc::Sender<Result<FactLine, LogError>>,
     any: fn(F) -> AnyFact,
 ) -> Result<(), LogError> {
     let mut reader = FactReader::<F>::open(log, cell, ReadFrom::Start).await?;
@@ -135,11 +135,11 @@ async fn feed<F: WireFact>(
     Ok(())
 }
 
-fn split<F: WireFact>(delivered: Delivered<F>, any: fn(F) -> AnyFact) -> Vec<Line> {
+fn split<F: WireFact>(delivered: Delivered<F>, any: fn(F) -> AnyFact) -> Vec<FactLine> {
     let position = delivered.position;
     let facts = delivered.outcome.facts.into_iter();
     facts
-        .map(|recorded| Line {
+        .map(|recorded| FactLine {
             log: F::LOG,
             position,
             name: recorded.fact.name(),
@@ -150,14 +150,14 @@ fn split<F: WireFact>(delivered: Delivered<F>, any: fn(F) -> AnyFact) -> Vec<Lin
 }
 
 impl TailArgs {
-    fn wants(&self, line: &Line) -> bool {
+    fn wants(&self, line: &FactLine) -> bool {
         let contact = line.meta.correlation_id.as_ref().map(|id| id.as_str());
         self.contact.as_deref().is_none_or(|only| contact == Some(only) || line.meta.stream == only)
             && self.stream.as_deref().is_none_or(|only| line.meta.stream == only)
             && self.name.as_deref().is_none_or(|only| line.name == only)
     }
 
-    fn print(&self, line: &Line) -> Result<(), Failure> {
+    fn print(&self, line: &FactLine) -> Result<(), Failure> {
         let mut out = std::io::stdout().lock();
         let result = if self.json {
             let value = serde_json::json!({

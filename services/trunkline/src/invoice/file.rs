@@ -8,7 +8,7 @@ use trunkline_proto::billing::v1::{DownloadInvoiceRequest, InvoiceFormat};
 use super::Billing;
 use crate::Failure;
 
-pub(super) struct Wanted {
+pub(super) struct FileRequest {
     pub company: String,
     pub invoice_id: String,
     pub month: String,
@@ -17,7 +17,11 @@ pub(super) struct Wanted {
 }
 
 /// Writes the file to `out`, or into it when it is a folder; to the standard output when there is none.
-pub(super) async fn write(billing: &mut Billing, wanted: Wanted, out: Option<&Path>) -> Result<(), Failure> {
+pub(super) async fn write(
+    billing: &mut Billing,
+    wanted: FileRequest,
+    out: Option<&Path>,
+) -> Result<(), Failure> {
     let binary = match wanted.format {
         InvoiceFormat::Pdf => Some("PDF"),
         InvoiceFormat::ItemsXlsx => Some("workbook"),

@@ -126,7 +126,7 @@ pub(crate) async fn run(args: InvoiceArgs) -> Result<(), Failure> {
             Some(invoice) => (invoice.invoice_id, String::new()),
             None => (PREVIEW.to_owned(), args.month),
         };
-        let wanted = file::Wanted { company, invoice_id, month, format, language: args.language };
+        let wanted = file::FileRequest { company, invoice_id, month, format, language: args.language };
         return file::write(&mut billing, wanted, args.out.as_deref()).await;
     }
     let text = match (issued, args.form.json) {

@@ -53,7 +53,7 @@ impl Status {
         let offsets: Vec<_> =
             voters.iter().map(|it| it.told.as_ref().ok().map(|(_, told)| told.offset)).collect();
         let answering = offsets.iter().flatten().count();
-        let mut seen = Seen::default();
+        let mut seen = ObservedStates::default();
         for round in 0..ROUND_COUNT_MAX {
             let enough = if round < ROUND_COUNT_ALL { answering } else { majority };
             if seen.most().is_some_and(|(_, count)| count >= enough) {
@@ -335,9 +335,9 @@ async fn ask_all(
 
 /// Which states were seen: feature levels and hashes by index and by place in the list of voters.
 #[derive(Default)]
-struct Seen(BTreeMap<u64, BTreeMap<usize, (u32, String)>>);
+struct ObservedStates(BTreeMap<u64, BTreeMap<usize, (u32, String)>>);
 
-impl Seen {
+impl ObservedStates {
     fn note(&mut self, place: usize, told: &PeerReport) {
         let state = (told.feature_level, told.state_hash.clone());
         self.0.entry(told.applied_index).or_default().insert(place, state);
@@ -380,7 +380,7 @@ mod tests {
 
     fn status(rows: &[Row]) -> Status {
         let addresses: Vec<_> = (0..rows.len()).map(|place| format!("v:{place}")).collect();
-        let mut seen = Seen::default();
+        let mut seen = ObservedStates::default();
         let mut voters = Vec::new();
         for (place, row) in rows.iter().enumerate() {
             let told = row.ok_or("refused".to_owned());
@@ -487,7 +487,7 @@ mod tests {
             Some((9, F, 2, Some(7), 9, "c", 0)),
         ]);
         assert_eq!(mixed.differences.len(), 2);
-        let mut seen = Seen::default();
+        let mut seen = ObservedStates::default();
         for (place, voter) in mixed.voters.iter_mut().enumerate() {
             let (_, told) = voter.told.as_mut().unwrap();
             told.feature_level = u32::from(place > 0);
