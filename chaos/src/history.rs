@@ -27,7 +27,7 @@ pub struct History {
 
 /// Where a record stands.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-pub struct Place {
+pub struct RecordLocation {
     /// The log.
     pub log: LogName,
     /// Its partition.
@@ -38,54 +38,54 @@ pub struct Place {
 
 /// A fact where it stands.
 #[derive(Debug)]
-pub struct Seen<'a, F> {
+pub struct LocatedFact<'a, F> {
     /// Where.
-    pub place: Place,
+    pub place: RecordLocation,
     /// What is known about it.
     pub meta: &'a Meta,
     /// What it says.
     pub fact: &'a F,
 }
 
-impl<F> Clone for Seen<'_, F> {
+impl<F> Clone for LocatedFact<'_, F> {
     fn clone(&self) -> Self {
         *self
     }
 }
 
-impl<F> Copy for Seen<'_, F> {}
+impl<F> Copy for LocatedFact<'_, F> {}
 
 /// The facts of one log, by cell, position and order in the record.
-pub fn facts<F: LogFact>(records: &[(Cell, Delivered<F>)]) -> impl Iterator<Item = Seen<'_, F>> {
+pub fn facts<F: LogFact>(records: &[(Cell, Delivered<F>)]) -> impl Iterator<Item = LocatedFact<'_, F>> {
     records.iter().flat_map(|(cell, record)| {
-        let place = Place { log: F::LOG, cell: *cell, position: record.position };
-        record.outcome.facts.iter().map(move |Recorded { meta, fact }| Seen { place, meta, fact })
+        let place = RecordLocation { log: F::LOG, cell: *cell, position: record.position };
+        record.outcome.facts.iter().map(move |Recorded { meta, fact }| LocatedFact { place, meta, fact })
     })
 }
 
 impl History {
     /// The facts of the contacts log.
-    pub fn contact_facts(&self) -> impl Iterator<Item = Seen<'_, ContactFact>> {
+    pub fn contact_facts(&self) -> impl Iterator<Item = LocatedFact<'_, ContactFact>> {
         facts(&self.contacts)
     }
 
     /// The facts of the agents log.
-    pub fn agent_facts(&self) -> impl Iterator<Item = Seen<'_, AgentFact>> {
+    pub fn agent_facts(&self) -> impl Iterator<Item = LocatedFact<'_, AgentFact>> {
         facts(&self.agents)
     }
 
     /// The facts of the billing log.
-    pub fn billing_facts(&self) -> impl Iterator<Item = Seen<'_, BillingFact>> {
+    pub fn billing_facts(&self) -> impl Iterator<Item = LocatedFact<'_, BillingFact>> {
         facts(&self.billing)
     }
 
     /// The facts of the directory log.
-    pub fn directory_facts(&self) -> impl Iterator<Item = Seen<'_, DirectoryFact>> {
+    pub fn directory_facts(&self) -> impl Iterator<Item = LocatedFact<'_, DirectoryFact>> {
         facts(&self.directory)
     }
 
     /// The facts of the routing log.
-    pub fn routing_facts(&self) -> impl Iterator<Item = Seen<'_, RoutingFact>> {
+    pub fn routing_facts(&self) -> impl Iterator<Item = LocatedFact<'_, RoutingFact>> {
         facts(&self.routing)
     }
 }

@@ -7,5 +7,5 @@
 mod history;
 pub mod invariants;
 
-pub use history::{History, Place, Seen};
+pub use history::{History, LocatedFact, RecordLocation};
 pub use invariants::{INVARIANTS, Invariant, Violation, check_all};

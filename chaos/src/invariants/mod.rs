@@ -19,7 +19,7 @@ pub mod work_seconds_add_up;
 
 use std::fmt;
 
-use crate::history::{History, Place};
+use crate::history::{History, RecordLocation};
 
 /// A promise and its check.
 #[derive(Clone, Copy)]
@@ -38,7 +38,7 @@ pub struct Violation {
     /// The name of the invariant.
     pub invariant: &'static str,
     /// The record that breaks it; `None` when it is the whole that does not fit.
-    pub place: Option<Place>,
+    pub place: Option<RecordLocation>,
     /// Whom or what it is about, as the text of an id.
     pub subject: String,
     /// What is wrong, in words.
@@ -49,7 +49,7 @@ impl Violation {
     /// At a record.
     pub fn at(
         invariant: &'static str,
-        place: Place,
+        place: RecordLocation,
         subject: impl fmt::Display,
         message: impl Into<String>,
     ) -> Self {

@@ -10,7 +10,7 @@ use trunkline_domain::facts::{ContactFact, DirectoryFact, FlowOutReason};
 use trunkline_domain::vocabulary::{CallbackTerms, ContactEndCause, ContactId, Party, QueueId, Timestamp};
 
 use super::{Invariant, Violation};
-use crate::history::{History, Seen};
+use crate::history::{History, LocatedFact};
 
 /// The promise.
 pub const INVARIANT: Invariant = Invariant {
@@ -20,7 +20,7 @@ pub const INVARIANT: Invariant = Invariant {
 };
 
 /// A promise that nobody has kept yet.
-struct Open<'a> {
+struct OpenCallback<'a> {
     since: Timestamp,
     terms: &'a CallbackTerms,
     time_zone: &'a str,
@@ -35,7 +35,7 @@ struct Open<'a> {
 /// A call too many, and an end that is neither the caller's nor what was promised.
 pub fn check(history: &History) -> Vec<Violation> {
     let retired = retired(history);
-    let mut open: BTreeMap<&ContactId, Open> = BTreeMap::new();
+    let mut open: BTreeMap<&ContactId, OpenCallback> = BTreeMap::new();
     let (mut served, mut legs) = (BTreeSet::new(), BTreeMap::<_, BTreeSet<_>>::new());
     // Customers whom an agent calls: once, without a promise.
     let mut placed = BTreeSet::new();
@@ -44,7 +44,7 @@ pub fn check(history: &History) -> Vec<Violation> {
         let contact_id = seen.fact.contact_id();
         if let ContactFact::CallbackPromised { queue_id, time_zone, terms, due_at, .. } = seen.fact {
             let since = due_at.unwrap_or(seen.meta.occurred_at);
-            let promise = Open { since, terms, time_zone, queue_id, missed_count: 0, on_line: false };
+            let promise = OpenCallback { since, terms, time_zone, queue_id, missed_count: 0, on_line: false };
             open.insert(contact_id, promise);
             continue;
         }
@@ -83,9 +83,9 @@ pub fn check(history: &History) -> Vec<Violation> {
     found
 }
 
-impl<'a> Open<'a> {
+impl<'a> OpenCallback<'a> {
     /// Takes a fact of its contact into account; says how it breaks the promise.
-    fn broken_by(&mut self, seen: &Seen<'a, ContactFact>, retired: &BTreeSet<&str>) -> Option<String> {
+    fn broken_by(&mut self, seen: &LocatedFact<'a, ContactFact>, retired: &BTreeSet<&str>) -> Option<String> {
         match seen.fact {
             ContactFact::CallbackBegun { .. } if self.missed_count >= self.terms.attempts_max => {
                 return Some(format!("called once more than {} times", self.terms.attempts_max));

@@ -25,7 +25,7 @@ use trunkline_domain::vocabulary::{
 };
 
 use super::{Invariant, Violation};
-use crate::history::{History, Place};
+use crate::history::{History, RecordLocation};
 
 /// The longest time between the planning of a turn and its offers in the log: a reservation may wait that long for
 /// agent-state to elect a leader.
@@ -101,8 +101,8 @@ pub fn check(history: &History) -> Vec<Violation> {
     found
 }
 
-fn place(cell: Cell, record: &Delivered<RoutingFact>) -> Place {
-    Place { log: LogName::Routing, cell, position: record.position }
+fn place(cell: Cell, record: &Delivered<RoutingFact>) -> RecordLocation {
+    RecordLocation { log: LogName::Routing, cell, position: record.position }
 }
 
 fn message(offer_id: &OfferId, contact_id: &ContactId, left: &ContactId, other: &Waiting) -> String {

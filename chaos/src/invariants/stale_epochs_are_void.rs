@@ -8,7 +8,7 @@ use trunkline_domain::facts::{Delivered, LogFact};
 use trunkline_domain::vocabulary::{Cell, Epoch, Position};
 
 use super::{Invariant, Violation};
-use crate::history::{History, Place};
+use crate::history::{History, RecordLocation};
 
 /// The promise.
 pub const INVARIANT: Invariant = Invariant {
@@ -34,7 +34,7 @@ fn one<F: LogFact>(records: &[(Cell, Delivered<F>)]) -> Vec<Violation> {
     let mut positions: BTreeMap<Cell, Position> = BTreeMap::new();
     let mut found = Vec::new();
     for (cell, record) in records {
-        let place = Place { log: F::LOG, cell: *cell, position: record.position };
+        let place = RecordLocation { log: F::LOG, cell: *cell, position: record.position };
         let (lane, epoch) = (record.lane.as_str(), record.outcome.epoch);
         let highest = epochs.entry((*cell, lane)).or_insert(epoch);
         if epoch < *highest {

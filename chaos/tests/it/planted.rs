@@ -15,8 +15,8 @@ use trunkline_domain::vocabulary::{ContactEndCause, Currency, Epoch, EventId, Mi
 
 /// Two agents; contact 1 is missed by agent 1 and answered by agent 2, contact 2 waits behind it, contact 3 leaves,
 /// contact 4 is live.
-fn good() -> Pen {
-    let mut pen = Pen::default();
+fn good() -> HistoryBuilder {
+    let mut pen = HistoryBuilder::default();
     pen.define();
     pen.sign_in(0, 1);
     pen.arrive(10_000, 1);
@@ -38,7 +38,7 @@ fn good() -> Pen {
     pen
 }
 
-fn billed() -> Pen {
+fn billed() -> HistoryBuilder {
     let mut pen = good();
     pen.bill();
     pen
@@ -55,7 +55,7 @@ fn a_good_history_breaks_no_promise() {
 
 /// Plants one violation in a good history; exactly the named invariants find something.
 #[track_caller]
-fn check(names: &[&str], plant: impl FnOnce(&mut Pen)) {
+fn check(names: &[&str], plant: impl FnOnce(&mut HistoryBuilder)) {
     let mut pen = billed();
     plant(&mut pen);
     let found = check_all(&pen.history);
@@ -81,7 +81,7 @@ fn a_contact_offered_twice_is_found() {
 }
 
 /// Contact 4 may ring at two; its round is offer 8, beside which others may ring.
-fn rings_at_two(pen: &mut Pen) {
+fn rings_at_two(pen: &mut HistoryBuilder) {
     let rung = |o, a, round| offer_made_to_many(4, o, a, round);
     let replanned = replanned(4, Ring { at_once: 2, most: 2, ..Ring::default() });
     pen.routing(110_000, vec![replanned, rung(8, 1, 1)]);
@@ -312,7 +312,7 @@ fn time_that_is_booked_for_no_session_is_found() {
 
 /// Changes the first item of a unit.
 fn tamper(
-    pen: &mut Pen,
+    pen: &mut HistoryBuilder,
     wanted: UsageUnit,
     change: impl FnOnce(&mut Millis, &mut Millis, &mut Vec<EventId>),
 ) {

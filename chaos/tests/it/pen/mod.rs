@@ -44,13 +44,13 @@ pub fn call(c: u32, o: u32, a: u32) -> Call {
 
 /// Writes histories.
 #[derive(Default)]
-pub struct Pen {
+pub struct HistoryBuilder {
     pub history: History,
     facts: samples::FactRecorder,
     positions: BTreeMap<LogName, u64>,
 }
 
-impl Pen {
+impl HistoryBuilder {
     pub fn record<F: LogFact>(&mut self, at: i64, facts: Vec<F>) -> (Cell, Delivered<F>) {
         let position = self.positions.entry(F::LOG).or_default();
         *position += 1;
