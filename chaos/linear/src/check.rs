@@ -12,8 +12,8 @@ use std::collections::{BTreeMap, HashSet};
 use std::fmt::{Debug, Display};
 use std::hash::Hash;
 
-use crate::explain::Misfit;
-use crate::history::{Fate, Operation};
+use crate::explain::UnplacedOperation;
+use crate::history::{Operation, OperationResult};
 
 /// Configurations that the search of one key may visit, unless said otherwise.
 pub const CONFIGURATION_COUNT_MAX: usize = 2_000_000;
@@ -57,7 +57,7 @@ pub enum Verdict {
         visited: usize,
     },
     /// There is none.
-    Violation(Box<Misfit>),
+    Violation(Box<UnplacedOperation>),
     /// The search of a key was given up. This is no pass.
     Unknown {
         /// Which key.
@@ -72,7 +72,7 @@ pub enum Verdict {
 pub fn check<M: Model>(history: &[OperationOf<M>], configuration_count_max: usize) -> Verdict {
     let mut keys: BTreeMap<&M::Key, Vec<usize>> = BTreeMap::new();
     for (place, operation) in history.iter().enumerate() {
-        if !matches!(operation.fate, Fate::Fail) {
+        if !matches!(operation.fate, OperationResult::Fail) {
             keys.entry(&operation.key).or_default().push(place);
         }
     }
@@ -83,9 +83,9 @@ pub fn check<M: Model>(history: &[OperationOf<M>], configuration_count_max: usiz
         let visited = search.visited.len();
         visited_count += visited;
         match found {
-            Found::Order => {}
-            Found::NoOrder => return Verdict::Violation(Box::new(search.misfit(key))),
-            Found::GivenUp => {
+            SearchResult::Order => {}
+            SearchResult::NoOrder => return Verdict::Violation(Box::new(search.misfit(key))),
+            SearchResult::GivenUp => {
                 given_up.get_or_insert(Verdict::Unknown { key: key.to_string(), visited });
             }
         }
@@ -93,7 +93,7 @@ pub fn check<M: Model>(history: &[OperationOf<M>], configuration_count_max: usiz
     given_up.unwrap_or(Verdict::Linearizable { visited: visited_count })
 }
 
-enum Found {
+enum SearchResult {
     Order,
     NoOrder,
     GivenUp,
@@ -102,7 +102,7 @@ enum Found {
 /// Which operations of a key are placed: a bit set, kept as what differs from an unbroken run. At most as many operations
 /// as there are clients are ahead of the first one that is missing, so this stays short however long the history is.
 #[derive(Debug, Clone, PartialEq, Eq, Hash, Default)]
-struct Placed {
+struct PlacedSet {
     /// All answered operations before this one, by the order of their calls.
     before: u32,
     /// Those behind it, in order.
@@ -111,25 +111,25 @@ struct Placed {
     unanswered: Vec<u32>,
 }
 
-impl Placed {
+impl PlacedSet {
     fn answered(&self, number: u32) -> bool {
         number < self.before || self.ahead.binary_search(&number).is_ok()
     }
 
-    fn with(&self, next: Next) -> Self {
+    fn with(&self, next: Candidate) -> Self {
         let mut placed = self.clone();
         match next {
-            Next::Answered(number) if number == placed.before => {
+            Candidate::Answered(number) if number == placed.before => {
                 placed.before += 1;
                 let run = (placed.before..).zip(&placed.ahead).take_while(|(next, it)| next == *it).count();
                 placed.ahead.drain(..run);
                 placed.before += run as u32;
             }
-            Next::Answered(number) => {
+            Candidate::Answered(number) => {
                 let at = placed.ahead.partition_point(|it| *it < number);
                 placed.ahead.insert(at, number);
             }
-            Next::Unanswered(number) => {
+            Candidate::Unanswered(number) => {
                 let at = placed.unanswered.partition_point(|it| *it < number);
                 placed.unanswered.insert(at, number);
             }
@@ -140,24 +140,24 @@ impl Placed {
 
 /// An operation that may be placed next, by its number among its kind.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-enum Next {
+enum Candidate {
     Answered(u32),
     Unanswered(u32),
 }
 
 /// One step of the depth-first search.
 struct Step<M: Model> {
-    placed: Placed,
+    placed: PlacedSet,
     state: M::State,
     /// What was placed to come here; `None` at the beginning.
-    last: Option<Next>,
-    candidates: std::vec::IntoIter<Next>,
+    last: Option<Candidate>,
+    candidates: std::vec::IntoIter<Candidate>,
 }
 
 /// How far the search came in time: nothing it tried could place the operation that returned then.
-struct Furthest<S> {
+struct DeepestPoint<S> {
     returned_at: u64,
-    path: Vec<Next>,
+    path: Vec<Candidate>,
     state: S,
     stuck: u32,
 }
@@ -168,8 +168,8 @@ struct Search<'a, M: Model> {
     answered: Vec<usize>,
     /// Of those without an answer, likewise.
     unanswered: Vec<usize>,
-    visited: HashSet<(Placed, M::State)>,
-    furthest: Option<Furthest<M::State>>,
+    visited: HashSet<(PlacedSet, M::State)>,
+    furthest: Option<DeepestPoint<M::State>>,
 }
 
 impl<'a, M: Model> Search<'a, M> {
@@ -181,9 +181,11 @@ impl<'a, M: Model> Search<'a, M> {
         Self { history, answered, unanswered, visited: HashSet::new(), furthest: None }
     }
 
-    fn run(&mut self, initial: M::State, visited_count_max: usize) -> Found {
+    fn run(&mut self, initial: M::State, visited_count_max: usize) -> SearchResult {
         let mut steps = Vec::new();
-        let Some(first) = self.enter(&steps, Placed::default(), initial, None) else { return Found::Order };
+        let Some(first) = self.enter(&steps, PlacedSet::default(), initial, None) else {
+            return SearchResult::Order;
+        };
         steps.push(first);
         while let Some(step) = steps.last_mut() {
             let Some(next) = step.candidates.next() else {
@@ -200,20 +202,20 @@ impl<'a, M: Model> Search<'a, M> {
                 continue;
             }
             if self.visited.len() > visited_count_max {
-                return Found::GivenUp;
+                return SearchResult::GivenUp;
             }
             match self.enter(&steps, placed, state, Some(next)) {
                 Some(step) => steps.push(step),
-                None => return Found::Order,
+                None => return SearchResult::Order,
             }
         }
-        Found::NoOrder
+        SearchResult::NoOrder
     }
 
-    fn place(&self, next: Next) -> usize {
+    fn place(&self, next: Candidate) -> usize {
         match next {
-            Next::Answered(number) => self.answered[number as usize],
-            Next::Unanswered(number) => self.unanswered[number as usize],
+            Candidate::Answered(number) => self.answered[number as usize],
+            Candidate::Unanswered(number) => self.unanswered[number as usize],
         }
     }
 
@@ -221,23 +223,23 @@ impl<'a, M: Model> Search<'a, M> {
     fn enter(
         &mut self,
         steps: &[Step<M>],
-        placed: Placed,
+        placed: PlacedSet,
         state: M::State,
-        last: Option<Next>,
+        last: Option<Candidate>,
     ) -> Option<Step<M>> {
         let (stuck, candidates) = self.candidates(&placed)?;
         let returned_at = self.returned_at(stuck);
         let far = (returned_at, steps.len());
         if self.furthest.as_ref().is_none_or(|it| far > (it.returned_at, it.path.len())) {
             let path = steps.iter().filter_map(|step| step.last).chain(last).collect();
-            self.furthest = Some(Furthest { returned_at, path, state: state.clone(), stuck });
+            self.furthest = Some(DeepestPoint { returned_at, path, state: state.clone(), stuck });
         }
         Some(Step { placed, state, last, candidates: candidates.into_iter() })
     }
 
     /// The operation that must be placed before anything else that was called after it returned, and all that may be
     /// placed now: whatever was called before that return, first what returned first.
-    fn candidates(&self, placed: &Placed) -> Option<(u32, Vec<Next>)> {
+    fn candidates(&self, placed: &PlacedSet) -> Option<(u32, Vec<Candidate>)> {
         let (mut open, mut first): (Vec<u32>, Option<u32>) = (Vec::new(), None);
         for number in placed.before..self.answered.len() as u32 {
             if placed.answered(number) {
@@ -259,7 +261,7 @@ impl<'a, M: Model> Search<'a, M> {
         let unanswered = (0..self.unanswered.len() as u32)
             .take_while(|number| self.history[self.unanswered[*number as usize]].called_at <= until)
             .filter(|number| placed.unanswered.binary_search(number).is_err());
-        let all = open.iter().copied().map(Next::Answered).chain(unanswered.map(Next::Unanswered));
+        let all = open.iter().copied().map(Candidate::Answered).chain(unanswered.map(Candidate::Unanswered));
         Some((first, all.collect()))
     }
 
@@ -268,7 +270,7 @@ impl<'a, M: Model> Search<'a, M> {
     }
 
     /// Why there is no order, after a search that found none.
-    fn misfit(&self, key: &M::Key) -> Misfit {
+    fn misfit(&self, key: &M::Key) -> UnplacedOperation {
         let (path, state, stuck) = match &self.furthest {
             Some(it) => (it.path.clone(), it.state.clone(), it.stuck),
             None => (Vec::new(), M::initial(key), 0),
@@ -282,6 +284,6 @@ impl<'a, M: Model> Search<'a, M> {
                 *place != misfit && self.history[*place].called_at <= until && !placed.contains(place)
             })
             .collect();
-        Misfit::describe::<M>(self.history, key, placed, &state, misfit, &open)
+        UnplacedOperation::describe::<M>(self.history, key, placed, &state, misfit, &open)
     }
 }

@@ -10,8 +10,10 @@ use trunkline_runtime::grpc::reason_of;
 use trunkline_runtime::id_generator::IdGenerator;
 use trunkline_runtime::lease::LEASE_HELD;
 
-use crate::history::{Fate, Index, Operation};
-use crate::model::{Activity, AgentCall, Call, Ending, Key, LeaseCall, Mark, Op, Reason, Reply, Seen};
+use crate::history::{Index, Operation, OperationResult};
+use crate::model::{
+    Activity, AgentCall, AgentView, Call, Key, LeaseCall, Mark, Op, Reason, Reply, ReservationEnd,
+};
 
 /// How long one call is tried. Shorter than a failover, so that some end without an answer.
 const CALL_TIME_MAX: Duration = Duration::from_millis(500);
@@ -62,7 +64,7 @@ impl Names {
 
 /// The configuration that all clients of a history share.
 #[derive(Debug, Clone)]
-pub struct Setting {
+pub struct ClientConfig {
     /// Names.
     pub names: Names,
     /// How many agents there are.
@@ -80,7 +82,7 @@ pub struct Setting {
 /// A client with connections of its own.
 pub struct Client {
     number: u32,
-    setting: Setting,
+    setting: ClientConfig,
     /// Follows the leader, starting from the last known one.
     group: AgentStateClient,
     /// Each begins at one voter, whether or not it leads: a deposed leader is asked too.
@@ -89,7 +91,7 @@ pub struct Client {
 
 /// How an operation is put.
 #[derive(Debug, Clone, Copy)]
-pub struct Manner {
+pub struct SendMode {
     /// Which voter is asked first; that which led last when `None`.
     pub first: Option<usize>,
     /// Whether an unanswered command is sent again, with the same command id.
@@ -97,18 +99,18 @@ pub struct Manner {
 }
 
 /// Why there is no answer.
-enum Silence {
+enum NoAnswerCause {
     /// The command may have taken effect.
     Undecided,
     /// The answer makes no sense, or the request was wrong: nothing to judge.
     Odd(Failure),
 }
 
-type Answer = Result<(Reply, Option<Index>), Silence>;
+type Answer = Result<(Reply, Option<Index>), NoAnswerCause>;
 
 impl Client {
     /// Client `number` of a group that answers at these addresses.
-    pub fn new(number: u32, addresses: &[String], setting: Setting, seed: u64) -> Self {
+    pub fn new(number: u32, addresses: &[String], setting: ClientConfig, seed: u64) -> Self {
         let to = |addresses: &[String]| {
             AgentStateClient::new(addresses, IdGenerator::seeded(seed)).with_time_max(CALL_TIME_MAX)
         };
@@ -126,7 +128,7 @@ impl Client {
         key: Key,
         call: Call,
         name: Mark,
-        manner: Manner,
+        manner: SendMode,
     ) -> Result<Vec<Op>, Failure> {
         let via = manner.first.and_then(|voter| self.voters.get(voter)).unwrap_or(&self.group);
         let called_at = self.now();
@@ -138,10 +140,10 @@ impl Client {
         let (fate, index) = loop {
             asked_count += 1;
             match self.send(via, key, call, command_id.clone()).await {
-                Ok((reply, index)) => break (Fate::Ok { reply, returned_at: self.now() }, index),
-                Err(Silence::Odd(failure)) => return Err(failure),
-                Err(Silence::Undecided) if manner.insists && asked_count < ASKED_COUNT_MAX => {}
-                Err(Silence::Undecided) => break (Fate::Unknown, None),
+                Ok((reply, index)) => break (OperationResult::Ok { reply, returned_at: self.now() }, index),
+                Err(NoAnswerCause::Odd(failure)) => return Err(failure),
+                Err(NoAnswerCause::Undecided) if manner.insists && asked_count < ASKED_COUNT_MAX => {}
+                Err(NoAnswerCause::Undecided) => break (OperationResult::Unknown, None),
             }
         };
         Ok(vec![Operation { client: self.number, key, call, called_at, fate, index }])
@@ -164,7 +166,7 @@ impl Client {
         };
         let listed = match via.list_agents(api::ListAgentsRequest::default()).await {
             Ok(listed) => listed,
-            Err(status) if undecided(&status) => return Ok(vec![operation(0, Fate::Fail, None)]),
+            Err(status) if undecided(&status) => return Ok(vec![operation(0, OperationResult::Fail, None)]),
             Err(status) => return Err(odd("list_agents", &status)),
         };
         let returned_at = self.now();
@@ -176,12 +178,12 @@ impl Client {
             let view = view.ok_or_else(|| Failure::new(format!("{name} is missing in a read")))?;
             let reply = Reply::Seen(self.seen(view)?);
             let index = Some(Index::Through(listed.raft_index));
-            operations.push(operation(agent, Fate::Ok { reply, returned_at }, index));
+            operations.push(operation(agent, OperationResult::Ok { reply, returned_at }, index));
         }
         Ok(operations)
     }
 
-    fn seen(&self, view: &api::AgentView) -> Result<Seen, Failure> {
+    fn seen(&self, view: &api::AgentView) -> Result<AgentView, Failure> {
         let names = self.setting.names;
         let activity = match view.activity() {
             api::AgentActivity::SignedOut => Activity::SignedOut,
@@ -204,7 +206,7 @@ impl Client {
             text => names.mark(prefix, text).map(Some),
         };
         let (session, contact) = (mark("ses_", &view.session_id)?, mark("ctc_", &view.contact_id)?);
-        Ok(Seen { activity, reason, session, contact })
+        Ok(AgentView { activity, reason, session, contact })
     }
 
     async fn send(&self, via: &AgentStateClient, key: Key, call: Call, command_id: String) -> Answer {
@@ -212,7 +214,7 @@ impl Client {
             (Key::Agent(agent), Call::Agent(call)) => self.send_of_agent(via, agent, call, command_id).await,
             (Key::Lease(lease), Call::Lease(call)) => self.send_of_lease(via, lease, call, command_id).await,
             (Key::Agent(_), Call::Lease(_)) | (Key::Lease(_), Call::Agent(_)) => {
-                Err(Silence::Odd(Failure::new(format!("{call:?} is not about {key}"))))
+                Err(NoAnswerCause::Odd(Failure::new(format!("{call:?} is not about {key}"))))
             }
         }
     }
@@ -288,7 +290,7 @@ impl Client {
                 self.done(via.hold_reservation(request).await)
             }
             AgentCall::Release { offer, token, ending } => {
-                let rescinded = ending == Ending::Rescinded;
+                let rescinded = ending == ReservationEnd::Rescinded;
                 let (routing, media) = (self.setting.routing_epoch, self.setting.media_epoch);
                 let request = api::ReleaseReservationRequest {
                     command_id,
@@ -304,7 +306,7 @@ impl Client {
                     Err(status) => self.refusal(&status),
                 }
             }
-            AgentCall::Read => Err(Silence::Odd(Failure::new("a read is no command"))),
+            AgentCall::Read => Err(NoAnswerCause::Odd(Failure::new("a read is no command"))),
         }
     }
 
@@ -357,7 +359,7 @@ impl Client {
         match answered {
             Ok(session) => match self.setting.names.mark("ses_", &session) {
                 Ok(mark) => Ok((Reply::Session(mark), None)),
-                Err(failure) => Err(Silence::Odd(failure)),
+                Err(failure) => Err(NoAnswerCause::Odd(failure)),
             },
             Err(status) => self.refusal(&status),
         }
@@ -373,18 +375,20 @@ impl Client {
     /// A refusal of the machine is an answer; anything else is none.
     fn refusal(&self, status: &Status) -> Answer {
         if undecided(status) {
-            return Err(Silence::Undecided);
+            return Err(NoAnswerCause::Undecided);
         }
         match reason_of(status) {
             Some(LEASE_HELD) => {
                 // "lease is held by nod_l3-5": the metadata that says so is for `runtime::lease` alone.
                 let own = format!("lease is held by nod_l{}-", self.setting.names.history);
                 let holder = status.message().strip_prefix(&own).and_then(|client| client.parse().ok());
-                let holder = holder.ok_or_else(|| Silence::Odd(odd("acquire_lease", status)))?;
+                let holder = holder.ok_or_else(|| NoAnswerCause::Odd(odd("acquire_lease", status)))?;
                 Ok((Reply::HeldBy(holder), None))
             }
             // Validation errors, which no call here may cause.
-            Some("INVALID_ARGUMENT" | "UNKNOWN_CELL") | None => Err(Silence::Odd(odd("a command", status))),
+            Some("INVALID_ARGUMENT" | "UNKNOWN_CELL") | None => {
+                Err(NoAnswerCause::Odd(odd("a command", status)))
+            }
             Some(reason) => Ok((Reply::Refused(reason.to_owned()), None)),
         }
     }
@@ -396,18 +400,18 @@ fn granted(answers: Vec<api::ReservationAnswer>) -> Answer {
             Ok((Reply::Token(*token), Some(Index::Entry(token / TOKENS_AT_INDEX))))
         }
         [api::ReservationAnswer { refusal, .. }] => Ok((Reply::Refused(refusal.clone()), None)),
-        answers => Err(Silence::Odd(Failure::new(format!("one wish, and {} answers", answers.len())))),
+        answers => Err(NoAnswerCause::Odd(Failure::new(format!("one wish, and {} answers", answers.len())))),
     }
 }
 
-fn outcome(ending: Ending) -> api::ReservationOutcome {
+fn outcome(ending: ReservationEnd) -> api::ReservationOutcome {
     match ending {
-        Ending::Completed => api::ReservationOutcome::Completed,
-        Ending::Declined => api::ReservationOutcome::Declined,
-        Ending::Unanswered => api::ReservationOutcome::Unanswered,
-        Ending::CallerGone => api::ReservationOutcome::CallerGone,
-        Ending::Rescinded => api::ReservationOutcome::Rescinded,
-        Ending::MediaLost => api::ReservationOutcome::MediaLost,
+        ReservationEnd::Completed => api::ReservationOutcome::Completed,
+        ReservationEnd::Declined => api::ReservationOutcome::Declined,
+        ReservationEnd::Unanswered => api::ReservationOutcome::Unanswered,
+        ReservationEnd::CallerGone => api::ReservationOutcome::CallerGone,
+        ReservationEnd::Rescinded => api::ReservationOutcome::Rescinded,
+        ReservationEnd::MediaLost => api::ReservationOutcome::MediaLost,
     }
 }
 

@@ -3,7 +3,7 @@
 use std::fmt;
 
 use crate::check::{Model, OperationOf};
-use crate::history::Fate;
+use crate::history::OperationResult;
 
 /// How many of the operations before the misfit are printed.
 const SHOWN_COUNT_MAX: usize = 10;
@@ -11,7 +11,7 @@ const SHOWN_COUNT_MAX: usize = 10;
 /// The operation that fits nowhere. Whatever was called after it returned plays no part: without the misfit, everything
 /// before has an order, of which `placed` is one.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Misfit {
+pub struct UnplacedOperation {
     /// The key.
     pub key: String,
     /// The place in the history of the operation that fits nowhere.
@@ -23,7 +23,7 @@ pub struct Misfit {
     lines: Vec<String>,
 }
 
-impl Misfit {
+impl UnplacedOperation {
     pub(crate) fn describe<M: Model>(
         history: &[OperationOf<M>],
         key: &M::Key,
@@ -47,7 +47,7 @@ impl Misfit {
     }
 }
 
-impl fmt::Display for Misfit {
+impl fmt::Display for UnplacedOperation {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "{} is not linearizable:", self.key)?;
         self.lines.iter().try_for_each(|line| write!(f, "\n{line}"))
@@ -57,9 +57,11 @@ impl fmt::Display for Misfit {
 /// An operation on one line: when, who, what, and what came of it.
 pub fn line<M: Model>(operation: &OperationOf<M>) -> String {
     let (until, reply) = match &operation.fate {
-        Fate::Ok { reply, returned_at } => (format!("{:.3}", ms(*returned_at)), format!("{reply:?}")),
-        Fate::Fail => (String::new(), "failed".to_owned()),
-        Fate::Unknown => (String::new(), "unknown".to_owned()),
+        OperationResult::Ok { reply, returned_at } => {
+            (format!("{:.3}", ms(*returned_at)), format!("{reply:?}"))
+        }
+        OperationResult::Fail => (String::new(), "failed".to_owned()),
+        OperationResult::Unknown => (String::new(), "unknown".to_owned()),
     };
     let (from, client) = (ms(operation.called_at), operation.client);
     format!("[{from:.3}..{until} ms] client {client}: {:?} -> {reply}", operation.call)

@@ -5,7 +5,7 @@ use std::time::Duration;
 use rustix::process::Signal;
 use trunkline_rig::{Cluster, Failure, Process, until};
 
-use crate::chance::Chance;
+use crate::rng::Rng;
 
 /// How many vote.
 pub const VOTER_COUNT: usize = 3;
@@ -67,7 +67,7 @@ impl Fault {
     ///
     /// # Errors
     /// When no voter leads, or one does not start again.
-    pub async fn strike(self, group: &Cluster, chance: &mut Chance) -> Result<(), Failure> {
+    pub async fn strike(self, group: &Cluster, chance: &mut Rng) -> Result<(), Failure> {
         let leading = led(group, None).await?;
         let leader = group.processes.iter().position(|it| it.name == leading.name).unwrap_or_default();
         let follower = (leader + 1 + chance.below(VOTER_COUNT as u64 - 1) as usize) % VOTER_COUNT;
@@ -99,7 +99,7 @@ impl Fault {
 }
 
 /// The faults of a history, and after which share of its operations each strikes, in hundredths.
-pub fn plan(history: u32, chance: &mut Chance) -> [(u64, Fault); 2] {
+pub fn plan(history: u32, chance: &mut Rng) -> [(u64, Fault); 2] {
     let fault = |nth: usize| Fault::ALL[nth % Fault::ALL.len()];
     let first = 2 * history as usize;
     [(10 + chance.below(25), fault(first)), (50 + chance.below(30), fault(first + 1))]

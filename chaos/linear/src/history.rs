@@ -8,7 +8,7 @@ use serde::{Deserialize, Serialize};
 /// The result of an operation, as far as its client knows.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
-pub enum Fate<R> {
+pub enum OperationResult<R> {
     /// It was answered, by a refusal also: that too says what the state was at some instant in between.
     Ok {
         /// The answer.
@@ -34,7 +34,7 @@ pub struct Operation<K, C, R> {
     /// When it was sent for the first time.
     pub called_at: u64,
     /// What came of it.
-    pub fate: Fate<R>,
+    pub fate: OperationResult<R>,
     /// The Raft index that the answer tells, when it is that of this operation itself.
     pub index: Option<Index>,
 }
@@ -53,16 +53,16 @@ impl<K, C, R> Operation<K, C, R> {
     /// When it returned; `None` for one that did not.
     pub fn returned_at(&self) -> Option<u64> {
         match &self.fate {
-            Fate::Ok { returned_at, .. } => Some(*returned_at),
-            Fate::Fail | Fate::Unknown => None,
+            OperationResult::Ok { returned_at, .. } => Some(*returned_at),
+            OperationResult::Fail | OperationResult::Unknown => None,
         }
     }
 
     /// What was answered; `None` when nothing was.
     pub fn reply(&self) -> Option<&R> {
         match &self.fate {
-            Fate::Ok { reply, .. } => Some(reply),
-            Fate::Fail | Fate::Unknown => None,
+            OperationResult::Ok { reply, .. } => Some(reply),
+            OperationResult::Fail | OperationResult::Unknown => None,
         }
     }
 }

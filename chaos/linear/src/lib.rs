@@ -9,7 +9,6 @@
 //! - [`plant`]: what a broken group would have answered, put into a sound history; the checker must find it.
 //! - [`suite`]: many histories, one verdict.
 
-pub mod chance;
 pub mod check;
 pub mod client;
 pub mod explain;
@@ -19,5 +18,6 @@ pub mod model;
 pub mod order;
 pub mod plant;
 pub mod record;
+pub mod rng;
 pub mod suite;
 pub mod workload;

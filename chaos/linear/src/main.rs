@@ -4,7 +4,7 @@ use std::path::PathBuf;
 use std::process::ExitCode;
 
 use clap::Parser;
-use trunkline_linear::plant::Plant;
+use trunkline_linear::plant::PlantedFault;
 use trunkline_linear::record::Shape;
 use trunkline_linear::suite::{Judgement, Suite, judge, kept};
 use trunkline_linear::workload::Width;
@@ -46,7 +46,7 @@ struct RunArgs {
     program: Option<PathBuf>,
     /// Put a wrong answer into each history: stale-read, lost-write or double-grant. Every history must then fail.
     #[arg(long)]
-    plant: Option<Plant>,
+    plant: Option<PlantedFault>,
 }
 
 #[tokio::main]

@@ -4,12 +4,12 @@
 use std::fmt;
 use std::str::FromStr;
 
-use crate::history::Fate;
+use crate::history::OperationResult;
 use crate::model::{AgentCall, Call, Key, LeaseCall, Op, Reply};
 
 /// The fault to plant in a history.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Plant {
+pub enum PlantedFault {
     /// A read shows a session whose end had been acknowledged before.
     StaleRead,
     /// A lease that was granted, and that its holder never gave back, is not there.
@@ -18,7 +18,7 @@ pub enum Plant {
     DoubleGrant,
 }
 
-impl Plant {
+impl PlantedFault {
     /// All of them.
     pub const ALL: [Self; 3] = [Self::StaleRead, Self::LostWrite, Self::DoubleGrant];
 
@@ -38,7 +38,7 @@ impl Plant {
             Self::LostWrite => lost_write(history),
             Self::DoubleGrant => double_grant(history),
         }?;
-        if let Fate::Ok { reply, .. } = &mut history[place].fate {
+        if let OperationResult::Ok { reply, .. } = &mut history[place].fate {
             *reply = wrong;
         }
         history[place].index = None;
@@ -46,13 +46,13 @@ impl Plant {
     }
 }
 
-impl fmt::Display for Plant {
+impl fmt::Display for PlantedFault {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str(self.name())
     }
 }
 
-impl FromStr for Plant {
+impl FromStr for PlantedFault {
     type Err = String;
 
     fn from_str(text: &str) -> Result<Self, String> {
@@ -93,7 +93,7 @@ fn lost_write(history: &[Op]) -> Option<(usize, Reply)> {
             it.key == at.key
                 && it.client == at.client
                 && it.called_at < at.called_at
-                && matches!(it.fate, Fate::Unknown)
+                && matches!(it.fate, OperationResult::Unknown)
         })
     };
     let place = history.iter().position(|it| kept(it) && !open(it))?;

@@ -9,11 +9,11 @@ use trunkline_rig::{Cluster, Failure, until};
 use trunkline_runtime::agent_state_client::AgentStateClient;
 use trunkline_runtime::id_generator::IdGenerator;
 
-use crate::chance::Chance;
-use crate::client::{Client, Manner, NODE, Names, QUEUE, Setting, TTL_MS};
+use crate::client::{Client, ClientConfig, NODE, Names, QUEUE, SendMode, TTL_MS};
 use crate::faults::{VOTER_COUNT, plan};
-use crate::history::Fate;
+use crate::history::OperationResult;
 use crate::model::{AgentCall, Call, MISS_COUNT_MAX, Op};
+use crate::rng::Rng;
 use crate::workload::{Board, Width, Workload};
 
 /// What holds the leases that offers need.
@@ -66,13 +66,13 @@ pub async fn record(group: &Cluster, number: u32, shape: Shape) -> Result<Record
     let setting = prepare(&patient, number, shape.width).await?;
     let began = setting.began;
     let (begun, board) = (AtomicU64::new(0), Board::new(shape.width.agents));
-    let seed = Chance::new(shape.seed, u64::from(number)).draw();
+    let seed = Rng::new(shape.seed, u64::from(number)).draw();
     let clients = (0..shape.width.clients).map(|client| {
         let workload = Workload::new(client, shape.width, seed);
         let client = Client::new(client, &group.grpc("agent-state"), setting.clone(), seed);
         ask(client, workload, &begun, shape.operations, &board)
     });
-    let mut chance = Chance::new(seed, 0);
+    let mut chance = Rng::new(seed, 0);
     let faults = plan(number, &mut chance);
     let hits = async {
         for (share, fault) in faults {
@@ -104,7 +104,7 @@ pub async fn record(group: &Cluster, number: u32, shape: Shape) -> Result<Record
 }
 
 /// Makes the agents known, and takes the leases that offers need.
-async fn prepare(patient: &AgentStateClient, number: u32, width: Width) -> Result<Setting, Failure> {
+async fn prepare(patient: &AgentStateClient, number: u32, width: Width) -> Result<ClientConfig, Failure> {
     let names = Names { history: number };
     let unprepared = |status: tonic::Status| Failure::new(format!("could not prepare: {}", status.message()));
     let roster = api::DefineRosterRequest {
@@ -149,7 +149,7 @@ async fn prepare(patient: &AgentStateClient, number: u32, width: Width) -> Resul
     };
     let (routing_epoch, media_epoch) = (acquire(ROUTING).await?, acquire(MEDIA).await?);
     let agents = width.agents;
-    Ok(Setting { names, agents, routing_epoch, media_epoch, expires_at_ms, began: Instant::now() })
+    Ok(ClientConfig { names, agents, routing_epoch, media_epoch, expires_at_ms, began: Instant::now() })
 }
 
 /// Waits until the newest rules hold: the voters of a group that was formed just now agree on them first.
@@ -180,9 +180,9 @@ async fn ask(
         let chance = workload.chance();
         let anybody = chance.one_in(if read { 2 } else { 8 });
         let first = anybody.then(|| chance.below(VOTER_COUNT as u64) as usize);
-        let manner = Manner { first, insists: chance.one_in(2) };
+        let manner = SendMode { first, insists: chance.one_in(2) };
         for operation in client.perform(key, call, name, manner).await? {
-            if let Fate::Ok { reply, .. } = &operation.fate {
+            if let OperationResult::Ok { reply, .. } = &operation.fate {
                 workload.heard(key, call, reply, board);
             }
             told.push(operation);

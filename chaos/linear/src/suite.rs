@@ -9,10 +9,10 @@ use trunkline_rig::{Cluster, Failure, Place, machine};
 use crate::check::{CONFIGURATION_COUNT_MAX, Verdict, check};
 use crate::explain::line;
 use crate::faults::VOTER_COUNT;
-use crate::history::Fate;
+use crate::history::OperationResult;
 use crate::model::{AgentState, HISTORY_LEN_MAX, Op, Reply};
 use crate::order::contradiction;
-use crate::plant::Plant;
+use crate::plant::PlantedFault;
 use crate::record::{Recorded, Shape, record};
 
 /// So many operations of a hundred must be answered: silence has an order always.
@@ -34,7 +34,7 @@ pub struct Suite {
     /// The `trunkline` program.
     pub program: PathBuf,
     /// What is put into each history, to see whether it is found.
-    pub plant: Option<Plant>,
+    pub plant: Option<PlantedFault>,
 }
 
 /// The result of checking one history.
@@ -175,8 +175,8 @@ fn said(number: u32, recorded: &Recorded, judgement: &Judgement) -> Value {
         "operations": recorded.operations,
         "answers": count(&|it| it.reply().is_some()),
         "refusals": count(&refused),
-        "unknown": count(&|it| matches!(it.fate, Fate::Unknown)),
-        "unread": count(&|it| matches!(it.fate, Fate::Fail)),
+        "unknown": count(&|it| matches!(it.fate, OperationResult::Unknown)),
+        "unread": count(&|it| matches!(it.fate, OperationResult::Fail)),
         "lasted_ms": u64::try_from(recorded.lasted.as_millis()).unwrap_or(u64::MAX),
         "configurations": visited,
     })

@@ -3,8 +3,8 @@
 
 use std::sync::{Mutex, PoisonError};
 
-use crate::chance::Chance;
-use crate::model::{AgentCall, Call, Ending, Key, LeaseCall, Mark, Reply};
+use crate::model::{AgentCall, Call, Key, LeaseCall, Mark, Reply, ReservationEnd};
+use crate::rng::Rng;
 
 /// How wide a history is.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -28,7 +28,7 @@ impl Default for Width {
 pub struct Workload {
     client: u32,
     width: Width,
-    chance: Chance,
+    chance: Rng,
     /// Marks this client has made up.
     marks: u64,
     /// Epochs of each lease that this client was told, the newest last.
@@ -71,12 +71,12 @@ impl Board {
 impl Workload {
     /// That of one client.
     pub fn new(client: u32, width: Width, seed: u64) -> Self {
-        let chance = Chance::new(seed, 1 + u64::from(client));
+        let chance = Rng::new(seed, 1 + u64::from(client));
         Self { client, width, chance, marks: 0, epochs: vec![Vec::new(); width.leases as usize] }
     }
 
     /// This client's chance, for whatever else it decides.
-    pub fn chance(&mut self) -> &mut Chance {
+    pub fn chance(&mut self) -> &mut Rng {
         &mut self.chance
     }
 
@@ -143,14 +143,14 @@ impl Workload {
         }
     }
 
-    fn ending(&mut self) -> Ending {
+    fn ending(&mut self) -> ReservationEnd {
         match self.chance.below(10) {
-            0..4 => Ending::Completed,
-            4..6 => Ending::Declined,
-            6 => Ending::Unanswered,
-            7 => Ending::CallerGone,
-            8 => Ending::Rescinded,
-            _ => Ending::MediaLost,
+            0..4 => ReservationEnd::Completed,
+            4..6 => ReservationEnd::Declined,
+            6 => ReservationEnd::Unanswered,
+            7 => ReservationEnd::CallerGone,
+            8 => ReservationEnd::Rescinded,
+            _ => ReservationEnd::MediaLost,
         }
     }
 

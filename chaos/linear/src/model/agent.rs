@@ -53,7 +53,7 @@ pub enum AgentCall {
         /// Its token.
         token: u64,
         /// How it ended.
-        ending: Ending,
+        ending: ReservationEnd,
     },
     /// After-contact work is over.
     FinishWrapUp,
@@ -65,7 +65,7 @@ pub enum AgentCall {
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 #[allow(missing_docs, reason = "the outcomes of the lexicon")]
-pub enum Ending {
+pub enum ReservationEnd {
     Completed,
     Declined,
     Unanswered,
@@ -102,7 +102,7 @@ pub enum Reason {
 
 /// An agent as a read has it.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Seen {
+pub struct AgentView {
     /// What it does.
     pub activity: Activity,
     /// Why it is not ready.
@@ -121,7 +121,7 @@ pub struct Agent {
     not_ready: Option<Reason>,
     /// What becomes of it behind contact and wrap-up.
     next: Option<Reason>,
-    held: Option<Held>,
+    held: Option<HeldReservation>,
     wrap_up: Option<Mark>,
     missed_count: u32,
     /// The highest token that was told.
@@ -129,7 +129,7 @@ pub struct Agent {
 }
 
 #[derive(Debug, Clone, PartialEq, Eq, Hash)]
-struct Held {
+struct HeldReservation {
     offer: Mark,
     /// `None` until a client has seen the token.
     token: Option<u64>,
@@ -205,7 +205,7 @@ impl Agent {
 
     fn reserve(&mut self, offer: Mark) -> Answer {
         match &self.held {
-            Some(Held { offer: held, token, .. }) if *held == offer => {
+            Some(HeldReservation { offer: held, token, .. }) if *held == offer => {
                 return token.map_or(Answer::HiddenToken, |token| Answer::Just(Reply::Token(token)));
             }
             Some(_) => return refused("ALREADY_RESERVED"),
@@ -216,7 +216,7 @@ impl Agent {
             (_, Some(_), _) => refused("IN_WRAP_UP"),
             (.., Some(_)) => refused("NOT_READY"),
             _ => {
-                self.held = Some(Held { offer, token: None, accepted: false, on_hold: false });
+                self.held = Some(HeldReservation { offer, token: None, accepted: false, on_hold: false });
                 Answer::NewToken
             }
         }
@@ -248,20 +248,20 @@ impl Agent {
         }
     }
 
-    fn release(&mut self, offer: Mark, token: u64, ending: Ending) -> Answer {
-        let live = |held: &&Held| held.offer == offer && held.token == Some(token);
+    fn release(&mut self, offer: Mark, token: u64, ending: ReservationEnd) -> Answer {
+        let live = |held: &&HeldReservation| held.offer == offer && held.token == Some(token);
         let Some(accepted) = self.held.as_ref().filter(live).map(|held| held.accepted) else {
             return Answer::Just(Reply::Released(false));
         };
         match (accepted, ending) {
-            (true, Ending::Rescinded) => return refused("ALREADY_ACCEPTED"),
-            (false, Ending::Completed) => return refused("NOT_ACCEPTED"),
-            (true, Ending::Completed | Ending::MediaLost) => {
+            (true, ReservationEnd::Rescinded) => return refused("ALREADY_ACCEPTED"),
+            (false, ReservationEnd::Completed) => return refused("NOT_ACCEPTED"),
+            (true, ReservationEnd::Completed | ReservationEnd::MediaLost) => {
                 self.held = None;
                 self.wrap_up = Some(offer);
                 return Answer::Just(Reply::Released(true));
             }
-            (false, Ending::Declined | Ending::Unanswered) => {
+            (false, ReservationEnd::Declined | ReservationEnd::Unanswered) => {
                 self.missed_count += 1;
                 if self.missed_count >= MISS_COUNT_MAX {
                     self.missed_count = 0;
@@ -293,17 +293,17 @@ impl Agent {
         self.held.is_some() || self.wrap_up.is_some()
     }
 
-    fn seen(&self) -> Seen {
+    fn seen(&self) -> AgentView {
         let activity = match (self.session, &self.held, self.wrap_up, self.not_ready) {
             (None, ..) => Activity::SignedOut,
-            (_, Some(Held { accepted: false, .. }), ..) => Activity::Reserved,
-            (_, Some(Held { on_hold: true, .. }), ..) => Activity::OnHold,
-            (_, Some(Held { accepted: true, .. }), ..) => Activity::Talking,
+            (_, Some(HeldReservation { accepted: false, .. }), ..) => Activity::Reserved,
+            (_, Some(HeldReservation { on_hold: true, .. }), ..) => Activity::OnHold,
+            (_, Some(HeldReservation { accepted: true, .. }), ..) => Activity::Talking,
             (_, _, Some(_), _) => Activity::WrapUp,
             (.., None) => Activity::Ready,
             (.., Some(_)) => Activity::NotReady,
         };
         let contact = self.held.as_ref().map(|held| held.offer).or(self.wrap_up);
-        Seen { activity, reason: self.not_ready, session: self.session, contact }
+        AgentView { activity, reason: self.not_ready, session: self.session, contact }
     }
 }

@@ -23,7 +23,7 @@ use std::time::Duration;
 
 use serde::{Deserialize, Serialize};
 
-pub use self::agent::{Activity, Agent, AgentCall, Ending, MISS_COUNT_MAX, Reason, Seen};
+pub use self::agent::{Activity, Agent, AgentCall, AgentView, MISS_COUNT_MAX, Reason, ReservationEnd};
 pub use self::lease::{Lease, LeaseCall};
 
 use crate::check::Model;
@@ -85,7 +85,7 @@ pub enum Reply {
     /// Whether this call ended the reservation.
     Released(bool),
     /// The agent as a read has it.
-    Seen(Seen),
+    Seen(AgentView),
     /// The epoch of the lease.
     Epoch(u64),
     /// Another client holds the lease.

@@ -1,7 +1,7 @@
 //! Short hand-written histories, each with its expected verdict.
 use expect_test::{Expect, expect};
 use trunkline_linear::check::{Verdict, check};
-use trunkline_linear::history::{Fate, Index, Operation};
+use trunkline_linear::history::{Index, Operation, OperationResult};
 use trunkline_linear::model::*;
 use trunkline_linear::order::{Contradiction, contradiction};
 
@@ -25,25 +25,25 @@ fn accept(offer: u64, token: u64) -> Call {
 fn seen(activity: Activity) -> Reply {
     let session = (activity != Activity::SignedOut).then_some(Mark(1));
     let reason = (activity == Activity::NotReady).then_some(Reason::SignedIn);
-    Reply::Seen(Seen { activity, reason, session, contact: None })
+    Reply::Seen(AgentView { activity, reason, session, contact: None })
 }
 
 fn no(code: &str) -> Reply {
     Reply::Refused(code.to_owned())
 }
 
-fn operation(client: u32, called_at: u64, call: Call, fate: Fate<Reply>) -> Op {
+fn operation(client: u32, called_at: u64, call: Call, fate: OperationResult<Reply>) -> Op {
     let key = if matches!(call, Call::Agent(_)) { Key::Agent(0) } else { Key::Lease(0) };
     Operation { client, key, call, called_at: called_at * 1_000_000, fate, index: None }
 }
 
 /// Answered, between two times in ms.
 fn ok(client: u32, from: u64, until: u64, call: Call, reply: Reply) -> Op {
-    operation(client, from, call, Fate::Ok { reply, returned_at: until * 1_000_000 })
+    operation(client, from, call, OperationResult::Ok { reply, returned_at: until * 1_000_000 })
 }
 
 fn unknown(client: u32, from: u64, call: Call) -> Op {
-    operation(client, from, call, Fate::Unknown)
+    operation(client, from, call, OperationResult::Unknown)
 }
 
 fn said(history: &[Op]) -> String {
@@ -166,7 +166,7 @@ fn what_nobody_answered_has_no_effect_before_it_was_called() {
 
 #[test]
 fn what_failed_had_no_effect() {
-    let failed = operation(2, 0, ACQUIRE, Fate::Fail);
+    let failed = operation(2, 0, ACQUIRE, OperationResult::Fail);
     fails(
         &[failed, ok(1, 5, 6, ACQUIRE, Reply::HeldBy(2))],
         expect![[r#"

@@ -2,7 +2,7 @@
 //! requests.
 use std::path::{Path, PathBuf};
 
-use trunkline_linear::plant::Plant;
+use trunkline_linear::plant::PlantedFault;
 use trunkline_linear::record::Shape;
 use trunkline_linear::suite::{Judgement, Suite, judge};
 use trunkline_linear::workload::Width;
@@ -35,7 +35,7 @@ async fn histories_under_faults_are_linearizable_and_what_is_planted_into_them_i
         }
         unknown += told["unknown"].as_u64().unwrap();
         lines.push(told.clone());
-        for plant in Plant::ALL {
+        for plant in PlantedFault::ALL {
             let mut history = history.to_vec();
             if plant.put(&mut history).is_some() {
                 planted += 1;

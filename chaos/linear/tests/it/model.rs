@@ -3,7 +3,7 @@ use crate::single;
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use single::Single;
+use single::SerialMachine;
 use trunkline_linear::check::Model;
 use trunkline_linear::model::{Activity, AgentCall, AgentState, Call, Key, Reply, State};
 use trunkline_linear::workload::{Board, Width, Workload};
@@ -23,7 +23,7 @@ fn the_model_and_the_machine_of_the_core_give_the_same_answers() {
     let width = Width { clients: 3, agents: 2, leases: 2 };
     let mut kinds = BTreeSet::new();
     for seed in 0..200 {
-        let (mut single, board) = (Single::new(width.agents), Board::new(width.agents));
+        let (mut single, board) = (SerialMachine::new(width.agents), Board::new(width.agents));
         let mut workloads: Vec<Workload> =
             (0..width.clients).map(|client| Workload::new(client, width, seed)).collect();
         let mut states: BTreeMap<Key, State> = BTreeMap::new();

@@ -4,9 +4,9 @@ use crate::single;
 
 use single::{Flaw, make};
 use trunkline_linear::check::{CONFIGURATION_COUNT_MAX, Verdict, check};
-use trunkline_linear::history::Fate;
+use trunkline_linear::history::OperationResult;
 use trunkline_linear::model::AgentState;
-use trunkline_linear::plant::Plant;
+use trunkline_linear::plant::PlantedFault;
 use trunkline_linear::suite::{Judgement, judge, keep, kept};
 use trunkline_linear::workload::Width;
 
@@ -23,7 +23,7 @@ fn histories_of_a_sound_group_have_an_order() {
         for clients in [8, 16] {
             let width = Width { clients, ..Width::default() };
             let history = make(seed, width, OPERATIONS, Flaw::None).history;
-            let unknown = history.iter().filter(|it| matches!(it.fate, Fate::Unknown)).count();
+            let unknown = history.iter().filter(|it| matches!(it.fate, OperationResult::Unknown)).count();
             assert!(unknown > 10, "seed {seed}: {unknown} without an answer");
             let judgement = judge(&history);
             assert!(matches!(judgement, Judgement::Passed { .. }), "seed {seed}: {judgement:?}");
@@ -65,7 +65,7 @@ fn a_double_grant_is_found() {
 fn a_single_wrong_answer_is_found_where_it_was_put() {
     for seed in seeds() {
         let sound = make(seed, Width::default(), OPERATIONS, Flaw::None).history;
-        for plant in Plant::ALL {
+        for plant in PlantedFault::ALL {
             let mut history = sound.clone();
             let place = plant.put(&mut history).unwrap_or_else(|| panic!("no room for {plant}"));
             match check::<AgentState>(&history, CONFIGURATION_COUNT_MAX) {

@@ -4,8 +4,10 @@ use crate::single;
 use proptest::prelude::*;
 use single::{Flaw, make};
 use trunkline_linear::check::{CONFIGURATION_COUNT_MAX, Model, Verdict, check};
-use trunkline_linear::history::{Fate, Operation};
-use trunkline_linear::model::{AgentCall, AgentState, Call, Ending, Key, LeaseCall, Mark, Op, Reply, State};
+use trunkline_linear::history::{Operation, OperationResult};
+use trunkline_linear::model::{
+    AgentCall, AgentState, Call, Key, LeaseCall, Mark, Op, Reply, ReservationEnd, State,
+};
 use trunkline_linear::workload::Width;
 
 /// Whether there is an order of what returned before `until` in a history of one key, by the definition and nothing else.
@@ -20,7 +22,7 @@ fn naive(history: &[Op], until: u64, placed: &mut Vec<bool>, state: &State) -> b
         let next = &history[place];
         // Whatever returned before it was called must stand before it.
         let early = (0..history.len()).any(|other| open(other, placed, next.called_at));
-        if placed[place] || early || matches!(next.fate, Fate::Fail) {
+        if placed[place] || early || matches!(next.fate, OperationResult::Fail) {
             continue;
         }
         if let Some(after) = AgentState::step(state, next.client, &next.call, next.reply()) {
@@ -84,9 +86,9 @@ fn lease_operation() -> impl Strategy<Value = Op> {
                 _ => Reply::Done,
             };
             let fate = match luck {
-                8 => Fate::Fail,
-                9 => Fate::Unknown,
-                _ => Fate::Ok { reply, returned_at: called_at + length },
+                8 => OperationResult::Fail,
+                9 => OperationResult::Unknown,
+                _ => OperationResult::Ok { reply, returned_at: called_at + length },
             };
             Operation { client, key: Key::Lease(0), call: Call::Lease(call), called_at, fate, index: None }
         },
@@ -103,16 +105,16 @@ fn agent_operation() -> impl Strategy<Value = Op> {
         }),
         2 => (1_u64..3).prop_map(|it| {
             let (offer, token) = (Mark(it), it);
-            (AgentCall::Release { offer, token, ending: Ending::Declined }, Reply::Released(true), "")
+            (AgentCall::Release { offer, token, ending: ReservationEnd::Declined }, Reply::Released(true), "")
         }),
     ];
     (0_u32..3, call, 0_u64..24, 1_u64..12, 0_u8..12).prop_map(
         |(client, (call, good, bad), called_at, length, luck)| {
             let bad = if bad.is_empty() { Reply::Released(false) } else { Reply::Refused(bad.to_owned()) };
             let fate = match luck {
-                10 | 11 => Fate::Unknown,
-                0..2 => Fate::Ok { reply: bad, returned_at: called_at + length },
-                _ => Fate::Ok { reply: good, returned_at: called_at + length },
+                10 | 11 => OperationResult::Unknown,
+                0..2 => OperationResult::Ok { reply: bad, returned_at: called_at + length },
+                _ => OperationResult::Ok { reply: good, returned_at: called_at + length },
             };
             Operation { client, key: Key::Agent(0), call: Call::Agent(call), called_at, fate, index: None }
         },

@@ -10,16 +10,16 @@ use trunkline_domain::facts::ReleaseOutcome;
 use trunkline_domain::vocabulary::{
     AgentId, Cell, Channel, CommandId, DeviceId, Epoch, Millis, NodeId, QueueId, Timestamp,
 };
-use trunkline_linear::chance::Chance;
-use trunkline_linear::history::{Fate, Index, Operation};
+use trunkline_linear::history::{Index, Operation, OperationResult};
 use trunkline_linear::model::*;
+use trunkline_linear::rng::Rng;
 use trunkline_linear::workload::{Board, Width, Workload};
 
 pub const FAR: i64 = 500_000;
 
 /// The machine, asked one thing at a time.
 #[derive(Clone)]
-pub struct Single {
+pub struct SerialMachine {
     pub machine: Machine,
     index: u64,
     routing_epoch: Epoch,
@@ -38,7 +38,7 @@ fn mark(prefix: &str, text: &str) -> Mark {
     Mark(text.strip_prefix(prefix).unwrap().parse().unwrap())
 }
 
-impl Single {
+impl SerialMachine {
     pub fn new(agents: u32) -> Self {
         let (routing_epoch, media_epoch) = (Epoch(0), Epoch(0));
         let mut single = Self { machine: Machine::default(), index: 0, routing_epoch, media_epoch };
@@ -167,14 +167,14 @@ impl Single {
             }
             AgentCall::Release { offer, token, ending } => {
                 let outcome = match ending {
-                    Ending::Completed => ReleaseOutcome::Completed,
-                    Ending::Declined => ReleaseOutcome::Declined,
-                    Ending::Unanswered => ReleaseOutcome::Unanswered,
-                    Ending::CallerGone => ReleaseOutcome::CallerGone,
-                    Ending::Rescinded => ReleaseOutcome::Rescinded,
-                    Ending::MediaLost => ReleaseOutcome::MediaLost,
+                    ReservationEnd::Completed => ReleaseOutcome::Completed,
+                    ReservationEnd::Declined => ReleaseOutcome::Declined,
+                    ReservationEnd::Unanswered => ReleaseOutcome::Unanswered,
+                    ReservationEnd::CallerGone => ReleaseOutcome::CallerGone,
+                    ReservationEnd::Rescinded => ReleaseOutcome::Rescinded,
+                    ReservationEnd::MediaLost => ReleaseOutcome::MediaLost,
                 };
-                let rescinded = ending == Ending::Rescinded;
+                let rescinded = ending == ReservationEnd::Rescinded;
                 let epoch = if rescinded { self.routing_epoch } else { self.media_epoch };
                 let offer_id = named("ofr_", offer).parse().unwrap();
                 Action::ReleaseReservation { agent_id, offer_id, token, outcome, node_id, epoch }
@@ -183,9 +183,9 @@ impl Single {
         }
     }
 
-    fn seen(&self, agent: u32) -> Seen {
+    fn seen(&self, agent: u32) -> AgentView {
         let Some(agent) = self.machine.state().agents.get(&agent_id(agent)) else {
-            return Seen { activity: Activity::SignedOut, reason: None, session: None, contact: None };
+            return AgentView { activity: Activity::SignedOut, reason: None, session: None, contact: None };
         };
         let activity = match agent.activity() {
             core::Activity::SignedOut => Activity::SignedOut,
@@ -205,7 +205,7 @@ impl Single {
             _ => None,
         };
         let contact = agent.slots.first().map(core::Slot::contact_id);
-        Seen {
+        AgentView {
             activity,
             reason,
             session: agent.session.as_ref().map(|it| mark("ses_", it.session_id.as_str())),
@@ -264,7 +264,7 @@ pub enum Flaw {
 }
 
 /// A history of clients that wait, think and give up, and the keys where the group went wrong.
-pub struct Made {
+pub struct GeneratedHistory {
     pub history: Vec<Op>,
     pub flawed: Vec<Key>,
 }
@@ -278,13 +278,13 @@ enum Event {
 
 /// Makes a history of so many operations by clients of one machine, in virtual ns. One command in forty stays without an
 /// answer: half of those take effect, some of them long after.
-pub fn make(seed: u64, width: Width, operations: usize, flaw: Flaw) -> Made {
-    let mut chance = Chance::new(seed, 0);
-    let mut single = Single::new(width.agents);
+pub fn make(seed: u64, width: Width, operations: usize, flaw: Flaw) -> GeneratedHistory {
+    let mut chance = Rng::new(seed, 0);
+    let mut single = SerialMachine::new(width.agents);
     let mut behind = single.clone();
     let board = Board::new(width.agents);
     let mut workloads: Vec<Workload> = (0..width.clients).map(|it| Workload::new(it, width, seed)).collect();
-    let mut made = Made { history: Vec::new(), flawed: Vec::new() };
+    let mut made = GeneratedHistory { history: Vec::new(), flawed: Vec::new() };
     let mut replies: BTreeMap<usize, (Reply, Option<Index>)> = BTreeMap::new();
     let mut events = BinaryHeap::new();
     let push = |events: &mut BinaryHeap<_>, at: u64, event| events.push(std::cmp::Reverse((at, event)));
@@ -302,7 +302,7 @@ pub fn make(seed: u64, width: Width, operations: usize, flaw: Flaw) -> Made {
                     (key, _) => key,
                 };
                 let place = made.history.len();
-                let fate = Fate::Unknown;
+                let fate = OperationResult::Unknown;
                 made.history.push(Operation { client, key, call, called_at: at, fate, index: None });
                 if chance.one_in(40) && call != Call::Agent(AgentCall::Read) {
                     if chance.one_in(2) {
@@ -334,7 +334,7 @@ pub fn make(seed: u64, width: Width, operations: usize, flaw: Flaw) -> Made {
                 let operation = &mut made.history[place];
                 let workload = &mut workloads[operation.client as usize];
                 workload.heard(operation.key, operation.call, &reply, &board);
-                operation.fate = Fate::Ok { reply, returned_at: at };
+                operation.fate = OperationResult::Ok { reply, returned_at: at };
                 operation.index = index;
                 push(&mut events, at + 1 + chance.below(200), Event::Call(operation.client));
             }
@@ -345,10 +345,10 @@ pub fn make(seed: u64, width: Width, operations: usize, flaw: Flaw) -> Made {
 
 /// What a group with that flaw answers, and whether it is wrong.
 fn answer(
-    single: &mut Single,
-    behind: &Single,
+    single: &mut SerialMachine,
+    behind: &SerialMachine,
     flaw: Flaw,
-    chance: &mut Chance,
+    chance: &mut Rng,
     (client, key, call): (u32, Key, Call),
 ) -> ((Reply, Option<Index>), bool) {
     let read = call == Call::Agent(AgentCall::Read);

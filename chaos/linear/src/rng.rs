@@ -2,9 +2,9 @@
 
 /// SplitMix64 (Steele, Lea, Flood 2014): small, and the same everywhere.
 #[derive(Debug, Clone)]
-pub struct Chance(u64);
+pub struct Rng(u64);
 
-impl Chance {
+impl Rng {
     /// Chance from a seed and whose it is: two that differ in either have nothing to do with each other.
     pub fn new(seed: u64, whose: u64) -> Self {
         let mut chance = Self(seed);
