@@ -35,14 +35,14 @@ pub struct Fault {
     /// Whether `./dev test` runs it.
     pub short: bool,
     /// The processes it is done to.
-    pub whom: Whom,
+    pub whom: FaultTarget,
     /// What is done to them.
-    pub deed: Deed,
+    pub deed: FaultAction,
 }
 
 /// The processes that are hit, found when the time has come.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Whom {
+pub enum FaultTarget {
     /// None: what the round itself costs.
     Nobody,
     /// The first media node.
@@ -71,7 +71,7 @@ pub enum Whom {
 
 /// The action of a fault.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Deed {
+pub enum FaultAction {
     /// Nothing.
     Nothing,
     /// kill -9; started again after a while.
@@ -98,36 +98,36 @@ macro_rules! faults {
     };
 }
 faults!(
-    "nothing", "nothing happens: what a round costs by itself", false, Whom::Nobody, Deed::Nothing;
-    "kill-routing-owner", "kill -9 the owner of the cell; the standby takes over", true, Whom::RoutingOwner, Deed::Kill;
-    "kill-routing-standby", "kill -9 the standby", false, Whom::RoutingStandby, Deed::Kill;
-    "kill-agent-state-leader", "kill -9 the voter that leads", true, Whom::Leader, Deed::Kill;
-    "kill-agent-state-follower", "kill -9 a voter that follows", false, Whom::Follower, Deed::Kill;
-    "kill-media", "kill -9 a media node; sipp takes no re-INVITE, so its calls end; the other node's go on", true, Whom::Media, Deed::Kill;
-    "kill-directory", "kill -9 directory", false, Whom::Only("directory"), Deed::Kill;
-    "kill-billing", "kill -9 billing", false, Whom::Only("billing"), Deed::Kill;
-    "kill-reporting", "kill -9 reporting", false, Whom::Only("reporting"), Deed::Kill;
-    "kill-gateway", "kill -9 the gateway", false, Whom::Only("gateway"), Deed::Kill;
-    "kill-back-office", "kill -9 directory, billing, reporting and gateway at once", false, Whom::BackOffice, Deed::Kill;
-    "kill-broker-leader", "kill -9 the broker that leads the contacts log", false, Whom::BrokerLeader, Deed::Kill;
-    "kill-all-brokers", "kill -9 every broker: the log is away", false, Whom::AllBrokers, Deed::Kill;
-    "pause-routing-owner", "SIGSTOP the owner of the cell for 10 s; woken, it has no effect", false, Whom::RoutingOwner, Deed::Pause;
-    "pause-routing-standby", "SIGSTOP the standby for 10 s", false, Whom::RoutingStandby, Deed::Pause;
-    "pause-agent-state-leader", "SIGSTOP the voter that leads for 10 s", false, Whom::Leader, Deed::Pause;
-    "pause-agent-state-follower", "SIGSTOP a voter that follows for 10 s", false, Whom::Follower, Deed::Pause;
-    "pause-media", "SIGSTOP a media node for 10 s: its lease lapses, its calls end as lost", false, Whom::Media, Deed::Pause;
-    "pause-back-office", "SIGSTOP directory, billing, reporting and gateway for 10 s", false, Whom::BackOffice, Deed::Pause;
-    "pause-broker-leader", "SIGSTOP the broker that leads the contacts log for 10 s", false, Whom::BrokerLeader, Deed::Pause;
-    "pause-all-brokers", "SIGSTOP every broker for 10 s: the log stands still", true, Whom::AllBrokers, Deed::Pause;
-    "vanish-broker-leader", "the machine of the broker that leads the contacts log vanishes: no connection is answered or closed", false, Whom::BrokerLeader, Deed::Vanish;
-    "lose-site", "kill -9 everything at one of two sites with calls; the other one goes on without a person", false, Whom::Site, Deed::Kill;
-    "cut-off-site", "nothing passes between a site and the others: it keeps its calls and refuses new ones", false, Whom::Site, Deed::CutOff;
-    "cut-off-site-one-way", "the other sites get nothing from a site that still gets their packets", false, Whom::Site, Deed::CutOffOneWay;
-    "clock-media", "a media node begins again with a clock an hour ahead: it takes no calls and says why", false, Whom::Media, Deed::WrongClock;
-    "clock-agent-state-leader", "the voter that leads begins again with a clock an hour ahead: it does not lead", false, Whom::Leader, Deed::WrongClock;
-    "forget-reporting", "reporting loses its databases", false, Whom::Only("reporting"), Deed::Forget;
-    "forget-everything", "the log has lost its beginning, and every process ends and loses its databases", true, Whom::Everybody, Deed::Forget;
-    "forget-agent-state-follower", "a voter loses its databases and snapshots", false, Whom::Follower, Deed::Forget;
+    "nothing", "nothing happens: what a round costs by itself", false, FaultTarget::Nobody, FaultAction::Nothing;
+    "kill-routing-owner", "kill -9 the owner of the cell; the standby takes over", true, FaultTarget::RoutingOwner, FaultAction::Kill;
+    "kill-routing-standby", "kill -9 the standby", false, FaultTarget::RoutingStandby, FaultAction::Kill;
+    "kill-agent-state-leader", "kill -9 the voter that leads", true, FaultTarget::Leader, FaultAction::Kill;
+    "kill-agent-state-follower", "kill -9 a voter that follows", false, FaultTarget::Follower, FaultAction::Kill;
+    "kill-media", "kill -9 a media node; sipp takes no re-INVITE, so its calls end; the other node's go on", true, FaultTarget::Media, FaultAction::Kill;
+    "kill-directory", "kill -9 directory", false, FaultTarget::Only("directory"), FaultAction::Kill;
+    "kill-billing", "kill -9 billing", false, FaultTarget::Only("billing"), FaultAction::Kill;
+    "kill-reporting", "kill -9 reporting", false, FaultTarget::Only("reporting"), FaultAction::Kill;
+    "kill-gateway", "kill -9 the gateway", false, FaultTarget::Only("gateway"), FaultAction::Kill;
+    "kill-back-office", "kill -9 directory, billing, reporting and gateway at once", false, FaultTarget::BackOffice, FaultAction::Kill;
+    "kill-broker-leader", "kill -9 the broker that leads the contacts log", false, FaultTarget::BrokerLeader, FaultAction::Kill;
+    "kill-all-brokers", "kill -9 every broker: the log is away", false, FaultTarget::AllBrokers, FaultAction::Kill;
+    "pause-routing-owner", "SIGSTOP the owner of the cell for 10 s; woken, it has no effect", false, FaultTarget::RoutingOwner, FaultAction::Pause;
+    "pause-routing-standby", "SIGSTOP the standby for 10 s", false, FaultTarget::RoutingStandby, FaultAction::Pause;
+    "pause-agent-state-leader", "SIGSTOP the voter that leads for 10 s", false, FaultTarget::Leader, FaultAction::Pause;
+    "pause-agent-state-follower", "SIGSTOP a voter that follows for 10 s", false, FaultTarget::Follower, FaultAction::Pause;
+    "pause-media", "SIGSTOP a media node for 10 s: its lease lapses, its calls end as lost", false, FaultTarget::Media, FaultAction::Pause;
+    "pause-back-office", "SIGSTOP directory, billing, reporting and gateway for 10 s", false, FaultTarget::BackOffice, FaultAction::Pause;
+    "pause-broker-leader", "SIGSTOP the broker that leads the contacts log for 10 s", false, FaultTarget::BrokerLeader, FaultAction::Pause;
+    "pause-all-brokers", "SIGSTOP every broker for 10 s: the log stands still", true, FaultTarget::AllBrokers, FaultAction::Pause;
+    "vanish-broker-leader", "the machine of the broker that leads the contacts log vanishes: no connection is answered or closed", false, FaultTarget::BrokerLeader, FaultAction::Vanish;
+    "lose-site", "kill -9 everything at one of two sites with calls; the other one goes on without a person", false, FaultTarget::Site, FaultAction::Kill;
+    "cut-off-site", "nothing passes between a site and the others: it keeps its calls and refuses new ones", false, FaultTarget::Site, FaultAction::CutOff;
+    "cut-off-site-one-way", "the other sites get nothing from a site that still gets their packets", false, FaultTarget::Site, FaultAction::CutOffOneWay;
+    "clock-media", "a media node begins again with a clock an hour ahead: it takes no calls and says why", false, FaultTarget::Media, FaultAction::WrongClock;
+    "clock-agent-state-leader", "the voter that leads begins again with a clock an hour ahead: it does not lead", false, FaultTarget::Leader, FaultAction::WrongClock;
+    "forget-reporting", "reporting loses its databases", false, FaultTarget::Only("reporting"), FaultAction::Forget;
+    "forget-everything", "the log has lost its beginning, and every process ends and loses its databases", true, FaultTarget::Everybody, FaultAction::Forget;
+    "forget-agent-state-follower", "a voter loses its databases and snapshots", false, FaultTarget::Follower, FaultAction::Forget;
 );
 
 /// A process that was hit.
@@ -156,7 +156,7 @@ impl Victim<'_> {
     }
 }
 
-impl Whom {
+impl FaultTarget {
     /// Finds them.
     ///
     /// # Errors
@@ -254,12 +254,12 @@ fn broker_leader(cluster: &Cluster) -> Result<&Broker, Failure> {
 impl Fault {
     /// Whether it is done in a network of our own.
     pub fn needs_namespaces(&self) -> bool {
-        self.deed == Deed::Vanish || self.needs_sites()
+        self.deed == FaultAction::Vanish || self.needs_sites()
     }
 
     /// Whether the cluster must be at three sites.
     pub fn needs_sites(&self) -> bool {
-        self.whom == Whom::Site
+        self.whom == FaultTarget::Site
     }
 
     /// How long it lasts.
@@ -268,7 +268,7 @@ impl Fault {
     }
 }
 
-impl Deed {
+impl FaultAction {
     /// Does it to them. `phones` has the ports of the agents' phones at each site.
     ///
     /// # Errors

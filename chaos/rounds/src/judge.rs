@@ -7,7 +7,7 @@ use trunkline_loadtest::facts::{Contact, History};
 use trunkline_rig::Failure;
 use trunkline_rig::http::text;
 
-use crate::faults::{Deed, Fault, Whom};
+use crate::faults::{Fault, FaultAction, FaultTarget};
 use crate::repeat::repeatable;
 use crate::scene::Scene;
 use crate::wave::Call;
@@ -29,7 +29,7 @@ const SERVED_MS_MAX: i64 = 15_000;
 const ALONE_MS: i64 = 11_000;
 
 /// How things stood before the round.
-pub struct Before {
+pub struct Baseline {
     /// Contacts in the log.
     contact_count: usize,
     /// `PartitionTaken` facts in the log.
@@ -37,7 +37,7 @@ pub struct Before {
 }
 
 /// The observations recorded during a round.
-pub struct Told {
+pub struct RoundRecord {
     pub fault: &'static Fault,
     /// The names of the processes that were hit.
     pub named: Vec<String>,
@@ -58,7 +58,7 @@ pub const HEAD: &str = "round                        seconds  calls     up  sile
 
 /// The result of a round.
 pub struct Outcome {
-    told: Told,
+    told: RoundRecord,
     seconds: u64,
     /// Promises that did not hold, with what was found.
     failed: Vec<(&'static str, String)>,
@@ -113,10 +113,10 @@ impl Outcome {
 ///
 /// # Errors
 /// When the logs cannot be read.
-pub async fn before(scene: &Scene) -> Result<Before, Failure> {
+pub async fn before(scene: &Scene) -> Result<Baseline, Failure> {
     let history = History::read(&scene.cluster.dir).await?;
     let taken_count = takings(scene).await?.len();
-    Ok(Before { contact_count: history.contacts.len(), taken_count })
+    Ok(Baseline { contact_count: history.contacts.len(), taken_count })
 }
 
 /// Unix times, in ms, at which the cell got an owner.
@@ -130,7 +130,12 @@ async fn takings(scene: &Scene) -> Result<Vec<i64>, Failure> {
 ///
 /// # Errors
 /// When the logs cannot be read or replayed.
-pub async fn judge(scene: &Scene, before: &Before, told: Told, began: Instant) -> Result<Outcome, Failure> {
+pub async fn judge(
+    scene: &Scene,
+    before: &Baseline,
+    told: RoundRecord,
+    began: Instant,
+) -> Result<Outcome, Failure> {
     let mut failed: Vec<(&'static str, String)> = Vec::new();
     let mut check = |promise: &'static str, found: Vec<String>| {
         if !found.is_empty() {
@@ -146,12 +151,12 @@ pub async fn judge(scene: &Scene, before: &Before, told: Told, began: Instant) -
         history.contacts.values().filter(|it| it.sip_call_id.starts_with(&call.call_id_prefix)).collect()
     };
     let hit = |node| match (told.fault.whom, told.fault.deed) {
-        (Whom::Site, Deed::Kill) => node == 0,
-        (Whom::Media, Deed::Kill | Deed::Pause | Deed::WrongClock) => node == 0,
-        (whom, _) => whom == Whom::Everybody,
+        (FaultTarget::Site, FaultAction::Kill) => node == 0,
+        (FaultTarget::Media, FaultAction::Kill | FaultAction::Pause | FaultAction::WrongClock) => node == 0,
+        (whom, _) => whom == FaultTarget::Everybody,
     };
     // A process that is woken again still knows what it had not written.
-    let unwritten_ms = if matches!(told.fault.deed, Deed::Pause) { 0 } else { UNWRITTEN_MS_MAX };
+    let unwritten_ms = if matches!(told.fault.deed, FaultAction::Pause) { 0 } else { UNWRITTEN_MS_MAX };
     // Whether what was done could harm this call.
     let harmed = |call: &Call| {
         hit(call.node)
@@ -248,7 +253,7 @@ pub async fn judge(scene: &Scene, before: &Before, told: Told, began: Instant) -
         };
         let taken = told.calls.iter().filter(alone).filter(|call| call.final_status() != Some(503));
         let taken = taken.map(|call| format!("{} ended with {:?}", call.call_id_prefix, call.final_status()));
-        if told.fault.deed != Deed::Kill {
+        if told.fault.deed != FaultAction::Kill {
             check("a site that is cut off refuses new calls", taken.collect());
         }
     }
@@ -257,7 +262,7 @@ pub async fn judge(scene: &Scene, before: &Before, told: Told, began: Instant) -
     let taken_at = takings.iter().skip(before.taken_count).find(|at| **at >= told.hit_at);
     let take_over_ms = taken_at.map(|at| at - told.hit_at);
     let withheld_ms = taken_at.map_or(0, |at| scene.withheld.between(told.hit_at, *at));
-    if matches!(told.fault.whom, Whom::RoutingOwner) {
+    if matches!(told.fault.whom, FaultTarget::RoutingOwner) {
         let late = match take_over_ms {
             Some(ms) if ms <= TAKE_OVER_MS_MAX + withheld_ms => vec![],
             Some(ms) => vec![format!("after {ms} ms, of which the machine stood still for {withheld_ms}")],

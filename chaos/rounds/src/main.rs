@@ -5,9 +5,9 @@
 //! show damage which an earlier one did not. Rounds of the voters alone ([`raft`]) come first, each with its own group
 //! of voters.
 
-mod alive;
 mod faults;
 mod judge;
+mod long_lived;
 mod raft;
 mod repeat;
 mod scene;
@@ -22,7 +22,7 @@ use clap::Parser;
 use serde_json::json;
 use trunkline_rig::{DirectoryLock, Failure, SITES, Shape, beside_us, interrupted, tell_sites_apart};
 
-use crate::faults::{FAULTS, Fault, Whom};
+use crate::faults::{FAULTS, Fault, FaultTarget};
 use crate::repeat::REPEAT_COUNT_MAX;
 use crate::scene::Scene;
 
@@ -255,7 +255,7 @@ async fn calls(
     if sites {
         tell_sites_apart()?;
     }
-    let archived = faults.iter().any(|fault| fault.whom == Whom::Everybody);
+    let archived = faults.iter().any(|fault| fault.whom == FaultTarget::Everybody);
     let mut scene = tokio::select! {
         biased;
         () = interrupted() => return Err(Failure::new("interrupted")),

@@ -11,9 +11,9 @@ use trunkline_rig::http::{Rest, list, text};
 use trunkline_rig::sipp::Sipp;
 use trunkline_rig::{Cluster, ClusterGuard, Failure, Shape, Trunkline, clear, unix_ms, within};
 
-use crate::alive::Alive;
-use crate::faults::{Fault, Whom, without_beginning};
-use crate::judge::{self, Outcome, Told};
+use crate::faults::{Fault, FaultTarget, without_beginning};
+use crate::judge::{self, Outcome, RoundRecord};
+use crate::long_lived::LongLivedContacts;
 use crate::wave::Wave;
 
 /// Callers of a wave before the fault; twenty of them must be up when it comes.
@@ -125,8 +125,8 @@ impl Scene {
         let began = Instant::now();
         eprintln!("chaos: round {}: {}: {}", self.round, fault.name, fault.what);
         let mut alive = None;
-        if fault.whom == Whom::Everybody {
-            alive = Some(Alive::begin(&self.cluster, &self.trunkline).await?);
+        if fault.whom == FaultTarget::Everybody {
+            alive = Some(LongLivedContacts::begin(&self.cluster, &self.trunkline).await?);
             without_beginning(&self.cluster).await?;
         }
         let before = judge::before(self).await?;
@@ -157,7 +157,7 @@ impl Scene {
         if let Some(alive) = alive {
             troubles.extend(alive.end(&self.operator).await);
         }
-        let told = Told { fault, named, hit_at, healed_at, up_count, talking_count, calls, troubles };
+        let told = RoundRecord { fault, named, hit_at, healed_at, up_count, talking_count, calls, troubles };
         judge::judge(self, &before, told, began).await
     }
 

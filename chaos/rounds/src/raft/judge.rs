@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use trunkline_domain::facts::{AgentFact, Recorded, ReleaseOutcome};
 use trunkline_loadtest::floor::agent_number;
 
-use super::load::{Deal, offer_id, offer_number};
+use super::load::{OfferRecord, offer_id, offer_number};
 
 /// Findings of one promise that are told; there may be a million.
 const TOLD_COUNT_MAX: usize = 5;
@@ -20,12 +20,12 @@ pub struct Fact {
     pub agent: usize,
     /// Its place in the agent's stream, from 1.
     pub sequence: u64,
-    pub what: What,
+    pub what: FactKind,
 }
 
 /// The kind of a fact.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-pub enum What {
+pub enum FactKind {
     Reserved {
         offer: u64,
         token: u64,
@@ -46,12 +46,12 @@ impl Fact {
         let (index, ordinal) = (place.next()?.parse().ok()?, place.next()?.parse().ok()?);
         let what = match &recorded.fact {
             AgentFact::AgentReserved { offer_id, token, .. } => {
-                What::Reserved { offer: offer_number(offer_id.as_str())?, token: *token }
+                FactKind::Reserved { offer: offer_number(offer_id.as_str())?, token: *token }
             }
             AgentFact::ReservationReleased { token, outcome, .. } => {
-                What::Released { token: *token, outcome: *outcome }
+                FactKind::Released { token: *token, outcome: *outcome }
             }
-            _ => What::Other,
+            _ => FactKind::Other,
         };
         Some(Self { index, ordinal, agent, sequence: recorded.meta.sequence, what })
     }
@@ -61,7 +61,7 @@ impl Fact {
 pub type Failed = Vec<(&'static str, String)>;
 
 /// Holds the journal of the clients against the facts of all logs together.
-pub fn judge(deals: &[Deal], mut facts: Vec<Fact>) -> Failed {
+pub fn judge(deals: &[OfferRecord], mut facts: Vec<Fact>) -> Failed {
     // What two leaders published has two copies, which are equal.
     facts.sort_unstable();
     facts.dedup();
@@ -123,7 +123,7 @@ impl Facts {
                 it.missing.push(format!("agt_{agent} has fact {sequence} behind {behind}"));
             }
             match what {
-                What::Reserved { offer, token } => {
+                FactKind::Reserved { offer, token } => {
                     if let Some(held) = live.insert(agent, token) {
                         it.doubled.push(format!("agt_{agent} is given to {token} and has {held}"));
                     }
@@ -131,7 +131,7 @@ impl Facts {
                         it.repeated.push(format!("{} is reserved twice", offer_id(offer)));
                     }
                 }
-                What::Released { token, outcome } => {
+                FactKind::Released { token, outcome } => {
                     if live.remove(&agent) != Some(token) {
                         it.doubled.push(format!("agt_{agent} is released of {token}, which it has not"));
                     }
@@ -139,13 +139,13 @@ impl Facts {
                         it.repeated.push(format!("{token} is released twice"));
                     }
                 }
-                What::Other => {}
+                FactKind::Other => {}
             }
         }
         it
     }
 
-    fn lost_reservations(&self, deals: &[Deal]) -> Vec<String> {
+    fn lost_reservations(&self, deals: &[OfferRecord]) -> Vec<String> {
         let granted = deals.iter().filter_map(|deal| Some((deal, deal.granted?.token)));
         let lost =
             granted.filter(|(deal, token)| self.reserved.get(&deal.offer) != Some(&(*token, deal.agent)));
@@ -153,7 +153,7 @@ impl Facts {
             .collect()
     }
 
-    fn lost_releases(&self, deals: &[Deal]) -> Vec<String> {
+    fn lost_releases(&self, deals: &[OfferRecord]) -> Vec<String> {
         let mut lost = Vec::new();
         for deal in deals {
             let Some(granted) = deal.granted else { continue };
@@ -167,7 +167,7 @@ impl Facts {
         lost
     }
 
-    fn refused_and_done(&self, deals: &[Deal]) -> Vec<String> {
+    fn refused_and_done(&self, deals: &[OfferRecord]) -> Vec<String> {
         let refused = deals.iter().filter(|deal| deal.granted.is_none());
         let refused: BTreeSet<u64> = refused.map(|deal| deal.offer).collect();
         refused.into_iter().filter(|offer| self.reserved.contains_key(offer)).map(offer_id).collect()
@@ -176,7 +176,7 @@ impl Facts {
 
 /// Agents that one client held, from the answer to its reservation until it asked for the release, when another was given
 /// the same.
-fn held_twice(deals: &[Deal]) -> Vec<String> {
+fn held_twice(deals: &[OfferRecord]) -> Vec<String> {
     let held =
         deals.iter().filter_map(|it| Some((it.agent, it.answered_at, it.granted?.released_at, it.offer)));
     let mut held: Vec<_> = held.collect();
@@ -194,36 +194,36 @@ mod tests {
 
     const GONE: ReleaseOutcome = ReleaseOutcome::CallerGone;
 
-    fn fact(index: u64, agent: usize, sequence: u64, what: What) -> Fact {
+    fn fact(index: u64, agent: usize, sequence: u64, what: FactKind) -> Fact {
         Fact { index, ordinal: 0, agent, sequence, what }
     }
 
     fn reserved(index: u64, sequence: u64, offer: u64) -> Fact {
-        fact(index, 7, sequence, What::Reserved { offer, token: index })
+        fact(index, 7, sequence, FactKind::Reserved { offer, token: index })
     }
 
     fn released(index: u64, sequence: u64, token: u64) -> Fact {
-        fact(index, 7, sequence, What::Released { token, outcome: GONE })
+        fact(index, 7, sequence, FactKind::Released { token, outcome: GONE })
     }
 
-    fn granted(offer: u64, token: u64, from: u64, to: u64) -> Deal {
+    fn granted(offer: u64, token: u64, from: u64, to: u64) -> OfferRecord {
         let granted = Some(Granted { token, released_at: to, released: true });
-        Deal { offer, agent: 7, asked_at: from - 1, answered_at: from, granted }
+        OfferRecord { offer, agent: 7, asked_at: from - 1, answered_at: from, granted }
     }
 
-    fn refused(offer: u64) -> Deal {
-        Deal { offer, agent: 7, asked_at: 1, answered_at: 2, granted: None }
+    fn refused(offer: u64) -> OfferRecord {
+        OfferRecord { offer, agent: 7, asked_at: 1, answered_at: 2, granted: None }
     }
 
     #[track_caller]
-    fn check(deals: &[Deal], facts: &[Fact], broken: &[&str]) {
+    fn check(deals: &[OfferRecord], facts: &[Fact], broken: &[&str]) {
         let failed = judge(deals, facts.to_vec());
         let promises: Vec<_> = failed.iter().map(|(promise, _)| *promise).collect();
         assert_eq!(promises, broken, "{failed:?}");
     }
 
     /// Two reservations of one agent, one after the other, and one that was refused.
-    fn good() -> (Vec<Deal>, Vec<Fact>) {
+    fn good() -> (Vec<OfferRecord>, Vec<Fact>) {
         let deals = vec![granted(1, 10, 100, 200), granted(2, 12, 300, 400), refused(3)];
         let facts = vec![reserved(10, 1, 1), released(11, 2, 10), reserved(12, 3, 2), released(13, 4, 12)];
         (deals, facts)
@@ -261,7 +261,7 @@ mod tests {
     #[test]
     fn a_release_that_the_deadline_did_is_found() {
         let (deals, mut facts) = good();
-        facts[3].what = What::Released { token: 12, outcome: ReleaseOutcome::Expired };
+        facts[3].what = FactKind::Released { token: 12, outcome: ReleaseOutcome::Expired };
         check(&deals, &facts, &["no acknowledged release is lost"]);
     }
 
@@ -298,7 +298,7 @@ mod tests {
     #[test]
     fn two_leaders_that_published_different_facts_at_one_place_are_found() {
         let (deals, mut facts) = good();
-        facts.push(fact(12, 7, 3, What::Other));
+        facts.push(fact(12, 7, 3, FactKind::Other));
         let failed = judge(&deals, facts);
         assert_eq!(
             failed.first().map(|(promise, _)| *promise),

@@ -33,7 +33,7 @@ pub const RECOVERED_WITHIN: Duration = Duration::from_secs(60);
 
 /// One offer as its client saw it. Times are in µs since the load began.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub struct Deal {
+pub struct OfferRecord {
     /// Which, see [`offer_number`].
     pub offer: u64,
     /// Of which agent.
@@ -63,7 +63,7 @@ pub struct Load {
     began: Instant,
     over: AtomicBool,
     probe_count: AtomicU32,
-    deals: Mutex<Vec<Deal>>,
+    deals: Mutex<Vec<OfferRecord>>,
     /// The clients, and the tasks that find out the results of probes.
     tasks: Mutex<JoinSet<Result<(), Failure>>>,
 }
@@ -80,7 +80,7 @@ impl Load {
             tasks: Mutex::default(),
         });
         for client in 1..=CLIENT_COUNT {
-            let chance = Chance(mix(seed ^ client as u64));
+            let chance = Rng(mix(seed ^ client as u64));
             load.tasks().spawn(load.clone().client(client, chance));
         }
         load
@@ -133,7 +133,7 @@ impl Load {
     }
 
     /// Lets everybody finish what they began; gives the journal, and what went wrong for whom.
-    pub async fn end(&self) -> (Vec<Deal>, Vec<String>) {
+    pub async fn end(&self) -> (Vec<OfferRecord>, Vec<String>) {
         self.over.store(true, Ordering::Relaxed);
         let mut tasks = std::mem::take(&mut *self.tasks());
         let mut failed = Vec::new();
@@ -146,7 +146,7 @@ impl Load {
         (std::mem::take(&mut *self.deals()), failed)
     }
 
-    async fn client(self: Arc<Self>, client: usize, mut chance: Chance) -> Result<(), Failure> {
+    async fn client(self: Arc<Self>, client: usize, mut chance: Rng) -> Result<(), Failure> {
         for nth in 1_u64.. {
             if self.over.load(Ordering::Relaxed) {
                 break;
@@ -189,11 +189,11 @@ impl Load {
         };
         let number = offer_number(&format!("ofr_{}", offer.name));
         let number = number.ok_or_else(|| Failure::new(format!("{} is no offer", offer.name)))?;
-        self.deals().push(Deal { offer: number, agent: offer.agent, asked_at, answered_at, granted });
+        self.deals().push(OfferRecord { offer: number, agent: offer.agent, asked_at, answered_at, granted });
         Ok(granted.is_some())
     }
 
-    fn deals(&self) -> MutexGuard<'_, Vec<Deal>> {
+    fn deals(&self) -> MutexGuard<'_, Vec<OfferRecord>> {
         self.deals.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
@@ -219,9 +219,9 @@ pub fn offer_id(number: u64) -> String {
 }
 
 /// Numbers that are a function of a seed.
-pub struct Chance(pub u64);
+pub struct Rng(pub u64);
 
-impl Chance {
+impl Rng {
     /// The next one, from 0 to `bound`, without it.
     pub fn below(&mut self, bound: u64) -> u64 {
         self.0 = self.0.wrapping_add(0x9e37_79b9_7f4a_7c15);

@@ -2,8 +2,8 @@
 //! release agents, and one [fault](deeds::Deed) that strikes the voters again and again. The round then compares the answers that
 //! clients received with the facts.
 
-mod deeds;
 mod disks;
+mod faults;
 mod flood;
 mod judge;
 mod load;
@@ -22,11 +22,11 @@ use trunkline_loadtest::floor::Floor;
 use trunkline_proto::agent_state::v1::{AgentActivity, ListAgentsRequest};
 use trunkline_rig::{Cluster, DirectoryLock, Failure, machine};
 
-use self::deeds::{Deed, Ground};
 use self::disks::Disks;
+use self::faults::{VoterEnvironment, VoterFault};
 use self::judge::{Fact, Failed, judge};
-use self::load::{CLIENT_COUNT, Chance, Deal, Load, RECOVERED_WITHIN};
-use self::stage::{Blow, Stage};
+use self::load::{CLIENT_COUNT, Load, OfferRecord, RECOVERED_WITHIN, Rng};
+use self::stage::{FaultRecord, Stage};
 use crate::faults::Fault;
 
 /// One kind of round.
@@ -39,21 +39,21 @@ pub struct Round {
     /// Whether `./dev test` runs it.
     pub short: bool,
     /// Until a new reservation succeeds, in µs: of 99 in 100 blows, and of all.
-    bar: Bar,
-    deed: Deed,
+    bar: RecoveryLimit,
+    deed: VoterFault,
 }
 
 /// How soon a new reservation must succeed, in µs.
 #[derive(Debug, Clone, Copy)]
-struct Bar {
+struct RecoveryLimit {
     p99_us: u64,
     max_us: u64,
 }
 
 /// What the failover of one leader may take.
-const FAILOVER: Bar = Bar { p99_us: 2_000_000, max_us: 10_000_000 };
+const FAILOVER: RecoveryLimit = RecoveryLimit { p99_us: 2_000_000, max_us: 10_000_000 };
 /// What it may take where a majority is away for a while, because of the fault itself.
-const AWAY: Bar = Bar { p99_us: 10_000_000, max_us: 20_000_000 };
+const AWAY: RecoveryLimit = RecoveryLimit { p99_us: 10_000_000, max_us: 20_000_000 };
 
 /// Every kind there is.
 pub const ROUNDS: &[Round] = &[
@@ -63,7 +63,7 @@ pub const ROUNDS: &[Round] = &[
         times: 50,
         short: true,
         bar: FAILOVER,
-        deed: Deed::KillLeader,
+        deed: VoterFault::KillLeader,
     },
     Round {
         name: "raft-pause-leader",
@@ -71,7 +71,7 @@ pub const ROUNDS: &[Round] = &[
         times: 10,
         short: false,
         bar: FAILOVER,
-        deed: Deed::PauseLeader,
+        deed: VoterFault::PauseLeader,
     },
     Round {
         name: "raft-pause-follower",
@@ -79,7 +79,7 @@ pub const ROUNDS: &[Round] = &[
         times: 10,
         short: false,
         bar: FAILOVER,
-        deed: Deed::PauseFollower,
+        deed: VoterFault::PauseFollower,
     },
     Round {
         name: "raft-restart-storm",
@@ -87,7 +87,7 @@ pub const ROUNDS: &[Round] = &[
         times: 10,
         short: false,
         bar: AWAY,
-        deed: Deed::RestartStorm,
+        deed: VoterFault::RestartStorm,
     },
     Round {
         name: "raft-jump-clock",
@@ -95,7 +95,7 @@ pub const ROUNDS: &[Round] = &[
         times: 10,
         short: false,
         bar: AWAY,
-        deed: Deed::JumpClock,
+        deed: VoterFault::JumpClock,
     },
     Round {
         name: "raft-empty-voter",
@@ -103,7 +103,7 @@ pub const ROUNDS: &[Round] = &[
         times: 10,
         short: false,
         bar: FAILOVER,
-        deed: Deed::EmptyVoter,
+        deed: VoterFault::EmptyVoter,
     },
     Round {
         name: "raft-partition",
@@ -111,7 +111,7 @@ pub const ROUNDS: &[Round] = &[
         times: 15,
         short: false,
         bar: AWAY,
-        deed: Deed::Partition,
+        deed: VoterFault::Partition,
     },
     Round {
         name: "raft-lose-site",
@@ -119,7 +119,7 @@ pub const ROUNDS: &[Round] = &[
         times: 12,
         short: false,
         bar: FAILOVER,
-        deed: Deed::LoseSite,
+        deed: VoterFault::LoseSite,
     },
     Round {
         name: "raft-fill-disk",
@@ -127,7 +127,7 @@ pub const ROUNDS: &[Round] = &[
         times: 6,
         short: false,
         bar: AWAY,
-        deed: Deed::FillDisk,
+        deed: VoterFault::FillDisk,
     },
     Round {
         name: "raft-flood",
@@ -135,7 +135,7 @@ pub const ROUNDS: &[Round] = &[
         times: 1,
         short: false,
         bar: AWAY,
-        deed: Deed::Flood,
+        deed: VoterFault::Flood,
     },
 ];
 
@@ -207,7 +207,7 @@ pub async fn play(options: &Options) -> Result<Outcome, Failure> {
     }
     std::fs::create_dir_all(&options.dir)?;
     let dir = options.dir.canonicalize()?;
-    let Ground { places, settings, disks } = round.deed.prepare(&dir, options.voter_count)?;
+    let VoterEnvironment { places, settings, disks } = round.deed.prepare(&dir, options.voter_count)?;
     let voters = Cluster::voters(&dir, &options.program, places, settings).await?;
     let floor = Floor::open(&voters.grpc("agent-state"), round.deed.agent_count()).await?;
     eprintln!(
@@ -217,7 +217,7 @@ pub async fn play(options: &Options) -> Result<Outcome, Failure> {
         round.deed.agent_count()
     );
     let load = Load::start(floor.clone(), options.seed);
-    let (chance, span_max) = (Chance(options.seed), options.span_max);
+    let (chance, span_max) = (Rng(options.seed), options.span_max);
     let notes = disks.iter().map(Disks::note).collect();
     let mut stage = Stage { voters, load, chance, dir, span_max, notes };
     let (mut troubles, mut blows) = (Vec::new(), Vec::new());
@@ -291,7 +291,11 @@ fn words(failure: Failure) -> String {
     failure.to_string()
 }
 
-async fn strike_all(options: &Options, stage: &mut Stage, blows: &mut Vec<Blow>) -> Result<(), Failure> {
+async fn strike_all(
+    options: &Options,
+    stage: &mut Stage,
+    blows: &mut Vec<FaultRecord>,
+) -> Result<(), Failure> {
     for nth in 1..=options.times {
         let blow = options.round.deed.strike(stage).await;
         let blow = blow.map_err(|failure| Failure::new(format!("blow {nth}: {failure}")))?;
@@ -317,7 +321,11 @@ async fn not_free(floor: &Floor, count: usize) -> Vec<String> {
 
 /// For each blow of these, the µs until the first reservation that was asked for after it was granted. A blow that nothing
 /// came after counts as long as was waited.
-fn recoveries(blows: &[Blow], deals: &[Deal], of: impl Fn(&Blow) -> bool) -> Histogram<u64> {
+fn recoveries(
+    blows: &[FaultRecord],
+    deals: &[OfferRecord],
+    of: impl Fn(&FaultRecord) -> bool,
+) -> Histogram<u64> {
     let granted = deals.iter().filter(|deal| deal.granted.is_some());
     let mut granted: Vec<_> = granted.map(|deal| (deal.asked_at, deal.answered_at)).collect();
     granted.sort_unstable();
@@ -343,7 +351,7 @@ fn spread(recovered: &Histogram<u64>) -> Value {
     json!({"count": recovered.len(), "p50_us": at(0.5), "p99_us": at(0.99), "max_us": recovered.max()})
 }
 
-fn late(recovered: &Histogram<u64>, bar: Bar) -> Vec<String> {
+fn late(recovered: &Histogram<u64>, bar: RecoveryLimit) -> Vec<String> {
     let bars = [("p99", recovered.value_at_quantile(0.99), bar.p99_us), ("max", recovered.max(), bar.max_us)];
     let late = bars.into_iter().filter(|(_, took, bar)| took > bar);
     late.map(|(what, took, bar)| format!("{what} is {} ms, at most {} ms", took / 1_000, bar / 1_000))
@@ -366,8 +374,13 @@ mod tests {
     #[test]
     fn what_was_asked_for_before_a_blow_is_no_recovery_however_late_it_is_answered() {
         let granted = Some(Granted { token: 1, released_at: 0, released: true });
-        let deal =
-            |asked_at, answered_at, granted| Deal { offer: 0, agent: 0, asked_at, answered_at, granted };
+        let deal = |asked_at, answered_at, granted| OfferRecord {
+            offer: 0,
+            agent: 0,
+            asked_at,
+            answered_at,
+            granted,
+        };
         let deals = [
             deal(10, 20, granted),
             deal(90, 900, granted),
@@ -376,7 +389,7 @@ mod tests {
             deal(400, 1_000, granted),
             deal(2_100, 2_150, granted),
         ];
-        let blow = |at| Blow { at, kind: "stays dead", terms: 1 };
+        let blow = |at| FaultRecord { at, kind: "stays dead", terms: 1 };
         let recovered = recoveries(&[blow(100), blow(2_000)], &deals, |_| true);
         assert_eq!((recovered.min(), recovered.max()), (150, 900));
         assert_eq!(recoveries(&[blow(9_000)], &deals, |_| true).max() / 1_000_000, 60);

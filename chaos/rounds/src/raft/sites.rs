@@ -12,7 +12,7 @@ use trunkline_proto::agent_state::v1::agent_state_service_client::AgentStateServ
 use trunkline_rig::{Failure, Place};
 use trunkline_runtime::grpc::{channel, reason_of};
 
-use super::deeds::Struck;
+use super::faults::InjectedFault;
 use super::netns::Cut;
 use super::stage::Stage;
 
@@ -40,7 +40,7 @@ pub fn spread(mut places: Vec<Place>) -> Vec<Place> {
 ///
 /// # Errors
 /// When the others do not recover, or those cut off answer otherwise than they must.
-pub async fn lose(stage: &mut Stage) -> Struck {
+pub async fn lose(stage: &mut Stage) -> InjectedFault {
     let leader = stage.leader().await?;
     let count = stage.voters.processes.len();
     let leader_at = stage.voters.processes.iter().position(|it| it.name == leader.name).unwrap_or_default();
@@ -74,7 +74,8 @@ pub async fn lose(stage: &mut Stage) -> Struck {
     cuts.iter().try_for_each(|cut| cut.end())?;
     recovered?;
     let asked = asked.into_iter().collect::<Result<Vec<_>, _>>()?;
-    let slowest = |pick: fn(&Asked) -> Duration| asked.iter().map(pick).max().unwrap_or_default().as_micros();
+    let slowest =
+        |pick: fn(&IsolatedAnswer) -> Duration| asked.iter().map(pick).max().unwrap_or_default().as_micros();
     stage.notes.push(json!({
         "site": SITES[site], "what": kind, "no_quorum_count": asked.iter().map(|it| it.count).sum::<u64>(),
         "noticed_us": slowest(|it| it.noticed) as u64, "slowest_us": slowest(|it| it.slowest) as u64,
@@ -84,7 +85,7 @@ pub async fn lose(stage: &mut Stage) -> Struck {
 
 /// The answers of a partitioned replica.
 #[derive(Debug, Default)]
-struct Asked {
+struct IsolatedAnswer {
     /// How often it said that there is no quorum.
     count: u64,
     /// From the cut until it first did.
@@ -94,9 +95,9 @@ struct Asked {
 }
 
 /// Asks one that was cut off when it `began`, again and again.
-async fn ask(address: &str, began: Instant, until: Instant) -> Result<Asked, Failure> {
+async fn ask(address: &str, began: Instant, until: Instant) -> Result<IsolatedAnswer, Failure> {
     let mut client = AgentStateServiceClient::new(channel(address));
-    let mut asked = Asked::default();
+    let mut asked = IsolatedAnswer::default();
     while Instant::now() < until {
         let from = Instant::now();
         // A command that changes nothing, wherever it is decided.

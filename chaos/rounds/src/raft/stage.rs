@@ -7,7 +7,7 @@ use std::time::Duration;
 use serde_json::Value;
 use trunkline_rig::{ClusterGuard, Failure, Process, until};
 
-use super::load::{Chance, Load, RECOVERED_WITHIN};
+use super::load::{Load, RECOVERED_WITHIN, Rng};
 
 /// How long all is well before the next blow, in µs: at least, and by how much more at most.
 const WELL_US_MIN: u64 = 200_000;
@@ -15,7 +15,7 @@ const WELL_US_MORE: u64 = 500_000;
 
 /// One blow, and what was seen of it.
 #[derive(Debug, Clone, Copy)]
-pub struct Blow {
+pub struct FaultRecord {
     /// µs since the load began.
     pub at: u64,
     /// What exactly was done.
@@ -28,7 +28,7 @@ pub struct Blow {
 pub struct Stage {
     pub voters: ClusterGuard,
     pub load: Arc<Load>,
-    pub chance: Chance,
+    pub chance: Rng,
     /// Where the round keeps its files.
     pub dir: PathBuf,
     /// How long a pause or a partition lasts at most.

@@ -28,11 +28,11 @@ pub struct Party {
     /// Its tone.
     pub tone_hz: u32,
     ear: Arc<AudioProbe>,
-    line: Arc<Line>,
+    line: Arc<SipLeg>,
     task: JoinHandle<()>,
 }
 
-struct Line {
+struct SipLeg {
     socket: UdpSocket,
     local: SocketAddr,
     dialog: Mutex<Dialog>,
@@ -72,7 +72,7 @@ impl Party {
         let socket = UdpSocket::bind(("127.0.0.1", 0)).await?;
         let local = socket.local_addr()?;
         let ear = Arc::new(AudioProbe::open(tone_hz).await?);
-        let line = Arc::new(Line { socket, local, dialog: Mutex::default(), branch: AtomicU32::new(0) });
+        let line = Arc::new(SipLeg { socket, local, dialog: Mutex::default(), branch: AtomicU32::new(0) });
         let task = tokio::spawn(listen(Arc::clone(&line), Arc::clone(&ear)));
         Ok(Self { local, tone_hz, ear, line, task })
     }
@@ -143,7 +143,7 @@ impl Party {
     }
 }
 
-impl Line {
+impl SipLeg {
     fn dialog(&self) -> std::sync::MutexGuard<'_, Dialog> {
         self.dialog.lock().unwrap_or_else(PoisonError::into_inner)
     }
@@ -203,7 +203,7 @@ fn audio_of(datagram: &[u8]) -> Option<SocketAddr> {
     format!("{}:{}", ip.trim(), audio.split(' ').next()?).parse().ok()
 }
 
-async fn listen(line: Arc<Line>, ear: Arc<AudioProbe>) {
+async fn listen(line: Arc<SipLeg>, ear: Arc<AudioProbe>) {
     let mut buffer = [0; 4_096];
     loop {
         let Ok((length, source)) = line.socket.recv_from(&mut buffer).await else { continue };
@@ -223,7 +223,7 @@ enum Answer {
     Request(String, String),
 }
 
-fn take(line: &Line, ear: &AudioProbe, datagram: &[u8]) -> Option<Answer> {
+fn take(line: &SipLeg, ear: &AudioProbe, datagram: &[u8]) -> Option<Answer> {
     let message = Message::parse(datagram)?;
     let call_id = message.header("call-id")?;
     let mut dialog = line.dialog();

@@ -19,13 +19,13 @@ const CHANGES: [(&str, &str); 2] = [
 ];
 
 /// An e-mail that no agent serves, and a callback that is due tomorrow.
-pub struct Alive {
+pub struct LongLivedContacts {
     company: Rest,
     letter: String,
     callback: String,
 }
 
-impl Alive {
+impl LongLivedContacts {
     /// Opens both.
     ///
     /// # Errors

@@ -13,7 +13,7 @@ use super::flood;
 use super::load::{AGENT_COUNT, FLOODED_COUNT};
 use super::netns::{self, Cut};
 use super::sites;
-use super::stage::{Blow, Stage, term};
+use super::stage::{FaultRecord, Stage, term};
 
 /// One in so many that are killed is back by itself, and the longest it takes to come back, in µs.
 const BACK_ONE_IN: u64 = 4;
@@ -32,7 +32,7 @@ const NOTICED_WITHIN: Duration = Duration::from_secs(20);
 
 /// The fault to inject into the voters.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Deed {
+pub enum VoterFault {
     KillLeader,
     PauseLeader,
     PauseFollower,
@@ -47,14 +47,14 @@ pub enum Deed {
 
 /// Where voters run, and with which settings.
 #[derive(Debug, Default)]
-pub struct Ground {
+pub struct VoterEnvironment {
     pub places: Vec<Place>,
     pub settings: &'static [&'static str],
     /// What they keep their data on; outlives them.
     pub disks: Option<Disks>,
 }
 
-impl Deed {
+impl VoterFault {
     /// Whether it needs networks or disks of its own, which only namespaces give.
     pub fn needs_namespaces(self) -> bool {
         matches!(self, Self::Partition | Self::LoseSite | Self::FillDisk)
@@ -74,7 +74,7 @@ impl Deed {
     ///
     /// # Errors
     /// When it cannot be prepared.
-    pub fn prepare(self, dir: &Path, count: usize) -> Result<Ground, Failure> {
+    pub fn prepare(self, dir: &Path, count: usize) -> Result<VoterEnvironment, Failure> {
         let usual = vec![Place::default(); count];
         let (places, settings): (_, &[&str]) = match self {
             Self::KillLeader | Self::PauseLeader | Self::PauseFollower | Self::RestartStorm => (usual, &[]),
@@ -100,14 +100,14 @@ impl Deed {
             ),
         };
         let disks = if self == Self::FillDisk { Some(Disks::mount(dir, count)?) } else { None };
-        Ok(Ground { places, settings, disks })
+        Ok(VoterEnvironment { places, settings, disks })
     }
 
     /// Does it once.
     ///
     /// # Errors
     /// When nothing recovers, or what must happen does not.
-    pub async fn strike(self, stage: &mut Stage) -> Result<Blow, Failure> {
+    pub async fn strike(self, stage: &mut Stage) -> Result<FaultRecord, Failure> {
         stage.well().await;
         let before = stage.term().await?;
         let (at, kind) = match self {
@@ -130,17 +130,17 @@ impl Deed {
         }?;
         stage.voters.ready().await?;
         let terms = stage.term().await?.saturating_sub(before);
-        Ok(Blow { at, kind, terms })
+        Ok(FaultRecord { at, kind, terms })
     }
 }
 
 /// When it was struck, and what exactly was done.
-pub type Struck = Result<(u64, &'static str), Failure>;
+pub type InjectedFault = Result<(u64, &'static str), Failure>;
 
 /// Three of four stay dead until another leads and a reservation has succeeded, as one does whose machine is gone. The
 /// fourth comes back by itself: before, during or after the election of the next. One that is back before the others have
 /// missed it goes on as leader in its old term, and no election is held.
-async fn kill_leader(stage: &mut Stage) -> Struck {
+async fn kill_leader(stage: &mut Stage) -> InjectedFault {
     let leader = stage.leader().await?;
     let back = stage.once_in(BACK_ONE_IN);
     let back_after = Duration::from_micros(stage.chance.below(BACK_US_MAX));
@@ -163,7 +163,7 @@ async fn kill_leader(stage: &mut Stage) -> Struck {
     Ok((at, "stays dead"))
 }
 
-async fn pause(stage: &mut Stage, voter: &Process, kind: &'static str) -> Struck {
+async fn pause(stage: &mut Stage, voter: &Process, kind: &'static str) -> InjectedFault {
     let span = stage.span();
     let at = stage.load.now();
     voter.signal(Signal::STOP)?;
@@ -177,7 +177,7 @@ async fn pause(stage: &mut Stage, voter: &Process, kind: &'static str) -> Struck
 }
 
 /// Kills one after the other and starts each again at once, the leader too; more than one may be down at a time.
-async fn restart_storm(stage: &mut Stage) -> Struck {
+async fn restart_storm(stage: &mut Stage) -> InjectedFault {
     let mut at = stage.load.now();
     for _ in 0..STORM_COUNT {
         let nth = stage.chance.below(stage.voters.processes.len() as u64) as usize;
@@ -214,7 +214,7 @@ fn clock_file(dir: &Path, voter: &str) -> PathBuf {
 }
 
 /// The wall clock of a running voter is set an hour ahead or back, and right again.
-async fn jump_clock(stage: &mut Stage) -> Struck {
+async fn jump_clock(stage: &mut Stage) -> InjectedFault {
     let (voter, leads) = stage.anybody().await?;
     let (offset, kind) = match (leads, stage.once_in(2)) {
         (true, true) => ("+3600", "leader an hour ahead"),
@@ -235,7 +235,7 @@ async fn jump_clock(stage: &mut Stage) -> Struck {
 }
 
 /// A voter loses its log, its state and its identity; a new one takes its place, and is given a snapshot under load.
-async fn empty_voter(stage: &mut Stage) -> Struck {
+async fn empty_voter(stage: &mut Stage) -> InjectedFault {
     let (voter, leads) = stage.anybody().await?;
     let node_id = stage.node_id(&voter.grpc).await?;
     let at = stage.load.now();
@@ -271,7 +271,7 @@ async fn change(stage: &Stage, words: &[&str]) -> Result<(), Failure> {
 
 /// The network between voters is cut, not that to their clients. Meanwhile the leadership is handed over, or the voter that is cut off is
 /// taken out of the cluster; it comes back as a replica that is no member, and then as a new one.
-async fn partition(stage: &mut Stage) -> Struck {
+async fn partition(stage: &mut Stage) -> InjectedFault {
     let (voter, leads) = stage.anybody().await?;
     let places = &stage.voters.processes;
     let own = places.iter().position(|it| it.name == voter.name).unwrap_or_default();
@@ -326,7 +326,7 @@ async fn partition(stage: &mut Stage) -> Struck {
 }
 
 /// The disk under one voter is full: it ends, says why, and goes on when there is room.
-async fn fill_disk(stage: &mut Stage) -> Struck {
+async fn fill_disk(stage: &mut Stage) -> InjectedFault {
     let (voter, leads) = stage.anybody().await?;
     let ballast = voter.data.join("ballast");
     let at = stage.load.now();
