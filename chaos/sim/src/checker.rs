@@ -25,9 +25,9 @@ use crate::invariants::one_reservation::{self, OneReservation};
 use crate::invariants::replicas_agree::{self, ReplicasAgree};
 use crate::invariants::routing_goes_on::{self, RoutingGoesOn};
 use crate::invariants::seconds_add_up::{self, SecondsAddUp};
-use crate::invariants::stale_epochs_are_void::{self, Obeyed};
+use crate::invariants::stale_epochs_are_void::{self, AcceptedEpochs};
 use crate::invariants::{Committed, agents_go_free, becomes_usable, phones_fall_silent, promises_are_kept};
-use crate::message::{Address, Kept};
+use crate::message::{Address, StoredRecord};
 use crate::tally::Tally;
 use crate::trace::Trace;
 use crate::turn::{Applied, Phase};
@@ -75,7 +75,7 @@ struct Watch {
     facts: FactsAreThereOnce,
     seconds: SecondsAddUp,
     routing: RoutingGoesOn,
-    obeyed: Obeyed,
+    obeyed: AcceptedEpochs,
 }
 
 impl Checker {
@@ -185,7 +185,12 @@ impl Checker {
         agents_go_free::now(nodes).map_err(of(agents_go_free::NAME))
     }
 
-    pub(crate) fn logged(&mut self, cell: Cell, position: Position, kept: &Kept) -> Result<Fence, Violation> {
+    pub(crate) fn logged(
+        &mut self,
+        cell: Cell,
+        position: Position,
+        kept: &StoredRecord,
+    ) -> Result<Fence, Violation> {
         self.watch.facts.logged(cell, position, kept).map_err(of(facts_are_there_once::NAME))
     }
 

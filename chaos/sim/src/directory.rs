@@ -12,10 +12,10 @@ use trunkline_domain::vocabulary::{
     VoicemailTerms,
 };
 
-use crate::agenda::BEGINNING;
-use crate::chance::Chance;
-use crate::clients::Asks;
+use crate::clients::PendingRequests;
+use crate::event_queue::BEGINNING;
 use crate::message::Message;
+use crate::rng::Rng;
 use crate::turn::{Phase, Turn};
 
 /// Between two looks at whether the roster should change, in ticks of clients: one in so many.
@@ -28,13 +28,13 @@ pub(crate) const RINGS_FOR: Millis = Millis(1_500);
 #[derive(Debug)]
 pub(crate) struct Directory {
     agents: Vec<(AgentId, Cell)>,
-    asks: Asks,
+    asks: PendingRequests,
     roster: Roster,
     told: u64,
 }
 
 impl Directory {
-    pub(crate) fn new(agents: Vec<(AgentId, Cell)>, asks: Asks) -> Self {
+    pub(crate) fn new(agents: Vec<(AgentId, Cell)>, asks: PendingRequests) -> Self {
         let mut directory = Self { agents, asks, roster: Roster::default(), told: 0 };
         directory.complete();
         directory
@@ -100,7 +100,7 @@ pub(crate) fn served(agent_id: &AgentId) -> Channels {
 }
 
 /// At how many phones a queue's contacts may ring: one after the other, at two, or at one more and more.
-pub(crate) fn any_ring(chance: &mut Chance) -> Ring {
+pub(crate) fn any_ring(chance: &mut Rng) -> Ring {
     let one_more = Ring { at_once: 1, one_more_every_ms: Millis(700), most: 3 };
     let rings = [Ring::default(), Ring { at_once: 2, most: 2, ..Ring::default() }, one_more];
     chance.pick(&rings).copied().unwrap_or_default()

@@ -7,26 +7,26 @@ use std::collections::BTreeMap;
 
 use trunkline_domain::vocabulary::{Cell, LogName, Position};
 
-use crate::message::Kept;
+use crate::message::StoredRecord;
 
 /// The partitions.
 #[derive(Debug, Default)]
-pub(crate) struct EventLog(BTreeMap<(LogName, Cell), Vec<Kept>>);
+pub(crate) struct EventLog(BTreeMap<(LogName, Cell), Vec<StoredRecord>>);
 
 impl EventLog {
-    pub(crate) fn append(&mut self, cell: Cell, kept: Kept) -> Position {
+    pub(crate) fn append(&mut self, cell: Cell, kept: StoredRecord) -> Position {
         let partition = self.0.entry((kept.outcome.log(), cell)).or_default();
         partition.push(kept);
         Position(partition.len() as u64 - 1)
     }
 
     /// Everything in a partition.
-    pub(crate) fn records(&self, log: LogName, cell: Cell) -> &[Kept] {
+    pub(crate) fn records(&self, log: LogName, cell: Cell) -> &[StoredRecord] {
         self.0.get(&(log, cell)).map_or(&[], Vec::as_slice)
     }
 
     /// The records up to a position.
-    pub(crate) fn read(&self, log: LogName, cell: Cell, through: Position) -> Vec<Kept> {
+    pub(crate) fn read(&self, log: LogName, cell: Cell, through: Position) -> Vec<StoredRecord> {
         self.records(log, cell).iter().take(through.0 as usize + 1).cloned().collect()
     }
 }

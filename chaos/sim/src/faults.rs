@@ -53,7 +53,7 @@ pub(crate) enum Fault {
 
 /// A fault that is healed.
 #[derive(Debug, Clone)]
-pub(crate) enum Mended {
+pub(crate) enum HealedFault {
     Heard(Address),
     Hears(Address),
     Pair(Address, Address),
@@ -174,50 +174,50 @@ impl World {
                 self.net.mute.insert(who);
                 self.net.deaf.insert(who);
                 let over = self.later(500, 5_000);
-                self.agenda.at(over, Event::Mended(Mended::Heard(who)));
-                self.agenda.at(over, Event::Mended(Mended::Hears(who)));
+                self.agenda.at(over, Event::Mended(HealedFault::Heard(who)));
+                self.agenda.at(over, Event::Mended(HealedFault::Hears(who)));
             }),
             Fault::CutOneWay => self.anybody().map(|who| {
                 let over = self.later(500, 5_000);
                 if self.chance.happens(500) {
                     self.net.mute.insert(who);
-                    self.agenda.at(over, Event::Mended(Mended::Heard(who)));
+                    self.agenda.at(over, Event::Mended(HealedFault::Heard(who)));
                 } else {
                     self.net.deaf.insert(who);
-                    self.agenda.at(over, Event::Mended(Mended::Hears(who)));
+                    self.agenda.at(over, Event::Mended(HealedFault::Hears(who)));
                 }
             }),
             Fault::CutPair => self.anybody().zip(self.anybody()).map(|(from, to)| {
                 self.net.cut.insert((from, to));
                 let over = self.later(500, 6_000);
-                self.agenda.at(over, Event::Mended(Mended::Pair(from, to)));
+                self.agenda.at(over, Event::Mended(HealedFault::Pair(from, to)));
             }),
             Fault::BadNetwork => {
                 self.net.loss = self.chance.between(20, 300) as u32;
                 self.net.doubled = self.chance.between(0, 300) as u32;
                 self.net.delay_max = self.chance.between(50, 1_500);
                 let over = self.later(500, 4_000);
-                self.agenda.at(over, Event::Mended(Mended::Network));
+                self.agenda.at(over, Event::Mended(HealedFault::Network));
                 Some(())
             }
             Fault::SlowDisk => self.any_voter().map(|id| {
                 self.slow_disks.insert(id);
                 let over = self.later(500, 4_000);
-                self.agenda.at(over, Event::Mended(Mended::Disk(id)));
+                self.agenda.at(over, Event::Mended(HealedFault::Disk(id)));
             }),
             Fault::SlowDisks => {
                 let ids: Vec<u32> = self.voters.keys().copied().collect();
                 let over = self.later(500, 4_000);
                 for id in ids {
                     self.slow_disks.insert(id);
-                    self.agenda.at(over, Event::Mended(Mended::Disk(id)));
+                    self.agenda.at(over, Event::Mended(HealedFault::Disk(id)));
                 }
                 Some(())
             }
             Fault::PowerFails => {
                 self.slow_disks.extend(self.voters.keys().copied());
                 let over = self.later(50, 600);
-                self.agenda.at(over, Event::Mended(Mended::Power));
+                self.agenda.at(over, Event::Mended(HealedFault::Power));
                 Some(())
             }
             Fault::ClockJump => self.jump(4_000),
@@ -225,7 +225,7 @@ impl World {
             Fault::LogAway => {
                 self.net.deaf.insert(Address::Log);
                 let over = self.later(500, 4_000);
-                self.agenda.at(over, Event::Mended(Mended::Hears(Address::Log)));
+                self.agenda.at(over, Event::Mended(HealedFault::Hears(Address::Log)));
                 Some(())
             }
             Fault::OwnerDies => self.renew_owner(),
@@ -277,21 +277,21 @@ impl World {
     }
 
     /// A fault ends.
-    pub(crate) fn mend(&mut self, mended: Mended) {
+    pub(crate) fn mend(&mut self, mended: HealedFault) {
         self.trace.say(self.agenda.now(), format_args!("mended: {mended:?}"));
         match mended {
-            Mended::Heard(who) => drop(self.net.mute.remove(&who)),
-            Mended::Hears(who) => drop(self.net.deaf.remove(&who)),
-            Mended::Pair(from, to) => drop(self.net.cut.remove(&(from, to))),
-            Mended::Network => (self.net.loss, self.net.doubled, self.net.delay_max) = (0, 0, 0),
-            Mended::Disk(id) => drop(self.slow_disks.remove(&id)),
-            Mended::Power => {
+            HealedFault::Heard(who) => drop(self.net.mute.remove(&who)),
+            HealedFault::Hears(who) => drop(self.net.deaf.remove(&who)),
+            HealedFault::Pair(from, to) => drop(self.net.cut.remove(&(from, to))),
+            HealedFault::Network => (self.net.loss, self.net.doubled, self.net.delay_max) = (0, 0, 0),
+            HealedFault::Disk(id) => drop(self.slow_disks.remove(&id)),
+            HealedFault::Power => {
                 self.slow_disks.clear();
                 if self.sight.phase == Phase::Storm {
                     self.crash_all();
                 }
             }
-            Mended::Clock(id) => {
+            HealedFault::Clock(id) => {
                 if let Some(voter) = self.voters.get_mut(&id) {
                     voter.clock_ahead = Millis::ZERO;
                 }
@@ -381,7 +381,7 @@ impl World {
         let by = if self.chance.happens(500) { far } else { -far };
         self.voters.get_mut(&id)?.clock_ahead = Millis(by - self.chance.between(0, 500) * by.signum());
         let over = self.later(1_000, 6_000);
-        self.agenda.at(over, Event::Mended(Mended::Clock(id)));
+        self.agenda.at(over, Event::Mended(HealedFault::Clock(id)));
         Some(())
     }
 
@@ -417,7 +417,7 @@ impl World {
             for id in self.voters.keys().copied().collect::<Vec<_>>() {
                 let pair = (Address::Voter(id), who);
                 self.net.cut.insert(pair);
-                self.agenda.at(until + Millis(2_500), Event::Mended(Mended::Pair(pair.0, pair.1)));
+                self.agenda.at(until + Millis(2_500), Event::Mended(HealedFault::Pair(pair.0, pair.1)));
             }
         }
         Some(())

@@ -18,18 +18,18 @@
 //! The same seed gives the same run: [`Report::trace_hash`] covers everything that happened.
 
 mod actors;
-mod agenda;
 mod bug;
-mod chance;
 mod checker;
 mod clients;
 mod directory;
 mod event_log;
+mod event_queue;
 mod faults;
 mod invariants;
 mod message;
 mod net;
 mod phases;
+mod rng;
 mod tally;
 mod trace;
 mod turn;

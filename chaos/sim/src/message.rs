@@ -108,7 +108,7 @@ pub(crate) struct LogAsk {
 pub(crate) enum LogWhat {
     Append {
         cell: Cell,
-        kept: Kept,
+        kept: StoredRecord,
     },
     /// Of the agents log.
     Read {
@@ -127,12 +127,12 @@ pub(crate) struct LogTold {
 #[derive(Debug, Clone)]
 pub(crate) enum LogSaid {
     Appended { cell: Cell, sequence: u64, position: Position },
-    Read { cell: Cell, records: Vec<Kept> },
+    Read { cell: Cell, records: Vec<StoredRecord> },
 }
 
 /// A record as the log keeps it.
 #[derive(Debug, Clone)]
-pub(crate) struct Kept {
+pub(crate) struct StoredRecord {
     pub(crate) record: Record,
     pub(crate) outcome: Outcomes,
 }

@@ -4,8 +4,8 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use trunkline_domain::vocabulary::{Millis, Timestamp};
 
-use crate::chance::Chance;
 use crate::message::Address;
+use crate::rng::Rng;
 
 /// How the network is now.
 #[derive(Debug, Default)]
@@ -50,7 +50,7 @@ impl Net {
         from: Address,
         to: Address,
         conn: Option<u64>,
-        chance: &mut Chance,
+        chance: &mut Rng,
     ) -> Route {
         let cut = self.mute.contains(&from) || self.deaf.contains(&to) || self.cut.contains(&(from, to));
         let lost = cut || chance.happens(self.loss);
@@ -85,7 +85,7 @@ mod tests {
 
     #[test]
     fn what_goes_over_one_connection_arrives_in_order_up_to_the_first_that_is_lost() {
-        let mut chance = Chance::new(3);
+        let mut chance = Rng::new(3);
         let mut net = Net { loss: 100, delay_max: 1_000, ..Net::default() };
         for conn in 0..50 {
             let routes: Vec<Option<Timestamp>> = (0..20)

@@ -4,7 +4,7 @@ use std::fmt;
 
 use trunkline_domain::vocabulary::Timestamp;
 
-use crate::agenda::BEGINNING;
+use crate::event_queue::BEGINNING;
 
 /// Everything that is told goes into the hash, whether it is printed or not: the same seed gives the same hash.
 #[derive(Debug)]

@@ -9,17 +9,17 @@ use trunkline_domain::facts::{DirectoryFact, Outcome};
 use trunkline_domain::vocabulary::{AgentId, Cell, CommandId, ContactId, Epoch, NodeId, Timestamp};
 
 use crate::bug::Bug;
-use crate::chance::Chance;
 use crate::event_log::EventLog;
 use crate::message::{Address, Message};
+use crate::rng::Rng;
 use crate::voter::disk::Entry;
 
 /// One turn. `now` is true time, which an actor sees only through its own, possibly wrong, clock.
 pub(crate) struct Turn<'a> {
     pub(crate) now: Timestamp,
-    pub(crate) chance: &'a mut Chance,
+    pub(crate) chance: &'a mut Rng,
     pub(crate) bug: Option<Bug>,
-    pub(crate) sight: &'a Sight,
+    pub(crate) sight: &'a ClientView,
     /// What is in the logs; reading them takes no time.
     pub(crate) logs: &'a EventLog,
     pub(crate) effects: Vec<Effect>,
@@ -97,7 +97,7 @@ pub(crate) struct Applied {
 
 /// What clients see without asking: the directory, and what the contacts log would tell.
 #[derive(Debug)]
-pub(crate) struct Sight {
+pub(crate) struct ClientView {
     pub(crate) phase: Phase,
     /// Where agent-state may answer.
     pub(crate) voters: Vec<u32>,
@@ -116,7 +116,7 @@ pub(crate) struct Sight {
     pub(crate) served: BTreeSet<AgentId>,
 }
 
-impl Sight {
+impl ClientView {
     /// Whether every agent of a cell served a contact in the probe.
     pub(crate) fn all_served(&self, cell: Cell) -> bool {
         self.agents.iter().filter(|(_, of)| *of == cell).all(|(id, _)| self.served.contains(id))

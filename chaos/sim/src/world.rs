@@ -7,20 +7,20 @@ use trunkline_domain::vocabulary::{AgentId, Cell, LogName, Millis, NodeId, Times
 use trunkline_runtime::event_log::Verdict as Fence;
 
 use crate::actors::Actors;
-use crate::agenda::Agenda;
 use crate::bug::Bug;
-use crate::chance::Chance;
 use crate::checker::{Checker, Violation};
 use crate::clients::routed::{Node, Partition};
-use crate::clients::{Asks, Media, Owner, Person};
+use crate::clients::{Media, Owner, PendingRequests, Person};
 use crate::directory::{Directory, any_ring, definitions, folded};
 use crate::event_log::EventLog;
-use crate::faults::{Fault, Mended};
+use crate::event_queue::EventQueue;
+use crate::faults::{Fault, HealedFault};
 use crate::message::{Address, Change, LogAsk, LogSaid, LogTold, LogWhat, Message};
 use crate::net::Net;
+use crate::rng::Rng;
 use crate::tally::Tally;
 use crate::trace::Trace;
-use crate::turn::{Effect, Phase, Sight, Turn};
+use crate::turn::{ClientView, Effect, Phase, Turn};
 use crate::voter::disk::Disk;
 use crate::voter::{TICK, Voter};
 
@@ -43,15 +43,15 @@ pub(crate) enum Event {
     Start { voter: u32 },
     Clients,
     Fault,
-    Mended(Mended),
+    Mended(HealedFault),
     Calm,
 }
 
 /// Everything there is.
 #[derive(Debug)]
 pub(crate) struct World {
-    pub(crate) agenda: Agenda<Event>,
-    pub(crate) chance: Chance,
+    pub(crate) agenda: EventQueue<Event>,
+    pub(crate) chance: Rng,
     pub(crate) bug: Option<Bug>,
     pub(crate) net: Net,
     pub(crate) voters: BTreeMap<u32, Voter>,
@@ -62,7 +62,7 @@ pub(crate) struct World {
     people: Vec<Person>,
     pub(crate) directory: Directory,
     pub(crate) logs: EventLog,
-    pub(crate) sight: Sight,
+    pub(crate) sight: ClientView,
     /// The suspended actors, and when each resumes.
     pub(crate) paused: BTreeMap<Address, Timestamp>,
     pub(crate) slow_disks: BTreeSet<u32>,
@@ -77,7 +77,7 @@ pub(crate) struct World {
 
 impl World {
     pub(crate) fn new(seed: u64, storm: Millis, bug: Option<Bug>, printed: bool) -> Self {
-        let mut chance = Chance::new(seed);
+        let mut chance = Rng::new(seed);
         let voter_count = if chance.happens(300) { 5 } else { 3 };
         let members: BTreeSet<u32> = (1..=voter_count).collect();
         let snapshot_every = chance.between(20, 120) as u64;
@@ -96,7 +96,7 @@ impl World {
         let defined = definitions(&agents, rings);
         let people = agents.iter().zip(1..).map(|((id, _), number)| Person::new(id.clone(), number));
         let mut world = Self {
-            agenda: Agenda::new(),
+            agenda: EventQueue::new(),
             bug,
             net: Net::default(),
             voters: members.iter().copied().map(voter).collect(),
@@ -105,9 +105,9 @@ impl World {
             partitions,
             nodes,
             people: people.collect(),
-            directory: Directory::new(agents.clone(), Asks::new("dir".to_owned())),
+            directory: Directory::new(agents.clone(), PendingRequests::new("dir".to_owned())),
             logs: EventLog::default(),
-            sight: Sight {
+            sight: ClientView {
                 phase: Phase::Storm,
                 voters: Vec::new(),
                 defined: folded(&defined),
@@ -149,7 +149,7 @@ impl World {
 
     /// How long it took, in virtual time.
     pub(crate) fn elapsed(&self) -> Millis {
-        self.agenda.now().since(crate::agenda::BEGINNING)
+        self.agenda.now().since(crate::event_queue::BEGINNING)
     }
 
     fn happen(&mut self, event: Event) -> Result<(), Violation> {

@@ -3,8 +3,8 @@
 use trunkline_domain::agent_state::{Action, CommandResult};
 use trunkline_domain::vocabulary::{Epoch, Millis, NodeId, Timestamp};
 
-use super::Asks;
-use super::asks::Answered;
+use super::PendingRequests;
+use super::requests::Answered;
 use crate::turn::Turn;
 
 /// How long it lasts without renewal.
@@ -22,14 +22,14 @@ pub(crate) struct Lease {
     resource: String,
     holder: NodeId,
     address: String,
-    held: Option<Held>,
+    held: Option<HeldLease>,
     acquire_at: Timestamp,
     /// When the ownership before this one was last heard of, by machine time.
     pub(crate) previous_renewed_at: Option<Timestamp>,
 }
 
 #[derive(Debug, Clone, Copy)]
-struct Held {
+struct HeldLease {
     epoch: Epoch,
     until: Timestamp,
     renew_at: Timestamp,
@@ -47,7 +47,7 @@ impl Lease {
     }
 
     /// Looks at the time before anything else, then asks for it or keeps it.
-    pub(crate) fn tick(&mut self, asks: &mut Asks, turn: &mut Turn<'_>) {
+    pub(crate) fn tick(&mut self, asks: &mut PendingRequests, turn: &mut Turn<'_>) {
         if self.held.is_some_and(|held| turn.now >= held.until) {
             self.held = None;
         }
@@ -60,7 +60,7 @@ impl Lease {
                 let address = self.address.clone();
                 asks.ask(Action::AcquireLease { resource, holder, ttl, address }, Some(PATIENCE), turn);
             }
-            Some(Held { epoch, renew_at, .. })
+            Some(HeldLease { epoch, renew_at, .. })
                 if turn.now >= renew_at && !asks.any(|it| matches!(it, Action::RenewLease { .. })) =>
             {
                 asks.ask(Action::RenewLease { resource, holder, epoch, ttl }, Some(PATIENCE), turn);
@@ -77,8 +77,8 @@ impl Lease {
     }
 
     /// Gives it back, if it is held.
-    pub(crate) fn give_back(&mut self, asks: &mut Asks, turn: &mut Turn<'_>) {
-        if let Some(Held { epoch, .. }) = self.held.take() {
+    pub(crate) fn give_back(&mut self, asks: &mut PendingRequests, turn: &mut Turn<'_>) {
+        if let Some(HeldLease { epoch, .. }) = self.held.take() {
             let (resource, holder) = (self.resource.clone(), self.holder.clone());
             asks.ask(Action::ReleaseLease { resource, holder, epoch }, Some(PATIENCE), turn);
         }
@@ -88,7 +88,8 @@ impl Lease {
         let Answered { action, asked_at, reply } = answered;
         match (action, reply) {
             (_, Ok(CommandResult::LeaseAcquired { epoch, previous_renewed_at, .. })) => {
-                let held = Held { epoch: *epoch, until: *asked_at + TTL, renew_at: *asked_at + RENEW_EVERY };
+                let held =
+                    HeldLease { epoch: *epoch, until: *asked_at + TTL, renew_at: *asked_at + RENEW_EVERY };
                 if turn.now < held.until {
                     self.held = Some(held);
                     self.previous_renewed_at = *previous_renewed_at;

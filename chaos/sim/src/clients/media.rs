@@ -6,8 +6,8 @@ use trunkline_domain::agent_state::{Action, CommandResult, Reply};
 use trunkline_domain::facts::ReleaseOutcome;
 use trunkline_domain::vocabulary::{AgentId, ContactId, Epoch, Millis, NodeId, OfferId, Timestamp};
 
-use super::asks::Answered;
-use super::{Asks, Lease};
+use super::requests::Answered;
+use super::{Lease, PendingRequests};
 use crate::bug::Bug;
 use crate::message::{Message, Offer};
 use crate::turn::{Effect, Phase, Turn};
@@ -19,7 +19,7 @@ const WAITING_COUNT_MAX: usize = 3;
 #[derive(Debug)]
 pub(crate) struct Media {
     pub(crate) node_id: NodeId,
-    asks: Asks,
+    asks: PendingRequests,
     lease: Lease,
     /// The epoch its calls are under.
     epoch: Option<Epoch>,
@@ -70,7 +70,7 @@ impl Media {
     /// `life` makes the names of its commands and contacts unique.
     pub(crate) fn new(node_id: NodeId, life: u32) -> Self {
         let name = node_id.as_str().trim_start_matches("nod_").to_owned();
-        let asks = Asks::new(format!("{name}-{life}"));
+        let asks = PendingRequests::new(format!("{name}-{life}"));
         let lease = Lease::new(format!("media/{node_id}"), node_id.clone(), "10.0.0.1:1".to_owned());
         let (calls, untold) = (BTreeMap::new(), Vec::new());
         let contact_count = u64::from(life) * 100_000;

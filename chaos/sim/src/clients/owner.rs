@@ -10,8 +10,8 @@ use trunkline_domain::vocabulary::{
     AgentId, Cell, Channel, CompanyId, ContactId, Epoch, Millis, NodeId, OfferId, QueueId, Timestamp,
 };
 
-use super::asks::Answered;
-use super::{Asks, Lease};
+use super::requests::Answered;
+use super::{Lease, PendingRequests};
 use crate::message::{Address, Message, Offer};
 use crate::turn::{Phase, Turn};
 
@@ -24,7 +24,7 @@ pub(crate) struct Owner {
     pub(crate) node_id: NodeId,
     pub(crate) cell: Cell,
     pub(crate) clock_ahead: Millis,
-    asks: Asks,
+    asks: PendingRequests,
     lease: Lease,
     offer_count: u64,
     next_at: Timestamp,
@@ -34,7 +34,7 @@ pub(crate) struct Owner {
 
 impl Owner {
     pub(crate) fn new(node_id: NodeId, cell: Cell, clock_ahead: Millis) -> Self {
-        let asks = Asks::new(node_id.as_str().trim_start_matches("nod_").to_owned());
+        let asks = PendingRequests::new(node_id.as_str().trim_start_matches("nod_").to_owned());
         let lease = Lease::new(format!("routing/{cell}"), node_id.clone(), String::new());
         Self {
             node_id,

@@ -3,7 +3,7 @@
 use trunkline_domain::agent_state::{Action, CommandResult, CommandSequence, Device, ForcedState, Rejection};
 use trunkline_domain::vocabulary::{AgentId, CommandId, DeviceId, Millis, NodeId, SessionId, Timestamp};
 
-use super::Asks;
+use super::PendingRequests;
 use crate::message::{Message, NotLeader};
 use crate::turn::{Phase, Turn};
 use trunkline_domain::agent_state::Reply;
@@ -18,7 +18,7 @@ const SESSION_LEASE: Millis = Millis(4_000);
 #[derive(Debug)]
 pub(crate) struct Person {
     agent_id: AgentId,
-    asks: Asks,
+    asks: PendingRequests,
     /// As far as the desktop knows.
     signed_in: bool,
     session_count: u64,
@@ -29,7 +29,7 @@ pub(crate) struct Person {
 
 impl Person {
     pub(crate) fn new(agent_id: AgentId, number: u32) -> Self {
-        let asks = Asks::new(format!("p{number}"));
+        let asks = PendingRequests::new(format!("p{number}"));
         Self {
             agent_id,
             asks,

@@ -15,7 +15,7 @@ use trunkline_domain::vocabulary::{Cell, EventId, LogName, Position};
 use trunkline_runtime::event_log::{FenceState, Verdict as Fence};
 
 use super::{Committed, Verdict};
-use crate::message::{Kept, Outcomes};
+use crate::message::{Outcomes, StoredRecord};
 
 pub(crate) const NAME: &str = "facts_are_there_once";
 
@@ -52,12 +52,17 @@ impl FactsAreThereOnce {
     }
 
     /// The log has a record more; gives what it means to a reader.
-    pub(crate) fn logged(&mut self, cell: Cell, position: Position, kept: &Kept) -> Result<Fence, String> {
+    pub(crate) fn logged(
+        &mut self,
+        cell: Cell,
+        position: Position,
+        kept: &StoredRecord,
+    ) -> Result<Fence, String> {
         let log = kept.outcome.log();
         let verdict = self.fences.entry((log, cell)).or_default().judge(&kept.record);
         match verdict {
             Fence::Gap { expected } => {
-                let Kept { record, .. } = kept;
+                let StoredRecord { record, .. } = kept;
                 return Err(format!(
                     "{log}/{cell} at {position}: epoch {} has sequence {} where {expected} had to come",
                     record.epoch, record.sequence

@@ -17,7 +17,7 @@ pub(crate) const NAME: &str = "one_reservation";
 
 /// An occupied slot of an agent.
 #[derive(Debug)]
-struct Taken {
+struct OccupiedSlot {
     channel: Channel,
     /// `None` in wrap-up.
     token: Option<u64>,
@@ -26,7 +26,7 @@ struct Taken {
 /// The reservations by the facts, and who was connected.
 #[derive(Debug, Default)]
 pub(crate) struct OneReservation {
-    by_agent: BTreeMap<AgentId, BTreeMap<OfferId, Taken>>,
+    by_agent: BTreeMap<AgentId, BTreeMap<OfferId, OccupiedSlot>>,
     by_contact: BTreeMap<ContactId, BTreeSet<u64>>,
     /// Those that let others ring beside them.
     ringing: BTreeSet<u64>,
@@ -87,7 +87,7 @@ impl OneReservation {
                 }
             }
             AgentFact::WrapUpStarted { agent_id, offer_id, channel, .. } => {
-                let taken = Taken { channel: *channel, token: None };
+                let taken = OccupiedSlot { channel: *channel, token: None };
                 self.by_agent.entry(agent_id.clone()).or_default().insert(offer_id.clone(), taken);
             }
             AgentFact::WrapUpEnded { agent_id, offer_id, .. } => {
@@ -104,14 +104,14 @@ impl OneReservation {
         if same >= served.capacity(channel) as usize {
             return Err(format!("{agent_id} is reserved as {token} beside {same} of {channel}"));
         }
-        let stops = |it: &&Taken| it.channel != channel && !served.interrupted(it.channel, channel);
+        let stops = |it: &&OccupiedSlot| it.channel != channel && !served.interrupted(it.channel, channel);
         if let Some(other) = slots.values().find(stops) {
             return Err(format!(
                 "{agent_id} is reserved as {token} of {channel} beside one of {}",
                 other.channel
             ));
         }
-        slots.insert(offer_id.clone(), Taken { channel, token: Some(token) });
+        slots.insert(offer_id.clone(), OccupiedSlot { channel, token: Some(token) });
         Ok(())
     }
 

@@ -34,9 +34,9 @@ pub(crate) fn committed(it: &Committed<'_>) -> Verdict {
 
 /// The newest routing owner that each media node obeyed, by its lives.
 #[derive(Debug, Default)]
-pub(crate) struct Obeyed(BTreeMap<(Address, u32), Epoch>);
+pub(crate) struct AcceptedEpochs(BTreeMap<(Address, u32), Epoch>);
 
-impl Obeyed {
+impl AcceptedEpochs {
     pub(crate) fn obeys(&mut self, node: Address, life: u32, epoch: Epoch) -> Verdict {
         let newest = self.0.entry((node, life)).or_insert(epoch);
         if epoch < *newest {

@@ -8,7 +8,7 @@ use std::rc::Rc;
 
 use trunkline_domain::agent_state::{Command, State};
 
-use crate::chance::Chance;
+use crate::rng::Rng;
 
 /// One entry of the Raft log.
 #[derive(Debug, PartialEq, Eq)]
@@ -167,7 +167,7 @@ impl Disk {
     }
 
     /// The machine under it stops. Gives the number of writes lost.
-    pub(crate) fn crash(&mut self, chance: &mut Chance) -> usize {
+    pub(crate) fn crash(&mut self, chance: &mut Rng) -> usize {
         let kept = chance.below(self.cached.len() + 1);
         let lost = self.cached.len() - kept;
         for (_, write) in self.cached.drain(..kept) {
@@ -198,7 +198,7 @@ mod tests {
             disk.sync_done(disk.write_count());
             (3..=5).for_each(|index| disk.write(entry(index)));
             assert_eq!(disk.image().last(), (5, 1), "the process sees what it wrote");
-            let lost = disk.crash(&mut Chance::new(seed));
+            let lost = disk.crash(&mut Rng::new(seed));
             assert_eq!(disk.image().last().0 as usize + lost, 5);
             lasts.insert(disk.image().last().0);
         }

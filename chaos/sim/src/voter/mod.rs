@@ -24,8 +24,8 @@ use self::duties::Leading;
 use self::publisher::Publisher;
 use self::replica::Replica;
 use crate::bug::Bug;
-use crate::chance::Chance;
 use crate::message::{Address, Message, Raft};
+use crate::rng::Rng;
 use crate::turn::{Effect, Turn};
 
 /// Between two ticks of a voter.
@@ -109,7 +109,7 @@ impl Voter {
     }
 
     /// Starts from what the disk holds.
-    pub(crate) fn start(&mut self, now: Timestamp, chance: &mut Chance, bug: Option<Bug>) {
+    pub(crate) fn start(&mut self, now: Timestamp, chance: &mut Rng, bug: Option<Bug>) {
         self.up = true;
         self.life += 1;
         self.dies_before_reply = false;
@@ -127,7 +127,7 @@ impl Voter {
     }
 
     /// Ends at once; gives how many writes are lost.
-    pub(crate) fn crash(&mut self, chance: &mut Chance) -> usize {
+    pub(crate) fn crash(&mut self, chance: &mut Rng) -> usize {
         self.up = false;
         self.role = Role::Follower;
         self.disk.crash(chance)

@@ -17,7 +17,7 @@ use trunkline_runtime::event_log::{FenceState, Record, Verdict};
 use super::Voter;
 use super::duties::Origin;
 use crate::bug::Bug;
-use crate::message::{Address, Kept, LogAsk, LogSaid, LogTold, LogWhat, Message, Outcomes};
+use crate::message::{Address, LogAsk, LogSaid, LogTold, LogWhat, Message, Outcomes, StoredRecord};
 use crate::turn::Turn;
 use crate::world::CELLS;
 
@@ -218,13 +218,14 @@ impl Voter {
     ) {
         let record =
             Record { lane: LANE.to_owned(), epoch, sequence, headers: Vec::new(), payload: Bytes::new() };
-        let what = LogWhat::Append { cell, kept: Kept { record, outcome: Outcomes::Agents(outcome) } };
+        let what =
+            LogWhat::Append { cell, kept: StoredRecord { record, outcome: Outcomes::Agents(outcome) } };
         turn.send(Address::Log, Message::Log(LogAsk { conn: self.publisher.conn, what }));
     }
 }
 
 /// The highest Raft index among the records that count.
-fn published(records: &[Kept]) -> u64 {
+fn published(records: &[StoredRecord]) -> u64 {
     let mut fence = FenceState::new();
     let mut newest = None;
     for kept in records {

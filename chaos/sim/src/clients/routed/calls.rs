@@ -10,8 +10,8 @@ use trunkline_domain::vocabulary::{
 };
 
 use super::CELL;
-use super::outside::Kept;
-use crate::chance::Chance;
+use super::external::WaitingAgent;
+use crate::rng::Rng;
 
 /// A contact under way.
 #[derive(Debug)]
@@ -32,7 +32,7 @@ pub(super) struct Call {
     /// Whose phones ring: they were called, and neither answered nor were told to stop.
     pub(super) ringing: BTreeSet<OfferId>,
     /// The agent who waits until the caller is reached.
-    pub(super) kept: Option<Kept>,
+    pub(super) kept: Option<WaitingAgent>,
     /// Whether caller and agent hear each other.
     pub(super) bridged: bool,
 }
@@ -87,7 +87,7 @@ impl Call {
     }
 
     /// The caller presses a key soon, which may lead somewhere.
-    pub(super) fn presses(&mut self, now: Timestamp, chance: &mut Chance) {
+    pub(super) fn presses(&mut self, now: Timestamp, chance: &mut Rng) {
         let key = Key::of_event(chance.between(1, 6) as u8).expect("a digit");
         self.plan(now + Millis(chance.between(100, 2_500)), Input::Key(key));
     }
@@ -134,7 +134,7 @@ impl Call {
     }
 
     /// A phone rings: it answers, refuses, cannot be reached, or rings unanswered.
-    pub(super) fn ring(&mut self, now: Timestamp, offer_id: &OfferId, eager: bool, chance: &mut Chance) {
+    pub(super) fn ring(&mut self, now: Timestamp, offer_id: &OfferId, eager: bool, chance: &mut Rng) {
         let alerting_at = now + Millis(chance.between(20, 200));
         let then = alerting_at + Millis(chance.between(50, if eager { 150 } else { 2_200 }));
         let offer_id = offer_id.clone();
@@ -150,14 +150,14 @@ impl Call {
     }
 
     /// A phone is told to stop. Until it hears of it, it may answer.
-    pub(super) fn silence(&mut self, now: Timestamp, offer_id: &OfferId, chance: &mut Chance) {
+    pub(super) fn silence(&mut self, now: Timestamp, offer_id: &OfferId, chance: &mut Rng) {
         self.ringing.remove(offer_id);
         let heard_at = now + Millis(chance.between(1, 150));
         self.plans.retain(|(at, input)| *at <= heard_at || !about(input, offer_id));
     }
 
     /// They hear each other until one hangs up.
-    pub(super) fn talk(&mut self, now: Timestamp, offer_id: &OfferId, eager: bool, chance: &mut Chance) {
+    pub(super) fn talk(&mut self, now: Timestamp, offer_id: &OfferId, eager: bool, chance: &mut Rng) {
         self.bridged = true;
         self.plans.retain(|(_, input)| matches!(input, Input::AgentAnswered { .. }));
         let ends_at = now + Millis(chance.between(200, if eager { 400 } else { 4_000 }));
@@ -170,7 +170,7 @@ impl Call {
     }
 
     /// One makes the other wait, and mostly comes back before the end.
-    fn hold(&mut self, now: Timestamp, ends_at: Timestamp, chance: &mut Chance) {
+    fn hold(&mut self, now: Timestamp, ends_at: Timestamp, chance: &mut Rng) {
         let by = if chance.happens(800) { Party::Agent } else { Party::Caller };
         let held_at = now + Millis(chance.between(0, ends_at.since(now).0));
         self.plan(held_at, Input::Direction { by, held: true });

@@ -6,9 +6,9 @@ use trunkline_domain::media::{Input, Output, Voicemail};
 use trunkline_domain::vocabulary::{AgentId, ContactId, Epoch, Millis, NodeId, OfferId};
 
 use super::calls::Call;
+use super::destinations::onward;
 use super::lane::Lane;
 use super::node::outcome;
-use super::ways::onward;
 use crate::bug::Bug;
 use crate::turn::{Effect, Phase, Turn};
 

@@ -6,7 +6,7 @@ use bytes::Bytes;
 use trunkline_domain::vocabulary::{Cell, Epoch, Millis, Position, Timestamp};
 use trunkline_runtime::event_log::Record;
 
-use crate::message::{Address, Kept, LogAsk, LogSaid, LogTold, LogWhat, Message, Outcomes};
+use crate::message::{Address, LogAsk, LogSaid, LogTold, LogWhat, Message, Outcomes, StoredRecord};
 use crate::turn::Turn;
 
 /// Without an acknowledgement for so long, everything is sent again on a new connection.
@@ -100,7 +100,7 @@ impl Lane {
             headers: Vec::new(),
             payload: Bytes::new(),
         };
-        let what = LogWhat::Append { cell: self.cell, kept: Kept { record, outcome } };
+        let what = LogWhat::Append { cell: self.cell, kept: StoredRecord { record, outcome } };
         turn.send(Address::Log, Message::Log(LogAsk { conn: self.conn, what }));
     }
 }

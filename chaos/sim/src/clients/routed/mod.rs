@@ -6,14 +6,14 @@
 //! epoch of its lease.
 
 mod calls;
+mod destinations;
 mod effects;
+mod external;
 mod lane;
 mod node;
-mod outside;
 mod partition;
 mod reader;
 mod recovery;
-mod ways;
 
 pub(crate) use node::Node;
 pub(crate) use partition::Partition;

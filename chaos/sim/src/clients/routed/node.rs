@@ -13,13 +13,13 @@ use trunkline_domain::vocabulary::{
 };
 
 use super::calls::{Call, offered};
+use super::destinations::{onward, service};
 use super::effects::Tenant;
 use super::lane::Lane;
-use super::ways::{onward, service};
 use super::{CELL, Reader};
 use crate::bug::Bug;
-use crate::clients::asks::Answered;
-use crate::clients::{Asks, Lease};
+use crate::clients::requests::Answered;
+use crate::clients::{Lease, PendingRequests};
 use crate::message::{Address, Message, Outcomes, Routed};
 use crate::turn::{Effect, Phase, Turn};
 
@@ -30,7 +30,7 @@ const CALL_COUNT_MAX: usize = 3;
 #[derive(Debug)]
 pub(crate) struct Node {
     pub(crate) node_id: NodeId,
-    asks: Asks,
+    asks: PendingRequests,
     lease: Lease,
     tenure: Option<Tenure>,
     /// What agent-state is told of reservations once it has decided about their holds before.
@@ -64,7 +64,7 @@ impl Node {
     pub(crate) fn new(node_id: NodeId, life: u32) -> Self {
         let name = node_id.as_str().trim_start_matches("nod_").to_owned();
         let lease = Lease::new(format!("media/{node_id}"), node_id.clone(), "10.0.0.1:1".to_owned());
-        let asks = Asks::new(format!("{name}-{life}"));
+        let asks = PendingRequests::new(format!("{name}-{life}"));
         Self {
             node_id,
             asks,

@@ -17,8 +17,8 @@ use trunkline_domain::vocabulary::{Cell, Epoch, LogName, Millis, NodeId, OfferId
 use super::lane::Lane;
 use super::{CELL, Reader};
 use crate::bug::Bug;
-use crate::clients::asks::Answered;
-use crate::clients::{Asks, Lease};
+use crate::clients::requests::Answered;
+use crate::clients::{Lease, PendingRequests};
 use crate::message::{Address, Message, Outcomes, Routed};
 use crate::turn::{Phase, Turn};
 use crate::world::CELLS;
@@ -31,7 +31,7 @@ const TELL_AGAIN: Millis = Millis(300);
 pub(crate) struct Partition {
     pub(crate) node_id: NodeId,
     pub(crate) clock_ahead: Millis,
-    asks: Asks,
+    asks: PendingRequests,
     lease: Lease,
     tenure: Option<Tenure>,
 }
@@ -58,7 +58,7 @@ struct Tenure {
 
 impl Partition {
     pub(crate) fn new(node_id: NodeId, clock_ahead: Millis) -> Self {
-        let asks = Asks::new(node_id.as_str().trim_start_matches("nod_").to_owned());
+        let asks = PendingRequests::new(node_id.as_str().trim_start_matches("nod_").to_owned());
         let lease = Lease::new(format!("routing/{CELL}"), node_id.clone(), String::new());
         Self { node_id, clock_ahead, asks, lease, tenure: None }
     }

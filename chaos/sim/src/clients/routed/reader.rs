@@ -4,7 +4,7 @@ use trunkline_domain::vocabulary::{Cell, LogName, Position};
 use trunkline_runtime::event_log::{FenceState, Verdict};
 
 use crate::event_log::EventLog;
-use crate::message::Kept;
+use crate::message::StoredRecord;
 
 /// How far a partition was read.
 #[derive(Debug)]
@@ -27,7 +27,7 @@ impl Reader {
         &mut self,
         logs: &'a EventLog,
         through: Option<Position>,
-    ) -> Option<(Position, &'a Kept)> {
+    ) -> Option<(Position, &'a StoredRecord)> {
         loop {
             let position = Position(self.next as u64);
             if through.is_some_and(|through| position > through) {

@@ -7,8 +7,8 @@ use trunkline_domain::media::{Input, LiveContact, LiveContacts, ResumedCallback}
 use trunkline_domain::vocabulary::{ContactId, LogName, NodeId, Position, Timestamp};
 
 use super::calls::{Call, record};
+use super::destinations::{service, terms};
 use super::node::{Tenure, lane_of, outcome};
-use super::ways::{service, terms};
 use super::{CELL, Reader};
 use crate::bug::Bug;
 use crate::message::Outcomes;

@@ -9,13 +9,13 @@ pub(crate) const BEGINNING: Timestamp = Timestamp(1_750_000_000_000);
 
 /// Events by time; of one instant, in the order they were put down.
 #[derive(Debug)]
-pub(crate) struct Agenda<E> {
+pub(crate) struct EventQueue<E> {
     now: Timestamp,
     count: u64,
     events: BTreeMap<(Timestamp, u64), E>,
 }
 
-impl<E> Agenda<E> {
+impl<E> EventQueue<E> {
     pub(crate) fn new() -> Self {
         Self { now: BEGINNING, count: 0, events: BTreeMap::new() }
     }

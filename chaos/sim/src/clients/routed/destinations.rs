@@ -4,7 +4,7 @@ use trunkline_domain::directory::Directory;
 use trunkline_domain::media::{ExternalNumber, NextDestination, QueueTerms, Service};
 use trunkline_domain::vocabulary::{Destination, FlowId, LegId, PhoneNumber, Promise, QueueId, Timestamp};
 
-use crate::chance::Chance;
+use crate::rng::Rng;
 
 /// A flow that leads to a queue, as far as one contact needs it.
 pub(super) fn service(directory: &Directory, flow_id: &FlowId, now: Timestamp) -> Service {
@@ -29,7 +29,7 @@ pub(super) fn onward(
     to: Destination,
     caller: &PhoneNumber,
     now: Timestamp,
-    chance: &mut Chance,
+    chance: &mut Rng,
 ) -> NextDestination {
     match to {
         Destination::Queue(queue_id) => NextDestination::Queue(Box::new(terms(directory, &queue_id, now))),

@@ -5,12 +5,12 @@ use trunkline_domain::media::{CallSignal, Input};
 use trunkline_domain::vocabulary::{LegId, Millis, OfferId, Timestamp};
 
 use super::calls::Call;
-use crate::chance::Chance;
 use crate::directory::RINGS_FOR;
+use crate::rng::Rng;
 
 /// An agent who hears a caller's phone ring.
 #[derive(Debug)]
-pub(super) struct Kept {
+pub(super) struct WaitingAgent {
     offer_id: OfferId,
     /// When the ringing times out.
     until: Timestamp,
@@ -24,9 +24,9 @@ impl Call {
         now: Timestamp,
         leg_id: &LegId,
         agent: Option<OfferId>,
-        chance: &mut Chance,
+        chance: &mut Rng,
     ) {
-        self.kept = agent.map(|offer_id| Kept { offer_id, until: now + RINGS_FOR });
+        self.kept = agent.map(|offer_id| WaitingAgent { offer_id, until: now + RINGS_FOR });
         if let Some(reached_at) = self.dial(now, leg_id, chance) {
             if chance.happens(150) {
                 self.presses(reached_at, chance);
@@ -36,7 +36,7 @@ impl Call {
     }
 
     /// Dials an external number for the caller. The external party may answer, and hangs up after a while.
-    pub(super) fn call_outside(&mut self, now: Timestamp, leg_id: &LegId, chance: &mut Chance) {
+    pub(super) fn call_outside(&mut self, now: Timestamp, leg_id: &LegId, chance: &mut Rng) {
         if let Some(answered_at) = self.dial(now, leg_id, chance) {
             let (leg_id, signal) = (leg_id.clone(), CallSignal::HungUp);
             let ends_at = answered_at + Millis(chance.between(200, 2_500));
@@ -45,7 +45,7 @@ impl Call {
     }
 
     /// An external number answers, is busy, refuses, cannot be reached, or rings on. Gives when it answers.
-    fn dial(&mut self, now: Timestamp, leg_id: &LegId, chance: &mut Chance) -> Option<Timestamp> {
+    fn dial(&mut self, now: Timestamp, leg_id: &LegId, chance: &mut Rng) -> Option<Timestamp> {
         let at = now + Millis(chance.between(50, 1_200));
         let signal = match chance.below(100) {
             0..50 => CallSignal::Answered,

@@ -16,15 +16,15 @@ const PAUSE: Millis = Millis(80);
 
 /// The commands of one client.
 #[derive(Debug)]
-pub(crate) struct Asks {
+pub(crate) struct PendingRequests {
     name: String,
     count: u64,
-    open: BTreeMap<CommandId, Open>,
+    open: BTreeMap<CommandId, PendingRequest>,
     guess: Option<u32>,
 }
 
 #[derive(Debug)]
-struct Open {
+struct PendingRequest {
     action: Action,
     asked_at: Timestamp,
     again_at: Timestamp,
@@ -38,7 +38,7 @@ pub(crate) struct Answered {
     pub(crate) reply: Reply,
 }
 
-impl Asks {
+impl PendingRequests {
     pub(crate) fn new(name: String) -> Self {
         Self { name, count: 0, open: BTreeMap::new(), guess: None }
     }
@@ -71,7 +71,7 @@ impl Asks {
         let give_up_at = patience.map(|span| turn.now + span);
         let again_at = turn.now + Millis(turn.chance.between(ANSWER_TIME_MAX.0, ANSWER_TIME_MAX.1));
         self.send(command_id.clone(), action.clone(), turn);
-        self.open.insert(command_id, Open { action, asked_at: turn.now, again_at, give_up_at });
+        self.open.insert(command_id, PendingRequest { action, asked_at: turn.now, again_at, give_up_at });
     }
 
     /// Asks again what was not answered.
@@ -112,7 +112,7 @@ impl Asks {
                 let acknowledged =
                     Effect::Acknowledged { command_id: command_id.clone(), reply: reply.clone() };
                 turn.effects.push(acknowledged);
-                let Open { action, asked_at, .. } = self.open.remove(&command_id)?;
+                let PendingRequest { action, asked_at, .. } = self.open.remove(&command_id)?;
                 Some(Answered { action, asked_at, reply })
             }
             Err(NotLeader { leader }) => {
