@@ -25,9 +25,9 @@ use std::time::Duration;
 use trunkline_rig::sipp::{Sipp, Start};
 use trunkline_rig::{Broker, Brokers, Cluster, Failure, Shape, clear, machine};
 
-use self::phones::Line as PhoneLine;
+use self::phones::PhoneThread as PhoneLine;
 use self::records::Records;
-use self::report::{Around, Line};
+use self::report::{Around, ResultLine};
 use self::usage::{Appends, Cpu, Stolen};
 
 const CALLER: &str = include_str!("../sipp/bench_caller.xml");
@@ -41,18 +41,23 @@ struct Case {
     /// How often it is measured: the machine may be one that others use too, fast in one minute and slow in the next. A round in which a
     /// hypervisor gave others [`STOLEN_PERCENT_MAX`] of our processors' time is played once more, as long as there are not twice as many.
     round_count: usize,
-    bar: Option<Bar>,
+    bar: Option<LatencyTarget>,
 }
 
 /// The latency target of a case, from the fact that queues a contact to the INVITE.
 #[derive(Debug, Clone, Copy, serde::Serialize)]
-struct Bar {
+struct LatencyTarget {
     p50_us: u64,
     p99_us: u64,
 }
 
 impl Case {
-    const fn new(calls_per_s: usize, call_count: usize, round_count: usize, bar: Option<Bar>) -> Self {
+    const fn new(
+        calls_per_s: usize,
+        call_count: usize,
+        round_count: usize,
+        bar: Option<LatencyTarget>,
+    ) -> Self {
         Self { calls_per_s, call_count, round_count, bar }
     }
 }
@@ -87,7 +92,7 @@ impl Kind {
         match self {
             Self::Call => [Case::new(5, 150, 1, None), Case::new(50, 1_000, 3, None)],
             Self::Assign => {
-                let bar = Bar { p50_us: 10_000, p99_us: 50_000 };
+                let bar = LatencyTarget { p50_us: 10_000, p99_us: 50_000 };
                 [Case::new(50, 2_000, 5, Some(bar)), Case::new(200, 4_000, 1, None)]
             }
         }
@@ -169,9 +174,9 @@ async fn measured(options: &Options, out: &mut (dyn Write + Send)) -> Result<(),
         let mut played = Vec::new();
         while let Some((_, round, around)) = rounds.next_if(|(of, ..)| of.calls_per_s == case.calls_per_s) {
             let calls = hops::join(&records, &rung, &prefix(case, round));
-            played.push(Line::new(kind, case, &calls, around, &idle, &machine));
+            played.push(ResultLine::new(kind, case, &calls, around, &idle, &machine));
         }
-        let Some(line) = Line::median(played) else { continue };
+        let Some(line) = ResultLine::median(played) else { continue };
         eprint!("{}", line.table());
         writeln!(out, "{}", serde_json::to_string(&line).map_err(Failure::new)?)?;
         if !line.passed() {
@@ -268,18 +273,18 @@ fn prefix(case: Case, round: usize) -> String {
 }
 
 /// A broker that is ended when the bench is; a cluster that never came to be would leave it running.
-struct Held(Broker);
+struct BrokerGuard(Broker);
 
-impl Drop for Held {
+impl Drop for BrokerGuard {
     fn drop(&mut self) {
         self.0.kill();
     }
 }
 
 /// Makes the broker's directory below `dir`, and sets it to stamp what it appends; it is started with the cluster.
-async fn stamping(dir: &Path) -> Result<Held, Failure> {
+async fn stamping(dir: &Path) -> Result<BrokerGuard, Failure> {
     let broker = Broker { name: "kafka-1".to_owned(), dir: dir.join("1"), address: String::new() };
-    let held = Held(broker);
+    let held = BrokerGuard(broker);
     Brokers::up(dir, 1).await?.down().await?;
     let mut settings = OpenOptions::new().append(true).open(held.0.dir.join("server.properties"))?;
     writeln!(settings, "# The bench reads the times of the appends.\n{}", records::STAMPS)?;

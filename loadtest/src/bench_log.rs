@@ -57,7 +57,7 @@ pub enum BenchError {
 }
 
 #[derive(Debug, Serialize)]
-struct Line<'a> {
+struct ResultLine<'a> {
     bench: &'static str,
     case: String,
     ours: Figures,
@@ -154,7 +154,7 @@ fn print(
     peer: Peer<'_>,
     machine: &str,
 ) -> io::Result<()> {
-    let line = Line {
+    let line = ResultLine {
         bench: "log",
         case,
         ours,

@@ -11,7 +11,7 @@ use trunkline_rig::http::int;
 use trunkline_rig::{Cluster, Failure, Shape, Trunkline, unix_ms, until};
 
 use crate::checks::Check;
-use crate::plan::Chance;
+use crate::plan::Rng;
 use crate::stage::{Options, say};
 use crate::tariffs::{self, Piece, ZONE};
 
@@ -66,7 +66,7 @@ pub fn before(now_ms: i64, seed: u64) -> Result<(String, Vec<PastMonth>), Failur
     let today =
         jiff::Timestamp::from_millisecond(now_ms).map_err(Failure::new)?.to_zoned(zone.clone()).date();
     let last = today.first_of_month().yesterday().map_err(Failure::new)?;
-    let mut chance = Chance(seed ^ 0x1a57);
+    let mut chance = Rng(seed ^ 0x1a57);
     let mut months = Vec::new();
     for (company, queue, agents) in SWITCHBOARDS {
         let (mut calls, mut shifts) = (Vec::new(), [Vec::new(), Vec::new()]);
@@ -91,7 +91,7 @@ fn clock(day: Date, zone: &TimeZone, minute: i64) -> Result<i64, Failure> {
 }
 
 /// From the early morning to before midnight; half as many on weekends.
-fn of_day(day: Date, zone: &TimeZone, chance: &mut Chance) -> Result<Vec<PastCall>, Failure> {
+fn of_day(day: Date, zone: &TimeZone, chance: &mut Rng) -> Result<Vec<PastCall>, Failure> {
     let weekend = day.weekday().to_monday_zero_offset() >= 5;
     let mut calls = Vec::new();
     for nth in (0..20).step_by(if weekend { 2 } else { 1 }) {

@@ -140,7 +140,7 @@ impl Plan {
     /// The plan of a seed. Of every 20 calls one each is blocked, unknown, closed and left in the greeting, two are left
     /// waiting, four are short, the rest are talks; `greeting_ms` tells how long a prompt is.
     pub fn new(seed: u64, call_count: usize, greeting_ms: impl Fn(&str) -> u64) -> Self {
-        let mut chance = Chance(seed ^ 0x5_7e1e_0af5);
+        let mut chance = Rng(seed ^ 0x5_7e1e_0af5);
         let mut intents: Vec<Intent> = (0..call_count)
             .map(|index| match index % 20 {
                 3 => Intent::Blocked,
@@ -187,7 +187,7 @@ impl Plan {
         Self { seed, calls, answers }
     }
 
-    fn answers_of(chance: &mut Chance, agent: usize) -> Vec<PlannedAnswer> {
+    fn answers_of(chance: &mut Rng, agent: usize) -> Vec<PlannedAnswer> {
         (0..40)
             .map(|nth| {
                 let behaviour = match (agent, nth, chance.below(100)) {
@@ -219,9 +219,9 @@ pub fn prompt_ms(directory: &Path, name: &str) -> u64 {
 }
 
 /// SplitMix64 (Steele, Lea, Flood 2014): small, and the same everywhere.
-pub(crate) struct Chance(pub u64);
+pub(crate) struct Rng(pub u64);
 
-impl Chance {
+impl Rng {
     fn next(&mut self) -> u64 {
         self.0 = self.0.wrapping_add(0x9e37_79b9_7f4a_7c15);
         let mut z = self.0;

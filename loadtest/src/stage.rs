@@ -16,7 +16,7 @@ use trunkline_rig::{
 use crate::facts::History;
 use crate::plan::{AGENTS, Intent, OPERATOR_KEY, Plan, PlannedCall, prompt_ms};
 use crate::recount::{AgentLog, CallerLog};
-use crate::withheld::Withheld;
+use crate::withheld::StallMonitor;
 
 /// Within which what is withheld from a processor is one standstill, in ms.
 const STANDSTILL_MS: i64 = 200;
@@ -144,7 +144,7 @@ impl Stage {
         let last_ms = self.plan.calls.last().map_or(0, |call| call.at_ms);
         let (count, seconds, seed) = (self.plan.calls.len(), last_ms / 1_000, self.plan.seed);
         say(&format!("placing {count} calls over {seconds} s, seed {seed}"));
-        let withheld = Withheld::watch();
+        let withheld = StallMonitor::watch();
         let mut callers = JoinSet::new();
         for call in self.plan.calls.clone() {
             let (dir, server) = (self.caller_dir(&call), self.cluster.sip_for(call.index));

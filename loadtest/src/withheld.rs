@@ -21,7 +21,7 @@ const PUNCTUAL_US: i64 = 2_000;
 
 /// Watches from when it is made until it is dropped.
 #[derive(Debug, Clone)]
-pub struct Withheld {
+pub struct StallMonitor {
     looks: Arc<Mutex<Vec<Look>>>,
     late: Lateness,
 }
@@ -68,7 +68,7 @@ impl Look {
     }
 }
 
-impl Withheld {
+impl StallMonitor {
     /// Begins to look.
     pub fn watch() -> Self {
         let late = Lateness::watch();
@@ -143,7 +143,7 @@ mod tests {
     async fn the_kernel_says_it_of_each_processor() {
         let processors = std::thread::available_parallelism().unwrap().get();
         assert!(Look::now(&Lateness::default()).lacked_ms.len() > processors);
-        let withheld = Withheld::watch();
+        let withheld = StallMonitor::watch();
         assert!(withheld.most_within(200) >= 0 && withheld.between(0, unix_ms()) >= 0);
     }
 }

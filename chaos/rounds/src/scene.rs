@@ -6,7 +6,7 @@ use std::time::{Duration, Instant};
 use serde_json::json;
 use trunkline_loadtest::plan::{AGENTS, OPERATOR_KEY};
 use trunkline_loadtest::stage::{agent_does, phone, phone_at};
-use trunkline_loadtest::withheld::Withheld;
+use trunkline_loadtest::withheld::StallMonitor;
 use trunkline_rig::http::{Rest, list, text};
 use trunkline_rig::sipp::Sipp;
 use trunkline_rig::{Cluster, ClusterGuard, Failure, Shape, Trunkline, clear, unix_ms, within};
@@ -50,7 +50,7 @@ pub struct Scene {
     pub operator: Rest,
     pub(crate) dir: PathBuf,
     /// How long the machine kept it from running.
-    pub(crate) withheld: Withheld,
+    pub(crate) withheld: StallMonitor,
     phones: Vec<Sipp>,
     seed: u64,
     round: usize,
@@ -81,7 +81,7 @@ impl Scene {
             operator: cluster.rest(OPERATOR_KEY),
             cluster,
             dir,
-            withheld: Withheld::watch(),
+            withheld: StallMonitor::watch(),
             phones: Vec::new(),
             seed,
             round: 0,

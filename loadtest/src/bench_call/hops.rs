@@ -6,7 +6,7 @@ use hdrhistogram::Histogram;
 use serde::Serialize;
 use trunkline_domain::facts::{AgentFact, ContactFact, RoutingFact};
 
-use super::phones::Rung;
+use super::phones::RingRecord;
 use super::records::Records;
 
 /// The hops, in order: a name, and from what to what. They touch, so their means add up to that of the whole.
@@ -21,9 +21,9 @@ pub(super) const HOPS: [(&str, &str); 5] = [
 /// The first offer of a call that was carried out: Unix times in µs at the ends of the hops. All but the last are of
 /// whole ms, cut off: so a hop is right within 1 ms either way and on average, and the whole 0 to 1 ms too long.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(super) struct Way([i64; HOPS.len() + 1]);
+pub(super) struct OfferTimeline([i64; HOPS.len() + 1]);
 
-impl Way {
+impl OfferTimeline {
     /// From the fact that queued the contact to the INVITE at the phone, in µs.
     pub fn whole(&self) -> i64 {
         self.0[HOPS.len()] - self.0[0]
@@ -50,7 +50,7 @@ pub(super) struct Calls {
     /// Of them, those that were offered more than once.
     pub offered_again_count: usize,
     /// The ways of first offers, by contact.
-    pub ways: Vec<Way>,
+    pub ways: Vec<OfferTimeline>,
     /// From the phone's answer to its ACK, in µs: agent-state accepts, caller and agent hear each other.
     pub bridgings: Vec<i64>,
 }
@@ -65,7 +65,7 @@ struct Story {
 }
 
 /// Joins facts and phones of the calls whose Call-ID begins with `prefix`.
-pub(super) fn join(records: &Records, rung: &[Rung], prefix: &str) -> Calls {
+pub(super) fn join(records: &Records, rung: &[RingRecord], prefix: &str) -> Calls {
     let mut stories = BTreeMap::<String, Story>::new();
     let us = |ms: i64| Some(ms * 1_000);
     for taken in &records.contacts {
@@ -125,7 +125,7 @@ pub(super) fn join(records: &Records, rung: &[Rung], prefix: &str) -> Calls {
         calls.offered_again_count += usize::from(story.offer_count > 1);
         let mut marks = [0; HOPS.len() + 1];
         if marks.iter_mut().zip(story.marks).all(|(mark, at)| at.map(|at| *mark = at).is_some()) {
-            calls.ways.push(Way(marks));
+            calls.ways.push(OfferTimeline(marks));
             calls.bridgings.extend(story.bridging);
         }
     }
@@ -165,11 +165,11 @@ mod tests {
     use trunkline_domain::samples::{Call, call, id};
     use trunkline_domain::vocabulary::{Party, Timestamp};
 
-    use super::super::records::Taken;
+    use super::super::records::TimedFact;
     use super::*;
 
-    fn taken<F>(decided_at: i64, logged_at: i64, fact: F) -> Taken<F> {
-        Taken { fact, decided_at, logged_at }
+    fn taken<F>(decided_at: i64, logged_at: i64, fact: F) -> TimedFact<F> {
+        TimedFact { fact, decided_at, logged_at }
     }
 
     /// A contact that waited from 10 ms on; its Call-ID is `a-…` or `b-…`.
@@ -184,11 +184,11 @@ mod tests {
     }
 
     /// An offer to an agent, reserved, made and perhaps at the phone, at 15, 18, 19 and 20.5 ms, all `later` ms later.
-    fn offer(records: &mut Records, rung: &mut Vec<Rung>, name: &str, offer: &str, later: i64) {
+    fn offer(records: &mut Records, rung: &mut Vec<RingRecord>, name: &str, offer: &str, later: i64) {
         let call = Call { offer_id: id(offer), ..call(name) };
         records.agents.push(taken(15 + later, 30 + later, call.reserved()));
         records.routing.push(taken(18 + later, 19 + later, call.offered()));
-        rung.push(Rung {
+        rung.push(RingRecord {
             contact_id: call.contact_id.to_string(),
             offer_id: offer.to_owned(),
             invited_at: 20_500 + later * 1_000,

@@ -28,7 +28,7 @@ const WAIT_MAX: Duration = Duration::from_millis(100);
 
 /// A phone that rang. Times are Unix times in µs; 0 for what did not happen.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
-pub(super) struct Rung {
+pub(super) struct RingRecord {
     /// `ctc_…`, as the INVITE has it.
     pub contact_id: String,
     /// `ofr_…`, likewise.
@@ -73,7 +73,7 @@ pub(super) struct Phones {
     /// When each call is to be looked at; of a call that is over, or was put off, an entry may be left.
     due: BTreeSet<(i64, String)>,
     out: VecDeque<(SocketAddr, String)>,
-    rung: Vec<Rung>,
+    rung: Vec<RingRecord>,
 }
 
 impl Phones {
@@ -121,11 +121,11 @@ impl Phones {
         let tag = format!("p{}", self.rung.len());
         let (Some(bye), Some(ok)) = (invite.bye(&tag, &self.local), self.ok(invite, &tag)) else { return };
         let named = |name| invite.header(name).unwrap_or_default().to_owned();
-        self.rung.push(Rung {
+        self.rung.push(RingRecord {
             contact_id: named("x-trunkline-contact"),
             offer_id: named("x-trunkline-offer"),
             invited_at: now,
-            ..Rung::default()
+            ..RingRecord::default()
         });
         let call = Call {
             peer,
@@ -215,14 +215,14 @@ impl Phones {
 }
 
 /// The phones at work, on a thread of their own.
-pub(super) struct Line {
+pub(super) struct PhoneThread {
     /// Where all of them are called.
     pub local: SocketAddr,
     ends: Arc<AtomicBool>,
-    thread: Option<JoinHandle<Result<Vec<Rung>, std::io::Error>>>,
+    thread: Option<JoinHandle<Result<Vec<RingRecord>, std::io::Error>>>,
 }
 
-impl Line {
+impl PhoneThread {
     /// Begins to listen; what comes to `audio_port` is not read here.
     ///
     /// # Errors
@@ -243,7 +243,7 @@ impl Line {
     ///
     /// # Errors
     /// When the socket failed on the way.
-    pub fn close(mut self) -> Result<Vec<Rung>, Failure> {
+    pub fn close(mut self) -> Result<Vec<RingRecord>, Failure> {
         self.ends.store(true, Ordering::Release);
         let joined = self.thread.take().map(JoinHandle::join);
         let rung = joined.ok_or_else(|| Failure::new("the phones were closed before"))?;
@@ -252,13 +252,17 @@ impl Line {
     }
 }
 
-impl Drop for Line {
+impl Drop for PhoneThread {
     fn drop(&mut self) {
         self.ends.store(true, Ordering::Release);
     }
 }
 
-fn answer(socket: &UdpSocket, mut phones: Phones, ends: &AtomicBool) -> Result<Vec<Rung>, std::io::Error> {
+fn answer(
+    socket: &UdpSocket,
+    mut phones: Phones,
+    ends: &AtomicBool,
+) -> Result<Vec<RingRecord>, std::io::Error> {
     let mut buffer = [0; 4_096];
     while !ends.load(Ordering::Acquire) {
         let wait = phones.next_timeout().map_or(i64::MAX, |at| at - unix_us());

@@ -25,7 +25,7 @@ const RECORD_WITHIN: Duration = Duration::from_secs(10);
 
 /// A fact and its times: Unix times in ms, because facts have no more and the broker has no more either.
 #[derive(Debug, Clone)]
-pub(super) struct Taken<F> {
+pub(super) struct TimedFact<F> {
     /// What it says.
     pub fact: F,
     /// When its writer decided it.
@@ -38,11 +38,11 @@ pub(super) struct Taken<F> {
 #[derive(Debug, Default)]
 pub(super) struct Records {
     /// Of media.
-    pub contacts: Vec<Taken<ContactFact>>,
+    pub contacts: Vec<TimedFact<ContactFact>>,
     /// Of routing.
-    pub routing: Vec<Taken<RoutingFact>>,
+    pub routing: Vec<TimedFact<RoutingFact>>,
     /// Of agent-state.
-    pub agents: Vec<Taken<AgentFact>>,
+    pub agents: Vec<TimedFact<AgentFact>>,
 }
 
 impl Records {
@@ -62,7 +62,7 @@ impl Records {
     }
 }
 
-async fn taken<F: WireFact>(log: &SharedLog, options: &KafkaOptions) -> Result<Vec<Taken<F>>, Failure> {
+async fn taken<F: WireFact>(log: &SharedLog, options: &KafkaOptions) -> Result<Vec<TimedFact<F>>, Failure> {
     let mut all = Vec::new();
     for cell in (0..log.cell_count()).map(Cell) {
         let Some(end) = log.end(F::LOG, cell).await.map_err(Failure::new)? else { continue };
@@ -72,7 +72,7 @@ async fn taken<F: WireFact>(log: &SharedLog, options: &KafkaOptions) -> Result<V
         let whole = reader.fold_to(end, |delivered| {
             // What counts is in the log, and everything in the log was stamped.
             let logged_at = stamps.get(&delivered.position).copied().unwrap_or_default();
-            all.extend(delivered.outcome.facts.into_iter().map(|recorded| Taken {
+            all.extend(delivered.outcome.facts.into_iter().map(|recorded| TimedFact {
                 decided_at: recorded.meta.occurred_at.0,
                 logged_at,
                 fact: recorded.fact,

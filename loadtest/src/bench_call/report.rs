@@ -5,20 +5,20 @@ use std::fmt::Write as _;
 
 use serde::Serialize;
 
-use super::hops::{Calls, HOPS, Spread, Way, spread};
+use super::hops::{Calls, HOPS, OfferTimeline, Spread, spread};
 use super::usage::Appended;
-use super::{Bar, Case, Kind, STOLEN_PERCENT_MAX};
+use super::{Case, Kind, LatencyTarget, STOLEN_PERCENT_MAX};
 
 /// More than this part of the calls failed: then the bench did.
 const FAILED_SHARE_MAX: f64 = 0.01;
 
 /// A case as a line of JSON: of the quiet rounds the one in the middle, by its p99, and what each came to.
 #[derive(Debug, Serialize)]
-pub(super) struct Line<'a> {
+pub(super) struct ResultLine<'a> {
     bench: &'static str,
     case: String,
     #[serde(skip_serializing_if = "Option::is_none")]
-    bar: Option<Bar>,
+    bar: Option<LatencyTarget>,
     /// What each round came to, in the order of their p99; empty when there was one.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     rounds: Vec<Round>,
@@ -91,7 +91,7 @@ fn quiet(stolen_percent: f64) -> bool {
     stolen_percent <= STOLEN_PERCENT_MAX
 }
 
-impl<'a> Line<'a> {
+impl<'a> ResultLine<'a> {
     /// Of the calls of a case.
     pub fn new(
         kind: Kind,
@@ -107,7 +107,7 @@ impl<'a> Line<'a> {
             words,
             spread: spread(calls.ways.iter().map(|way| way.hop(nth))),
         };
-        let whole = spread(calls.ways.iter().map(Way::whole));
+        let whole = spread(calls.ways.iter().map(OfferTimeline::whole));
         Self {
             bench: kind.as_str(),
             case: format!("kafka/voters=3/agents={}/calls_per_s={}", kind.agent_count(), case.calls_per_s),
@@ -222,8 +222,8 @@ impl<'a> Line<'a> {
 }
 
 /// Calls queued a second, to one digit behind the point.
-fn rate(ways: &[Way]) -> f64 {
-    let began = ways.iter().map(Way::began_at);
+fn rate(ways: &[OfferTimeline]) -> f64 {
+    let began = ways.iter().map(OfferTimeline::began_at);
     let (Some(first), Some(last)) = (began.clone().min(), began.max()) else { return 0.0 };
     let seconds = (last - first).max(1) as f64 / 1e6;
     ((ways.len() - 1) as f64 / seconds * 10.0).round() / 10.0

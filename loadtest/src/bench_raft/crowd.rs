@@ -41,7 +41,7 @@ impl Needs {
 }
 
 #[derive(Debug, Serialize)]
-struct Line<'a> {
+struct ResultLine<'a> {
     bench: &'static str,
     case: String,
     ours: Needs,
@@ -102,7 +102,7 @@ pub(super) async fn measured(
         "bench: state {} at {} before the restarts, {} at {} after",
         before.1, before.0, after.1, after.0
     );
-    let line = Line {
+    let line = ResultLine {
         bench: "raft",
         case: format!("crowd/agents={AGENT_COUNT},reservations={RESERVATION_COUNT}"),
         ours: needs,

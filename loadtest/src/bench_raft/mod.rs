@@ -50,7 +50,7 @@ pub struct Options {
 }
 
 #[derive(Debug, Serialize)]
-struct Line<'a> {
+struct ResultLine<'a> {
     bench: &'static str,
     case: String,
     ours: Figures,
@@ -217,7 +217,7 @@ fn line<'a>(
     version: &'a str,
     sizes: Sizes,
     machine: &'a str,
-) -> Line<'a> {
+) -> ResultLine<'a> {
     let medians_of =
         |rounds: &[Round], of: fn(&Round) -> Figures| medians(&rounds.iter().map(of).collect::<Vec<_>>());
     let (reserve, release) = (|round: &Round| round.reserve, |round: &Round| round.release);
@@ -227,7 +227,7 @@ fn line<'a>(
         let turns: u64 = rounds.iter().map(|round| round.turns).sum();
         rounds.iter().map(|round| round.cpu_ms).sum::<u64>() * 1_000 / turns.max(1)
     };
-    Line {
+    ResultLine {
         bench: "raft",
         case: format!("reserve/in_flight={in_flight}"),
         ours: our,

@@ -32,14 +32,14 @@ const QUEUES: [(&str, &str); 3] =
     [("cmp_aurora", "que_history-a"), ("cmp_borealis", "que_history-b"), ("cmp_cygnus", "que_history-c")];
 
 /// Writes one log.
-struct Scribe<F> {
+struct LogWriter<F> {
     writer: FactWriter<F>,
     pen: FactRecorder,
     under_way: VecDeque<AppendTicket>,
     last: Option<Position>,
 }
 
-impl<F: WireFact + LogFact> Scribe<F> {
+impl<F: WireFact + LogFact> LogWriter<F> {
     async fn open(log: &SharedLog, lane: &str, epoch: u64) -> Result<Self, Failure> {
         let opened = FactWriter::open(log, Cell(0), lane, Epoch(epoch)).await.map_err(Failure::new)?;
         Ok(Self { writer: opened.0, pen: FactRecorder::default(), under_way: VecDeque::new(), last: None })
@@ -86,7 +86,7 @@ impl Shifts<'_> {
     }
 
     /// Writes each change of shift up to `at`. Calls that are still talked about end a little later.
-    async fn reach(&mut self, at: i64, agents: &mut Scribe<AgentFact>) -> Result<(), Failure> {
+    async fn reach(&mut self, at: i64, agents: &mut LogWriter<AgentFact>) -> Result<(), Failure> {
         while BEGIN + self.next * SHIFT_MS <= at {
             let change_at = BEGIN + self.next * SHIFT_MS;
             let gone = self.members(self.next - 1).filter(|_| self.next > 0).map(signed_out);
@@ -109,9 +109,9 @@ impl Shifts<'_> {
 /// # Errors
 /// When a log takes nothing.
 pub async fn write(log: &SharedLog, count: u64) -> Result<(), Failure> {
-    let mut contacts = Scribe::<ContactFact>::open(log, "media/nod_history", 1).await?;
-    let mut routing = Scribe::<RoutingFact>::open(log, "routing/0", 1).await?;
-    let mut agents = Scribe::<AgentFact>::open(log, "agents", 1).await?;
+    let mut contacts = LogWriter::<ContactFact>::open(log, "media/nod_history", 1).await?;
+    let mut routing = LogWriter::<RoutingFact>::open(log, "routing/0", 1).await?;
+    let mut agents = LogWriter::<AgentFact>::open(log, "agents", 1).await?;
     let team: Vec<AgentId> = (0..AGENTS).map(|nth| id(&format!("agt_former-{nth:03}"))).collect();
     let mut shifts = Shifts { team: &team, next: 0 };
     let apart = SPAN_MS / i64::try_from(count.max(1)).map_err(Failure::new)?;
@@ -158,7 +158,7 @@ pub async fn write(log: &SharedLog, count: u64) -> Result<(), Failure> {
     agents.settle(0).await?;
     routing.settle(0).await?;
     // Agent-state looks for its last record at its start, behind the last fence. The record names the Raft index that it published.
-    let mut last = Scribe::<AgentFact>::open(log, "agents", 2).await?;
+    let mut last = LogWriter::<AgentFact>::open(log, "agents", 2).await?;
     let mut fact = last.pen.write(at + SHIFT_MS, signed_out(&team[0]));
     fact.meta.event_id = EventId::from_name("a0-1-1").map_err(Failure::new)?;
     last.write(vec![fact], Vec::new()).await?;

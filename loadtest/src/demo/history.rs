@@ -10,7 +10,7 @@ use jiff::civil::Date;
 use jiff::tz::TimeZone;
 use trunkline_rig::Failure;
 
-use crate::plan::Chance;
+use crate::plan::Rng;
 use crate::tariffs::ZONE;
 
 /// The history has at least this many days, and the whole last month.
@@ -138,8 +138,7 @@ impl Weeks {
     /// # Errors
     /// When a day is out of range.
     pub fn csv(&self, client: &Client, seed: u64) -> Result<(String, usize), Failure> {
-        let mut chance =
-            Chance(client.company.bytes().fold(seed, |sum, it| sum.rotate_left(7) ^ u64::from(it)));
+        let mut chance = Rng(client.company.bytes().fold(seed, |sum, it| sum.rotate_left(7) ^ u64::from(it)));
         let calls = self.calls(client, &mut chance)?;
         let mut csv =
             "call_id,start,queue,agent,wait,ring,talk,hold,wrap_up,outcome,result,caller\n".to_owned();
@@ -157,7 +156,7 @@ impl Weeks {
         Ok((csv, calls.len()))
     }
 
-    fn calls(&self, client: &Client, chance: &mut Chance) -> Result<Vec<Call>, Failure> {
+    fn calls(&self, client: &Client, chance: &mut Rng) -> Result<Vec<Call>, Failure> {
         let mut calls = Vec::new();
         for day in self.first.series(1.day()).take_while(|day| *day <= self.today) {
             let opens = day.at(OPENS as i8, 0, 0, 0).to_zoned(self.zone.clone()).map_err(Failure::new)?;
@@ -192,7 +191,7 @@ struct DayPlan {
 
 impl DayPlan {
     /// Serves callers in the order of their arrival.
-    fn simulate(&self, client: &Client, chance: &mut Chance) -> Vec<Call> {
+    fn simulate(&self, client: &Client, chance: &mut Rng) -> Vec<Call> {
         let mut free_at = client.agents.map(|shift| vec![0; shift.len()]);
         let mut calls = Vec::new();
         for (hour, percent) in (OPENS..).zip(PROFILE) {
@@ -243,11 +242,11 @@ fn service_level(calls: &[Call]) -> i64 {
     (in_time * 1_000 / calls.len().max(1)) as i64
 }
 
-fn between(least: i64, most: i64, chance: &mut Chance) -> i64 {
+fn between(least: i64, most: i64, chance: &mut Rng) -> i64 {
     least + chance.below((most - least + 1).unsigned_abs()) as i64
 }
 
-fn pick<'a>(choices: &[&'a str], chance: &mut Chance) -> &'a str {
+fn pick<'a>(choices: &[&'a str], chance: &mut Rng) -> &'a str {
     choices[chance.below(choices.len() as u64) as usize]
 }
 
@@ -293,7 +292,7 @@ mod tests {
     #[test]
     fn aurora_misses_the_last_month_and_the_bad_day_and_no_agent_has_two_calls() {
         let it = weeks("2026-12-25T13:00:00Z");
-        let calls = it.calls(&CLIENTS[0], &mut Chance(7)).unwrap();
+        let calls = it.calls(&CLIENTS[0], &mut Rng(7)).unwrap();
         let level = |wanted: &dyn Fn(Date) -> bool| {
             let day =
                 |call: &Call| it.zone.to_datetime(jiff::Timestamp::from_second(call.at).unwrap()).date();
