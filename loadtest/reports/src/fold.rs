@@ -21,13 +21,13 @@ const PER_S_MIN: u64 = 100_000;
 const RECORD_LEN: u64 = 50;
 
 /// Writes facts of one log.
-struct Scribe<F> {
+struct LogWriter<F> {
     writer: FactWriter<F>,
     pen: FactRecorder,
     facts: Vec<Recorded<F>>,
 }
 
-impl<F: WireFact + LogFact> Scribe<F> {
+impl<F: WireFact + LogFact> LogWriter<F> {
     async fn open(log: &SharedLog, lane: &str) -> Result<Self, Failure> {
         let (writer, _) = FactWriter::open(log, Cell(0), lane, Epoch(1)).await?;
         Ok(Self { writer, pen: FactRecorder::default(), facts: Vec::new() })
@@ -63,8 +63,8 @@ pub async fn run(dir: &Path, count: u64) -> Result<bool, Failure> {
 }
 
 async fn write(log: &SharedLog, count: u64) -> Result<u64, Failure> {
-    let mut contacts = Scribe::<ContactFact>::open(log, "media/nod_one").await?;
-    let mut agents = Scribe::<AgentFact>::open(log, "agents").await?;
+    let mut contacts = LogWriter::<ContactFact>::open(log, "media/nod_one").await?;
+    let mut agents = LogWriter::<AgentFact>::open(log, "agents").await?;
     let team: Vec<_> = (0..100).map(|n| id(&format!("agt_{n}"))).collect();
     agents.say(history::BEGIN, team.iter().map(signed_in));
     let mut fact_count = team.len() as u64;

@@ -18,9 +18,9 @@ pub const BEGIN: i64 = 1_790_812_800_000;
 const DAY_MS: u64 = 86_400_000;
 
 /// SplitMix64, so that a seed says everything.
-pub struct Dice(pub u64);
+pub struct Rng(pub u64);
 
-impl Dice {
+impl Rng {
     pub fn below(&mut self, bound: u64) -> u64 {
         self.0 = self.0.wrapping_add(0x9e37_79b9_7f4a_7c15);
         let mut it = self.0;
@@ -32,11 +32,11 @@ impl Dice {
 
 /// So many contacts, by time.
 pub fn contacts(count: u64, seed: u64) -> impl Iterator<Item = ContactRecord> {
-    let mut dice = Dice(seed);
+    let mut dice = Rng(seed);
     (0..count).map(move |n| contact(n, count, &mut dice))
 }
 
-fn contact(n: u64, count: u64, dice: &mut Dice) -> ContactRecord {
+fn contact(n: u64, count: u64, dice: &mut Rng) -> ContactRecord {
     // Between 7 and 21 o'clock of its day, in order.
     let (day, within) =
         ((u128::from(n) * u128::from(DAYS) / u128::from(count)) as u64, n % (count / DAYS + 1));

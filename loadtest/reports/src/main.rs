@@ -37,11 +37,11 @@ struct Args {
     #[arg(long, default_value = "target/bench-reports")]
     dir: PathBuf,
     #[command(subcommand)]
-    what: What,
+    what: Benchmark,
 }
 
 #[derive(Debug, Subcommand)]
-enum What {
+enum Benchmark {
     /// Memory, start and answers with so many contacts.
     Reports {
         /// The numbers of contacts to measure with.
@@ -72,9 +72,9 @@ fn main() -> ExitCode {
     let done = runtime.map_err(Failure::from).and_then(|runtime| {
         runtime.block_on(async {
             match args.what {
-                What::Reports { contacts } => reports(&args.dir, &contacts).await,
-                What::Fold { contacts } => fold::run(&args.dir, contacts).await,
-                What::Serve => serve::run(&args.dir).await.map(|()| true),
+                Benchmark::Reports { contacts } => reports(&args.dir, &contacts).await,
+                Benchmark::Fold { contacts } => fold::run(&args.dir, contacts).await,
+                Benchmark::Serve => serve::run(&args.dir).await.map(|()| true),
             }
         })
     });
