@@ -33,9 +33,9 @@ const CELL: Cell = Cell(0);
 const EPOCH: Epoch = Epoch(7);
 
 /// Numbers that are a function of a seed (SplitMix64).
-pub struct Dice(pub u64);
+pub struct Rng(pub u64);
 
-impl Dice {
+impl Rng {
     /// From 0 to `bound`, without it.
     pub fn below(&mut self, bound: usize) -> usize {
         self.0 = self.0.wrapping_add(0x9e37_79b9_7f4a_7c15);
@@ -60,7 +60,7 @@ pub struct Logs {
 
 impl Logs {
     /// A router that owns a cell of this size, with every agent ready and no contact waiting.
-    pub fn begin(size: Size, dice: &mut Dice) -> (Router, Self) {
+    pub fn begin(size: Size, dice: &mut Rng) -> (Router, Self) {
         let skills: Vec<SkillId> = (0..size.skills).map(|nth| id(&format!("skl_{nth:03}"))).collect();
         let mut some = |count: usize| {
             let mut chosen: Vec<SkillId> = Vec::new();
@@ -144,7 +144,7 @@ impl Logs {
     }
 
     /// A contact comes to some queue.
-    pub fn arrives(&mut self, dice: &mut Dice) -> Input {
+    pub fn arrives(&mut self, dice: &mut Rng) -> Input {
         self.contact_count += 1;
         let (queue_id, required_skills) = self.queues[dice.below(self.queues.len())].clone();
         let call = Call {

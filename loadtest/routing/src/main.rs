@@ -23,7 +23,7 @@ use trunkline_domain::routing::{Input, Output, Router};
 use trunkline_domain::samples::Call;
 use trunkline_domain::vocabulary::Millis;
 
-use crate::floor::{Dice, Logs, Size};
+use crate::floor::{Logs, Rng, Size};
 
 /// The pure core of routing.
 #[derive(Debug, Parser)]
@@ -67,7 +67,7 @@ struct Round {
 struct Cell {
     router: Router,
     logs: Logs,
-    dice: Dice,
+    dice: Rng,
     talks: VecDeque<Call>,
     /// Absent while nothing is measured.
     round: Option<Round>,
@@ -75,7 +75,7 @@ struct Cell {
 
 impl Cell {
     fn new(size: Size, seed: u64) -> Self {
-        let mut dice = Dice(seed);
+        let mut dice = Rng(seed);
         let (router, logs) = Logs::begin(size, &mut dice);
         Self { router, logs, dice, talks: VecDeque::new(), round: None }
     }

@@ -24,7 +24,7 @@ const BETWEEN: usize = 4;
 struct Flood {
     router: Router,
     logs: Logs,
-    dice: Dice,
+    dice: Rng,
     company: CompanyId,
     came: usize,
     turned_away: usize,
@@ -111,7 +111,7 @@ impl Flood {
 fn a_flood_of_one_company_takes_a_bounded_memory_and_nobody_else_waits_for_it() {
     let long = std::env::var("TRUNKLINE_LONG").is_ok_and(|it| it == "1");
     let arrival_count = if long { ARRIVAL_COUNT_LONG } else { ARRIVAL_COUNT };
-    let mut dice = Dice(1);
+    let mut dice = Rng(1);
     let size = Size { agents: 100, waiting: 0, skills: 5, queues: 10, room: 0 };
     let (router, logs) = Logs::begin(size, &mut dice);
     let company = id("cmp_flood");
