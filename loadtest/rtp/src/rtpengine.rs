@@ -25,7 +25,7 @@ pub fn start(program: &Path, phones: &Phones, count: usize) -> Result<Relay, Fai
         .spawn()
         .map_err(|error| Failure::new(format!("{}: {error}", program.display())))?;
     let mut relay = Relay { child, calls: Vec::new() };
-    let door = Door::new(control)?;
+    let door = ControlSocket::new(control)?;
     door.wait()?;
     let [caller, agent] = phones.ports()?;
     for number in 0..count {
@@ -54,11 +54,11 @@ fn port_in(session: &str) -> Result<SocketAddr, Failure> {
 }
 
 /// The control socket.
-struct Door {
+struct ControlSocket {
     socket: UdpSocket,
 }
 
-impl Door {
+impl ControlSocket {
     fn new(control: SocketAddr) -> Result<Self, Failure> {
         let socket = UdpSocket::bind((Ipv4Addr::LOCALHOST, 0))?;
         socket.connect(control)?;
