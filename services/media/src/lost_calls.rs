@@ -3,8 +3,8 @@
 use std::sync::PoisonError;
 
 use tokio::sync::oneshot;
-use trunkline_domain::agent_state::UNCONFIRMED_GRACE;
 use trunkline_domain::facts::SipDialog;
+use trunkline_domain::facts::UNCONFIRMED_GRACE;
 use trunkline_domain::media::{FailoverAction, Input, LiveContact, LostCall, OtherSide, TakenOver};
 use trunkline_domain::vocabulary::{ContactId, Millis, NodeId, Party, Timestamp};
 

@@ -2,7 +2,8 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use trunkline_domain::agent_state::{Action, Reservation, UNCONFIRMED_GRACE};
+use trunkline_domain::agent_state::{Action, Reservation};
+use trunkline_domain::facts::UNCONFIRMED_GRACE;
 use trunkline_domain::facts::{ContactFact, Outcome, ReleaseOutcome, SipDialog};
 use trunkline_domain::kernel::{Engine, Projection};
 use trunkline_domain::media::{

@@ -75,11 +75,6 @@ pub const STEADY_AFTER: Millis = Millis::from_secs(60);
 /// More changes of presence within [`STEADY_AFTER`] are told: no person means that many.
 pub const CHANGE_COUNT_MAX: usize = 6;
 
-/// How long a reservation may stay unconfirmed after its media node lost or renewed its lease. Then it ends as `media_lost`: long
-/// enough for the node to come back and say what became of each contact, or for another to take it over, short enough that agents
-/// are not kept from work.
-pub const UNCONFIRMED_GRACE: Millis = Millis::from_secs(10);
-
 /// The longest an offer may hold an agent.
 pub const RESERVATION_LEN_MAX: Millis = Millis::from_secs(600);
 

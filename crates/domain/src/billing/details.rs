@@ -7,36 +7,24 @@ use super::surcharge::{Surcharges, WHOLE};
 use crate::facts::{BandRule, InvoiceLine, InvoiceLineKind, LineDetails, Price, ServiceCredit};
 use crate::vocabulary::{Currency, Exact, Millis};
 
-impl LineDetails {
-    /// The details of a line that has only a name.
-    pub fn named(subject: &str) -> Self {
-        Self { subject: subject.to_owned(), ..Self::default() }
-    }
-
-    /// The details of a top-up of `top_up_micros` to a minimum.
-    pub(super) fn of_minimum(minimum_micros: i64, top_up_micros: i64) -> Self {
-        Self {
-            minimum_micros,
-            base_micros: minimum_micros.saturating_sub(top_up_micros),
-            ..Self::named("minimum")
-        }
-    }
-
-    /// The details of a line of `price` in `band` (from 0), at `factor` basis points of the band's price.
-    fn of_price(price: &Price, band: usize, factor: i64) -> Self {
-        let steps = steps(price);
-        let edge = |band: usize| steps.get(band).map_or(0, |it| it.above);
-        let details = Self {
-            added_basis_points: i32::try_from(factor - WHOLE).unwrap_or_default(),
-            volume_priced: steps.len() > 1 && price.band_rule == BandRule::Volume,
-            ..Self::named(&price.name)
-        };
-        let (above, up_to) = (edge(band), edge(band + 1));
-        if price.measure.timed() {
-            let activities = price.activities.clone();
-            Self { band_above_ms: Millis(above), band_up_to_ms: Millis(up_to), activities, ..details }
-        } else {
-            Self { band_above_count: above.unsigned_abs(), band_up_to_count: up_to.unsigned_abs(), ..details }
+/// The details of a line of `price` in `band` (from 0), at `factor` basis points of the band's price.
+fn price_details(price: &Price, band: usize, factor: i64) -> LineDetails {
+    let steps = steps(price);
+    let edge = |band: usize| steps.get(band).map_or(0, |it| it.above);
+    let details = LineDetails {
+        added_basis_points: i32::try_from(factor - WHOLE).unwrap_or_default(),
+        volume_priced: steps.len() > 1 && price.band_rule == BandRule::Volume,
+        ..LineDetails::named(&price.name)
+    };
+    let (above, up_to) = (edge(band), edge(band + 1));
+    if price.measure.timed() {
+        let activities = price.activities.clone();
+        LineDetails { band_above_ms: Millis(above), band_up_to_ms: Millis(up_to), activities, ..details }
+    } else {
+        LineDetails {
+            band_above_count: above.unsigned_abs(),
+            band_up_to_count: up_to.unsigned_abs(),
+            ..details
         }
     }
 }
@@ -47,7 +35,7 @@ impl Charged<'_> {
         let named = LineDetails::named(&line.name);
         let of_price = |band: usize| {
             let price = self.tariff.prices.iter().find(|it| it.name == line.name);
-            price.map_or_else(|| named.clone(), |it| LineDetails::of_price(it, band, line.factor))
+            price.map_or_else(|| named.clone(), |it| price_details(it, band, line.factor))
         };
         let count = |number: i64| u32::try_from(number).unwrap_or_default();
         match line.kind {

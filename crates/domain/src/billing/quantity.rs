@@ -214,7 +214,7 @@ fn spread(price: &Price, pieces: &[Piece], short: bool, charges: &mut [Charge]) 
     let mut before = price.after_ms.0.clamp(0, total);
     let most = if price.length_ms_max.0 > 0 { price.length_ms_max.0 } else { i64::MAX };
     let mut open = if short { 0 } else { (total - before).min(most) };
-    let mut billed = price.steps.charge(Millis(open)).0.min(most);
+    let mut billed = super::steps::rounded(&price.steps, Millis(open)).0.min(most);
     for piece in pieces {
         let skipped = if short { 0 } else { piece.own.min(before) };
         before -= skipped;

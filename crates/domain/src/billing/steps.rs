@@ -4,22 +4,20 @@ use super::increments::billed;
 use crate::facts::{Rounding, Seconds, Steps};
 use crate::vocabulary::Millis;
 
-impl Steps {
-    /// `measured` as charged: nothing for nothing, else rounded as the contract says and at least the first increment.
-    pub fn charge(&self, measured: Millis) -> Millis {
-        if measured <= Millis::ZERO {
-            return Millis::ZERO;
-        }
-        let whole = |up: i64| Millis(measured.0.saturating_add(up) / 1_000 * 1_000);
-        let measured = match self.seconds {
-            Seconds::Kept => measured,
-            Seconds::Down => whole(0).max(Millis(1)),
-            Seconds::Up => whole(999),
-        };
-        match self.rounding {
-            Rounding::Up => billed(measured, self.first_ms, self.next_ms),
-            Rounding::Nearest => nearest(measured, self.first_ms, self.next_ms),
-        }
+/// `measured` as charged: nothing for nothing, else rounded as the contract says and at least the first increment.
+pub(super) fn rounded(steps: &Steps, measured: Millis) -> Millis {
+    if measured <= Millis::ZERO {
+        return Millis::ZERO;
+    }
+    let whole = |up: i64| Millis(measured.0.saturating_add(up) / 1_000 * 1_000);
+    let measured = match steps.seconds {
+        Seconds::Kept => measured,
+        Seconds::Down => whole(0).max(Millis(1)),
+        Seconds::Up => whole(999),
+    };
+    match steps.rounding {
+        Rounding::Up => billed(measured, steps.first_ms, steps.next_ms),
+        Rounding::Nearest => nearest(measured, steps.first_ms, steps.next_ms),
     }
 }
 
@@ -41,7 +39,7 @@ mod tests {
         let near = |secs: i64, step: i64| {
             let step = Millis::from_secs(step);
             let steps = Steps { first_ms: step, next_ms: step, rounding: Rounding::Nearest, ..Steps::EXACT };
-            steps.charge(Millis::from_secs(secs)).0 / 1_000
+            rounded(&steps, Millis::from_secs(secs)).0 / 1_000
         };
         let rows = [
             (0, 0, 0),
@@ -67,10 +65,10 @@ mod tests {
         let minute = Millis::from_secs(60);
         let charge = |seconds| {
             let steps = Steps { first_ms: minute, next_ms: minute, seconds, ..Steps::EXACT };
-            steps.charge(Millis(60_400)).0 / 1_000
+            rounded(&steps, Millis(60_400)).0 / 1_000
         };
         assert_eq!([Seconds::Down, Seconds::Up, Seconds::Kept].map(charge), [60, 120, 120]);
         let down = Steps { first_ms: minute, next_ms: minute, seconds: Seconds::Down, ..Steps::EXACT };
-        assert_eq!([0, 400].map(|ms| down.charge(Millis(ms))), [Millis::ZERO, minute]);
+        assert_eq!([0, 400].map(|ms| rounded(&down, Millis(ms))), [Millis::ZERO, minute]);
     }
 }

@@ -6,7 +6,6 @@
 
 mod access;
 mod agent_numbers;
-mod calendar;
 mod check;
 mod describe;
 mod document;
@@ -37,9 +36,9 @@ mod steps_tests;
 mod traffic;
 mod versions;
 
+pub use crate::facts::calendar::{CalendarError, day_start, parse_date};
 pub use access::{AccessChange, AccessRejection};
 pub use agent_numbers::AgentNumbers;
-pub use calendar::{CalendarError, day_start, parse_date};
 pub use check::problems;
 pub use describe::{percent_text, span_text};
 pub use document::{DesiredState, Located, Problem, WantedContract};

@@ -258,3 +258,7 @@ impl LogFact for AgentFact {
         self.contact_id()
     }
 }
+
+/// How long a reservation may stay unconfirmed after its media node lost or renewed its lease. Then it ends as `media_lost`. That is
+/// long enough for the node to return or for another node to take the call over, and keeps the agent from work only briefly.
+pub const UNCONFIRMED_GRACE: Millis = Millis::from_secs(10);

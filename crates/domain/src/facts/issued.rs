@@ -73,6 +73,22 @@ pub struct LineDetails {
     pub service_credit: Option<ServiceCredit>,
 }
 
+impl LineDetails {
+    /// The details of a line that has only a name.
+    pub fn named(subject: &str) -> Self {
+        Self { subject: subject.to_owned(), ..Self::default() }
+    }
+
+    /// The details of a top-up of `top_up_micros` to a minimum.
+    pub fn of_minimum(minimum_micros: i64, top_up_micros: i64) -> Self {
+        Self {
+            minimum_micros,
+            base_micros: minimum_micros.saturating_sub(top_up_micros),
+            ..Self::named("minimum")
+        }
+    }
+}
+
 /// How a credit or bonus for service was computed. Basis points are hundredths of a percent.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct ServiceCredit {

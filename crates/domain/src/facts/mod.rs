@@ -9,6 +9,7 @@ mod declare;
 mod agents;
 mod audit;
 mod billing;
+pub mod calendar;
 mod contacts;
 mod contract;
 mod cost;
@@ -20,6 +21,7 @@ mod pay;
 mod person;
 mod reports;
 mod routing;
+mod saved;
 mod script;
 mod trunk;
 

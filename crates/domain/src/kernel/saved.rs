@@ -160,6 +160,21 @@ impl<T: Saved> Saved for Option<T> {
     }
 }
 
+/// Both sides, of which one is there.
+impl<T: Saved + Clone, E: Saved + Clone> Saved for Result<T, E> {
+    fn save(&self, out: &mut Vec<u8>) {
+        self.clone().ok().save(out);
+        self.clone().err().save(out);
+    }
+    fn restore(input: &mut &[u8]) -> Option<Self> {
+        match (Option::restore(input)?, Option::restore(input)?) {
+            (Some(value), None) => Some(Ok(value)),
+            (None, Some(error)) => Some(Err(error)),
+            _ => None,
+        }
+    }
+}
+
 macro_rules! tuples {
     ($(($($name:ident $place:tt),*))*) => {$(
         impl<$($name: Saved),*> Saved for ($($name,)*) {

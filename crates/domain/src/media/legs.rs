@@ -104,10 +104,6 @@ impl ContactLegs {
     }
 }
 
-crate::saved_choices! {
-    Party { Caller, Agent, System, Outside }
-}
-
 crate::saved_records! {
     ContactLegs {
         caller, caller_leg, answered, agents, number, held_by, visit_count, recording_count, paused, priority, language,

@@ -463,7 +463,6 @@ impl Projection for LiveContacts {
 }
 
 crate::saved_records! {
-    About { channel, reference, subject, link, author }
     LiveContacts { 0 }
     LiveContact {
         cell, company_id, last_sequence, last_event_id, last_at, node_id, traceparent, dialled, flow_id, prompt, visit,

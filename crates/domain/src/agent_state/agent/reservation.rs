@@ -1,9 +1,10 @@
 //! The reservation of an agent for an offer: reserve, accept, hold, release.
 
 use super::{Agent, DecisionContext, NextPresence, Slot, WrapUpDraft};
+use crate::agent_state::FEATURE_LEVEL_NOT_REACHED;
 use crate::agent_state::command::Wish;
 use crate::agent_state::reply::Rejection;
-use crate::agent_state::{FEATURE_LEVEL_NOT_REACHED, UNCONFIRMED_GRACE};
+use crate::facts::UNCONFIRMED_GRACE;
 use crate::facts::{AgentFact, ReleaseOutcome};
 use crate::vocabulary::{Cell, Epoch, NodeId, OfferId, Timestamp};
 

@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use super::Check;
-use crate::directory::calendar::time_zone;
+use crate::facts::calendar::time_zone;
 use crate::vocabulary::{CallbackTerms, Millis, TrunkId};
 
 /// More than these and a phone is called often, not once more.

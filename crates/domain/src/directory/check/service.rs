@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use super::Check;
 use crate::directory::Problem;
-use crate::directory::calendar::{parse_date, time_zone};
+use crate::facts::calendar::{parse_date, time_zone};
 use crate::facts::{Calendar, NotReadyReason, OpenDate, Queue, WrapUpMode};
 use crate::vocabulary::{CalendarId, Cell, Channel, CompanyId, Millis, PRIORITIES};
 

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use super::Check;
-use crate::directory::calendar::{parse_date, time_zone};
+use crate::facts::calendar::{parse_date, time_zone};
 use crate::facts::{Activity, Contract, Credit, Measure, Price, Surcharge, Tariff};
 use crate::vocabulary::{Millis, Money};
 

@@ -17,8 +17,8 @@ macro_rules! ids {
     )*};
 }
 ids!(
-    AgentId, CompanyId, ContactId, DeviceId, EventId, FlowId, LegId, NodeId, OfferId, QueueId, SkillId,
-    TrunkId
+    ItemId, SessionId, AgentId, CompanyId, ContactId, DeviceId, EventId, FlowId, LegId, NodeId, OfferId,
+    QueueId, SkillId, TrunkId
 );
 
 impl Saved for LogName {

@@ -11,4 +11,3 @@ pub(super) mod left;
 pub(super) mod lines;
 pub(super) mod nodes;
 pub(super) mod promises;
-mod saved;

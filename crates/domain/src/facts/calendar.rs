@@ -43,7 +43,10 @@ pub fn day_start(text: &str, zone: &str) -> Result<Timestamp, CalendarError> {
 }
 
 /// The zone of an IANA name.
-pub(super) fn time_zone(name: &str) -> Result<TimeZone, CalendarError> {
+///
+/// # Errors
+/// When there is no such zone.
+pub fn time_zone(name: &str) -> Result<TimeZone, CalendarError> {
     TimeZone::get(name).map_err(|_| CalendarError::TimeZone(name.chars().take(60).collect()))
 }
 

@@ -1,0 +1,40 @@
+//! The form that parts of facts have in snapshots and stores.
+
+use super::{
+    About, Activity, FlowOutReason, InvoiceLine, InvoiceLineKind, LineDetails, QueueMode, ReleaseOutcome,
+    ServiceCredit, UsageUnit, WayOut, WorkSpan,
+};
+use crate::vocabulary::Party;
+
+crate::saved_records! {
+    WayOut { reason, to }
+    About { channel, reference, subject, link, author }
+    WorkSpan { activity, from, to, at_once, place }
+    InvoiceLine {
+        line_id, kind, description, item_count, measured_ms, billed_ms, piece_count, price_micros, price_per_ms,
+        price_per_count, factor_basis_points, amount_micros, corrected_month, vat_category, vat_rate_milli_percent, details
+    }
+    LineDetails {
+        subject, surcharges, added_basis_points, band_above_ms, band_up_to_ms, band_above_count, band_up_to_count,
+        volume_priced, activities, day_count, period_day_count, base_micros, minimum_micros, service_credit
+    }
+    ServiceCredit {
+        measured_basis_points, target_basis_points, point_basis_points, whole_points, limit_basis_points,
+        total_limit_basis_points, applied_billionths
+    }
+}
+
+crate::saved_choices! {
+    QueueMode { Open, Paused, Drained }
+    FlowOutReason {
+        QueueFull, NobodySignedIn, WaitedTooLong, MediaLost, Drained, Overflowed, QueueDrained, NobodyCan, NobodyReady, ExitKey,
+        CallbackPromised, CallbackBegun, CallbackFailed, CalledOff
+    }
+    ReleaseOutcome {
+        Completed, Declined, Unanswered, CallerGone, Rescinded, Expired, Failed, MediaLost, SignedOut, SessionLost
+    }
+    Party { Caller, Agent, System, Outside }
+    UsageUnit { TalkTime, WorkTime, SignedInTime }
+    Activity { Ring, Talk, Hold, Consultation, WrapUp, Outside, Automated, Lost, Idle, Paused }
+    InvoiceLineKind { Time, Pieces, Passed, Flat, Fee, Minimum, Credit, Bonus }
+}
