@@ -1,10 +1,10 @@
 //! The decoded content of the logs, without void records.
 
-use trunkline_domain::facts::{
+use trunkline_model::facts::{
     AgentFact, AuditFact, BillingFact, ContactFact, Delivered, DirectoryFact, LogFact, Meta, Recorded,
     ReportFact, RoutingFact,
 };
-use trunkline_domain::vocabulary::{Cell, LogName, Position};
+use trunkline_model::vocabulary::{Cell, LogName, Position};
 
 /// All records that count, of each log by cell and position.
 #[derive(Debug, Clone, Default)]

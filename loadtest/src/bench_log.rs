@@ -15,7 +15,7 @@ use std::time::{Duration, Instant};
 use bytes::Bytes;
 use hdrhistogram::Histogram;
 use serde::Serialize;
-use trunkline_domain::vocabulary::{Cell, Epoch, LogName};
+use trunkline_model::vocabulary::{Cell, Epoch, LogName};
 use trunkline_rig::machine;
 use trunkline_runtime::event_log::{EmbeddedLog, EmbeddedOptions, LogError, OpenError, Record, SharedLog};
 

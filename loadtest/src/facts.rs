@@ -4,8 +4,8 @@
 use std::collections::BTreeMap;
 use std::path::Path;
 
-use trunkline_domain::facts::{AgentFact, ContactFact, Recorded};
-use trunkline_domain::vocabulary::{Cell, Millis, Party};
+use trunkline_model::facts::{AgentFact, ContactFact, Recorded};
+use trunkline_model::vocabulary::{Cell, Millis, Party};
 use trunkline_proto::convert::WireFact;
 use trunkline_rig::Failure;
 use trunkline_runtime::event_log::settings::log_settings;

@@ -5,7 +5,7 @@
 use std::collections::BTreeMap;
 use std::path::Path;
 
-use trunkline_domain::vocabulary::{Cell, Epoch, LogName};
+use trunkline_model::vocabulary::{Cell, Epoch, LogName};
 use trunkline_rig::Failure;
 use trunkline_runtime::event_log::kafka::{TopicShape, create};
 use trunkline_runtime::event_log::settings::log_settings;

@@ -4,8 +4,8 @@
 //! that it is about, because the caller prints the meta beside it. The texts may change with any version, so no program
 //! may parse them.
 
-use trunkline_domain::facts::AnyFact;
-use trunkline_domain::vocabulary::{Cell, Millis, Timestamp};
+use trunkline_model::facts::AnyFact;
+use trunkline_model::vocabulary::{Cell, Millis, Timestamp};
 
 mod agents;
 mod audit;

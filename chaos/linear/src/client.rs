@@ -19,7 +19,7 @@ use crate::model::{
 const CALL_TIME_MAX: Duration = Duration::from_millis(500);
 /// So often the same command is sent again, at most, by a client that wants to know what became of it.
 const ASKED_COUNT_MAX: u32 = 3;
-/// Reservation requests at one Raft index, by which tokens are made: see `trunkline_domain::agent_state::token`.
+/// Reservation requests at one Raft index, by which tokens are made: see `trunkline_agent_state_rules::token`.
 const TOKENS_AT_INDEX: u64 = 1024;
 /// How long leases are asked for, in ms: the longest there is.
 pub const TTL_MS: i64 = 300_000;

@@ -2,14 +2,14 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use trunkline_agent_state_rules::{Action, Command, CommandResult, Machine, OutboxKey, Reply, State};
 use trunkline_chaos::History;
-use trunkline_domain::agent_state::{Action, Command, CommandResult, Machine, OutboxKey, Reply, State};
-use trunkline_domain::facts::{AgentFact, ContactFact, DirectoryFact, LogFact, Outcome, RoutingFact};
-use trunkline_domain::kernel::StateHash;
-use trunkline_domain::routing::Router;
-use trunkline_domain::vocabulary::{
+use trunkline_model::facts::{AgentFact, ContactFact, DirectoryFact, LogFact, Outcome, RoutingFact};
+use trunkline_model::kernel::StateHash;
+use trunkline_model::vocabulary::{
     AgentId, CalledFirst, Cell, CommandId, ContactEndCause, ContactId, Epoch, Millis, Position, Timestamp,
 };
+use trunkline_routing_rules::Router;
 use trunkline_runtime::event_log::Verdict as Fence;
 
 use crate::bug::Bug;

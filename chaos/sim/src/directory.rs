@@ -2,11 +2,11 @@
 
 use std::collections::BTreeMap;
 
-use trunkline_domain::agent_state::{Action, QueuePolicy, Roster};
-use trunkline_domain::facts::{Agent, DirectoryFact, Flow, Outcome, Queue};
-use trunkline_domain::kernel::Projection;
-use trunkline_domain::samples::{self, id, phone, record};
-use trunkline_domain::vocabulary::{
+use trunkline_agent_state_rules::{Action, QueuePolicy, Roster};
+use trunkline_model::facts::{Agent, DirectoryFact, Flow, Outcome, Queue};
+use trunkline_model::kernel::Projection;
+use trunkline_model::samples::{self, id, phone, record};
+use trunkline_model::vocabulary::{
     Ageing, AgentId, Announcement, CallbackTerms, CalledFirst, CallingHours, Cell, Channel, ChannelRule,
     Channels, Destination, Exit, ExitCause, Key, Millis, OutsideNumber, QueuePlan, Ring, Step, Unserved,
     VoicemailTerms,
@@ -151,8 +151,8 @@ pub(crate) fn definitions(agents: &[(AgentId, Cell)], rings: [Ring; 2]) -> Outco
 }
 
 /// The same, as a media node has it at hand.
-pub(crate) fn folded(defined: &Outcome<DirectoryFact>) -> trunkline_domain::directory::Directory {
-    let mut directory = trunkline_domain::directory::Directory::default();
+pub(crate) fn folded(defined: &Outcome<DirectoryFact>) -> trunkline_directory_rules::Directory {
+    let mut directory = trunkline_directory_rules::Directory::default();
     defined.facts.iter().for_each(|fact| directory.fold(fact));
     directory
 }

@@ -5,7 +5,7 @@
 
 use std::collections::BTreeMap;
 
-use trunkline_domain::vocabulary::{Cell, LogName, Position};
+use trunkline_model::vocabulary::{Cell, LogName, Position};
 
 use crate::message::StoredRecord;
 

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use trunkline_domain::vocabulary::Timestamp;
+use trunkline_model::vocabulary::Timestamp;
 
 /// The instant every simulation begins at, so that nothing depends on the calendar.
 pub(crate) const BEGINNING: Timestamp = Timestamp(1_750_000_000_000);

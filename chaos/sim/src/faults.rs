@@ -1,6 +1,6 @@
 //! The faults, the times at which they strike, and their repair.
 
-use trunkline_domain::vocabulary::{LogName, Millis, Timestamp};
+use trunkline_model::vocabulary::{LogName, Millis, Timestamp};
 
 use crate::bug::Bug;
 use crate::clients::routed::{Node, Partition};

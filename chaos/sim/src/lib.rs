@@ -1,7 +1,7 @@
 //! A seeded simulation of agent-state: one thread, virtual time, and every kind of fault.
 //!
-//! Real parts: the machine (`trunkline_domain::agent_state`), its rule about clocks, the fence rules of the event log
-//! (`trunkline_runtime::event_log::FenceState`), the timesheet (`trunkline_domain::reporting`), and the promises over
+//! Real parts: the machine (`trunkline_agent_state_rules`), its rule about clocks, the fence rules of the event log
+//! (`trunkline_runtime::event_log::FenceState`), the timesheet (`trunkline_reporting_rules`), and the promises over
 //! the agents log (`trunkline_chaos`). Modelled parts: the consensus, the disks, the network, the log, and all clients.
 //! Absent: threads, sockets, files, and every clock except the one in `agenda`.
 //!
@@ -40,7 +40,7 @@ pub use bug::Bug;
 pub use checker::Violation;
 pub use tally::Tally;
 
-use trunkline_domain::vocabulary::Millis;
+use trunkline_model::vocabulary::Millis;
 
 use crate::world::World;
 

@@ -4,12 +4,12 @@ use std::collections::BTreeSet;
 use std::fmt;
 use std::rc::Rc;
 
-use trunkline_domain::agent_state::{Action, Reply};
-use trunkline_domain::facts::{AgentFact, ContactFact, LogFact, Outcome, RoutingFact};
-use trunkline_domain::routing::{OfferCommand, TurnAwayCommand};
-use trunkline_domain::vocabulary::{
+use trunkline_agent_state_rules::{Action, Reply};
+use trunkline_model::facts::{AgentFact, ContactFact, LogFact, Outcome, RoutingFact};
+use trunkline_model::vocabulary::{
     AgentId, Cell, CommandId, ContactId, Epoch, LogName, OfferId, Position, Timestamp,
 };
+use trunkline_routing_rules::{OfferCommand, TurnAwayCommand};
 use trunkline_runtime::event_log::Record;
 
 use crate::voter::disk::{Entry, Snapshot};

@@ -1,6 +1,6 @@
 //! The phases of a run: when each begins, and the checks at the end.
 
-use trunkline_domain::vocabulary::Millis;
+use trunkline_model::vocabulary::Millis;
 
 use crate::checker::Violation;
 use crate::clients::routed::{Node, Partition};

@@ -2,7 +2,7 @@
 
 use std::fmt;
 
-use trunkline_domain::vocabulary::Timestamp;
+use trunkline_model::vocabulary::Timestamp;
 
 use crate::event_queue::BEGINNING;
 

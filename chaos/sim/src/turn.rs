@@ -3,10 +3,10 @@
 use std::collections::BTreeSet;
 use std::rc::Rc;
 
-use trunkline_domain::agent_state::{Action, Reply, State};
-use trunkline_domain::directory::Directory;
-use trunkline_domain::facts::{DirectoryFact, Outcome};
-use trunkline_domain::vocabulary::{AgentId, Cell, CommandId, ContactId, Epoch, NodeId, Timestamp};
+use trunkline_agent_state_rules::{Action, Reply, State};
+use trunkline_directory_rules::Directory;
+use trunkline_model::facts::{DirectoryFact, Outcome};
+use trunkline_model::vocabulary::{AgentId, Cell, CommandId, ContactId, Epoch, NodeId, Timestamp};
 
 use crate::bug::Bug;
 use crate::event_log::EventLog;

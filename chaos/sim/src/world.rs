@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
 
-use trunkline_domain::vocabulary::{AgentId, Cell, LogName, Millis, NodeId, Timestamp};
+use trunkline_model::vocabulary::{AgentId, Cell, LogName, Millis, NodeId, Timestamp};
 use trunkline_runtime::event_log::Verdict as Fence;
 
 use crate::actors::Actors;

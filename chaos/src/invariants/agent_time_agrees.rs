@@ -9,13 +9,13 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use trunkline_domain::billing::{Engagements, Work};
-use trunkline_domain::facts::{
+use trunkline_billing_rules::{Engagements, Work};
+use trunkline_model::facts::{
     Activity, AgentFact, BillingFact, ContactFact, Recorded, ReleaseOutcome, WorkSpan,
 };
-use trunkline_domain::kernel::Projection;
-use trunkline_domain::reporting::{self, Agents, Figures, Reporting, Scope, stays};
-use trunkline_domain::vocabulary::{AgentId, ContactId, EventId, Millis, OfferId, Timestamp};
+use trunkline_model::kernel::Projection;
+use trunkline_model::vocabulary::{AgentId, ContactId, EventId, Millis, OfferId, Timestamp};
+use trunkline_reporting_rules::{self as reporting, Agents, Figures, Reporting, Scope, stays};
 
 use super::{Invariant, Violation};
 use crate::history::History;

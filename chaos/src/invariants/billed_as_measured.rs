@@ -8,10 +8,10 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use trunkline_domain::billing::{Engagements, Item, Ledger, Talks, Terms, Work, billed, rate};
-use trunkline_domain::facts::{BillingFact, ContactFact, LogFact, Recorded};
-use trunkline_domain::kernel::Projection;
-use trunkline_domain::vocabulary::{
+use trunkline_billing_rules::{Engagements, Item, Ledger, Talks, Terms, Work, billed, rate};
+use trunkline_model::facts::{BillingFact, ContactFact, LogFact, Recorded};
+use trunkline_model::kernel::Projection;
+use trunkline_model::vocabulary::{
     Cell, Channel, ContactId, EventId, ItemId, LogName, Millis, Position, Timestamp,
 };
 

@@ -4,8 +4,8 @@
 
 use std::collections::BTreeMap;
 
-use trunkline_domain::facts::{ContactFact, LogFact};
-use trunkline_domain::vocabulary::ContactId;
+use trunkline_model::facts::{ContactFact, LogFact};
+use trunkline_model::vocabulary::ContactId;
 
 use super::{Invariant, Violation};
 use crate::history::History;

@@ -5,10 +5,10 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use trunkline_domain::billing::{Item, Ledger, Month, Terms, invoiced_items, running_invoice};
-use trunkline_domain::facts::{PricedPer, Recorded};
-use trunkline_domain::kernel::Projection;
-use trunkline_domain::vocabulary::{CompanyId, Exact, Millis};
+use trunkline_billing_rules::{Item, Ledger, Month, Terms, invoiced_items, running_invoice};
+use trunkline_model::facts::{PricedPer, Recorded};
+use trunkline_model::kernel::Projection;
+use trunkline_model::vocabulary::{CompanyId, Exact, Millis};
 
 use super::{Invariant, Violation};
 use crate::history::History;

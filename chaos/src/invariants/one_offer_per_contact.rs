@@ -7,8 +7,8 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use trunkline_domain::facts::{AgentFact, ContactFact, RoutingFact};
-use trunkline_domain::vocabulary::{AgentId, ContactId, OfferId};
+use trunkline_model::facts::{AgentFact, ContactFact, RoutingFact};
+use trunkline_model::vocabulary::{AgentId, ContactId, OfferId};
 
 use super::{Invariant, Violation};
 use crate::history::History;

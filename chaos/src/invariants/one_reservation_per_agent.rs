@@ -5,8 +5,8 @@
 
 use std::collections::BTreeMap;
 
-use trunkline_domain::facts::AgentFact;
-use trunkline_domain::vocabulary::Channel;
+use trunkline_model::facts::AgentFact;
+use trunkline_model::vocabulary::Channel;
 
 use super::{Invariant, Violation};
 use crate::history::History;

@@ -5,8 +5,8 @@
 
 use std::collections::BTreeMap;
 
-use trunkline_domain::facts::{ContactFact, FlowOutReason, RoutingFact};
-use trunkline_domain::vocabulary::{CapacityLimit, ContactId, Timestamp};
+use trunkline_model::facts::{ContactFact, FlowOutReason, RoutingFact};
+use trunkline_model::vocabulary::{CapacityLimit, ContactId, Timestamp};
 
 use super::{Invariant, Violation};
 use crate::history::History;

@@ -6,8 +6,8 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use trunkline_domain::facts::{ContactFact, DirectoryFact, FlowOutReason};
-use trunkline_domain::vocabulary::{CallbackTerms, ContactEndCause, ContactId, Party, QueueId, Timestamp};
+use trunkline_model::facts::{ContactFact, DirectoryFact, FlowOutReason};
+use trunkline_model::vocabulary::{CallbackTerms, ContactEndCause, ContactId, Party, QueueId, Timestamp};
 
 use super::{Invariant, Violation};
 use crate::history::{History, LocatedFact};

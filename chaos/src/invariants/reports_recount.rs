@@ -8,10 +8,10 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use trunkline_domain::facts::{ContactFact, Recorded};
-use trunkline_domain::kernel::Projection;
-use trunkline_domain::reporting::{Reporting, VisitCounts};
-use trunkline_domain::vocabulary::{CompanyId, ContactEndCause, ContactId, QueueId, Timestamp};
+use trunkline_model::facts::{ContactFact, Recorded};
+use trunkline_model::kernel::Projection;
+use trunkline_model::vocabulary::{CompanyId, ContactEndCause, ContactId, QueueId, Timestamp};
+use trunkline_reporting_rules::{Reporting, VisitCounts};
 
 use super::{Invariant, Violation};
 use crate::history::History;

@@ -6,8 +6,8 @@
 
 use std::collections::BTreeMap;
 
-use trunkline_domain::facts::AgentFact;
-use trunkline_domain::vocabulary::{Cell, OfferId, Timestamp};
+use trunkline_model::facts::AgentFact;
+use trunkline_model::vocabulary::{Cell, OfferId, Timestamp};
 
 use super::{Invariant, Violation};
 use crate::history::History;

@@ -8,14 +8,14 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use trunkline_domain::billing::{Ledger, Month, Terms, contacts_invoiced};
-use trunkline_domain::contact::{ContactHistory, QueueOutcome};
-use trunkline_domain::facts::{
+use trunkline_billing_rules::{Ledger, Month, Terms, contacts_invoiced};
+use trunkline_model::contact::{ContactHistory, QueueOutcome};
+use trunkline_model::facts::{
     Activity, BillingFact, ContactFact, Contract, FlowOutReason, Measure, Price, PricedPer, UsageUnit,
 };
-use trunkline_domain::kernel::Projection;
-use trunkline_domain::reporting::{Figures, HandlingIndex, Reporting, Scope, stays};
-use trunkline_domain::vocabulary::{CompanyId, ContactId, OfferId, Timestamp};
+use trunkline_model::kernel::Projection;
+use trunkline_model::vocabulary::{CompanyId, ContactId, OfferId, Timestamp};
+use trunkline_reporting_rules::{Figures, HandlingIndex, Reporting, Scope, stays};
 
 use super::{Invariant, Violation};
 use crate::history::History;

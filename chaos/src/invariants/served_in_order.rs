@@ -17,10 +17,10 @@
 
 use std::collections::BTreeMap;
 
-use trunkline_domain::facts::{
+use trunkline_model::facts::{
     AgentFact, Delivered, DirectoryFact, OfferEnd, OfferFailure, Recorded, RoutingFact,
 };
-use trunkline_domain::vocabulary::{
+use trunkline_model::vocabulary::{
     AgentId, Cell, Clause, ContactId, LogName, Millis, NodeId, OfferId, QueueId, QueuePlan, Timestamp,
 };
 

@@ -4,8 +4,8 @@
 
 use std::collections::BTreeMap;
 
-use trunkline_domain::facts::{Delivered, LogFact};
-use trunkline_domain::vocabulary::{Cell, Epoch, Position};
+use trunkline_model::facts::{Delivered, LogFact};
+use trunkline_model::vocabulary::{Cell, Epoch, Position};
 
 use super::{Invariant, Violation};
 use crate::history::{History, RecordLocation};

@@ -4,8 +4,8 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use trunkline_domain::facts::{Delivered, LogFact};
-use trunkline_domain::vocabulary::Cell;
+use trunkline_model::facts::{Delivered, LogFact};
+use trunkline_model::vocabulary::Cell;
 
 use super::{Invariant, Violation};
 use crate::history::{History, facts};

@@ -4,8 +4,8 @@
 
 use std::collections::BTreeMap;
 
-use trunkline_domain::facts::ContactFact;
-use trunkline_domain::vocabulary::{ContactEndCause, ContactId};
+use trunkline_model::facts::ContactFact;
+use trunkline_model::vocabulary::{ContactEndCause, ContactId};
 
 use super::{Invariant, Violation};
 use crate::history::History;

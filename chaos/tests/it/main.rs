@@ -4,5 +4,8 @@
 mod pen;
 
 mod architecture;
+mod handed_on;
 mod planted;
+mod priced_as_modelled;
 mod stories;
+mod work_seconds;

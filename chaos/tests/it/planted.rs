@@ -6,12 +6,12 @@ use crate::pen;
 use pen::*;
 use trunkline_chaos::invariants::contacts_end_once::live;
 use trunkline_chaos::{History, INVARIANTS, check_all};
-use trunkline_domain::facts::{
+use trunkline_model::facts::{
     AgentFact, BillingFact, CallFailure, ContactFact, DefinitionKind, DequeueReason, DirectoryFact,
     FlowOutReason, ReleaseOutcome, UsageUnit,
 };
-use trunkline_domain::samples::signed_out;
-use trunkline_domain::vocabulary::{ContactEndCause, Currency, Epoch, EventId, Millis, Position, Ring};
+use trunkline_model::samples::signed_out;
+use trunkline_model::vocabulary::{ContactEndCause, Currency, Epoch, EventId, Millis, Position, Ring};
 
 /// Two agents; contact 1 is missed by agent 1 and answered by agent 2, contact 2 waits behind it, contact 3 leaves,
 /// contact 4 is live.

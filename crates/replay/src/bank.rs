@@ -8,7 +8,7 @@
 //! priority, how long was talked, and the patience of those who gave up. A call of priority 2 is queued as if it had come
 //! 90 s earlier, which was the discipline there. When agents were there is inferred, see [`crate::log`].
 
-use trunkline_domain::vocabulary::{Millis, Timestamp};
+use trunkline_model::vocabulary::{Millis, Timestamp};
 
 use crate::datetime::date;
 use crate::fault::Place;

@@ -3,8 +3,8 @@
 //! A caller who gave up would have waited longer, no log tells how much: it counts as long as it waited (Kaplan and Meier
 //! 1958, over the wait as a part of what was told).
 
-use trunkline_domain::routing::ExpectedWait;
-use trunkline_domain::vocabulary::Millis;
+use trunkline_model::vocabulary::Millis;
+use trunkline_routing_rules::ExpectedWait;
 
 use crate::day::End;
 use crate::patience::Patience;

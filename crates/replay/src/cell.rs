@@ -2,16 +2,16 @@
 
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
-use trunkline_domain::facts::{
+use trunkline_model::facts::{
     self, AgentFact, ContactFact, DirectoryFact, LogFact, Meta, Outcome, Recorded, ReleaseOutcome, WrapUpMode,
 };
-use trunkline_domain::kernel::Engine;
-use trunkline_domain::routing::{ExpectedWait, Input, Output, ReservationRequest, Router};
-use trunkline_domain::vocabulary::{
+use trunkline_model::kernel::Engine;
+use trunkline_model::vocabulary::{
     self, AgentId, Channel, Clause, CompanyId, ContactEndCause, ContactId, DeviceId, Epoch, EventId, IdError,
     LegId, Millis, NodeId, OfferId, Party, Position, QueueId, QueuePlan, SessionId, SkillId, SkillLevel,
     Timestamp,
 };
+use trunkline_routing_rules::{ExpectedWait, Input, Output, ReservationRequest, Router};
 
 use crate::day::{Call, Day};
 

@@ -3,7 +3,7 @@
 use jiff::SignedDuration;
 use jiff::civil::{Date, DateTime, Time};
 use jiff::tz::{Offset, TimeZone};
-use trunkline_domain::vocabulary::Timestamp;
+use trunkline_model::vocabulary::Timestamp;
 
 use crate::notation::{DateOrder, Notation};
 use crate::values::{RowError, billionths, whole};

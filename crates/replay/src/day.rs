@@ -3,8 +3,8 @@
 use std::cmp::Reverse;
 use std::collections::BinaryHeap;
 
-use trunkline_domain::routing::ExpectedWait;
-use trunkline_domain::vocabulary::{Millis, QueuePlan, Timestamp};
+use trunkline_model::vocabulary::{Millis, QueuePlan, Timestamp};
+use trunkline_routing_rules::ExpectedWait;
 
 use crate::cell::{AnsweredCall, Cell};
 

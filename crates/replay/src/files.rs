@@ -4,7 +4,7 @@ use std::collections::HashMap;
 use std::hash::{DefaultHasher, Hash, Hasher};
 use std::sync::Arc;
 
-use trunkline_domain::vocabulary::Timestamp;
+use trunkline_model::vocabulary::Timestamp;
 
 use crate::fault::{Fault, Place, Unread};
 use crate::log::Source;

@@ -1,6 +1,6 @@
 //! What a day came to: for each class and interval, the counts and sums that service levels are made of.
 
-use trunkline_domain::vocabulary::Millis;
+use trunkline_model::vocabulary::Millis;
 
 use crate::day::{Call, End};
 

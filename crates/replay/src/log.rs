@@ -15,7 +15,7 @@
 use std::collections::btree_map::Entry;
 use std::collections::{BTreeMap, BTreeSet};
 
-use trunkline_domain::vocabulary::{Millis, QueuePlan, Timestamp};
+use trunkline_model::vocabulary::{Millis, QueuePlan, Timestamp};
 
 use crate::agents::{Agents, agents};
 use crate::day::{Call, Day, End, Queue, Shift};

@@ -4,7 +4,7 @@
 //! then. Callers who were answered count among those who waited, and then no more. A mean of the times of those who gave up would
 //! be too short by far: the patient are answered.
 
-use trunkline_domain::vocabulary::Millis;
+use trunkline_model::vocabulary::Millis;
 
 use crate::chance::Rng;
 

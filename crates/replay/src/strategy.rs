@@ -1,7 +1,7 @@
 //! Another way to serve the same day.
 
 use serde::Deserialize;
-use trunkline_domain::vocabulary::{Millis, Preset, SelectionStrategy, Step};
+use trunkline_model::vocabulary::{Millis, Preset, SelectionStrategy, Step};
 
 use crate::day::{Agent, Day, Shift};
 use crate::log::Log;

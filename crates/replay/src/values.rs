@@ -1,6 +1,6 @@
 //! Numbers and durations as programs and spreadsheets write them. An ambiguous value is refused with both readings.
 
-use trunkline_domain::vocabulary::Millis;
+use trunkline_model::vocabulary::Millis;
 
 use crate::notation::Notation;
 

@@ -9,8 +9,8 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Mutex, PoisonError};
 
 use bytes::Bytes;
-use trunkline_domain::facts::{Delivered, Outcome};
-use trunkline_domain::vocabulary::{Cell, Epoch, Position};
+use trunkline_model::facts::{Delivered, Outcome};
+use trunkline_model::vocabulary::{Cell, Epoch, Position};
 use trunkline_proto::convert::WireFact;
 
 use crate::error_chain;

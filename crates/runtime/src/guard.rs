@@ -23,8 +23,8 @@ use prost::Message;
 use tonic::Status;
 use tonic::service::Routes;
 use tonic::transport::server::TcpConnectInfo;
-use trunkline_domain::directory::{Grant, Permission};
-use trunkline_domain::vocabulary::LogName;
+use trunkline_directory_rules::{Grant, Permission};
+use trunkline_model::vocabulary::LogName;
 
 use crate::clock::Clock;
 use crate::grpc::{self, RejectionKind, status_of};
@@ -371,9 +371,9 @@ struct Http {
 #[cfg(test)]
 mod tests {
     use sha2::{Digest, Sha256};
-    use trunkline_domain::facts::{ApiKey, DirectoryFact, Role};
-    use trunkline_domain::samples;
-    use trunkline_domain::vocabulary::{CompanyId, Millis, Timestamp};
+    use trunkline_model::facts::{ApiKey, DirectoryFact, Role};
+    use trunkline_model::samples;
+    use trunkline_model::vocabulary::{CompanyId, Millis, Timestamp};
 
     use super::*;
     use crate::session_token::{PassKind, SessionToken};

@@ -2,7 +2,7 @@
 
 use std::sync::{Arc, Mutex, PoisonError};
 
-use trunkline_domain::vocabulary::{
+use trunkline_model::vocabulary::{
     CommandId, ContactId, DisputeId, EventId, IdError, InvoiceId, LegId, NodeId, OfferId, SessionId,
     Timestamp,
 };
@@ -158,7 +158,7 @@ pub fn time_of(name: &str) -> Option<Timestamp> {
 
 #[cfg(test)]
 mod tests {
-    use trunkline_domain::vocabulary::Millis;
+    use trunkline_model::vocabulary::Millis;
 
     use super::*;
 

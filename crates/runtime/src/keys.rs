@@ -6,10 +6,10 @@ use std::sync::Arc;
 use http::HeaderMap;
 use http::header::AUTHORIZATION;
 use sha2::{Digest, Sha256};
-use trunkline_domain::directory::{AgentNumbers, Directory, Grant};
-use trunkline_domain::facts::{DirectoryFact, Person, Recorded, Role};
-use trunkline_domain::kernel::{Decider, Projection};
-use trunkline_domain::vocabulary::{CompanyId, Millis, Timestamp};
+use trunkline_directory_rules::{AgentNumbers, Directory, Grant};
+use trunkline_model::facts::{DirectoryFact, Person, Recorded, Role};
+use trunkline_model::kernel::{Decider, Projection};
+use trunkline_model::vocabulary::{CompanyId, Millis, Timestamp};
 
 use crate::host::sources::Input;
 use crate::session_token::{PassKind, SessionToken, SessionTokens};

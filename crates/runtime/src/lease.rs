@@ -12,7 +12,7 @@ use std::time::Duration;
 use tokio::sync::watch;
 use tonic::metadata::MetadataValue;
 use tonic::{Code, Status};
-use trunkline_domain::vocabulary::{Epoch, Millis, NodeId, Timestamp};
+use trunkline_model::vocabulary::{Epoch, Millis, NodeId, Timestamp};
 use trunkline_proto::agent_state::v1::{AcquireLeaseRequest, ReleaseLeaseRequest, RenewLeaseRequest};
 
 use crate::agent_state_client::{AgentStateClient, CALL_TIME_MAX};

@@ -37,8 +37,8 @@ pub fn matches(hash: &str, password: &str) -> bool {
 
 #[cfg(test)]
 mod tests {
-    use trunkline_domain::facts::Role;
-    use trunkline_domain::samples;
+    use trunkline_model::facts::Role;
+    use trunkline_model::samples;
 
     use super::*;
 

@@ -4,7 +4,7 @@ use std::fs;
 use std::io::Write;
 use std::path::{Path, PathBuf};
 
-use trunkline_domain::vocabulary::{IdError, NodeId};
+use trunkline_model::vocabulary::{IdError, NodeId};
 
 use crate::clock::Clock;
 use crate::event_log::SharedLog;

@@ -6,8 +6,8 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use ring::hmac;
-use trunkline_domain::facts::DirectoryFact;
-use trunkline_domain::vocabulary::{Millis, Timestamp};
+use trunkline_model::facts::DirectoryFact;
+use trunkline_model::vocabulary::{Millis, Timestamp};
 
 /// How every pass begins.
 const PREFIX: &str = "pass-";

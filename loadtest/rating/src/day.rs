@@ -6,9 +6,9 @@ use std::time::{Duration, Instant};
 
 use serde_json::json;
 use trunkline_billing::alone::price_all;
-use trunkline_domain::facts::{ContactFact, DirectoryFact, Outcome};
-use trunkline_domain::samples::{FactRecorder, revision};
-use trunkline_domain::vocabulary::{Cell, ContactEndCause, Epoch};
+use trunkline_model::facts::{ContactFact, DirectoryFact, Outcome};
+use trunkline_model::samples::{FactRecorder, revision};
+use trunkline_model::vocabulary::{Cell, ContactEndCause, Epoch};
 use trunkline_proto::convert::WireFact;
 use trunkline_runtime::clock::Clock;
 use trunkline_runtime::event_log::{EmbeddedLog, EmbeddedOptions, SharedLog};

@@ -5,14 +5,14 @@ use std::path::Path;
 use std::time::Instant;
 
 use serde_json::json;
-use trunkline_domain::billing::{Billable, Month, Talks, Terms, Usage, UsageKind, Work, bill, rate};
-use trunkline_domain::facts::{
+use trunkline_billing_rules::{Billable, Month, Talks, Terms, Usage, UsageKind, Work, bill, rate};
+use trunkline_model::facts::{
     Activity, Band, ContactFact, Contract, DirectoryFact, Measure, Minimum, MinimumPeriod, Price, Steps,
     Surcharge, SurchargeHours, Tariff, WorkSpan,
 };
-use trunkline_domain::kernel::Projection;
-use trunkline_domain::samples::{self, Call, FactRecorder, euros, revision};
-use trunkline_domain::vocabulary::{ContactEndCause, Millis, Timestamp};
+use trunkline_model::kernel::Projection;
+use trunkline_model::samples::{self, Call, FactRecorder, euros, revision};
+use trunkline_model::vocabulary::{ContactEndCause, Millis, Timestamp};
 
 use crate::{Failure, per_second, tell};
 

@@ -3,9 +3,9 @@
 use std::path::Path;
 
 use serde_json::json;
-use trunkline_domain::facts::{AgentFact, ContactFact, LogFact, Outcome, Recorded, ReleaseOutcome};
-use trunkline_domain::samples::{self, Call, FactRecorder, id, signed_in};
-use trunkline_domain::vocabulary::{Cell, ContactEndCause, Epoch, Millis, Timestamp};
+use trunkline_model::facts::{AgentFact, ContactFact, LogFact, Outcome, Recorded, ReleaseOutcome};
+use trunkline_model::samples::{self, Call, FactRecorder, id, signed_in};
+use trunkline_model::vocabulary::{Cell, ContactEndCause, Epoch, Millis, Timestamp};
 use trunkline_proto::convert::WireFact;
 use trunkline_runtime::clock::Clock;
 use trunkline_runtime::event_log::SharedLog;

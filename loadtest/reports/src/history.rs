@@ -1,12 +1,12 @@
 //! A made-up history: contacts of five companies over sixty days, busier by day than by night.
 
-use trunkline_domain::contact::{
+use trunkline_model::contact::{
     AgentRole, AgentSegment, ContactHistory, QueueEntry, QueueExit, QueueOutcome, QueueSegment,
 };
-use trunkline_domain::facts::FlowOutReason;
-use trunkline_domain::reporting::{ContactEnd, ContactRecord};
-use trunkline_domain::samples::id;
-use trunkline_domain::vocabulary::{Channel, ContactEndCause, Millis, Party, PhoneNumber, Timestamp};
+use trunkline_model::facts::FlowOutReason;
+use trunkline_model::samples::id;
+use trunkline_model::vocabulary::{Channel, ContactEndCause, Millis, Party, PhoneNumber, Timestamp};
+use trunkline_reporting_rules::{ContactEnd, ContactRecord};
 
 /// Companies, days, queues of a company and agents of a company.
 pub const COMPANIES: u64 = 5;
@@ -71,7 +71,7 @@ fn contact(n: u64, count: u64, dice: &mut Rng) -> ContactRecord {
     ContactRecord {
         contact_id: id(&format!("ctc_{n:026}")),
         sequence: 9,
-        company_id: Some(trunkline_domain::vocabulary::CompanyId::clone(&company_id)),
+        company_id: Some(trunkline_model::vocabulary::CompanyId::clone(&company_id)),
         caller: PhoneNumber::parse(&format!("+4930{:08}", dice.below(100_000_000))).ok(),
         dialled: PhoneNumber::parse("+49305550100").ok(),
         sip_call_id: format!("{n}@example.net"),

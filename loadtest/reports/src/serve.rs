@@ -7,9 +7,9 @@ use std::process::{Child, Command, Stdio};
 use std::sync::Arc;
 use std::time::Instant;
 
-use trunkline_domain::facts::{DirectoryFact, Outcome, Queue};
-use trunkline_domain::samples::{self, FactRecorder, id, revision};
-use trunkline_domain::vocabulary::{Cell, Epoch};
+use trunkline_model::facts::{DirectoryFact, Outcome, Queue};
+use trunkline_model::samples::{self, FactRecorder, id, revision};
+use trunkline_model::vocabulary::{Cell, Epoch};
 use trunkline_reporting::ReportingConfig;
 use trunkline_runtime::clock::Clock;
 use trunkline_runtime::event_log::{EmbeddedLog, EmbeddedOptions, SharedLog};

@@ -5,16 +5,14 @@
 #[cfg(test)]
 mod flood;
 
-use trunkline_domain::facts::{
-    Agent, AgentFact, ContactFact, DirectoryFact, Operator, Queue, ReleaseOutcome,
-};
-use trunkline_domain::kernel::Engine;
-use trunkline_domain::routing::{Input, Router};
-use trunkline_domain::samples::{self, Call, id, leased, record, registered, revision, signed_in};
-use trunkline_domain::vocabulary::{
+use trunkline_model::facts::{Agent, AgentFact, ContactFact, DirectoryFact, Operator, Queue, ReleaseOutcome};
+use trunkline_model::kernel::Engine;
+use trunkline_model::samples::{self, Call, id, leased, record, registered, revision, signed_in};
+use trunkline_model::vocabulary::{
     AgentId, Cell, Clause, ContactEndCause, ContactId, Epoch, Millis, OfferId, Position, QueueId, SkillId,
     SkillLevel, Timestamp,
 };
+use trunkline_routing_rules::{Input, Router};
 
 /// How large a cell is.
 #[derive(Debug, Clone, Copy)]

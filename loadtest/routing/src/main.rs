@@ -18,10 +18,10 @@ use std::time::{Duration, Instant};
 use clap::Parser;
 use hdrhistogram::Histogram;
 use serde_json::{Value, json};
-use trunkline_domain::kernel::Engine;
-use trunkline_domain::routing::{Input, Output, Router};
-use trunkline_domain::samples::Call;
-use trunkline_domain::vocabulary::Millis;
+use trunkline_model::kernel::Engine;
+use trunkline_model::samples::Call;
+use trunkline_model::vocabulary::Millis;
+use trunkline_routing_rules::{Input, Output, Router};
 
 use crate::floor::{Logs, Rng, Size};
 

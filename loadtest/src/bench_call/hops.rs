@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use hdrhistogram::Histogram;
 use serde::Serialize;
-use trunkline_domain::facts::{AgentFact, ContactFact, RoutingFact};
+use trunkline_model::facts::{AgentFact, ContactFact, RoutingFact};
 
 use super::phones::RingRecord;
 use super::records::Records;
@@ -162,8 +162,8 @@ pub(super) fn spread(times: impl Iterator<Item = i64>) -> Spread {
 
 #[cfg(test)]
 mod tests {
-    use trunkline_domain::samples::{Call, call, id};
-    use trunkline_domain::vocabulary::{Party, Timestamp};
+    use trunkline_model::samples::{Call, call, id};
+    use trunkline_model::vocabulary::{Party, Timestamp};
 
     use super::super::records::TimedFact;
     use super::*;

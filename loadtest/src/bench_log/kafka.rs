@@ -14,7 +14,7 @@ use rdkafka::admin::{AdminClient, AdminOptions};
 use rdkafka::client::DefaultClientContext;
 use rdkafka::error::KafkaError;
 use rdkafka::producer::{FutureProducer, FutureRecord};
-use trunkline_domain::vocabulary::{Epoch, LogName};
+use trunkline_model::vocabulary::{Epoch, LogName};
 use trunkline_rig::machine;
 use trunkline_runtime::event_log::kafka::{TopicShape, create};
 use trunkline_runtime::event_log::{KafkaLog, KafkaOptions, SharedLog};

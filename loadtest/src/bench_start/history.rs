@@ -2,11 +2,11 @@
 
 use std::collections::VecDeque;
 
-use trunkline_domain::facts::{
+use trunkline_model::facts::{
     AgentFact, ContactFact, DequeueReason, LogFact, Outcome, Recorded, ReleaseOutcome, RoutingFact,
 };
-use trunkline_domain::samples::{self, Call, FactRecorder, id, signed_in, signed_out};
-use trunkline_domain::vocabulary::{
+use trunkline_model::samples::{self, Call, FactRecorder, id, signed_in, signed_out};
+use trunkline_model::vocabulary::{
     AgentId, Cell, ContactEndCause, Epoch, EventId, InputPosition, LogName, Position, Timestamp,
 };
 use trunkline_proto::convert::WireFact;

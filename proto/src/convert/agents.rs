@@ -1,7 +1,7 @@
 //! Converts the facts of the agents log.
 
-use trunkline_domain::facts::{AgentFact, ForcedPresence, ReleaseOutcome};
-use trunkline_domain::vocabulary::Channel;
+use trunkline_model::facts::{AgentFact, ForcedPresence, ReleaseOutcome};
+use trunkline_model::vocabulary::Channel;
 
 use super::{DecodeError, WireEnum};
 use crate::agent_state::v1::ReservationOutcome;

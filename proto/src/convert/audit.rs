@@ -1,6 +1,6 @@
 //! Converts the facts of the audit log.
 
-use trunkline_domain::facts::{ActionAudited, AuditEntry, AuditFact};
+use trunkline_model::facts::{ActionAudited, AuditEntry, AuditFact};
 
 use super::meta::{FactBody, wrong_body};
 use super::{DecodeError, Field};

@@ -1,10 +1,10 @@
 //! Converts the facts of the billing log.
 
-use trunkline_domain::facts::{
+use trunkline_model::facts::{
     Activity, BillingFact, ChargedDay, ExchangeRate, InvoiceLine, InvoiceLineKind, IssuedDocument,
     LineDetails, PassedCost, RatedItem, ServiceCredit, UsageUnit, VatSum, WorkFate, WorkPart, WorkSpan,
 };
-use trunkline_domain::vocabulary::{Channel, CompanyId, ItemId, Timestamp};
+use trunkline_model::vocabulary::{Channel, CompanyId, ItemId, Timestamp};
 
 use super::{DecodeError, Field};
 use crate::billing::v1 as wire;

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use trunkline_domain::vocabulary::{Channel, ChannelRule};
+use trunkline_model::vocabulary::{Channel, ChannelRule};
 
 use super::{DecodeError, Field};
 use crate::common::v1 as wire;

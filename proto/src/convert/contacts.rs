@@ -1,7 +1,7 @@
 //! Converts the facts of the contacts log.
 
-use trunkline_domain::facts::{About, CallFailure, ContactFact, FlowOutReason, OfferFailure, SipDialog};
-use trunkline_domain::vocabulary::{ContactEndCause, MonitorMode, Owner, Party, RecordingEnd};
+use trunkline_model::facts::{About, CallFailure, ContactFact, FlowOutReason, OfferFailure, SipDialog};
+use trunkline_model::vocabulary::{ContactEndCause, MonitorMode, Owner, Party, RecordingEnd};
 
 use super::plan::plain;
 use super::{DecodeError, Field};

@@ -1,11 +1,11 @@
 //! Converts the facts of the directory log and their definitions.
 
-use trunkline_domain::facts::{
+use trunkline_model::facts::{
     Agent, ApiKey, BlocklistEntry, Calendar, CallRule, Company, Contract, DefinitionKind, DirectoryFact,
     Flow, NotReadyReason, Number, NumberPlan, NumberZone, OpenDate, OpeningSpan, Operator, Person, PricedPer,
     Queue, Rewrite, Role, Script, SiteShare, Skill, Tariff, Trunk, WrapUpCode, WrapUpMode,
 };
-use trunkline_domain::vocabulary::{
+use trunkline_model::vocabulary::{
     Announcement, Channel, ChannelRule, CountedWhen, LEVEL_MAX, Millis, QueuePlan, RecordingRule,
     ServiceLevel, Share, SkillLevel, Term, TermMetric, TermPeriod, Timestamp, Treatment,
 };

@@ -1,6 +1,6 @@
 //! The reasons why bytes are not a record that this program understands.
 
-use trunkline_domain::vocabulary::{IdError, LogName, MoneyError, PhoneNumberError, SkillError};
+use trunkline_model::vocabulary::{IdError, LogName, MoneyError, PhoneNumberError, SkillError};
 
 /// Why a record, or a field of it, cannot be read. `field` is `Message.field`, as in the schema.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]

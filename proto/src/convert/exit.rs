@@ -1,6 +1,6 @@
 //! Converts the exits of queues and their destinations.
 
-use trunkline_domain::vocabulary::{
+use trunkline_model::vocabulary::{
     CallbackTerms, CalledFirst, CallingHours, Destination, Exit, ExitCause, Key, OutsideNumber, QueuePlan,
     Unserved, VoicemailTerms,
 };

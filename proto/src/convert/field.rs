@@ -1,6 +1,6 @@
 //! The form of core types in a field: ids as text, times as milliseconds, an absent value as the empty text.
 
-use trunkline_domain::vocabulary::{
+use trunkline_model::vocabulary::{
     AgentId, CalendarId, CallerDigest, Cell, CommandId, CompanyId, ContactId, ContractId, Currency, DeviceId,
     DisputeId, Epoch, EventId, FlowId, InvoiceId, ItemId, LegId, Millis, Money, NodeId, OfferId, OperatorId,
     PhoneNumber, Position, QueueId, ScriptId, SellerId, SessionId, SiteId, SkillId, Timestamp, TrunkId,

@@ -1,6 +1,6 @@
 //! Converts the steps of flows.
 
-use trunkline_domain::vocabulary::{Asking, FlowStep, NumberOf, StepAction, StepTarget, StepWay};
+use trunkline_model::vocabulary::{Asking, FlowStep, NumberOf, StepAction, StepTarget, StepWay};
 
 use super::{DecodeError, Field};
 use crate::directory::v1 as wire;

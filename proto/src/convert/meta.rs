@@ -1,7 +1,7 @@
 //! Converts the parts that all facts and records have, in every log.
 
-use trunkline_domain::facts::{LogFact, Meta};
-use trunkline_domain::vocabulary::{InputPosition, LogName};
+use trunkline_model::facts::{LogFact, Meta};
+use trunkline_model::vocabulary::{InputPosition, LogName};
 
 use super::DecodeError;
 use crate::envelope::v1::fact::Body;

@@ -9,8 +9,8 @@
 
 use bytes::Bytes;
 use prost::Message;
-use trunkline_domain::facts::{AnyFact, LogFact, Outcome, Recorded};
-use trunkline_domain::vocabulary::{Epoch, LogName};
+use trunkline_model::facts::{AnyFact, LogFact, Outcome, Recorded};
+use trunkline_model::vocabulary::{Epoch, LogName};
 
 use crate::envelope::v1 as wire;
 

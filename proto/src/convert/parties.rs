@@ -1,6 +1,6 @@
 //! Converts the parties of invoices.
 
-use trunkline_domain::facts::{BankAccount, InvoiceProfile, Invoicing, LegalParty, Seller};
+use trunkline_model::facts::{BankAccount, InvoiceProfile, Invoicing, LegalParty, Seller};
 
 use super::{DecodeError, Field};
 use crate::common::v1 as wire;

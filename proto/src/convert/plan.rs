@@ -1,7 +1,7 @@
 //! Converts the plan of a queue. The oldest behaviour is the unspecified value of each enum, and a missing message
 //! means no plan.
 
-use trunkline_domain::vocabulary::{
+use trunkline_model::vocabulary::{
     Ageing, Channel, Clause, Destination, IdleBasis, LastAgent, QueueId, QueuePlan, Ring, Selection,
     SelectionStrategy, SkillLevel, Step,
 };

@@ -1,6 +1,6 @@
 //! Converts tariffs. What has no number of its own is what counts unless a contract says otherwise.
 
-use trunkline_domain::facts::{
+use trunkline_model::facts::{
     Activity, Band, BandRule, Boundary, Combined, Credit, Due, Fee, Measure, Minimum, MinimumPeriod,
     PaidTime, PayRule, Price, PricedPer, Rounding, Seconds, Simultaneous, Steps, Surcharge, SurchargeHours,
     Tariff,

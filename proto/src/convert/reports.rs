@@ -1,6 +1,6 @@
 //! Converts the facts of the reports log.
 
-use trunkline_domain::facts::{Correction, Figure, FiguresPublished, ReportFact};
+use trunkline_model::facts::{Correction, Figure, FiguresPublished, ReportFact};
 
 use super::meta::{FactBody, wrong_body};
 use super::{DecodeError, Field};

@@ -1,10 +1,10 @@
 //! Converts the facts of the routing log.
 
-use trunkline_domain::facts::{
+use trunkline_model::facts::{
     DequeueReason, FlowOutReason, OfferEnd, OpenedReason, PassedOver, PassedOverReason, QueueMode,
     RoutingFact, WayOut,
 };
-use trunkline_domain::vocabulary::{
+use trunkline_model::vocabulary::{
     CapacityLimit, Channel, Claim, Destination, QueuePlan, WantedAgent, WantedBecause,
 };
 

@@ -1,7 +1,7 @@
 //! Describes the facts of the agents log.
 
-use trunkline_domain::facts::AgentFact as Fact;
-use trunkline_domain::vocabulary::{Channel, Millis};
+use trunkline_model::facts::AgentFact as Fact;
+use trunkline_model::vocabulary::{Channel, Millis};
 
 use super::{clock, seconds, short, words};
 

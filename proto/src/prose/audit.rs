@@ -1,6 +1,6 @@
 //! Describes the facts of the audit log.
 
-use trunkline_domain::facts::AuditFact;
+use trunkline_model::facts::AuditFact;
 
 use super::words;
 

@@ -1,7 +1,7 @@
 //! Describes the facts of the contacts log.
 
-use trunkline_domain::facts::{ContactFact as Fact, OfferFailure};
-use trunkline_domain::vocabulary::{CalledFirst, Channel, MonitorMode, Party, PhoneNumber};
+use trunkline_model::facts::{ContactFact as Fact, OfferFailure};
+use trunkline_model::vocabulary::{CalledFirst, Channel, MonitorMode, Party, PhoneNumber};
 
 use super::{all_of, clock, seconds, short, words};
 

@@ -1,7 +1,7 @@
 //! Describes the facts of the directory and billing logs.
 
-use trunkline_domain::facts::{BillingFact, DefinitionKind, DirectoryFact as Fact, Tariff, UsageUnit};
-use trunkline_domain::vocabulary::PhoneNumber;
+use trunkline_model::facts::{BillingFact, DefinitionKind, DirectoryFact as Fact, Tariff, UsageUnit};
+use trunkline_model::vocabulary::PhoneNumber;
 
 use super::{all_of, in_cell, seconds, short, words};
 

@@ -1,6 +1,6 @@
 //! Describes the facts of the reports log.
 
-use trunkline_domain::facts::ReportFact;
+use trunkline_model::facts::ReportFact;
 
 use super::short;
 

@@ -1,7 +1,7 @@
 //! Describes the facts of the routing log.
 
-use trunkline_domain::facts::{DequeueReason, FlowOutReason, OfferEnd, RoutingFact as Fact};
-use trunkline_domain::vocabulary::{CapacityLimit, Claim, WantedAgent, WantedBecause};
+use trunkline_model::facts::{DequeueReason, FlowOutReason, OfferEnd, RoutingFact as Fact};
+use trunkline_model::vocabulary::{CapacityLimit, Claim, WantedAgent, WantedBecause};
 
 use super::contacts::failure;
 use super::{all_of, clock, seconds, short, words};

@@ -4,11 +4,11 @@ use crate::samples;
 
 use prost::Message;
 use samples::{contacts, outcome, routing};
-use trunkline_domain::facts::{
+use trunkline_model::facts::{
     ContactFact, DefinitionKind, DequeueReason, DirectoryFact, FlowOutReason, LogFact, OfferEnd,
     OfferFailure, OpenedReason, PassedOverReason, QueueMode, ReleaseOutcome, RoutingFact, UsageUnit,
 };
-use trunkline_domain::vocabulary::{ContactEndCause, LogName};
+use trunkline_model::vocabulary::{ContactEndCause, LogName};
 use trunkline_proto::agent_state::v1::ReservationOutcome;
 use trunkline_proto::contacts::v1::contact_fact::Fact as ContactArm;
 use trunkline_proto::convert::{DecodeError, WireFact, decode_any, release_outcome};
@@ -212,7 +212,7 @@ fn every_value_of_every_enum_comes_back() {
         ($log:ident, $enum:ident :: $arm:ident . $field:ident, $values:expr) => {
             for value in $values {
                 round(stringify!($arm), samples::$log(), |fact| match fact {
-                    trunkline_domain::facts::$enum::$arm { $field, .. } => *$field = value,
+                    trunkline_model::facts::$enum::$arm { $field, .. } => *$field = value,
                     other => panic!("{other:?}"),
                 });
             }

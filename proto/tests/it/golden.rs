@@ -17,8 +17,8 @@ use std::path::{Path, PathBuf};
 use prost::Message;
 use prost_reflect::DescriptorPool;
 use samples::{Sample, all, outcome};
-use trunkline_domain::facts::{AnyFact, Outcome};
-use trunkline_domain::vocabulary::{Epoch, InputPosition};
+use trunkline_model::facts::{AnyFact, Outcome};
+use trunkline_model::vocabulary::{Epoch, InputPosition};
 use trunkline_proto::convert::{WireFact, decode_any};
 use trunkline_proto::envelope::v1::OutcomeHeader;
 
@@ -156,7 +156,7 @@ fn an_outcome_may_hold_many_facts_or_only_what_it_consumed() {
     assert_eq!(read.as_ref(), Ok(&many));
 
     let consumed: Vec<InputPosition> = outcome(&samples::routing()[0]).consumed;
-    let none: Outcome<trunkline_domain::facts::RoutingFact> =
+    let none: Outcome<trunkline_model::facts::RoutingFact> =
         Outcome { epoch: Epoch(1), consumed, facts: vec![] };
     assert_eq!(WireFact::decode_outcome(&WireFact::encode_outcome(&none)).as_ref(), Ok(&none));
 }

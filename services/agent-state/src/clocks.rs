@@ -1,7 +1,7 @@
 //! Compares this replica's clock with those of the other voters, and decides which time to stamp into a command and
 //! whether this replica may lead.
 //!
-//! The rule is `trunkline_domain::agent_state::clocks`. Every voter asks the others for their time every second. What
+//! The rule is `trunkline_agent_state_rules::clocks`. Every voter asks the others for their time every second. What
 //! is absent: a replica that has not compared its clock, or is too far ahead, stamps no command, stands for no election
 //! and sends no heartbeat. Between two comparisons, the monotonic clock, which cannot be set, guards the wall clock: a
 //! leader whose clock is set ahead stamps no more commands.
@@ -11,8 +11,8 @@ use std::time::Duration;
 
 use tokio::sync::{Notify, watch};
 use tokio::time::Instant;
-use trunkline_domain::agent_state::clocks::{Verdict, ahead, judge, jumped};
-use trunkline_domain::vocabulary::{Millis, Timestamp};
+use trunkline_agent_state_rules::clocks::{Verdict, ahead, judge, jumped};
+use trunkline_model::vocabulary::{Millis, Timestamp};
 use trunkline_runtime::clock::Clock;
 use trunkline_runtime::health::Component;
 

@@ -6,9 +6,9 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Arc, PoisonError, RwLock};
 
-use trunkline_domain::agent_state::{Slot, State};
-use trunkline_domain::directory::Directory;
-use trunkline_domain::vocabulary::{AgentId, CompanyId, OfferId, Timestamp};
+use trunkline_agent_state_rules::{Slot, State};
+use trunkline_directory_rules::Directory;
+use trunkline_model::vocabulary::{AgentId, CompanyId, OfferId, Timestamp};
 
 /// The codes of the companies that list some. Cheap to clone; clones are the same.
 #[derive(Clone, Default)]

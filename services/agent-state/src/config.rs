@@ -1,13 +1,13 @@
 //! The settings of agent-state.
 
 use serde::Deserialize;
-use trunkline_domain::agent_state::FEATURE_LEVEL;
+use trunkline_agent_state_rules::FEATURE_LEVEL;
 use trunkline_runtime::config::within;
 use trunkline_runtime::grpc::address_error;
 
 /// How agent-state runs. The data is under `<data_dir>/agent-state`.
 ///
-/// Not here: how long a reservation may stay unconfirmed ([`trunkline_domain::facts::UNCONFIRMED_GRACE`]) and the
+/// Not here: how long a reservation may stay unconfirmed ([`trunkline_model::facts::UNCONFIRMED_GRACE`]) and the
 /// other rules of the machine. Replicas must agree on them, so they are constants of a version.
 #[derive(Debug, Clone, PartialEq, Eq, Deserialize)]
 #[serde(default, deny_unknown_fields)]

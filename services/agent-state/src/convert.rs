@@ -4,11 +4,11 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use prost::Message;
 use tonic::Status;
-use trunkline_domain::agent_state::{
+use trunkline_agent_state_rules::{
     Action, Command, CommandResult, CommandSequence, Device, FEATURE_LEVEL, ForcedState, QueuePolicy,
     Rejection, Roster, Wish, WishAnswer, WrapUpDraft,
 };
-use trunkline_domain::vocabulary::{
+use trunkline_model::vocabulary::{
     AgentId, Cell, Channels, ChannelsError, Epoch, IdError, Millis, Timestamp,
 };
 use trunkline_proto::agent_state::v1 as api;
@@ -388,7 +388,7 @@ fn resource(it: String) -> Result<String, DoorError> {
 pub fn highest_cell(action: &Action) -> Cell {
     match action {
         Action::DefineRoster(roster) => roster.agents.values().copied().max().unwrap_or_default(),
-        Action::AcquireLease { resource, .. } => trunkline_domain::agent_state::cell_of_resource(resource),
+        Action::AcquireLease { resource, .. } => trunkline_agent_state_rules::cell_of_resource(resource),
         _ => Cell(0),
     }
 }

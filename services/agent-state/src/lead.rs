@@ -3,11 +3,11 @@
 use std::collections::BTreeSet;
 use std::time::Duration;
 
-use trunkline_domain::agent_state::Reply;
-use trunkline_domain::directory::Directory;
-use trunkline_domain::facts::DirectoryFact;
-use trunkline_domain::kernel::Projection;
-use trunkline_domain::vocabulary::{AgentId, Cell, Epoch, Timestamp};
+use trunkline_agent_state_rules::Reply;
+use trunkline_directory_rules::Directory;
+use trunkline_model::facts::DirectoryFact;
+use trunkline_model::kernel::Projection;
+use trunkline_model::vocabulary::{AgentId, Cell, Epoch, Timestamp};
 use trunkline_proto::agent_state::v1 as api;
 use trunkline_proto::agent_state::v1::logged_command::Action as Logged;
 use trunkline_runtime::error_chain;
@@ -308,7 +308,7 @@ fn behind(voters: &[String], told: &[(String, PeerReport)], level: u32) -> Vec<S
 
 #[cfg(test)]
 mod tests {
-    use trunkline_domain::vocabulary::Millis;
+    use trunkline_model::vocabulary::Millis;
 
     use super::*;
     use crate::raft::Role;

@@ -1,6 +1,6 @@
 //! Agent-state: agents, reservations and leases, replicated by Raft.
 //!
-//! The rules are in `trunkline_domain::agent_state`. This crate adds the disk ([`store`]), the replicas ([`raft`]), the
+//! The rules are in `trunkline_agent_state_rules`. This crate adds the disk ([`store`]), the replicas ([`raft`]), the
 //! check of requests ([`door`]), and the duties of the leader: time, the outbox, the directory.
 
 pub mod clocks;
@@ -23,8 +23,8 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use tonic::service::Routes;
-use trunkline_domain::agent_state::clocks::{Verdict, judge};
-use trunkline_domain::vocabulary::Millis;
+use trunkline_agent_state_rules::clocks::{Verdict, judge};
+use trunkline_model::vocabulary::Millis;
 use trunkline_proto::agent_state::v1::agent_state_service_server::AgentStateServiceServer;
 use trunkline_runtime::grpc;
 use trunkline_runtime::health::Component;

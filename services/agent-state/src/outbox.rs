@@ -13,9 +13,9 @@ use std::time::Duration;
 
 use tokio::sync::watch;
 use tokio::time::Instant;
-use trunkline_domain::agent_state::{OutboxFact, OutboxKey};
-use trunkline_domain::facts::{AgentFact, Outcome};
-use trunkline_domain::vocabulary::{Cell, Epoch, EventId, Position};
+use trunkline_agent_state_rules::{OutboxFact, OutboxKey};
+use trunkline_model::facts::{AgentFact, Outcome};
+use trunkline_model::vocabulary::{Cell, Epoch, EventId, Position};
 use trunkline_proto::agent_state::v1 as api;
 use trunkline_proto::agent_state::v1::logged_command::Action as Logged;
 use trunkline_proto::convert::WireFact;
@@ -235,7 +235,7 @@ fn index_in(cell: Cell, stored: &Stored) -> Result<u64, OutboxError> {
     index_of(&event_id).ok_or(OutboxError::Stranger { event_id })
 }
 
-const AGENTS: trunkline_domain::vocabulary::LogName = trunkline_domain::vocabulary::LogName::Agents;
+const AGENTS: trunkline_model::vocabulary::LogName = trunkline_model::vocabulary::LogName::Agents;
 
 /// What tells the state that everything up to a Raft index is in the log.
 fn advance(leading: &Leading, through: u64) -> Logged {
@@ -274,7 +274,7 @@ fn index_of(event_id: &EventId) -> Option<u64> {
 
 #[cfg(test)]
 mod tests {
-    use trunkline_domain::samples::{self, FactRecorder};
+    use trunkline_model::samples::{self, FactRecorder};
     use trunkline_runtime::event_log::{EmbeddedLog, EmbeddedOptions};
 
     use super::*;

@@ -5,11 +5,9 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use trunkline_domain::agent_state::{Agent, Device, QueuePolicy, Roster, Slot, State};
-use trunkline_domain::directory::Directory;
-use trunkline_domain::vocabulary::{
-    AgentId, Cell, Channel, Channels, DeviceId, Millis, Timestamp, device_id,
-};
+use trunkline_agent_state_rules::{Agent, Device, QueuePolicy, Roster, Slot, State};
+use trunkline_directory_rules::Directory;
+use trunkline_model::vocabulary::{AgentId, Cell, Channel, Channels, DeviceId, Millis, Timestamp, device_id};
 use trunkline_proto::agent_state::v1 as api;
 use trunkline_proto::agent_state::v1::logged_command::Action as Logged;
 use trunkline_proto::convert::channel_rules;
@@ -31,7 +29,7 @@ pub fn roster(directory: &Directory, at: Timestamp, cell_count: u32) -> Roster {
             tracing::error!(agent_id = %agent.agent_id, cell = %agent.cell, "agent serves a cell that no log has");
         }
     }
-    let policy = |queue: &trunkline_domain::facts::Queue| QueuePolicy {
+    let policy = |queue: &trunkline_model::facts::Queue| QueuePolicy {
         wrap_up: queue.wrap_up_ms,
         miss_count_max: queue.miss_count_max,
         wrap_up_mode: queue.wrap_up_mode,

@@ -2,8 +2,8 @@
 
 use std::collections::BTreeSet;
 
-use trunkline_domain::agent_state::{Activity, Agent, Holding, NextPresence, Presence, Slot, State};
-use trunkline_domain::vocabulary::{AgentId, Channels};
+use trunkline_agent_state_rules::{Activity, Agent, Holding, NextPresence, Presence, Slot, State};
+use trunkline_model::vocabulary::{AgentId, Channels};
 use trunkline_proto::agent_state::v1 as api;
 use trunkline_proto::common::v1::Channel;
 use trunkline_proto::convert::channel_rules;

@@ -11,8 +11,8 @@ use futures::Stream;
 use futures::stream::unfold;
 use tokio::sync::watch;
 use tonic::Status;
-use trunkline_domain::agent_state::State;
-use trunkline_domain::vocabulary::AgentId;
+use trunkline_agent_state_rules::State;
+use trunkline_model::vocabulary::AgentId;
 use trunkline_proto::agent_state::v1 as api;
 use trunkline_runtime::shutdown::Shutdown;
 

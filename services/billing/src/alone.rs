@@ -3,7 +3,7 @@
 use std::path::Path;
 use std::time::Duration;
 
-use trunkline_domain::vocabulary::{Cell, Epoch};
+use trunkline_model::vocabulary::{Cell, Epoch};
 use trunkline_runtime::platform::Platform;
 
 use crate::BillingError;

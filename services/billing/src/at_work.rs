@@ -2,8 +2,8 @@
 
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
-use trunkline_domain::billing::{Engagements, Work};
-use trunkline_domain::facts::{AgentFact, Outcome};
+use trunkline_billing_rules::{Engagements, Work};
+use trunkline_model::facts::{AgentFact, Outcome};
 
 /// The fold of the agents log of a cell.
 #[derive(Clone, Default)]

@@ -3,8 +3,8 @@
 use std::path::PathBuf;
 
 use serde::Deserialize;
-use trunkline_domain::vocabulary::Millis;
 use trunkline_invoices::pdf;
+use trunkline_model::vocabulary::Millis;
 use trunkline_runtime::config::within;
 use trunkline_runtime::lease::TTL_DEFAULT;
 

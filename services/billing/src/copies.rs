@@ -3,7 +3,7 @@
 use std::path::Path;
 use std::sync::Arc;
 
-use trunkline_domain::vocabulary::Cell;
+use trunkline_model::vocabulary::Cell;
 use trunkline_runtime::error_chain;
 use trunkline_runtime::platform::Platform;
 use trunkline_runtime::shutdown::Shutdown;

@@ -4,8 +4,8 @@
 use std::time::Duration;
 
 use tokio::time::{Instant, sleep_until};
-use trunkline_domain::facts::{Delivered, LogFact as _, ReportFact};
-use trunkline_domain::vocabulary::Cell;
+use trunkline_model::facts::{Delivered, LogFact as _, ReportFact};
+use trunkline_model::vocabulary::Cell;
 use trunkline_runtime::error_chain;
 use trunkline_runtime::event_log::{Pace, SharedLog};
 use trunkline_runtime::facts::FactReader;

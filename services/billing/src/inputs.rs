@@ -3,9 +3,9 @@
 use std::collections::BTreeMap;
 
 use futures::FutureExt as _;
-use trunkline_domain::billing::{Talks, Work};
-use trunkline_domain::facts::{AgentFact, ContactFact, Delivered, DirectoryFact, LogFact as _, Outcome};
-use trunkline_domain::vocabulary::{Cell, InputPosition, LogName, Position};
+use trunkline_billing_rules::{Talks, Work};
+use trunkline_model::facts::{AgentFact, ContactFact, Delivered, DirectoryFact, LogFact as _, Outcome};
+use trunkline_model::vocabulary::{Cell, InputPosition, LogName, Position};
 use trunkline_proto::convert::WireFact;
 use trunkline_runtime::event_log::{LogError, Pace, ReadFrom, SharedLog};
 use trunkline_runtime::facts::FactReader;

@@ -1,11 +1,11 @@
 //! What can be asked of the issuer, and what it decides from.
 
 use tokio::sync::oneshot;
-use trunkline_domain::billing::{
+use trunkline_billing_rules::{
     CostEntry, DisputeClaim, Document, InvoiceError, InvoiceInputs, InvoiceLine, Ledger, LineCredit, Month,
     Refused, Settled, Terms, Unpriced, month_again, pinned_terms,
 };
-use trunkline_domain::vocabulary::{CompanyId, DisputeId, InvoiceId};
+use trunkline_model::vocabulary::{CompanyId, DisputeId, InvoiceId};
 
 use crate::store::{CompanyDocuments, Settling, Store, StoreError};
 

@@ -9,12 +9,12 @@
 //! the same order finds what was decided.
 
 use tokio::sync::mpsc;
-use trunkline_domain::billing::{
+use trunkline_billing_rules::{
     Decision, InvoiceError, Month, Refused, Terms, answer, cancel, cost_item, credit, evidence, issue,
     object, pinned_terms, record_costs, withdraw,
 };
-use trunkline_domain::facts::{BillingFact, LogFact, Meta, Outcome, Recorded};
-use trunkline_domain::vocabulary::{Cell, CompanyId, Epoch, EventId, LogName, Millis, Timestamp};
+use trunkline_model::facts::{BillingFact, LogFact, Meta, Outcome, Recorded};
+use trunkline_model::vocabulary::{Cell, CompanyId, Epoch, EventId, LogName, Millis, Timestamp};
 use trunkline_runtime::event_log::{LogError, Pace};
 use trunkline_runtime::facts::FactWriter;
 use trunkline_runtime::health::Component;

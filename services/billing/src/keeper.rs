@@ -6,10 +6,10 @@
 use std::path::Path;
 use std::time::Duration;
 
-use trunkline_domain::billing::{Terms, Work, rate};
-use trunkline_domain::facts::{BillingFact, DirectoryFact, LogFact as _};
-use trunkline_domain::kernel::Projection;
-use trunkline_domain::vocabulary::{Cell, LogName};
+use trunkline_billing_rules::{Terms, Work, rate};
+use trunkline_model::facts::{BillingFact, DirectoryFact, LogFact as _};
+use trunkline_model::kernel::Projection;
+use trunkline_model::vocabulary::{Cell, LogName};
 use trunkline_runtime::error_chain;
 use trunkline_runtime::health::Component;
 use trunkline_runtime::platform::Platform;

@@ -2,8 +2,8 @@
 
 use std::collections::BTreeMap;
 
-use trunkline_domain::facts::{BillingFact, Delivered, LogFact as _};
-use trunkline_domain::vocabulary::{Cell, EventId, LogName, Position};
+use trunkline_model::facts::{BillingFact, Delivered, LogFact as _};
+use trunkline_model::vocabulary::{Cell, EventId, LogName, Position};
 use trunkline_proto::convert::WireFact as _;
 use trunkline_runtime::event_log::{LogError, ReadFrom, SharedLog};
 use trunkline_runtime::facts::FactReader;

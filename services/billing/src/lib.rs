@@ -27,7 +27,7 @@ use std::net::TcpListener;
 use std::sync::Arc;
 
 use tonic::service::Routes;
-use trunkline_domain::vocabulary::Cell;
+use trunkline_model::vocabulary::Cell;
 use trunkline_proto::agreements::v1::agreement_service_server::AgreementServiceServer;
 use trunkline_proto::billing::v1::billing_service_server::BillingServiceServer;
 use trunkline_runtime::grpc::ServeError;

@@ -12,10 +12,10 @@ use std::time::Duration;
 
 use tokio::sync::mpsc;
 use tokio::time::Instant;
-use trunkline_domain::billing::{Terms, Work};
-use trunkline_domain::facts::{BillingFact, Delivered, DirectoryFact};
-use trunkline_domain::kernel::Projection;
-use trunkline_domain::vocabulary::{Cell, CompanyId, Epoch, LogName, Millis, Position, Timestamp};
+use trunkline_billing_rules::{Terms, Work};
+use trunkline_model::facts::{BillingFact, Delivered, DirectoryFact};
+use trunkline_model::kernel::Projection;
+use trunkline_model::vocabulary::{Cell, CompanyId, Epoch, LogName, Millis, Position, Timestamp};
 use trunkline_runtime::event_log::LogError;
 use trunkline_runtime::facts::{FactReader, FactWriter};
 use trunkline_runtime::host::owner::{ColdStandby, IdleReason, OwnerSpec, hold};

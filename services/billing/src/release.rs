@@ -1,9 +1,9 @@
 //! Decisions about suspended work. The owner of the cell writes them, because it numbers the facts of the company.
 
 use tokio::sync::oneshot;
-use trunkline_domain::billing::{Release, ReleaseRejection, release};
-use trunkline_domain::facts::BillingFact;
-use trunkline_domain::vocabulary::{CompanyId, ItemId, Millis};
+use trunkline_billing_rules::{Release, ReleaseRejection, release};
+use trunkline_model::facts::BillingFact;
+use trunkline_model::vocabulary::{CompanyId, ItemId, Millis};
 
 use crate::inputs::Inputs;
 use crate::ledger_log::Stopped;

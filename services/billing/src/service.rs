@@ -18,9 +18,9 @@ use std::sync::Arc;
 
 use futures::stream::BoxStream;
 use tonic::{Request, Response, Status};
-use trunkline_domain::billing::{Invoice, InvoiceError, Ledger, Month, Terms, invoice_of, month_at};
-use trunkline_domain::vocabulary::{CompanyId, IdError};
+use trunkline_billing_rules::{Invoice, InvoiceError, Ledger, Month, Terms, invoice_of, month_at};
 use trunkline_invoices::Language;
+use trunkline_model::vocabulary::{CompanyId, IdError};
 use trunkline_proto::billing::v1::billing_service_server::BillingService;
 use trunkline_proto::billing::v1::{
     AnswerDisputeRequest, AnswerDisputeResponse, CancelInvoiceRequest, CancelInvoiceResponse,

@@ -12,12 +12,12 @@ use std::time::Duration;
 
 use tokio::task::JoinHandle;
 use tonic::{Code, Request};
-use trunkline_domain::facts::{
+use trunkline_model::facts::{
     Agent, AgentFact, BillingFact, ContactFact, Contract, DirectoryFact, Outcome, Recorded, ReleaseOutcome,
     UsageUnit,
 };
-use trunkline_domain::samples::{self, Call, FactRecorder, euros, id, revision, signed_in, signed_out};
-use trunkline_domain::vocabulary::{Cell, CompanyId, ContactEndCause, Epoch, LogName, Millis, Timestamp};
+use trunkline_model::samples::{self, Call, FactRecorder, euros, id, revision, signed_in, signed_out};
+use trunkline_model::vocabulary::{Cell, CompanyId, ContactEndCause, Epoch, LogName, Millis, Timestamp};
 use trunkline_proto::billing::v1::billing_service_server::BillingService;
 use trunkline_proto::billing::v1::{
     GetRunningInvoiceRequest, ListRatedItemsRequest, ListUnpricedWorkRequest,
@@ -174,7 +174,7 @@ impl World {
         let mut facts = Vec::new();
         let mut reader = FactReader::open(&self.platform.log, Cell(0), ReadFrom::Start).await.unwrap();
         reader
-            .fold_to_end(|it: trunkline_domain::facts::Delivered<_>| facts.extend(it.outcome.facts))
+            .fold_to_end(|it: trunkline_model::facts::Delivered<_>| facts.extend(it.outcome.facts))
             .await
             .unwrap();
         facts

@@ -4,8 +4,8 @@ use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
 use tokio::sync::mpsc;
-use trunkline_domain::billing::{Ledger, Terms, going_on};
-use trunkline_domain::vocabulary::{Cell, CompanyId, Timestamp};
+use trunkline_billing_rules::{Ledger, Terms, going_on};
+use trunkline_model::vocabulary::{Cell, CompanyId, Timestamp};
 use trunkline_runtime::health::Component;
 
 use crate::at_work::AtWork;

@@ -2,9 +2,9 @@
 
 use sha2::{Digest, Sha256};
 use tonic::{Request, Response, Status};
-use trunkline_domain::directory::{AccessChange, AccessRejection, PROVIDER_AUTHOR};
-use trunkline_domain::facts::{ApiKey, Person};
-use trunkline_domain::vocabulary::{AgentId, CompanyId, IdError, Millis, Timestamp};
+use trunkline_directory_rules::{AccessChange, AccessRejection, PROVIDER_AUTHOR};
+use trunkline_model::facts::{ApiKey, Person};
+use trunkline_model::vocabulary::{AgentId, CompanyId, IdError, Millis, Timestamp};
 use trunkline_proto::convert::{role, role_number};
 use trunkline_proto::directory::v1 as pb;
 use trunkline_proto::directory::v1::access_service_server::AccessService;

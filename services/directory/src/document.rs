@@ -23,7 +23,7 @@ use std::collections::BTreeMap;
 use serde_saphyr::budget::BudgetBreach;
 use serde_saphyr::options::{DuplicateKeyPolicy, MergeKeyPolicy};
 use serde_saphyr::{DefaultMessageFormatter, Location, MessageFormatter};
-use trunkline_domain::directory::{DesiredState, Problem};
+use trunkline_directory_rules::{DesiredState, Problem};
 
 pub use draft::read_contract;
 pub use keys::{Key, NEEDED, NOTHING, Part};

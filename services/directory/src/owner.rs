@@ -1,10 +1,10 @@
 //! The owner of the directory: takes the lease, folds its own log, and appends one outcome a revision.
 
 use tonic::Status;
-use trunkline_domain::directory::{AccessChange, AccessRejection, ChangePreview, Directory, Rejection};
-use trunkline_domain::facts::{DirectoryFact, LogFact, Meta, Outcome, Recorded};
-use trunkline_domain::kernel::Decider;
-use trunkline_domain::vocabulary::{Cell, Epoch, EventId, Millis, Position, Timestamp};
+use trunkline_directory_rules::{AccessChange, AccessRejection, ChangePreview, Directory, Rejection};
+use trunkline_model::facts::{DirectoryFact, LogFact, Meta, Outcome, Recorded};
+use trunkline_model::kernel::Decider;
+use trunkline_model::vocabulary::{Cell, Epoch, EventId, Millis, Position, Timestamp};
 use trunkline_runtime::event_log::{LogError, ReadFrom};
 use trunkline_runtime::facts::{FactReader, FactWriter};
 use trunkline_runtime::grpc::{self, Refusal, RejectionKind};

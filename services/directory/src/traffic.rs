@@ -3,9 +3,9 @@
 use std::collections::BTreeMap;
 
 use tonic::{Request, Response, Status};
-use trunkline_domain::directory::{Traffic, check_traffic};
-use trunkline_domain::facts::{AuditEntry, DirectoryFact, SiteShare};
-use trunkline_domain::vocabulary::Timestamp;
+use trunkline_directory_rules::{Traffic, check_traffic};
+use trunkline_model::facts::{AuditEntry, DirectoryFact, SiteShare};
+use trunkline_model::vocabulary::Timestamp;
 use trunkline_proto::directory::v1 as pb;
 use trunkline_proto::directory::v1::traffic_service_server::TrafficService;
 use trunkline_runtime::audit::{AUDITED, AuditTrail};

@@ -5,8 +5,8 @@ use std::net::IpAddr;
 use std::sync::{Mutex, PoisonError};
 
 use prost_reflect::DynamicMessage;
-use trunkline_domain::facts::AuditEntry;
-use trunkline_domain::vocabulary::{Millis, Timestamp};
+use trunkline_model::facts::AuditEntry;
+use trunkline_model::vocabulary::{Millis, Timestamp};
 use trunkline_runtime::audit::{AuditTrail, describe_call};
 
 use crate::surface::Route;

@@ -48,7 +48,7 @@ use http::{HeaderValue, Request};
 use prost_reflect::DynamicMessage;
 use serde::Deserialize;
 use tonic::Status;
-use trunkline_domain::vocabulary::{LogName, Millis};
+use trunkline_model::vocabulary::{LogName, Millis};
 use trunkline_runtime::audit::AuditTrail;
 use trunkline_runtime::config::within;
 use trunkline_runtime::health::Component;

@@ -6,7 +6,7 @@
 use std::collections::BTreeSet;
 
 use prost_reflect::{DynamicMessage, ReflectMessage, Value};
-use trunkline_domain::vocabulary::Timestamp;
+use trunkline_model::vocabulary::Timestamp;
 use trunkline_runtime::keys::Keys;
 
 /// How the ids of agents begin.
@@ -105,8 +105,8 @@ fn covered(text: &str, served: &BTreeSet<String>, keys: &Keys) -> String {
 #[cfg(test)]
 mod tests {
     use prost_reflect::DescriptorPool;
-    use trunkline_domain::facts::{DirectoryFact, Operator};
-    use trunkline_domain::samples;
+    use trunkline_model::facts::{DirectoryFact, Operator};
+    use trunkline_model::samples;
 
     use super::*;
 

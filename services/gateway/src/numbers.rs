@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 use std::sync::LazyLock;
 
 use prost_reflect::{DescriptorPool, DynamicMessage, FieldDescriptor, Kind, ReflectMessage, Value};
-use trunkline_domain::vocabulary::PhoneNumber;
+use trunkline_model::vocabulary::PhoneNumber;
 
 use crate::surface::Route;
 

@@ -8,7 +8,7 @@ use axum::response::{IntoResponse, Response};
 use http::header::{CACHE_CONTROL, LOCATION, REFERRER_POLICY, SET_COOKIE};
 use http::{Extensions, HeaderMap, HeaderValue, StatusCode};
 use serde::Deserialize;
-use trunkline_domain::vocabulary::Millis;
+use trunkline_model::vocabulary::Millis;
 use trunkline_proto::directory::v1::AdmitPersonRequest;
 
 use crate::Gateway;
@@ -206,7 +206,7 @@ async fn known(gateway: &Gateway, provider: &Provider, claims: &Claims) -> Resul
 }
 
 /// Whether the directory knows a person as its provider describes it.
-fn same(known: &trunkline_domain::facts::Person, described: &AdmitPersonRequest) -> bool {
+fn same(known: &trunkline_model::facts::Person, described: &AdmitPersonRequest) -> bool {
     let companies = known.companies.iter().map(|it| it.as_str());
     trunkline_proto::convert::role_number(known.role) == described.role
         && known.name == described.name

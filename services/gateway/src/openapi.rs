@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use prost_reflect::{EnumDescriptor, FieldDescriptor, Kind, MessageDescriptor};
 use serde_json::{Map, Value, json};
-use trunkline_domain::directory::Grant;
+use trunkline_directory_rules::Grant;
 
 use crate::surface::{Body, Route, Surface};
 

@@ -6,8 +6,8 @@ use std::sync::PoisonError;
 use http::header::{AUTHORIZATION, COOKIE};
 use http::{Extensions, HeaderMap, HeaderValue, Method, StatusCode};
 use prost_reflect::DynamicMessage;
-use trunkline_domain::facts::Role;
-use trunkline_domain::vocabulary::Timestamp;
+use trunkline_model::facts::Role;
+use trunkline_model::vocabulary::Timestamp;
 use trunkline_runtime::keys::{Caller, Keys};
 use trunkline_runtime::session_token::{PassKind, SessionToken};
 

@@ -1,8 +1,8 @@
 //! Decides whether a client may use a route: by the route's permission, and by the scope of the client's grant.
 
 use prost_reflect::{DynamicMessage, ReflectMessage, Value};
-use trunkline_domain::directory::GrantScope;
-use trunkline_domain::facts::{Person, Role};
+use trunkline_directory_rules::GrantScope;
+use trunkline_model::facts::{Person, Role};
 use trunkline_runtime::keys::Caller;
 
 use crate::surface::Route;
@@ -79,7 +79,7 @@ mod tests {
     use std::sync::Arc;
 
     use http::Method;
-    use trunkline_domain::samples;
+    use trunkline_model::samples;
 
     use super::*;
     use crate::surface::Surface;

@@ -9,7 +9,7 @@ use prost_reflect::{
     Cardinality, DescriptorPool, DynamicMessage, FieldDescriptor, Kind, MessageDescriptor, MethodDescriptor,
     Value,
 };
-use trunkline_domain::directory::Permission;
+use trunkline_directory_rules::Permission;
 
 /// The paths a company's key may use begin with this, and then its own company.
 const COMPANY_SCOPE: &str = "/v1/companies/{company_id}/";

@@ -5,7 +5,7 @@
 use std::collections::BTreeMap;
 
 use tokio::sync::mpsc;
-use trunkline_domain::vocabulary::AgentId;
+use trunkline_model::vocabulary::AgentId;
 
 use crate::message::CallMessage;
 use crate::plane::LegHandle;

@@ -3,10 +3,10 @@
 use std::sync::PoisonError;
 
 use tokio::sync::oneshot;
-use trunkline_domain::directory::Directory;
-use trunkline_domain::facts::NumberPlan;
-use trunkline_domain::media::{DestinationResolver, IncomingCall, Input, Plan, Service, shown_as};
-use trunkline_domain::vocabulary::{
+use trunkline_directory_rules::Directory;
+use trunkline_media_rules::{DestinationResolver, IncomingCall, Input, Plan, Service, shown_as};
+use trunkline_model::facts::NumberPlan;
+use trunkline_model::vocabulary::{
     AgentId, Cell, CompanyId, ContactEndCause, Millis, NodeId, OfferId, PhoneNumber, Timestamp,
 };
 use trunkline_runtime::id_generator::IdGenerator;
@@ -347,7 +347,7 @@ mod tests {
 
     #[test]
     fn the_number_that_forwarded_a_call_is_read_unless_it_is_withheld() {
-        use trunkline_domain::samples::phone;
+        use trunkline_model::samples::phone;
 
         let dialled = phone("+493023125100");
         for (name, value, found) in [
@@ -370,9 +370,9 @@ mod tests {
 
     #[test]
     fn a_dialled_number_is_found_in_the_address_or_in_to_also_without_its_country_s_code() {
-        use trunkline_domain::facts::{DirectoryFact, Number};
-        use trunkline_domain::kernel::Decider;
-        use trunkline_domain::samples;
+        use trunkline_model::facts::{DirectoryFact, Number};
+        use trunkline_model::kernel::Decider;
+        use trunkline_model::samples;
 
         let mut directory = Directory::default();
         for number in ["+493023125100", "+493023125200", "+43123456789", "+41123456789"] {
@@ -412,8 +412,8 @@ mod tests {
 
     #[test]
     fn callers_who_withhold_their_number_hear_busy_where_the_blocklist_says_so() {
-        use trunkline_domain::facts::{BlocklistEntry, DirectoryFact};
-        use trunkline_domain::kernel::Decider;
+        use trunkline_model::facts::{BlocklistEntry, DirectoryFact};
+        use trunkline_model::kernel::Decider;
 
         let company_id = CompanyId::parse("cmp_a").unwrap();
         let entry =

@@ -4,8 +4,8 @@ use std::sync::{Arc, PoisonError};
 
 use tokio::sync::oneshot;
 use tonic::{Request, Response, Status};
-use trunkline_domain::media::{CallFor, DialRefusal, RecordingWish, Target, queues_to_call_for};
-use trunkline_domain::vocabulary::{AgentId, ContactId, MonitorMode, PhoneNumber};
+use trunkline_media_rules::{CallFor, DialRefusal, RecordingWish, Target, queues_to_call_for};
+use trunkline_model::vocabulary::{AgentId, ContactId, MonitorMode, PhoneNumber};
 use trunkline_proto::agent_state::v1::{AgentActivity, ListAgentsRequest};
 use trunkline_proto::contacts::v1 as wire;
 use trunkline_proto::media::v1 as api;

@@ -8,8 +8,8 @@ use std::sync::{Arc, PoisonError};
 
 use tokio::sync::mpsc;
 use tracing::info;
-use trunkline_domain::media::shown;
-use trunkline_domain::vocabulary::{AgentId, ContactId, LegId, Millis, Timestamp};
+use trunkline_media_rules::shown;
+use trunkline_model::vocabulary::{AgentId, ContactId, LegId, Millis, Timestamp};
 
 use crate::dialled::DialledInvite;
 use crate::legs::Session;

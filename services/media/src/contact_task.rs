@@ -30,10 +30,10 @@ use std::sync::Arc;
 
 use tokio::sync::{mpsc, oneshot, watch};
 use tracing::{debug, error, info, warn};
-use trunkline_domain::facts::{ContactFact, FlowOutReason, Recorded};
-use trunkline_domain::kernel::Engine;
-use trunkline_domain::media::{Contact, Input, Output, with_dialogs, with_rtp_counts};
-use trunkline_domain::vocabulary::{
+use trunkline_media_rules::{Contact, Input, Output, with_dialogs, with_rtp_counts};
+use trunkline_model::facts::{ContactFact, FlowOutReason, Recorded};
+use trunkline_model::kernel::Engine;
+use trunkline_model::vocabulary::{
     AgentId, ContactEndCause, Destination, Key, LegId, Millis, OfferId, PhoneNumber, Timestamp,
 };
 

@@ -18,9 +18,9 @@ use hyper_util::client::legacy::connect::dns::Name;
 use hyper_util::rt::TokioExecutor;
 use serde::{Deserialize, Serialize};
 use tower::util::BoxCloneSyncService;
-use trunkline_domain::media::Customer;
-use trunkline_domain::vocabulary::Millis;
 use trunkline_https::over_tls;
+use trunkline_media_rules::Customer;
+use trunkline_model::vocabulary::Millis;
 use trunkline_runtime::error_chain;
 use trunkline_runtime::network::{Network, is_public};
 

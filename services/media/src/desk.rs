@@ -4,9 +4,9 @@
 use std::sync::{Arc, PoisonError};
 
 use tonic::{Request, Response, Status};
-use trunkline_domain::facts::About;
-use trunkline_domain::media::serves;
-use trunkline_domain::vocabulary::{
+use trunkline_media_rules::serves;
+use trunkline_model::facts::About;
+use trunkline_model::vocabulary::{
     AgentId, CallbackTerms, CalledFirst, CallingHours, Channel, CompanyId, ContactId, Millis, Owner,
     PhoneNumber, QueueId, Timestamp,
 };

@@ -4,9 +4,9 @@
 use std::sync::{Arc, PoisonError};
 
 use tokio::sync::mpsc;
-use trunkline_domain::facts::{AgentFact, DirectoryFact, Outcome, ReleaseOutcome};
-use trunkline_domain::kernel::Projection;
-use trunkline_domain::vocabulary::{Cell, NodeId};
+use trunkline_model::facts::{AgentFact, DirectoryFact, Outcome, ReleaseOutcome};
+use trunkline_model::kernel::Projection;
+use trunkline_model::vocabulary::{Cell, NodeId};
 use trunkline_runtime::event_log::{LogError, Pace, ReadFrom};
 use trunkline_runtime::facts::FactReader;
 use trunkline_runtime::health::Component;

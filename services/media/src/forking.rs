@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use tokio::sync::mpsc;
-use trunkline_domain::vocabulary::Millis;
+use trunkline_model::vocabulary::Millis;
 
 use crate::legs::{ANSWERED_ELSEWHERE, Cancel};
 use crate::message::{CallMessage, CalledPhone, PhoneSignal};

@@ -2,11 +2,11 @@
 
 use std::collections::BTreeMap;
 
-use trunkline_domain::facts::{AgentFact, ContactFact, Delivered, Outcome};
-use trunkline_domain::kernel::Projection;
-use trunkline_domain::media::{LiveContacts, Phones, RoutingOwners};
-use trunkline_domain::saved_records;
-use trunkline_domain::vocabulary::{Cell, ContactId, LogName, NodeId};
+use trunkline_media_rules::{LiveContacts, Phones, RoutingOwners};
+use trunkline_model::facts::{AgentFact, ContactFact, Delivered, Outcome};
+use trunkline_model::kernel::Projection;
+use trunkline_model::saved_records;
+use trunkline_model::vocabulary::{Cell, ContactId, LogName, NodeId};
 use trunkline_runtime::event_log::SharedLog;
 use trunkline_runtime::host::sources::{Input, Sources};
 use trunkline_runtime::snapshots::Fold;
@@ -109,9 +109,9 @@ impl Fold for KnownContacts {
 
 #[cfg(test)]
 mod tests {
-    use trunkline_domain::kernel::{restored, saved};
-    use trunkline_domain::samples::{FactRecorder, call, id, leased, registered};
-    use trunkline_domain::vocabulary::{ContactEndCause, Position};
+    use trunkline_model::kernel::{restored, saved};
+    use trunkline_model::samples::{FactRecorder, call, id, leased, registered};
+    use trunkline_model::vocabulary::{ContactEndCause, Position};
 
     use super::*;
 

@@ -4,8 +4,8 @@ use std::net::{IpAddr, SocketAddr};
 use std::sync::{Arc, OnceLock};
 
 use tokio_util::sync::CancellationToken;
-use trunkline_domain::facts::SipDialog;
-use trunkline_domain::vocabulary::LegId;
+use trunkline_model::facts::SipDialog;
+use trunkline_model::vocabulary::LegId;
 use trunkline_runtime::id_generator::IdGenerator;
 
 use crate::node::{AudioHome, Node};

@@ -2,7 +2,7 @@
 //! agents hear each other.
 //!
 //! [`run`] is the whole service. One media node owns the lane `media/<node>` of the contacts log under a lease. Each
-//! contact has a task of its own. What the contact does is decided in `trunkline_domain::media`, which has no sockets
+//! contact has a task of its own. What the contact does is decided in `trunkline_media_rules`, which has no sockets
 //! and no clock.
 //!
 //! A call passes through these files:

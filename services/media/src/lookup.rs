@@ -2,9 +2,9 @@
 
 use std::sync::PoisonError;
 
-use trunkline_domain::facts::{Company, Queue};
-use trunkline_domain::media::{DestinationResolver, NextDestination, QueueTerms, Service, shown_as};
-use trunkline_domain::vocabulary::Destination;
+use trunkline_media_rules::{DestinationResolver, NextDestination, QueueTerms, Service, shown_as};
+use trunkline_model::facts::{Company, Queue};
+use trunkline_model::vocabulary::Destination;
 
 use crate::node::Node;
 

@@ -3,10 +3,10 @@
 use std::sync::PoisonError;
 
 use tokio::sync::oneshot;
-use trunkline_domain::facts::SipDialog;
-use trunkline_domain::facts::UNCONFIRMED_GRACE;
-use trunkline_domain::media::{FailoverAction, Input, LiveContact, LostCall, OtherSide, TakenOver};
-use trunkline_domain::vocabulary::{ContactId, Millis, NodeId, Party, Timestamp};
+use trunkline_media_rules::{FailoverAction, Input, LiveContact, LostCall, OtherSide, TakenOver};
+use trunkline_model::facts::SipDialog;
+use trunkline_model::facts::UNCONFIRMED_GRACE;
+use trunkline_model::vocabulary::{ContactId, Millis, NodeId, Party, Timestamp};
 
 use crate::arrival::{Arrival, InheritedReservation, OtherLeg};
 use crate::legs::{AgentLeg, CODECS, CallerLeg, Cancel, OutsideLeg, Session};

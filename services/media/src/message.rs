@@ -6,9 +6,9 @@
 use std::fmt;
 
 use tokio::sync::{mpsc, oneshot};
-use trunkline_domain::facts::FlowOutReason;
-use trunkline_domain::media::{Answer, KeyCommand, LegRef, NextDestination, Offer, RecordingWish, Target};
-use trunkline_domain::vocabulary::{AgentId, CompanyId, Key, LegId, Millis, MonitorMode, OfferId, Timestamp};
+use trunkline_media_rules::{Answer, KeyCommand, LegRef, NextDestination, Offer, RecordingWish, Target};
+use trunkline_model::facts::FlowOutReason;
+use trunkline_model::vocabulary::{AgentId, CompanyId, Key, LegId, Millis, MonitorMode, OfferId, Timestamp};
 
 use crate::plane::LegHandle;
 use crate::sip::dialog::Dialog;

@@ -5,9 +5,9 @@
 
 use std::net::IpAddr;
 
-use trunkline_domain::directory::Directory;
-use trunkline_domain::facts::{NumberPlan, Rewrite, Trunk};
-use trunkline_domain::vocabulary::{PhoneNumber, Timestamp};
+use trunkline_directory_rules::Directory;
+use trunkline_model::facts::{NumberPlan, Rewrite, Trunk};
+use trunkline_model::vocabulary::{PhoneNumber, Timestamp};
 
 use crate::sip::fields::Uri;
 use crate::trunks::{Trunks, uri_at};

@@ -3,10 +3,10 @@
 use std::sync::{Arc, PoisonError};
 
 use tokio::sync::oneshot;
-use trunkline_domain::directory::Directory;
-use trunkline_domain::facts::{About, Company, Queue};
-use trunkline_domain::media::{Input, OpenedContact};
-use trunkline_domain::vocabulary::{
+use trunkline_directory_rules::Directory;
+use trunkline_media_rules::{Input, OpenedContact};
+use trunkline_model::facts::{About, Company, Queue};
+use trunkline_model::vocabulary::{
     CallbackTerms, Channel, CompanyId, ContactId, Owner, PhoneNumber, Promise, QueueId, Timestamp,
 };
 

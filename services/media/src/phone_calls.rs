@@ -6,9 +6,9 @@
 use std::sync::{Arc, PoisonError};
 
 use tracing::info;
-use trunkline_domain::facts::{About, Agent};
-use trunkline_domain::media::{CallFor, Target};
-use trunkline_domain::vocabulary::{AgentId, OfferId, Timestamp};
+use trunkline_media_rules::{CallFor, Target};
+use trunkline_model::facts::{About, Agent};
+use trunkline_model::vocabulary::{AgentId, OfferId, Timestamp};
 
 use crate::colleagues;
 use crate::dialled::Dialled;

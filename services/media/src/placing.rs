@@ -3,9 +3,9 @@
 use std::sync::{Arc, PoisonError};
 use std::time::Duration;
 
-use trunkline_domain::facts::About;
-use trunkline_domain::media::{CallFor, DialRefusal, placed_terms, queue_to_call_for};
-use trunkline_domain::vocabulary::{AgentId, ContactId, OfferId, PhoneNumber};
+use trunkline_media_rules::{CallFor, DialRefusal, placed_terms, queue_to_call_for};
+use trunkline_model::facts::About;
+use trunkline_model::vocabulary::{AgentId, ContactId, OfferId, PhoneNumber};
 use trunkline_proto::agent_state::v1::{AgentActivity, ListAgentsRequest};
 use trunkline_proto::common::v1::Channel;
 

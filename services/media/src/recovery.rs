@@ -9,8 +9,8 @@ use std::sync::Arc;
 
 use tokio::sync::watch;
 use tracing::info;
-use trunkline_domain::facts::{AgentFact, ContactFact, Outcome, ReleaseOutcome};
-use trunkline_domain::vocabulary::{Cell, ContactId, LogName};
+use trunkline_model::facts::{AgentFact, ContactFact, Outcome, ReleaseOutcome};
+use trunkline_model::vocabulary::{Cell, ContactId, LogName};
 use trunkline_runtime::event_log::LogError;
 use trunkline_runtime::lease::Lease;
 use trunkline_runtime::snapshots;

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use trunkline_domain::vocabulary::{CompanyId, ContactId};
+use trunkline_model::vocabulary::{CompanyId, ContactId};
 
 /// The names of this node's live contacts. No two contacts of a company have the same name.
 #[derive(Default)]

@@ -4,8 +4,8 @@
 use std::sync::PoisonError;
 
 use tracing::{info, warn};
-use trunkline_domain::facts::Agent;
-use trunkline_domain::vocabulary::{AgentId, DeviceId, Millis, Phone, Timestamp, device_id};
+use trunkline_model::facts::Agent;
+use trunkline_model::vocabulary::{AgentId, DeviceId, Millis, Phone, Timestamp, device_id};
 use trunkline_proto::agent_state::v1 as api;
 
 use crate::node::Node;

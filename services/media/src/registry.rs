@@ -7,7 +7,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use tokio::sync::mpsc;
-use trunkline_domain::vocabulary::{CompanyId, ContactId};
+use trunkline_model::vocabulary::{CompanyId, ContactId};
 
 use crate::message::CallMessage;
 

@@ -2,11 +2,11 @@
 
 use std::sync::PoisonError;
 
-use trunkline_domain::media::{
+use trunkline_media_rules::{
     DestinationResolver, DigitalContactState, HAD_BEFORE, Input, LiveContact, PendingCallback,
     ReopenedContact, ResumedCallback, Service, shown_as,
 };
-use trunkline_domain::vocabulary::{ContactId, FlowId, Owner, QueueId, Timestamp};
+use trunkline_model::vocabulary::{ContactId, FlowId, Owner, QueueId, Timestamp};
 
 use crate::arrival::{Arrival, OtherLeg};
 use crate::legs::CallerLeg;

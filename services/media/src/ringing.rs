@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use tokio::sync::mpsc;
-use trunkline_domain::vocabulary::{Millis, Timestamp};
+use trunkline_model::vocabulary::{Millis, Timestamp};
 
 use crate::legs::{Cancel, SDP, Session};
 use crate::message::{CallMessage, CalledPhone, PhoneSignal};

@@ -4,9 +4,9 @@ use std::sync::{Arc, PoisonError};
 
 use tokio::sync::oneshot;
 use tonic::{Request, Response, Status};
-use trunkline_domain::facts::FlowOutReason;
-use trunkline_domain::media::Offer;
-use trunkline_domain::vocabulary::{AgentId, Cell, ContactId, Destination, Epoch, OfferId, Timestamp};
+use trunkline_media_rules::Offer;
+use trunkline_model::facts::FlowOutReason;
+use trunkline_model::vocabulary::{AgentId, Cell, ContactId, Destination, Epoch, OfferId, Timestamp};
 use trunkline_proto::common::v1::Destination as WireDestination;
 use trunkline_proto::contacts::v1::FlowOutReason as WireReason;
 use trunkline_proto::convert::read_destination;

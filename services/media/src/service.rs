@@ -11,7 +11,7 @@ use tokio::sync::mpsc;
 use tokio_util::sync::CancellationToken;
 use tonic::service::Routes;
 use tracing::{info, warn};
-use trunkline_domain::vocabulary::Millis;
+use trunkline_model::vocabulary::Millis;
 use trunkline_proto::media::v1::call_service_server::CallServiceServer;
 use trunkline_proto::media::v1::contact_service_server::ContactServiceServer;
 use trunkline_proto::media::v1::media_service_server::MediaServiceServer;

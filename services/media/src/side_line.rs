@@ -5,7 +5,7 @@
 use std::sync::Arc;
 
 use tokio::sync::mpsc;
-use trunkline_domain::vocabulary::{ContactId, LegId};
+use trunkline_model::vocabulary::{ContactId, LegId};
 
 use crate::forking::call_phones;
 use crate::legs::{AgentLeg, Cancel, SDP, Session};

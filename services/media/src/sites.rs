@@ -1,7 +1,7 @@
 //! Which sites take calls, and which calls this site leaves to another.
 //!
 //! Media nodes ask each other how they are. A site that cannot be asked is lost, for this one, and everything is taken here
-//! that arrives here. The rules are in `trunkline_domain::directory::Traffic`.
+//! that arrives here. The rules are in `trunkline_directory_rules::Traffic`.
 
 use std::collections::BTreeMap;
 use std::net::SocketAddr;
@@ -9,8 +9,8 @@ use std::sync::{Arc, PoisonError};
 use std::time::Duration;
 
 use futures::future::join_all;
-use trunkline_domain::directory::traffic_point;
-use trunkline_domain::vocabulary::{AgentId, Millis, Timestamp};
+use trunkline_directory_rules::traffic_point;
+use trunkline_model::vocabulary::{AgentId, Millis, Timestamp};
 use trunkline_proto::agent_state::v1::ListLeasesRequest;
 use trunkline_proto::media::v1::media_service_client::MediaServiceClient;
 use trunkline_proto::media::v1::{DescribeNodeRequest, DescribeNodeResponse};

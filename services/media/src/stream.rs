@@ -1,8 +1,8 @@
 //! The facts of one contact, numbered without gaps.
 
-use trunkline_domain::facts::{ContactFact, Meta, Recorded};
-use trunkline_domain::media::LiveContact;
-use trunkline_domain::vocabulary::{Cell, ContactId, EventId, Timestamp};
+use trunkline_media_rules::LiveContact;
+use trunkline_model::facts::{ContactFact, Meta, Recorded};
+use trunkline_model::vocabulary::{Cell, ContactId, EventId, Timestamp};
 
 use crate::node::Node;
 

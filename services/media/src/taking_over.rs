@@ -15,7 +15,7 @@ use std::time::Duration;
 use futures::future::join_all;
 use tokio::sync::mpsc;
 use tracing::info;
-use trunkline_domain::vocabulary::{Millis, NodeId};
+use trunkline_model::vocabulary::{Millis, NodeId};
 use trunkline_proto::agent_state::v1::ListLeasesRequest;
 use trunkline_runtime::lease::{AcquireError, Candidate, ExpiryPolicy, Lease};
 

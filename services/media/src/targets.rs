@@ -2,8 +2,8 @@
 
 use std::sync::PoisonError;
 
-use trunkline_domain::media::Target;
-use trunkline_domain::vocabulary::Timestamp;
+use trunkline_media_rules::Target;
+use trunkline_model::vocabulary::Timestamp;
 
 use crate::node::Node;
 use crate::numbers;

@@ -2,9 +2,9 @@
 
 use std::collections::BTreeMap;
 
-use trunkline_domain::facts::ContactFact;
-use trunkline_domain::media::Offer;
-use trunkline_domain::vocabulary::{AgentId, ContactId, OfferId, Party};
+use trunkline_media_rules::Offer;
+use trunkline_model::facts::ContactFact;
+use trunkline_model::vocabulary::{AgentId, ContactId, OfferId, Party};
 use trunkline_runtime::telemetry::names::{attribute, span};
 use trunkline_runtime::telemetry::{Span, Telemetry};
 

@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use tonic::Request;
 use tonic::transport::Channel;
-use trunkline_domain::vocabulary::{ContactId, Millis};
+use trunkline_model::vocabulary::{ContactId, Millis};
 use trunkline_proto::routing::v1::ExplainContactRequest;
 use trunkline_proto::routing::v1::routing_service_client::RoutingServiceClient;
 use trunkline_runtime::grpc::channel_to;

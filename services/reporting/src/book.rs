@@ -3,16 +3,16 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use trunkline_domain::directory::{AgentNumbers, Directory};
-use trunkline_domain::facts::{
+use trunkline_directory_rules::{AgentNumbers, Directory};
+use trunkline_model::facts::{
     AgentFact, BillingFact, Company, ContactFact, Delivered, DirectoryFact, Recorded, RoutingFact,
 };
-use trunkline_domain::kernel::Projection;
-use trunkline_domain::reporting::{ContactHandlings, ContactRecord, Quarter, Reporting};
-use trunkline_domain::vocabulary::{
+use trunkline_model::kernel::Projection;
+use trunkline_model::vocabulary::{
     AgentId, Cell, CompanyId, ContactId, LogName, Millis, Position, Timestamp,
 };
 use trunkline_proto::convert::WireFact;
+use trunkline_reporting_rules::{ContactHandlings, ContactRecord, Quarter, Reporting};
 use trunkline_runtime::error_chain;
 use trunkline_runtime::event_log::FenceState;
 

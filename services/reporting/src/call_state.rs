@@ -1,7 +1,7 @@
 //! The state of a live call that the desk shows: its recording and its consultation.
 
-use trunkline_domain::facts::ContactFact;
-use trunkline_domain::vocabulary::AgentId;
+use trunkline_model::facts::ContactFact;
+use trunkline_model::vocabulary::AgentId;
 use trunkline_proto::reporting::v1::{ConsultationState, RecordingState};
 
 /// Folded from the facts of one contact.

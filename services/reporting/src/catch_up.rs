@@ -5,7 +5,7 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::{Duration, Instant};
 
 use tokio::sync::Notify;
-use trunkline_domain::vocabulary::{Millis, Position, Timestamp};
+use trunkline_model::vocabulary::{Millis, Position, Timestamp};
 use trunkline_runtime::event_log::LogError;
 use trunkline_runtime::health::Component;
 

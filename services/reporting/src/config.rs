@@ -1,7 +1,7 @@
 //! The settings of reporting.
 
 use serde::Deserialize;
-use trunkline_domain::vocabulary::Cell;
+use trunkline_model::vocabulary::Cell;
 use trunkline_runtime::config::within;
 
 use crate::exports::ExportsConfig;

@@ -1,7 +1,7 @@
 //! The fields and the order of the lines that a contact's page shows.
 
-use trunkline_domain::facts::{AgentFact, AnyFact, ContactFact, RoutingFact};
-use trunkline_domain::vocabulary::LogName;
+use trunkline_model::facts::{AgentFact, AnyFact, ContactFact, RoutingFact};
+use trunkline_model::vocabulary::LogName;
 use trunkline_proto::reporting::v1::FactLine;
 
 /// What routing writes this long after a contact's end had no effect on it. Routing reads imported calls when they are

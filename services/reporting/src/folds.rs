@@ -3,8 +3,8 @@
 //! Each has a thread of its own: a large import takes the processor for seconds.
 
 use tokio::sync::mpsc;
-use trunkline_domain::facts::{AgentFact, BillingFact, ContactFact, DirectoryFact, RoutingFact};
-use trunkline_domain::vocabulary::{Cell, LogName};
+use trunkline_model::facts::{AgentFact, BillingFact, ContactFact, DirectoryFact, RoutingFact};
+use trunkline_model::vocabulary::{Cell, LogName};
 use trunkline_runtime::event_log::SharedLog;
 use trunkline_runtime::platform::Platform;
 use trunkline_runtime::shutdown::Shutdown;

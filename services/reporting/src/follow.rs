@@ -4,11 +4,11 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
 use tokio::sync::Notify;
-use trunkline_domain::facts::{
+use trunkline_model::facts::{
     AgentFact, BillingFact, ContactFact, DirectoryFact, LogFact, Recorded, RoutingFact,
 };
-use trunkline_domain::reporting::INTERVAL;
-use trunkline_domain::vocabulary::{Cell, Position};
+use trunkline_model::vocabulary::{Cell, Position};
+use trunkline_reporting_rules::INTERVAL;
 use trunkline_runtime::event_log::{LogError, Pace, ReadFrom, SharedLog};
 use trunkline_runtime::facts::FactReader;
 use trunkline_runtime::telemetry::Telemetry;
@@ -169,8 +169,8 @@ impl Traced for ContactFact {
 mod tests {
     use std::sync::Arc;
 
-    use trunkline_domain::samples::{FactRecorder, id, signed_in, signed_out};
-    use trunkline_domain::vocabulary::{AgentId, Epoch, LogName, Timestamp};
+    use trunkline_model::samples::{FactRecorder, id, signed_in, signed_out};
+    use trunkline_model::vocabulary::{AgentId, Epoch, LogName, Timestamp};
     use trunkline_runtime::event_log::{EmbeddedLog, EmbeddedOptions};
     use trunkline_runtime::facts::FactWriter;
     use trunkline_runtime::health::Health;

@@ -2,7 +2,7 @@
 
 use std::path::Path;
 
-use trunkline_domain::reporting::ContactRecord;
+use trunkline_reporting_rules::ContactRecord;
 
 use crate::rows::StoredContact;
 use crate::store::{Checkpoint, Store, StoreError};

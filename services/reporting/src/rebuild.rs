@@ -9,8 +9,8 @@ use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
-use trunkline_domain::reporting::{CountedVisit, VisitExit, stays};
-use trunkline_domain::vocabulary::{CompanyId, Millis, Timestamp};
+use trunkline_model::vocabulary::{CompanyId, Millis, Timestamp};
+use trunkline_reporting_rules::{CountedVisit, VisitExit, stays};
 use trunkline_runtime::health::Component;
 use trunkline_runtime::platform::Platform;
 use trunkline_runtime::shutdown::Shutdown;

@@ -1,8 +1,8 @@
 //! Reads all facts of one contact again from the logs.
 
 use futures::future::try_join_all;
-use trunkline_domain::facts::{AgentFact, AnyFact, LogFact, Recorded};
-use trunkline_domain::vocabulary::{ContactId, LogName, Position};
+use trunkline_model::facts::{AgentFact, AnyFact, LogFact, Recorded};
+use trunkline_model::vocabulary::{ContactId, LogName, Position};
 use trunkline_proto::convert::decode_any;
 use trunkline_proto::prose::prose;
 use trunkline_proto::reporting::v1::{FactLine, Note};

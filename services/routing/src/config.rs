@@ -1,7 +1,7 @@
 //! The settings of routing.
 
 use serde::Deserialize;
-use trunkline_domain::vocabulary::Millis;
+use trunkline_model::vocabulary::Millis;
 use trunkline_runtime::config::within;
 
 /// How long a lease lasts without renewal, unless said otherwise. A standby owns within 3 s after the owner was last heard

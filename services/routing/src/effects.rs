@@ -7,16 +7,16 @@ use std::time::Duration;
 use tokio::sync::mpsc;
 use tokio::task::JoinSet;
 use tonic::{Code, Request, Status};
-use trunkline_domain::facts::{FlowOutReason, WayOut};
-use trunkline_domain::routing::{
-    Input, OfferCommand, OfferRefusal, ReleaseCommand, ReservationRequest, TurnAwayCommand,
-};
-use trunkline_domain::vocabulary::{Cell, Destination, Epoch, OfferId};
+use trunkline_model::facts::{FlowOutReason, WayOut};
+use trunkline_model::vocabulary::{Cell, Destination, Epoch, OfferId};
 use trunkline_proto::agent_state::v1 as agent_state;
 use trunkline_proto::common::v1::Channel;
 use trunkline_proto::convert::{destination, flow_out_reason};
 use trunkline_proto::media::v1 as media;
 use trunkline_proto::media::v1::media_service_client::MediaServiceClient;
+use trunkline_routing_rules::{
+    Input, OfferCommand, OfferRefusal, ReleaseCommand, ReservationRequest, TurnAwayCommand,
+};
 use trunkline_runtime::agent_state_client::{AgentStateClient, undecided};
 use trunkline_runtime::clock::Clock;
 use trunkline_runtime::grpc;
@@ -266,7 +266,7 @@ mod tests {
     use std::net::TcpListener;
     use std::sync::Arc;
 
-    use trunkline_domain::vocabulary::{AgentId, ContactId, Millis, NodeId, Timestamp};
+    use trunkline_model::vocabulary::{AgentId, ContactId, Millis, NodeId, Timestamp};
     use trunkline_runtime::event_log::{EmbeddedLog, EmbeddedOptions};
     use trunkline_runtime::health::Health;
     use trunkline_runtime::lease::ExpiryPolicy;

@@ -1,6 +1,6 @@
 //! Routing: queues, ranking, offers.
 //!
-//! `trunkline_domain::routing::Router` makes every decision. This service passes it the logs and the time, appends its
+//! `trunkline_routing_rules::Router` makes every decision. This service passes it the logs and the time, appends its
 //! decisions, and then carries out their effects. One task owns one partition or stands by for it.
 
 mod config;
@@ -20,7 +20,7 @@ mod watch;
 use std::net::TcpListener;
 
 use tonic::service::Routes;
-use trunkline_domain::vocabulary::Cell;
+use trunkline_model::vocabulary::Cell;
 use trunkline_proto::routing::v1::routing_service_server::RoutingServiceServer;
 use trunkline_runtime::grpc::ServeError;
 use trunkline_runtime::host::owner::{OwnerSpec, hold};

@@ -5,10 +5,10 @@ use std::time::Duration;
 
 use tokio::sync::mpsc;
 use tokio::time::{Instant, sleep_until};
-use trunkline_domain::facts::{Outcome, RoutingFact};
-use trunkline_domain::kernel::Engine;
-use trunkline_domain::routing::{HELD_MAX, Input, Outgoing, Output, Router};
-use trunkline_domain::vocabulary::Cell;
+use trunkline_model::facts::{Outcome, RoutingFact};
+use trunkline_model::kernel::Engine;
+use trunkline_model::vocabulary::Cell;
+use trunkline_routing_rules::{HELD_MAX, Input, Outgoing, Output, Router};
 use trunkline_runtime::event_log::LogError;
 use trunkline_runtime::facts::FactWriter;
 use trunkline_runtime::host::owner::Grant;

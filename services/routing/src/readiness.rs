@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex, PoisonError};
 
-use trunkline_domain::vocabulary::Cell;
+use trunkline_model::vocabulary::Cell;
 use trunkline_runtime::health::Component;
 use trunkline_runtime::host::owner::IdleReason;
 

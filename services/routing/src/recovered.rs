@@ -1,10 +1,10 @@
 //! The state that a new owner recovers for a cell: folded from the logs, with a snapshot.
 
-use trunkline_domain::facts::{Outcome, RoutingFact};
-use trunkline_domain::kernel::{Engine, Projection};
-use trunkline_domain::routing::{Input, Router};
-use trunkline_domain::saved_records;
-use trunkline_domain::vocabulary::{Cell, LogName, Position, Timestamp};
+use trunkline_model::facts::{Outcome, RoutingFact};
+use trunkline_model::kernel::{Engine, Projection};
+use trunkline_model::saved_records;
+use trunkline_model::vocabulary::{Cell, LogName, Position, Timestamp};
+use trunkline_routing_rules::{Input, Router};
 use trunkline_runtime::event_log::SharedLog;
 use trunkline_runtime::host::sources::{Input as Source, Sources};
 use trunkline_runtime::snapshots::{Fold, ReadLimit};
@@ -84,10 +84,10 @@ pub(crate) fn input_of(source: Source) -> Option<Input> {
 
 #[cfg(test)]
 mod tests {
-    use trunkline_domain::facts::{Delivered, DequeueReason, FlowOutReason, OfferEnd, WayOut};
-    use trunkline_domain::kernel::{restored, saved};
-    use trunkline_domain::samples::{Call, FactRecorder, call, id, leased, registered, signed_in};
-    use trunkline_domain::vocabulary::{CallerDigest, CapacityLimit, Destination};
+    use trunkline_model::facts::{Delivered, DequeueReason, FlowOutReason, OfferEnd, WayOut};
+    use trunkline_model::kernel::{restored, saved};
+    use trunkline_model::samples::{Call, FactRecorder, call, id, leased, registered, signed_in};
+    use trunkline_model::vocabulary::{CallerDigest, CapacityLimit, Destination};
 
     use super::*;
 

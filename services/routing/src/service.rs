@@ -10,11 +10,11 @@ use futures::Stream;
 use tokio::sync::mpsc::error::TrySendError;
 use tokio::sync::{mpsc, oneshot};
 use tonic::{Request, Response, Status};
-use trunkline_domain::facts::QueueMode;
-use trunkline_domain::routing::{OrderRefused, Router, SupervisorAction, SupervisorCommand};
-use trunkline_domain::vocabulary::{CompanyId, ContactId, Millis};
+use trunkline_model::facts::QueueMode;
+use trunkline_model::vocabulary::{CompanyId, ContactId, Millis};
 use trunkline_proto::routing::v1 as pb;
 use trunkline_proto::routing::v1::routing_service_server::RoutingService;
+use trunkline_routing_rules::{OrderRefused, Router, SupervisorAction, SupervisorCommand};
 use trunkline_runtime::grpc::{RejectionKind, status_of};
 
 use crate::watch::Watched;

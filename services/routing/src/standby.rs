@@ -7,9 +7,9 @@
 
 use std::collections::VecDeque;
 
-use trunkline_domain::facts::{ContactFact, Delivered, RoutingFact};
-use trunkline_domain::routing::{Input, Router};
-use trunkline_domain::vocabulary::{Cell, LogName, Position};
+use trunkline_model::facts::{ContactFact, Delivered, RoutingFact};
+use trunkline_model::vocabulary::{Cell, LogName, Position};
+use trunkline_routing_rules::{Input, Router};
 use trunkline_runtime::clock::Clock;
 use trunkline_runtime::event_log::{LogError, Pace, SharedLog};
 use trunkline_runtime::facts::{FactReader, FactWriter};

@@ -3,11 +3,11 @@
 
 use std::sync::Arc;
 
-use trunkline_domain::facts::{ContactFact, RoutingFact};
-use trunkline_domain::kernel::Engine;
-use trunkline_domain::routing::{Input, Output, Router};
-use trunkline_domain::samples::{Call, call, record};
-use trunkline_domain::vocabulary::*;
+use trunkline_model::facts::{ContactFact, RoutingFact};
+use trunkline_model::kernel::Engine;
+use trunkline_model::samples::{Call, call, record};
+use trunkline_model::vocabulary::*;
+use trunkline_routing_rules::{Input, Output, Router};
 use trunkline_runtime::clock::Clock;
 use trunkline_runtime::event_log::archive::{Archive, Folder};
 use trunkline_runtime::event_log::{EmbeddedLog, EmbeddedOptions, LogError, ReadFrom, WholeLog};

@@ -2,11 +2,11 @@
 
 use std::collections::BTreeMap;
 
-use trunkline_domain::facts::{DequeueReason, OfferEnd, Recorded, RoutingFact};
-use trunkline_domain::kernel::Projection;
-use trunkline_domain::routing::ReservationRequest;
-use trunkline_domain::saved_records;
-use trunkline_domain::vocabulary::{ContactId, OfferId, Timestamp};
+use trunkline_model::facts::{DequeueReason, OfferEnd, Recorded, RoutingFact};
+use trunkline_model::kernel::Projection;
+use trunkline_model::saved_records;
+use trunkline_model::vocabulary::{ContactId, OfferId, Timestamp};
+use trunkline_routing_rules::ReservationRequest;
 use trunkline_runtime::telemetry::names::{self, attribute, span};
 use trunkline_runtime::telemetry::{Span, Telemetry};
 

@@ -1,9 +1,9 @@
 //! Converts the router's state to the messages of `trunkline.routing.v1`.
 
-use trunkline_domain::facts::QueueMode;
-use trunkline_domain::routing::{ExpectedWait, Explanation, Router, Switch, Waiting};
-use trunkline_domain::vocabulary::{CompanyId, ContactId, QueueId, WantedBecause};
+use trunkline_model::facts::QueueMode;
+use trunkline_model::vocabulary::{CompanyId, ContactId, QueueId, WantedBecause};
 use trunkline_proto::routing::v1 as pb;
+use trunkline_routing_rules::{ExpectedWait, Explanation, Router, Switch, Waiting};
 
 /// Contacts listed a queue.
 const LISTED_MAX: usize = 100;

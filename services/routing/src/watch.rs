@@ -14,9 +14,9 @@ use futures::stream::unfold;
 use tokio::sync::watch;
 use tokio::time::Instant;
 use tonic::Status;
-use trunkline_domain::routing::Router;
-use trunkline_domain::vocabulary::{Epoch, QueueId};
+use trunkline_model::vocabulary::{Epoch, QueueId};
 use trunkline_proto::routing::v1 as pb;
+use trunkline_routing_rules::Router;
 use trunkline_runtime::grpc::{RejectionKind, status_of};
 
 use crate::views;

@@ -10,7 +10,7 @@ use clap::Args;
 use serde_json::json;
 use tokio::sync::watch;
 use tonic::Status;
-use trunkline_domain::vocabulary::Timestamp;
+use trunkline_model::vocabulary::Timestamp;
 use trunkline_proto::agent_state::v1 as api;
 use trunkline_proto::common::v1::Channel;
 use trunkline_runtime::clock::Clock;
@@ -194,7 +194,7 @@ fn slot(slot: &api::AgentSlot) -> serde_json::Value {
 }
 
 fn channel(channel: Channel) -> &'static str {
-    trunkline_domain::vocabulary::Channel::from(channel).as_str()
+    trunkline_model::vocabulary::Channel::from(channel).as_str()
 }
 
 fn name(activity: api::AgentActivity) -> &'static str {

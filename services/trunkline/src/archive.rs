@@ -4,7 +4,7 @@
 use std::collections::BTreeSet;
 use std::sync::{Mutex, PoisonError};
 
-use trunkline_domain::vocabulary::Millis;
+use trunkline_model::vocabulary::Millis;
 use trunkline_runtime::event_log::LogError;
 use trunkline_runtime::event_log::archive::Archiver;
 use trunkline_runtime::host::owner::{ColdStandby, IdleReason, OwnerSpec, hold};

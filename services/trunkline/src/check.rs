@@ -4,9 +4,9 @@ use std::path::{Path, PathBuf};
 
 use clap::Args;
 use trunkline_directory::document::{Document, PlacedProblem, decode};
-use trunkline_domain::directory::{Problem, Sound, notices, problems, sounds};
-use trunkline_domain::vocabulary::Timestamp;
+use trunkline_directory_rules::{Problem, Sound, notices, problems, sounds};
 use trunkline_media::plane::Library;
+use trunkline_model::vocabulary::Timestamp;
 
 use crate::Failure;
 

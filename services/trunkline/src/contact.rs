@@ -3,12 +3,12 @@
 use std::borrow::Cow;
 
 use clap::Args;
-use trunkline_domain::billing::{Item, Ledger, Terms, round_per_contact};
-use trunkline_domain::facts::{AnyFact, LogFact, Meta, Recorded};
-use trunkline_domain::kernel::Projection;
-use trunkline_domain::reporting::{ContactHandlings, ContactRecord, INTERVAL, Reporting, Work};
-use trunkline_domain::vocabulary::{ContactId, LogName, Position, Timestamp};
+use trunkline_billing_rules::{Item, Ledger, Terms, round_per_contact};
+use trunkline_model::facts::{AnyFact, LogFact, Meta, Recorded};
+use trunkline_model::kernel::Projection;
+use trunkline_model::vocabulary::{ContactId, LogName, Position, Timestamp};
 use trunkline_proto::prose::prose;
+use trunkline_reporting_rules::{ContactHandlings, ContactRecord, INTERVAL, Reporting, Work};
 
 use crate::{Failure, history, table};
 

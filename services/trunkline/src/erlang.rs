@@ -3,9 +3,9 @@
 use clap::{Args, Subcommand};
 use serde_json::json;
 use trunkline_directory::document::{percent, span};
-use trunkline_domain::directory::{percent_text, span_text};
-use trunkline_domain::reporting::{Demand, Goal, Service, StaffingError, blocking, lines_needed, staffing};
-use trunkline_domain::vocabulary::Millis;
+use trunkline_directory_rules::{percent_text, span_text};
+use trunkline_model::vocabulary::Millis;
+use trunkline_reporting_rules::{Demand, Goal, Service, StaffingError, blocking, lines_needed, staffing};
 
 use crate::Failure;
 use crate::table::render;

@@ -7,7 +7,7 @@
 use std::path::PathBuf;
 
 use clap::Args;
-use trunkline_domain::vocabulary::{Cell, LogName};
+use trunkline_model::vocabulary::{Cell, LogName};
 use trunkline_runtime::clock::Clock;
 use trunkline_runtime::event_log::settings::{LOG_DIR, LogSettings};
 use trunkline_runtime::event_log::{AppendTicket, EventLog, LogError, ReadFrom};

@@ -6,13 +6,13 @@ use std::path::PathBuf;
 
 use clap::{Args, Subcommand};
 use trunkline_directory::document::Document;
-use trunkline_domain::directory::{ApplyRevision, Directory, problems};
-use trunkline_domain::facts::{ContactFact, Flow};
-use trunkline_domain::kernel::{Decider, Engine, replay};
-use trunkline_domain::media::{
+use trunkline_directory_rules::{ApplyRevision, Directory, problems};
+use trunkline_media_rules::{
     Answer, Contact, Customer, DestinationResolver, IncomingCall, Input, Output, Plan, Question, shown_as,
 };
-use trunkline_domain::vocabulary::{
+use trunkline_model::facts::{ContactFact, Flow};
+use trunkline_model::kernel::{Decider, Engine, replay};
+use trunkline_model::vocabulary::{
     ContactId, FlowId, FlowStep, Key, LegId, Millis, NodeId, PhoneNumber, StepAction, Timestamp,
 };
 

@@ -4,8 +4,8 @@ use std::path::{Path, PathBuf};
 
 use clap::Args;
 use trunkline_chaos::History;
-use trunkline_domain::facts::Delivered;
-use trunkline_domain::vocabulary::{Cell, LogName};
+use trunkline_model::facts::Delivered;
+use trunkline_model::vocabulary::{Cell, LogName};
 use trunkline_proto::convert::WireFact;
 use trunkline_runtime::event_log::settings::{LogSettings, ReadError, log_settings};
 use trunkline_runtime::event_log::{LogError, ReadFrom, SharedLog};

@@ -7,10 +7,10 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::path::PathBuf;
 
 use clap::Args;
-use trunkline_domain::directory::Directory;
-use trunkline_domain::facts::{AgentFact, Company, ContactFact, DirectoryFact, Meta, Outcome, Recorded};
-use trunkline_domain::kernel::Projection;
-use trunkline_domain::vocabulary::{AgentId, Cell, CompanyId, Epoch, EventId, Timestamp};
+use trunkline_directory_rules::Directory;
+use trunkline_model::facts::{AgentFact, Company, ContactFact, DirectoryFact, Meta, Outcome, Recorded};
+use trunkline_model::kernel::Projection;
+use trunkline_model::vocabulary::{AgentId, Cell, CompanyId, Epoch, EventId, Timestamp};
 use trunkline_replay::cdr::{self, Call};
 use trunkline_replay::import::{Definitions, Import, ImportedCalls, Session};
 use trunkline_runtime::clock::Clock;

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use clap::{Args, ValueEnum};
 use jiff::tz::TimeZone;
 use serde_json::json;
-use trunkline_domain::vocabulary::{Currency, Money};
+use trunkline_model::vocabulary::{Currency, Money};
 use trunkline_proto::billing::v1::{GetMarginRequest, GetMarginResponse};
 
 use crate::invoice::{Billing, Server};

@@ -9,8 +9,8 @@ use std::path::Path;
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
-use trunkline_domain::vocabulary::Millis;
 use trunkline_media::Media;
+use trunkline_model::vocabulary::Millis;
 use trunkline_runtime::clock::Clock;
 use trunkline_runtime::error_chain;
 use trunkline_runtime::event_log::MeteredLog;

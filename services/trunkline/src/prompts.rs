@@ -6,7 +6,7 @@ use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
 
 use clap::Args;
-use trunkline_domain::media::{LANGUAGES, texts};
+use trunkline_media_rules::{LANGUAGES, texts};
 
 use crate::Failure;
 

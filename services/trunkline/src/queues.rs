@@ -11,7 +11,7 @@ use serde_json::json;
 use tokio::sync::watch;
 use tonic::transport::Channel;
 use tonic::{Code, Request, Status};
-use trunkline_domain::vocabulary::Timestamp;
+use trunkline_model::vocabulary::Timestamp;
 use trunkline_proto::routing::v1 as api;
 use trunkline_proto::routing::v1::routing_service_client::RoutingServiceClient;
 use trunkline_runtime::clock::Clock;

@@ -6,11 +6,11 @@ use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 
 use clap::Args;
+use trunkline_billing_rules::{Bill, Billable, Month, Usage, UsageKind, bill_contacts};
 use trunkline_directory::document::{Document, PlacedProblem, read_contract};
-use trunkline_domain::billing::{Bill, Billable, Month, Usage, UsageKind, bill_contacts};
-use trunkline_domain::directory::problems;
-use trunkline_domain::facts::{Calendar, Contract, PricedPer, Tariff};
-use trunkline_domain::vocabulary::{CalendarId, ContractId, Millis, Timestamp};
+use trunkline_directory_rules::problems;
+use trunkline_model::facts::{Calendar, Contract, PricedPer, Tariff};
+use trunkline_model::vocabulary::{CalendarId, ContractId, Millis, Timestamp};
 use trunkline_replay::cdr::Call;
 use trunkline_replay::import::Definitions;
 use trunkline_replay::text::Text;
@@ -217,8 +217,8 @@ impl Offer {
                 usage: &[],
                 kept: &[],
                 spent_micros: self.tariff.minimum.as_ref().map_or(0, |it| match it.period {
-                    trunkline_domain::facts::MinimumPeriod::Month => 0,
-                    trunkline_domain::facts::MinimumPeriod::Quarter => spent_micros,
+                    trunkline_model::facts::MinimumPeriod::Month => 0,
+                    trunkline_model::facts::MinimumPeriod::Quarter => spent_micros,
                 }),
             };
             let bill = bill_contacts(&billable, &contacts).map_err(|error| fail(error.to_string()))?;

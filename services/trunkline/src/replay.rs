@@ -1,10 +1,10 @@
 //! `trunkline replay`: folds the logs from the start and prints counts and state hashes.
 
 use clap::Args;
-use trunkline_domain::billing::Ledger;
-use trunkline_domain::directory::Directory;
-use trunkline_domain::kernel::Projection;
-use trunkline_domain::reporting::Reporting;
+use trunkline_billing_rules::Ledger;
+use trunkline_directory_rules::Directory;
+use trunkline_model::kernel::Projection;
+use trunkline_reporting_rules::Reporting;
 
 use crate::{Failure, history, table};
 

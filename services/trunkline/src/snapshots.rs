@@ -4,8 +4,8 @@ use std::convert::Infallible;
 use std::time::Duration;
 
 use clap::Args;
-use trunkline_domain::vocabulary::Cell;
 use trunkline_media::{KnownAgents, KnownContacts};
+use trunkline_model::vocabulary::Cell;
 use trunkline_routing::RecoveredRouter;
 use trunkline_runtime::event_log::SharedLog;
 use trunkline_runtime::host::sources::Marks;

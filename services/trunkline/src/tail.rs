@@ -2,11 +2,11 @@
 
 use clap::Args;
 use std::io::Write;
-use trunkline_domain::facts::{
+use trunkline_model::facts::{
     AgentFact, AnyFact, AuditFact, BillingFact, ContactFact, Delivered, DirectoryFact, Meta, ReportFact,
     RoutingFact,
 };
-use trunkline_domain::vocabulary::{Cell, LogName, Position};
+use trunkline_model::vocabulary::{Cell, LogName, Position};
 use trunkline_proto::convert::WireFact;
 use trunkline_proto::prose::prose;
 use trunkline_runtime::event_log::{LogError, ReadFrom, SharedLog};

@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use clap::{Args, Subcommand};
 use serde_json::json;
-use trunkline_domain::vocabulary::{Cell, LogName};
+use trunkline_model::vocabulary::{Cell, LogName};
 use trunkline_runtime::clock::Clock;
 use trunkline_runtime::event_log::kafka::{Finding, TopicShape, check, create};
 use trunkline_runtime::event_log::settings::{LogKind, LogSettings, log_settings};

@@ -1,6 +1,6 @@
 //! The model of agent-state: one machine that handles one request at a time.
 //!
-//! The model follows `crates/domain/src/agent_state/LIFECYCLE.md`, not the code, and has no Raft, disks or retries.
+//! The model follows `crates/rules/agent-state/src/LIFECYCLE.md`, not the code, and has no Raft, disks or retries.
 //! `tests/it/model.rs` compares it with the machine of the core. Its state is one agent or one lease, so that the
 //! checker can split a history into short ones.
 //!

@@ -2,8 +2,8 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use trunkline_domain::facts::{AgentFact, Recorded, ReleaseOutcome};
 use trunkline_loadtest::floor::agent_number;
+use trunkline_model::facts::{AgentFact, Recorded, ReleaseOutcome};
 
 use super::load::{OfferRecord, offer_id, offer_number};
 

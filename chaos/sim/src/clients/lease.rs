@@ -1,7 +1,7 @@
 //! A lease as its holder sees it: by the holder's own clock, counted from the time of the request.
 
-use trunkline_domain::agent_state::{Action, CommandResult};
-use trunkline_domain::vocabulary::{Epoch, Millis, NodeId, Timestamp};
+use trunkline_agent_state_rules::{Action, CommandResult};
+use trunkline_model::vocabulary::{Epoch, Millis, NodeId, Timestamp};
 
 use super::PendingRequests;
 use super::requests::Answered;

@@ -2,9 +2,9 @@
 
 use std::collections::BTreeMap;
 
-use trunkline_domain::agent_state::{Action, CommandResult, Reply};
-use trunkline_domain::facts::ReleaseOutcome;
-use trunkline_domain::vocabulary::{AgentId, ContactId, Epoch, Millis, NodeId, OfferId, Timestamp};
+use trunkline_agent_state_rules::{Action, CommandResult, Reply};
+use trunkline_model::facts::ReleaseOutcome;
+use trunkline_model::vocabulary::{AgentId, ContactId, Epoch, Millis, NodeId, OfferId, Timestamp};
 
 use super::requests::Answered;
 use super::{Lease, PendingRequests};

@@ -4,9 +4,9 @@
 //! It deliberately reads no log. It therefore requests agents who are not ready, for contacts that are gone, and
 //! continues under its epoch for as long as its own clock allows.
 
-use trunkline_domain::agent_state::{Action, CommandResult, Wish};
-use trunkline_domain::facts::ReleaseOutcome;
-use trunkline_domain::vocabulary::{
+use trunkline_agent_state_rules::{Action, CommandResult, Wish};
+use trunkline_model::facts::ReleaseOutcome;
+use trunkline_model::vocabulary::{
     AgentId, Cell, Channel, CompanyId, ContactId, Epoch, Millis, NodeId, OfferId, QueueId, Timestamp,
 };
 

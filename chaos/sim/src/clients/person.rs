@@ -1,12 +1,12 @@
 //! An agent at a desk: signs in and out, takes breaks, changes devices, and tries again when no voter answers.
 
-use trunkline_domain::agent_state::{Action, CommandResult, CommandSequence, Device, ForcedState, Rejection};
-use trunkline_domain::vocabulary::{AgentId, CommandId, DeviceId, Millis, NodeId, SessionId, Timestamp};
+use trunkline_agent_state_rules::{Action, CommandResult, CommandSequence, Device, ForcedState, Rejection};
+use trunkline_model::vocabulary::{AgentId, CommandId, DeviceId, Millis, NodeId, SessionId, Timestamp};
 
 use super::PendingRequests;
 use crate::message::{Message, NotLeader};
 use crate::turn::{Phase, Turn};
-use trunkline_domain::agent_state::Reply;
+use trunkline_agent_state_rules::Reply;
 
 /// How long a person waits for an answer before doing something else.
 const PATIENCE: Millis = Millis(2_500);

@@ -3,8 +3,8 @@
 
 use std::collections::BTreeMap;
 
-use trunkline_domain::agent_state::{Action, Reply};
-use trunkline_domain::vocabulary::{CommandId, Millis, Timestamp};
+use trunkline_agent_state_rules::{Action, Reply};
+use trunkline_model::vocabulary::{CommandId, Millis, Timestamp};
 
 use crate::message::{Address, Message, NotLeader};
 use crate::turn::{Effect, Turn};

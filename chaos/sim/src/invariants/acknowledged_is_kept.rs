@@ -5,8 +5,8 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
 
-use trunkline_domain::agent_state::Reply;
-use trunkline_domain::vocabulary::CommandId;
+use trunkline_agent_state_rules::Reply;
+use trunkline_model::vocabulary::CommandId;
 
 use super::{Committed, Verdict};
 use crate::voter::disk::Entry;

@@ -4,8 +4,8 @@
 
 use std::collections::BTreeSet;
 
-use trunkline_domain::agent_state::{Activity, State};
-use trunkline_domain::vocabulary::{AgentId, Cell, Millis};
+use trunkline_agent_state_rules::{Activity, State};
+use trunkline_model::vocabulary::{AgentId, Cell, Millis};
 
 use super::Verdict;
 use crate::turn::Phase;

@@ -4,9 +4,9 @@
 
 use std::collections::BTreeMap;
 
-use trunkline_domain::agent_state::Machine;
-use trunkline_domain::facts::AgentFact;
-use trunkline_domain::vocabulary::{Millis, Timestamp};
+use trunkline_agent_state_rules::Machine;
+use trunkline_model::facts::AgentFact;
+use trunkline_model::vocabulary::{Millis, Timestamp};
 
 use super::{Committed, Verdict};
 use crate::turn::Phase;

@@ -4,8 +4,8 @@
 
 use std::collections::BTreeMap;
 
-use trunkline_domain::facts::AgentFact;
-use trunkline_domain::vocabulary::{Epoch, NodeId};
+use trunkline_model::facts::AgentFact;
+use trunkline_model::vocabulary::{Epoch, NodeId};
 
 use super::{Committed, Verdict};
 

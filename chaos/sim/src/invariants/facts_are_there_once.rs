@@ -4,14 +4,14 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use trunkline_agent_state_rules::OutboxFact;
 use trunkline_chaos::History;
 use trunkline_chaos::invariants::{
     Invariant, one_reservation_per_agent, reservations_expire, stale_epochs_are_void, streams_have_no_gaps,
     work_seconds_add_up,
 };
-use trunkline_domain::agent_state::OutboxFact;
-use trunkline_domain::facts::{AgentFact, Delivered, Recorded};
-use trunkline_domain::vocabulary::{Cell, EventId, LogName, Position};
+use trunkline_model::facts::{AgentFact, Delivered, Recorded};
+use trunkline_model::vocabulary::{Cell, EventId, LogName, Position};
 use trunkline_runtime::event_log::{FenceState, Verdict as Fence};
 
 use super::{Committed, Verdict};

@@ -5,8 +5,8 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use trunkline_chaos::History;
-use trunkline_domain::facts::{AgentFact, ContactFact, ReleaseOutcome};
-use trunkline_domain::vocabulary::{ContactId, Party};
+use trunkline_model::facts::{AgentFact, ContactFact, ReleaseOutcome};
+use trunkline_model::vocabulary::{ContactId, Party};
 
 use super::Verdict;
 

@@ -16,7 +16,7 @@ pub(crate) mod routing_goes_on;
 pub(crate) mod seconds_add_up;
 pub(crate) mod stale_epochs_are_void;
 
-use trunkline_domain::agent_state::{Action, Command, OutboxFact, OutboxKey, Reply, State};
+use trunkline_agent_state_rules::{Action, Command, OutboxFact, OutboxKey, Reply, State};
 
 /// One command, as the committed log has it, right after it was applied.
 pub(crate) struct Committed<'a> {

@@ -4,9 +4,9 @@
 
 use std::collections::BTreeSet;
 
-use trunkline_domain::agent_state::Action;
-use trunkline_domain::facts::AgentFact;
-use trunkline_domain::vocabulary::{OfferId, SessionId};
+use trunkline_agent_state_rules::Action;
+use trunkline_model::facts::AgentFact;
+use trunkline_model::vocabulary::{OfferId, SessionId};
 
 use super::{Committed, Verdict};
 

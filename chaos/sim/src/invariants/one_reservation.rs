@@ -6,9 +6,9 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use trunkline_domain::agent_state::Action;
-use trunkline_domain::facts::AgentFact;
-use trunkline_domain::vocabulary::{AgentId, Channel, ContactId, OfferId};
+use trunkline_agent_state_rules::Action;
+use trunkline_model::facts::AgentFact;
+use trunkline_model::vocabulary::{AgentId, Channel, ContactId, OfferId};
 
 use super::{Committed, Verdict};
 use crate::directory::served;

@@ -8,8 +8,8 @@
 use trunkline_chaos::History;
 pub(crate) use trunkline_chaos::invariants::promises_are_kept::INVARIANT;
 use trunkline_chaos::invariants::{Invariant, places_are_kept};
-use trunkline_domain::facts::ContactFact;
-use trunkline_domain::vocabulary::ContactId;
+use trunkline_model::facts::ContactFact;
+use trunkline_model::vocabulary::ContactId;
 
 use super::Verdict;
 use crate::checker::Violation;

@@ -4,8 +4,8 @@
 
 use std::collections::BTreeMap;
 
-use trunkline_domain::agent_state::State;
-use trunkline_domain::kernel::StateHash;
+use trunkline_agent_state_rules::State;
+use trunkline_model::kernel::StateHash;
 
 use super::Verdict;
 use crate::turn::Applied;

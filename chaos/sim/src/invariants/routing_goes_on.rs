@@ -5,15 +5,15 @@
 
 use std::collections::BTreeMap;
 
+use trunkline_agent_state_rules::Action;
 use trunkline_chaos::invariants::{
     Invariant, contacts_end_once, one_offer_per_contact, served_in_order, visits_end_once,
 };
 use trunkline_chaos::{History, Violation};
-use trunkline_domain::agent_state::Action;
-use trunkline_domain::facts::{Delivered, DirectoryFact, Outcome, RoutingFact};
-use trunkline_domain::kernel::Engine;
-use trunkline_domain::routing::{Input, Router};
-use trunkline_domain::vocabulary::{Cell, CommandId, ContactId, LogName, Millis, Position, Timestamp};
+use trunkline_model::facts::{Delivered, DirectoryFact, Outcome, RoutingFact};
+use trunkline_model::kernel::Engine;
+use trunkline_model::vocabulary::{Cell, CommandId, ContactId, LogName, Millis, Position, Timestamp};
+use trunkline_routing_rules::{Input, Router};
 
 use super::Verdict;
 use crate::clients::routed::{CELL, Reader};

@@ -4,10 +4,10 @@
 
 use std::collections::BTreeMap;
 
-use trunkline_domain::facts::{AgentFact, Recorded};
-use trunkline_domain::kernel::Projection;
-use trunkline_domain::reporting::Agents;
-use trunkline_domain::vocabulary::{AgentId, Millis, Timestamp};
+use trunkline_model::facts::{AgentFact, Recorded};
+use trunkline_model::kernel::Projection;
+use trunkline_model::vocabulary::{AgentId, Millis, Timestamp};
+use trunkline_reporting_rules::Agents;
 
 use super::{Committed, Verdict};
 

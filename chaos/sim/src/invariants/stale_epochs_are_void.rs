@@ -5,9 +5,9 @@
 
 use std::collections::BTreeMap;
 
-use trunkline_domain::agent_state::{Action, CommandResult, Lease};
-use trunkline_domain::facts::ReleaseOutcome;
-use trunkline_domain::vocabulary::Epoch;
+use trunkline_agent_state_rules::{Action, CommandResult, Lease};
+use trunkline_model::facts::ReleaseOutcome;
+use trunkline_model::vocabulary::Epoch;
 
 use super::{Committed, Verdict};
 use crate::message::Address;

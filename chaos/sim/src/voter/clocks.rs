@@ -2,8 +2,8 @@
 
 use std::collections::BTreeMap;
 
-use trunkline_domain::agent_state::clocks::{Verdict, judge, jumped, offset};
-use trunkline_domain::vocabulary::{Millis, Timestamp};
+use trunkline_agent_state_rules::clocks::{Verdict, judge, jumped, offset};
+use trunkline_model::vocabulary::{Millis, Timestamp};
 
 /// How far a clock may be ahead of the others' and lead.
 const SKEW_MAX: Millis = Millis(5_000);

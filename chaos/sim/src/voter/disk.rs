@@ -6,7 +6,7 @@
 use std::collections::{BTreeSet, VecDeque};
 use std::rc::Rc;
 
-use trunkline_domain::agent_state::{Command, State};
+use trunkline_agent_state_rules::{Command, State};
 
 use crate::rng::Rng;
 

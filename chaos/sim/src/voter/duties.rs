@@ -3,9 +3,9 @@
 
 use std::collections::BTreeMap;
 
-use trunkline_domain::agent_state::{Action, Command, FEATURE_LEVEL, Lease, Machine, Reply};
-use trunkline_domain::facts::ReleaseOutcome;
-use trunkline_domain::vocabulary::{CommandId, Epoch, Millis, Timestamp};
+use trunkline_agent_state_rules::{Action, Command, FEATURE_LEVEL, Lease, Machine, Reply};
+use trunkline_model::facts::ReleaseOutcome;
+use trunkline_model::vocabulary::{CommandId, Epoch, Millis, Timestamp};
 
 use super::disk::Payload;
 use super::{Role, Voter};

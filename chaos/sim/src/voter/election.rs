@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use trunkline_domain::vocabulary::Millis;
+use trunkline_model::vocabulary::Millis;
 
 use super::disk::Write;
 use super::duties::Leading;

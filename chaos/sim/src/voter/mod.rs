@@ -1,7 +1,7 @@
 //! One voter: a simple Raft (Ongaro, 2014) with an explicit disk, around the real machine.
 //!
 //! The consensus is a model; other tests cover the real one. Its content is real: every command goes to
-//! [`trunkline_domain::agent_state::Machine`], and every deadline and fact comes from there. What is absent: an answer
+//! [`trunkline_agent_state_rules::Machine`], and every deadline and fact comes from there. What is absent: an answer
 //! for a write that is not durable, and an acknowledgement of a command that no majority has.
 
 mod clocks;
@@ -16,7 +16,7 @@ pub(crate) use self::replication::SAMPLE_EVERY;
 
 use std::collections::{BTreeSet, VecDeque};
 
-use trunkline_domain::vocabulary::{Millis, Timestamp};
+use trunkline_model::vocabulary::{Millis, Timestamp};
 
 use self::clocks::Clocks;
 use self::disk::{Disk, Write};

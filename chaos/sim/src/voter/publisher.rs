@@ -9,9 +9,9 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
 
 use bytes::Bytes;
-use trunkline_domain::agent_state::{Action, OutboxKey};
-use trunkline_domain::facts::{AgentFact, Outcome};
-use trunkline_domain::vocabulary::{Cell, Epoch, EventId, Millis, Timestamp};
+use trunkline_agent_state_rules::{Action, OutboxKey};
+use trunkline_model::facts::{AgentFact, Outcome};
+use trunkline_model::vocabulary::{Cell, Epoch, EventId, Millis, Timestamp};
 use trunkline_runtime::event_log::{FenceState, Record, Verdict};
 
 use super::Voter;

@@ -2,8 +2,8 @@
 
 use std::collections::BTreeSet;
 
-use trunkline_domain::agent_state::{Action, Command, Machine, Reply, Slot, State};
-use trunkline_domain::vocabulary::{CAPACITY_MAX, Channel, ChannelRule, Channels, Millis, Timestamp};
+use trunkline_agent_state_rules::{Action, Command, Machine, Reply, Slot, State};
+use trunkline_model::vocabulary::{CAPACITY_MAX, Channel, ChannelRule, Channels, Millis, Timestamp};
 
 use super::disk::{Entry, Payload, Snapshot};
 use crate::bug::Bug;

@@ -2,15 +2,15 @@
 
 use std::collections::BTreeMap;
 
+use trunkline_billing_rules::{Engagements, Talks, Terms, Work, rate};
 use trunkline_chaos::History;
-use trunkline_domain::billing::{Engagements, Talks, Terms, Work, rate};
-use trunkline_domain::facts::{
+use trunkline_model::facts::{
     AgentFact, CallFailure, ContactFact, Contract, Delivered, DequeueReason, DirectoryFact, FlowOutReason,
     LogFact, OfferEnd, Outcome, Queue, ReleaseOutcome, RoutingFact, UsageUnit, WayOut,
 };
-use trunkline_domain::kernel::Projection;
-use trunkline_domain::samples::{self, Call, id, phone, revision, signed_in};
-use trunkline_domain::vocabulary::{
+use trunkline_model::kernel::Projection;
+use trunkline_model::samples::{self, Call, id, phone, revision, signed_in};
+use trunkline_model::vocabulary::{
     AgentId, CallbackTerms, CalledFirst, CallingHours, CapacityLimit, Cell, ContactEndCause, ContactId,
     Destination, Epoch, InputPosition, LogName, Millis, NodeId, Position, QueueId, QueuePlan, Ring, Step,
     Timestamp,

@@ -2,20 +2,20 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use trunkline_chaos::History;
-use trunkline_domain::agent_state::{
+use trunkline_agent_state_rules::{
     Action, Command, CommandResult, CommandSequence, Device, FEATURE_LEVEL, Machine, OutboxKey, Reply, Wish,
 };
-use trunkline_domain::billing::{Engagements, Talks, Terms, rate};
-use trunkline_domain::directory::Directory;
-use trunkline_domain::facts::{AgentFact, Delivered, Outcome, ReleaseOutcome};
-use trunkline_domain::kernel::{Engine, Projection};
-use trunkline_domain::media::{Input, Offer};
-use trunkline_domain::routing::{self, OfferRefusal, Router};
-use trunkline_domain::samples::{FactRecorder, id};
-use trunkline_domain::vocabulary::{
+use trunkline_billing_rules::{Engagements, Talks, Terms, rate};
+use trunkline_chaos::History;
+use trunkline_directory_rules::Directory;
+use trunkline_media_rules::{Input, Offer};
+use trunkline_model::facts::{AgentFact, Delivered, Outcome, ReleaseOutcome};
+use trunkline_model::kernel::{Engine, Projection};
+use trunkline_model::samples::{FactRecorder, id};
+use trunkline_model::vocabulary::{
     AgentId, Cell, ContactId, Epoch, InputPosition, LogName, Millis, Position, Timestamp,
 };
+use trunkline_routing_rules::{self as routing, OfferRefusal, Router};
 
 use super::media::{MediaNode, node_id};
 use super::random::Random;

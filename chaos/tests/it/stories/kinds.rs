@@ -3,9 +3,9 @@
 use std::collections::BTreeMap;
 
 use trunkline_chaos::History;
-use trunkline_domain::contact::{AgentRole, ContactHistory, Origin, QueueEntry};
-use trunkline_domain::facts::{AgentFact, ContactFact, ReleaseOutcome};
-use trunkline_domain::vocabulary::ContactId;
+use trunkline_model::contact::{AgentRole, ContactHistory, Origin, QueueEntry};
+use trunkline_model::facts::{AgentFact, ContactFact, ReleaseOutcome};
+use trunkline_model::vocabulary::ContactId;
 
 use super::setup::MONTH_END;
 

@@ -2,17 +2,17 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use trunkline_domain::agent_state::{Action, Reservation};
-use trunkline_domain::facts::UNCONFIRMED_GRACE;
-use trunkline_domain::facts::{ContactFact, Outcome, ReleaseOutcome, SipDialog};
-use trunkline_domain::kernel::{Engine, Projection};
-use trunkline_domain::media::{
+use trunkline_agent_state_rules::{Action, Reservation};
+use trunkline_media_rules::{
     Contact, FailoverAction, Input, LiveContact, LiveContacts, OtherSide, Output, ResumedCallback, TakenOver,
     with_dialogs,
 };
-use trunkline_domain::routing;
-use trunkline_domain::samples::id;
-use trunkline_domain::vocabulary::{AgentId, ContactId, Epoch, LegId, Millis, NodeId, OfferId, Timestamp};
+use trunkline_model::facts::UNCONFIRMED_GRACE;
+use trunkline_model::facts::{ContactFact, Outcome, ReleaseOutcome, SipDialog};
+use trunkline_model::kernel::{Engine, Projection};
+use trunkline_model::samples::id;
+use trunkline_model::vocabulary::{AgentId, ContactId, Epoch, LegId, Millis, NodeId, OfferId, Timestamp};
+use trunkline_routing_rules as routing;
 
 use super::cluster::{Cluster, Event, append};
 use super::setup;

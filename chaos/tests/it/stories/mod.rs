@@ -16,10 +16,10 @@ use std::collections::BTreeMap;
 use trunkline_chaos::invariants::agent_time_agrees::{self, Time};
 use trunkline_chaos::invariants::served_are_invoiced;
 use trunkline_chaos::{History, check_all};
-use trunkline_domain::facts::{Activity, BillingFact, Delivered};
-use trunkline_domain::kernel::Projection;
-use trunkline_domain::reporting::{self, Agents};
-use trunkline_domain::vocabulary::{Cell, Millis, Timestamp};
+use trunkline_model::facts::{Activity, BillingFact, Delivered};
+use trunkline_model::kernel::Projection;
+use trunkline_model::vocabulary::{Cell, Millis, Timestamp};
+use trunkline_reporting_rules::{self as reporting, Agents};
 
 use self::cluster::Cluster;
 

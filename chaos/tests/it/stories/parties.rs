@@ -1,13 +1,13 @@
 //! What callers, agents, supervisors and their phones do, at random.
 
-use trunkline_domain::agent_state::{Action, Activity, WrapUpDraft};
-use trunkline_domain::facts::{About, CallFailure};
-use trunkline_domain::media::{
+use trunkline_agent_state_rules::{Action, Activity, WrapUpDraft};
+use trunkline_media_rules::{
     CallSignal, ConsultedParty, HANDED_ON_FOR, IncomingCall, Input, OpenedContact, Output, Plan, Target,
     Transfer, placed_terms,
 };
-use trunkline_domain::samples::{id, phone};
-use trunkline_domain::vocabulary::{
+use trunkline_model::facts::{About, CallFailure};
+use trunkline_model::samples::{id, phone};
+use trunkline_model::vocabulary::{
     AgentId, ContactId, Destination, Key, Millis, OfferId, Owner, Party, Promise, QueueId,
 };
 

@@ -1,6 +1,6 @@
 //! Random choices that follow from one seed.
 
-use trunkline_domain::vocabulary::Millis;
+use trunkline_model::vocabulary::Millis;
 
 /// SplitMix64 (Steele, Lea and Flood, 2014).
 pub struct Random(pub u64);

@@ -1,11 +1,11 @@
 //! The configuration of the simulated contact centre: a client with a tariff, and one with a single price for talk time.
 
-use trunkline_domain::agent_state::{QueuePolicy, Roster};
-use trunkline_domain::directory::Directory;
-use trunkline_domain::facts::{Contract, DirectoryFact, Measure, Price, Queue, Tariff};
-use trunkline_domain::media::{NextDestination, QueueTerms, Service};
-use trunkline_domain::samples::{self, euros, id, phone};
-use trunkline_domain::vocabulary::{
+use trunkline_agent_state_rules::{QueuePolicy, Roster};
+use trunkline_directory_rules::Directory;
+use trunkline_media_rules::{NextDestination, QueueTerms, Service};
+use trunkline_model::facts::{Contract, DirectoryFact, Measure, Price, Queue, Tariff};
+use trunkline_model::samples::{self, euros, id, phone};
+use trunkline_model::vocabulary::{
     AgentId, CallbackTerms, CalledFirst, CallingHours, Cell, Destination, Exit, ExitCause, Key, Millis,
     Promise, QueueId, QueuePlan, Step, Timestamp,
 };
@@ -61,8 +61,7 @@ pub fn definitions() -> Vec<DirectoryFact> {
             ..samples::contract("boreal")
         }),
     ];
-    let agent =
-        |agent_id| DirectoryFact::AgentDefined(trunkline_domain::facts::Agent::new(agent_id, Cell(0)));
+    let agent = |agent_id| DirectoryFact::AgentDefined(trunkline_model::facts::Agent::new(agent_id, Cell(0)));
     facts.extend(agents().map(agent));
     facts
 }

@@ -1,7 +1,7 @@
 //! A call of another product, whatever format it was read from.
 
-use trunkline_domain::facts::{Activity, WorkSpan};
-use trunkline_domain::vocabulary::{Millis, Timestamp};
+use trunkline_model::facts::{Activity, WorkSpan};
+use trunkline_model::vocabulary::{Millis, Timestamp};
 
 use crate::day::Shift;
 

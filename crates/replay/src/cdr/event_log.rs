@@ -1,7 +1,7 @@
 //! The legs of the logs that `replay-day` reads too: Asterisk's `queue_log` and the table of the Anonymous Bank.
 
 use jiff::tz::TimeZone;
-use trunkline_domain::vocabulary::Timestamp;
+use trunkline_model::vocabulary::Timestamp;
 
 use super::call::{Attendance, Handling, Outcome, Segment};
 use super::legs::Leg;

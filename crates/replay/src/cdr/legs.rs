@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, HashMap};
 
-use trunkline_domain::vocabulary::{Millis, Timestamp};
+use trunkline_model::vocabulary::{Millis, Timestamp};
 
 use super::call::{Call, Outcome, Segment};
 

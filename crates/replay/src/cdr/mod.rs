@@ -17,7 +17,7 @@ use std::collections::BTreeMap;
 
 use jiff::civil::DateTime;
 use jiff::tz::{AmbiguousOffset, Offset, TimeZone};
-use trunkline_domain::vocabulary::{Millis, Timestamp};
+use trunkline_model::vocabulary::{Millis, Timestamp};
 
 pub use self::call::{Attendance, Call, Handling, Outcome, Segment};
 pub use self::columns::ColumnMapping;

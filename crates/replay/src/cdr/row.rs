@@ -4,7 +4,7 @@ use std::cell::Cell;
 
 use jiff::civil::{Date, DateTime};
 use jiff::tz::TimeZone;
-use trunkline_domain::vocabulary::{Millis, Timestamp};
+use trunkline_model::vocabulary::{Millis, Timestamp};
 
 use super::call::{Handling, Outcome, Segment};
 use super::columns::{Column, Header, Unit};

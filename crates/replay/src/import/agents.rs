@@ -5,8 +5,8 @@
 use std::collections::BTreeMap;
 
 use jiff::tz::TimeZone;
-use trunkline_domain::facts::{Activity, AgentFact, ReleaseOutcome};
-use trunkline_domain::vocabulary::{AgentId, Channel, Epoch, SessionId, Timestamp};
+use trunkline_model::facts::{Activity, AgentFact, ReleaseOutcome};
+use trunkline_model::vocabulary::{AgentId, Channel, Epoch, SessionId, Timestamp};
 
 use super::{Import, id};
 use crate::cdr::{Attendance, Handling, Segment};

@@ -1,7 +1,7 @@
 //! An imported call as facts of the contacts log.
 
-use trunkline_domain::facts::{ContactFact, FlowOutReason};
-use trunkline_domain::vocabulary::{
+use trunkline_model::facts::{ContactFact, FlowOutReason};
+use trunkline_model::vocabulary::{
     AgentId, CompanyId, ContactEndCause, ContactId, LegId, Millis, Party, PhoneNumber, Timestamp,
 };
 

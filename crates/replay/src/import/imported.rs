@@ -2,8 +2,8 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use trunkline_domain::facts::{ContactFact, Recorded};
-use trunkline_domain::vocabulary::{ContactId, Millis, QueueId, Timestamp};
+use trunkline_model::facts::{ContactFact, Recorded};
+use trunkline_model::vocabulary::{ContactId, Millis, QueueId, Timestamp};
 
 use super::{Import, NAME_LEN};
 

@@ -11,8 +11,8 @@ mod names;
 use std::collections::BTreeMap;
 
 use jiff::tz::TimeZone;
-use trunkline_domain::kernel::StateHasher;
-use trunkline_domain::vocabulary::{AgentId, CompanyId, ContactId, NodeId, OfferId, QueueId, Timestamp};
+use trunkline_model::kernel::StateHasher;
+use trunkline_model::vocabulary::{AgentId, CompanyId, ContactId, NodeId, OfferId, QueueId, Timestamp};
 
 pub use self::agents::{AgentEvent, Session};
 pub use self::imported::ImportedCalls;

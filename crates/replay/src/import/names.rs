@@ -1,8 +1,8 @@
 //! Maps the names in call records to ids and wrap-up codes.
 
-use trunkline_domain::facts::{Queue, Tariff};
-use trunkline_domain::kernel::StateHasher;
-use trunkline_domain::vocabulary::{AgentId, CompanyId, QueueId};
+use trunkline_model::facts::{Queue, Tariff};
+use trunkline_model::kernel::StateHasher;
+use trunkline_model::vocabulary::{AgentId, CompanyId, QueueId};
 
 use super::id;
 

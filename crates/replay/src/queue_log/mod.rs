@@ -20,7 +20,7 @@ mod visits;
 
 use std::collections::BTreeMap;
 
-use trunkline_domain::vocabulary::{Millis, Timestamp};
+use trunkline_model::vocabulary::{Millis, Timestamp};
 
 use self::presence::Members;
 use self::visits::Visits;

@@ -8,7 +8,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use trunkline_domain::vocabulary::{Millis, Timestamp};
+use trunkline_model::vocabulary::{Millis, Timestamp};
 
 use super::presence::Times;
 use super::{Event, QueueEvent};

@@ -11,7 +11,7 @@
 
 use std::collections::BTreeSet;
 
-use trunkline_domain::vocabulary::{Millis, Timestamp};
+use trunkline_model::vocabulary::{Millis, Timestamp};
 
 use super::{By, Event, QueueEvent};
 use crate::day::Shift;

@@ -1,6 +1,6 @@
 //! Visits to queues, from the lines that tell of them.
 
-use trunkline_domain::vocabulary::{Millis, Timestamp};
+use trunkline_model::vocabulary::{Millis, Timestamp};
 
 use super::{By, Event, QueueEvent};
 use crate::fault::Place;

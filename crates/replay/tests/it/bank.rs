@@ -4,7 +4,7 @@ use crate::data;
 
 use std::collections::BTreeMap;
 
-use trunkline_domain::vocabulary::{Millis, Timestamp};
+use trunkline_model::vocabulary::{Millis, Timestamp};
 use trunkline_replay::calibration::Calibration;
 use trunkline_replay::intervals::Counts;
 use trunkline_replay::log::Log;

@@ -2,7 +2,7 @@
 
 use jiff::tz::TimeZone;
 use rust_xlsxwriter::{ExcelDateTime, Format, Workbook};
-use trunkline_domain::vocabulary::Millis;
+use trunkline_model::vocabulary::Millis;
 use trunkline_replay::cdr::{Call, CallRecords, DurationFormat, Options, Outcome, RepeatedHour, Segment};
 use trunkline_replay::notation::{DateOrder, DecimalMark};
 use trunkline_replay::text::Text;

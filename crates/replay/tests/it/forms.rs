@@ -2,7 +2,7 @@
 
 use std::io::Read;
 
-use trunkline_domain::vocabulary::Millis;
+use trunkline_model::vocabulary::Millis;
 use trunkline_replay::End;
 use trunkline_replay::log::Log;
 use trunkline_replay::text::Text;

@@ -3,10 +3,10 @@
 use std::collections::BTreeMap;
 
 use jiff::tz::TimeZone;
-use trunkline_domain::billing::Engagements;
-use trunkline_domain::contact::{AgentRole, ContactHistory, Origin, QueueEntry};
-use trunkline_domain::facts::{Activity, AgentFact, ContactFact, Meta, Outcome, Recorded};
-use trunkline_domain::vocabulary::{Cell, ContactId, Epoch, Timestamp};
+use trunkline_billing_rules::Engagements;
+use trunkline_model::contact::{AgentRole, ContactHistory, Origin, QueueEntry};
+use trunkline_model::facts::{Activity, AgentFact, ContactFact, Meta, Outcome, Recorded};
+use trunkline_model::vocabulary::{Cell, ContactId, Epoch, Timestamp};
 use trunkline_replay::import::{Definitions, Import, ImportedCalls};
 
 use crate::cdr::read;

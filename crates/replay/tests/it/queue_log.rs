@@ -2,7 +2,7 @@
 use crate::data;
 use crate::forms::log_of;
 
-use trunkline_domain::vocabulary::Millis;
+use trunkline_model::vocabulary::Millis;
 use trunkline_replay::log::{Log, Source};
 use trunkline_replay::text::Text;
 use trunkline_replay::{End, Shift, play};

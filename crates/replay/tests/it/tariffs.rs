@@ -4,9 +4,9 @@ use crate::data;
 use std::collections::BTreeMap;
 use std::path::Path;
 
-use trunkline_domain::billing::{Bill, Billable, Month, Usage, UsageKind, bill};
-use trunkline_domain::facts::{Activity, Measure, Price, Steps, Surcharge, SurchargeHours, Tariff, WorkSpan};
-use trunkline_domain::vocabulary::{Currency, Exact, Millis, Money, Timestamp};
+use trunkline_billing_rules::{Bill, Billable, Month, Usage, UsageKind, bill};
+use trunkline_model::facts::{Activity, Measure, Price, Steps, Surcharge, SurchargeHours, Tariff, WorkSpan};
+use trunkline_model::vocabulary::{Currency, Exact, Millis, Money, Timestamp};
 
 /// Calls whose cost or number of parts differs from what the other program says, and why.
 const DIFFERENCES: &[(&str, &str)] = &[

@@ -8,7 +8,7 @@ use crate::data;
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BinaryHeap};
 
-use trunkline_domain::vocabulary::{Millis, Timestamp};
+use trunkline_model::vocabulary::{Millis, Timestamp};
 use trunkline_replay::chance::Rng;
 use trunkline_replay::intervals::Counts;
 use trunkline_replay::{Agent, Call, Day, End, Queue, Shift, play};

@@ -14,7 +14,7 @@ use tonic::Status;
 use tonic::metadata::MetadataMap;
 use tonic::service::Routes;
 use tonic::transport::server::TcpConnectInfo;
-use trunkline_domain::facts::AuditEntry;
+use trunkline_model::facts::AuditEntry;
 
 use super::{AUDITED, AUTHOR, AuditTrail, describe_call};
 use crate::grpc::MESSAGE_BYTES_MAX;

@@ -2,8 +2,8 @@
 
 use prost::Message;
 use prost_reflect::{DynamicMessage, ReflectMessage, Value};
-use trunkline_domain::facts::AuditEntry;
-use trunkline_domain::vocabulary::{Currency, Millis, Money};
+use trunkline_model::facts::AuditEntry;
+use trunkline_model::vocabulary::{Currency, Millis, Money};
 use trunkline_proto::agent_state::v1::{ForcePresenceRequest, PresenceWanted};
 use trunkline_proto::billing::v1::{Dispute, Invoice, RecordCostsResponse, ReleaseWorkResponse};
 use trunkline_proto::directory::v1::{ApplyDirectoryResponse, Change, ChangeKind, WithdrawRevisionResponse};

@@ -14,7 +14,7 @@ use std::time::Duration;
 use tokio::sync::Notify;
 use tonic::Request;
 use tonic::transport::Channel;
-use trunkline_domain::facts::AuditEntry;
+use trunkline_model::facts::AuditEntry;
 use trunkline_proto::audit::v1::WriteAuditEntriesRequest;
 use trunkline_proto::audit::v1::audit_service_client::AuditServiceClient;
 use trunkline_proto::convert::audit_entry;

@@ -9,7 +9,7 @@ use std::io::{self, Read, Seek, SeekFrom, Write};
 use std::path::{Path, PathBuf};
 
 use prost::Message;
-use trunkline_domain::facts::AuditEntry;
+use trunkline_model::facts::AuditEntry;
 use trunkline_proto::audit::v1 as wire;
 use trunkline_proto::convert::{audit_entry, read_audit_entry};
 

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use trunkline_domain::vocabulary::Epoch;
+use trunkline_model::vocabulary::Epoch;
 
 use super::Record;
 

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::time::Instant;
 
 use async_trait::async_trait;
-use trunkline_domain::vocabulary::{Cell, LogName, Position};
+use trunkline_model::vocabulary::{Cell, LogName, Position};
 
 use super::{AppendTicket, EventLog, LogError, ReadFrom, Record, RecordStream, SharedLog};
 use crate::snapshots::Snapshots;
@@ -118,7 +118,7 @@ mod tests {
     use std::sync::Arc;
 
     use bytes::Bytes;
-    use trunkline_domain::vocabulary::Epoch;
+    use trunkline_model::vocabulary::Epoch;
 
     use super::super::{EmbeddedLog, EmbeddedOptions};
     use super::*;

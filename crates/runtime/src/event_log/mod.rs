@@ -35,7 +35,7 @@ use std::sync::Arc;
 
 use async_trait::async_trait;
 use bytes::Bytes;
-use trunkline_domain::vocabulary::{Cell, Epoch, LogName, Position};
+use trunkline_model::vocabulary::{Cell, Epoch, LogName, Position};
 
 use crate::snapshots::Snapshots;
 

@@ -7,7 +7,7 @@ use std::time::Duration;
 
 use serde::Deserialize;
 use trunkline_buckets::BucketSettings;
-use trunkline_domain::vocabulary::Millis;
+use trunkline_model::vocabulary::Millis;
 
 use super::archive::{Archive, ArchiveStore, Bucket, Folder};
 use super::{

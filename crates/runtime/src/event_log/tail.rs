@@ -6,7 +6,7 @@
 //! append that its own fence holds ([`last`] does this). No record of an epoch therefore follows a fence that does not
 //! hold. If no record of the lane follows a fence, the search begins again further back.
 
-use trunkline_domain::vocabulary::{Cell, Epoch, LogName, Position};
+use trunkline_model::vocabulary::{Cell, Epoch, LogName, Position};
 
 use super::{FenceState, LaneState, LogError, ReadFrom, SharedLog, Stored, Verdict};
 

@@ -16,7 +16,7 @@ use std::pin::pin;
 use std::time::Duration;
 
 use tokio::time::Instant;
-use trunkline_domain::vocabulary::{Epoch, Millis, NodeId, Timestamp};
+use trunkline_model::vocabulary::{Epoch, Millis, NodeId, Timestamp};
 
 use crate::agent_state_client::AgentStateClient;
 use crate::error_chain;

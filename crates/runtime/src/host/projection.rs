@@ -2,8 +2,8 @@
 
 use std::sync::{Arc, RwLock, RwLockReadGuard};
 
-use trunkline_domain::kernel::Projection;
-use trunkline_domain::vocabulary::{Cell, LogName};
+use trunkline_model::kernel::Projection;
+use trunkline_model::vocabulary::{Cell, LogName};
 
 use super::sources::{Input, Marks, Sources};
 use crate::event_log::{LogError, SharedLog};

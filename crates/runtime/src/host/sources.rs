@@ -6,10 +6,10 @@ use std::collections::BTreeMap;
 
 use futures::future::{BoxFuture, FutureExt, select_all};
 use serde::{Deserialize, Serialize};
-use trunkline_domain::facts::{
+use trunkline_model::facts::{
     AgentFact, AuditFact, BillingFact, ContactFact, Delivered, DirectoryFact, ReportFact, RoutingFact,
 };
-use trunkline_domain::vocabulary::{Cell, Epoch, LogName, Position};
+use trunkline_model::vocabulary::{Cell, Epoch, LogName, Position};
 use trunkline_proto::convert::WireFact;
 
 use crate::event_log::{FenceState, LaneState, LogError, Pace, ReadFrom, SharedLog};

@@ -17,8 +17,8 @@ use flate2::read::ZlibDecoder;
 use flate2::write::ZlibEncoder;
 use sha2::{Digest, Sha256};
 use tokio::runtime::Runtime;
-use trunkline_domain::kernel::{restored, saved};
-use trunkline_domain::saved_records;
+use trunkline_model::kernel::{restored, saved};
+use trunkline_model::saved_records;
 
 use super::Snapshots;
 use crate::event_log::archive::PlaceError;

@@ -17,8 +17,8 @@ mod store;
 use std::sync::Arc;
 
 use bytes::Bytes;
-use trunkline_domain::kernel::Saved;
-use trunkline_domain::vocabulary::{Cell, LogName, Position};
+use trunkline_model::kernel::Saved;
+use trunkline_model::vocabulary::{Cell, LogName, Position};
 
 pub use self::file::{FileCopies, KeptFile};
 pub use self::state::{begin, extend};

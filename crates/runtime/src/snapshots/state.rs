@@ -8,9 +8,9 @@ use flate2::Compression;
 use flate2::read::ZlibDecoder;
 use flate2::write::ZlibEncoder;
 use sha2::{Digest, Sha256};
-use trunkline_domain::kernel::{Saved, restored, saved};
-use trunkline_domain::saved_records;
-use trunkline_domain::vocabulary::{Cell, LogName, Position};
+use trunkline_model::kernel::{Saved, restored, saved};
+use trunkline_model::saved_records;
+use trunkline_model::vocabulary::{Cell, LogName, Position};
 
 use super::{Fold, ReadLimit, Snapshots};
 use crate::event_log::archive::PlaceError;

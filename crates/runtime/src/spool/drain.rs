@@ -5,7 +5,7 @@ use std::path::Path;
 use tokio::task::spawn_blocking;
 use tokio::time::Instant;
 use tracing::{info, warn};
-use trunkline_domain::vocabulary::{Cell, Epoch, LogName};
+use trunkline_model::vocabulary::{Cell, Epoch, LogName};
 
 use super::forwarder::Forwarder;
 use super::outage::SpoolUsage;

@@ -4,7 +4,7 @@ use std::error::Error;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
-use trunkline_domain::vocabulary::{Cell, LogName};
+use trunkline_model::vocabulary::{Cell, LogName};
 
 use crate::event_log::LogError;
 

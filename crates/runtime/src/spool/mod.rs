@@ -36,7 +36,7 @@ use std::time::Duration;
 
 use bytes::Bytes;
 use tokio::sync::watch;
-use trunkline_domain::vocabulary::{Cell, Epoch, LogName};
+use trunkline_model::vocabulary::{Cell, Epoch, LogName};
 
 pub use self::error::SpoolError;
 pub use self::writer::{SpooledWriter, UnderWay};

@@ -5,7 +5,7 @@ use std::future::pending;
 use std::time::Duration;
 
 use tokio::time::Instant;
-use trunkline_domain::vocabulary::Position;
+use trunkline_model::vocabulary::Position;
 
 use super::Lane;
 use crate::event_log::{AppendTicket, LogError, Record, SharedLog};

@@ -5,7 +5,7 @@ use std::future::pending as never;
 use std::path::PathBuf;
 
 use tokio::task::{JoinError, JoinHandle, spawn_blocking};
-use trunkline_domain::vocabulary::Position;
+use trunkline_model::vocabulary::Position;
 
 use super::segment::{self, SpoolSegment};
 use super::{Lane, SpoolError, SpoolOptions};

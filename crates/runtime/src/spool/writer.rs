@@ -5,8 +5,8 @@ use std::marker::PhantomData;
 use tokio::sync::{mpsc, oneshot};
 use tokio::time::Instant;
 use tokio_util::sync::CancellationToken;
-use trunkline_domain::facts::{Delivered, Outcome};
-use trunkline_domain::vocabulary::{Cell, Epoch, Position};
+use trunkline_model::facts::{Delivered, Outcome};
+use trunkline_model::vocabulary::{Cell, Epoch, Position};
 use trunkline_proto::convert::WireFact;
 
 use super::forwarder::{AppendRequest, Forwarder, UNSETTLED_COUNT_MAX};

@@ -8,7 +8,7 @@ use crate::peer::Peer;
 use bytes::Bytes;
 use tempfile::TempDir;
 use trunkline_buckets::BucketSettings;
-use trunkline_domain::vocabulary::Millis;
+use trunkline_model::vocabulary::Millis;
 use trunkline_runtime::clock::Clock;
 use trunkline_runtime::event_log::archive::{Archive, ArchiveStore, Archiver, Bucket, PlaceError};
 use trunkline_runtime::event_log::contract::{CELL, LOG, append, everything, record};

@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use async_trait::async_trait;
 use tempfile::TempDir;
-use trunkline_domain::vocabulary::{Cell, LogName};
+use trunkline_model::vocabulary::{Cell, LogName};
 use trunkline_runtime::event_log::contract::{Limits, LogUnderTest};
 use trunkline_runtime::event_log::{EmbeddedLog, EmbeddedOptions, SharedLog};
 use trunkline_runtime::event_log_contract;

@@ -11,8 +11,8 @@ use event_log_support::{
 };
 use prost::Message;
 use tempfile::TempDir;
-use trunkline_domain::facts::{BillingFact, Outcome};
-use trunkline_domain::vocabulary::{Cell, Epoch, LogName};
+use trunkline_model::facts::{BillingFact, Outcome};
+use trunkline_model::vocabulary::{Cell, Epoch, LogName};
 use trunkline_proto::convert::WireFact;
 use trunkline_proto::envelope::v1 as wire;
 use trunkline_runtime::event_log::contract::{CELL, LOG, record, record_of};

@@ -9,7 +9,7 @@ use std::sync::Arc;
 
 use event_log_support::{len_of, open, read, segments};
 use tempfile::TempDir;
-use trunkline_domain::vocabulary::Epoch;
+use trunkline_model::vocabulary::Epoch;
 use trunkline_runtime::event_log::contract::note::{Note, note};
 use trunkline_runtime::event_log::contract::{CELL, LOG, record, record_of};
 use trunkline_runtime::event_log::{EventLog, LogError, ReadFrom, SharedLog};
@@ -27,7 +27,7 @@ fn text(n: u64) -> String {
 async fn notes(log: &SharedLog) -> Vec<String> {
     let mut reader = FactReader::<Note>::open(log, CELL, ReadFrom::Start).await.unwrap();
     let mut found = Vec::new();
-    let fold = |delivered: trunkline_domain::facts::Delivered<Note>| {
+    let fold = |delivered: trunkline_model::facts::Delivered<Note>| {
         found.extend(delivered.outcome.facts.into_iter().map(|recorded| recorded.fact.0));
     };
     reader.fold_to_end(fold).await.unwrap();

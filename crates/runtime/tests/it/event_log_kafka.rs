@@ -14,7 +14,7 @@ use kafka_support::{ALONE, admin, broker, open, options, remove_topics};
 use rdkafka::admin::{AdminOptions, AlterConfig, NewPartitions, ResourceSpecifier};
 use rdkafka::producer::{FutureProducer, FutureRecord};
 use rdkafka::{ClientConfig, Offset, TopicPartitionList};
-use trunkline_domain::vocabulary::{Cell, LogName, Position};
+use trunkline_model::vocabulary::{Cell, LogName, Position};
 use trunkline_runtime::event_log::contract::{
     CELL, LOG, Limits, LogUnderTest, append, everything, payloads, poll_once, reader, record, record_of,
     take, within_a_minute,

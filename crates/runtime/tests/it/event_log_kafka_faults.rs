@@ -11,7 +11,7 @@ use kafka_support::{ALONE, Brokers, open, options};
 use rdkafka::ClientConfig;
 use rdkafka::consumer::{BaseConsumer, Consumer};
 use tokio::task::JoinHandle;
-use trunkline_domain::vocabulary::Position;
+use trunkline_model::vocabulary::Position;
 use trunkline_runtime::event_log::contract::{
     CELL, LOG, append, everything, payloads, poll_once, reader, record, record_of, take,
 };

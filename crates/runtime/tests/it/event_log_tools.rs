@@ -9,7 +9,7 @@ use std::time::Duration;
 
 use event_log_support::{len_of, open, partition_dir, payload, read, read_until_error, segments};
 use tempfile::TempDir;
-use trunkline_domain::vocabulary::{Cell, Position};
+use trunkline_model::vocabulary::{Cell, Position};
 use trunkline_runtime::event_log::contract::{CELL, LOG, poll_once, record, take, within_a_minute};
 use trunkline_runtime::event_log::{EmbeddedLog, EventLog, LogError, ReadFrom, RecordStream};
 

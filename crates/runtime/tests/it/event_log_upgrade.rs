@@ -7,7 +7,7 @@ use std::path::Path;
 
 use event_log_support::{open, read};
 use tempfile::TempDir;
-use trunkline_domain::vocabulary::{Cell, LogName, Position};
+use trunkline_model::vocabulary::{Cell, LogName, Position};
 use trunkline_runtime::event_log::contract::{CELL, poll_once, record, within_a_minute};
 use trunkline_runtime::event_log::{EmbeddedLog, EmbeddedOptions, EventLog, LogError, ReadFrom};
 

@@ -6,7 +6,7 @@ use std::time::Duration;
 use futures::FutureExt;
 use support::{Fake, InjectedFault, held, not_leader};
 use tonic::{Code, Status};
-use trunkline_domain::vocabulary::{Epoch, Millis, NodeId, Timestamp};
+use trunkline_model::vocabulary::{Epoch, Millis, NodeId, Timestamp};
 use trunkline_proto::agent_state::v1::GoReadyRequest;
 use trunkline_runtime::agent_state_client::{AGAIN_AFTER_KEY, AgentStateClient, OVERLOADED};
 use trunkline_runtime::clock::{Clock, ManualClock};

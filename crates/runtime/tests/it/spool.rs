@@ -5,7 +5,7 @@ use crate::spool_support;
 use std::fs;
 
 use spool_support::*;
-use trunkline_domain::vocabulary::Epoch;
+use trunkline_model::vocabulary::Epoch;
 use trunkline_runtime::event_log::contract::note::Note;
 use trunkline_runtime::event_log::contract::{CELL, LOG, everything, record_of};
 use trunkline_runtime::event_log::{EventLog, LogError, SharedLog};

@@ -9,7 +9,7 @@ use std::time::Duration;
 use kafka_support::{ALONE, Brokers, open};
 use spool_support::{LANE, facts, numbers, reels, same};
 use tempfile::TempDir;
-use trunkline_domain::vocabulary::Epoch;
+use trunkline_model::vocabulary::Epoch;
 use trunkline_runtime::event_log::contract::note::{Note, note};
 use trunkline_runtime::event_log::contract::{CELL, LOG};
 use trunkline_runtime::event_log::{KafkaOptions, LogError, SharedLog};

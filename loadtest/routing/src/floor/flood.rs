@@ -6,9 +6,9 @@
 use std::time::{Duration, Instant};
 
 use allocation_counter::measure;
-use trunkline_domain::facts::FlowOutReason;
-use trunkline_domain::routing::Output;
-use trunkline_domain::vocabulary::{CELL_WAITING_COUNT_MAX, CompanyId};
+use trunkline_model::facts::FlowOutReason;
+use trunkline_model::vocabulary::{CELL_WAITING_COUNT_MAX, CompanyId};
+use trunkline_routing_rules::Output;
 
 use super::*;
 

@@ -1,9 +1,9 @@
 //! Keys and people, as documents and the portal define them, and scripts.
 
-use trunkline_domain::facts::{
+use trunkline_model::facts::{
     ApiKey, Company, DefinitionKind, DirectoryFact, Person, Role, Script, SiteShare, WrapUpCode,
 };
-use trunkline_domain::samples;
+use trunkline_model::samples;
 
 use super::{NOON, Sample, id};
 

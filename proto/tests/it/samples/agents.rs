@@ -1,5 +1,5 @@
-use trunkline_domain::facts::{AgentFact, ForcedPresence, ReleaseOutcome};
-use trunkline_domain::vocabulary::{AgentId, Channel, ContactId, Epoch, Millis, OfferId, Timestamp};
+use trunkline_model::facts::{AgentFact, ForcedPresence, ReleaseOutcome};
+use trunkline_model::vocabulary::{AgentId, Channel, ContactId, Epoch, Millis, OfferId, Timestamp};
 
 use super::{NOON, Sample, id};
 

@@ -1,4 +1,4 @@
-use trunkline_domain::facts::{AuditChain, AuditEntry, AuditFact};
+use trunkline_model::facts::{AuditChain, AuditEntry, AuditFact};
 
 use super::{NOON, Sample};
 

@@ -1,9 +1,9 @@
-use trunkline_domain::facts::{
+use trunkline_model::facts::{
     Activity, BankAccount, BillingFact, ChargedDay, ExchangeRate, InvoiceLine, InvoiceLineKind,
     InvoiceProfile, Invoicing, IssuedDocument, LegalParty, LineDetails, PassedCost, RatedItem, Seller,
     ServiceCredit, UsageUnit, VatSum, WorkSpan,
 };
-use trunkline_domain::vocabulary::{Channel, Currency, Millis, Money, Timestamp};
+use trunkline_model::vocabulary::{Channel, Currency, Millis, Money, Timestamp};
 
 use super::{NOON, Sample, euros, id};
 

@@ -1,10 +1,10 @@
 //! Callers who are handed on and agents who are consulted, and the carriers through whom calls go outside.
 
-use trunkline_domain::facts::{
+use trunkline_model::facts::{
     CallRule, ContactFact, DirectoryFact, NumberPlan, NumberZone, Operator, Rewrite, Trunk,
 };
-use trunkline_domain::samples;
-use trunkline_domain::vocabulary::{AgentId, ContactId, LegId, Millis, OfferId, Party};
+use trunkline_model::samples;
+use trunkline_model::vocabulary::{AgentId, ContactId, LegId, Millis, OfferId, Party};
 
 use super::{NOON, Sample, id, number};
 

@@ -1,5 +1,5 @@
-use trunkline_domain::facts::{About, CallFailure, ContactFact, FlowOutReason, OfferFailure};
-use trunkline_domain::vocabulary::{
+use trunkline_model::facts::{About, CallFailure, ContactFact, FlowOutReason, OfferFailure};
+use trunkline_model::vocabulary::{
     AgentId, CallerDigest, Channel, ContactEndCause, ContactId, Millis, OfferId, Owner, Party, Timestamp,
 };
 

@@ -1,7 +1,7 @@
 //! Answers with what another media node needs to go on with the line.
 
-use trunkline_domain::facts::{ContactFact, SipDialog};
-use trunkline_domain::vocabulary::{Millis, Party};
+use trunkline_model::facts::{ContactFact, SipDialog};
+use trunkline_model::vocabulary::{Millis, Party};
 
 use super::{Sample, id};
 

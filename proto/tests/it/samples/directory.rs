@@ -1,12 +1,12 @@
 use std::collections::BTreeSet;
 
-use trunkline_domain::facts::{
+use trunkline_model::facts::{
     Agent, BankAccount, BlocklistEntry, Calendar, Combined, Company, Contract, DefinitionKind, DirectoryFact,
     Flow, Invoicing, LegalParty, NotReadyReason, Number, OpenDate, OpeningSpan, Operator, PaidTime, PayRule,
     Queue, Seller, Skill, Surcharge, SurchargeHours, WrapUpMode,
 };
-use trunkline_domain::samples;
-use trunkline_domain::vocabulary::{
+use trunkline_model::samples;
+use trunkline_model::vocabulary::{
     Announcement, Asking, Cell, Channel, ChannelRule, CountedWhen, Destination, FlowStep, Millis, NumberOf,
     QueuePlan, ServiceLevel, Share, StepAction, StepTarget, StepWay, Term, TermMetric, TermPeriod, Treatment,
 };

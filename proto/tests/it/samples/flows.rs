@@ -1,7 +1,7 @@
 //! Callers on their way through flows.
 
-use trunkline_domain::facts::ContactFact;
-use trunkline_domain::vocabulary::{ContactId, PhoneNumber};
+use trunkline_model::facts::ContactFact;
+use trunkline_model::vocabulary::{ContactId, PhoneNumber};
 
 use super::{Sample, id};
 

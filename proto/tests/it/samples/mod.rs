@@ -3,8 +3,8 @@
 
 #![allow(dead_code, reason = "each test binary uses a part of it")]
 
-use trunkline_domain::facts::{AnyFact, ContactFact, DirectoryFact, LogFact, Meta, Outcome, Recorded};
-use trunkline_domain::vocabulary::{
+use trunkline_model::facts::{AnyFact, ContactFact, DirectoryFact, LogFact, Meta, Outcome, Recorded};
+use trunkline_model::vocabulary::{
     Ageing, CallbackTerms, CalledFirst, CallingHours, Cell, Channel, Currency, Destination, Epoch, EventId,
     Exit, ExitCause, IdleBasis, InputPosition, LastAgent, LogName, Millis, Money, OutsideNumber, PhoneNumber,
     Position, QueuePlan, Ring, Selection, SelectionStrategy, Step, Timestamp, Unserved, VoicemailTerms,

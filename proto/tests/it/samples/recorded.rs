@@ -1,7 +1,7 @@
 //! Conversations that are recorded, and supervisors who listen to them.
 
-use trunkline_domain::facts::ContactFact;
-use trunkline_domain::vocabulary::{ContactId, Millis, MonitorMode, Party, RecordingEnd};
+use trunkline_model::facts::ContactFact;
+use trunkline_model::vocabulary::{ContactId, Millis, MonitorMode, Party, RecordingEnd};
 
 use super::{Sample, id};
 

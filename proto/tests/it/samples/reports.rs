@@ -1,5 +1,5 @@
-use trunkline_domain::facts::{Correction, Figure, FiguresPublished, ReportFact};
-use trunkline_domain::vocabulary::Timestamp;
+use trunkline_model::facts::{Correction, Figure, FiguresPublished, ReportFact};
+use trunkline_model::vocabulary::Timestamp;
 
 use super::{Sample, id};
 

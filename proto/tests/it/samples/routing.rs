@@ -1,8 +1,8 @@
-use trunkline_domain::facts::{
+use trunkline_model::facts::{
     DequeueReason, FlowOutReason, OfferEnd, OfferFailure, OpenedReason, PassedOver, PassedOverReason,
     QueueMode, RoutingFact, WayOut,
 };
-use trunkline_domain::vocabulary::{
+use trunkline_model::vocabulary::{
     AgentId, CallerDigest, CapacityLimit, Claim, ContactId, Destination, Epoch, Millis, OfferId, QueuePlan,
     Timestamp, WantedAgent, WantedBecause,
 };

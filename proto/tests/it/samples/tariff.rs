@@ -1,12 +1,12 @@
 //! A contract with several prices.
 
-use trunkline_domain::facts::{
+use trunkline_model::facts::{
     Activity, Band, BandRule, Boundary, Combined, Contract, Credit, DirectoryFact, Due, Fee, Measure,
     Minimum, MinimumPeriod, Price, PricedPer, Rounding, Seconds, Simultaneous, Steps, Surcharge,
     SurchargeHours, Tariff,
 };
-use trunkline_domain::samples;
-use trunkline_domain::vocabulary::Millis;
+use trunkline_model::samples;
+use trunkline_model::vocabulary::Millis;
 
 use super::{NOON, Sample, euros, id};
 

@@ -205,7 +205,7 @@ fn wanted_by_majority<'a>(
 
 #[cfg(test)]
 mod tests {
-    use trunkline_domain::vocabulary::Millis;
+    use trunkline_model::vocabulary::Millis;
 
     use super::*;
     use crate::raft::Role;

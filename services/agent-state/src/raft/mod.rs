@@ -27,8 +27,8 @@ use std::time::Duration;
 use openraft::async_runtime::watch::WatchReceiver;
 use openraft::{BasicNode, ReadPolicy, ServerState, SnapshotPolicy};
 use tokio::sync::Mutex;
-use trunkline_domain::agent_state::Reply;
-use trunkline_domain::vocabulary::Timestamp;
+use trunkline_agent_state_rules::Reply;
+use trunkline_model::vocabulary::Timestamp;
 use trunkline_proto::agent_state::v1 as api;
 use trunkline_runtime::shutdown::Shutdown;
 

@@ -10,7 +10,7 @@ use openraft::async_runtime::watch::WatchReceiver;
 use openraft::error::{ClientWriteError, ForwardReason, RaftError};
 use prost::Message;
 use tokio::sync::{Mutex, Notify, oneshot};
-use trunkline_domain::agent_state::{Reply, WISH_COUNT_MAX};
+use trunkline_agent_state_rules::{Reply, WISH_COUNT_MAX};
 use trunkline_proto::agent_state::v1 as api;
 
 use super::quorum::Quorum;

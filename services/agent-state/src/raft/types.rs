@@ -2,7 +2,7 @@
 
 use openraft::alias;
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
-use trunkline_domain::agent_state::Reply;
+use trunkline_agent_state_rules::Reply;
 
 use crate::store::MachineStore;
 use crate::store::codec::{self, Wire};

@@ -7,13 +7,13 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use trunkline_domain::agent_state::{
+use trunkline_agent_state_rules::{
     Agent, Answer, CommandResult, Device, Holding, Lease, NextPresence, OutboxFact, OutboxKey, PauseLimit,
     Presence, QueuePolicy, Rejection, Reservation, Roster, Session, SessionLease, Slot, Stage, Steadiness,
     Wish, WishAnswer, WrapUp, WrapUpDraft,
 };
-use trunkline_domain::facts::{AgentFact, Outcome, ReleaseOutcome, WrapUpMode};
-use trunkline_domain::vocabulary::{
+use trunkline_model::facts::{AgentFact, Outcome, ReleaseOutcome, WrapUpMode};
+use trunkline_model::vocabulary::{
     AgentId, Cell, Channel, ChannelRule, Channels, CommandId, CompanyId, ContactId, DeviceId, Epoch, Millis,
     NodeId, OfferId, QueueId, SessionId, SiteId, Timestamp,
 };

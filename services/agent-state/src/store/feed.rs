@@ -3,7 +3,7 @@
 
 use std::collections::{BTreeSet, VecDeque};
 
-use trunkline_domain::vocabulary::AgentId;
+use trunkline_model::vocabulary::AgentId;
 
 /// Changes kept. At twenty changes a second, three minutes; who was away for longer hears everything once.
 const CHANGE_COUNT_MAX: usize = 4_096;

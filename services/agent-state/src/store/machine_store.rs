@@ -13,7 +13,7 @@ use futures::{Stream, TryStreamExt};
 use openraft::storage::{EntryResponder, RaftStateMachine};
 use openraft::{EntryPayload, OptionalSend, RaftSnapshotBuilder};
 use tokio::sync::watch;
-use trunkline_domain::agent_state::{DirtyKeys, Machine};
+use trunkline_agent_state_rules::{DirtyKeys, Machine};
 use trunkline_runtime::error_chain;
 
 use super::checkpointer::Checkpointer;

@@ -35,7 +35,7 @@ pub use self::state_db::StateDb;
 use self::wal::memory::Memory;
 use self::wal::{Wal, WalError};
 use crate::raft::types::LogId;
-use trunkline_domain::agent_state::{DirtyKeys, Machine, State};
+use trunkline_agent_state_rules::{DirtyKeys, Machine, State};
 
 /// Why a replica cannot use its disk.
 #[derive(Debug, thiserror::Error)]
@@ -283,7 +283,7 @@ fn set_aside(disk: &dyn Disk, path: &Path, dir: &Path, what: &str) -> Result<(),
 
 #[cfg(test)]
 mod tests {
-    use trunkline_domain::agent_state::FEATURE_LEVEL;
+    use trunkline_agent_state_rules::FEATURE_LEVEL;
 
     use super::*;
     use crate::raft::types::SnapshotMeta;

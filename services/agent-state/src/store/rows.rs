@@ -2,8 +2,8 @@
 
 use std::collections::BTreeSet;
 
-use trunkline_domain::agent_state::{DirtyKeys, FEATURE_LEVEL, OutboxKey, State};
-use trunkline_domain::vocabulary::{AgentId, CommandId, Timestamp};
+use trunkline_agent_state_rules::{DirtyKeys, FEATURE_LEVEL, OutboxKey, State};
+use trunkline_model::vocabulary::{AgentId, CommandId, Timestamp};
 
 use super::codec::{self, CodecError, Wire};
 

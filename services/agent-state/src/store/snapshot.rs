@@ -8,7 +8,7 @@
 use std::io;
 use std::path::{Path, PathBuf};
 
-use trunkline_domain::agent_state::State;
+use trunkline_agent_state_rules::State;
 
 use super::codec::{self, Wire};
 use super::disk::Disk;

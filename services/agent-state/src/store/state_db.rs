@@ -9,7 +9,7 @@ use std::io;
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
-use trunkline_domain::agent_state::State;
+use trunkline_agent_state_rules::State;
 
 use super::codec::{self, CodecError, Wire};
 use super::rows::{self, Row};
@@ -295,8 +295,8 @@ fn row_crc(value: &[u8]) -> Result<u32, String> {
 
 #[cfg(test)]
 mod tests {
-    use trunkline_domain::agent_state::{Lease, Roster};
-    use trunkline_domain::vocabulary::Timestamp;
+    use trunkline_agent_state_rules::{Lease, Roster};
+    use trunkline_model::vocabulary::Timestamp;
 
     use super::*;
 

@@ -14,7 +14,7 @@ use trunkline_agent_state::raft::types::{Entry, LeaderId, LogId, Proposed, Snaps
 use trunkline_agent_state::store::disk::{Disk, DiskFile, RealDisk};
 use trunkline_agent_state::store::wal::frame::Record;
 use trunkline_agent_state::store::{MachineStore, StateDb, Store, snapshot};
-use trunkline_domain::agent_state::{FEATURE_LEVEL, State};
+use trunkline_agent_state_rules::{FEATURE_LEVEL, State};
 use trunkline_proto::agent_state::v1 as api;
 use trunkline_proto::agent_state::v1::logged_command::Action;
 use trunkline_runtime::error_chain;

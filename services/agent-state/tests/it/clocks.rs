@@ -4,7 +4,7 @@ use crate::common;
 
 use common::*;
 use tonic::Code;
-use trunkline_domain::vocabulary::{Millis, Timestamp};
+use trunkline_model::vocabulary::{Millis, Timestamp};
 use trunkline_proto::agent_state::v1 as api;
 use trunkline_runtime::grpc::reason_of;
 

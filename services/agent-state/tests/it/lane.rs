@@ -2,8 +2,8 @@
 use crate::common;
 
 use trunkline_agent_state::Config;
-use trunkline_domain::agent_state::FEATURE_LEVEL;
-use trunkline_domain::vocabulary::{Cell, LogName};
+use trunkline_agent_state_rules::FEATURE_LEVEL;
+use trunkline_model::vocabulary::{Cell, LogName};
 use trunkline_proto::agent_state::v1 as api;
 use trunkline_runtime::event_log::{ReadFrom, SharedLog};
 

@@ -4,7 +4,7 @@
 //! older program made after them; both as hex. No file is ever written again.
 use trunkline_agent_state::convert;
 use trunkline_agent_state::store::snapshot::{decode_state, encode_state};
-use trunkline_domain::agent_state::{Action, Activity, Command, FEATURE_LEVEL, Machine, State};
+use trunkline_agent_state_rules::{Action, Activity, Command, FEATURE_LEVEL, Machine, State};
 
 /// The stored data of an earlier version of the program.
 struct Version {

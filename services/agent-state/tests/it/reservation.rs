@@ -45,7 +45,7 @@ async fn a_contact_on_hold_is_shown_so_also_after_a_restart_until_it_is_retrieve
     let dir = tempfile::tempdir().unwrap();
     let log = open_log(&dir.path().join("log"));
     let (replica, token, media) = talking(dir.path(), &log).await;
-    replica.hand.advance(trunkline_domain::vocabulary::Millis(500));
+    replica.hand.advance(trunkline_model::vocabulary::Millis(500));
     replica.client.hold_reservation(hold(token, media, true)).await.unwrap();
     let stale = replica.client.hold_reservation(hold(token, media - 1, false)).await.unwrap_err();
     assert_eq!(reason_of(&stale), Some("STALE_EPOCH"));

@@ -11,7 +11,7 @@ use trunkline_agent_state::Config;
 use trunkline_agent_state::clocks::{self, Clocks};
 use trunkline_agent_state::raft::Consensus;
 use trunkline_agent_state::store::Store;
-use trunkline_domain::vocabulary::{Millis, Timestamp};
+use trunkline_model::vocabulary::{Millis, Timestamp};
 use trunkline_runtime::clock::Clock;
 use trunkline_runtime::health::Health;
 

@@ -31,7 +31,7 @@ async fn one_contact(replica: &Replica) {
     assert!(!client.release_reservation(completed).await.unwrap().released);
     let agents = client.list_agents(api::ListAgentsRequest::default()).await.unwrap().agents;
     assert_eq!(agents[0].activity(), api::AgentActivity::WrapUp);
-    replica.hand.advance(trunkline_domain::vocabulary::Millis(5_000));
+    replica.hand.advance(trunkline_model::vocabulary::Millis(5_000));
 }
 
 const STORY: [&str; 9] = [

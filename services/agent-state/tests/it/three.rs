@@ -5,7 +5,7 @@ use common::*;
 use tonic::Code;
 use trunkline_agent_state::Config;
 use trunkline_agent_state::store::Store;
-use trunkline_domain::agent_state::FEATURE_LEVEL;
+use trunkline_agent_state_rules::FEATURE_LEVEL;
 use trunkline_proto::agent_state::v1 as api;
 use trunkline_proto::agent_state::v1::agent_state_service_client::AgentStateServiceClient;
 use trunkline_runtime::agent_state_client::LEADER_KEY;

@@ -3,10 +3,10 @@
 use std::borrow::Cow;
 use std::collections::BTreeMap;
 
-use trunkline_domain::billing::{ALREADY_CREDITED, CARRIED_SUFFIX, correction_cause};
-use trunkline_domain::facts::{InvoiceLine, InvoiceLineKind, LineDetails, ServiceCredit};
-use trunkline_domain::vocabulary::Currency;
+use trunkline_billing_rules::{ALREADY_CREDITED, CARRIED_SUFFIX, correction_cause};
 use trunkline_invoices::{Decimal, Language, Unit};
+use trunkline_model::facts::{InvoiceLine, InvoiceLineKind, LineDetails, ServiceCredit};
+use trunkline_model::vocabulary::Currency;
 
 use super::quantity::Quantity;
 use super::words::{Translations, fill};

@@ -8,15 +8,15 @@ mod words;
 mod tests;
 
 use jiff::civil::Date;
-use trunkline_domain::facts::{
-    BankAccount, InvoiceLine, InvoiceLineKind, Invoicing, IssuedDocument, LegalParty, Seller,
-};
-use trunkline_domain::vocabulary::Currency;
 use trunkline_invoices::{
     Account, Address, Adjustment, Amount, Contact, Day, Decimal, Definition, Document, Effect, Endpoint,
     Kind, Language, Line, Payment, Period, Preceding, Refused, Share, Totals, Unit, UnknownCurrency, Vat,
     VatCategory, VatTotal,
 };
+use trunkline_model::facts::{
+    BankAccount, InvoiceLine, InvoiceLineKind, Invoicing, IssuedDocument, LegalParty, Seller,
+};
+use trunkline_model::vocabulary::Currency;
 
 pub(crate) use lines::explain;
 use lines::{ExplainedLine, LineId};

@@ -1,8 +1,8 @@
 //! The quantity and unit price of a line, chosen so that their product is always its amount.
 
-use trunkline_domain::facts::{InvoiceLine, InvoiceLineKind, LineDetails};
-use trunkline_domain::vocabulary::{Currency, Exact};
 use trunkline_invoices::{Decimal, Unit};
+use trunkline_model::facts::{InvoiceLine, InvoiceLineKind, LineDetails};
+use trunkline_model::vocabulary::{Currency, Exact};
 
 /// Places after the point of a micro-unit.
 const MICRO_PLACES: u8 = 6;

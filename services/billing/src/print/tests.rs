@@ -1,9 +1,9 @@
 use expect_test::expect;
 use proptest::prelude::*;
-use trunkline_domain::directory::BUILT_IN_CHARACTERS;
-use trunkline_domain::facts::{ChargedDay, LineDetails, VatSum};
-use trunkline_domain::vocabulary::Millis;
+use trunkline_directory_rules::BUILT_IN_CHARACTERS;
 use trunkline_invoices::{csv, pdf, ubl};
+use trunkline_model::facts::{ChargedDay, LineDetails, VatSum};
+use trunkline_model::vocabulary::Millis;
 
 use super::*;
 
@@ -248,7 +248,7 @@ proptest! {
     ) {
         let currency = Currency::parse(&code).unwrap();
         let exact = i128::from(billed_ms) * i128::from(price_micros) * i128::from(factor);
-        let exact = trunkline_domain::vocabulary::Exact::new(exact, 60_000 * 10_000).unwrap();
+        let exact = trunkline_model::vocabulary::Exact::new(exact, 60_000 * 10_000).unwrap();
         let amount_micros = exact.round_half_up(currency.smallest_micros()).unwrap();
         let line = InvoiceLine { billed_ms: Millis(billed_ms), price_micros, ..time("ctr_a/1/calls", 0, factor, amount_micros) };
         prop_assert_eq!(explain(&[line], currency, Language::English)[0].quantity.unit, Unit::Second);

@@ -1,7 +1,7 @@
 //! What stands on a document beside the contract's own words, by language.
 
-use trunkline_domain::facts::Activity;
 use trunkline_invoices::Language;
+use trunkline_model::facts::Activity;
 
 /// A text with `{}` is a template for [`fill`].
 pub(super) struct Translations {

@@ -1,8 +1,8 @@
 //! Tells where the time of a month went.
 
 use tonic::Status;
-use trunkline_domain::billing::work_balance;
-use trunkline_domain::vocabulary::CompanyId;
+use trunkline_billing_rules::work_balance;
+use trunkline_model::vocabulary::CompanyId;
 use trunkline_proto::billing::v1::{GetWorkBalanceRequest, GetWorkBalanceResponse};
 use trunkline_proto::convert::work_parts;
 

@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use tonic::{Request, Response, Status};
-use trunkline_domain::billing::InvoiceError;
+use trunkline_billing_rules::InvoiceError;
 use trunkline_proto::agreements::v1::agreement_service_server::AgreementService;
 use trunkline_proto::agreements::v1::{ContractVersion, ListContractsRequest, ListContractsResponse};
 use trunkline_proto::convert::{priced_per, tariff};

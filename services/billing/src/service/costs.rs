@@ -1,9 +1,9 @@
 //! Costs that an operator records, and that the contract of a company passes on.
 
 use tonic::Status;
-use trunkline_domain::billing::{CostEntry, InvoiceError, name_costs};
-use trunkline_domain::directory::day_start;
-use trunkline_domain::vocabulary::{Currency, Millis, Money};
+use trunkline_billing_rules::{CostEntry, InvoiceError, name_costs};
+use trunkline_directory_rules::day_start;
+use trunkline_model::vocabulary::{Currency, Millis, Money};
 use trunkline_proto::billing::v1::{
     CostEntry as Wanted, CostRecorded, ListCostsRequest, ListCostsResponse, RecordCostsRequest,
     RecordCostsResponse,

@@ -1,8 +1,8 @@
 //! Keeps the disputes about issued invoices.
 
 use tonic::Status;
-use trunkline_domain::billing::{Dispute, DisputeClaim, DisputeState, Refused};
-use trunkline_domain::vocabulary::{CompanyId, ContactId, DisputeId};
+use trunkline_billing_rules::{Dispute, DisputeClaim, DisputeState, Refused};
+use trunkline_model::vocabulary::{CompanyId, ContactId, DisputeId};
 use trunkline_proto::billing::v1::{
     self as wire, AnswerDisputeRequest, AnswerDisputeResponse, GetDisputeRequest, GetDisputeResponse,
     ListDisputesRequest, ListDisputesResponse, OpenDisputeRequest, OpenDisputeResponse,

@@ -5,10 +5,10 @@ use std::collections::BTreeMap;
 use futures::StreamExt as _;
 use futures::stream::{self, BoxStream};
 use tonic::{Request, Status};
-use trunkline_domain::billing::{Draft, Problem, Refused};
-use trunkline_domain::facts::{InvoiceLine, InvoiceProfile, IssuedDocument};
-use trunkline_domain::vocabulary::{CompanyId, Currency, ItemId};
+use trunkline_billing_rules::{Draft, Problem, Refused};
 use trunkline_invoices::{Document, Kind, Language, csv, pdf, ubl};
+use trunkline_model::facts::{InvoiceLine, InvoiceProfile, IssuedDocument};
+use trunkline_model::vocabulary::{CompanyId, Currency, ItemId};
 use trunkline_proto::billing::v1::billing_service_server::BillingService as _;
 use trunkline_proto::billing::v1::{
     DownloadInvoiceRequest, DownloadInvoiceResponse, InvoiceFormat, ListRatedItemsRequest,

@@ -2,9 +2,9 @@
 
 use tokio::sync::oneshot;
 use tonic::Status;
-use trunkline_domain::billing::{Document, Draft, InvoiceError, LineCredit, Month, Problem, Refused, draft};
-use trunkline_domain::vocabulary::{CompanyId, InvoiceId};
+use trunkline_billing_rules::{Document, Draft, InvoiceError, LineCredit, Month, Problem, Refused, draft};
 use trunkline_invoices::Language;
+use trunkline_model::vocabulary::{CompanyId, InvoiceId};
 use trunkline_proto::billing::v1::{
     CancelInvoiceRequest, CancelInvoiceResponse, CreditInvoiceRequest, CreditInvoiceResponse,
     GetInvoiceRequest, GetInvoiceResponse, Invoice, InvoiceKind, InvoiceState, IssueInvoiceRequest,

@@ -4,10 +4,10 @@ use std::sync::{Arc, Mutex, PoisonError};
 use std::time::{Duration, Instant};
 
 use tonic::Status;
-use trunkline_domain::billing::{
+use trunkline_billing_rules::{
     Breakdown, InvoiceError, Item, Ledger, MeasuredItem, Month, Terms, invoiced_items, measured_items_of,
 };
-use trunkline_domain::vocabulary::{CompanyId, ContactId, ItemId};
+use trunkline_model::vocabulary::{CompanyId, ContactId, ItemId};
 use trunkline_proto::billing::v1::{
     BilledPart, FreeTime, ItemBreakdown, ListRatedItemsRequest, ListRatedItemsResponse, RatedItem,
 };

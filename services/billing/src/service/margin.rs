@@ -1,8 +1,8 @@
 //! What a company brings and what its agents cost. Reporting has the agents' time.
 
 use tonic::{Code, Request, Status};
-use trunkline_domain::billing::{AgentTime, InvoiceError, MarginError, margin};
-use trunkline_domain::vocabulary::{AgentId, CompanyId, Millis, Timestamp};
+use trunkline_billing_rules::{AgentTime, InvoiceError, MarginError, margin};
+use trunkline_model::vocabulary::{AgentId, CompanyId, Millis, Timestamp};
 use trunkline_proto::billing::v1::{GetMarginRequest, GetMarginResponse, MarginHour};
 use trunkline_proto::reporting::v1::reporting_service_client::ReportingServiceClient;
 use trunkline_proto::reporting::v1::{ListTimesheetsRequest, TimesheetLine};

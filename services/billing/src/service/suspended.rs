@@ -2,9 +2,9 @@
 
 use tokio::sync::oneshot;
 use tonic::Status;
-use trunkline_domain::billing::{Release, ReleaseRejection};
-use trunkline_domain::facts::UsageUnit;
-use trunkline_domain::vocabulary::{CompanyId, ItemId, Timestamp};
+use trunkline_billing_rules::{Release, ReleaseRejection};
+use trunkline_model::facts::UsageUnit;
+use trunkline_model::vocabulary::{CompanyId, ItemId, Timestamp};
 use trunkline_proto::billing::v1::{
     ListSuspendedWorkRequest, ListSuspendedWorkResponse, ReleaseWorkRequest, ReleaseWorkResponse,
     SuspendedWork,
@@ -41,13 +41,13 @@ pub(super) async fn list(
         let view = bills.view.lock();
         caught_up(&view)?;
         if view.terms.company_name(&company_id).is_none() {
-            return Err(not_billable(&trunkline_domain::billing::InvoiceError::UnknownCompany));
+            return Err(not_billable(&trunkline_billing_rules::InvoiceError::UnknownCompany));
         }
         let (from, to) = match request.month.as_str() {
             "" => (Timestamp(i64::MIN), Timestamp(i64::MAX)),
             text => {
                 let zone = view.terms.time_zone();
-                let unknown = || trunkline_domain::billing::InvoiceError::UnknownZone(zone.to_owned());
+                let unknown = || trunkline_billing_rules::InvoiceError::UnknownZone(zone.to_owned());
                 let month = bills.month(&view, text)?;
                 month.bounds(zone).ok_or_else(|| not_billable(&unknown()))?
             }

@@ -1,10 +1,10 @@
 //! Issued documents and disputes. They are kept as facts, and folded for one company at a time.
 
 use redb::{ReadableTable, WriteTransaction};
-use trunkline_domain::billing::{Disputes, Documents};
-use trunkline_domain::facts::{BillingFact, Recorded};
-use trunkline_domain::kernel::Projection;
-use trunkline_domain::vocabulary::{CompanyId, Position, SellerId};
+use trunkline_billing_rules::{Disputes, Documents};
+use trunkline_model::facts::{BillingFact, Recorded};
+use trunkline_model::kernel::Projection;
+use trunkline_model::vocabulary::{CompanyId, Position, SellerId};
 
 use super::enter::Companies;
 use super::rows::{fact_of, fact_row};

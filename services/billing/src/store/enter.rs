@@ -3,10 +3,10 @@
 use std::collections::BTreeMap;
 
 use redb::{ReadableTable, Table, WriteTransaction};
-use trunkline_domain::billing::{Entry, EntryKind, Ledger, Month};
-use trunkline_domain::facts::{BillingFact, Delivered, FiguresPublished, Recorded, ReportFact};
-use trunkline_domain::kernel::{Projection, SetHash};
-use trunkline_domain::vocabulary::{Cell, CompanyId, EventId, LogName, Position};
+use trunkline_billing_rules::{Entry, EntryKind, Ledger, Month};
+use trunkline_model::facts::{BillingFact, Delivered, FiguresPublished, Recorded, ReportFact};
+use trunkline_model::kernel::{Projection, SetHash};
+use trunkline_model::vocabulary::{Cell, CompanyId, EventId, LogName, Position};
 use trunkline_runtime::host::sources::{Mark, Marks};
 
 use super::documents::put_document;

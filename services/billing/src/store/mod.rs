@@ -2,7 +2,7 @@
 //! is lost, damaged, or of another version or cluster.
 //!
 //! The store keeps **facts**, by company and time, and an answer folds those that it needs: a month of a company is a small
-//! [`Ledger`](trunkline_domain::billing::Ledger) for as long as the answer takes. So the rules see the same ledger as in a test, and
+//! [`Ledger`](trunkline_billing_rules::Ledger) for as long as the answer takes. So the rules see the same ledger as in a test, and
 //! memory does not grow with history (docs/adr/0021-ledger-on-disk.md).
 //!
 //! Every change is a transaction that also says how far the logs were read. It can be read at once, and is durable with the next

@@ -1,8 +1,8 @@
 //! The work in hand: conversations, engagements and sessions that go on, with the places in the logs up to which they are known.
 
 use redb::ReadableTable;
-use trunkline_domain::billing::{Engagements, Talks};
-use trunkline_domain::vocabulary::Cell;
+use trunkline_billing_rules::{Engagements, Talks};
+use trunkline_model::vocabulary::Cell;
 use trunkline_runtime::host::sources::Marks;
 
 use super::rows::{RowError, state_of, state_row};

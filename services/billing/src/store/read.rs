@@ -3,10 +3,10 @@
 use std::collections::BTreeMap;
 
 use redb::ReadableTable;
-use trunkline_domain::billing::{EntryKind, Ledger, MeasuredWork, Month, state_hash_of};
-use trunkline_domain::facts::{BillingFact, ReportFact};
-use trunkline_domain::kernel::{Projection, StateHash};
-use trunkline_domain::vocabulary::{Cell, CompanyId, EventId, ItemId, LogName, Position, Timestamp};
+use trunkline_billing_rules::{EntryKind, Ledger, MeasuredWork, Month, state_hash_of};
+use trunkline_model::facts::{BillingFact, ReportFact};
+use trunkline_model::kernel::{Projection, StateHash};
+use trunkline_model::vocabulary::{Cell, CompanyId, EventId, ItemId, LogName, Position, Timestamp};
 use trunkline_runtime::host::sources::{Mark, Marks};
 
 use super::enter::{CompanyState, Totals, mark_name, totals_of};

@@ -1,8 +1,8 @@
 //! The rows of the store: facts in their wire form, and states in their serial form, each with a version and a checksum.
 
-use trunkline_domain::facts::{Meta, Outcome, Recorded};
-use trunkline_domain::kernel::{Saved, restored, saved};
-use trunkline_domain::vocabulary::Epoch;
+use trunkline_model::facts::{Meta, Outcome, Recorded};
+use trunkline_model::kernel::{Saved, restored, saved};
+use trunkline_model::vocabulary::Epoch;
 use trunkline_proto::convert::{DecodeError, WireFact};
 
 use super::{VERSION, VERSION_READ_MIN};

@@ -4,9 +4,9 @@
 //! and added up, and the result counts if no fact of its time has removed the place meanwhile.
 
 use redb::{ReadableTable, WriteTransaction};
-use trunkline_domain::facts::InvoiceLine;
-use trunkline_domain::kernel::StateHash;
-use trunkline_domain::vocabulary::{CompanyId, Timestamp};
+use trunkline_model::facts::InvoiceLine;
+use trunkline_model::kernel::StateHash;
+use trunkline_model::vocabulary::{CompanyId, Timestamp};
 
 use super::enter::{Companies, CompanyState};
 use super::rows::{state_of, state_row};

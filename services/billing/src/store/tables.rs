@@ -1,7 +1,7 @@
 //! The tables of the store.
 
 use redb::{Database, Durability, ReadableDatabase, ReadableTable, TableDefinition};
-use trunkline_domain::billing::EntryKind;
+use trunkline_billing_rules::EntryKind;
 
 use super::{StoreError, VERSION, VERSION_READ_MIN, failed};
 

@@ -1,11 +1,11 @@
 use std::collections::BTreeMap;
 
 use proptest::prelude::*;
-use trunkline_domain::billing::{Ledger, Month};
-use trunkline_domain::facts::{Activity, BillingFact, Delivered, Outcome, Recorded, UsageUnit, WorkSpan};
-use trunkline_domain::kernel::{Projection, StateHasher};
-use trunkline_domain::samples::{FactRecorder, euros, id};
-use trunkline_domain::vocabulary::{Cell, Channel, CompanyId, Epoch, Millis, Position, Timestamp};
+use trunkline_billing_rules::{Ledger, Month};
+use trunkline_model::facts::{Activity, BillingFact, Delivered, Outcome, Recorded, UsageUnit, WorkSpan};
+use trunkline_model::kernel::{Projection, StateHasher};
+use trunkline_model::samples::{FactRecorder, euros, id};
+use trunkline_model::vocabulary::{Cell, Channel, CompanyId, Epoch, Millis, Position, Timestamp};
 use trunkline_runtime::event_log::FenceState;
 use trunkline_runtime::host::sources::Mark;
 

@@ -2,9 +2,9 @@
 //! looks back, so the whole work is kept.
 
 use redb::{ReadableTable, Table, WriteTransaction};
-use trunkline_domain::billing::{Count, EntryKind, Month, Unpriced, UnpricedPart, Work};
-use trunkline_domain::facts::UsageUnit;
-use trunkline_domain::vocabulary::{Cell, CompanyId, ItemId, Millis, Timestamp};
+use trunkline_billing_rules::{Count, EntryKind, Month, Unpriced, UnpricedPart, Work};
+use trunkline_model::facts::UsageUnit;
+use trunkline_model::vocabulary::{Cell, CompanyId, ItemId, Millis, Timestamp};
 
 use super::enter::Companies;
 use super::rows::{state_of, state_row};

@@ -2,7 +2,7 @@
 
 use calamine::{Data, Reader as _, Xlsx};
 use futures::TryStreamExt as _;
-use trunkline_domain::facts::{Measure, Operator, Price, Tariff};
+use trunkline_model::facts::{Measure, Operator, Price, Tariff};
 use trunkline_proto::billing::v1::{
     CostEntry, DownloadInvoiceRequest, DownloadInvoiceResponse, InvoiceFormat, ListCostsRequest,
     RecordCostsRequest,

@@ -1,7 +1,7 @@
 //! Issuing over a log: no gap in the numbers and nothing twice, however issuers end or fight.
 
-use trunkline_domain::billing::Month;
-use trunkline_domain::facts::{BankAccount, Company, Invoicing, LegalParty, Operator, Seller};
+use trunkline_billing_rules::Month;
+use trunkline_model::facts::{BankAccount, Company, Invoicing, LegalParty, Operator, Seller};
 use trunkline_proto::billing::v1::{
     AnswerDisputeRequest, CancelInvoiceRequest, CreditInvoiceRequest, DisputeState, GetDisputeRequest,
     GetInvoiceRequest, Invoice, InvoiceState, IssueInvoiceRequest, LineCredit, ListDisputesRequest,

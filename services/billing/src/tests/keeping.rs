@@ -2,7 +2,7 @@
 
 use std::path::PathBuf;
 
-use trunkline_domain::vocabulary::Position;
+use trunkline_model::vocabulary::Position;
 use trunkline_runtime::shutdown::Shutdown;
 
 use super::*;

@@ -1,9 +1,9 @@
 //! What billing measures besides the work of agents that has ended.
 
-use trunkline_domain::facts::{
+use trunkline_model::facts::{
     Activity, Company, Credit, Due, Fee, Figure, FiguresPublished, Measure, Price, ReportFact, Tariff,
 };
-use trunkline_domain::vocabulary::{Party, Term, TermMetric, TermPeriod};
+use trunkline_model::vocabulary::{Party, Term, TermMetric, TermPeriod};
 use trunkline_proto::billing::v1::{GetWorkBalanceRequest, InvoiceLine, WorkFate};
 
 use super::*;

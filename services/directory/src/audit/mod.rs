@@ -12,8 +12,8 @@ use std::sync::{Arc, Mutex, PoisonError, RwLock};
 
 use tokio::sync::{mpsc, oneshot};
 use tonic::Status;
-use trunkline_domain::facts::AuditEntry;
-use trunkline_domain::vocabulary::Cell;
+use trunkline_model::facts::AuditEntry;
+use trunkline_model::vocabulary::Cell;
 use trunkline_runtime::grpc::{RejectionKind, status_of};
 
 pub(crate) use self::register::Register;

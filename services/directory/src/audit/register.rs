@@ -2,8 +2,8 @@
 
 use std::collections::BTreeMap;
 
-use trunkline_domain::facts::{AuditChain, AuditEntry, AuditFact, Delivered};
-use trunkline_domain::vocabulary::{Position, Timestamp};
+use trunkline_model::facts::{AuditChain, AuditEntry, AuditFact, Delivered};
+use trunkline_model::vocabulary::{Position, Timestamp};
 use trunkline_runtime::event_log::FenceState;
 
 /// Entries of a chunk, about: one that a search reads whole.

@@ -1,8 +1,8 @@
 //! Finds entries in the audit log, newest first.
 
 use tonic::Status;
-use trunkline_domain::facts::{ActionAudited, AuditEntry, AuditFact};
-use trunkline_domain::vocabulary::Timestamp;
+use trunkline_model::facts::{ActionAudited, AuditEntry, AuditFact};
+use trunkline_model::vocabulary::Timestamp;
 use trunkline_proto::audit::v1::{ListAuditEntriesRequest, ListAuditEntriesResponse};
 use trunkline_proto::convert::action_audited;
 use trunkline_runtime::event_log::{LogError, ReadFrom, SharedLog};

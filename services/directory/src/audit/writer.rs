@@ -3,8 +3,8 @@
 use std::sync::{Arc, PoisonError, RwLock};
 
 use tonic::Status;
-use trunkline_domain::facts::{AuditEntry, AuditFact, LogFact, Meta, Outcome, Recorded};
-use trunkline_domain::vocabulary::{Epoch, EventId, Millis, Timestamp};
+use trunkline_model::facts::{AuditEntry, AuditFact, LogFact, Meta, Outcome, Recorded};
+use trunkline_model::vocabulary::{Epoch, EventId, Millis, Timestamp};
 use trunkline_runtime::event_log::{LogError, ReadFrom};
 use trunkline_runtime::facts::{FactReader, FactWriter};
 use trunkline_runtime::grpc::{RejectionKind, status_of};

@@ -3,13 +3,13 @@
 use std::str::FromStr;
 
 use serde_saphyr::Location;
-use trunkline_domain::directory::{CalendarError, WantedContract, day_start};
-use trunkline_domain::facts::{
+use trunkline_directory_rules::{CalendarError, WantedContract, day_start};
+use trunkline_model::facts::{
     Activity, Band, BandRule, Boundary, Combined, Contract, Credit, Due, Fee, Measure, Minimum,
     MinimumPeriod, PaidTime, PayRule, Price, PricedPer, Rounding, Seconds, Simultaneous, Steps, Surcharge,
     SurchargeHours, Tariff, UsageUnit,
 };
-use trunkline_domain::vocabulary::{CompanyId, Currency, Millis, Money, Timestamp};
+use trunkline_model::vocabulary::{CompanyId, Currency, Millis, Money, Timestamp};
 
 use super::lower::{Lower, unplaced};
 use super::scalars;

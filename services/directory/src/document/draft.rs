@@ -1,9 +1,9 @@
 //! A contract by itself, before it is agreed: what it would charge can be seen without a document around it.
 
 use serde_saphyr::Location;
-use trunkline_domain::directory::{DesiredState, Located, Problem, problems};
-use trunkline_domain::facts::{Agent, Company, Contract, Operator, Queue};
-use trunkline_domain::vocabulary::{
+use trunkline_directory_rules::{DesiredState, Located, Problem, problems};
+use trunkline_model::facts::{Agent, Company, Contract, Operator, Queue};
+use trunkline_model::vocabulary::{
     Cell, CompanyId, CountedWhen, Millis, ServiceLevel, Share, Term, TermMetric, TermPeriod, Timestamp,
 };
 
@@ -46,7 +46,7 @@ pub fn read_contract(text: &str, time_zone: &str) -> Result<Contract, Vec<Placed
 fn around(
     draft: &Contract,
     time_zone: &str,
-    contract: Located<trunkline_domain::directory::WantedContract>,
+    contract: Located<trunkline_directory_rules::WantedContract>,
 ) -> DesiredState {
     fn placed<T>(wanted: T) -> Located<T> {
         Located { path: "around".to_owned(), wanted }

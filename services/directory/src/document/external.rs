@@ -1,7 +1,7 @@
 //! Outbound calling in a configuration document.
 
-use trunkline_domain::facts::{CallRule, NumberPlan, NumberZone, Rewrite, Trunk};
-use trunkline_domain::vocabulary::{
+use trunkline_model::facts::{CallRule, NumberPlan, NumberZone, Rewrite, Trunk};
+use trunkline_model::vocabulary::{
     CallbackTerms, CalledFirst, CallingHours, Destination, Millis, OutsideNumber,
 };
 

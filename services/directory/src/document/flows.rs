@@ -1,7 +1,7 @@
 //! The IVR steps of flows in a configuration document.
 
 use serde_saphyr::Spanned;
-use trunkline_domain::vocabulary::{
+use trunkline_model::vocabulary::{
     Asking, Destination, FlowStep, Millis, NumberOf, QueueId, StepAction, StepTarget, StepWay,
 };
 

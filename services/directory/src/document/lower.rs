@@ -9,12 +9,12 @@ use std::str::FromStr;
 use md5::{Digest, Md5};
 use serde_saphyr::{Location, Spanned};
 use sha2::Sha256;
-use trunkline_domain::directory::{DesiredState, Located, Problem};
-use trunkline_domain::facts::{
+use trunkline_directory_rules::{DesiredState, Located, Problem};
+use trunkline_model::facts::{
     Agent, ApiKey, BlocklistEntry, Calendar, Company, Flow, NotReadyReason, Number, Operator, Queue, Skill,
     WrapUpMode,
 };
-use trunkline_domain::vocabulary::{
+use trunkline_model::vocabulary::{
     Cell, Channel, ChannelRule, CompanyId, IdError, Millis, PhoneNumber, RecordingRule, Share,
 };
 

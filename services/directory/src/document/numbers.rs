@@ -1,7 +1,7 @@
 //! Telephone numbers as people type them.
 
-use trunkline_domain::facts;
-use trunkline_domain::vocabulary::PhoneNumber;
+use trunkline_model::facts;
+use trunkline_model::vocabulary::PhoneNumber;
 
 use super::lower::Lower;
 use super::schema;

@@ -1,7 +1,7 @@
 //! The parties of invoices, as a document says them.
 
 use serde_saphyr::Spanned;
-use trunkline_domain::facts::{BankAccount, InvoiceProfile, Invoicing, LegalParty, Seller};
+use trunkline_model::facts::{BankAccount, InvoiceProfile, Invoicing, LegalParty, Seller};
 
 use super::lower::Lower;
 use super::scalars;

@@ -1,7 +1,7 @@
 //! The people who sign in at the portal, and what agents see at their desks.
 
-use trunkline_domain::facts::{Person, Role, Script, WrapUpCode};
-use trunkline_domain::vocabulary::CompanyId;
+use trunkline_model::facts::{Person, Role, Script, WrapUpCode};
+use trunkline_model::vocabulary::CompanyId;
 
 use super::lower::Lower;
 use super::schema;

@@ -1,7 +1,7 @@
 //! Queue plans in a configuration document.
 
 use serde_saphyr::Spanned;
-use trunkline_domain::vocabulary::{
+use trunkline_model::vocabulary::{
     Ageing, Announcement, Destination, Exit, ExitCause, IdleBasis, LastAgent, Millis, Preset, QueuePlan,
     Ring, Selection, SelectionStrategy, Step, Unserved, VoicemailTerms,
 };

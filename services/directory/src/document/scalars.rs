@@ -1,7 +1,7 @@
 //! The small languages inside a document's scalars: spans, opening hours, prices. Each error is a whole reason.
 
-use trunkline_domain::facts::{OpenDate, OpeningSpan};
-use trunkline_domain::vocabulary::{Currency, Millis, Money};
+use trunkline_model::facts::{OpenDate, OpeningSpan};
+use trunkline_model::vocabulary::{Currency, Millis, Money};
 
 /// The units of a span, longest first: a span is written in this order, each at most once.
 const UNITS: [(&str, i64); 5] = [("d", 86_400_000), ("h", 3_600_000), ("m", 60_000), ("s", 1_000), ("ms", 1)];

@@ -1,6 +1,6 @@
 //! What a company agreed on, as a document says it.
 
-use trunkline_domain::vocabulary::{
+use trunkline_model::vocabulary::{
     CountedWhen, Millis, ServiceLevel, Term, TermMetric, TermPeriod, Treatment,
 };
 

@@ -3,8 +3,8 @@
 use http::header::AUTHORIZATION;
 use http::{HeaderMap, HeaderValue};
 use tonic::Code;
-use trunkline_domain::facts::DirectoryFact;
-use trunkline_domain::vocabulary::{Cell, Millis, Timestamp};
+use trunkline_model::facts::DirectoryFact;
+use trunkline_model::vocabulary::{Cell, Millis, Timestamp};
 use trunkline_proto::directory::v1 as pb;
 use trunkline_proto::directory::v1::access_service_client::AccessServiceClient;
 use trunkline_runtime::event_log::ReadFrom;

@@ -1,7 +1,7 @@
 //! The audit log: entries are written once and in order, found again, and changes to them show.
 
-use trunkline_domain::facts::{ActionAudited, AuditChain, AuditFact};
-use trunkline_domain::vocabulary::{Cell, Millis};
+use trunkline_model::facts::{ActionAudited, AuditChain, AuditFact};
+use trunkline_model::vocabulary::{Cell, Millis};
 use trunkline_proto::audit::v1 as pb;
 use trunkline_proto::audit::v1::audit_service_client::AuditServiceClient;
 use trunkline_runtime::event_log::ReadFrom;

@@ -3,7 +3,7 @@ use crate::common;
 
 use common::{GOOD, told};
 use trunkline_directory::document::Document;
-use trunkline_domain::vocabulary::Channel;
+use trunkline_model::vocabulary::Channel;
 
 /// The good document with what Anna serves.
 fn serving(rules: &str) -> String {

@@ -4,9 +4,9 @@ use crate::common;
 use common::{GOOD, told};
 use expect_test::{Expect, expect};
 use trunkline_directory::document::{Document, read_contract};
-use trunkline_domain::directory::{Directory, plan};
-use trunkline_domain::facts::{Contract, DirectoryFact, PricedPer};
-use trunkline_domain::vocabulary::Timestamp;
+use trunkline_directory_rules::{Directory, plan};
+use trunkline_model::facts::{Contract, DirectoryFact, PricedPer};
+use trunkline_model::vocabulary::Timestamp;
 
 const SINGLE: &str = "        unit: talk_time
         price: 0.12 EUR per minute

@@ -4,7 +4,7 @@ use crate::common;
 use common::{GOOD, problems, told};
 use expect_test::{Expect, expect};
 use trunkline_directory::document::{DOCUMENT_BYTES_MAX, Document};
-use trunkline_domain::facts::WrapUpMode;
+use trunkline_model::facts::WrapUpMode;
 
 /// Replaces the one place where the good document has `from`.
 #[track_caller]

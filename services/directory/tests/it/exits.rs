@@ -4,7 +4,7 @@ use crate::common;
 use common::{GOOD, told};
 use expect_test::{Expect, expect};
 use trunkline_directory::document::Document;
-use trunkline_domain::vocabulary::Destination;
+use trunkline_model::vocabulary::Destination;
 
 /// The good document with these ways out of its first queue, the first in line 27.
 fn leaving(exits: &[&str]) -> String {

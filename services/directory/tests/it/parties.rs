@@ -2,11 +2,11 @@
 
 use expect_test::{Expect, expect};
 use trunkline_directory::document::Document;
-use trunkline_domain::directory::{Directory, notices, plan};
-use trunkline_domain::facts::InvoiceProfile;
-use trunkline_domain::kernel::Projection;
-use trunkline_domain::samples;
-use trunkline_domain::vocabulary::Timestamp;
+use trunkline_directory_rules::{Directory, notices, plan};
+use trunkline_model::facts::InvoiceProfile;
+use trunkline_model::kernel::Projection;
+use trunkline_model::samples;
+use trunkline_model::vocabulary::Timestamp;
 
 use crate::common::{GOOD, told};
 

@@ -1,8 +1,8 @@
 //! The service over gRPC: plan, apply, restart, and what it refuses.
 
 use tonic::Code;
-use trunkline_domain::facts::DirectoryFact;
-use trunkline_domain::vocabulary::{Cell, Epoch, LogName, Millis};
+use trunkline_model::facts::DirectoryFact;
+use trunkline_model::vocabulary::{Cell, Epoch, LogName, Millis};
 use trunkline_proto::directory::v1 as pb;
 use trunkline_runtime::event_log::{EventLog, ReadFrom, Record};
 use trunkline_runtime::facts::FactReader;

@@ -2,7 +2,7 @@
 
 use expect_test::{Expect, expect};
 use trunkline_directory::document::Document;
-use trunkline_domain::vocabulary::{
+use trunkline_model::vocabulary::{
     CountedWhen, Millis, ServiceLevel, Term, TermMetric, TermPeriod, Treatment,
 };
 

@@ -3,8 +3,8 @@
 use std::collections::BTreeMap;
 
 use serde_json::{Map, Value};
-use trunkline_domain::facts::Role;
-use trunkline_domain::vocabulary::{AgentId, CompanyId};
+use trunkline_model::facts::Role;
+use trunkline_model::vocabulary::{AgentId, CompanyId};
 use trunkline_proto::convert::role_number;
 use trunkline_proto::directory::v1::AdmitPersonRequest;
 

@@ -3,8 +3,8 @@
 use std::collections::BTreeMap;
 
 use serde::Deserialize;
-use trunkline_domain::facts::Role;
-use trunkline_domain::vocabulary::CompanyId;
+use trunkline_model::facts::Role;
+use trunkline_model::vocabulary::CompanyId;
 use trunkline_runtime::config::Secret;
 
 /// An identity provider that speaks OpenID Connect.

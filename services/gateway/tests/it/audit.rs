@@ -4,7 +4,7 @@ use crate::support;
 use serde_json::json;
 use support::directory::definitions;
 use support::{AURORA, Scene};
-use trunkline_domain::vocabulary::{Millis, Timestamp};
+use trunkline_model::vocabulary::{Millis, Timestamp};
 use trunkline_runtime::clock::Clock;
 use trunkline_runtime::keys::Keys;
 use trunkline_runtime::session_token::{PassKind, SessionToken};

@@ -16,9 +16,9 @@ use ring::signature::{ECDSA_P256_SHA256_FIXED_SIGNING, EcdsaKeyPair, KeyPair};
 use serde_json::{Value, json};
 use sha2::{Digest, Sha256};
 use support::{Answer, Scene};
-use trunkline_domain::facts::{Person, Role};
-use trunkline_domain::samples::person;
 use trunkline_gateway::GatewayConfig;
+use trunkline_model::facts::{Person, Role};
+use trunkline_model::samples::person;
 
 use crate::session::{PASSWORD, head, portal, sign_in};
 

@@ -3,9 +3,9 @@ use crate::support;
 
 use serde_json::json;
 use support::{Answer, OPERATOR, Scene};
-use trunkline_domain::facts::{DefinitionKind, DirectoryFact, Person, Role};
-use trunkline_domain::samples::{person, revision};
 use trunkline_gateway::GatewayConfig;
+use trunkline_model::facts::{DefinitionKind, DirectoryFact, Person, Role};
+use trunkline_model::samples::{person, revision};
 
 pub const PASSWORD: &str = "correct horse";
 

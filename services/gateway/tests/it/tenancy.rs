@@ -8,8 +8,8 @@ use support::{AURORA, Answer, Scene};
 use tonic::codec::{Codec, DecodeBuf, Decoder, EncodeBuf, Encoder};
 use tonic::metadata::MetadataValue;
 use tonic::{Code, Request, Status};
-use trunkline_domain::facts::Role;
 use trunkline_gateway::Surface;
+use trunkline_model::facts::Role;
 use trunkline_runtime::grpc;
 
 /// A route with another company, another agent, and anything else in its places.

@@ -4,11 +4,11 @@
 use std::sync::PoisonError;
 
 use tracing::info;
-use trunkline_domain::media::{
+use trunkline_media_rules::{
     ConsultedParty, ExternalNumber, HANDED_ON_FOR, Input, LegRef, NextDestination, QueueTerms, Target,
     Transfer,
 };
-use trunkline_domain::vocabulary::{AgentId, Channel, LegId, Millis, Owner, PhoneNumber, Timestamp};
+use trunkline_model::vocabulary::{AgentId, Channel, LegId, Millis, Owner, PhoneNumber, Timestamp};
 
 use super::recording::refused;
 use super::{ContactTask, Fenced};

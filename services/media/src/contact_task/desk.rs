@@ -1,8 +1,8 @@
 //! Actions of agents and API clients on a digital contact: accept, decline, complete, close.
 
 use tokio::sync::oneshot;
-use trunkline_domain::media::Input;
-use trunkline_domain::vocabulary::{OfferId, Timestamp};
+use trunkline_media_rules::Input;
+use trunkline_model::vocabulary::{OfferId, Timestamp};
 
 use super::{ContactTask, Fenced};
 use crate::message::{ContactAction, NotDone};

@@ -1,8 +1,8 @@
 //! An agent's phone has dialled a customer. Its call becomes the agent's leg when routing offers the contact, and is
 //! answered when the customer answers.
 
-use trunkline_domain::media::{Input, LegRef};
-use trunkline_domain::vocabulary::{LegId, OfferId};
+use trunkline_media_rules::{Input, LegRef};
+use trunkline_model::vocabulary::{LegId, OfferId};
 
 use super::{ContactTask, Fenced};
 use crate::dialled::{Dialled, DialledInvite};

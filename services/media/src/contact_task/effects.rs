@@ -3,8 +3,8 @@
 use std::sync::Arc;
 
 use tracing::{debug, warn};
-use trunkline_domain::media::Input;
-use trunkline_domain::vocabulary::{AgentId, ContactEndCause, LegId, OfferId};
+use trunkline_media_rules::Input;
+use trunkline_model::vocabulary::{AgentId, ContactEndCause, LegId, OfferId};
 
 use super::ContactTask;
 use crate::forking::call_phones;

@@ -1,8 +1,8 @@
 //! The leg of an agent's phone, and the DTMF feature codes that the agent types on it.
 
 use tracing::info;
-use trunkline_domain::media::{FeatureKeyMatch, FeatureKeys, KeyCommand, REFUSED};
-use trunkline_domain::vocabulary::{AgentId, Key, OfferId, Timestamp};
+use trunkline_media_rules::{FeatureKeyMatch, FeatureKeys, KeyCommand, REFUSED};
+use trunkline_model::vocabulary::{AgentId, Key, OfferId, Timestamp};
 
 use super::{ContactTask, Fenced, SAME_PRESS};
 use crate::message::{CallControl, NotDone};

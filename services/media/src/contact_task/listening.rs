@@ -2,9 +2,9 @@
 //! (heard by the agent alone) or barge (heard by both sides). A supervisor may also take the caller over.
 
 use tracing::{debug, info};
-use trunkline_domain::facts::ContactFact;
-use trunkline_domain::media::{Input, SupervisorRefusal};
-use trunkline_domain::vocabulary::{AgentId, LegId, MonitorMode, OfferId, Timestamp};
+use trunkline_media_rules::{Input, SupervisorRefusal};
+use trunkline_model::facts::ContactFact;
+use trunkline_model::vocabulary::{AgentId, LegId, MonitorMode, OfferId, Timestamp};
 
 use super::{ContactTask, Fenced};
 use crate::message::{NotDone, PhoneSignal};

@@ -4,9 +4,9 @@
 use std::sync::{Arc, PoisonError};
 
 use tracing::{debug, warn};
-use trunkline_domain::facts::{CallFailure, Trunk};
-use trunkline_domain::media::{CallSignal, Input};
-use trunkline_domain::vocabulary::{LegId, OfferId, PhoneNumber, Timestamp, TrunkId};
+use trunkline_media_rules::{CallSignal, Input};
+use trunkline_model::facts::{CallFailure, Trunk};
+use trunkline_model::vocabulary::{LegId, OfferId, PhoneNumber, Timestamp, TrunkId};
 
 use super::{ContactTask, Fenced};
 use crate::legs::{CallOutside, CallerLeg, Cancel, ExternalParty, HOPS_MAX, OutsideLeg, Session};

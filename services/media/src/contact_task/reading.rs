@@ -1,6 +1,6 @@
 //! Brings each message to the part of the contact's task that it is for.
 
-use trunkline_domain::media::Input;
+use trunkline_media_rules::Input;
 
 use super::{ContactTask, Fenced, KeySource};
 use crate::legs::ANSWERED_ELSEWHERE;

@@ -1,8 +1,8 @@
 //! The recording of a contact's conversation: which legs it captures.
 
 use tracing::error;
-use trunkline_domain::media::{Input, RecordingRefusal};
-use trunkline_domain::vocabulary::CompanyId;
+use trunkline_media_rules::{Input, RecordingRefusal};
+use trunkline_model::vocabulary::CompanyId;
 
 use super::ContactTask;
 use crate::message::NotDone;

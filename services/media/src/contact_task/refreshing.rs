@@ -2,8 +2,8 @@
 
 use std::sync::Arc;
 
-use trunkline_domain::media::{CallSignal, Input, LegRef};
-use trunkline_domain::vocabulary::{Party, Timestamp};
+use trunkline_media_rules::{CallSignal, Input, LegRef};
+use trunkline_model::vocabulary::{Party, Timestamp};
 
 use super::regaining::{TRIES, invite_again};
 use super::{ContactTask, Fenced};

@@ -5,9 +5,9 @@ use std::time::Duration;
 
 use tokio::sync::mpsc;
 use tracing::info;
-use trunkline_domain::facts::SipDialog;
-use trunkline_domain::media::{Input, LegRef};
-use trunkline_domain::vocabulary::{LegId, Party};
+use trunkline_media_rules::{Input, LegRef};
+use trunkline_model::facts::SipDialog;
+use trunkline_model::vocabulary::{LegId, Party};
 
 use super::{ContactTask, Fenced};
 use crate::arrival::{Arrival, OtherLeg};

@@ -2,8 +2,8 @@
 //! 3515), possibly to the party of the second call (Replaces, RFC 3891).
 
 use tracing::{debug, info};
-use trunkline_domain::media::{Input, Target};
-use trunkline_domain::vocabulary::{AgentId, OfferId, Timestamp};
+use trunkline_media_rules::{Input, Target};
+use trunkline_model::vocabulary::{AgentId, OfferId, Timestamp};
 
 use super::{ContactTask, Fenced};
 use crate::dialled::{Dialled, DialledInvite};

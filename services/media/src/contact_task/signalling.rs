@@ -2,8 +2,8 @@
 
 use tokio::sync::mpsc;
 use tracing::info;
-use trunkline_domain::media::{CallSignal, Input};
-use trunkline_domain::vocabulary::{OfferId, Party, Timestamp};
+use trunkline_media_rules::{CallSignal, Input};
+use trunkline_model::vocabulary::{OfferId, Party, Timestamp};
 
 use super::{ContactTask, Fenced, KeySource};
 use crate::legs::{SDP, Session};

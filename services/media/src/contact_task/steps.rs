@@ -3,8 +3,8 @@
 use std::sync::{Arc, PoisonError};
 
 use tracing::warn;
-use trunkline_domain::media::{Answer, Input, Question, place, wait};
-use trunkline_domain::vocabulary::{Millis, Spoken, spoken};
+use trunkline_media_rules::{Answer, Input, Question, place, wait};
+use trunkline_model::vocabulary::{Millis, Spoken, spoken};
 
 use super::ContactTask;
 use crate::crm_lookup::LookupRequest;

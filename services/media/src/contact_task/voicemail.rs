@@ -2,8 +2,8 @@
 
 use tokio::sync::mpsc;
 use tracing::error;
-use trunkline_domain::media::{Input, Voicemail};
-use trunkline_domain::vocabulary::{CompanyId, Millis};
+use trunkline_media_rules::{Input, Voicemail};
+use trunkline_model::vocabulary::{CompanyId, Millis};
 
 use super::ContactTask;
 use crate::plane::BEEP;

@@ -14,8 +14,8 @@
 
 use std::time::{Duration, Instant};
 
-use trunkline_domain::media::{FeatureKeyMatch, FeatureKeys, KeyCommand};
-use trunkline_domain::vocabulary::{Key, Millis};
+use trunkline_media_rules::{FeatureKeyMatch, FeatureKeys, KeyCommand};
+use trunkline_model::vocabulary::{Key, Millis};
 
 use crate::wire::rtp::Header;
 

@@ -9,7 +9,7 @@ use std::time::{Duration, Instant};
 use mio::net::UdpSocket;
 use tokio::sync::mpsc;
 use tokio::sync::mpsc::error::TrySendError;
-use trunkline_domain::vocabulary::Key;
+use trunkline_model::vocabulary::Key;
 
 use super::dtmf::{DtmfDetector, FeatureKeyReader};
 use super::latch::{Latch, Verdict};

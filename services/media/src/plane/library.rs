@@ -6,7 +6,7 @@ use std::sync::{Arc, Mutex, PoisonError};
 
 use tokio::sync::Mutex as Turns;
 use tokio::task::spawn_blocking;
-use trunkline_domain::media::{REFUSED, TONE_MS};
+use trunkline_media_rules::{REFUSED, TONE_MS};
 
 use crate::wire::Codec;
 use crate::wire::g711::{CLOCK_HZ, FRAME_LEN};

@@ -48,8 +48,8 @@ use std::time::{Duration, Instant};
 
 use serde::Deserialize;
 use tokio::sync::{mpsc, oneshot};
-use trunkline_domain::media::KeyCommand;
-use trunkline_domain::vocabulary::Key;
+use trunkline_media_rules::KeyCommand;
+use trunkline_model::vocabulary::Key;
 use trunkline_runtime::config::within;
 
 use crate::wire::Codec;

@@ -3,7 +3,7 @@
 //! A tone and the pause behind it last 40 ms each or longer (ITU-T Q.24), so two blocks of audio in a row say the same. Speech has
 //! more than two frequencies, and the two of a key hold nearly all of its energy.
 
-use trunkline_domain::vocabulary::Key;
+use trunkline_model::vocabulary::Key;
 
 use crate::wire::Codec;
 

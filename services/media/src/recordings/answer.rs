@@ -7,7 +7,7 @@ use futures::Stream;
 use tokio::sync::mpsc;
 use tonic::{Request, Response, Status};
 use tracing::error;
-use trunkline_domain::vocabulary::{CompanyId, ContactId};
+use trunkline_model::vocabulary::{CompanyId, ContactId};
 use trunkline_proto::media::v1::recording_service_server::RecordingService;
 use trunkline_proto::media::v1::{GetRecordingRequest, GetRecordingResponse};
 use trunkline_runtime::grpc::{RejectionKind, status_of};

@@ -15,7 +15,7 @@ use tokio::sync::mpsc;
 use tokio::time::Instant;
 use tokio_util::sync::CancellationToken;
 use tracing::error;
-use trunkline_domain::vocabulary::{CompanyId, ContactId};
+use trunkline_model::vocabulary::{CompanyId, ContactId};
 
 use self::encryption::EncryptingWriter;
 use self::store::RecordingName;

@@ -11,8 +11,8 @@ use bytes::Bytes;
 use serde::Deserialize;
 use tokio::sync::Notify;
 use tracing::{info, warn};
-use trunkline_domain::directory::Directory;
-use trunkline_domain::vocabulary::{CompanyId, ContactId, Timestamp};
+use trunkline_directory_rules::Directory;
+use trunkline_model::vocabulary::{CompanyId, ContactId, Timestamp};
 use trunkline_runtime::config::Secret;
 use trunkline_runtime::event_log::archive::{ArchiveStore, Folder, PlaceError};
 use trunkline_runtime::event_log::settings::{BucketKey, place};
@@ -380,9 +380,9 @@ mod tests {
 
     #[test]
     fn the_recordings_of_a_removed_company_expire() {
-        use trunkline_domain::facts::{Company, DefinitionKind, DirectoryFact};
-        use trunkline_domain::kernel::Projection;
-        use trunkline_domain::samples;
+        use trunkline_model::facts::{Company, DefinitionKind, DirectoryFact};
+        use trunkline_model::kernel::Projection;
+        use trunkline_model::samples;
 
         let company = Company { personal_day_count: 2, ..samples::company("aurora") };
         let retired =

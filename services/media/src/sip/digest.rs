@@ -7,7 +7,7 @@ use std::collections::BTreeMap;
 
 use md5::{Digest as _, Md5};
 use sha2::Sha256;
-use trunkline_domain::vocabulary::{Millis, Timestamp};
+use trunkline_model::vocabulary::{Millis, Timestamp};
 
 use super::fields::split_list;
 

@@ -6,7 +6,7 @@
 //!                           Duration=160
 //! ```
 
-use trunkline_domain::vocabulary::Key;
+use trunkline_model::vocabulary::Key;
 
 use super::message::Message;
 

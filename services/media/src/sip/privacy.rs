@@ -1,6 +1,6 @@
 //! Keeps a withheld number out of the facts (RFC 3323, RFC 3325).
 
-use trunkline_domain::facts::SipDialog;
+use trunkline_model::facts::SipDialog;
 
 use super::fields::{NameAddr, Uri, param};
 use super::message::Message;

@@ -1,6 +1,6 @@
 //! Session timers (RFC 4028): either side refreshes the session, and the other one ends it when no refresh has come.
 
-use trunkline_domain::vocabulary::{Millis, Timestamp};
+use trunkline_model::vocabulary::{Millis, Timestamp};
 
 use super::fields::param;
 use super::message::Message;

@@ -7,7 +7,7 @@
 use std::collections::{BTreeMap, VecDeque};
 use std::net::SocketAddr;
 
-use trunkline_domain::vocabulary::{Millis, Timestamp};
+use trunkline_model::vocabulary::{Millis, Timestamp};
 
 use super::fields::{self, Uri, Via};
 use super::message::{MESSAGE_LEN_MAX, Message, Method, Start};

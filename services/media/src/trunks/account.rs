@@ -2,7 +2,7 @@
 
 use md5::{Digest as _, Md5};
 use sha2::Sha256;
-use trunkline_domain::facts::Trunk;
+use trunkline_model::facts::Trunk;
 
 use crate::node::Node;
 use crate::sip::fields::split_list;

@@ -4,8 +4,8 @@ use std::sync::Arc;
 
 use tokio::sync::mpsc;
 use tracing::info;
-use trunkline_domain::facts::Trunk;
-use trunkline_domain::vocabulary::Millis;
+use trunkline_model::facts::Trunk;
+use trunkline_model::vocabulary::Millis;
 
 use crate::legs::Cancel;
 use crate::message::{CallMessage, CalledPhone, PhoneSignal};

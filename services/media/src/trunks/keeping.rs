@@ -6,8 +6,8 @@ use std::sync::{Arc, PoisonError};
 use std::time::Duration;
 
 use tracing::{info, warn};
-use trunkline_domain::facts::Trunk;
-use trunkline_domain::vocabulary::{Millis, Timestamp, TrunkId};
+use trunkline_model::facts::Trunk;
+use trunkline_model::vocabulary::{Millis, Timestamp, TrunkId};
 use trunkline_runtime::health::Component;
 
 use crate::node::Node;

@@ -6,8 +6,8 @@ mod keeping;
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use trunkline_domain::facts::Trunk;
-use trunkline_domain::vocabulary::TrunkId;
+use trunkline_model::facts::Trunk;
+use trunkline_model::vocabulary::TrunkId;
 
 use crate::sip::stack::{Peer, Transport};
 

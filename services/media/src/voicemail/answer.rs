@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use tonic::{Request, Response, Status};
 use tracing::error;
-use trunkline_domain::vocabulary::{CompanyId, ContactId, IdError};
+use trunkline_model::vocabulary::{CompanyId, ContactId, IdError};
 use trunkline_proto::media::v1::voicemail_service_server::VoicemailService;
 use trunkline_proto::media::v1::{GetVoicemailRequest, GetVoicemailResponse};
 use trunkline_runtime::grpc::{RejectionKind, status_of};

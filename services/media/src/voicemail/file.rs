@@ -8,8 +8,8 @@ use std::path::Path;
 
 use sha2::{Digest as _, Sha256};
 use tokio::task::spawn_blocking;
-use trunkline_domain::media::{VOICEMAIL_MS_MIN, Voicemail};
-use trunkline_domain::vocabulary::{CompanyId, Millis};
+use trunkline_media_rules::{VOICEMAIL_MS_MIN, Voicemail};
+use trunkline_model::vocabulary::{CompanyId, Millis};
 
 use crate::wire::Codec;
 use crate::wire::g711::CLOCK_HZ;

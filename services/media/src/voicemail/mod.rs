@@ -15,8 +15,8 @@ use tokio::sync::mpsc;
 use tokio::task::JoinHandle;
 use tokio_util::sync::CancellationToken;
 use tracing::error;
-use trunkline_domain::media::{SILENCE_MS_MAX, TONE_MS, Voicemail};
-use trunkline_domain::vocabulary::{CompanyId, ContactId, Millis};
+use trunkline_media_rules::{SILENCE_MS_MAX, TONE_MS, Voicemail};
+use trunkline_model::vocabulary::{CompanyId, ContactId, Millis};
 
 pub(crate) use self::file::on_disk;
 use self::file::{Recorded, finish};

@@ -6,10 +6,10 @@ use support::phone::{offer_until_it_rings, phone};
 use support::rtp::Rtp;
 use support::ua::Ua;
 use support::*;
-use trunkline_domain::facts::*;
-use trunkline_domain::samples::revision;
-use trunkline_domain::vocabulary::*;
 use trunkline_media::sip::message::Method;
+use trunkline_model::facts::*;
+use trunkline_model::samples::revision;
+use trunkline_model::vocabulary::*;
 
 /// A world with this queue.
 async fn world(queue: Queue) -> World {

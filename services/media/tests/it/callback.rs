@@ -7,10 +7,10 @@ use support::phone::{offer_in_visit, phone};
 use support::rtp::Rtp;
 use support::ua::Ua;
 use support::*;
-use trunkline_domain::facts::*;
-use trunkline_domain::samples;
-use trunkline_domain::vocabulary::*;
 use trunkline_media::sip::message::{Message, Method};
+use trunkline_model::facts::*;
+use trunkline_model::samples;
+use trunkline_model::vocabulary::*;
 use trunkline_proto::media::v1::ScheduleCallbackRequest;
 use trunkline_runtime::grpc::reason_of;
 

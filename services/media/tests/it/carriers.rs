@@ -7,10 +7,10 @@ use support::dns::name_server;
 use support::rtp::Rtp;
 use support::ua::Ua;
 use support::*;
-use trunkline_domain::facts::*;
-use trunkline_domain::vocabulary::*;
 use trunkline_media::MediaConfig;
 use trunkline_media::sip::message::{Message, Method};
+use trunkline_model::facts::*;
+use trunkline_model::vocabulary::*;
 use trunkline_runtime::event_log::ReadFrom;
 
 /// A world whose callers reach an external number with the key 3, through the trunk at `address`.
@@ -174,7 +174,7 @@ async fn a_call_goes_through_the_next_trunk_when_the_first_is_out_of_order() {
     let world = world_with_trunk(first.address.to_string()).await;
     let trunks = [("trk_first", &first), ("trk_second", &second)]
         .map(|(name, it)| Trunk::new(id(name), it.address.to_string()));
-    let operator = Operator { trunks: trunks.to_vec(), ..trunkline_domain::samples::operator() };
+    let operator = Operator { trunks: trunks.to_vec(), ..trunkline_model::samples::operator() };
     world.revise(3, vec![DirectoryFact::OperatorDefined(operator)]).await;
     let node = world.start(world.config()).await;
     second.peer = node.sip;

@@ -6,10 +6,10 @@ use crate::support;
 use support::phone::{offer_in_visit, offer_until_it_rings, phone};
 use support::ua::Ua;
 use support::*;
-use trunkline_domain::facts::*;
-use trunkline_domain::samples;
-use trunkline_domain::vocabulary::ContactEndCause;
 use trunkline_media::sip::message::Method;
+use trunkline_model::facts::*;
+use trunkline_model::samples;
+use trunkline_model::vocabulary::ContactEndCause;
 
 fn retired(kind: DefinitionKind, key: &str) -> DirectoryFact {
     DirectoryFact::DefinitionRetired { kind, key: key.to_owned() }

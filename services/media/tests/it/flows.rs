@@ -7,9 +7,9 @@ use support::rtp::Rtp;
 use support::ua::Ua;
 use support::*;
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
-use trunkline_domain::facts::*;
-use trunkline_domain::samples::revision;
-use trunkline_domain::vocabulary::*;
+use trunkline_model::facts::*;
+use trunkline_model::samples::revision;
+use trunkline_model::vocabulary::*;
 
 fn asking(prompt: &str) -> Asking {
     Asking { prompt: prompt.to_owned(), wait_ms: Millis(10_000), tries: 2 }

@@ -8,9 +8,9 @@ use std::process::Stdio;
 use support::ua::Ua;
 use support::*;
 use tokio::process::Command;
-use trunkline_domain::facts::*;
-use trunkline_domain::vocabulary::*;
 use trunkline_media::sip::message::Method;
+use trunkline_model::facts::*;
+use trunkline_model::vocabulary::*;
 
 /// A folder of the outside data.
 fn data(name: &str) -> PathBuf {

@@ -7,11 +7,11 @@ use support::phone::offer;
 use support::rtp::Rtp;
 use support::ua::Ua;
 use support::*;
-use trunkline_domain::facts::*;
-use trunkline_domain::samples;
-use trunkline_domain::vocabulary::*;
 use trunkline_media::MediaConfig;
 use trunkline_media::sip::message::{Message, Method};
+use trunkline_model::facts::*;
+use trunkline_model::samples;
+use trunkline_model::vocabulary::*;
 use trunkline_proto::media::v1::*;
 
 /// What each side says.

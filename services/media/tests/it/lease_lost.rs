@@ -7,11 +7,11 @@ use std::sync::atomic::Ordering;
 use support::phone::{offer_until_it_rings, phone};
 use support::ua::Ua;
 use support::*;
-use trunkline_domain::facts::*;
-use trunkline_domain::samples::{Call, call};
-use trunkline_domain::vocabulary::*;
 use trunkline_media::MediaConfig;
 use trunkline_media::sip::message::Method;
+use trunkline_model::facts::*;
+use trunkline_model::samples::{Call, call};
+use trunkline_model::vocabulary::*;
 use trunkline_proto::agent_state::v1::ReservationOutcome;
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]

@@ -5,9 +5,9 @@ use crate::support;
 use support::rtp::Rtp;
 use support::ua::Ua;
 use support::*;
-use trunkline_domain::facts::*;
-use trunkline_domain::vocabulary::*;
 use trunkline_media::sip::message::Method;
+use trunkline_model::facts::*;
+use trunkline_model::vocabulary::*;
 
 fn key(text: &str) -> Key {
     text.parse().unwrap()

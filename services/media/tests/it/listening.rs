@@ -8,9 +8,9 @@ use support::rtp::Rtp;
 use support::ua::Ua;
 use support::*;
 use tonic::Code;
-use trunkline_domain::facts::*;
-use trunkline_domain::vocabulary::*;
 use trunkline_media::sip::message::{Message, Method};
+use trunkline_model::facts::*;
+use trunkline_model::vocabulary::*;
 use trunkline_proto::contacts::v1::Listening as Heard;
 use trunkline_proto::media::v1::{
     ListenToCallRequest, OfferContactRequest, TakeOverCallRequest, TransferCallRequest,

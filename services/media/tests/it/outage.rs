@@ -7,10 +7,10 @@ use std::time::{Duration, Instant};
 use support::ua::Ua;
 use support::*;
 use tokio::net::UdpSocket;
-use trunkline_domain::facts::*;
-use trunkline_domain::vocabulary::*;
 use trunkline_media::MediaConfig;
 use trunkline_media::sip::message::{Message, Method};
+use trunkline_model::facts::*;
+use trunkline_model::vocabulary::*;
 use trunkline_runtime::telemetry::names as metrics;
 
 /// The usual settings, but a log counts as slow sooner.

@@ -6,9 +6,9 @@ use support::carrier::{OUTSIDE, define_ways_out};
 use support::rtp::Rtp;
 use support::ua::Ua;
 use support::*;
-use trunkline_domain::facts::*;
-use trunkline_domain::vocabulary::*;
 use trunkline_media::sip::message::{Message, Method};
+use trunkline_model::facts::*;
+use trunkline_model::vocabulary::*;
 
 const CALLER: &str = "4930111111";
 

@@ -7,11 +7,11 @@ use support::rtp::Rtp;
 use support::ua::Ua;
 use support::*;
 use tonic::Code;
-use trunkline_domain::facts::*;
-use trunkline_domain::samples::revision;
-use trunkline_domain::vocabulary::*;
 use trunkline_media::sip::message::{Message, Method};
 use trunkline_media::wire::wav::STEREO_HEADER_LEN;
+use trunkline_model::facts::*;
+use trunkline_model::samples::revision;
+use trunkline_model::vocabulary::*;
 use trunkline_proto::media::v1::{GetRecordingRequest, RecordCallRequest, RecordingAction};
 
 /// What each side says, and what both say during a pause.

@@ -7,8 +7,8 @@ use crate::support;
 use support::phone::{offer_until_it_rings, phone};
 use support::ua::Ua;
 use support::*;
-use trunkline_domain::vocabulary::*;
 use trunkline_media::sip::message::{Message, Method};
+use trunkline_model::vocabulary::*;
 
 const HALF: Duration = Duration::from_secs(40);
 

@@ -4,9 +4,9 @@ use crate::support;
 
 use support::ua::Ua;
 use support::*;
-use trunkline_domain::vocabulary::ContactEndCause;
 use trunkline_media::MediaConfig;
 use trunkline_media::sip::message::Method;
+use trunkline_model::vocabulary::ContactEndCause;
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_call_for_which_there_is_no_room_is_answered_503_and_counted() {

@@ -6,11 +6,11 @@ use crate::support;
 use md5::{Digest as _, Md5};
 use support::ua::Ua;
 use support::*;
-use trunkline_domain::facts::{AgentFact, DirectoryFact, Operator, Trunk};
-use trunkline_domain::vocabulary::Cell;
 use trunkline_media::MediaConfig;
 use trunkline_media::sip::fields::split_list;
 use trunkline_media::sip::message::{Message, Method};
+use trunkline_model::facts::{AgentFact, DirectoryFact, Operator, Trunk};
+use trunkline_model::vocabulary::Cell;
 use trunkline_runtime::event_log::ReadFrom;
 use trunkline_runtime::facts::FactReader;
 
@@ -211,7 +211,7 @@ async fn a_node_registers_at_a_carrier_with_its_password_and_takes_that_back_whe
         registers: true,
         ..Trunk::new(id("trk_carrier"), carrier.address.to_string())
     };
-    let operator = Operator { trunks: vec![trunk], ..trunkline_domain::samples::operator() };
+    let operator = Operator { trunks: vec![trunk], ..trunkline_model::samples::operator() };
     world.revise(3, vec![DirectoryFact::OperatorDefined(operator)]).await;
     let passwords = tempfile::tempdir().unwrap();
     std::fs::write(passwords.path().join("trk_carrier"), "hush\n").unwrap();

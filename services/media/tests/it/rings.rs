@@ -4,9 +4,9 @@ use crate::support;
 
 use support::ua::Ua;
 use support::*;
-use trunkline_domain::facts::*;
-use trunkline_domain::vocabulary::*;
 use trunkline_media::sip::message::{Message, Method};
+use trunkline_model::facts::*;
+use trunkline_model::vocabulary::*;
 use trunkline_proto::agent_state::v1::ReservationOutcome;
 use trunkline_proto::media::v1::OfferContactRequest;
 

@@ -10,10 +10,10 @@ use support::tls::Files;
 use support::ua::Ua;
 use support::*;
 use tokio::net::TcpListener;
-use trunkline_domain::vocabulary::*;
 use trunkline_media::MediaConfig;
 use trunkline_media::sip::message::{Message, Method};
 use trunkline_media::wire::sdes::Suite;
+use trunkline_model::vocabulary::*;
 
 const CALLER: &str = "4930111111";
 

@@ -8,10 +8,10 @@ use support::phone::{offer_until_it_rings, phone};
 use support::rtp::Rtp;
 use support::ua::Ua;
 use support::*;
-use trunkline_domain::facts::*;
-use trunkline_domain::samples::{Call, call};
-use trunkline_domain::vocabulary::*;
 use trunkline_media::sip::message::{Message, Method};
+use trunkline_model::facts::*;
+use trunkline_model::samples::{Call, call};
+use trunkline_model::vocabulary::*;
 use trunkline_proto::agent_state::v1::ReservationOutcome;
 use trunkline_runtime::telemetry::names as metrics;
 

@@ -8,12 +8,12 @@ use support::rtp::Rtp;
 use support::ua::Ua;
 use support::*;
 use tonic::Code;
-use trunkline_domain::facts::*;
-use trunkline_domain::samples::revision;
-use trunkline_domain::vocabulary::*;
 use trunkline_media::sip::message::{Message, Method};
 use trunkline_media::wire::Codec;
 use trunkline_media::wire::wav::{ULAW_HEADER_LEN, samples};
+use trunkline_model::facts::*;
+use trunkline_model::samples::revision;
+use trunkline_model::vocabulary::*;
 use trunkline_proto::media::v1::{GetVoicemailRequest, GetVoicemailResponse};
 
 /// What the caller says: each code for so many packets of 20 ms.

@@ -8,8 +8,8 @@ use std::sync::atomic::{AtomicBool, AtomicU32, AtomicU64, Ordering};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
 use tokio::sync::Notify;
-use trunkline_domain::vocabulary::{ExportId, ScheduleId, Timestamp};
 use trunkline_exports::{Failure, Written};
+use trunkline_model::vocabulary::{ExportId, ScheduleId, Timestamp};
 use trunkline_runtime::clock::Clock;
 use trunkline_runtime::id_generator::IdGenerator;
 

@@ -1,9 +1,9 @@
 //! Exports and schedules as they are kept on disk. Fields are added, never renamed: an older file stays readable.
 
 use serde::{Deserialize, Serialize};
-use trunkline_domain::reporting::{Period, PeriodError, Step, StepSpan};
-use trunkline_domain::vocabulary::Timestamp;
 use trunkline_exports::{Attempts, Format, Frequency, Schedule};
+use trunkline_model::vocabulary::Timestamp;
+use trunkline_reporting_rules::{Period, PeriodError, Step, StepSpan};
 
 /// A table that can be exported.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]

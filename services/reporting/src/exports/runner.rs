@@ -7,9 +7,9 @@ use std::sync::atomic::Ordering;
 use std::time::Duration;
 
 use tokio::task::JoinSet;
-use trunkline_domain::reporting::StepSpan;
-use trunkline_domain::vocabulary::CompanyId;
 use trunkline_exports::{TableFile, Value, WriteError, Written};
+use trunkline_model::vocabulary::CompanyId;
+use trunkline_reporting_rules::StepSpan;
 use trunkline_runtime::error_chain;
 use trunkline_runtime::health::Component;
 use trunkline_runtime::shutdown::Shutdown;

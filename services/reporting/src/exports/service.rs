@@ -8,9 +8,8 @@ use std::sync::atomic::Ordering;
 use futures::Stream;
 use tokio::sync::mpsc;
 use tonic::{Request, Response, Status};
-use trunkline_domain::reporting::{Period, Step};
-use trunkline_domain::vocabulary::CompanyId;
 use trunkline_exports::{Format, State, mail_address};
+use trunkline_model::vocabulary::CompanyId;
 use trunkline_proto::reporting::v1::export_service_server::ExportService;
 use trunkline_proto::reporting::v1::{
     CreateExportRequest, CreateExportResponse, CreateScheduleRequest, CreateScheduleResponse,
@@ -18,6 +17,7 @@ use trunkline_proto::reporting::v1::{
     ExportDelivery, GetExportFileRequest, GetExportFileResponse, ListExportsRequest, ListExportsResponse,
     ListSchedulesRequest, ListSchedulesResponse, Schedule,
 };
+use trunkline_reporting_rules::{Period, Step};
 use trunkline_runtime::error_chain;
 use trunkline_runtime::grpc::{RejectionKind, status_of};
 

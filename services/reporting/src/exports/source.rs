@@ -5,14 +5,14 @@ use std::ops::ControlFlow;
 
 use tokio::runtime::Handle;
 use tonic::{Code, Request, Response, Status};
-use trunkline_domain::directory::AgentNumbers;
-use trunkline_domain::reporting::Verdict;
-use trunkline_domain::vocabulary::{CompanyId, ContactId, Millis, Timestamp};
+use trunkline_directory_rules::AgentNumbers;
+use trunkline_model::vocabulary::{CompanyId, ContactId, Millis, Timestamp};
 use trunkline_proto::reporting::v1::reporting_service_server::ReportingService;
 use trunkline_proto::reporting::v1::{
     ContactRecord, IntervalCell, ListIntervalsRequest, ListTermsRequest, ListTimesheetsRequest, TermState,
     TimesheetLine,
 };
+use trunkline_reporting_rules::Verdict;
 use trunkline_runtime::clock::Clock;
 
 use crate::follow::SharedBook;

@@ -23,13 +23,13 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use redb::Durability;
-use trunkline_domain::directory::Directory;
-use trunkline_domain::facts::{
+use trunkline_directory_rules::Directory;
+use trunkline_model::facts::{
     Delivered, DirectoryFact, FiguresPublished, Meta, Outcome, Recorded, ReportFact,
 };
-use trunkline_domain::kernel::Projection;
-use trunkline_domain::reporting::{Measurement, Span};
-use trunkline_domain::vocabulary::{Cell, ContactId, Epoch, EventId, LogName, Millis, Position, Timestamp};
+use trunkline_model::kernel::Projection;
+use trunkline_model::vocabulary::{Cell, ContactId, Epoch, EventId, LogName, Millis, Position, Timestamp};
+use trunkline_reporting_rules::{Measurement, Span};
 use trunkline_runtime::error_chain;
 use trunkline_runtime::event_log::{LogError, Pace, ReadFrom, SharedLog};
 use trunkline_runtime::facts::{FactReader, FactWriter};

@@ -11,12 +11,12 @@ use prost::Message;
 use redb::{
     Database, Durability, ReadableDatabase, ReadableTable, TableDefinition, TableError, WriteTransaction,
 };
-use trunkline_domain::facts::{Delivered, FiguresPublished, ReportFact};
-use trunkline_domain::kernel::Projection;
-use trunkline_domain::reporting::{Outline, Published};
-use trunkline_domain::vocabulary::{Cell, CompanyId, LogName, Position, Timestamp};
+use trunkline_model::facts::{Delivered, FiguresPublished, ReportFact};
+use trunkline_model::kernel::Projection;
+use trunkline_model::vocabulary::{Cell, CompanyId, LogName, Position, Timestamp};
 use trunkline_proto::convert;
 use trunkline_proto::reports::v1 as wire;
+use trunkline_reporting_rules::{Outline, Published};
 use trunkline_runtime::error_chain;
 use trunkline_runtime::event_log::FenceState;
 
@@ -350,8 +350,8 @@ fn mark_row(position: Position, fence: &FenceState, rounds: &Rounds) -> MarkRow 
 
 #[cfg(test)]
 mod tests {
-    use trunkline_domain::reporting::{LATE_MS, Measurement, Span};
-    use trunkline_domain::samples::{FactRecorder, id};
+    use trunkline_model::samples::{FactRecorder, id};
+    use trunkline_reporting_rules::{LATE_MS, Measurement, Span};
 
     use super::*;
 

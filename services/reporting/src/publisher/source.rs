@@ -2,13 +2,13 @@
 
 use std::collections::BTreeMap;
 
-use trunkline_domain::facts::Figure;
-use trunkline_domain::reporting::{
+use trunkline_model::facts::Figure;
+use trunkline_model::vocabulary::{
+    Cell, CompanyId, ContactId, InputPosition, LogName, QueueId, ServiceLevel, Timestamp,
+};
+use trunkline_reporting_rules::{
     ContactRecord, Counted, CountedVisit, Definitions, Figures, Measurement, Metric, Scope, Span, TermMeter,
     stays,
-};
-use trunkline_domain::vocabulary::{
-    Cell, CompanyId, ContactId, InputPosition, LogName, QueueId, ServiceLevel, Timestamp,
 };
 use trunkline_runtime::error_chain;
 

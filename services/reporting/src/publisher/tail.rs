@@ -3,7 +3,7 @@
 
 use std::collections::BTreeMap;
 
-use trunkline_domain::vocabulary::{Cell, ContactId, Epoch, EventId, InputPosition, LogName, Position};
+use trunkline_model::vocabulary::{Cell, ContactId, Epoch, EventId, InputPosition, LogName, Position};
 use trunkline_proto::convert::decode_any;
 use trunkline_runtime::error_chain;
 use trunkline_runtime::event_log::{LogError, Pace, ReadFrom, RecordStream, SharedLog};

@@ -1,8 +1,8 @@
 //! The figures of a month by which invoices give credits and bonuses: how the agreed terms were kept.
 
-use trunkline_domain::facts::Figure;
-use trunkline_domain::reporting::{CountedVisit, Definitions, Share, Span, TermMeter};
-use trunkline_domain::vocabulary::Millis;
+use trunkline_model::facts::Figure;
+use trunkline_model::vocabulary::Millis;
+use trunkline_reporting_rules::{CountedVisit, Definitions, Share, Span, TermMeter};
 
 use super::source::readable;
 use crate::store::StoreSnapshot;
@@ -53,12 +53,12 @@ pub(super) fn figures(
 
 #[cfg(test)]
 mod tests {
-    use trunkline_domain::contact::QueueEntry;
-    use trunkline_domain::facts::{Company, DirectoryFact};
-    use trunkline_domain::kernel::Projection;
-    use trunkline_domain::reporting::{Measured, VisitExit};
-    use trunkline_domain::samples::{self, FactRecorder, id, revision};
-    use trunkline_domain::vocabulary::{CountedWhen, Term, TermMetric, TermPeriod, Timestamp};
+    use trunkline_model::contact::QueueEntry;
+    use trunkline_model::facts::{Company, DirectoryFact};
+    use trunkline_model::kernel::Projection;
+    use trunkline_model::samples::{self, FactRecorder, id, revision};
+    use trunkline_model::vocabulary::{CountedWhen, Term, TermMetric, TermPeriod, Timestamp};
+    use trunkline_reporting_rules::{Measured, VisitExit};
 
     use super::*;
 

@@ -1,9 +1,9 @@
 use std::path::{Path, PathBuf};
 
 use tokio::task::JoinHandle;
-use trunkline_domain::facts::{AgentFact, ContactFact, Figure, FlowOutReason, LogFact};
-use trunkline_domain::samples::{self, FactRecorder, id, revision};
-use trunkline_domain::vocabulary::ContactEndCause;
+use trunkline_model::facts::{AgentFact, ContactFact, Figure, FlowOutReason, LogFact};
+use trunkline_model::samples::{self, FactRecorder, id, revision};
+use trunkline_model::vocabulary::ContactEndCause;
 use trunkline_proto::convert::{self, WireFact};
 use trunkline_runtime::clock::{Clock, ManualClock};
 use trunkline_runtime::event_log::{EmbeddedLog, EmbeddedOptions};
@@ -246,7 +246,7 @@ async fn a_day_that_was_published_under_earlier_rules_changes_only_by_a_dated_co
     let (published, owner) = world.own(2);
     let corrected = revision_of(&published, DAY, 2).await;
     let of_company =
-        |it: &&trunkline_domain::facts::Correction| it.queue_id.is_none() && it.name == "service_level";
+        |it: &&trunkline_model::facts::Correction| it.queue_id.is_none() && it.name == "service_level";
     let level = corrected.corrections.iter().find(of_company).unwrap();
     assert_eq!((level.old_numerator, level.new_numerator, level.new_denominator), (1, 0, 1));
     assert!(corrected.rule_change.contains("across overflows") && corrected.cause.is_none(), "{corrected:?}");

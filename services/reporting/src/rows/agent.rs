@@ -3,8 +3,8 @@
 use std::collections::BTreeMap;
 
 use prost::Message;
-use trunkline_domain::reporting::{Account, Activity, Engagement, Presence, Quarter, Session, Timesheet};
-use trunkline_domain::vocabulary::{Channel, Millis, Timestamp};
+use trunkline_model::vocabulary::{Channel, Millis, Timestamp};
+use trunkline_reporting_rules::{Account, Activity, Engagement, Presence, Quarter, Session, Timesheet};
 
 use super::RowError;
 

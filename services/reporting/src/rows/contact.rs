@@ -1,12 +1,12 @@
 //! The rows of the contacts fold.
 
 use prost::Message;
-use trunkline_domain::facts::About;
-use trunkline_domain::kernel::{restored, saved};
-use trunkline_domain::reporting::{ContactEnd, ContactRecord, LeftVoicemail, PromisedCallback};
-use trunkline_domain::vocabulary::{ContactEndCause, Millis, Party, PhoneNumber, Timestamp};
+use trunkline_model::facts::About;
+use trunkline_model::kernel::{restored, saved};
+use trunkline_model::vocabulary::{ContactEndCause, Millis, Party, PhoneNumber, Timestamp};
 use trunkline_proto::contacts::v1 as wire;
 use trunkline_proto::convert;
+use trunkline_reporting_rules::{ContactEnd, ContactRecord, LeftVoicemail, PromisedCallback};
 
 use super::RowError;
 use super::contact_v6::{self, ConversationRow, VisitRow};

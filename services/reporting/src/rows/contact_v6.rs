@@ -3,11 +3,11 @@
 //! These rows know no consultations, roles or outbound calls. They answer only until the store is rebuilt from the logs.
 
 use prost::Message;
-use trunkline_domain::contact::{
+use trunkline_model::contact::{
     AgentRole, AgentSegment, ContactHistory, Origin, QueueEntry, QueueExit, QueueOutcome, QueueSegment,
 };
-use trunkline_domain::facts::FlowOutReason;
-use trunkline_domain::vocabulary::Timestamp;
+use trunkline_model::facts::FlowOutReason;
+use trunkline_model::vocabulary::Timestamp;
 
 use super::RowError;
 
@@ -109,8 +109,8 @@ fn outcome(row: &VisitRow) -> Result<QueueOutcome, RowError> {
 
 #[cfg(test)]
 mod tests {
-    use trunkline_domain::reporting::{Figures, Scope, stays_with};
-    use trunkline_domain::vocabulary::Millis;
+    use trunkline_model::vocabulary::Millis;
+    use trunkline_reporting_rules::{Figures, Scope, stays_with};
 
     use super::*;
     use crate::rows::{FolderRow, StoredContact, seal, unseal};

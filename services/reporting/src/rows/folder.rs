@@ -3,8 +3,8 @@
 use std::collections::BTreeMap;
 
 use prost::Message;
-use trunkline_domain::reporting::{ContactHandlings, ContactRecord, Handling, WrapUp};
-use trunkline_domain::vocabulary::{AgentId, Cell, LogName, Millis, OfferId, Position, Timestamp};
+use trunkline_model::vocabulary::{AgentId, Cell, LogName, Millis, OfferId, Position, Timestamp};
+use trunkline_reporting_rules::{ContactHandlings, ContactRecord, Handling, WrapUp};
 
 use super::{ContactRow, RowError};
 

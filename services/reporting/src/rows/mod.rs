@@ -8,7 +8,7 @@ mod contact_v6;
 mod folder;
 
 use prost::Message;
-use trunkline_domain::vocabulary::{Epoch, IdError, Timestamp};
+use trunkline_model::vocabulary::{Epoch, IdError, Timestamp};
 use trunkline_runtime::event_log::{FenceState, LaneState};
 
 pub use self::agent::{QuarterRow, SheetRow};

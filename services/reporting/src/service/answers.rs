@@ -1,13 +1,13 @@
 //! Puts records, figures and cells into answers.
 
-use trunkline_domain::contact::{AgentSegment, QueueSegment};
-use trunkline_domain::reporting::{
+use trunkline_model::contact::{AgentSegment, QueueSegment};
+use trunkline_model::vocabulary::PhoneNumber;
+use trunkline_proto::convert;
+use trunkline_proto::reporting::v1 as api;
+use trunkline_reporting_rules::{
     ContactHandlings, ContactRecord, Figures, IntervalCell as Cell, LeftVoicemail, WAIT_BOUNDS_SECS, Work,
     stays_with,
 };
-use trunkline_domain::vocabulary::PhoneNumber;
-use trunkline_proto::convert;
-use trunkline_proto::reporting::v1 as api;
 
 use crate::rows::party_word;
 

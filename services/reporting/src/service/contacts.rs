@@ -1,11 +1,11 @@
 //! Pages of contacts and messages, from memory and store together.
 
 use tonic::Status;
-use trunkline_domain::reporting::{ContactRecord, LeftVoicemail};
-use trunkline_domain::vocabulary::{ContactId, Timestamp};
+use trunkline_model::vocabulary::{ContactId, Timestamp};
 use trunkline_proto::reporting::v1::{
     ListContactsRequest, ListContactsResponse, ListVoicemailsRequest, ListVoicemailsResponse,
 };
+use trunkline_reporting_rules::{ContactRecord, LeftVoicemail};
 
 use super::answers::{record_answer, voicemail_answer};
 use super::{PAGE_SIZE_DEFAULT, PAGE_SIZE_MAX, ReportingApi, read_token, unreadable};

@@ -3,8 +3,8 @@
 use std::collections::BTreeMap;
 
 use tonic::{Response, Status};
-use trunkline_domain::facts::AgentFact;
-use trunkline_domain::vocabulary::{AgentId, CompanyId, ContactId, LogName, PhoneNumber, QueueId};
+use trunkline_model::facts::AgentFact;
+use trunkline_model::vocabulary::{AgentId, CompanyId, ContactId, LogName, PhoneNumber, QueueId};
 use trunkline_proto::convert::{recording_rule, wrap_up_code};
 use trunkline_proto::reporting::v1::{
     DeskScript, GetDeskContactRequest, GetDeskContactResponse, ListContactsRequest, PastContact,

@@ -9,12 +9,12 @@ use std::time::{Duration, Instant};
 use futures::Stream;
 use futures::stream::unfold;
 use tonic::Status;
-use trunkline_domain::contact::QueueEntry;
-use trunkline_domain::directory::Directory;
-use trunkline_domain::facts::{Agent, Queue};
-use trunkline_domain::reporting::{Activity, Figures, Period, Scope};
-use trunkline_domain::vocabulary::{AgentId, CompanyId, Millis, QueueId, TermPeriod, Timestamp, level_of};
+use trunkline_directory_rules::Directory;
+use trunkline_model::contact::QueueEntry;
+use trunkline_model::facts::{Agent, Queue};
+use trunkline_model::vocabulary::{AgentId, CompanyId, Millis, QueueId, TermPeriod, Timestamp, level_of};
 use trunkline_proto::reporting::v1::{GetLiveBoardResponse, LiveQueue, LiveWait, WatchLiveResponse};
+use trunkline_reporting_rules::{Activity, Figures, Period, Scope};
 
 use super::ReportingApi;
 use super::answers::figures_answer;
@@ -42,7 +42,7 @@ pub(super) struct CachedBoard {
 fn serves(agent: &Agent, queue: &Queue, directory: &Directory, at: Timestamp) -> bool {
     let channel = queue.plan.channel;
     let on_channel = match agent.channels.as_slice() {
-        [] => channel == trunkline_domain::vocabulary::Channel::Voice,
+        [] => channel == trunkline_model::vocabulary::Channel::Voice,
         rules => rules.iter().any(|rule| rule.channel == channel),
     };
     on_channel

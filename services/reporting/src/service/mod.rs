@@ -15,8 +15,7 @@ use std::pin::Pin;
 
 use futures::Stream;
 use tonic::{Request, Response, Status};
-use trunkline_domain::reporting::{ContactRecord, INTERVAL, PromisedCallback};
-use trunkline_domain::vocabulary::{CompanyId, ContactId, IdError, QueueId, Timestamp};
+use trunkline_model::vocabulary::{CompanyId, ContactId, IdError, QueueId, Timestamp};
 use trunkline_proto::reporting::v1::reporting_service_server::ReportingService;
 use trunkline_proto::reporting::v1::{
     self as api, GetContactRequest, GetContactResponse, GetDeskContactRequest, GetDeskContactResponse,
@@ -27,6 +26,7 @@ use trunkline_proto::reporting::v1::{
     ListTimesheetsResponse, ListVoicemailsRequest, ListVoicemailsResponse, WatchLiveRequest,
     WatchLiveResponse,
 };
+use trunkline_reporting_rules::{ContactRecord, INTERVAL, PromisedCallback};
 use trunkline_runtime::clock::Clock;
 use trunkline_runtime::error_chain;
 use trunkline_runtime::event_log::SharedLog;

@@ -3,12 +3,12 @@
 use std::collections::BTreeMap;
 
 use tonic::Status;
-use trunkline_domain::reporting::{
-    Counted, Figures, INTERVAL, IntervalCell, Period, PeriodError, Scope, Step, StepSpan,
-};
-use trunkline_domain::vocabulary::{AgentId, CompanyId, QueueId, Timestamp};
+use trunkline_model::vocabulary::{AgentId, CompanyId, QueueId, Timestamp};
 use trunkline_proto::reporting::v1::{
     GetReportRequest, GetReportResponse, ListIntervalsRequest, ListIntervalsResponse, ReportRow,
+};
+use trunkline_reporting_rules::{
+    Counted, Figures, INTERVAL, IntervalCell, Period, PeriodError, Scope, Step, StepSpan,
 };
 use trunkline_runtime::grpc::{RejectionKind, status_of};
 
@@ -191,7 +191,7 @@ impl ReportingApi {
     }
 }
 
-pub(super) fn optional<T: std::str::FromStr<Err = trunkline_domain::vocabulary::IdError>>(
+pub(super) fn optional<T: std::str::FromStr<Err = trunkline_model::vocabulary::IdError>>(
     text: &str,
 ) -> Result<Option<T>, Status> {
     if text.is_empty() { Ok(None) } else { text.parse().map(Some).map_err(|error| bad_id(&error)) }

@@ -1,9 +1,9 @@
 //! What is known of a company's visits at one moment, from memory and store together.
 
 use tonic::Status;
-use trunkline_domain::reporting::{Counted, CountedVisit, Definitions, Scope, stays};
-use trunkline_domain::vocabulary::{CompanyId, Timestamp};
+use trunkline_model::vocabulary::{CompanyId, Timestamp};
 use trunkline_proto::reporting::v1 as api;
+use trunkline_reporting_rules::{Counted, CountedVisit, Definitions, Scope, stays};
 
 use super::{ReportingApi, unreadable, watermarks};
 use crate::book::ReportState;

@@ -1,8 +1,8 @@
 //! How many agents a load needs.
 
 use tonic::Status;
-use trunkline_domain::reporting::{Demand, Goal, staffing};
 use trunkline_proto::reporting::v1::{GetStaffingRequest, GetStaffingResponse};
+use trunkline_reporting_rules::{Demand, Goal, staffing};
 use trunkline_runtime::grpc::{RejectionKind, status_of};
 
 const PER_MS: i64 = 1_800_000;

@@ -1,9 +1,9 @@
 //! The terms that a company agreed on, against what happened.
 
 use tonic::Status;
-use trunkline_domain::reporting::{Period, TermMeter, TermState, TermValue, Verdict};
-use trunkline_domain::vocabulary::{Millis, TermMetric, TermPeriod, Timestamp, Treatment};
+use trunkline_model::vocabulary::{Millis, TermMetric, TermPeriod, Timestamp, Treatment};
 use trunkline_proto::reporting::v1::{self as api, ListTermsRequest, ListTermsResponse};
+use trunkline_reporting_rules::{Period, TermMeter, TermState, TermValue, Verdict};
 
 use super::ReportingApi;
 use super::report::bad_period;

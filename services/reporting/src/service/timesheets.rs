@@ -3,9 +3,9 @@
 use std::collections::BTreeMap;
 
 use tonic::Status;
-use trunkline_domain::reporting::{Account, INTERVAL, Quarter, Timesheet};
-use trunkline_domain::vocabulary::{AgentId, Millis, Timestamp};
+use trunkline_model::vocabulary::{AgentId, Millis, Timestamp};
 use trunkline_proto::reporting::v1::{ListTimesheetsRequest, ListTimesheetsResponse, TimesheetLine};
+use trunkline_reporting_rules::{Account, INTERVAL, Quarter, Timesheet};
 use trunkline_runtime::grpc::{RejectionKind, status_of};
 
 use super::report::optional;

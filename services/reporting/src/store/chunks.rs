@@ -4,8 +4,8 @@ use std::collections::BTreeMap;
 
 use prost::Message;
 use redb::{ReadableTable, Table, WriteTransaction};
-use trunkline_domain::reporting::{ContactHandlings, ContactRecord, stays_with};
-use trunkline_domain::vocabulary::{ContactEndCause, Timestamp};
+use trunkline_model::vocabulary::{ContactEndCause, Timestamp};
+use trunkline_reporting_rules::{ContactHandlings, ContactRecord, stays_with};
 
 use super::columns::{
     ABANDONED, ANSWERED, CHUNK_LEN, GONE, IndexRow, LEFT, Row as _, StayLine, ids, packed, put_id, result_key,

@@ -4,7 +4,7 @@
 //! closed. It consists of *lines*, one a contact, with what contacts are searched by; *numbers*, the callers; *ids*; and
 //! *stays*, the visits and the work of agents, with everything that figures are made of.
 
-use trunkline_domain::vocabulary::PhoneNumber;
+use trunkline_model::vocabulary::PhoneNumber;
 
 /// Contacts in a chunk, at most.
 pub const CHUNK_LEN: usize = 4_096;

@@ -4,9 +4,9 @@ use std::cell::RefCell;
 use std::collections::BTreeMap;
 
 use redb::ReadableTable;
-use trunkline_domain::contact::Origin;
-use trunkline_domain::reporting::{ContactHandlings, ContactRecord, DrillDown, stays_with};
-use trunkline_domain::vocabulary::{AgentId, Channel, CompanyId, ContactId, Millis, QueueId, Timestamp};
+use trunkline_model::contact::Origin;
+use trunkline_model::vocabulary::{AgentId, Channel, CompanyId, ContactId, Millis, QueueId, Timestamp};
+use trunkline_reporting_rules::{ContactHandlings, ContactRecord, DrillDown, stays_with};
 
 use super::chunks::{DAY_MS, HeadRow, day_of, intact, outcome_of, read_head, short};
 use super::columns::{

@@ -4,8 +4,8 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use redb::{ReadTransaction, ReadableDatabase, ReadableTable};
-use trunkline_domain::reporting::{ContactRecord, CountedVisit, Quarter, Timesheet};
-use trunkline_domain::vocabulary::{AgentId, Cell, CompanyId, ContactId, LogName, Position, Timestamp};
+use trunkline_model::vocabulary::{AgentId, Cell, CompanyId, ContactId, LogName, Position, Timestamp};
+use trunkline_reporting_rules::{ContactRecord, CountedVisit, Quarter, Timesheet};
 
 use super::chunks::{DAY_MS, HeadRow, day_of, intact};
 use super::names::Names;

@@ -2,7 +2,7 @@
 //! of them, and they name no caller.
 
 use redb::{ReadableTable, WriteTransaction};
-use trunkline_domain::vocabulary::CompanyId;
+use trunkline_model::vocabulary::CompanyId;
 
 use super::chunks::{HeadRow, present};
 use super::tables::{CLOSED, ChunkKey, HEADS, IDS, LINES, NUMBERS, VOICEMAILS};
@@ -103,10 +103,10 @@ fn forget_contacts(write: &WriteTransaction, key: ChunkKey, whole: bool) -> Resu
 
 #[cfg(test)]
 mod tests {
-    use trunkline_domain::facts::{Company, DefinitionKind, DirectoryFact};
-    use trunkline_domain::kernel::Projection;
-    use trunkline_domain::samples;
-    use trunkline_domain::vocabulary::Timestamp;
+    use trunkline_model::facts::{Company, DefinitionKind, DirectoryFact};
+    use trunkline_model::kernel::Projection;
+    use trunkline_model::samples;
+    use trunkline_model::vocabulary::Timestamp;
 
     use super::*;
     use crate::book::ReportState;

@@ -6,10 +6,10 @@
 use std::collections::BTreeMap;
 use std::str::FromStr;
 
-use trunkline_domain::contact::QueueEntry;
-use trunkline_domain::facts::FlowOutReason;
-use trunkline_domain::reporting::{CountedVisit, Measured, VisitExit, Work};
-use trunkline_domain::vocabulary::{AgentId, CompanyId, IdError, Millis, QueueId, Timestamp};
+use trunkline_model::contact::QueueEntry;
+use trunkline_model::facts::FlowOutReason;
+use trunkline_model::vocabulary::{AgentId, CompanyId, IdError, Millis, QueueId, Timestamp};
+use trunkline_reporting_rules::{CountedVisit, Measured, VisitExit, Work};
 
 use super::chunks::short;
 use super::columns::{GONE, Row as _, StayLine, WORK, WorkLine};
@@ -223,8 +223,8 @@ fn parsed<T: Clone + FromStr<Err = IdError>>(
 
 #[cfg(test)]
 mod tests {
-    use trunkline_domain::reporting::{Figures, Scope};
-    use trunkline_domain::samples::id;
+    use trunkline_model::samples::id;
+    use trunkline_reporting_rules::{Figures, Scope};
 
     use super::super::Store;
     use super::*;

@@ -3,18 +3,18 @@
 use std::cell::RefCell;
 use std::collections::BTreeMap;
 
-use trunkline_domain::contact::Origin;
-use trunkline_domain::facts::{
+use trunkline_model::contact::Origin;
+use trunkline_model::facts::{
     AgentFact, ContactFact, Delivered, DirectoryFact, FlowOutReason, ReleaseOutcome,
 };
-use trunkline_domain::kernel::Projection;
-use trunkline_domain::reporting::{
+use trunkline_model::kernel::Projection;
+use trunkline_model::samples::{self, Call, FactRecorder, id, revision, signed_in, signed_out};
+use trunkline_model::vocabulary::{
+    AgentId, Cell, CompanyId, ContactEndCause, ContactId, Millis, PhoneNumber, Position, QueueId, Timestamp,
+};
+use trunkline_reporting_rules::{
     CountedVisit, DrillDown, DrillTarget, FIGURE_COUNTS, Figures, INTERVAL, IntervalCell, Quarter, Reporting,
     Scope, stays,
-};
-use trunkline_domain::samples::{self, Call, FactRecorder, id, revision, signed_in, signed_out};
-use trunkline_domain::vocabulary::{
-    AgentId, Cell, CompanyId, ContactEndCause, ContactId, Millis, PhoneNumber, Position, QueueId, Timestamp,
 };
 use trunkline_runtime::event_log::FenceState;
 
@@ -55,7 +55,7 @@ impl StoreAndModel {
         &mut self,
         at: i64,
         facts: impl IntoIterator<Item = F>,
-        fold: fn(&mut Reporting, &trunkline_domain::facts::Recorded<F>),
+        fold: fn(&mut Reporting, &trunkline_model::facts::Recorded<F>),
     ) {
         let outcome = self.pen.outcome(at, facts);
         outcome.facts.iter().for_each(|event| fold(&mut self.whole, event));
@@ -123,7 +123,7 @@ impl StoreAndModel {
         &self,
         company_id: &CompanyId,
         past: &StoreSnapshot,
-        here: &[&trunkline_domain::reporting::ContactRecord],
+        here: &[&trunkline_reporting_rules::ContactRecord],
     ) {
         let day = Timestamp(86_400_000);
         let mut wanted = vec![
@@ -155,7 +155,7 @@ impl StoreAndModel {
             });
         }
         for wanted in &wanted {
-            let matches = |it: &&trunkline_domain::reporting::ContactRecord| {
+            let matches = |it: &&trunkline_reporting_rules::ContactRecord| {
                 let work =
                     self.whole.agents.handlings.of_contact(&it.contact_id).cloned().unwrap_or_default();
                 it.company_id.as_ref() == Some(company_id) && wanted.matches(it, &work, day)

@@ -4,9 +4,9 @@ use std::collections::BTreeMap;
 
 use prost::Message;
 use redb::{Durability, ReadableTable, WriteTransaction};
-use trunkline_domain::kernel::SetHash;
-use trunkline_domain::reporting::{HandlingIndex, Quarter};
-use trunkline_domain::vocabulary::{AgentId, ContactId, Timestamp};
+use trunkline_model::kernel::SetHash;
+use trunkline_model::vocabulary::{AgentId, ContactId, Timestamp};
+use trunkline_reporting_rules::{HandlingIndex, Quarter};
 
 use super::chunks::{Chunks, forget_lines};
 use super::tables::{

@@ -8,7 +8,7 @@ use std::time::Duration;
 
 use serde_json::json;
 use tonic::transport::Channel;
-use trunkline_domain::vocabulary::{Millis, Timestamp};
+use trunkline_model::vocabulary::{Millis, Timestamp};
 use trunkline_proto::reporting::v1::export_service_client::ExportServiceClient;
 use trunkline_proto::reporting::v1::{
     CreateScheduleRequest, ExportDelivery, ListExportsRequest, ListSchedulesRequest, Schedule,

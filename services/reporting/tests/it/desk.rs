@@ -4,8 +4,8 @@ use crate::support;
 
 use support::*;
 use tonic::{Code, Status};
-use trunkline_domain::facts::{AgentFact, Company, DirectoryFact, ReleaseOutcome, Script, WrapUpCode};
-use trunkline_domain::samples::{self, Call, id};
+use trunkline_model::facts::{AgentFact, Company, DirectoryFact, ReleaseOutcome, Script, WrapUpCode};
+use trunkline_model::samples::{self, Call, id};
 use trunkline_proto::reporting::v1::{GetContactRequest, GetDeskContactRequest, GetDeskContactResponse};
 use trunkline_runtime::grpc;
 
@@ -95,8 +95,8 @@ async fn a_desk_shows_the_contact_in_hand_with_scripts_codes_and_earlier_notes()
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_reloaded_desk_learns_that_the_recording_is_paused_and_a_colleague_rings() {
-    use trunkline_domain::facts::ContactFact;
-    use trunkline_domain::vocabulary::{Party, Timestamp};
+    use trunkline_model::facts::ContactFact;
+    use trunkline_model::vocabulary::{Party, Timestamp};
     use trunkline_proto::reporting::v1::{ConsultationState, RecordingState};
 
     let dir = tempfile::tempdir().unwrap();

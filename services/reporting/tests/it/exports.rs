@@ -9,9 +9,9 @@ use std::time::Duration;
 use support::*;
 use tonic::transport::Channel;
 use tonic::{Code, Status};
-use trunkline_domain::facts::{DirectoryFact, Operator};
-use trunkline_domain::samples::{self, revision};
-use trunkline_domain::vocabulary::{Millis, Timestamp};
+use trunkline_model::facts::{DirectoryFact, Operator};
+use trunkline_model::samples::{self, revision};
+use trunkline_model::vocabulary::{Millis, Timestamp};
 use trunkline_proto::reporting::v1::export_service_client::ExportServiceClient;
 use trunkline_proto::reporting::v1::{
     CreateExportRequest, CreateScheduleRequest, DeleteExportRequest, DeleteScheduleRequest, Export,

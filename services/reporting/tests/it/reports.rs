@@ -4,7 +4,7 @@ use crate::support;
 
 use support::*;
 use tonic::Code;
-use trunkline_domain::facts::ContactFact;
+use trunkline_model::facts::ContactFact;
 use trunkline_proto::reporting::v1::{
     GetContactRequest, GetLiveBoardRequest, ListContactsRequest, ListIntervalsRequest, ListTimesheetsRequest,
 };

@@ -1,8 +1,8 @@
 //! A contact with several queues and agents in reports, lists and its page, from memory and from the store.
 
-use trunkline_domain::facts::{AgentFact, Company, DirectoryFact, FlowOutReason, ReleaseOutcome};
-use trunkline_domain::samples::{self, Call, id, revision};
-use trunkline_domain::vocabulary::{ContactEndCause, Millis, ServiceLevel, Term, TermMetric, TermPeriod};
+use trunkline_model::facts::{AgentFact, Company, DirectoryFact, FlowOutReason, ReleaseOutcome};
+use trunkline_model::samples::{self, Call, id, revision};
+use trunkline_model::vocabulary::{ContactEndCause, Millis, ServiceLevel, Term, TermMetric, TermPeriod};
 use trunkline_proto::reporting::v1::{
     GetContactRequest, GetReportRequest, ListContactsRequest, ListIntervalsRequest, ListTermsRequest,
 };

@@ -4,9 +4,9 @@ use crate::support;
 
 use support::*;
 use tonic::Code;
-use trunkline_domain::facts::ContactFact;
-use trunkline_domain::samples::Call;
-use trunkline_domain::vocabulary::{ContactEndCause, Millis};
+use trunkline_model::facts::ContactFact;
+use trunkline_model::samples::Call;
+use trunkline_model::vocabulary::{ContactEndCause, Millis};
 use trunkline_proto::reporting::v1::{ListVoicemailsRequest, Voicemail};
 
 fn left(n: u32) -> ContactFact {

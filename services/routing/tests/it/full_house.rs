@@ -1,6 +1,6 @@
 //! The owner dies while two thousand contacts wait. The next owner serves them in the same order.
 //!
-//! `crates/domain/src/routing/tests/recovery.rs` checks that the whole state and the complete order are the same. This
+//! `crates/rules/routing/src/tests/recovery.rs` checks that the whole state and the complete order are the same. This
 //! test goes through the log, the lease and the standby.
 use crate::support;
 
@@ -8,9 +8,9 @@ use std::time::{Duration, Instant};
 
 use support::apart::ServiceProcess;
 use support::*;
-use trunkline_domain::facts::*;
-use trunkline_domain::samples::{Call, id};
-use trunkline_domain::vocabulary::*;
+use trunkline_model::facts::*;
+use trunkline_model::samples::{Call, id};
+use trunkline_model::vocabulary::*;
 use trunkline_proto::routing::v1::{ListQueuesRequest, QueueView};
 
 const WAITING_COUNT: usize = 2_000;

@@ -2,9 +2,9 @@
 use crate::support;
 
 use support::*;
-use trunkline_domain::facts::*;
-use trunkline_domain::samples::Call;
-use trunkline_domain::vocabulary::*;
+use trunkline_model::facts::*;
+use trunkline_model::samples::Call;
+use trunkline_model::vocabulary::*;
 use trunkline_proto::contacts::v1::FlowOutReason;
 use trunkline_proto::routing::v1::{
     ExplainContactRequest, ListQueuesRequest, MoveContactRequest, ReplanQueueRequest,
@@ -228,7 +228,7 @@ async fn who_finds_the_queue_full_is_turned_away_by_its_node_and_a_new_owner_tel
     process.stop().await;
     let process = floor.start("routing").await;
     timely(told(2)).await;
-    floor.tell(vec![call("four").flowed_out(trunkline_domain::facts::FlowOutReason::QueueFull)]).await;
+    floor.tell(vec![call("four").flowed_out(trunkline_model::facts::FlowOutReason::QueueFull)]).await;
     floor.facts_until(left("four")).await;
     process.stop().await;
     floor.close().await;

@@ -5,8 +5,8 @@ use std::time::Instant;
 
 use support::*;
 use tonic::Code;
-use trunkline_domain::facts::*;
-use trunkline_domain::vocabulary::*;
+use trunkline_model::facts::*;
+use trunkline_model::vocabulary::*;
 use trunkline_proto::media::v1::OfferContactRequest;
 use trunkline_proto::routing::v1::ListQueuesRequest;
 use trunkline_runtime::clock::Clock;

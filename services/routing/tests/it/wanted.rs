@@ -2,9 +2,9 @@
 use crate::support;
 
 use support::*;
-use trunkline_domain::facts::*;
-use trunkline_domain::samples::{Call, id};
-use trunkline_domain::vocabulary::*;
+use trunkline_model::facts::*;
+use trunkline_model::samples::{Call, id};
+use trunkline_model::vocabulary::*;
 use trunkline_proto::routing::v1::{ExplainContactRequest, WantAgentRequest, WantedBecause};
 use trunkline_runtime::grpc::reason_of;
 

@@ -6,7 +6,7 @@ use std::collections::BTreeMap;
 
 use support::*;
 use tonic::{Code, Streaming};
-use trunkline_domain::facts::*;
+use trunkline_model::facts::*;
 use trunkline_proto::contacts::v1::FlowOutReason as Reason;
 use trunkline_proto::routing::v1 as api;
 use trunkline_runtime::grpc::reason_of;

@@ -1,8 +1,8 @@
 //! What an operator does with invoices.
 
 use clap::Args;
-use trunkline_domain::kernel::StateHasher;
-use trunkline_domain::vocabulary::{Currency, Money};
+use trunkline_model::kernel::StateHasher;
+use trunkline_model::vocabulary::{Currency, Money};
 use trunkline_proto::billing::v1::{
     CancelInvoiceRequest, CreditInvoiceRequest, Invoice, IssueInvoiceRequest, LineCredit,
 };

@@ -1,7 +1,7 @@
 //! Invoices as tables and JSON.
 
 use serde_json::{Value, json};
-use trunkline_domain::vocabulary::{Currency, Money, percent};
+use trunkline_model::vocabulary::{Currency, Money, percent};
 use trunkline_proto::billing::v1::{
     GetRunningInvoiceResponse, Invoice, InvoiceKind, InvoiceLine, InvoiceState, LineUnit,
 };

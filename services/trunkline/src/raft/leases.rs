@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use clap::Args;
 use serde_json::json;
-use trunkline_domain::vocabulary::Timestamp;
+use trunkline_model::vocabulary::Timestamp;
 use trunkline_proto::agent_state::v1 as api;
 use trunkline_runtime::clock::Clock;
 

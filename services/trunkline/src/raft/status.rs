@@ -5,8 +5,8 @@ use std::time::Duration;
 
 use futures::future::join_all;
 use trunkline_agent_state::raft::{Identity, Member, PeerReport, Role, cause, identify};
-use trunkline_domain::agent_state::clocks::ahead;
-use trunkline_domain::vocabulary::Millis;
+use trunkline_agent_state_rules::clocks::ahead;
+use trunkline_model::vocabulary::Millis;
 use trunkline_runtime::clock::Clock;
 
 use crate::{Failure, table};

@@ -4,8 +4,8 @@ use std::collections::BTreeMap;
 use std::fmt::Write as _;
 
 use serde_json::json;
-use trunkline_domain::billing::{BillLine, LineKind, Month, WHOLE};
-use trunkline_domain::vocabulary::{Money, percent};
+use trunkline_billing_rules::{BillLine, LineKind, Month, WHOLE};
+use trunkline_model::vocabulary::{Money, percent};
 use trunkline_replay::cdr::Call;
 
 use super::Rated;

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use trunkline_domain::vocabulary::Timestamp;
+use trunkline_model::vocabulary::Timestamp;
 use trunkline_replay::calibration::Calibration;
 use trunkline_replay::intervals::Counts;
 use trunkline_replay::log::Log;

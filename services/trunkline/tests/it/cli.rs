@@ -11,7 +11,7 @@ use support::cluster::{Cluster, TRUNKLINE, facts, list, text, told, trunkline, v
 use support::operator::{DOCUMENT, sign_in};
 use support::{hold, until};
 use tempfile::TempDir;
-use trunkline_domain::vocabulary::LogName;
+use trunkline_model::vocabulary::LogName;
 
 #[test]
 fn completions_are_printed_for_every_shell() {

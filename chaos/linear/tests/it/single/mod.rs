@@ -3,17 +3,17 @@
 
 use std::collections::{BTreeMap, BinaryHeap};
 
-use trunkline_domain::agent_state::{
+use trunkline_agent_state_rules::{
     self as core, Action, Command, CommandResult, Machine, QueuePolicy, Rejection, Roster,
-};
-use trunkline_domain::facts::ReleaseOutcome;
-use trunkline_domain::vocabulary::{
-    AgentId, Cell, Channel, CommandId, DeviceId, Epoch, Millis, NodeId, QueueId, Timestamp,
 };
 use trunkline_linear::history::{Index, Operation, OperationResult};
 use trunkline_linear::model::*;
 use trunkline_linear::rng::Rng;
 use trunkline_linear::workload::{Board, Width, Workload};
+use trunkline_model::facts::ReleaseOutcome;
+use trunkline_model::vocabulary::{
+    AgentId, Cell, Channel, CommandId, DeviceId, Epoch, Millis, NodeId, QueueId, Timestamp,
+};
 
 pub const FAR: i64 = 500_000;
 

@@ -2,10 +2,10 @@
 
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
-use trunkline_domain::facts::{ContactFact, LogFact, Meta, Recorded};
-use trunkline_domain::kernel::Engine;
-use trunkline_domain::media::{Contact, IncomingCall, Input, Offer, Output, Plan, Service};
-use trunkline_domain::vocabulary::{
+use trunkline_media_rules::{Contact, IncomingCall, Input, Offer, Output, Plan, Service};
+use trunkline_model::facts::{ContactFact, LogFact, Meta, Recorded};
+use trunkline_model::kernel::Engine;
+use trunkline_model::vocabulary::{
     ContactId, EventId, Key, LegId, Millis, NodeId, OfferId, Party, PhoneNumber, Timestamp,
 };
 
@@ -208,7 +208,7 @@ fn about(input: &Input, offer: &OfferId) -> bool {
 }
 
 /// An offer as the contact is told of it.
-pub(super) fn offered(command: &trunkline_domain::routing::OfferCommand) -> Input {
+pub(super) fn offered(command: &trunkline_routing_rules::OfferCommand) -> Input {
     let name = command.offer_id.as_str().trim_start_matches("ofr_");
     Input::Offer(Box::new(Offer {
         offer_id: command.offer_id.clone(),

@@ -1,8 +1,8 @@
 //! Looks up in the directory which flow a contact goes through and where each exit of its queue leads.
 
-use trunkline_domain::directory::Directory;
-use trunkline_domain::media::{ExternalNumber, NextDestination, QueueTerms, Service};
-use trunkline_domain::vocabulary::{Destination, FlowId, LegId, PhoneNumber, Promise, QueueId, Timestamp};
+use trunkline_directory_rules::Directory;
+use trunkline_media_rules::{ExternalNumber, NextDestination, QueueTerms, Service};
+use trunkline_model::vocabulary::{Destination, FlowId, LegId, PhoneNumber, Promise, QueueId, Timestamp};
 
 use crate::rng::Rng;
 

@@ -1,9 +1,9 @@
 //! Carries out the effects that the contacts of a media node request.
 
-use trunkline_domain::agent_state::Action;
-use trunkline_domain::facts::ReleaseOutcome;
-use trunkline_domain::media::{Input, Output, Voicemail};
-use trunkline_domain::vocabulary::{AgentId, ContactId, Epoch, Millis, NodeId, OfferId};
+use trunkline_agent_state_rules::Action;
+use trunkline_media_rules::{Input, Output, Voicemail};
+use trunkline_model::facts::ReleaseOutcome;
+use trunkline_model::vocabulary::{AgentId, ContactId, Epoch, Millis, NodeId, OfferId};
 
 use super::calls::Call;
 use super::destinations::onward;

@@ -1,8 +1,8 @@
 //! Phones outside the cluster: those of callers who are called back, and those of numbers to which callers are sent.
 
-use trunkline_domain::facts::CallFailure;
-use trunkline_domain::media::{CallSignal, Input};
-use trunkline_domain::vocabulary::{LegId, Millis, OfferId, Timestamp};
+use trunkline_media_rules::{CallSignal, Input};
+use trunkline_model::facts::CallFailure;
+use trunkline_model::vocabulary::{LegId, Millis, OfferId, Timestamp};
 
 use super::calls::Call;
 use crate::directory::RINGS_FOR;

@@ -19,7 +19,7 @@ pub(crate) use node::Node;
 pub(crate) use partition::Partition;
 pub(crate) use reader::Reader;
 
-use trunkline_domain::vocabulary::Cell;
+use trunkline_model::vocabulary::Cell;
 
 /// The cell with the real router.
 pub(crate) const CELL: Cell = Cell(0);

@@ -3,14 +3,14 @@
 use std::collections::{BTreeMap, VecDeque};
 use std::rc::Rc;
 
-use trunkline_domain::agent_state::{Action, CommandResult};
-use trunkline_domain::facts::{ContactFact, Outcome, Recorded, ReleaseOutcome};
-use trunkline_domain::kernel::Projection;
-use trunkline_domain::media::{Input, Output, Phones, RoutingOwners};
-use trunkline_domain::routing::OfferCommand;
-use trunkline_domain::vocabulary::{
+use trunkline_agent_state_rules::{Action, CommandResult};
+use trunkline_media_rules::{Input, Output, Phones, RoutingOwners};
+use trunkline_model::facts::{ContactFact, Outcome, Recorded, ReleaseOutcome};
+use trunkline_model::kernel::Projection;
+use trunkline_model::vocabulary::{
     ContactId, Epoch, FlowId, LogName, Millis, NodeId, OfferId, PhoneNumber, Timestamp,
 };
+use trunkline_routing_rules::OfferCommand;
 
 use super::calls::{Call, offered};
 use super::destinations::{onward, service};

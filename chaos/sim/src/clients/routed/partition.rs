@@ -6,13 +6,13 @@
 use std::collections::{BTreeMap, VecDeque};
 use std::rc::Rc;
 
-use trunkline_domain::agent_state::{Action, CommandResult, Rejection, Wish};
-use trunkline_domain::facts::{Outcome, ReleaseOutcome};
-use trunkline_domain::kernel::Engine;
-use trunkline_domain::routing::{
+use trunkline_agent_state_rules::{Action, CommandResult, Rejection, Wish};
+use trunkline_model::facts::{Outcome, ReleaseOutcome};
+use trunkline_model::kernel::Engine;
+use trunkline_model::vocabulary::{Cell, Epoch, LogName, Millis, NodeId, OfferId, Position, Timestamp};
+use trunkline_routing_rules::{
     HELD_MAX, Input, OfferCommand, OfferRefusal, Outgoing, Output, ReleaseCommand, Router,
 };
-use trunkline_domain::vocabulary::{Cell, Epoch, LogName, Millis, NodeId, OfferId, Position, Timestamp};
 
 use super::lane::Lane;
 use super::{CELL, Reader};
@@ -338,8 +338,8 @@ fn tell(epoch: Epoch, node_id: &NodeId, routed: Routed, turn: &mut Turn<'_>) {
     }
 }
 
-fn wish(wish: trunkline_domain::routing::ReservationRequest) -> Wish {
-    let trunkline_domain::routing::ReservationRequest {
+fn wish(wish: trunkline_routing_rules::ReservationRequest) -> Wish {
+    let trunkline_routing_rules::ReservationRequest {
         offer_id,
         agent_id,
         contact_id,

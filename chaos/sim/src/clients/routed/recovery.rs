@@ -1,10 +1,10 @@
 //! Recovery of a media node at the start of an ownership: ends the contacts that the previous ownership left open, and
 //! continues those whose caller was promised a callback.
 
-use trunkline_domain::facts::ContactFact;
-use trunkline_domain::kernel::Projection;
-use trunkline_domain::media::{Input, LiveContact, LiveContacts, ResumedCallback};
-use trunkline_domain::vocabulary::{ContactId, LogName, NodeId, Position, Timestamp};
+use trunkline_media_rules::{Input, LiveContact, LiveContacts, ResumedCallback};
+use trunkline_model::facts::ContactFact;
+use trunkline_model::kernel::Projection;
+use trunkline_model::vocabulary::{ContactId, LogName, NodeId, Position, Timestamp};
 
 use super::calls::{Call, record};
 use super::destinations::{service, terms};

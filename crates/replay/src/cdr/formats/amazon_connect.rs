@@ -2,7 +2,7 @@
 //!
 //! Each transfer is a record of its own that names the contact before it. The agent interaction duration excludes hold.
 
-use trunkline_domain::vocabulary::Millis;
+use trunkline_model::vocabulary::Millis;
 
 use crate::cdr::call::{Handling, Outcome};
 use crate::cdr::columns::{Column, Names};

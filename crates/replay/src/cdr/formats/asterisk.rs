@@ -4,7 +4,7 @@
 //! caller's channel is answered, which a queue or an IVR does before any agent. A row is therefore a conversation only when its
 //! disposition is ANSWERED and it has a destination channel.
 
-use trunkline_domain::vocabulary::{Millis, Timestamp};
+use trunkline_model::vocabulary::{Millis, Timestamp};
 
 use super::EXTERNAL_DIGITS;
 use crate::cdr::call::{Handling, Outcome};

@@ -2,7 +2,7 @@
 //!
 //! A record is one channel. The caller's leg names the agent's leg in `bleg_uuid`.
 
-use trunkline_domain::vocabulary::Millis;
+use trunkline_model::vocabulary::Millis;
 
 use super::EXTERNAL_DIGITS;
 use crate::cdr::call::{Handling, Outcome};

@@ -1,6 +1,6 @@
 //! A table of no particular product, read by the common names of its columns.
 
-use trunkline_domain::vocabulary::Millis;
+use trunkline_model::vocabulary::Millis;
 
 use crate::cdr::call::{Handling, Outcome};
 use crate::cdr::columns::Column;

@@ -2,7 +2,7 @@
 //!
 //! `length_in_sec` of an inbound call includes `queue_seconds`. The report exports that wait under the header `alt_dial`.
 
-use trunkline_domain::vocabulary::Millis;
+use trunkline_model::vocabulary::Millis;
 
 use crate::cdr::call::{Handling, Outcome};
 use crate::cdr::columns::{Column, Names};

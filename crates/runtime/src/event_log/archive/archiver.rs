@@ -4,7 +4,7 @@ use std::convert::Infallible;
 use std::time::Duration;
 
 use bytes::Bytes;
-use trunkline_domain::vocabulary::{Cell, LogName, Millis, Position, Timestamp};
+use trunkline_model::vocabulary::{Cell, LogName, Millis, Position, Timestamp};
 
 use super::Archive;
 use super::piece::{Draft, Piece};

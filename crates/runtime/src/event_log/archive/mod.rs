@@ -23,7 +23,7 @@ use std::time::Duration;
 
 use async_trait::async_trait;
 use bytes::Bytes;
-use trunkline_domain::vocabulary::{Cell, LogName, Timestamp};
+use trunkline_model::vocabulary::{Cell, LogName, Timestamp};
 
 pub use archiver::Archiver;
 pub use bucket::Bucket;

@@ -8,7 +8,7 @@ use flate2::read::ZlibDecoder;
 use flate2::write::ZlibEncoder;
 use prost::Message;
 use sha2::{Digest, Sha256};
-use trunkline_domain::vocabulary::{Cell, Epoch, LogName, Position, Timestamp};
+use trunkline_model::vocabulary::{Cell, Epoch, LogName, Position, Timestamp};
 use trunkline_proto::archive::v1::{ArchivedRecord, PieceHead, RecordHeader};
 
 use crate::error_chain;

@@ -5,7 +5,7 @@ use std::sync::Arc;
 use async_trait::async_trait;
 use bytes::Bytes;
 use tokio_util::task::AbortOnDropHandle;
-use trunkline_domain::vocabulary::{Cell, LogName, Position};
+use trunkline_model::vocabulary::{Cell, LogName, Position};
 
 use super::Archive;
 use super::piece::Piece;

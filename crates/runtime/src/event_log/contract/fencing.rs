@@ -1,7 +1,7 @@
 //! All readers agree on which owner's records count.
 
-use trunkline_domain::facts::Delivered;
-use trunkline_domain::vocabulary::InputPosition;
+use trunkline_model::facts::Delivered;
+use trunkline_model::vocabulary::InputPosition;
 
 use super::note::{Note, note, notes};
 use super::*;

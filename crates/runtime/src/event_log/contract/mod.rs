@@ -19,7 +19,7 @@ use std::time::Duration;
 
 use async_trait::async_trait;
 use bytes::Bytes;
-use trunkline_domain::vocabulary::{Cell, Epoch, LogName, Position};
+use trunkline_model::vocabulary::{Cell, Epoch, LogName, Position};
 
 use super::{ReadFrom, Record, RecordStream, SharedLog, Stored};
 

@@ -1,8 +1,8 @@
 //! A fact for these cases, with lines of text as its wire form.
 
 use bytes::Bytes;
-use trunkline_domain::facts::{LogFact, Meta, Outcome, Recorded};
-use trunkline_domain::vocabulary::{
+use trunkline_model::facts::{LogFact, Meta, Outcome, Recorded};
+use trunkline_model::vocabulary::{
     Cell, ContactId, Epoch, EventId, InputPosition, LogName, Position, Timestamp,
 };
 use trunkline_proto::convert::{DecodeError, WireFact};

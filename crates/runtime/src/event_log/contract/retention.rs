@@ -7,7 +7,7 @@ use super::*;
 use crate::clock::Clock;
 use crate::event_log::archive::{Archive, ArchiveStore, Archiver, PlaceError};
 use crate::event_log::{LogError, WholeLog, whole};
-use trunkline_domain::vocabulary::Millis;
+use trunkline_model::vocabulary::Millis;
 
 /// The archive of one test.
 #[derive(Clone, Default)]

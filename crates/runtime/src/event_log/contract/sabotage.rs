@@ -3,8 +3,8 @@
 
 use std::sync::{Arc, Mutex};
 
-use trunkline_domain::facts::{Delivered, Outcome};
-use trunkline_domain::vocabulary::InputPosition;
+use trunkline_model::facts::{Delivered, Outcome};
+use trunkline_model::vocabulary::InputPosition;
 
 use super::note::{Note, note};
 use super::*;

@@ -1,6 +1,6 @@
 //! Which errors stop a reader or a writer, and which do not.
 
-use trunkline_domain::facts::Outcome;
+use trunkline_model::facts::Outcome;
 
 use super::note::{Note, note};
 use super::*;

@@ -18,7 +18,7 @@
 //! offset or segment never parse.
 
 use bytes::Bytes;
-use trunkline_domain::vocabulary::{Epoch, Position};
+use trunkline_model::vocabulary::{Epoch, Position};
 
 use crate::event_log::{Record, Stored};
 

@@ -6,7 +6,7 @@ use std::os::unix::fs::FileExt;
 use std::path::{Path, PathBuf};
 
 use rustix::fs::FlockOperation;
-use trunkline_domain::vocabulary::{Cell, LogName};
+use trunkline_model::vocabulary::{Cell, LogName};
 
 use super::disk::Disk;
 use super::partition::Partition;

@@ -8,7 +8,7 @@ use std::sync::Arc;
 
 use async_trait::async_trait;
 use tokio::sync::watch;
-use trunkline_domain::vocabulary::{Cell, LogName, Position};
+use trunkline_model::vocabulary::{Cell, LogName, Position};
 
 use super::frame::{self, HEADER_LEN};
 use super::partition::{Durable, Partition};

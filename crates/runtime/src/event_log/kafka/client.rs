@@ -9,7 +9,7 @@ use rdkafka::config::RDKafkaLogLevel;
 use rdkafka::consumer::{BaseConsumer, Consumer, ConsumerContext};
 use rdkafka::error::{KafkaError, RDKafkaErrorCode as Code};
 use rdkafka::metadata::Metadata;
-use trunkline_domain::vocabulary::{Cell, LogName};
+use trunkline_model::vocabulary::{Cell, LogName};
 
 use super::token::TokenFile;
 use super::{KafkaOpenError, KafkaOptions};

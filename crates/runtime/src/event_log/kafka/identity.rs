@@ -8,7 +8,7 @@ use rdkafka::error::KafkaError;
 use rdkafka::message::Message;
 use rdkafka::producer::{FutureProducer, FutureRecord};
 use rdkafka::{Offset, TopicPartitionList};
-use trunkline_domain::vocabulary::Cell;
+use trunkline_model::vocabulary::Cell;
 
 use super::client::{ErrorRecorder, MetadataClient, client_error, passes, words};
 use super::{KafkaOpenError, KafkaOptions};

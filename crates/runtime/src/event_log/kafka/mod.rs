@@ -24,7 +24,7 @@ use std::time::Duration;
 
 use async_trait::async_trait;
 use tokio::sync::watch;
-use trunkline_domain::vocabulary::{Cell, LogName, Position};
+use trunkline_model::vocabulary::{Cell, LogName, Position};
 
 pub use self::options::KafkaOptions;
 pub use self::threads::ended;

@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use rdkafka::ClientConfig;
 use rdkafka::config::RDKafkaLogLevel;
-use trunkline_domain::vocabulary::LogName;
+use trunkline_model::vocabulary::LogName;
 
 use super::KafkaOpenError;
 use super::client::ErrorRecorder;

@@ -11,7 +11,7 @@ use rdkafka::message::Message;
 use rdkafka::{Offset, TopicPartitionList};
 use tokio::sync::watch;
 use tokio::time::{Instant, sleep_until};
-use trunkline_domain::vocabulary::{Cell, LogName, Position};
+use trunkline_model::vocabulary::{Cell, LogName, Position};
 
 use super::client::{ErrorRecorder, MetadataClient, locks_out, log_error, partition_of, passes, unknown};
 use super::{KafkaOptions, threads, wire};

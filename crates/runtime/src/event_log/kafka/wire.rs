@@ -14,7 +14,7 @@
 use bytes::Bytes;
 use rdkafka::Message;
 use rdkafka::message::{Header, Headers, OwnedHeaders};
-use trunkline_domain::vocabulary::Epoch;
+use trunkline_model::vocabulary::Epoch;
 
 use crate::event_log::Record;
 

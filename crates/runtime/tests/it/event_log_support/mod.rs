@@ -6,7 +6,7 @@
 use std::fs;
 use std::path::{Path, PathBuf};
 
-use trunkline_domain::vocabulary::{Cell, LogName};
+use trunkline_model::vocabulary::{Cell, LogName};
 use trunkline_runtime::event_log::contract::{CELL, LOG};
 use trunkline_runtime::event_log::{EmbeddedLog, EmbeddedOptions, EventLog, LogError, OpenReport, ReadFrom};
 

@@ -12,7 +12,7 @@ use rdkafka::ClientConfig;
 use rdkafka::admin::{AdminClient, AdminOptions};
 use rdkafka::client::DefaultClientContext;
 use tempfile::TempDir;
-use trunkline_domain::vocabulary::LogName;
+use trunkline_model::vocabulary::LogName;
 use trunkline_runtime::event_log::kafka::{TopicShape, create};
 use trunkline_runtime::event_log::settings::log_settings;
 use trunkline_runtime::event_log::{KafkaLog, KafkaOptions};

@@ -11,7 +11,7 @@ use std::time::Duration;
 
 use async_trait::async_trait;
 use tempfile::TempDir;
-use trunkline_domain::vocabulary::{Cell, Epoch, LogName, Position};
+use trunkline_model::vocabulary::{Cell, Epoch, LogName, Position};
 use trunkline_runtime::event_log::contract::note::{Note, note};
 use trunkline_runtime::event_log::contract::{CELL, LOG};
 use trunkline_runtime::event_log::{

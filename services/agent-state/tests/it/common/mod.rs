@@ -9,9 +9,9 @@ use std::time::Duration;
 use tonic::Status;
 use trunkline_agent_state::raft::{Identity, identify};
 use trunkline_agent_state::{AgentStateError, Config, run_by};
-use trunkline_domain::agent_state::FEATURE_LEVEL;
-use trunkline_domain::facts::AgentFact;
-use trunkline_domain::vocabulary::{Cell, NodeId, Timestamp};
+use trunkline_agent_state_rules::FEATURE_LEVEL;
+use trunkline_model::facts::AgentFact;
+use trunkline_model::vocabulary::{Cell, NodeId, Timestamp};
 use trunkline_proto::agent_state::v1 as api;
 use trunkline_proto::agent_state::v1::agent_state_service_client::AgentStateServiceClient;
 use trunkline_runtime::agent_state_client::AgentStateClient;
@@ -279,9 +279,9 @@ pub async fn until<T>(what: &str, mut ask: impl AsyncFnMut() -> Option<T>) -> T 
 pub async fn facts(log: &SharedLog, cell: u32) -> Vec<String> {
     let mut reader = FactReader::<AgentFact>::open(log, Cell(cell), ReadFrom::Start).await.unwrap();
     let mut found = Vec::new();
-    let fold = |delivered: trunkline_domain::facts::Delivered<AgentFact>| {
+    let fold = |delivered: trunkline_model::facts::Delivered<AgentFact>| {
         for fact in delivered.outcome.facts {
-            use trunkline_domain::facts::LogFact;
+            use trunkline_model::facts::LogFact;
             found.push(format!("{} {} #{}", fact.fact.name(), fact.meta.stream, fact.meta.sequence));
         }
     };

@@ -6,7 +6,7 @@ use openraft::EntryPayload;
 use prost::Message;
 use trunkline_agent_state::convert;
 use trunkline_agent_state::raft::types::{Entry, Proposed};
-use trunkline_domain::agent_state::Machine;
+use trunkline_agent_state_rules::Machine;
 use trunkline_proto::agent_state::v1 as api;
 use trunkline_proto::agent_state::v1::logged_command::Action;
 

@@ -10,7 +10,7 @@ use tokio::runtime::Runtime;
 use trunkline_agent_state::raft::types::{Entry, LogId, Proposed, SnapshotMeta, Vote};
 use trunkline_agent_state::store::wal::frame::Record;
 use trunkline_agent_state::store::{Store, snapshot};
-use trunkline_domain::agent_state::{Machine, State};
+use trunkline_agent_state_rules::{Machine, State};
 use trunkline_runtime::error_chain;
 
 use super::commands::{self, fold};

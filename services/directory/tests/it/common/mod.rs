@@ -4,7 +4,7 @@
 pub mod world;
 
 use trunkline_directory::document::{Document, PlacedProblem};
-use trunkline_domain::directory::{Directory, plan};
+use trunkline_directory_rules::{Directory, plan};
 
 use world::NOW;
 

@@ -13,8 +13,8 @@ use tempfile::TempDir;
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tonic::service::Routes;
 use tonic::{Request, Response, Status};
-use trunkline_domain::vocabulary::NodeId;
 use trunkline_gateway::GatewayConfig;
+use trunkline_model::vocabulary::NodeId;
 use trunkline_proto::agent_state::v1::agent_state_service_server::{
     AgentStateService, AgentStateServiceServer,
 };

@@ -1,6 +1,6 @@
 //! Stores a dialog in a fact, so that another media node can take it over.
 
-use trunkline_domain::facts::SipDialog;
+use trunkline_model::facts::SipDialog;
 
 use super::{Dialog, contact_uri, takes_update};
 use crate::sip::fields::param;

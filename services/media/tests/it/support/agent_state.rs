@@ -6,9 +6,9 @@ use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use tokio::sync::{Mutex, mpsc, watch};
 use tokio_stream::wrappers::TcpListenerStream;
 use tonic::{Request, Response, Status};
-use trunkline_domain::facts::*;
-use trunkline_domain::samples::record;
-use trunkline_domain::vocabulary::*;
+use trunkline_model::facts::*;
+use trunkline_model::samples::record;
+use trunkline_model::vocabulary::*;
 use trunkline_proto::agent_state::v1::agent_state_service_server::{
     AgentStateService, AgentStateServiceServer,
 };

@@ -1,8 +1,8 @@
 //! A queue with ways out that lead outside, and the carrier of the operator's trunk.
 
-use trunkline_domain::facts::*;
-use trunkline_domain::samples;
-use trunkline_domain::vocabulary::*;
+use trunkline_model::facts::*;
+use trunkline_model::samples;
+use trunkline_model::vocabulary::*;
 
 use super::ua::Ua;
 use super::{World, flow, id, number, sales};

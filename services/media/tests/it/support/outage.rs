@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 use std::sync::{Arc, Mutex};
 
 use async_trait::async_trait;
-use trunkline_domain::vocabulary::{Cell, LogName, Position};
+use trunkline_model::vocabulary::{Cell, LogName, Position};
 use trunkline_runtime::event_log::{
     AppendTicket, Completion, EventLog, LogError, ReadFrom, Record, RecordStream, SharedLog,
 };

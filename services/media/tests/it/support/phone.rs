@@ -1,8 +1,8 @@
 //! Anna's phone, and offers that ring there.
 
-use trunkline_domain::facts::{AgentFact, ContactFact};
-use trunkline_domain::vocabulary::{ContactId, Timestamp};
 use trunkline_media::sip::message::{Message, Method};
+use trunkline_model::facts::{AgentFact, ContactFact};
+use trunkline_model::vocabulary::{ContactId, Timestamp};
 use trunkline_proto::media::v1::OfferContactRequest;
 
 use super::ua::Ua;

@@ -4,12 +4,12 @@ use std::net::{IpAddr, SocketAddr, UdpSocket};
 use std::sync::Mutex;
 use std::time::Duration;
 
-use trunkline_domain::vocabulary::Key;
 use trunkline_media::sip::message::Message;
 use trunkline_media::wire::rtp::{Header, Packet};
 use trunkline_media::wire::sdes::{self, Crypto, Suite};
 use trunkline_media::wire::sdp;
 use trunkline_media::wire::srtp::{Opener, Sealer};
+use trunkline_model::vocabulary::Key;
 
 use super::PATIENCE;
 

@@ -9,11 +9,11 @@ use std::time::Duration;
 
 use tokio::task::JoinHandle;
 use tonic::transport::Channel;
-use trunkline_domain::facts::{
+use trunkline_model::facts::{
     AgentFact, BillingFact, ContactFact, DirectoryFact, Outcome, ReleaseOutcome, RoutingFact, UsageUnit,
 };
-use trunkline_domain::samples::{self, Call, FactRecorder, euros, id, registered, revision, signed_in};
-use trunkline_domain::vocabulary::{Cell, CompanyId, ContactEndCause, Epoch, Millis, Timestamp};
+use trunkline_model::samples::{self, Call, FactRecorder, euros, id, registered, revision, signed_in};
+use trunkline_model::vocabulary::{Cell, CompanyId, ContactEndCause, Epoch, Millis, Timestamp};
 use trunkline_proto::convert::WireFact;
 use trunkline_proto::reporting::v1::reporting_service_client::ReportingServiceClient;
 use trunkline_proto::reporting::v1::{GetReportingStateRequest, GetReportingStateResponse};

@@ -5,9 +5,9 @@ use std::sync::{Arc, Mutex, MutexGuard};
 use std::time::Duration;
 
 use tonic::{Request, Response, Status};
-use trunkline_domain::facts::*;
-use trunkline_domain::samples::{Call, registered, signed_in};
-use trunkline_domain::vocabulary::*;
+use trunkline_model::facts::*;
+use trunkline_model::samples::{Call, registered, signed_in};
+use trunkline_model::vocabulary::*;
 use trunkline_proto::agent_state::v1 as api;
 use trunkline_proto::agent_state::v1::agent_state_service_server::AgentStateService;
 use trunkline_proto::media::v1 as media;

@@ -1,0 +1,247 @@
+//! The reservation of an agent for an offer: reserve, accept, hold, release.
+
+use super::{Agent, DecisionContext, NextPresence, Slot, WrapUpDraft};
+use crate::FEATURE_LEVEL_NOT_REACHED;
+use crate::command::Wish;
+use crate::reply::Rejection;
+use trunkline_model::facts::UNCONFIRMED_GRACE;
+use trunkline_model::facts::{AgentFact, ReleaseOutcome};
+use trunkline_model::vocabulary::{Cell, Epoch, NodeId, OfferId, Timestamp};
+
+/// The hold of one offer on one agent.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Reservation {
+    /// What was asked for.
+    pub wish: Wish,
+    /// The fence.
+    pub token: u64,
+    /// The routing partition that asked.
+    pub cell: Cell,
+    /// The epoch it had.
+    pub routing_epoch: Epoch,
+    /// How far it is.
+    pub stage: Stage,
+    /// Set when the media node lost or renewed its lease: when the reservation ends unless a node first reports its outcome or
+    /// takes it over.
+    pub unconfirmed_until: Option<Timestamp>,
+    /// The media node that took the contact over; if none did, the node in the reservation request still has it.
+    pub taken_over_by: Option<NodeId>,
+    /// Whether the agent asked for wrap-up while it talked.
+    pub wrap_up_requested: bool,
+    /// The trace of the command that made it.
+    pub traceparent: String,
+    /// The code and the note that the agent has entered so far.
+    pub draft: WrapUpDraft,
+}
+
+/// How far a reservation is.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Stage {
+    /// The device is to ring, until the reservation request's deadline.
+    Offered,
+    /// The agent answered and is with the contact; there is no deadline any more.
+    Connected,
+    /// The same, and one of the two makes the other wait.
+    OnHold,
+    /// The same, and the agent talks to another person while the caller waits.
+    Consulting,
+}
+
+impl Agent {
+    pub(crate) fn reserve(&mut self, held: Reservation, moment: &mut DecisionContext<'_>) {
+        let wish = held.wish.clone();
+        moment.tell(AgentFact::AgentReserved {
+            agent_id: wish.agent_id,
+            offer_id: wish.offer_id,
+            contact_id: wish.contact_id,
+            company_id: wish.company_id,
+            queue_id: wish.queue_id,
+            token: held.token,
+            node_id: wish.node_id,
+            routing_epoch: held.routing_epoch,
+            expires_at: wish.expires_at,
+            channel: wish.channel,
+        });
+        self.slots.push(Slot::Held(held));
+    }
+
+    /// The agent answered; the caller has checked token, node and epochs.
+    pub(crate) fn accept(
+        &mut self,
+        offer_id: &OfferId,
+        moment: &mut DecisionContext<'_>,
+    ) -> Result<(), Rejection> {
+        let held = self.held_under_mut(offer_id).ok_or(Rejection::NoSuchReservation)?;
+        if held.unconfirmed_until.is_some() {
+            return Err(Rejection::Unconfirmed);
+        }
+        if held.accepted() {
+            return Ok(());
+        }
+        // A consulted colleague does not hear the caller yet.
+        let consulting = held.wish.beside;
+        held.stage = if consulting { Stage::Consulting } else { Stage::Connected };
+        let (offer_id, contact_id) = (held.wish.offer_id.clone(), held.wish.contact_id.clone());
+        let (agent_id, token) = (held.wish.agent_id.clone(), held.token);
+        let (agent, offer, contact) = (agent_id.clone(), offer_id.clone(), contact_id.clone());
+        moment.tell(AgentFact::ReservationAccepted {
+            agent_id: agent,
+            offer_id: offer,
+            contact_id: contact,
+            token,
+        });
+        if consulting {
+            moment.tell(AgentFact::ReservationHeld { agent_id, offer_id, contact_id, token, consulting });
+        }
+        self.missed_count = 0;
+        Ok(())
+    }
+
+    /// The contact goes on hold or is retrieved; the caller has checked token, node and epoch.
+    pub(crate) fn hold(
+        &mut self,
+        offer_id: &OfferId,
+        stage: Stage,
+        moment: &mut DecisionContext<'_>,
+    ) -> Result<(), Rejection> {
+        let held = self.held_under_mut(offer_id).ok_or(Rejection::NoSuchReservation)?;
+        if held.unconfirmed_until.is_some() {
+            return Err(Rejection::Unconfirmed);
+        }
+        if !held.accepted() {
+            return Err(Rejection::NotAccepted);
+        }
+        if std::mem::replace(&mut held.stage, stage) == stage {
+            return Ok(());
+        }
+        let (offer_id, contact_id) = (held.wish.offer_id.clone(), held.wish.contact_id.clone());
+        let (agent_id, token) = (held.wish.agent_id.clone(), held.token);
+        let consulting = stage == Stage::Consulting;
+        moment.tell(match stage {
+            Stage::OnHold | Stage::Consulting => {
+                AgentFact::ReservationHeld { agent_id, offer_id, contact_id, token, consulting }
+            }
+            Stage::Offered | Stage::Connected => {
+                AgentFact::ReservationRetrieved { agent_id, offer_id, contact_id, token }
+            }
+        });
+        Ok(())
+    }
+
+    /// The reservation is over; what follows is the queue's policy.
+    pub(crate) fn release(
+        &mut self,
+        offer_id: &OfferId,
+        outcome: ReleaseOutcome,
+        moment: &mut DecisionContext<'_>,
+    ) {
+        let at = self.slots.iter().position(|it| it.held().is_some() && it.offer_id() == offer_id);
+        let Some(place) = at else { return };
+        let Slot::Held(held) = self.slots[place].clone() else { return };
+        moment.tell(self.released(&held, outcome));
+        let policy = moment.policy(&held.wish.queue_id);
+        let (talked, missed) = match held.accepted() {
+            true => (matches!(outcome, ReleaseOutcome::Completed | ReleaseOutcome::MediaLost), false),
+            false => {
+                let missed = matches!(
+                    outcome,
+                    ReleaseOutcome::Declined | ReleaseOutcome::Unanswered | ReleaseOutcome::Expired
+                );
+                (false, missed)
+            }
+        };
+        // The caller who was called back did not answer, and the agent wants to write that down.
+        let asked = held.accepted() && held.wrap_up_requested && outcome == ReleaseOutcome::CallerGone;
+        let works = talked || (asked && moment.feature_level >= FEATURE_LEVEL_NOT_REACHED);
+        let sent_away = matches!(self.next, Some(NextPresence::SignedOut { .. }));
+        let lost = self.lost();
+        let wrap_up = policy.wrap_up_after(moment.at, held.wrap_up_requested);
+        // With the desktop lost, the agent could not end an open-ended wrap-up.
+        let begins = |ends_at: &Option<Timestamp>| works && !sent_away && !(lost && ends_at.is_none());
+        if let Some(ends_at) = wrap_up.filter(begins) {
+            self.slots[place] = Slot::WrapUp(self.start_wrap_up(held, ends_at, moment));
+            return;
+        }
+        self.slots.remove(place);
+        self.submit_draft(held, moment);
+        if missed {
+            self.missed_count = self.missed_count.saturating_add(1);
+            if policy.miss_count_max > 0 && self.missed_count >= policy.miss_count_max {
+                self.missed_count = 0;
+                self.next.get_or_insert_with(|| policy.missed());
+            }
+        }
+        self.become_next(moment);
+    }
+
+    /// A media node lost or renewed its lease.
+    pub(crate) fn unconfirm(&mut self, node_id: &NodeId, moment: &mut DecisionContext<'_>) {
+        let resolves_at = moment.at + UNCONFIRMED_GRACE;
+        for slot in &mut self.slots {
+            let Slot::Held(held) = slot else { continue };
+            if !held.proven_by(node_id) {
+                continue;
+            }
+            held.unconfirmed_until = Some(resolves_at);
+            moment.tell(AgentFact::ReservationUnconfirmed {
+                agent_id: self.agent_id.clone(),
+                offer_id: held.wish.offer_id.clone(),
+                contact_id: held.wish.contact_id.clone(),
+                token: held.token,
+                resolves_at,
+            });
+        }
+    }
+
+    /// A media node has the contact now, whatever became of the one before; the caller has checked which and the epoch.
+    pub(crate) fn take_over(
+        &mut self,
+        offer_id: &OfferId,
+        node_id: &NodeId,
+        moment: &mut DecisionContext<'_>,
+    ) {
+        let Some(held) = self.held_under_mut(offer_id) else { return };
+        held.unconfirmed_until = None;
+        held.taken_over_by = Some(node_id.clone());
+        let (offer_id, contact_id) = (held.wish.offer_id.clone(), held.wish.contact_id.clone());
+        let (agent_id, token, node_id) = (held.wish.agent_id.clone(), held.token, node_id.clone());
+        moment.tell(AgentFact::ReservationTakenOver { agent_id, offer_id, contact_id, token, node_id });
+    }
+
+    pub(super) fn released(&self, held: &Reservation, outcome: ReleaseOutcome) -> AgentFact {
+        AgentFact::ReservationReleased {
+            agent_id: self.agent_id.clone(),
+            offer_id: held.wish.offer_id.clone(),
+            contact_id: held.wish.contact_id.clone(),
+            token: held.token,
+            outcome,
+        }
+    }
+}
+
+impl Reservation {
+    /// Whether the agent answered.
+    pub fn accepted(&self) -> bool {
+        self.stage != Stage::Offered
+    }
+
+    /// The media node that carries its contact.
+    pub fn node_id(&self) -> &NodeId {
+        self.taken_over_by.as_ref().unwrap_or(&self.wish.node_id)
+    }
+
+    /// When it ends by itself.
+    pub fn deadline(&self) -> Option<Timestamp> {
+        let offered = (self.stage == Stage::Offered).then_some(self.wish.expires_at);
+        [offered, self.unconfirmed_until].into_iter().flatten().min()
+    }
+
+    /// Whether that it lives is this media node's word alone, and nothing is known against it.
+    pub(crate) fn proven_by(&self, node_id: &NodeId) -> bool {
+        self.node_id() == node_id && self.unconfirmed_until.is_none()
+    }
+
+    pub(super) fn outcome_at_deadline(&self, at: Timestamp) -> ReleaseOutcome {
+        if self.unconfirmed_until == Some(at) { ReleaseOutcome::MediaLost } else { ReleaseOutcome::Expired }
+    }
+}

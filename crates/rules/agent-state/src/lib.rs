@@ -1,0 +1,132 @@
+//! Agents, reservations and leases: the machine that every Raft replica runs.
+//!
+//! [`Machine::apply`] is pure and total. The same commands at the same indexes give the same state, facts and answers
+//! on every replica, and a rejection is an answer. The machine reads no clock. Machine time is the highest
+//! `proposed_at` that it has received, and everything due by then happens before the command is handled. The facts go
+//! into an outbox inside the state, from which the leader publishes each exactly once.
+//!
+//! States and edges: `LIFECYCLE.md` beside this file.
+
+mod agent;
+pub mod clocks;
+mod command;
+mod lease;
+mod machine;
+mod reply;
+mod roster;
+mod state;
+#[cfg(test)]
+mod tests;
+
+pub use agent::{
+    Activity, Agent, NextPresence, PauseLimit, Presence, Reservation, Session, SessionLease, Slot, Stage,
+    Steadiness, WrapUp, WrapUpDraft,
+};
+pub use command::{Action, Command, CommandSequence, Device, ForcedState, Wish};
+pub use lease::{Holding, Lease, cell_of_resource};
+pub use machine::Machine;
+pub use reply::{CommandResult, Rejection, Reply, WishAnswer};
+pub use roster::{QueuePolicy, Roster};
+pub use state::{Answer, DirtyKeys, OutboxFact, OutboxKey, State};
+
+use trunkline_model::vocabulary::{Millis, RINGS_MAX};
+
+/// The highest level of rules this program knows. A rule that would decide an old command otherwise than before holds from
+/// a level on, which a command in the log raises: so a log is replayed by the rules it was decided by, and replicas of
+/// two versions never part. Level 0 has the rules of the first version.
+pub const FEATURE_LEVEL: u32 = 6;
+
+/// From this level on an agent without a device that can be called is not reserved.
+pub const FEATURE_LEVEL_REACHABILITY: u32 = 1;
+
+/// From this level on it is told when an agent's presence is unsteady.
+pub const FEATURE_LEVEL_STEADINESS: u32 = 1;
+
+/// From this level on a resource is granted once in an entry.
+pub const FEATURE_LEVEL_ONE_GRANT: u32 = 1;
+
+/// From this level on agents serve channels other than voice.
+pub const FEATURE_LEVEL_CHANNELS: u32 = 2;
+
+/// From this level on it is known whether a contact is on hold.
+pub const FEATURE_LEVEL_HOLD: u32 = 3;
+
+/// From this level on a lost session gives back what is written, and only a call keeps it from ending.
+pub const FEATURE_LEVEL_GIVE_BACK: u32 = 3;
+
+/// From this level on a media node may take over what another one was lost with.
+pub const FEATURE_LEVEL_TAKE_OVER: u32 = 3;
+
+/// From this level on an agent that asked for wrap-up has it also if the caller was not reached.
+pub const FEATURE_LEVEL_NOT_REACHED: u32 = 4;
+
+/// From this level on agents consult colleagues: a second one is reserved for a contact beside the one that has it.
+pub const FEATURE_LEVEL_CONSULT: u32 = 5;
+
+/// From this level on agents write notes on contacts.
+pub const FEATURE_LEVEL_NOTES: u32 = 5;
+
+/// From this level on a wrap-up code and a note can be saved as a draft.
+pub const FEATURE_LEVEL_DRAFTS: u32 = 6;
+
+/// An agent that changed its presence no more for as long is steady.
+pub const STEADY_AFTER: Millis = Millis::from_secs(60);
+
+/// More changes of presence within [`STEADY_AFTER`] are told: no person means that many.
+pub const CHANGE_COUNT_MAX: usize = 6;
+
+/// The longest an offer may hold an agent.
+pub const RESERVATION_LEN_MAX: Millis = Millis::from_secs(600);
+
+/// Reservation requests at one Raft index, at most. Tokens are made of the index and the reservation request's place: see
+/// [`token`].
+pub const WISH_COUNT_MAX: usize = 1024;
+
+/// Agents held for one contact at a time, at most: each is a call that media makes.
+pub const RING_COUNT_MAX: usize = 32;
+
+const _: () = assert!(RINGS_MAX as usize <= RING_COUNT_MAX, "what a queue may ask for is granted");
+
+/// Devices of one agent, at most.
+pub const DEVICE_COUNT_MAX: usize = 8;
+
+/// Resources that ever had a lease, at most.
+pub const LEASE_COUNT_MAX: usize = 4096;
+
+/// The shortest and the longest time to live of a lease.
+pub const LEASE_TTL: std::ops::RangeInclusive<Millis> = Millis(30)..=Millis(300_000);
+
+/// The shortest and the longest lease of a session.
+pub const SESSION_LEASE: std::ops::RangeInclusive<Millis> = Millis(1_000)..=Millis(3_600_000);
+
+/// How long a lost session waits for its desktop before it gives back what is written and ends, unless a call is held in it:
+/// long enough for a desktop that is restarted or carried home, short enough that the timesheet of an empty chair ends the same
+/// day.
+pub const LOST_SESSION_LEN_MAX: Millis = Millis::from_secs(1_800);
+
+/// Why an agent is not ready of whose desktop nothing is heard, and why its session ends at last.
+pub const REASON_LOST: &str = "desktop gone";
+
+/// For how many Raft indexes an answer is kept for retries.
+pub const ANSWER_INDEX_SPAN: u64 = 16_384;
+
+/// How many answers are kept for retries; the oldest go first.
+pub const ANSWER_COUNT_MAX: usize = 65_536;
+
+/// Facts that wait to be published; above it, commands that start work are rejected.
+pub const OUTBOX_COUNT_MAX: usize = 100_000;
+
+/// Why an agent is not ready after missing too many offers in a row.
+pub const REASON_MISSED: &str = "missed offers";
+
+/// Why an agent is not ready right after signing in.
+pub const REASON_SIGNED_IN: &str = "signed in";
+
+/// Why an agent was signed out whom the directory no longer knows.
+pub const REASON_RETIRED: &str = "no longer in the directory";
+
+/// The fence of the reservation granted to reservation request number `ordinal` (from 0) at Raft index `index`: `index · 1024 +
+/// ordinal`. Unique, never zero (Raft indexes of commands begin at 1), and later is higher.
+pub const fn token(index: u64, ordinal: usize) -> u64 {
+    index * WISH_COUNT_MAX as u64 + ordinal as u64
+}

@@ -1,0 +1,263 @@
+//! Routes the commands for reservations to the agents: reserve, accept, hold, take over, release.
+
+use super::{ApplyContext, Machine};
+use crate::agent::{Agent, DecisionContext, Reservation, Stage, WrapUpDraft};
+use crate::command::Wish;
+use crate::lease::{Lease, media_resource, routing_resource};
+use crate::reply::{CommandResult, Rejection, Reply, WishAnswer};
+use crate::{FEATURE_LEVEL_REACHABILITY, RESERVATION_LEN_MAX, RING_COUNT_MAX, WISH_COUNT_MAX, token};
+use trunkline_model::facts::ReleaseOutcome;
+use trunkline_model::vocabulary::{AgentId, Cell, Channel, ContactId, Epoch, NodeId, OfferId};
+
+impl Machine {
+    pub(super) fn reserve_agents(
+        &mut self,
+        turn: &mut ApplyContext,
+        cell: Cell,
+        epoch: Epoch,
+        wishes: Vec<Wish>,
+    ) -> Reply {
+        self.current(&routing_resource(cell), epoch)?;
+        if self.state.wish_count as usize + wishes.len() > WISH_COUNT_MAX {
+            return Err(Rejection::TooManyWishes);
+        }
+        let mut answers = Vec::with_capacity(wishes.len());
+        for wish in wishes {
+            let offer_id = wish.offer_id.clone();
+            let token = token(turn.index, self.state.wish_count as usize);
+            self.state.wish_count += 1;
+            let granted = self.reserve(turn, cell, epoch, token, wish);
+            answers.push(WishAnswer { offer_id, granted });
+        }
+        Ok(CommandResult::Reserved { answers })
+    }
+
+    fn reserve(
+        &mut self,
+        turn: &mut ApplyContext,
+        cell: Cell,
+        routing_epoch: Epoch,
+        token: u64,
+        wish: Wish,
+    ) -> Result<u64, Rejection> {
+        let now = self.state.now;
+        let agent_id = wish.agent_id.clone();
+        if !self.state.roster.queues.contains_key(&wish.queue_id) {
+            return Err(Rejection::UnknownQueue);
+        }
+        let agent = self.known(&agent_id)?;
+        if let Some(held) = agent.held().find(|it| it.wish == wish) {
+            return Ok(held.token);
+        }
+        if let Some(rejection) = agent.unavailable(wish.channel, &self.state.roster.channels(&agent_id)) {
+            return Err(rejection);
+        }
+        if let Some(slot) = agent.slots.iter().find(|it| *it.offer_id() == wish.offer_id) {
+            return Err(slot.taken());
+        }
+        // A call needs a phone; what is written comes to the desktop, and is not given to one that is lost.
+        let called = wish.channel == Channel::Voice;
+        if called && self.state.feature_level >= FEATURE_LEVEL_REACHABILITY && !agent.reachable() {
+            return Err(Rejection::Unreachable);
+        }
+        if agent.cell != cell {
+            return Err(Rejection::WrongCell);
+        }
+        self.joins(&wish)?;
+        if wish.expires_at <= now {
+            return Err(Rejection::DeadlinePassed);
+        }
+        if wish.expires_at > now + RESERVATION_LEN_MAX {
+            return Err(Rejection::DeadlineTooFar);
+        }
+        let resource = media_resource(&wish.node_id);
+        if self.state.leases.get(&resource).and_then(Lease::epoch).is_none() {
+            return Err(Rejection::StaleEpoch { resource, current: None });
+        }
+        let traceparent = turn.traceparent.clone();
+        let stage = Stage::Offered;
+        let held = Reservation {
+            wish,
+            token,
+            cell,
+            routing_epoch,
+            stage,
+            unconfirmed_until: None,
+            taken_over_by: None,
+            wrap_up_requested: false,
+            draft: WrapUpDraft::default(),
+            traceparent,
+        };
+        self.change(turn, &agent_id, now, |agent, moment| agent.reserve(held, moment));
+        Ok(token)
+    }
+
+    pub(super) fn accept(
+        &mut self,
+        turn: &mut ApplyContext,
+        agent_id: &AgentId,
+        offer_id: &OfferId,
+        token: u64,
+        node_id: &NodeId,
+        media_epoch: Epoch,
+    ) -> Reply {
+        let now = self.state.now;
+        let held = self.carried(agent_id, offer_id, token, node_id, media_epoch)?;
+        let (ring_many, contact_id) = (held.wish.ring_many, held.wish.contact_id.clone());
+        self.continue_trace(turn, agent_id, offer_id);
+        self.change(turn, agent_id, now, |agent, moment| agent.accept(offer_id, moment))?;
+        if ring_many {
+            self.stop_ringing(turn, &contact_id, agent_id);
+        }
+        Ok(CommandResult::Accepted)
+    }
+
+    #[allow(clippy::too_many_arguments, reason = "the fields of one action")]
+    pub(super) fn hold(
+        &mut self,
+        turn: &mut ApplyContext,
+        agent_id: &AgentId,
+        offer_id: &OfferId,
+        token: u64,
+        stage: Stage,
+        node_id: &NodeId,
+        media_epoch: Epoch,
+    ) -> Reply {
+        let now = self.state.now;
+        self.carried(agent_id, offer_id, token, node_id, media_epoch)?;
+        self.continue_trace(turn, agent_id, offer_id);
+        self.change(turn, agent_id, now, |agent, moment| agent.hold(offer_id, stage, moment))?;
+        Ok(CommandResult::HoldKnown)
+    }
+
+    /// The first node to ask takes over a contact whose node is lost. The end of the grace period is equally final: a reservation
+    /// that has ended by then cannot be taken over.
+    #[allow(clippy::too_many_arguments, reason = "the fields of one action")]
+    pub(super) fn take_over(
+        &mut self,
+        turn: &mut ApplyContext,
+        agent_id: &AgentId,
+        offer_id: &OfferId,
+        token: u64,
+        from_node_id: &NodeId,
+        node_id: &NodeId,
+        media_epoch: Epoch,
+    ) -> Reply {
+        let now = self.state.now;
+        let held = self.live(agent_id, offer_id, token).ok_or(Rejection::NoSuchReservation)?;
+        self.current(&media_resource(node_id), media_epoch)?;
+        match held.unconfirmed_until {
+            None if held.node_id() == node_id => return Ok(CommandResult::TakenOver),
+            _ if held.node_id() != from_node_id => return Err(Rejection::WrongNode),
+            None => return Err(Rejection::Confirmed),
+            Some(_) => {}
+        }
+        self.continue_trace(turn, agent_id, offer_id);
+        self.change(turn, agent_id, now, |agent, moment| agent.take_over(offer_id, node_id, moment));
+        Ok(CommandResult::TakenOver)
+    }
+
+    #[allow(clippy::too_many_arguments, reason = "the fields of one action")]
+    pub(super) fn release(
+        &mut self,
+        turn: &mut ApplyContext,
+        agent_id: &AgentId,
+        offer_id: &OfferId,
+        token: u64,
+        outcome: ReleaseOutcome,
+        node_id: &NodeId,
+        epoch: Epoch,
+    ) -> Reply {
+        let now = self.state.now;
+        use ReleaseOutcome::{Expired, SessionLost, SignedOut};
+        if matches!(outcome, Expired | SignedOut | SessionLost) {
+            return Err(Rejection::OutcomeReserved { outcome });
+        }
+        let Some(held) = self.live(agent_id, offer_id, token) else {
+            return Ok(CommandResult::Released { released: false });
+        };
+        if outcome == ReleaseOutcome::Rescinded {
+            self.current(&routing_resource(held.cell), epoch)?;
+        } else {
+            self.carried(agent_id, offer_id, token, node_id, epoch)?;
+        }
+        match (held.accepted(), outcome) {
+            (true, ReleaseOutcome::Rescinded) => return Err(Rejection::AlreadyAccepted),
+            (false, ReleaseOutcome::Completed) => return Err(Rejection::NotAccepted),
+            _ => {}
+        }
+        self.continue_trace(turn, agent_id, offer_id);
+        self.change(turn, agent_id, now, |agent, moment| agent.release(offer_id, outcome, moment));
+        Ok(CommandResult::Released { released: true })
+    }
+
+    /// What follows by itself belongs to the trace of the last command about the reservation.
+    fn continue_trace(&mut self, turn: &ApplyContext, agent_id: &AgentId, offer_id: &OfferId) {
+        if turn.traceparent.is_empty() {
+            return;
+        }
+        if let Some(held) = self.state.agents.get_mut(agent_id).and_then(|it| it.held_under_mut(offer_id)) {
+            held.traceparent.clone_from(&turn.traceparent);
+        }
+    }
+
+    fn live(&self, agent_id: &AgentId, offer_id: &OfferId, token: u64) -> Option<&Reservation> {
+        let held = self.state.agents.get(agent_id)?.held_under(offer_id)?;
+        (held.token == token).then_some(held)
+    }
+
+    /// A live reservation, for the media node that carries its contact and is the owner of itself still.
+    fn carried(
+        &self,
+        agent_id: &AgentId,
+        offer_id: &OfferId,
+        token: u64,
+        node_id: &NodeId,
+        media_epoch: Epoch,
+    ) -> Result<&Reservation, Rejection> {
+        let held = self.live(agent_id, offer_id, token).ok_or(Rejection::NoSuchReservation)?;
+        if held.node_id() != node_id {
+            return Err(Rejection::WrongNode);
+        }
+        self.current(&media_resource(node_id), media_epoch)?;
+        Ok(held)
+    }
+
+    /// Whether one more agent may be held for a contact that has some: more phones may ring, or the agent that has the
+    /// contact wants to consult another one.
+    fn joins(&self, wish: &Wish) -> Result<(), Rejection> {
+        let held = self.reservations_of(&wish.contact_id);
+        let mut count = 0;
+        for other in held {
+            let rings = !other.accepted() && other.wish.ring_many && wish.ring_many;
+            let consulted = other.accepted() && wish.beside;
+            if !(rings || consulted) || other.wish.agent_id == wish.agent_id {
+                return Err(Rejection::ContactReserved { offer_id: other.wish.offer_id.clone() });
+            }
+            count += 1;
+        }
+        if count >= RING_COUNT_MAX { Err(Rejection::RingFull) } else { Ok(()) }
+    }
+
+    /// One agent has accepted the contact: the same command frees all other ringing agents, so that none answers a caller who is
+    /// already talking.
+    fn stop_ringing(&mut self, turn: &mut ApplyContext, contact_id: &ContactId, winner: &AgentId) {
+        let others = self.held.get(contact_id).into_iter().flatten().filter(|it| *it != winner);
+        let (others, now): (Vec<AgentId>, _) = (others.cloned().collect(), self.state.now);
+        for agent_id in others {
+            let rescind = |agent: &mut Agent, moment: &mut DecisionContext<'_>| {
+                let held = agent.held().find(|it| it.wish.contact_id == *contact_id);
+                let Some(offer_id) = held.map(|it| it.wish.offer_id.clone()) else { return };
+                agent.release(&offer_id, ReleaseOutcome::Rescinded, moment);
+            };
+            self.change(turn, &agent_id, now, rescind);
+        }
+    }
+
+    fn reservations_of(&self, contact_id: &ContactId) -> impl Iterator<Item = &Reservation> {
+        let held = self.held.get(contact_id).into_iter().flatten();
+        held.filter_map(move |agent_id| {
+            self.state.agents.get(agent_id)?.held().find(|it| it.wish.contact_id == *contact_id)
+        })
+    }
+}

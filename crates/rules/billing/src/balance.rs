@@ -1,0 +1,208 @@
+//! Where the time of a month went. Each millisecond of work is charged, free by a rule of the contract, or suspended until it has a
+//! price: `worked = charged + free + suspended`.
+//!
+//! Work is what agents did for the contacts of a company, and the sessions of its team where they are charged. A contract by talk time
+//! charges conversations, and the wrap-up behind them is free. Under a tariff, time without an agent is work too if a price counts it.
+
+use std::collections::BTreeMap;
+
+use super::invoice::InvoiceError;
+use super::ledger::Ledger;
+use super::measured::{Charged, MeasuredWork};
+use super::month::Month;
+use super::quantity::{Charge, Free};
+use super::segments::{invoiced_items, with_margin};
+use super::terms::Terms;
+use super::unpriced::{Count, Unpriced};
+use super::versions::charged;
+use trunkline_model::facts::{PricedPer, WorkFate as Fate, WorkPart};
+use trunkline_model::vocabulary::{CompanyId, ContactId, Millis, Timestamp};
+
+/// The time of a month.
+#[derive(Debug, Clone, PartialEq, Eq, Default)]
+pub struct WorkBalance {
+    /// By fate and reason; charged time has none.
+    pub parts: BTreeMap<(Fate, String), Count>,
+    /// What rounding to increments added to the charged time.
+    pub rounding_ms: Millis,
+}
+
+/// The balance of a company for a month. `books` are those of its invoice, and `unpriced` is what has no item.
+///
+/// # Errors
+/// As [`invoice`](super::invoice()).
+pub fn work_balance<'a>(
+    terms: &Terms,
+    books: &[&Ledger],
+    unpriced: impl IntoIterator<Item = &'a Unpriced>,
+    company_id: &CompanyId,
+    month: Month,
+) -> Result<WorkBalance, InvoiceError> {
+    let charged = charged(terms, books, company_id, month)?;
+    balance_of(terms, books, &charged, unpriced, company_id, month)
+}
+
+/// The same, when what tariffs charge for the month is known.
+pub(super) fn balance_of<'a>(
+    terms: &Terms,
+    books: &[&Ledger],
+    charged: &[Charged<'_>],
+    unpriced: impl IntoIterator<Item = &'a Unpriced>,
+    company_id: &CompanyId,
+    month: Month,
+) -> Result<WorkBalance, InvoiceError> {
+    terms.company_name(company_id).ok_or(InvoiceError::UnknownCompany)?;
+    let zone = terms.time_zone();
+    let (from, to) = month.bounds(zone).ok_or_else(|| InvoiceError::UnknownZone(zone.to_owned()))?;
+    let mut balance = WorkBalance::default();
+    for item in invoiced_items(terms, books, company_id, from, to) {
+        balance.add(Fate::Charged, "", item.measured_ms);
+        balance.rounding_ms = balance.rounding_ms + (item.billed_ms - item.measured_ms);
+    }
+    for version in charged {
+        let (from, to) = with_margin(version.period);
+        let work: Vec<_> = books.iter().flat_map(|it| it.measured_in(company_id, from, to)).collect();
+        balance.add_version(version, &work);
+    }
+    for unpriced in unpriced {
+        balance.add_all(
+            Fate::Free,
+            "the contract does not charge this activity",
+            unpriced.free(company_id, month),
+        );
+        balance.add_all(Fate::Suspended, "no contract is for it", unpriced.suspended(company_id, month));
+    }
+    for unrated in books.iter().flat_map(|it| it.unrated_of(company_id, from, to)) {
+        balance.add(Fate::Suspended, &unrated.reason, Millis::ZERO);
+    }
+    for waived in books.iter().flat_map(|it| it.waived_of(company_id, from, to)) {
+        balance.add(Fate::Free, "the operator made it free", waived.measured_ms);
+    }
+    Ok(balance)
+}
+
+impl WorkBalance {
+    /// The parts in their order.
+    pub fn into_parts(self) -> Vec<WorkPart> {
+        let parts = self.parts.into_iter().map(|((fate, reason), count)| WorkPart {
+            fate,
+            reason,
+            work_count: count.work_count,
+            measured_ms: count.measured_ms,
+        });
+        parts.collect()
+    }
+
+    /// All time together.
+    pub fn worked_ms(&self) -> Millis {
+        self.parts.values().map(|it| it.measured_ms).sum()
+    }
+
+    fn add(&mut self, fate: Fate, reason: &str, measured_ms: Millis) {
+        self.add_all(fate, reason, Count { work_count: 1, measured_ms });
+    }
+
+    fn add_all(&mut self, fate: Fate, reason: &str, count: Count) {
+        if count.work_count > 0 {
+            self.parts.entry((fate, reason.to_owned())).or_default().merge(count);
+        }
+    }
+
+    /// Adds what one version of a tariff made of this work.
+    fn add_version(&mut self, version: &Charged<'_>, work: &[&MeasuredWork]) {
+        let mut charges: BTreeMap<&str, Vec<(bool, &Charge)>> = BTreeMap::new();
+        for price in &version.tariff.prices {
+            for charge in version.bill.charges.get(&price.name).into_iter().flatten() {
+                charges.entry(&charge.usage).or_default().push((price.measure.timed(), charge));
+            }
+        }
+        let charges_of =
+            |work: &MeasuredWork| charges.get(work.item_id.as_str()).map_or(&[][..], Vec::as_slice);
+        // A price by the piece is on one segment, and pays for all segments of the contact.
+        let mut pieces: BTreeMap<&ContactId, Vec<&Charge>> = BTreeMap::new();
+        for work in work.iter().filter(|_| version.contract.priced_per == PricedPer::Contact) {
+            let by_piece = charges_of(work).iter().filter(|(timed, _)| !timed);
+            for (contact_id, (_, charge)) in by_piece.filter_map(|it| Some((work.contact_id.as_ref()?, it))) {
+                pieces.entry(contact_id).or_default().push(charge);
+            }
+        }
+        for work in work {
+            let charges = charges_of(work);
+            let timed: Vec<TimeSplit> =
+                charges.iter().filter(|(timed, _)| *timed).map(|(_, charge)| TimeSplit::of(charge)).collect();
+            if !timed.is_empty() {
+                self.add_timed(&timed);
+                continue;
+            }
+            if work.ended_at < version.period.0 || version.period.1 <= work.began_at {
+                continue;
+            }
+            // A price whose month is that of the beginning leaves nothing to the next one. Where sessions have no price, the work in
+            // them is counted, and not they.
+            let usage = work.usage();
+            let by_time = version.tariff.prices.iter().any(|it| it.measure.timed() && usage.fits(it));
+            if by_time || work.contact_id.is_none() {
+                continue;
+            }
+            let measured = within(work, version.period);
+            let of_contact = work.contact_id.as_ref().and_then(|it| pieces.get(it)).into_iter().flatten();
+            match charges.iter().map(|(_, charge)| charge).chain(of_contact).max_by_key(|it| it.charged()) {
+                Some(charge) if charge.charged() > 0 => self.add(Fate::Charged, "", measured),
+                Some(charge) => {
+                    let why = charge.free.keys().next().copied().unwrap_or(Free::Beyond);
+                    self.add(Fate::Free, why.reason(), measured);
+                }
+                None if measured > Millis::ZERO => {
+                    self.add(Fate::Free, "no price of the contract is for it", measured);
+                }
+                None => {}
+            }
+        }
+    }
+
+    /// Adds a piece of work that prices by time are for. Several may share it, as one for the first minute and one for the rest. What
+    /// none of them charges is free for the reasons of the one that charges most.
+    fn add_timed(&mut self, timed: &[TimeSplit]) {
+        let Some(most) = timed.iter().max_by_key(|it| it.charged) else { return };
+        let charged = timed.iter().map(|it| it.charged).sum::<i64>().min(most.measured);
+        if charged > 0 {
+            self.add(Fate::Charged, "", Millis(charged));
+        }
+        let mut rest = most.measured - charged;
+        for (why, ms) in &most.free {
+            let free = rest.min(*ms);
+            rest -= free;
+            if free > 0 {
+                self.add(Fate::Free, why.reason(), Millis(free));
+            }
+        }
+        self.rounding_ms = self.rounding_ms + Millis(timed.iter().map(|it| it.added).sum());
+    }
+}
+
+/// What a price made of the measured time of a piece of work: `measured = charged + free`.
+struct TimeSplit {
+    measured: i64,
+    charged: i64,
+    /// What rounding added to the charged time.
+    added: i64,
+    free: BTreeMap<Free, i64>,
+}
+
+impl TimeSplit {
+    fn of(charge: &Charge) -> Self {
+        let mut free = charge.free.clone();
+        // What is free each month is taken off the rounded time: at most all that was measured.
+        let allowance = free.remove(&Free::Allowance).unwrap_or_default();
+        let counted = charge.measured - free.values().sum::<i64>();
+        let allowed = allowance.min(counted);
+        free.insert(Free::Allowance, allowed);
+        let charged = counted - allowed;
+        Self { measured: charge.measured, charged, added: charge.charged() - charged, free }
+    }
+}
+
+/// How long a piece of work took within a period.
+fn within(work: &MeasuredWork, (from, to): (Timestamp, Timestamp)) -> Millis {
+    work.spans.iter().map(|it| Millis(it.to.min(to).since(it.from.max(from)).0.max(0))).sum()
+}

@@ -1,0 +1,47 @@
+//! How the time that a price counts of one piece of work became the time that it bills.
+
+use super::quantity::{Charge, Free};
+use trunkline_model::facts::{Activity, Boundary, Price, WorkSpan};
+use trunkline_model::vocabulary::{Millis, Timestamp};
+
+/// What one time price made of one piece of work: the counted time plus `rounding_ms` is the sum of `free` and `parts`.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Breakdown {
+    /// The spans that the price counts: activity, start and end (exclusive).
+    pub counted: Vec<(Activity, Timestamp, Timestamp)>,
+    /// What rounding to increments added; negative when it took time off.
+    pub rounding_ms: Millis,
+    /// Counted time that is not charged, by reason.
+    pub free: Vec<(Free, Millis)>,
+    /// The charged time with the id of its line, in order of time.
+    pub parts: Vec<(String, Millis)>,
+}
+
+impl Breakdown {
+    /// The breakdown of `charge`, which `price` made of `spans` within `period`. `line_ids` are those of its portions.
+    pub(super) fn new(
+        price: &Price,
+        spans: &[WorkSpan],
+        period: (Timestamp, Timestamp),
+        charge: &Charge,
+        line_ids: impl Iterator<Item = String>,
+    ) -> Self {
+        let counted = spans.iter().filter(|it| price.activities.contains(&it.activity));
+        let counted = counted.map(|it| match price.boundary {
+            Boundary::Split => (it.activity, it.from.max(period.0), it.to.min(period.1)),
+            Boundary::Start => (it.activity, it.from, it.to),
+        });
+        let free = charge.free.iter().filter(|(reason, _)| **reason != Free::NotCounted);
+        Self {
+            counted: counted.filter(|(_, from, to)| from < to).collect(),
+            rounding_ms: Millis(charge.added),
+            free: free.map(|(reason, ms)| (*reason, Millis(*ms))).collect(),
+            parts: line_ids.zip(&charge.portions).map(|(id, it)| (id, Millis(it.quantity))).collect(),
+        }
+    }
+
+    /// The time that the price counts.
+    pub fn counted_ms(&self) -> Millis {
+        self.counted.iter().map(|(_, from, to)| to.since(*from)).sum()
+    }
+}

@@ -1,0 +1,84 @@
+//! What a caller's line was busy with when no agent was on it: announcements, a message for voicemail, a number outside.
+
+use super::work::{Mark, Work, item_id};
+use trunkline_model::facts::{Activity, ContactFact, Meta, Recorded, WorkSpan};
+use trunkline_model::vocabulary::{Channel, CompanyId, ContactId, EventId, QueueId, Timestamp};
+
+/// The line of one contact so far.
+#[derive(Debug, Clone, PartialEq, Eq, Default)]
+pub(super) struct CallerTime {
+    company_id: Option<CompanyId>,
+    /// The last queue that the contact came to.
+    queue_id: Option<QueueId>,
+    /// The fact with which the present announcement or conversation began.
+    began: Option<Mark>,
+    spans: Vec<WorkSpan>,
+    /// The first and the last fact that bound the spans.
+    causes: Option<(EventId, EventId)>,
+}
+
+impl CallerTime {
+    /// Takes a fact into account that was not heard before.
+    pub fn take(&mut self, event: &Recorded<ContactFact>) {
+        let at = event.meta.occurred_at;
+        match &event.fact {
+            ContactFact::ContactArrived { company_id, .. } => self.company_id.clone_from(company_id),
+            ContactFact::ContactQueueRequested { company_id, queue_id, .. } => {
+                self.company_id = Some(company_id.clone());
+                self.queue_id = Some(queue_id.clone());
+            }
+            ContactFact::PromptStarted { .. } | ContactFact::OutsideConnected { .. } => {
+                self.began = Some(Mark::of(&event.meta));
+            }
+            ContactFact::PromptFinished { played_ms, .. } => {
+                self.add(Activity::Automated, at - *played_ms, &event.meta);
+            }
+            ContactFact::VoicemailLeft { recorded_ms, .. } => {
+                self.add(Activity::Automated, at - *recorded_ms, &event.meta);
+            }
+            ContactFact::OutsideDisconnected { talked_ms, .. } => {
+                self.add(Activity::Outside, at - *talked_ms, &event.meta);
+            }
+            _ => {}
+        }
+    }
+
+    /// Adds what ended with this fact. No instant counts twice.
+    fn add(&mut self, activity: Activity, from: Timestamp, end: &Meta) {
+        let from = self.spans.last().map_or(from, |it| it.to.max(from));
+        let began = self.began.take().map_or_else(|| end.event_id.clone(), |it| it.event_id);
+        if from < end.occurred_at {
+            self.spans.push(WorkSpan::new(activity, from, end.occurred_at));
+            let first = self.causes.take().map_or(began, |(first, _)| first);
+            self.causes = Some((first, end.event_id.clone()));
+        }
+    }
+
+    /// All of it when the contact has ended; `None` when there was nothing.
+    pub fn work(self, contact_id: &ContactId, end: &Meta) -> Option<Work> {
+        let (began_at, ended_at) = (self.spans.first()?.from, self.spans.last()?.to);
+        let (first, last) = self.causes?;
+        Some(Work {
+            item_id: item_id('l', contact_id.as_str())?,
+            unit: None,
+            company_id: Some(self.company_id?),
+            agent_id: None,
+            contact_id: Some(contact_id.clone()),
+            session_id: None,
+            measured: Ok(self.spans.iter().map(|it| it.to.since(it.from)).sum()),
+            spans: self.spans.iter().map(|it| (it.from, it.to)).collect(),
+            activities: self.spans,
+            queue_id: self.queue_id,
+            wrap_up_code: String::new(),
+            channel: Channel::Voice,
+            began_at,
+            ended_at,
+            causes: vec![first, last],
+            traceparent: end.traceparent.clone(),
+        })
+    }
+}
+
+trunkline_model::saved_records! {
+    CallerTime { company_id, queue_id, began, spans, causes }
+}

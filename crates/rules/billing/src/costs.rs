@@ -1,0 +1,208 @@
+//! Costs that an operator records for a company: which price passes them on, and how a repeated one is recognised.
+//!
+//! A cost is an item like any other work, and its id follows from the company and the reference. So a file that is recorded twice
+//! charges nothing twice. A cost without a reference is named after its content; the second of two equal ones in a file is another cost.
+
+use std::collections::BTreeMap;
+
+use super::measured::MeasuredWork;
+use super::terms::Terms;
+use trunkline_model::facts::{BillingFact, ExchangeRate, Measure, PassedCost};
+use trunkline_model::kernel::StateHasher;
+use trunkline_model::vocabulary::{CompanyId, Currency, ItemId, Millis, Money, Timestamp};
+
+/// The longest reference, in characters.
+const REFERENCE_LEN_MAX: usize = 100;
+/// The longest description, in characters.
+const DESCRIPTION_LEN_MAX: usize = 500;
+/// Costs of tomorrow may be known today, and in another time zone.
+const AHEAD_MAX: Millis = Millis(2 * 86_400_000);
+
+/// A cost that is to be recorded.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct CostEntry {
+    /// The price that passes it on, by its name.
+    pub price_name: String,
+    /// What tells it from others; empty when its content does.
+    pub reference: String,
+    /// What it was for.
+    pub description: String,
+    /// What was paid.
+    pub amount: Money,
+    /// In billionths, what one unit of its currency was worth in that of the contract, and on which day.
+    pub rate: Option<(i64, String)>,
+    /// The day, as 2026-11-30.
+    pub day: String,
+    /// When, on that day.
+    pub occurred_at: Timestamp,
+}
+
+/// Why a cost is refused.
+#[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
+pub enum CostError {
+    /// Nothing passes it on.
+    #[error("{company_id} has no price `{name}` of passed_costs at that time; it has {}", listed(.known))]
+    NoPrice {
+        /// Whose.
+        company_id: CompanyId,
+        /// What was named.
+        name: String,
+        /// What there is.
+        known: Vec<String>,
+    },
+    /// It is charged in another currency.
+    #[error("this is in {paid}, and the contract in {charged}: a rate is missing")]
+    NoRate {
+        /// That of the cost.
+        paid: Currency,
+        /// That of the contract.
+        charged: Currency,
+    },
+    /// There is nothing to change.
+    #[error("this is in {0}, as the contract: it needs no rate")]
+    NeedlessRate(Currency),
+    /// Nothing is worth nothing.
+    #[error("a rate is more than nothing")]
+    Rate,
+    /// There is no cost.
+    #[error("a cost of nothing is no cost")]
+    Nothing,
+    /// It has not happened.
+    #[error("this is in the future")]
+    Future,
+    /// Longer than it may be.
+    #[error("the {what} has more than {most} characters")]
+    Long {
+        /// Which text.
+        what: &'static str,
+        /// How many it may have.
+        most: usize,
+    },
+    /// The same cost was recorded with another content.
+    #[error(
+        "`{reference}` was recorded before with another content, as {before}: record a correction under a reference of its own"
+    )]
+    Changed {
+        /// Its reference.
+        reference: String,
+        /// What it was.
+        before: Money,
+    },
+}
+
+fn listed(names: &[String]) -> String {
+    if names.is_empty() { "none".to_owned() } else { names.join(", ") }
+}
+
+/// Gives a reference to each cost that has none, from its content and how many equal ones stand before it.
+pub fn name_costs(costs: &mut [CostEntry]) {
+    let mut equal: BTreeMap<String, u32> = BTreeMap::new();
+    for cost in costs.iter_mut().filter(|it| it.reference.trim().is_empty()) {
+        let mut content = StateHasher::new();
+        content.text(&cost.price_name).text(&cost.description).debug(&cost.amount).text(&cost.day);
+        let name: String = content.finish().to_string().chars().take(16).collect();
+        let count = equal.entry(name.clone()).or_default();
+        *count += 1;
+        cost.reference = format!("{name}-{count}");
+    }
+}
+
+/// The item of a cost.
+pub fn cost_item(company_id: &CompanyId, reference: &str) -> Option<ItemId> {
+    let mut name = StateHasher::new();
+    name.text(company_id.as_str()).text(reference);
+    let name: String = name.finish().to_string().chars().take(32).collect();
+    ItemId::from_name(&format!("c-{name}")).ok()
+}
+
+/// The facts of those costs that were not recorded before. Each cost has a reference. `recorded` gives the item with an id.
+///
+/// # Errors
+/// Why the cost at this place is refused. Then none is recorded.
+pub fn record_costs(
+    terms: &Terms,
+    recorded: impl Fn(&ItemId) -> Option<MeasuredWork>,
+    company_id: &CompanyId,
+    costs: &[CostEntry],
+    now: Timestamp,
+) -> Result<Vec<BillingFact>, (usize, CostError)> {
+    let mut facts: BTreeMap<ItemId, BillingFact> = BTreeMap::new();
+    for (place, entry) in costs.iter().enumerate() {
+        let refused = |error| (place, error);
+        let cost = passed(terms, company_id, entry, now).map_err(refused)?;
+        let item_id = cost_item(company_id, &cost.reference)
+            .ok_or_else(|| refused(CostError::Long { what: "reference", most: REFERENCE_LEN_MAX }))?;
+        let in_file = facts.get(&item_id).and_then(MeasuredWork::of);
+        if let Some(before) = in_file.or_else(|| recorded(&item_id)) {
+            let (at, before) = (before.began_at, before.cost.map(|it| *it).unwrap_or(cost.clone()));
+            if before != cost || at != entry.occurred_at {
+                let reference = cost.reference;
+                return Err(refused(CostError::Changed { reference, before: before.amount }));
+            }
+            continue;
+        }
+        let (company_id, occurred_at) = (company_id.clone(), entry.occurred_at);
+        let fact = BillingFact::CostRecorded {
+            item_id: item_id.clone(),
+            company_id,
+            cost: Box::new(cost),
+            occurred_at,
+        };
+        facts.insert(item_id, fact);
+    }
+    Ok(facts.into_values().collect())
+}
+
+/// The cost as the contract that was in force passes it on.
+fn passed(
+    terms: &Terms,
+    company_id: &CompanyId,
+    entry: &CostEntry,
+    now: Timestamp,
+) -> Result<PassedCost, CostError> {
+    let texts = [
+        ("reference", &entry.reference, REFERENCE_LEN_MAX),
+        ("description", &entry.description, DESCRIPTION_LEN_MAX),
+    ];
+    if let Some((what, _, most)) = texts.into_iter().find(|(_, text, most)| text.chars().count() > *most) {
+        return Err(CostError::Long { what, most });
+    }
+    if entry.amount.micros == 0 {
+        return Err(CostError::Nothing);
+    }
+    if entry.occurred_at > now + AHEAD_MAX {
+        return Err(CostError::Future);
+    }
+    let at = entry.occurred_at;
+    let contracts = terms.contracts_in(company_id, at, at + Millis(1));
+    let prices = contracts.iter().flat_map(|it| {
+        let prices = it.tariff.iter().flat_map(|tariff| &tariff.prices);
+        prices.filter(|price| price.measure == Measure::Passed).map(|price| (&price.name, it.currency))
+    });
+    let prices: Vec<(&String, Currency)> = prices.collect();
+    let Some((_, charged)) = prices.iter().copied().find(|(name, _)| **name == entry.price_name) else {
+        let known = prices.into_iter().map(|(name, _)| name.clone()).collect();
+        return Err(CostError::NoPrice {
+            company_id: company_id.clone(),
+            name: entry.price_name.clone(),
+            known,
+        });
+    };
+    let paid = entry.amount.currency;
+    let exchange = match &entry.rate {
+        None if paid == charged => None,
+        None => return Err(CostError::NoRate { paid, charged }),
+        Some(_) if paid == charged => return Err(CostError::NeedlessRate(paid)),
+        Some((billionths, _)) if *billionths <= 0 => return Err(CostError::Rate),
+        Some((billionths, date)) => {
+            Some(ExchangeRate { currency: charged, billionths: *billionths, date: date.clone() })
+        }
+    };
+    Ok(PassedCost {
+        price_name: entry.price_name.clone(),
+        reference: entry.reference.clone(),
+        description: entry.description.clone(),
+        amount: entry.amount,
+        exchange,
+    })
+}

@@ -1,0 +1,24 @@
+//! Work that goes on: a running invoice counts it until now. It becomes an item for good when it ends.
+
+use super::ledger::Ledger;
+use super::rating::rate;
+use super::terms::Terms;
+use super::work::Engagements;
+use trunkline_model::vocabulary::{CompanyId, Timestamp};
+
+/// The sessions that go on and that a company pays for, priced as if they ended now. Their items have the ids that they will keep unless
+/// they are cut later, as by the end of the month.
+pub fn going_on<'a>(
+    terms: &Terms,
+    engagements: impl IntoIterator<Item = &'a Engagements>,
+    company_id: &CompanyId,
+    now: Timestamp,
+) -> Ledger {
+    let mut book = Ledger::default();
+    let sessions = engagements.into_iter().flat_map(|it| it.sessions(now));
+    let sessions = sessions.filter(|it| terms.was_in_team(it, company_id));
+    for fact in sessions.flat_map(|work| rate(terms, &work)).filter(|it| it.company_id() == company_id) {
+        book.take(&fact);
+    }
+    book
+}

@@ -1,0 +1,308 @@
+//! Computes invoice lines from items.
+//!
+//! Durations are rounded per contact or session, and money is exact. The sum of a line is rounded once, half-up, to the smallest
+//! unit of its currency. A line therefore differs from its exact sum by at most half a cent, and agrees with quantity times
+//! price.
+
+use std::collections::BTreeMap;
+
+use super::bill::RatingError;
+use super::ledger::{Item, Ledger};
+use super::measured::{Charged, MeasuredItem};
+use super::month::Month;
+use super::proration::{Proration, VersionSpan, top_up};
+use super::segments::invoiced_items;
+use super::terms::Terms;
+use super::versions::charged;
+use trunkline_model::facts::{Contract, InvoiceLine, InvoiceLineKind, LineDetails, MinimumPeriod, UsageUnit};
+use trunkline_model::kernel::{StateHash, StateHasher};
+use trunkline_model::vocabulary::{CompanyId, ContractId, Currency, Exact, Millis, Money, Timestamp};
+
+/// An invoice as it stands.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Invoice {
+    /// Whose.
+    pub company_id: CompanyId,
+    /// Its name.
+    pub company_name: String,
+    /// For which month.
+    pub month: Month,
+    /// In what; `None` when there is neither an item nor a contract.
+    pub currency: Option<Currency>,
+    /// By contract, version and unit; a minimum after the lines of its contract.
+    pub lines: Vec<InvoiceLine>,
+    /// Sum of the lines, in micro-units.
+    pub total_micros: i64,
+    /// The digest of the items.
+    pub items_hash: StateHash,
+    /// Terms of service on which a credit or bonus depends, and of which nothing is published yet.
+    pub awaited: Vec<String>,
+}
+
+/// Why an invoice cannot be made.
+#[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
+pub enum InvoiceError {
+    /// The company was never defined.
+    #[error("no such company")]
+    UnknownCompany,
+    /// The operator's zone is not an IANA zone.
+    #[error("`{0}` is not a time zone")]
+    UnknownZone(String),
+    /// Contracts of one company are in two currencies.
+    #[error("the month has items in {0} and {1}")]
+    MixedCurrencies(Currency, Currency),
+    /// A sum left the range of 64-bit micro-units.
+    #[error("the sum is out of range")]
+    OutOfRange,
+    /// A tariff cannot be applied.
+    #[error(transparent)]
+    Rating(#[from] RatingError),
+}
+
+/// The invoice of a company for a month, as far as its work is known.
+///
+/// The versions of a contract share its monthly minimum by their days. It is due in full also when the contract ended in the
+/// month, and counts the lines of all versions of that contract. Signed-in time is an item once the session ended;
+/// the line says so. [`invoice_of`] also counts what goes on.
+///
+/// # Errors
+/// When the company or its zone is unknown, or the items do not add up to one amount in one currency.
+pub fn invoice(
+    terms: &Terms,
+    ledger: &Ledger,
+    company_id: &CompanyId,
+    month: Month,
+) -> Result<Invoice, InvoiceError> {
+    invoice_of(terms, &[ledger], company_id, month)
+}
+
+/// The [`invoice`] of several books: the ledger, and behind it the work that goes on (see [`going_on`](super::going_on())).
+///
+/// # Errors
+/// As [`invoice`].
+pub fn invoice_of(
+    terms: &Terms,
+    books: &[&Ledger],
+    company_id: &CompanyId,
+    month: Month,
+) -> Result<Invoice, InvoiceError> {
+    let charged = charged(terms, books, company_id, month)?;
+    whole_invoice(terms, books, &charged, company_id, month)
+}
+
+/// The same, when what tariffs charge for the month is known.
+pub(super) fn whole_invoice(
+    terms: &Terms,
+    books: &[&Ledger],
+    charged: &[Charged<'_>],
+    company_id: &CompanyId,
+    month: Month,
+) -> Result<Invoice, InvoiceError> {
+    let zone = terms.time_zone();
+    let (from, to) = month.bounds(zone).ok_or_else(|| InvoiceError::UnknownZone(zone.to_owned()))?;
+    let items = invoiced_items(terms, books, company_id, from, to);
+    let mut invoice = running_invoice(terms, items.iter().map(|it| &**it), company_id, month)?;
+    if charged.is_empty() {
+        return Ok(invoice);
+    }
+    invoice.lines.extend(charged.iter().flat_map(|it| it.lines(terms)));
+    invoice.awaited = charged.iter().flat_map(Charged::awaited).cloned().collect();
+    let total = invoice.lines.iter().map(|line| line.amount_micros).try_fold(0_i64, i64::checked_add);
+    invoice.total_micros = total.ok_or(InvoiceError::OutOfRange)?;
+    let mut hasher = StateHasher::new();
+    hasher.text(&invoice.items_hash.to_string());
+    books.iter().flat_map(|it| it.measured_in(company_id, from, to)).for_each(|work| {
+        hasher.debug(work);
+    });
+    invoice.items_hash = hasher.finish();
+    Ok(invoice)
+}
+
+/// What tariffs charge a company for each piece of work of a month, line by line.
+///
+/// # Errors
+/// As [`invoice`].
+pub fn measured_items<'a>(
+    terms: &Terms,
+    ledger: &'a Ledger,
+    company_id: &CompanyId,
+    month: Month,
+) -> Result<Vec<MeasuredItem<'a>>, InvoiceError> {
+    measured_items_of(terms, &[ledger], company_id, month)
+}
+
+/// The [`measured_items`] of several books, as of [`invoice_of`].
+///
+/// # Errors
+/// As [`invoice`].
+pub fn measured_items_of<'a>(
+    terms: &Terms,
+    books: &[&'a Ledger],
+    company_id: &CompanyId,
+    month: Month,
+) -> Result<Vec<MeasuredItem<'a>>, InvoiceError> {
+    let charged = charged(terms, books, company_id, month)?;
+    Ok(charged.iter().flat_map(|it| it.items(books)).collect())
+}
+
+/// The part of an [`invoice`] that is priced item by item.
+///
+/// `items` are the company's items of that month, in any order, as [`invoiced_items`] gives them.
+///
+/// # Errors
+/// As [`invoice`].
+pub fn running_invoice<'a>(
+    terms: &Terms,
+    items: impl IntoIterator<Item = &'a Item>,
+    company_id: &CompanyId,
+    month: Month,
+) -> Result<Invoice, InvoiceError> {
+    let company_name = terms.company_name(company_id).ok_or(InvoiceError::UnknownCompany)?.to_owned();
+    let zone = terms.time_zone();
+    let (from, to) = month.bounds(zone).ok_or_else(|| InvoiceError::UnknownZone(zone.to_owned()))?;
+    let mut items: Vec<&Item> = items.into_iter().collect();
+    items.sort_by(|left, right| left.item_id.cmp(&right.item_id));
+
+    let contracts = terms.contracts_in(company_id, from, to);
+    let currencies = items.iter().map(|it| it.price.currency).chain(contracts.iter().map(|it| it.currency));
+    let currency = one_currency(currencies)?;
+
+    let mut lines: BTreeMap<(ContractId, u32, bool, &str), InvoiceLine> = BTreeMap::new();
+    for ((contract_id, version, unit), group) in by_line(items.iter().copied()) {
+        let line = usage_line(terms, &group)?;
+        lines.insert((contract_id.clone(), version, false, unit.as_str()), line);
+    }
+    for contract in contracts {
+        let of_contract = lines.iter().filter(|((id, ..), _)| *id == contract.contract_id);
+        let used = of_contract.map(|(_, line)| line.amount_micros).try_fold(0_i64, i64::checked_add);
+        if let Some(line) = minimum_line(terms, contract, (from, to), used.ok_or(InvoiceError::OutOfRange)?)?
+        {
+            lines.insert((contract.contract_id.clone(), u32::MAX, true, "monthly_minimum"), line);
+        }
+    }
+    let lines: Vec<InvoiceLine> = lines.into_values().collect();
+    let total = lines.iter().map(|line| line.amount_micros).try_fold(0_i64, i64::checked_add);
+    let mut hasher = StateHasher::new();
+    items.iter().for_each(|item| {
+        hasher.debug(item);
+    });
+    Ok(Invoice {
+        company_id: company_id.clone(),
+        company_name,
+        month,
+        currency,
+        total_micros: total.ok_or(InvoiceError::OutOfRange)?,
+        items_hash: hasher.finish(),
+        lines,
+        awaited: Vec::new(),
+    })
+}
+
+/// The sum of the lines that these items make, in micro-units.
+pub(super) fn rated_micros<'a>(
+    terms: &Terms,
+    items: impl Iterator<Item = &'a Item>,
+) -> Result<i64, InvoiceError> {
+    by_line(items).values().try_fold(0_i64, |sum, group| {
+        sum.checked_add(usage_line(terms, group)?.amount_micros).ok_or(InvoiceError::OutOfRange)
+    })
+}
+
+type LineKey<'a> = (&'a ContractId, u32, UsageUnit);
+
+fn by_line<'a>(items: impl Iterator<Item = &'a Item>) -> BTreeMap<LineKey<'a>, Vec<&'a Item>> {
+    let mut groups: BTreeMap<LineKey<'a>, Vec<&Item>> = BTreeMap::new();
+    for item in items {
+        groups.entry((&item.contract_id, item.contract_version, item.unit)).or_default().push(item);
+    }
+    groups
+}
+
+fn one_currency(currencies: impl Iterator<Item = Currency>) -> Result<Option<Currency>, InvoiceError> {
+    let mut found = None;
+    for currency in currencies {
+        match found {
+            Some(before) if before != currency => {
+                return Err(InvoiceError::MixedCurrencies(before, currency));
+            }
+            _ => found = Some(currency),
+        }
+    }
+    Ok(found)
+}
+
+/// The line of the items of one contract version and unit; there is at least one item.
+fn usage_line(terms: &Terms, group: &[&Item]) -> Result<InvoiceLine, InvoiceError> {
+    let first = group.first().ok_or(InvoiceError::OutOfRange)?;
+    let sum = group.iter().map(|item| item.amount()).try_fold(Exact::ZERO, Exact::checked_add);
+    let amount = sum
+        .and_then(|sum| sum.round_half_up(first.price.currency.smallest_micros()))
+        .ok_or(InvoiceError::OutOfRange)?;
+    let contract = terms.contract(&first.contract_id, first.contract_version);
+    let going_on = group.iter().filter(|it| it.goes_on()).count();
+    let (line_id, description) = (first.line_id(), description(first, contract, going_on));
+    let price = contract.and_then(|it| it.as_tariff().prices.pop());
+    let activities = price.map(|it| it.activities).unwrap_or_default();
+    Ok(InvoiceLine {
+        details: Some(Box::new(LineDetails { activities, ..LineDetails::named(first.unit.as_str()) })),
+        item_count: group.len() as u64,
+        measured_ms: group.iter().map(|item| item.measured_ms).sum(),
+        billed_ms: group.iter().map(|item| item.billed_ms).sum(),
+        price_micros: first.price.micros,
+        price_per_ms: first.price_per_ms,
+        ..InvoiceLine::new(line_id, InvoiceLineKind::Time, description, amount)
+    })
+}
+
+/// What the line of an item is for, when the work of so many of its items goes on.
+fn description(item: &Item, contract: Option<&Contract>, going_on: usize) -> String {
+    let what = match (item.unit, going_on) {
+        (UsageUnit::TalkTime, _) => "talk time".to_owned(),
+        (UsageUnit::WorkTime, _) => "agent work time (talk, hold, wrap-up)".to_owned(),
+        (UsageUnit::SignedInTime, 0) => "signed-in time of ended agent sessions".to_owned(),
+        (UsageUnit::SignedInTime, count) => {
+            format!("signed-in time of agent sessions, {count} of which go on")
+        }
+    };
+    let seconds = |span: Millis| span.0 as f64 / 1000.0;
+    let increments = contract.map_or_else(String::new, |it| {
+        format!(", in {}/{} s", seconds(it.first_increment_ms), seconds(it.increment_ms))
+    });
+    format!("{what} at {} per {} s{increments}", item.price, seconds(item.price_per_ms))
+}
+
+/// The top-up of a contract that has one price throughout the month; `contract` is its last version. In a month with a tariff,
+/// that charges the top-up.
+fn minimum_line(
+    terms: &Terms,
+    contract: &Contract,
+    month: (Timestamp, Timestamp),
+    used_micros: i64,
+) -> Result<Option<InvoiceLine>, InvoiceError> {
+    let versions = terms.versions_in(&contract.contract_id, month.0, month.1);
+    if versions.iter().any(|(.., it)| it.tariff.is_some()) {
+        return Ok(None);
+    }
+    let spans: Vec<VersionSpan> = versions.iter().map(VersionSpan::of).collect();
+    let round = |exact: Exact| exact.round_half_up(contract.currency.smallest_micros());
+    let amounts = Proration::new(terms.time_zone(), month, &spans).and_then(|proration| {
+        let minimum = proration.minimum(&spans, MinimumPeriod::Month)?;
+        round(minimum).zip(round(top_up(minimum, used_micros)?))
+    });
+    let (minimum_micros, rest_micros) = amounts.ok_or(InvoiceError::OutOfRange)?;
+    let minimum = Money { currency: contract.currency, micros: minimum_micros };
+    let line_id = format!("{}/{}/monthly_minimum", contract.contract_id, contract.version);
+    let description = format!("up to the monthly minimum of {minimum}");
+    Ok((rest_micros > 0).then(|| InvoiceLine {
+        details: Some(Box::new(LineDetails::of_minimum(minimum_micros, rest_micros))),
+        ..InvoiceLine::new(line_id, InvoiceLineKind::Minimum, description, rest_micros)
+    }))
+}
+
+/// The month that holds `now` in the operator's zone.
+///
+/// # Errors
+/// When the zone is unknown.
+pub fn month_at(terms: &Terms, now: Timestamp) -> Result<Month, InvoiceError> {
+    Month::of(now, terms.time_zone()).ok_or_else(|| InvoiceError::UnknownZone(terms.time_zone().to_owned()))
+}

@@ -1,0 +1,193 @@
+//! Issued invoices and credit notes, folded from the billing log.
+
+use std::collections::BTreeMap;
+
+use trunkline_model::facts::{BillingFact, InvoiceLine, IssuedDocument, Recorded};
+use trunkline_model::kernel::Projection;
+use trunkline_model::vocabulary::{CompanyId, Currency, InvoiceId, SellerId, Timestamp};
+
+/// An issued invoice or credit note. What it says never changes; what credit notes gave back of an invoice does.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Document {
+    /// Its id.
+    pub invoice_id: InvoiceId,
+    /// The company that pays.
+    pub company_id: CompanyId,
+    /// The invoice that it corrects; `None` for an invoice.
+    pub corrects: Option<InvoiceId>,
+    /// Its number in the series of its seller.
+    pub number: u64,
+    /// When it was issued.
+    pub issued_at: Timestamp,
+    /// In what.
+    pub currency: Currency,
+    /// Whether it is a credit note that cancels its invoice on request. Other credit notes give money back for good, also when
+    /// they leave nothing of the invoice.
+    pub cancellation: bool,
+    /// The sum of its lines, in micro-units; on a credit note, what is given back.
+    pub net_micros: i64,
+    /// How many items are behind it.
+    pub item_count: u64,
+    /// What stands on it.
+    pub says: Box<IssuedDocument>,
+    /// The credit notes that correct it, in the order of their numbers.
+    pub credit_notes: Vec<InvoiceId>,
+    /// Whether one of them gave back all that was left.
+    pub cancelled: bool,
+    /// What they gave back, with VAT, in micro-units.
+    pub credited_micros: i64,
+    /// What they gave back of each line, before VAT.
+    credited: BTreeMap<String, i64>,
+}
+
+impl Document {
+    /// What is to pay or given back, with VAT, in micro-units.
+    pub fn total_micros(&self) -> i64 {
+        self.net_micros.saturating_add(self.says.tax_micros)
+    }
+
+    /// One of its lines.
+    pub fn line(&self, line_id: &str) -> Option<&InvoiceLine> {
+        self.says.lines.iter().find(|it| it.line_id == line_id)
+    }
+
+    /// What credit notes gave back of a line, before VAT, in micro-units.
+    pub fn credited_of(&self, line: &InvoiceLine) -> i64 {
+        self.credited.get(&line.line_id).copied().unwrap_or_default()
+    }
+
+    /// What is left of a line, before VAT, in micro-units.
+    pub fn left_of(&self, line: &InvoiceLine) -> i64 {
+        line.amount_micros.saturating_sub(self.credited_of(line))
+    }
+}
+
+/// The fold of all issued documents. A document's id is taken once, by the first fact that carries it.
+#[derive(Debug, Clone, PartialEq, Eq, Default)]
+pub struct Documents {
+    documents: BTreeMap<InvoiceId, Document>,
+    by_company: BTreeMap<CompanyId, Vec<InvoiceId>>,
+    last_numbers: BTreeMap<SellerId, u64>,
+}
+
+impl Projection for Documents {
+    type Event = Recorded<BillingFact>;
+
+    fn fold(&mut self, event: &Self::Event) {
+        let issued_at = event.meta.occurred_at;
+        // Without its text there is nothing to show: so were the samples of the first schemas, and nothing else.
+        let document = match &event.fact {
+            BillingFact::InvoiceIssued {
+                invoice_id,
+                company_id,
+                number,
+                currency,
+                total,
+                item_count,
+                document: Some(says),
+                ..
+            } => Document {
+                currency: *currency,
+                net_micros: total.micros,
+                item_count: *item_count,
+                ..issued(invoice_id, company_id, None, *number, issued_at, says, total.currency)
+            },
+            BillingFact::CreditNoteIssued {
+                invoice_id,
+                corrects,
+                company_id,
+                number,
+                total,
+                cause,
+                document: Some(says),
+            } => Document {
+                cancellation: says.request_key.is_empty() && cause.is_none(),
+                net_micros: total.micros.saturating_neg(),
+                ..issued(invoice_id, company_id, Some(corrects), *number, issued_at, says, total.currency)
+            },
+            _ => return,
+        };
+        self.take(document);
+    }
+}
+
+fn issued(
+    invoice_id: &InvoiceId,
+    company_id: &CompanyId,
+    corrects: Option<&InvoiceId>,
+    number: u64,
+    issued_at: Timestamp,
+    says: &IssuedDocument,
+    currency: Currency,
+) -> Document {
+    Document {
+        invoice_id: invoice_id.clone(),
+        company_id: company_id.clone(),
+        corrects: corrects.cloned(),
+        number,
+        issued_at,
+        currency,
+        cancellation: false,
+        net_micros: 0,
+        item_count: 0,
+        says: Box::new(says.clone()),
+        credit_notes: Vec::new(),
+        cancelled: false,
+        credited_micros: 0,
+        credited: BTreeMap::new(),
+    }
+}
+
+impl Documents {
+    fn take(&mut self, document: Document) {
+        if self.documents.contains_key(&document.invoice_id) {
+            return;
+        }
+        let last = self.last_numbers.entry(document.says.seller.seller_id.clone()).or_default();
+        *last = document.number.max(*last);
+        if let Some(invoice) = document.corrects.as_ref().and_then(|it| self.documents.get_mut(it)) {
+            invoice.credit_notes.push(document.invoice_id.clone());
+            invoice.cancelled |= document.says.cancelling;
+            invoice.credited_micros = invoice.credited_micros.saturating_add(document.total_micros());
+            for line in &document.says.lines {
+                let credited = invoice.credited.entry(line.line_id.clone()).or_default();
+                *credited = credited.saturating_add(line.amount_micros);
+            }
+        }
+        let of_company = self.by_company.entry(document.company_id.clone()).or_default();
+        of_company.push(document.invoice_id.clone());
+        self.documents.insert(document.invoice_id.clone(), document);
+    }
+
+    /// A document of a company. That of another company is not found.
+    pub fn get(&self, company_id: &CompanyId, invoice_id: &InvoiceId) -> Option<&Document> {
+        self.documents.get(invoice_id).filter(|it| it.company_id == *company_id)
+    }
+
+    /// The documents of a company, in the order in which they were issued.
+    pub fn of_company(&self, company_id: &CompanyId) -> impl DoubleEndedIterator<Item = &Document> {
+        let of_company = self.by_company.get(company_id).into_iter().flatten();
+        of_company.filter_map(|it| self.documents.get(it))
+    }
+
+    /// The invoices of a company that were not taken back.
+    pub fn standing(&self, company_id: &CompanyId) -> impl DoubleEndedIterator<Item = &Document> {
+        self.of_company(company_id).filter(|it| it.corrects.is_none() && !it.cancelled)
+    }
+
+    /// The invoice of a month that was not taken back.
+    pub fn invoice_of(&self, company_id: &CompanyId, month: &str) -> Option<&Document> {
+        self.standing(company_id).find(|it| it.says.month == month)
+    }
+
+    /// The last number of a seller is at least this one: documents of other companies may be elsewhere.
+    pub fn reach(&mut self, seller_id: &SellerId, number: u64) {
+        let last = self.last_numbers.entry(seller_id.clone()).or_default();
+        *last = number.max(*last);
+    }
+
+    /// The number that the next document of a seller gets, from 1.
+    pub fn next_number(&self, seller_id: &SellerId) -> u64 {
+        self.last_numbers.get(seller_id).copied().unwrap_or_default() + 1
+    }
+}

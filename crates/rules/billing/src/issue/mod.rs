@@ -1,0 +1,350 @@
+//! Issues invoices, and gives them back in whole or in part with credit notes.
+//!
+//! [`draft`] says what the invoice of a month would be, and what keeps it from being issued. [`issue`] pins it. From then on it stands:
+//! what is learned later is a line on the next invoice (`corrections.rs`), and what is given back is a credit note. [`Documents`] is
+//! the fold of all that was issued. The decisions are pure; the same request finds what it decided before.
+
+mod corrections;
+mod credited;
+mod documents;
+mod draft;
+#[cfg(test)]
+mod tests;
+mod vat;
+
+pub use corrections::{correction_cause, month_again, pinned_terms};
+pub use credited::{ALREADY_CREDITED, CARRIED_SUFFIX};
+pub use documents::{Document, Documents};
+pub use draft::{Draft, InvoiceInputs, Problem, Settled, draft};
+
+use super::costs::CostError;
+use super::invoice::InvoiceError;
+use super::month::Month;
+use draft::local_day;
+use trunkline_model::facts::{BillingFact, InvoiceLine, IssuedDocument};
+use trunkline_model::vocabulary::{CompanyId, EventId, InvoiceId, Money, Timestamp};
+
+/// The longest reason, claim or answer, in characters.
+pub const TEXT_LEN_MAX: usize = 2_000;
+/// The longest name of a request, in characters.
+const KEY_LEN_MAX: usize = 100;
+
+/// What came of a request.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub enum Decision<Id> {
+    /// It was decided before, and this came of it.
+    Stands(Id),
+    /// It is decided now. The facts belong together.
+    Decided(Id, Vec<BillingFact>),
+}
+
+impl<Id> Decision<Id> {
+    /// The same, about something else.
+    pub fn map<Other>(self, of: impl FnOnce(Id) -> Other) -> Decision<Other> {
+        match self {
+            Self::Stands(id) => Decision::Stands(of(id)),
+            Self::Decided(id, facts) => Decision::Decided(of(id), facts),
+        }
+    }
+}
+
+/// Why a request is refused.
+#[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
+pub enum Refused {
+    /// There is no such company, or its zone is unknown.
+    #[error(transparent)]
+    Invoice(#[from] InvoiceError),
+    /// The month cannot be invoiced yet.
+    #[error("{}", .0.iter().map(ToString::to_string).collect::<Vec<_>>().join("; "))]
+    Problems(Vec<Problem>),
+    /// The company has no such invoice.
+    #[error("no such invoice")]
+    UnknownInvoice,
+    /// Only invoices can be corrected or disputed.
+    #[error("{0} is a credit note")]
+    CreditNote(String),
+    /// Nothing is left of it.
+    #[error("{0} is cancelled")]
+    Cancelled(String),
+    /// The invoice has no such line.
+    #[error("the invoice has no line `{0}`")]
+    UnknownLine(String),
+    /// A line is named twice.
+    #[error("line `{0}` is named twice")]
+    LineTwice(String),
+    /// Nothing is to be given back.
+    #[error("credits must name at least one line")]
+    NoCredits,
+    /// An amount that cannot be paid.
+    #[error("line `{line_id}`: {amount} is not a whole number of {smallest}, or not more than nothing")]
+    Amount {
+        /// Of which line.
+        line_id: String,
+        /// What was asked for.
+        amount: Money,
+        /// The smallest amount of the currency.
+        smallest: Money,
+    },
+    /// More than there is.
+    #[error("line `{line_id}`: {asked} is more than {most}, which is left")]
+    TooMuch {
+        /// Of which line.
+        line_id: String,
+        /// What was asked for.
+        asked: Money,
+        /// What can be given back.
+        most: Money,
+    },
+    /// A text is absent or too long.
+    #[error("{what} needs 1 to {most} characters")]
+    Text {
+        /// The field.
+        what: &'static str,
+        /// The most that it may have.
+        most: usize,
+    },
+    /// The request was used for another invoice.
+    #[error("request_key `{0}` was used for another invoice")]
+    KeyUsed(String),
+    /// The company has no such dispute.
+    #[error("no such dispute")]
+    UnknownDispute,
+    /// There is an open dispute about the same.
+    #[error("{0} is open about the same")]
+    Disputed(String),
+    /// It has an answer, or was withdrawn.
+    #[error("the dispute is closed")]
+    Closed,
+    /// Nothing of this contact is on the line.
+    #[error("the line has no item of this contact")]
+    UnknownContact,
+    /// The company has too many open disputes.
+    #[error("the company has {0} open disputes, which is the most")]
+    TooManyDisputes(usize),
+    /// A sum left the range of 64-bit micro-units.
+    #[error("the sum is out of range")]
+    OutOfRange,
+    /// A cost cannot be recorded.
+    #[error("cost {}: {error}", .place + 1)]
+    Cost {
+        /// Which one, from 0.
+        place: usize,
+        /// Why.
+        error: CostError,
+    },
+}
+
+/// Issues the invoice of a month under `invoice_id`; finds the one that stands.
+///
+/// # Errors
+/// When something keeps it from being issued.
+pub fn issue(
+    books: &InvoiceInputs<'_>,
+    company_id: &CompanyId,
+    month: Month,
+    invoice_id: &InvoiceId,
+    now: Timestamp,
+) -> Result<Decision<InvoiceId>, Refused> {
+    if let Some(standing) = books.documents.invoice_of(company_id, &month.to_string()) {
+        return Ok(Decision::Stands(standing.invoice_id.clone()));
+    }
+    let draft = draft(books, company_id, month, now)?;
+    let fact = draft.pin(books.documents, invoice_id)?;
+    Ok(Decision::Decided(invoice_id.clone(), vec![fact]))
+}
+
+/// What is to be given back of a line.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct LineCredit {
+    /// The line.
+    pub line_id: String,
+    /// How much, before VAT, in micro-units.
+    pub amount_micros: i64,
+}
+
+/// The invoice of a company that can be corrected.
+pub(super) fn correctable<'a>(
+    documents: &'a Documents,
+    company_id: &CompanyId,
+    invoice_id: &InvoiceId,
+) -> Result<&'a Document, Refused> {
+    let document = documents.get(company_id, invoice_id).ok_or(Refused::UnknownInvoice)?;
+    if document.corrects.is_some() {
+        return Err(Refused::CreditNote(document.says.printed_number.clone()));
+    }
+    Ok(document)
+}
+
+/// Takes an invoice back, with a credit note for all that is left of it; finds the one that did.
+///
+/// # Errors
+/// When there is no such invoice, or no reason.
+pub fn cancel(
+    documents: &Documents,
+    company_id: &CompanyId,
+    invoice_id: &InvoiceId,
+    reason: &str,
+    credit_note_id: &InvoiceId,
+    now: Timestamp,
+) -> Result<Decision<InvoiceId>, Refused> {
+    let invoice = correctable(documents, company_id, invoice_id)?;
+    if let Some(last) = invoice.credit_notes.last().filter(|_| invoice.cancelled) {
+        return Ok(Decision::Stands(last.clone()));
+    }
+    check_text("reason", reason, TEXT_LEN_MAX)?;
+    let lines = invoice.says.lines.iter();
+    let left = lines.map(|it| (it, invoice.left_of(it)));
+    // Lines that were free from the beginning are kept, so that a free month can be taken back too.
+    let lines = left.filter(|(line, left)| *left != 0 || line.amount_micros == 0);
+    let lines = lines.map(|(line, left)| given_back(line, left)).collect();
+    let note = Note { lines, reason, request_key: "", cause: None };
+    Ok(Decision::Decided(credit_note_id.clone(), vec![note.pin(documents, invoice, credit_note_id, now)?]))
+}
+
+/// Gives a part of an invoice back; `request_key` finds the credit note of the same request.
+///
+/// # Errors
+/// When there is no such invoice or line, or less is left of it.
+pub fn credit(
+    documents: &Documents,
+    company_id: &CompanyId,
+    invoice_id: &InvoiceId,
+    credits: &[LineCredit],
+    (reason, request_key): (&str, &str),
+    credit_note_id: &InvoiceId,
+    now: Timestamp,
+) -> Result<Decision<InvoiceId>, Refused> {
+    let invoice = correctable(documents, company_id, invoice_id)?;
+    check_text("request_key", request_key, KEY_LEN_MAX)?;
+    if let Some(earlier) = documents.of_company(company_id).find(|it| it.says.request_key == request_key) {
+        return match &earlier.corrects {
+            Some(corrects) if corrects == invoice_id => Ok(Decision::Stands(earlier.invoice_id.clone())),
+            _ => Err(Refused::KeyUsed(request_key.to_owned())),
+        };
+    }
+    check_text("reason", reason, TEXT_LEN_MAX)?;
+    let lines = credited(invoice, credits)?;
+    let note = Note { lines, reason, request_key, cause: None };
+    Ok(Decision::Decided(credit_note_id.clone(), vec![note.pin(documents, invoice, credit_note_id, now)?]))
+}
+
+/// The lines of a credit note, once each credit fits its line.
+pub(super) fn credited(invoice: &Document, credits: &[LineCredit]) -> Result<Vec<InvoiceLine>, Refused> {
+    if invoice.cancelled {
+        return Err(Refused::Cancelled(invoice.says.printed_number.clone()));
+    }
+    if credits.is_empty() {
+        return Err(Refused::NoCredits);
+    }
+    let money = |micros| Money { currency: invoice.currency, micros };
+    let mut lines: Vec<InvoiceLine> = Vec::new();
+    for LineCredit { line_id, amount_micros } in credits {
+        let line = invoice.line(line_id).ok_or_else(|| Refused::UnknownLine(cut(line_id)))?;
+        if lines.iter().any(|it| it.line_id == *line_id) {
+            return Err(Refused::LineTwice(line_id.clone()));
+        }
+        let smallest = invoice.currency.smallest_micros();
+        if *amount_micros <= 0 || amount_micros % smallest != 0 {
+            let (line_id, smallest) = (line_id.clone(), money(smallest));
+            return Err(Refused::Amount { line_id, amount: money(*amount_micros), smallest });
+        }
+        let left = invoice.left_of(line).max(0);
+        if *amount_micros > left {
+            let (line_id, asked) = (line_id.clone(), money(*amount_micros));
+            return Err(Refused::TooMuch { line_id, asked, most: money(left) });
+        }
+        lines.push(given_back(line, *amount_micros));
+    }
+    Ok(lines)
+}
+
+/// A line of a credit note: the invoice's own when all of it is given back, else an amount alone.
+fn given_back(line: &InvoiceLine, amount_micros: i64) -> InvoiceLine {
+    if amount_micros == line.amount_micros {
+        return line.clone();
+    }
+    InvoiceLine {
+        corrected_month: line.corrected_month.clone(),
+        details: line.details.clone(),
+        vat_category: line.vat_category.clone(),
+        vat_rate_milli_percent: line.vat_rate_milli_percent,
+        ..InvoiceLine::new(line.line_id.clone(), line.kind, line.description.clone(), amount_micros)
+    }
+}
+
+/// A credit note that is about to be issued.
+pub(super) struct Note<'a> {
+    pub lines: Vec<InvoiceLine>,
+    pub reason: &'a str,
+    pub request_key: &'a str,
+    pub cause: Option<EventId>,
+}
+
+impl Note<'_> {
+    pub fn pin(
+        self,
+        documents: &Documents,
+        invoice: &Document,
+        credit_note_id: &InvoiceId,
+        now: Timestamp,
+    ) -> Result<BillingFact, Refused> {
+        let says = &invoice.says;
+        let vat = vat::of_credit(invoice, &self.lines).ok_or(Refused::OutOfRange)?;
+        let net = sum(self.lines.iter().map(|it| it.amount_micros)).ok_or(Refused::OutOfRange)?;
+        let tax_micros = sum(vat.iter().map(|it| it.tax_micros)).ok_or(Refused::OutOfRange)?;
+        let given = |line: &InvoiceLine| {
+            let given = self.lines.iter().find(|it| it.line_id == line.line_id);
+            given.map_or(0, |it| it.amount_micros)
+        };
+        let cancelling = says.lines.iter().all(|it| invoice.left_of(it) == given(it));
+        let number = documents.next_number(&says.seller.seller_id);
+        let document = IssuedDocument {
+            printed_number: printed(&says.seller.number_prefix, number),
+            issued_on: local_day(now, &says.time_zone).map_err(Refused::Invoice)?.to_string(),
+            due_on: String::new(),
+            lines: self.lines,
+            vat,
+            tax_micros,
+            days: Vec::new(),
+            balance: Vec::new(),
+            corrected_number: says.printed_number.clone(),
+            corrected_issued_on: says.issued_on.clone(),
+            reason: self.reason.trim().to_owned(),
+            request_key: self.request_key.to_owned(),
+            cancelling,
+            ..IssuedDocument::clone(says)
+        };
+        Ok(BillingFact::CreditNoteIssued {
+            invoice_id: credit_note_id.clone(),
+            corrects: invoice.invoice_id.clone(),
+            company_id: invoice.company_id.clone(),
+            number,
+            total: Money { currency: invoice.currency, micros: -net },
+            cause: self.cause,
+            document: Some(Box::new(document)),
+        })
+    }
+}
+
+/// `None` when it leaves 64 bits.
+fn sum(mut amounts: impl Iterator<Item = i64>) -> Option<i64> {
+    amounts.try_fold(0_i64, i64::checked_add)
+}
+
+/// `BB-000117`.
+fn printed(prefix: &str, number: u64) -> String {
+    format!("{prefix}{number:06}")
+}
+
+/// A text of a person's: there is one, and it fits.
+pub(super) fn check_text(what: &'static str, text: &str, most: usize) -> Result<(), Refused> {
+    if text.trim().is_empty() || text.chars().count() > most {
+        return Err(Refused::Text { what, most });
+    }
+    Ok(())
+}
+
+/// What a message repeats of a text from outside.
+fn cut(text: &str) -> String {
+    text.chars().take(80).collect()
+}

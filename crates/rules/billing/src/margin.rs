@@ -1,0 +1,199 @@
+//! What a company brings and what its agents cost, hour by hour. For the operator alone.
+//!
+//! An agent's hour is shared by the companies for which it worked in it, in proportion to that work: so waiting and pauses are paid by
+//! those whose contacts were waited for. An hour without any work belongs to the company in whose team the agent is, and else to none.
+
+use std::collections::BTreeMap;
+
+use super::RatingError;
+use super::invoice::{InvoiceError, invoice_of, measured_items_of};
+use super::ledger::Ledger;
+use super::month::Month;
+use super::segments::invoiced_items;
+use super::staff::Pay;
+use super::terms::Terms;
+use trunkline_model::vocabulary::{AgentId, CompanyId, Currency, Exact, Millis, Timestamp};
+
+const HOUR: Millis = Millis(3_600_000);
+
+/// Time that an agent spent within a quarter of an hour, as timesheets book it.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct AgentTime {
+    /// When the quarter began.
+    pub from: Timestamp,
+    /// Whose time.
+    pub agent_id: AgentId,
+    /// For whom it worked; `None` when it waited or paused.
+    pub company_id: Option<CompanyId>,
+    /// Whether it paused.
+    pub paused: bool,
+    /// How long.
+    pub ms: Millis,
+}
+
+/// An hour of a company.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
+pub struct MarginHour {
+    /// What its work is charged, in micro-units.
+    pub revenue_micros: i64,
+    /// What its agents cost.
+    pub cost_micros: i64,
+    /// How long agents worked for it.
+    pub worked_ms: Millis,
+}
+
+/// A month of a company.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Margin {
+    /// In what; `None` when there is neither a charge nor a cost.
+    pub currency: Option<Currency>,
+    /// By their beginning; hours without anything are left out.
+    pub hours: BTreeMap<Timestamp, MarginHour>,
+    /// What belongs to no hour: fees, the rest up to a minimum, credits, costs that are passed on, what rounding changed.
+    pub monthly_micros: i64,
+    /// What the month is charged.
+    pub revenue_micros: i64,
+    /// What agents cost.
+    pub cost_micros: i64,
+    /// What agents cost, of all companies, in hours in which they worked for none and were in no team.
+    pub idle_cost_micros: i64,
+}
+
+/// Why there is no margin.
+#[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
+pub enum MarginError {
+    /// Nothing says what agents cost.
+    #[error("the operator's document does not say what agents are paid: see `operator.pay`")]
+    NoPay,
+    /// They cannot be compared.
+    #[error("agents are paid in {pay}, and the company is charged in {charged}")]
+    Currencies {
+        /// That of the rules.
+        pay: Currency,
+        /// That of the contract.
+        charged: Currency,
+    },
+    /// The month cannot be added up.
+    #[error(transparent)]
+    Invoice(#[from] InvoiceError),
+    /// A rule of pay cannot be applied.
+    #[error(transparent)]
+    Pay(#[from] RatingError),
+}
+
+/// The margin of a company for a month. `books` are those of its invoice, and `time` is that of all agents in the month.
+///
+/// # Errors
+/// When nothing says what agents are paid, or the month cannot be added up.
+pub fn margin(
+    terms: &Terms,
+    books: &[&Ledger],
+    company_id: &CompanyId,
+    month: Month,
+    time: &[AgentTime],
+) -> Result<Margin, MarginError> {
+    if !terms.staff().paid() {
+        return Err(MarginError::NoPay);
+    }
+    let zone = terms.time_zone();
+    let bounds = month.bounds(zone).ok_or_else(|| InvoiceError::UnknownZone(zone.to_owned()))?;
+    let hour = |at: Timestamp| {
+        let since = at.since(bounds.0).0.max(0);
+        bounds.0 + Millis(since - since % HOUR.0)
+    };
+    let mut hours: BTreeMap<Timestamp, MarginHour> = BTreeMap::new();
+    let charged = invoice_of(terms, books, company_id, month)?;
+    for (from, to, amount) in charges(terms, books, company_id, month, bounds)? {
+        // What goes over several hours belongs to each for its part.
+        let length = to.since(from).0.max(1);
+        let mut begin = from;
+        loop {
+            let end = (hour(begin) + HOUR).min(to);
+            let part = amount.part(end.since(begin).0.max(1), length);
+            let part = part.and_then(|it| it.round_half_up(1)).ok_or(InvoiceError::OutOfRange)?;
+            hours.entry(hour(begin)).or_default().revenue_micros += part;
+            if end >= to {
+                break;
+            }
+            begin = end;
+        }
+    }
+    let (idle_cost_micros, currency) = costs(terms, company_id, time, hour, &mut hours)?;
+    if let Some((pay, charged)) = currency.zip(charged.currency).filter(|(pay, charged)| pay != charged) {
+        return Err(MarginError::Currencies { pay, charged });
+    }
+    let by_hour: i64 = hours.values().map(|it| it.revenue_micros).sum();
+    Ok(Margin {
+        currency: charged.currency.or(currency),
+        monthly_micros: charged.total_micros - by_hour,
+        revenue_micros: charged.total_micros,
+        cost_micros: hours.values().map(|it| it.cost_micros).sum(),
+        idle_cost_micros,
+        hours,
+    })
+}
+
+/// Each charged piece of work with the part of the month that it took. Costs that are passed on took no time.
+fn charges(
+    terms: &Terms,
+    books: &[&Ledger],
+    company_id: &CompanyId,
+    month: Month,
+    (from, to): (Timestamp, Timestamp),
+) -> Result<Vec<(Timestamp, Timestamp, Exact)>, MarginError> {
+    let within = |begin: Timestamp, end: Timestamp, amount: Exact| {
+        let begin = begin.max(from).min(Timestamp(to.0 - 1));
+        (begin, end.min(to).max(begin), amount)
+    };
+    let priced = invoiced_items(terms, books, company_id, from, to).into_iter();
+    let priced = priced.map(|it| within(it.occurred_at - it.measured_ms, it.occurred_at, it.amount()));
+    let measured = measured_items_of(terms, books, company_id, month)?;
+    let measured = measured.iter().filter(|it| it.work.cost.is_none());
+    Ok(priced.chain(measured.map(|it| within(it.work.began_at, it.work.ended_at, it.amount))).collect())
+}
+
+/// Adds what the agents cost this company. Gives what they cost no company, and in which currency they are paid.
+fn costs(
+    terms: &Terms,
+    company_id: &CompanyId,
+    time: &[AgentTime],
+    hour: impl Fn(Timestamp) -> Timestamp,
+    hours: &mut BTreeMap<Timestamp, MarginHour>,
+) -> Result<(i64, Option<Currency>), MarginError> {
+    #[derive(Default)]
+    struct AgentHour {
+        cost_micros: i64,
+        worked_ms: i64,
+        own_ms: i64,
+    }
+    let mut pay = Pay::new(terms.time_zone(), terms.calendars());
+    let (mut idle_micros, mut currency) = (0, None);
+    let mut agents: BTreeMap<(Timestamp, &AgentId), AgentHour> = BTreeMap::new();
+    for it in time {
+        let Some(rule) = terms.staff().rule(&it.agent_id, it.from) else { continue };
+        currency = Some(rule.price.currency);
+        let sums = agents.entry((hour(it.from), &it.agent_id)).or_default();
+        sums.cost_micros += pay.cost(rule, it.from, it.paused, it.ms)?;
+        sums.worked_ms += if it.company_id.is_some() { it.ms.0 } else { 0 };
+        sums.own_ms += if it.company_id.as_ref() == Some(company_id) { it.ms.0 } else { 0 };
+    }
+    for ((at, agent_id), it) in agents {
+        let cost_micros = match (it.worked_ms, terms.team_of(agent_id, at)) {
+            (0, Some(team)) if team == company_id => it.cost_micros,
+            (0, None) => {
+                idle_micros += it.cost_micros;
+                continue;
+            }
+            (1.., _) if it.own_ms > 0 => {
+                let share =
+                    Exact::new(i128::from(it.cost_micros) * i128::from(it.own_ms), it.worked_ms.into());
+                share.and_then(|it| it.round_half_up(1)).ok_or(InvoiceError::OutOfRange)?
+            }
+            _ => continue,
+        };
+        let sums = hours.entry(at).or_default();
+        sums.cost_micros += cost_micros;
+        sums.worked_ms = sums.worked_ms + Millis(it.own_ms);
+    }
+    Ok((idle_micros, currency))
+}

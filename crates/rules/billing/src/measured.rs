@@ -1,0 +1,325 @@
+//! Months of companies whose contract has a tariff: what the measured work costs.
+
+use std::fmt;
+use std::sync::Arc;
+
+use super::bill::{Bill, BillLine, LineKind};
+use super::breakdown::Breakdown;
+use super::ledger::Ledger;
+use super::quantity::Portion;
+use super::surcharge::{Surcharges, WHOLE};
+use super::term_results::Service;
+use super::terms::Terms;
+use super::usage::{Usage, UsageKind};
+use trunkline_model::facts::{
+    Activity, BillingFact, Contract, InvoiceLine, InvoiceLineKind, LineDetails, Measure, PassedCost, Price,
+    Tariff, WorkSpan,
+};
+use trunkline_model::vocabulary::{
+    AgentId, Channel, CompanyId, ContactId, EventId, Exact, ItemId, Millis, Money, QueueId, SessionId,
+    Timestamp, percent,
+};
+
+/// A measured piece of work, or a cost that was recorded.
+#[derive(Clone, PartialEq, Eq)]
+#[allow(missing_docs, reason = "field meanings stand at `BillingFact::WorkMeasured`")]
+pub struct MeasuredWork {
+    pub item_id: ItemId,
+    pub company_id: CompanyId,
+    pub contact_id: Option<ContactId>,
+    pub agent_id: Option<AgentId>,
+    pub session_id: Option<SessionId>,
+    pub queue_id: Option<QueueId>,
+    pub wrap_up_code: String,
+    pub spans: Vec<WorkSpan>,
+    pub began_at: Timestamp,
+    pub ended_at: Timestamp,
+    pub causes: Vec<EventId>,
+    pub channel: Channel,
+    /// Only of a cost.
+    pub cost: Option<Box<PassedCost>>,
+}
+
+/// Digests are made of this text, also those that issued invoices have. So what came later stands in it only where there is some.
+impl fmt::Debug for MeasuredWork {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let mut text = f.debug_struct("MeasuredWork");
+        text.field("item_id", &self.item_id)
+            .field("company_id", &self.company_id)
+            .field("contact_id", &self.contact_id)
+            .field("agent_id", &self.agent_id)
+            .field("session_id", &self.session_id)
+            .field("queue_id", &self.queue_id)
+            .field("wrap_up_code", &self.wrap_up_code)
+            .field("spans", &self.spans)
+            .field("began_at", &self.began_at)
+            .field("ended_at", &self.ended_at)
+            .field("causes", &self.causes);
+        if self.channel != Channel::Voice {
+            text.field("channel", &self.channel);
+        }
+        if let Some(cost) = &self.cost {
+            text.field("cost", cost);
+        }
+        text.finish()
+    }
+}
+
+impl MeasuredWork {
+    /// What a fact tells of it; `None` of any other fact.
+    pub fn of(fact: &BillingFact) -> Option<Self> {
+        match fact.clone() {
+            BillingFact::WorkMeasured {
+                item_id,
+                company_id,
+                contact_id,
+                agent_id,
+                session_id,
+                queue_id,
+                wrap_up_code,
+                spans,
+                began_at,
+                ended_at,
+                causes,
+                channel,
+            } => Some(Self {
+                item_id,
+                company_id,
+                contact_id,
+                agent_id,
+                session_id,
+                queue_id,
+                wrap_up_code,
+                spans,
+                began_at,
+                ended_at,
+                causes,
+                channel,
+                cost: None,
+            }),
+            BillingFact::CostRecorded { item_id, company_id, cost, occurred_at } => Some(Self {
+                item_id,
+                company_id,
+                contact_id: None,
+                agent_id: None,
+                session_id: None,
+                queue_id: None,
+                wrap_up_code: String::new(),
+                spans: Vec::new(),
+                began_at: occurred_at,
+                ended_at: occurred_at,
+                causes: Vec::new(),
+                channel: Channel::Voice,
+                cost: Some(cost),
+            }),
+            _ => None,
+        }
+    }
+
+    /// Whether a phone rang on behind the agent's answer: the customer was not reached.
+    pub(super) fn only_rang(&self) -> bool {
+        self.spans.iter().any(|it| it.activity == Activity::Ring && it.to > self.began_at)
+    }
+
+    /// Whether this is no work but a queue visit that ended with its media node.
+    pub(super) fn is_lost_wait(&self) -> bool {
+        self.contact_id.is_some() && self.agent_id.is_none() && self.cost.is_none() && self.spans.is_empty()
+    }
+
+    pub(super) fn usage(&self) -> Usage {
+        Usage {
+            name: self.item_id.to_string(),
+            kind: match (&self.cost, &self.contact_id, &self.agent_id) {
+                (Some(cost), ..) => UsageKind::Passed {
+                    price: cost.price_name.clone(),
+                    value: cost.value().unwrap_or(Exact::ZERO),
+                    currency: cost.charged_in(),
+                },
+                (None, Some(_), Some(_)) if self.channel != Channel::Voice => UsageKind::Written,
+                (None, Some(_), agent_id) => {
+                    UsageKind::Contact { served: agent_id.is_some() && !self.only_rang() }
+                }
+                (None, None, _) => UsageKind::Session,
+            },
+            at: self.began_at,
+            queue_id: self.queue_id.clone(),
+            wrap_up_code: self.wrap_up_code.clone(),
+            spans: self.spans.clone(),
+        }
+    }
+}
+
+/// A part of a line: what one piece of work is charged on it.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct MeasuredItem<'a> {
+    /// The line.
+    pub line_id: String,
+    /// The work.
+    pub work: &'a MeasuredWork,
+    /// The charged time; zero when pieces are charged.
+    pub billed_ms: Millis,
+    /// The exact amount.
+    pub amount: Exact,
+    /// What a time price made of the work. The items of one price and piece of work share it.
+    pub breakdown: Option<Arc<Breakdown>>,
+}
+
+impl MeasuredItem<'_> {
+    /// The time that its price counts; for a price per piece, the time of the whole work.
+    pub fn measured_ms(&self) -> Millis {
+        let whole = || self.work.spans.iter().map(|it| it.to.since(it.from)).sum();
+        self.breakdown.as_deref().map_or_else(whole, Breakdown::counted_ms)
+    }
+}
+
+/// What a version of a contract charges for a month.
+#[derive(Debug)]
+pub(super) struct Charged<'a> {
+    pub contract: &'a Contract,
+    pub tariff: &'a Tariff,
+    pub bill: Bill,
+    /// The part of the month in which it was in force.
+    pub period: (Timestamp, Timestamp),
+    /// What decided about credits and bonuses; nothing when the next version has the same credits, and carries them.
+    pub service: Service,
+}
+
+impl Charged<'_> {
+    /// The terms about which nothing was published yet, although a credit or bonus depends on them.
+    pub fn awaited(&self) -> impl Iterator<Item = &String> {
+        self.service.awaited.iter()
+    }
+
+    /// Its lines, as on an invoice. A credit or bonus about which nothing was published yet has a line that says so.
+    pub fn lines(&self, terms: &Terms) -> impl Iterator<Item = InvoiceLine> {
+        let awaited = self.service.awaited.iter().map(|term| {
+            let line_id = format!("{}/{}/{term}", self.contract.contract_id, self.contract.version);
+            let description = format!("credit or bonus for {term}: no figures are published yet");
+            let details = Some(Box::new(LineDetails::named(term)));
+            InvoiceLine { details, ..InvoiceLine::new(line_id, InvoiceLineKind::Credit, description, 0) }
+        });
+        // The bill was computed with these surcharges, so they are valid.
+        let surcharges = Surcharges::new(self.tariff, terms.time_zone(), terms.calendars()).ok();
+        let lines = self.bill.lines.iter().map(move |line| {
+            let timed = matches!(line.kind, LineKind::Time(_));
+            let measured = if timed { self.bill.balance(&line.name).measured } else { 0 };
+            let count = |number: i64| u64::try_from(number).unwrap_or_default();
+            let (line_id, description) = (self.line_id(line), self.description(line));
+            InvoiceLine {
+                item_count: line.item_count,
+                measured_ms: Millis(measured),
+                billed_ms: Millis(if timed { line.quantity } else { 0 }),
+                price_micros: line.price_micros,
+                price_per_ms: Millis(if timed { line.per } else { 0 }),
+                piece_count: if timed { 0 } else { count(line.quantity) },
+                price_per_count: if timed { 0 } else { count(line.per) },
+                factor_basis_points: u32::try_from(line.factor).unwrap_or_default(),
+                details: Some(Box::new(self.details(line, surcharges.as_ref()))),
+                ..InvoiceLine::new(line_id, kind_of(line.kind), description, line.amount_micros)
+            }
+        });
+        lines.chain(awaited)
+    }
+
+    fn line_id(&self, line: &BillLine) -> String {
+        let part = match line.kind {
+            LineKind::Time(band) | LineKind::Pieces(band) => part_of(band, line.factor),
+            LineKind::Flat(band) => format!("/{}/flat", band + 1),
+            _ => String::new(),
+        };
+        format!("{}/{}/{}{part}", self.contract.contract_id, self.contract.version, line.name)
+    }
+
+    fn description(&self, line: &BillLine) -> String {
+        let price = Money { currency: self.contract.currency, micros: line.price_micros };
+        let band = |band: usize| if band == 0 { String::new() } else { format!(", band {}", band + 1) };
+        let factor = match line.factor {
+            WHOLE => String::new(),
+            factor => format!(", with a surcharge of {}", percent(factor - WHOLE)),
+        };
+        match line.kind {
+            LineKind::Time(at) => {
+                let per = line.per as f64 / 1000.0;
+                format!("{} at {price} per {per} s{}{factor}", line.name, band(at))
+            }
+            LineKind::Pieces(at) if line.per == 1 => {
+                format!("{} at {price} each{}{factor}", line.name, band(at))
+            }
+            LineKind::Pieces(at) => format!("{} at {price} per {}{}{factor}", line.name, line.per, band(at)),
+            LineKind::Passed => format!("{}, {} of {price}", line.name, percent(line.factor)),
+            LineKind::Flat(at) => format!("{}, once for reaching band {}", line.name, at + 1),
+            LineKind::Fee => format!("{}, {} × {price}", line.name, line.quantity),
+            LineKind::Minimum => format!("up to the minimum of {price}"),
+            LineKind::Credit => format!("credit for {}{}", line.name, self.reached(&line.name)),
+            LineKind::Bonus => format!("bonus for {}{}", line.name, self.reached(&line.name)),
+        }
+    }
+
+    /// `: 77.4%, agreed 80%`.
+    fn reached(&self, term: &str) -> String {
+        let kept = self.service.kept.iter().find(|it| it.term == term);
+        kept.map_or_else(String::new, |it| {
+            format!(": {}, agreed {}", percent(it.reached_basis_points()), percent(it.target_basis_points))
+        })
+    }
+
+    /// What each piece of work is charged, line by line.
+    pub fn items<'a>(&self, books: &[&'a Ledger]) -> Vec<MeasuredItem<'a>> {
+        let mut items = Vec::new();
+        for price in &self.tariff.prices {
+            for charge in self.bill.charges.get(&price.name).into_iter().flatten() {
+                let find = |item_id: ItemId| books.iter().find_map(|it| it.measured(&item_id));
+                let work = charge.usage.parse().ok().and_then(find);
+                let Some(work) = work else { continue };
+                let first = items.len();
+                items.extend(charge.portions.iter().map(|it| self.item(price, work, it)));
+                if price.measure.timed() {
+                    let line_ids = items[first..].iter().map(|it| it.line_id.clone());
+                    let breakdown =
+                        Arc::new(Breakdown::new(price, &work.spans, self.period, charge, line_ids));
+                    items[first..].iter_mut().for_each(|it| it.breakdown = Some(breakdown.clone()));
+                }
+            }
+        }
+        items
+    }
+
+    fn item<'a>(&self, price: &Price, work: &'a MeasuredWork, portion: &Portion) -> MeasuredItem<'a> {
+        let cost = work.cost.as_ref().filter(|_| price.measure == Measure::Passed);
+        let (part, amount) = match cost {
+            // All costs of a name are on one line, whenever they were.
+            Some(cost) => {
+                let charged = |it: Exact| it.part(i64::from(price.passed_basis_points), WHOLE);
+                (String::new(), cost.value().and_then(charged))
+            }
+            None => (part_of(portion.band, portion.factor), portion.amount(price)),
+        };
+        MeasuredItem {
+            line_id: format!("{}/{}/{}{part}", self.contract.contract_id, self.contract.version, price.name),
+            work,
+            billed_ms: Millis(if price.measure.timed() { portion.quantity } else { 0 }),
+            amount: amount.unwrap_or(Exact::ZERO),
+            breakdown: None,
+        }
+    }
+}
+
+fn kind_of(kind: LineKind) -> InvoiceLineKind {
+    match kind {
+        LineKind::Time(_) => InvoiceLineKind::Time,
+        LineKind::Pieces(_) => InvoiceLineKind::Pieces,
+        LineKind::Passed => InvoiceLineKind::Passed,
+        LineKind::Flat(_) => InvoiceLineKind::Flat,
+        LineKind::Fee => InvoiceLineKind::Fee,
+        LineKind::Minimum => InvoiceLineKind::Minimum,
+        LineKind::Credit => InvoiceLineKind::Credit,
+        LineKind::Bonus => InvoiceLineKind::Bonus,
+    }
+}
+
+/// What tells apart the lines of one price.
+fn part_of(band: usize, factor: i64) -> String {
+    let band = if band == 0 { String::new() } else { format!("/{}", band + 1) };
+    let factor = if factor == WHOLE { String::new() } else { format!("/{}", percent(factor)) };
+    format!("{band}{factor}")
+}

@@ -1,0 +1,119 @@
+//! What billing knows of the agents: their names, as far as clients may read them, and what they are paid.
+
+use std::collections::BTreeMap;
+
+use super::RatingError;
+use super::surcharge::{Surcharges, WHOLE};
+use trunkline_model::facts::{Calendar, DirectoryFact, PaidTime, PayRule, Tariff};
+use trunkline_model::vocabulary::{AgentId, CalendarId, Exact, Millis, Timestamp};
+
+/// The fold of what the operator's document says of them. The first rules that were defined count for the time before, too.
+#[derive(Debug, Clone, PartialEq, Eq, Default)]
+pub struct Staff {
+    /// Of each revision that defined the operator: its rules, and whether clients read no names.
+    operator: BTreeMap<Timestamp, (Vec<PayRule>, bool)>,
+    /// Of each revision that defined it: an agent's name, and the name of its rule.
+    agents: BTreeMap<AgentId, BTreeMap<Timestamp, (String, String)>>,
+}
+
+/// What counts at an instant of what was defined at others; the first definition counts also before.
+fn standing<T>(defined: &BTreeMap<Timestamp, T>, at: Timestamp) -> Option<&T> {
+    let before = defined.range(..=at).next_back();
+    before.or_else(|| defined.first_key_value()).map(|(_, it)| it)
+}
+
+impl Staff {
+    pub(super) fn fold(&mut self, revision_at: Timestamp, fact: &DirectoryFact) {
+        match fact {
+            DirectoryFact::OperatorDefined(it) => {
+                self.operator.insert(revision_at, (it.pay_rules.clone(), it.agents_unnamed));
+            }
+            DirectoryFact::AgentDefined(it) => {
+                let defined = self.agents.entry(it.agent_id.clone()).or_default();
+                defined.insert(revision_at, (it.name.clone(), it.pay_rule.clone()));
+            }
+            _ => {}
+        }
+    }
+
+    /// Forgets what was planned for an instant.
+    pub(super) fn withdraw(&mut self, at: Timestamp) {
+        self.operator.remove(&at);
+        self.agents.retain(|_, defined| {
+            defined.remove(&at);
+            !defined.is_empty()
+        });
+    }
+
+    /// Whether clients read no names of agents at `at`, nor anything else that tells one from another.
+    pub fn hidden(&self, at: Timestamp) -> bool {
+        standing(&self.operator, at).is_some_and(|(_, unnamed)| *unnamed)
+    }
+
+    /// The name of an agent at `at`; `None` of one that was never defined, as those of imported calls.
+    pub fn name(&self, agent_id: &AgentId, at: Timestamp) -> Option<&str> {
+        Some(&standing(self.agents.get(agent_id)?, at)?.0)
+    }
+
+    /// Whether there is any rule.
+    pub(super) fn paid(&self) -> bool {
+        self.operator.values().any(|(rules, _)| !rules.is_empty())
+    }
+
+    /// The rule by which an agent is paid at `at`.
+    pub(super) fn rule(&self, agent_id: &AgentId, at: Timestamp) -> Option<&PayRule> {
+        // An operator that adds rules wants to see past months, too.
+        let mut ruled = self.operator.iter().filter(|(_, (rules, _))| !rules.is_empty()).peekable();
+        let first = ruled.peek().copied();
+        let (_, (rules, _)) = ruled.take_while(|(from, _)| **from <= at).last().or(first)?;
+        let own = self.agents.get(agent_id).and_then(|it| standing(it, at)).map_or("", |(_, rule)| rule);
+        rules.iter().find(|it| it.name == own).or_else(|| rules.first())
+    }
+}
+
+/// The rules with their surcharges on the operator's clock.
+pub(super) struct Pay<'a> {
+    zone: &'a str,
+    calendars: &'a BTreeMap<CalendarId, Calendar>,
+    surcharges: BTreeMap<String, (&'a PayRule, Surcharges)>,
+}
+
+impl<'a> Pay<'a> {
+    pub fn new(zone: &'a str, calendars: &'a BTreeMap<CalendarId, Calendar>) -> Self {
+        Self { zone, calendars, surcharges: BTreeMap::new() }
+    }
+
+    /// What so much time that begins at `at` costs, in micro-units; nothing for a pause that is not paid.
+    ///
+    /// # Errors
+    /// When a surcharge cannot be applied.
+    pub fn cost(
+        &mut self,
+        rule: &'a PayRule,
+        at: Timestamp,
+        paused: bool,
+        ms: Millis,
+    ) -> Result<i64, RatingError> {
+        if paused && rule.paid == PaidTime::Productive {
+            return Ok(0);
+        }
+        let known = self.surcharges.get(&rule.name).filter(|(it, _)| *it == rule);
+        let factor = match known {
+            Some((_, surcharges)) => surcharges.factor_at(at),
+            None => {
+                let tariff = Tariff {
+                    surcharges: rule.surcharges.clone(),
+                    surcharges_combined: rule.surcharges_combined,
+                    ..Tariff::default()
+                };
+                let surcharges = Surcharges::new(&tariff, self.zone, self.calendars)?;
+                let factor = surcharges.factor_at(at);
+                self.surcharges.insert(rule.name.clone(), (rule, surcharges));
+                factor
+            }
+        };
+        let per_hour = Exact::from_money(rule.price).part(factor, WHOLE);
+        let cost = per_hour.and_then(|it| it.part(ms.0, 3_600_000)?.round_half_up(1));
+        cost.ok_or(RatingError::OutOfRange)
+    }
+}

@@ -1,0 +1,68 @@
+//! How well agreed terms were kept in a month: what reporting published of them, against what was agreed.
+
+use std::collections::BTreeMap;
+
+use super::adjust::TermResult;
+use super::month::Month;
+use super::terms::Terms;
+use trunkline_model::facts::{FiguresPublished, ReportFact, Tariff};
+use trunkline_model::vocabulary::CompanyId;
+
+/// The fold of the reports log: of each month of a company the last revision, and in it the figure of each term.
+#[derive(Debug, Clone, PartialEq, Eq, Default)]
+pub(super) struct TermResults(BTreeMap<CompanyId, BTreeMap<String, (u32, Figures)>>);
+
+/// Above and below the line, by term.
+type Figures = BTreeMap<String, (u64, u64)>;
+
+/// The terms that decide about the credits and bonuses of a month.
+#[derive(Debug, Clone, PartialEq, Eq, Default)]
+pub(super) struct Service {
+    /// Those that were measured.
+    pub kept: Vec<TermResult>,
+    /// Those of which reporting published nothing so far.
+    pub awaited: Vec<String>,
+}
+
+impl TermResults {
+    /// Takes a publication into account. Days have no figures of terms.
+    pub fn fold(&mut self, fact: &ReportFact) {
+        let ReportFact::FiguresPublished(FiguresPublished { company_id, period, revision, figures, .. }) =
+            fact;
+        let of_terms = figures.iter().filter_map(|it| Some((it.term()?, (it.numerator, it.denominator))));
+        let of_terms: Figures = of_terms.map(|(term, value)| (term.to_owned(), value)).collect();
+        if of_terms.is_empty() {
+            return;
+        }
+        let known = self.0.entry(company_id.clone()).or_default().entry(period.clone()).or_default();
+        if known.0 < *revision {
+            *known = (*revision, of_terms);
+        }
+    }
+
+    /// How the terms were kept in a month for which a tariff has credits and bonuses. A term counts that was agreed on when the month
+    /// ended; one without any contact is neither kept nor missed.
+    pub fn service(&self, terms: &Terms, company_id: &CompanyId, tariff: &Tariff, month: Month) -> Service {
+        let mut service = Service::default();
+        let Some((_, end)) = month.bounds(terms.time_zone()) else { return service };
+        let published = self.0.get(company_id).and_then(|it| it.get(&month.to_string()));
+        for credit in &tariff.credits {
+            let seen =
+                service.kept.iter().map(|it| &it.term).chain(&service.awaited).any(|it| *it == credit.term);
+            let Some(agreed) = terms.agreed(company_id, &credit.term, end).filter(|_| !seen) else {
+                continue;
+            };
+            match published.and_then(|(_, figures)| figures.get(&credit.term)) {
+                None => service.awaited.push(credit.term.clone()),
+                Some((_, 0)) => {}
+                Some((above, below)) => service.kept.push(TermResult {
+                    term: credit.term.clone(),
+                    target_basis_points: i64::from(agreed.target_basis_points),
+                    reached: (*above, *below),
+                    more_is_better: agreed.metric.more_is_better(),
+                }),
+            }
+        }
+        service
+    }
+}

@@ -1,0 +1,108 @@
+//! What is priced: a contact, a shift, messages, a cost; with the seconds that it took.
+
+use trunkline_model::facts::{Measure, Price, Tariff, WorkSpan};
+use trunkline_model::vocabulary::{Currency, Exact, QueueId, Timestamp};
+
+/// A piece of work as a tariff sees it.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Usage {
+    /// Names it, and with the name of a price the item: a function of what was done.
+    pub name: String,
+    /// What it is.
+    pub kind: UsageKind,
+    /// When it began. Decides the order in which free time and bands are used up.
+    pub at: Timestamp,
+    /// The queue of a contact.
+    pub queue_id: Option<QueueId>,
+    /// The result of a contact; empty when there is none.
+    pub wrap_up_code: String,
+    /// What it took, in order of time.
+    pub spans: Vec<WorkSpan>,
+}
+
+/// What kinds of work there are.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub enum UsageKind {
+    /// A contact that an agent served, or that spent time with menus.
+    Contact {
+        /// Whether an agent served it.
+        served: bool,
+    },
+    /// A letter, chat, e-mail or task that an agent served.
+    Written,
+    /// A session of an agent in the company's team.
+    Session,
+    /// So many messages, for the price of that name.
+    Messages {
+        /// The price.
+        price: String,
+        /// How many.
+        count: u32,
+    },
+    /// A cost or value, for the price of that name.
+    Passed {
+        /// The price.
+        price: String,
+        /// How much.
+        value: Exact,
+        /// In what.
+        currency: Currency,
+    },
+}
+
+/// When an agent first served the contact with these segments; `None` when no agent did.
+pub(super) fn served_at(contact: &[Usage]) -> Option<Timestamp> {
+    let served = |it: &&Usage| matches!(it.kind, UsageKind::Contact { served: true } | UsageKind::Written);
+    contact.iter().find(served).map(|it| it.at)
+}
+
+/// The segments of a contact that a price of `tariff` charges, and the instant that dates the charge; `None` without any.
+///
+/// A price by time charges every segment that fits it. A price by the piece charges one segment, dated when the contact was
+/// first served: the last handler's for a result, else the first's. Where such prices differ by queue, a transferred contact
+/// has only those of one queue: the first that has any, and for a result the last.
+pub(super) fn priced_segments<'a>(
+    tariff: &Tariff,
+    price: &Price,
+    contact: &'a [Usage],
+) -> Option<(Timestamp, Vec<&'a Usage>)> {
+    if price.measure.timed() {
+        let segments: Vec<&Usage> = contact.iter().filter(|it| it.fits(price)).collect();
+        return Some((segments.first()?.at, segments));
+    }
+    let by_queue = || tariff.prices.iter().filter(|it| it.measure == price.measure && !it.queues.is_empty());
+    let mut candidates = contact.iter().filter(|usage| {
+        if price.queues.is_empty() { usage.fits(price) } else { by_queue().any(|it| usage.fits(it)) }
+    });
+    let segment = if price.measure == Measure::Results { candidates.next_back() } else { candidates.next() };
+    let segment = segment.filter(|it| it.fits(price))?;
+    Some((served_at(contact).unwrap_or(segment.at), vec![segment]))
+}
+
+/// What part of `ms` of a span belongs to its contact. Over all contacts of the span the parts add up to `ms`.
+pub(super) fn share(span: &WorkSpan, ms: i64) -> i64 {
+    let (ms, at_once, place) = (i128::from(ms), i128::from(span.at_once.max(1)), i128::from(span.place));
+    let up_to = |count: i128| ms * count / at_once;
+    i64::try_from(up_to(place + 1) - up_to(place)).unwrap_or_default()
+}
+
+impl Usage {
+    /// Whether a price is for work of this kind, of this queue and with this result.
+    pub fn fits(&self, price: &Price) -> bool {
+        let kind = match (&self.kind, price.measure) {
+            (UsageKind::Contact { served: true } | UsageKind::Written, Measure::ContactTime) => true,
+            (UsageKind::Contact { .. }, Measure::ContactTime | Measure::AutomatedTime) => {
+                self.spans.iter().any(|it| price.activities.contains(&it.activity))
+            }
+            (UsageKind::Contact { served }, Measure::Contacts | Measure::Results) => *served,
+            (UsageKind::Written, Measure::Contacts | Measure::Results | Measure::Messages) => true,
+            (UsageKind::Session, Measure::TeamTime) => true,
+            (UsageKind::Messages { price: name, .. }, Measure::Messages)
+            | (UsageKind::Passed { price: name, .. }, Measure::Passed) => *name == price.name,
+            _ => false,
+        };
+        let queue = || self.queue_id.as_ref().is_some_and(|it| price.queues.contains(it));
+        let code = || price.wrap_up_codes.contains(&self.wrap_up_code);
+        kind && (price.queues.is_empty() || queue()) && (price.wrap_up_codes.is_empty() || code())
+    }
+}

@@ -1,0 +1,62 @@
+//! Numbers that client companies read in place of agents, where the operator does not show them the agents' names.
+
+use std::collections::BTreeMap;
+
+use trunkline_model::facts::DirectoryFact;
+use trunkline_model::vocabulary::AgentId;
+
+/// How an id begins that is an agent's number.
+const NUMBER: &str = "agt_no-";
+/// Stands for every agent that was never defined.
+const OTHER: &str = "agt_other";
+
+/// The number of every agent ever defined, from 1: it never changes and says nothing about the agent.
+#[derive(Debug, Clone, PartialEq, Eq, Default)]
+pub struct AgentNumbers {
+    /// In order: the place of an agent is its number.
+    agents: Vec<AgentId>,
+    numbers: BTreeMap<AgentId, usize>,
+}
+
+impl AgentNumbers {
+    /// Takes one fact of the directory into account.
+    pub fn take(&mut self, fact: &DirectoryFact) {
+        if let DirectoryFact::AgentDefined(agent) = fact
+            && !self.numbers.contains_key(&agent.agent_id)
+        {
+            self.agents.push(agent.agent_id.clone());
+            self.numbers.insert(agent.agent_id.clone(), self.agents.len());
+        }
+    }
+
+    /// What a company reads in place of an agent, as `agt_no-3`.
+    pub fn cover(&self, agent_id: &str) -> String {
+        let number = AgentId::parse(agent_id).ok().and_then(|it| self.numbers.get(&it));
+        number.map_or_else(|| OTHER.to_owned(), |number| format!("{NUMBER}{number}"))
+    }
+
+    /// The agent that a company means by such a text.
+    pub fn uncover(&self, text: &str) -> Option<&AgentId> {
+        let number: usize = text.strip_prefix(NUMBER)?.parse().ok()?;
+        self.agents.get(number.checked_sub(1)?)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use trunkline_model::samples;
+
+    #[test]
+    fn an_agent_keeps_the_number_of_its_first_definition() {
+        let mut numbers = AgentNumbers::default();
+        for name in ["zoe", "anna", "zoe", "bert"] {
+            numbers.take(&DirectoryFact::AgentDefined(samples::agent(name)));
+        }
+        let covered = ["agt_zoe", "agt_bert", "agt_carl", "agt_", "…0123"].map(|it| numbers.cover(it));
+        assert_eq!(covered, ["agt_no-1", "agt_no-3", "agt_other", "agt_other", "agt_other"]);
+        let meant = |text| numbers.uncover(text).map(AgentId::as_str);
+        assert_eq!(meant("agt_no-2"), Some("agt_anna"));
+        assert_eq!(["agt_no-0", "agt_no-4", "agt_no-", "agt_anna"].map(meant), [None; 4]);
+    }
+}

@@ -1,0 +1,132 @@
+//! The rules a wanted configuration must keep. Each finds every place that breaks it.
+
+mod contracts;
+mod exits;
+mod external;
+mod invoice_profile;
+mod parties;
+mod pay;
+mod people;
+mod plan;
+mod scripts;
+mod service;
+mod share;
+mod sign_in;
+mod steps;
+mod tariff;
+mod terms;
+
+use std::collections::BTreeMap;
+
+use super::{DesiredState, Directory, Located, Problem, WantedContract};
+use trunkline_model::vocabulary::{Cell, CompanyId, Millis, Timestamp};
+
+/// The longest name accepted, in bytes.
+pub(super) const NAME_LEN_MAX: usize = 200;
+
+/// The inputs of the validation rules, and the problems that they found.
+struct Check<'a> {
+    directory: &'a Directory,
+    wanted: &'a DesiredState,
+    effective_at: Timestamp,
+    cell_count: u32,
+    /// Whether nothing is known of what was applied before.
+    alone: bool,
+    problems: Vec<Problem>,
+}
+
+/// Every problem, by place in the document's order of kinds.
+pub(super) fn check(
+    directory: &Directory,
+    wanted: &DesiredState,
+    effective_at: Timestamp,
+    cell_count: u32,
+) -> Vec<Problem> {
+    Check { directory, wanted, effective_at, cell_count, alone: false, problems: Vec::new() }.all()
+}
+
+/// Every problem that a document has by itself, whatever cluster it is meant for: how many cells there are and which
+/// versions of contracts are agreed is not known.
+pub fn problems(wanted: &DesiredState, now: Timestamp) -> Vec<Problem> {
+    let directory = &Directory::default();
+    let (cell_count, problems) = (u32::MAX, Vec::new());
+    Check { directory, wanted, effective_at: now, cell_count, alone: true, problems }.all()
+}
+
+impl<'a> Check<'a> {
+    fn all(mut self) -> Vec<Problem> {
+        self.operator();
+        self.trunks();
+        self.sellers();
+        self.skills();
+        self.calendars();
+        self.companies();
+        self.agreements();
+        self.invoicing();
+        self.queues();
+        self.flows();
+        self.numbers();
+        self.contracts();
+        self.agents();
+        self.pay();
+        self.api_keys();
+        self.blocklist();
+        self.people();
+        self.scripts();
+        self.problems
+    }
+
+    fn problem(&mut self, path: impl Into<String>, reason: impl Into<String>) {
+        self.problems.push(Problem { path: path.into(), reason: reason.into(), other: None });
+    }
+
+    fn name(&mut self, path: &str, name: &str) {
+        if name.trim().is_empty() {
+            self.problem(format!("{path}.name"), "a name cannot be empty");
+        } else if name.len() > NAME_LEN_MAX {
+            self.problem(format!("{path}.name"), format!("a name has at most {NAME_LEN_MAX} bytes"));
+        }
+    }
+
+    fn span(&mut self, path: String, span: Millis, from: Millis, to: Millis) {
+        if span < from || span > to {
+            let (from, to) = (super::span_text(from), super::span_text(to));
+            self.problem(path, format!("{} is outside {from} to {to}", super::span_text(span)));
+        }
+    }
+
+    fn cell(&mut self, path: &str, cell: Cell) {
+        if cell.0 >= self.cell_count {
+            let reason = format!("there is no cell {cell}: the logs have {}, from 0", self.cell_count);
+            self.problem(format!("{path}.cell"), reason);
+        }
+    }
+
+    /// Finds keys used twice among definitions of one kind; `at` is the field that holds the key.
+    fn unique<T>(&mut self, of: &[Located<T>], at: &str, what: &str, key: impl Fn(&T) -> String) {
+        let mut first: BTreeMap<String, &str> = BTreeMap::new();
+        let mut found = Vec::new();
+        for placed in of {
+            let key = key(&placed.wanted);
+            match first.get(&key) {
+                Some(before) => found.push(Problem {
+                    path: format!("{}.{at}", placed.path),
+                    reason: format!("{what} {key} is defined twice"),
+                    other: Some(format!("{before}.{at}")),
+                }),
+                None => {
+                    first.insert(key, &placed.path);
+                }
+            }
+        }
+        self.problems.extend(found);
+    }
+
+    fn company_known(&mut self, path: String, company_id: &CompanyId) -> Option<Cell> {
+        let company = self.wanted.companies.iter().find(|it| it.wanted.company_id == *company_id);
+        if company.is_none() {
+            self.problem(path, format!("no company {company_id} is defined"));
+        }
+        company.map(|company| company.wanted.cell)
+    }
+}

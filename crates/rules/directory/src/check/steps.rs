@@ -1,0 +1,214 @@
+//! Rules about the steps of flows: every step can be reached, a caller who does nothing comes to an end, and a person can be reached.
+
+use std::collections::BTreeSet;
+
+use super::Check;
+use trunkline_model::facts::Flow;
+use trunkline_model::vocabulary::{
+    Asking, DIGITS_MAX, Destination, FLOW_STEPS_MAX, FlowStep, Key, Millis, PRIORITIES, StepAction,
+    StepTarget,
+};
+
+/// The longest name of a step, and the longest word that a program may answer.
+const WORD_LEN_MAX: usize = 40;
+const URL_LEN_MAX: usize = 500;
+
+impl Check<'_> {
+    pub(super) fn flow_steps(&mut self, path: &str, flow: &Flow) {
+        self.survey(path, flow);
+        let steps = &flow.steps;
+        if steps.len() > FLOW_STEPS_MAX {
+            let why = format!("{} steps are listed, at most {FLOW_STEPS_MAX} can be", steps.len());
+            return self.problem(format!("{path}.steps"), why);
+        }
+        for (index, step) in steps.iter().enumerate() {
+            let at = format!("{path}.steps[{index}]");
+            if !word(&step.name) {
+                let why = format!(
+                    "a step's name is 1 to {WORD_LEN_MAX} of a-z, A-Z, 0-9, `-`, `_`: `{}`",
+                    step.name
+                );
+                self.problem(format!("{at}.name"), why);
+            } else if steps[..index].iter().any(|it| it.name == step.name) {
+                self.problem(format!("{at}.name"), format!("step {} is defined twice", step.name));
+            }
+            self.act(&at, step);
+            self.outcomes(&at, step);
+            for (way, to) in step.all_ways() {
+                if let StepTarget::Step(name) = to
+                    && !steps.iter().any(|it| it.name == *name)
+                {
+                    self.problem(format!("{at}{way}.next"), format!("no step {name} is defined"));
+                }
+            }
+        }
+        self.reached(path, flow);
+        self.ends(path, steps);
+    }
+
+    /// What a caller comes to behind the agent.
+    fn survey(&mut self, path: &str, flow: &Flow) {
+        let Some(flow_id) = &flow.survey_flow_id else { return };
+        let at = format!("{path}.survey");
+        let survey = self.wanted.flows.iter().find(|it| it.wanted.flow_id == *flow_id);
+        let owner = survey.map(|it| &it.wanted.company_id);
+        self.owned(&at, "flow", flow_id.as_str(), owner, &flow.company_id);
+        if *flow_id == flow.flow_id {
+            self.problem(at, "a flow cannot be its own survey");
+        }
+    }
+
+    fn act(&mut self, at: &str, step: &FlowStep) {
+        match &step.act {
+            StepAction::Say { prompt } if prompt.is_empty() => {
+                self.problem(format!("{at}.say"), "a step without a prompt says nothing");
+            }
+            StepAction::Say { prompt } => self.prompt(format!("{at}.say"), prompt),
+            StepAction::Menu(asking) => self.asking(&format!("{at}.menu"), asking),
+            StepAction::Digits { asking, count_min, count_max, .. } => {
+                self.asking(&format!("{at}.digits"), asking);
+                if !(1..=*count_max).contains(count_min) || *count_max > DIGITS_MAX {
+                    let why = format!("expected 1 to {DIGITS_MAX} digits, the least before the most");
+                    self.problem(format!("{at}.digits"), why);
+                }
+            }
+            StepAction::Hours { calendar_id } => {
+                self.calendar_known(&format!("{at}.hours"), Some(calendar_id))
+            }
+            StepAction::Language { language } => {
+                let code = (2..=8).contains(&language.len())
+                    && language.bytes().all(|b| b.is_ascii_lowercase() || b == b'-');
+                if !code {
+                    let why = format!("`{language}` is no code of a language: expected as de or pt-br");
+                    self.problem(format!("{at}.language"), why);
+                }
+            }
+            StepAction::Priority { by } => {
+                if !PRIORITIES.contains(by) {
+                    let why = format!("{by} is outside {} to {}", PRIORITIES.start(), PRIORITIES.end());
+                    self.problem(format!("{at}.priority"), why);
+                }
+            }
+            StepAction::Number { .. } => {}
+            StepAction::Lookup { url, wait_ms } => {
+                let rest = url.strip_prefix("https://").or_else(|| url.strip_prefix("http://"));
+                let plain = |it: &str| it.bytes().all(|b| b.is_ascii_graphic()) && !it.contains('@');
+                if !rest.is_some_and(|it| !it.is_empty() && !it.starts_with('/') && plain(it))
+                    || url.len() > URL_LEN_MAX
+                {
+                    let why = format!("`{url}` is no address: expected as https://crm.example.net/callers");
+                    self.problem(format!("{at}.lookup.url"), why);
+                }
+                self.span(format!("{at}.lookup.wait"), *wait_ms, Millis(200), Millis(10_000));
+            }
+        }
+    }
+
+    fn asking(&mut self, at: &str, asking: &Asking) {
+        self.prompt(format!("{at}.prompt"), &asking.prompt);
+        self.span(format!("{at}.wait"), asking.wait_ms, Millis(1_000), Millis(60_000));
+        if !(1..=10).contains(&asking.tries) {
+            self.problem(format!("{at}.tries"), "a caller is asked 1 to 10 times");
+        }
+    }
+
+    /// Each way waits for something that can come out of the step.
+    fn outcomes(&mut self, at: &str, step: &FlowStep) {
+        for (index, way) in step.ways.iter().enumerate() {
+            let (path, when) = (format!("{at}.on[{index}].is"), way.when.as_str());
+            if step.ways[..index].iter().any(|it| it.when == when) {
+                self.problem(path.clone(), format!("{when} is listed twice"));
+            }
+            let beginning = |text: &str| {
+                let digits = text.strip_prefix('+').unwrap_or(text);
+                (1..=15).contains(&digits.len()) && digits.bytes().all(|b| b.is_ascii_digit())
+            };
+            let (fits, expected) = match &step.act {
+                StepAction::Menu(_) => {
+                    (when.parse::<Key>().is_ok(), "a key of a telephone: 0 to 9, `*`, `#`")
+                }
+                StepAction::Digits { .. } => {
+                    (when == StepAction::NOTHING, "`nothing`: the caller typed no digits")
+                }
+                StepAction::Hours { .. } => {
+                    ([StepAction::OPEN, StepAction::CLOSED].contains(&when), "`open` or `closed`")
+                }
+                StepAction::Number { .. } => (beginning(when), "how a number begins, as +4930"),
+                StepAction::Lookup { .. } => (word(when), "a word that the program answers, or `failed`"),
+                StepAction::Say { .. } | StepAction::Language { .. } | StepAction::Priority { .. } => {
+                    (false, "nothing here: this step has one way")
+                }
+            };
+            if !fits {
+                self.problem(path, format!("`{when}` cannot come out of this step: expected {expected}"));
+            }
+        }
+    }
+
+    /// Every step can be reached, and from the first one a person can.
+    fn reached(&mut self, path: &str, flow: &Flow) {
+        let steps = &flow.steps;
+        let Some(first) = steps.first() else { return };
+        let (mut seen, mut next) = (BTreeSet::from([first.name.as_str()]), vec![first]);
+        let mut person = false;
+        while let Some(step) = next.pop() {
+            for (_, way) in step.all_ways() {
+                match way {
+                    StepTarget::To(to) => person |= leads_to_person(to),
+                    StepTarget::Step(name) if seen.insert(name) => {
+                        next.extend(steps.iter().find(|it| it.name == *name));
+                    }
+                    StepTarget::Step(_) => {}
+                }
+            }
+        }
+        for (index, step) in steps.iter().enumerate().filter(|(_, it)| !seen.contains(it.name.as_str())) {
+            let why = format!("never taken: no way leads to step {}", step.name);
+            self.problem(format!("{path}.steps[{index}]"), why);
+        }
+        // Behind an agent, no other person has to be reached.
+        let surveys =
+            self.wanted.flows.iter().any(|it| it.wanted.survey_flow_id.as_ref() == Some(&flow.flow_id));
+        if !person && !surveys {
+            let why = "no person can be reached from here: no way leads to a queue, a number or a callback";
+            self.problem(format!("{path}.steps"), why);
+        }
+    }
+
+    /// A caller who presses nothing comes to an end.
+    fn ends(&mut self, path: &str, steps: &[FlowStep]) {
+        // What is left when the steps from which all such ways end are taken away, again and again.
+        let mut round: BTreeSet<&str> = steps.iter().map(|it| it.name.as_str()).collect();
+        loop {
+            let goes_on = |it: &FlowStep| {
+                it.ways_by_itself()
+                    .any(|way| matches!(way, StepTarget::Step(name) if round.contains(name.as_str())))
+            };
+            let left = steps.iter().filter(|it| round.contains(it.name.as_str()) && goes_on(it));
+            let left: BTreeSet<&str> = left.map(|it| it.name.as_str()).collect();
+            if left.len() == round.len() {
+                break;
+            }
+            round = left;
+        }
+        if let Some(index) = steps.iter().position(|it| round.contains(it.name.as_str())) {
+            let names: Vec<&str> = round.into_iter().collect();
+            let why = format!("a caller who presses nothing goes round for ever: {}", names.join(", "));
+            self.problem(format!("{path}.steps[{index}]"), why);
+        }
+    }
+}
+
+fn word(text: &str) -> bool {
+    (1..=WORD_LEN_MAX).contains(&text.len())
+        && text.bytes().all(|b| b.is_ascii_alphanumeric() || b == b'-' || b == b'_')
+}
+
+fn leads_to_person(to: &Destination) -> bool {
+    match to {
+        Destination::Queue(_) | Destination::Flow(_) | Destination::Number(_) | Destination::Callback(_) => {
+            true
+        }
+        Destination::Voicemail(_) | Destination::End { .. } => false,
+    }
+}

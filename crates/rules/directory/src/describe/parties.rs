@@ -1,0 +1,68 @@
+//! The parties of invoices in words, for plans.
+
+use trunkline_model::facts::{InvoiceProfile, Invoicing, LegalParty, Seller};
+use trunkline_model::vocabulary::percent;
+
+/// Every text that is there, each with what is said before it.
+fn listed(texts: &[(&str, &str)]) -> String {
+    let there = texts.iter().filter(|(_, text)| !text.is_empty());
+    let words: Vec<String> = there.map(|(before, text)| format!("{before}{text}")).collect();
+    words.join(", ")
+}
+
+fn party_text(it: &LegalParty) -> String {
+    let town = format!("{} {}", it.postcode, it.city);
+    let endpoint = match it.endpoint_scheme.as_str() {
+        "" | "EM" => it.endpoint.clone(),
+        scheme => format!("{scheme}:{}", it.endpoint),
+    };
+    listed(&[
+        ("", &it.name),
+        ("", &it.street),
+        ("", &it.address_extra),
+        ("", town.trim()),
+        ("", &it.region),
+        ("", &it.country),
+        ("VAT id ", &it.vat_id),
+        ("tax number ", &it.tax_number),
+        ("registration ", &it.registration),
+        ("documents to ", &endpoint),
+        ("contact ", &it.contact_name),
+        ("", &it.contact_phone),
+        ("", &it.contact_email),
+    ])
+}
+
+/// `sel_north: Northwind GmbH, Hafenstraße 12, 20457 Hamburg, DE, VAT id DE136695976`.
+pub(super) fn seller_text(it: &Seller) -> String {
+    let more = listed(&[
+        ("account ", &it.account.number),
+        ("of ", &it.account.holder),
+        ("BIC ", &it.account.bic),
+        ("numbers from ", &it.number_prefix),
+    ]);
+    let between = if more.is_empty() { "" } else { ", " };
+    format!("{}: {}{between}{more}", it.seller_id, party_text(&it.party))
+}
+
+/// `by sel_north to Aurora Travel AG, …, VAT 19 %, payable within 14 days, in de`.
+pub(super) fn invoicing_text(it: &Invoicing) -> String {
+    let vat = match it.vat_category.as_str() {
+        "S" => percent(i64::from(it.vat_rate_milli_percent) / 10),
+        "AE" => "reverse_charge".to_owned(),
+        "G" => "export".to_owned(),
+        "E" => "exempt".to_owned(),
+        "O" => "outside_scope".to_owned(),
+        _ => "zero".to_owned(),
+    };
+    let profile = if it.profile == InvoiceProfile::En16931 { "" } else { it.profile.as_str() };
+    let more = listed(&[("profile ", profile), ("reference ", &it.reference), ("because ", &it.vat_reason)]);
+    let between = if more.is_empty() { "" } else { ", " };
+    format!(
+        "by {} to {}, VAT {vat}, payable within {} days, in {}{between}{more}",
+        it.seller_id,
+        party_text(&it.party),
+        it.payment_day_count,
+        it.language
+    )
+}

@@ -1,0 +1,95 @@
+//! A wanted configuration, whole, and each part's place in the document it came from.
+
+use trunkline_model::facts::{
+    Agent, ApiKey, BlocklistEntry, Calendar, Company, Contract, DirectoryFact, Flow, Number, Operator,
+    Person, Queue, Script, Skill,
+};
+use trunkline_model::vocabulary::Timestamp;
+
+/// A definition and where it stands in its document.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Located<T> {
+    /// As `companies[0].queues[1]`; a field of it is `companies[0].queues[1].offer_timeout`.
+    pub path: String,
+    /// What is wanted.
+    pub wanted: T,
+}
+
+/// A contract version as wanted.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct WantedContract {
+    /// The version; its `effective_at` counts only when `dated`.
+    pub contract: Contract,
+    /// Whether the document says from when it counts. If not, a known version keeps its date and a new one counts from
+    /// the revision's.
+    pub dated: bool,
+}
+
+/// The desired state: every definition that shall exist. Omitted ones are retired.
+#[derive(Debug, Clone, PartialEq, Eq)]
+#[allow(missing_docs, reason = "each is the definitions of that name")]
+pub struct DesiredState {
+    pub operator: Located<Operator>,
+    pub skills: Vec<Located<Skill>>,
+    pub calendars: Vec<Located<Calendar>>,
+    pub companies: Vec<Located<Company>>,
+    pub queues: Vec<Located<Queue>>,
+    pub flows: Vec<Located<Flow>>,
+    pub numbers: Vec<Located<Number>>,
+    pub agents: Vec<Located<Agent>>,
+    pub contracts: Vec<Located<WantedContract>>,
+    pub api_keys: Vec<Located<ApiKey>>,
+    pub blocklist: Vec<Located<BlocklistEntry>>,
+    pub people: Vec<Located<Person>>,
+    pub scripts: Vec<Located<Script>>,
+}
+
+/// One reason why a document cannot be applied.
+#[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
+pub struct Problem {
+    /// Where, as `companies[0].queues[1].required_skills[0]`.
+    pub path: String,
+    /// What is wrong, in words.
+    pub reason: String,
+    /// The other place it collides with.
+    pub other: Option<String>,
+}
+
+impl DesiredState {
+    /// Everything but contracts, each with its place, as the facts that would define it: by kind in order of dependency,
+    /// then as written.
+    pub(super) fn definitions(&self) -> Vec<(&str, DirectoryFact)> {
+        fn all<'a, T: Clone>(
+            into: &mut Vec<(&'a str, DirectoryFact)>,
+            of: &'a [Located<T>],
+            fact: impl Fn(T) -> DirectoryFact,
+        ) {
+            into.extend(of.iter().map(|placed| (placed.path.as_str(), fact(placed.wanted.clone()))));
+        }
+        let operator = DirectoryFact::OperatorDefined(self.operator.wanted.clone());
+        let mut facts = vec![(self.operator.path.as_str(), operator)];
+        all(&mut facts, &self.skills, DirectoryFact::SkillDefined);
+        all(&mut facts, &self.calendars, DirectoryFact::CalendarDefined);
+        all(&mut facts, &self.companies, DirectoryFact::CompanyDefined);
+        all(&mut facts, &self.queues, DirectoryFact::QueueDefined);
+        all(&mut facts, &self.flows, DirectoryFact::FlowDefined);
+        all(&mut facts, &self.numbers, DirectoryFact::NumberDefined);
+        all(&mut facts, &self.agents, DirectoryFact::AgentDefined);
+        all(&mut facts, &self.api_keys, DirectoryFact::ApiKeyDefined);
+        all(&mut facts, &self.blocklist, DirectoryFact::BlocklistEntryDefined);
+        all(&mut facts, &self.people, DirectoryFact::PersonDefined);
+        all(&mut facts, &self.scripts, DirectoryFact::ScriptDefined);
+        facts
+    }
+}
+
+impl WantedContract {
+    /// The contract with the date it counts from: its own, the one it is known with, or the revision's.
+    pub(super) fn resolved(&self, known: Option<&Contract>, revision_at: Timestamp) -> Contract {
+        let mut contract = self.contract.clone();
+        if !self.dated {
+            contract.effective_at = known.map_or(revision_at, |known| known.effective_at);
+        }
+        contract
+    }
+}

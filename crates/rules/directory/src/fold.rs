@@ -1,0 +1,570 @@
+//! The fold of the directory log.
+
+mod hash;
+pub(super) mod names;
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::fmt;
+
+use super::rebase::Rebase;
+use super::revocations::Revocations;
+use super::traffic::Traffic;
+use super::versions::{Table, Versions};
+use trunkline_model::facts::{
+    Agent, ApiKey, BlocklistEntry, Calendar, Company, Contract, DefinitionKind, DirectoryFact, Flow, Number,
+    Operator, Person, Queue, Recorded, Script, Skill, Trunk,
+};
+use trunkline_model::kernel::Projection;
+use trunkline_model::vocabulary::{
+    AgentId, CalendarId, Cell, CompanyId, ContractId, FlowId, PhoneNumber, QueueId, SkillId, Timestamp,
+    TrunkId,
+};
+
+/// Everything ever defined, and what of it is in force at an instant.
+///
+/// Every question takes `at`: a definition counts from its revision's effective date until the next one of the same
+/// key does. Contracts alone count from their own date, because a price may be agreed long before it applies.
+#[derive(Clone, Default)]
+pub struct Directory {
+    revision: u64,
+    /// Every revision that was not withdrawn.
+    revisions: BTreeMap<u64, Revision>,
+    /// The revision whose definitions are being folded.
+    folding: (Timestamp, u64),
+    operators: Table<Operator>,
+    companies: Table<Company>,
+    skills: Table<Skill>,
+    calendars: Table<Calendar>,
+    queues: Table<Queue>,
+    flows: Table<Flow>,
+    numbers: Table<Number>,
+    agents: Table<Agent>,
+    api_keys: Table<ApiKey>,
+    blocklist: Table<BlocklistEntry>,
+    people: Table<Person>,
+    scripts: Table<Script>,
+    contracts: BTreeMap<ContractId, ContractHistory>,
+    traffic: Option<Traffic>,
+    pub(super) revocations: Revocations,
+    /// Every agent that ever had this SIP user.
+    by_sip_user: BTreeMap<String, BTreeSet<AgentId>>,
+}
+
+/// When a revision counts, and what made it.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub(super) struct Revision {
+    pub effective_at: Timestamp,
+    pub author: String,
+}
+
+/// Every version of a contract; a version never changes.
+#[derive(Clone, Default, Debug)]
+struct ContractHistory {
+    /// Each with the date of the revision that brought it.
+    versions: BTreeMap<u32, (Timestamp, Contract)>,
+    /// Whether it is agreed, as far as a revision retired or restored it.
+    agreed: Versions<()>,
+}
+
+impl ContractHistory {
+    fn retired(&self, at: Timestamp) -> bool {
+        self.agreed.changes().take_while(|(since, _)| *since <= at).last().is_some_and(|(_, agreed)| !agreed)
+    }
+
+    fn in_force(&self, at: Timestamp) -> Option<&Contract> {
+        if self.retired(at) {
+            return None;
+        }
+        self.versions.values().rev().map(|(_, version)| version).find(|version| version.effective_at <= at)
+    }
+
+    /// Forgets what the revisions of an instant said.
+    fn withdraw(&mut self, at: Timestamp) {
+        self.versions.retain(|_, (revision_at, _)| *revision_at != at);
+        self.agreed.withdraw(at);
+    }
+}
+
+impl Directory {
+    /// The last revision folded; zero before the first.
+    pub fn revision(&self) -> u64 {
+        self.revision
+    }
+
+    /// The revisions that count from later than `now` on, by number.
+    pub(super) fn planned_revisions(&self, now: Timestamp) -> impl Iterator<Item = (u64, &Revision)> {
+        let planned = self.revisions.iter().filter(move |(_, revision)| revision.effective_at > now);
+        planned.map(|(number, revision)| (*number, revision))
+    }
+
+    /// When the configuration in force changes next after `at`, as far as is known.
+    pub fn next_change_after(&self, at: Timestamp) -> Option<Timestamp> {
+        let contracts = self.contracts.values().flat_map(|history| {
+            let versions = history.versions.values().map(|(_, version)| version.effective_at);
+            versions.chain(history.agreed.changes().map(|(since, _)| since))
+        });
+        [
+            self.operators.next_change_after(at),
+            self.companies.next_change_after(at),
+            self.skills.next_change_after(at),
+            self.calendars.next_change_after(at),
+            self.queues.next_change_after(at),
+            self.flows.next_change_after(at),
+            self.numbers.next_change_after(at),
+            self.agents.next_change_after(at),
+            self.api_keys.next_change_after(at),
+            self.blocklist.next_change_after(at),
+            self.people.next_change_after(at),
+            self.scripts.next_change_after(at),
+            contracts.filter(|since| *since > at).min(),
+        ]
+        .into_iter()
+        .flatten()
+        .min()
+    }
+
+    /// How new calls and phones are divided among sites. `None` while every site takes what it gets.
+    pub fn traffic(&self) -> Option<&Traffic> {
+        self.traffic.as_ref()
+    }
+
+    /// The operator.
+    pub fn operator(&self, at: Timestamp) -> Option<&Operator> {
+        self.operators.all(at).next()
+    }
+
+    /// A way to the telephone network: the one that is named, or else the operator's first.
+    pub fn trunk(&self, trunk_id: Option<&TrunkId>, at: Timestamp) -> Option<&Trunk> {
+        let mut trunks = self.operator(at)?.trunks.iter();
+        trunks.find(|trunk| trunk_id.is_none_or(|wanted| trunk.trunk_id == *wanted))
+    }
+
+    /// Whether agents may call an external number, or transfer to it: the rule with the longest prefix decides. Numbers without a
+    /// rule are refused, so that neither an agent nor a stolen phone can call expensive numbers.
+    pub fn may_call(&self, number: &PhoneNumber, at: Timestamp) -> bool {
+        self.call_rule(number, at) == Some(true)
+    }
+
+    /// Whether the rule for a number allows agents to call it. `None` when no rule fits.
+    pub fn call_rule(&self, number: &PhoneNumber, at: Timestamp) -> Option<bool> {
+        let rules = self.operator(at).into_iter().flat_map(|it| &it.call_rules);
+        let fits = rules.filter(|rule| number.reveal().starts_with(&rule.prefix));
+        fits.max_by_key(|rule| rule.prefix.len()).map(|rule| rule.allowed)
+    }
+
+    /// The time zone of a number: of the longest beginning that is known, or else the operator's own.
+    pub fn zone_of(&self, number: &PhoneNumber, at: Timestamp) -> Option<&str> {
+        let operator = self.operator(at)?;
+        let fits = operator.number_zones.iter().filter(|zone| number.reveal().starts_with(&zone.prefix));
+        let longest = fits.max_by_key(|zone| zone.prefix.len());
+        Some(longest.map_or(&operator.time_zone, |zone| &zone.time_zone))
+    }
+
+    /// A client company.
+    pub fn company(&self, company_id: &CompanyId, at: Timestamp) -> Option<&Company> {
+        self.companies.get(company_id.as_str(), at)
+    }
+
+    /// Whether the contacts of a company wait in a cell. An undefined company counts as being in every cell.
+    pub fn is_in_cell(&self, company_id: &CompanyId, cell: Cell, at: Timestamp) -> bool {
+        self.company(company_id, at).is_none_or(|company| company.cell == cell)
+    }
+
+    /// The client companies, by id.
+    pub fn companies(&self, at: Timestamp) -> impl Iterator<Item = &Company> {
+        self.companies.all(at)
+    }
+
+    /// A skill.
+    pub fn skill(&self, skill_id: &SkillId, at: Timestamp) -> Option<&Skill> {
+        self.skills.get(skill_id.as_str(), at)
+    }
+
+    /// The skills, by id.
+    pub fn skills(&self, at: Timestamp) -> impl Iterator<Item = &Skill> {
+        self.skills.all(at)
+    }
+
+    /// Business hours.
+    pub fn calendar(&self, calendar_id: &CalendarId, at: Timestamp) -> Option<&Calendar> {
+        self.calendars.get(calendar_id.as_str(), at)
+    }
+
+    /// All business hours, by id.
+    pub fn calendars(&self, at: Timestamp) -> impl Iterator<Item = &Calendar> {
+        self.calendars.all(at)
+    }
+
+    /// Whether a calendar is open. An undefined calendar is closed, because it has no opening hours.
+    pub fn open(&self, calendar_id: &CalendarId, at: Timestamp) -> bool {
+        self.calendar(calendar_id, at).is_some_and(|calendar| calendar.open_at(at).unwrap_or(false))
+    }
+
+    /// A queue.
+    pub fn queue(&self, queue_id: &QueueId, at: Timestamp) -> Option<&Queue> {
+        self.queues.get(queue_id.as_str(), at)
+    }
+
+    /// The queues, by id.
+    pub fn queues(&self, at: Timestamp) -> impl Iterator<Item = &Queue> {
+        self.queues.all(at)
+    }
+
+    /// A flow.
+    pub fn flow(&self, flow_id: &FlowId, at: Timestamp) -> Option<&Flow> {
+        self.flows.get(flow_id.as_str(), at)
+    }
+
+    /// The flows, by id.
+    pub fn flows(&self, at: Timestamp) -> impl Iterator<Item = &Flow> {
+        self.flows.all(at)
+    }
+
+    /// The company that owns a dialled number, and where its contacts begin.
+    pub fn number(&self, number: &PhoneNumber, at: Timestamp) -> Option<&Number> {
+        self.numbers.get(number.reveal(), at)
+    }
+
+    /// The dialled numbers, in order of their digits.
+    pub fn numbers(&self, at: Timestamp) -> impl Iterator<Item = &Number> {
+        self.numbers.all(at)
+    }
+
+    /// An agent.
+    pub fn agent(&self, agent_id: &AgentId, at: Timestamp) -> Option<&Agent> {
+        self.agents.get(agent_id.as_str(), at)
+    }
+
+    /// The agents, by id.
+    pub fn agents(&self, at: Timestamp) -> impl Iterator<Item = &Agent> {
+        self.agents.all(at)
+    }
+
+    /// The agent whose telephone registers as this SIP user.
+    pub fn agent_by_sip_user(&self, sip_user: &str, at: Timestamp) -> Option<&Agent> {
+        self.by_sip_user
+            .get(sip_user)?
+            .iter()
+            .filter_map(|agent_id| self.agent(agent_id, at))
+            .find(|agent| agent.sip_user == sip_user)
+    }
+
+    /// The contract versions that price work at an instant, by contract.
+    pub fn contracts(&self, at: Timestamp) -> impl Iterator<Item = &Contract> {
+        self.contracts.values().filter_map(move |history| history.in_force(at))
+    }
+
+    /// The contract versions that price one company's work at an instant, by contract; one a unit at most.
+    pub fn contract_at(&self, company_id: &CompanyId, at: Timestamp) -> Vec<&Contract> {
+        self.contracts(at).filter(|contract| contract.company_id == *company_id).collect()
+    }
+
+    /// One version of a contract, in force or not.
+    pub fn contract_version(&self, contract_id: &ContractId, version: u32) -> Option<&Contract> {
+        self.contracts.get(contract_id)?.versions.get(&version).map(|(_, contract)| contract)
+    }
+
+    /// Every version of a contract that was ever defined, by version.
+    pub fn contract_versions(&self, contract_id: &ContractId) -> impl Iterator<Item = &Contract> {
+        let histories = self.contracts.get(contract_id).into_iter();
+        histories.flat_map(|history| history.versions.values().map(|(_, version)| version))
+    }
+
+    /// Whether a version of a contract is only planned at an instant: its revision counts later.
+    pub(super) fn contract_planned(&self, contract_id: &ContractId, version: u32, at: Timestamp) -> bool {
+        let brought = self.contracts.get(contract_id).and_then(|history| history.versions.get(&version));
+        brought.is_some_and(|(revision_at, _)| *revision_at > at)
+    }
+
+    /// Every contract that is agreed and not retired at an instant, whether or not a version of it is in force yet, by id.
+    pub fn contract_ids(&self, at: Timestamp) -> impl Iterator<Item = &ContractId> {
+        self.contracts
+            .iter()
+            .filter(move |(_, history)| {
+                !history.retired(at) && history.versions.values().any(|(revision_at, _)| *revision_at <= at)
+            })
+            .map(|(contract_id, _)| contract_id)
+    }
+
+    /// Whether a contract is retired at an instant.
+    pub(super) fn contract_retired(&self, contract_id: &ContractId, at: Timestamp) -> bool {
+        self.contracts.get(contract_id).is_some_and(|history| history.retired(at))
+    }
+
+    /// The times for which a contract is retired: from, and until when, `None` for ever.
+    pub(super) fn contract_pauses(&self, contract_id: &ContractId) -> Vec<(Timestamp, Option<Timestamp>)> {
+        let mut pauses: Vec<(Timestamp, Option<Timestamp>)> = Vec::new();
+        let histories = self.contracts.get(contract_id).into_iter();
+        for (since, agreed) in histories.flat_map(|history| history.agreed.changes()) {
+            match (pauses.last_mut(), agreed) {
+                (Some((_, until @ None)), true) => *until = Some(since),
+                (None | Some((_, Some(_))), false) => pauses.push((since, None)),
+                _ => {}
+            }
+        }
+        pauses
+    }
+
+    /// Every contract ever defined, by id.
+    pub(super) fn all_contract_ids(&self) -> impl Iterator<Item = &ContractId> {
+        self.contracts.keys()
+    }
+
+    /// The API key with this SHA-256, in lower-case hex.
+    pub fn api_key(&self, key_sha256: &str, at: Timestamp) -> Option<&ApiKey> {
+        self.api_keys.all(at).find(|key| key.opens(key_sha256, at))
+    }
+
+    /// The API keys, by name.
+    pub fn api_keys(&self, at: Timestamp) -> impl Iterator<Item = &ApiKey> {
+        self.api_keys.all(at)
+    }
+
+    /// Whether a caller hears busy: blocked for everybody, or for the company called.
+    pub fn blocked(&self, caller: &PhoneNumber, company_id: Option<&CompanyId>, at: Timestamp) -> bool {
+        self.listed(Some(caller), company_id, at)
+    }
+
+    /// Whether callers who withhold their number hear busy: for everybody, or for the company called.
+    pub fn withheld_blocked(&self, company_id: Option<&CompanyId>, at: Timestamp) -> bool {
+        self.listed(None, company_id, at)
+    }
+
+    fn listed(&self, caller: Option<&PhoneNumber>, company_id: Option<&CompanyId>, at: Timestamp) -> bool {
+        let for_everybody = self.blocklist.get(&blocklist_key(caller, None), at);
+        let for_company = company_id
+            .and_then(|company_id| self.blocklist.get(&blocklist_key(caller, Some(company_id)), at));
+        for_everybody.or(for_company).is_some()
+    }
+
+    /// The blocked callers, in order of their digits.
+    pub fn blocklist(&self, at: Timestamp) -> impl Iterator<Item = &BlocklistEntry> {
+        self.blocklist.all(at)
+    }
+
+    /// The person with a login, in lower case.
+    pub fn person(&self, login: &str, at: Timestamp) -> Option<&Person> {
+        self.people.get(login, at)
+    }
+
+    /// The people who sign in at the portal, by login.
+    pub fn people(&self, at: Timestamp) -> impl Iterator<Item = &Person> {
+        self.people.all(at)
+    }
+
+    /// The scripts of client companies, by id.
+    pub fn scripts(&self, at: Timestamp) -> impl Iterator<Item = &Script> {
+        self.scripts.all(at)
+    }
+
+    /// The keys in force of one kind that is not contracts, for what is no longer wanted.
+    pub(super) fn keys(&self, kind: DefinitionKind, at: Timestamp) -> Vec<String> {
+        fn owned<T: Rebase + fmt::Debug>(table: &Table<T>, at: Timestamp) -> Vec<String> {
+            table.entries(at).map(|(key, _)| key.to_owned()).collect()
+        }
+        match kind {
+            DefinitionKind::Operator => owned(&self.operators, at),
+            DefinitionKind::Company => owned(&self.companies, at),
+            DefinitionKind::Skill => owned(&self.skills, at),
+            DefinitionKind::Calendar => owned(&self.calendars, at),
+            DefinitionKind::Queue => owned(&self.queues, at),
+            DefinitionKind::Flow => owned(&self.flows, at),
+            DefinitionKind::Number => owned(&self.numbers, at),
+            DefinitionKind::Agent => owned(&self.agents, at),
+            DefinitionKind::ApiKey => owned(&self.api_keys, at),
+            DefinitionKind::BlocklistEntry => owned(&self.blocklist, at),
+            DefinitionKind::Person => owned(&self.people, at),
+            DefinitionKind::Script => owned(&self.scripts, at),
+            DefinitionKind::Contract => self.contract_ids(at).map(ToString::to_string).collect(),
+        }
+    }
+
+    /// The definition in force under a key, as the fact that would define it again; contracts have versions instead.
+    pub(super) fn definition(&self, kind: DefinitionKind, key: &str, at: Timestamp) -> Option<DirectoryFact> {
+        match kind {
+            DefinitionKind::Operator => {
+                self.operators.get(key, at).cloned().map(DirectoryFact::OperatorDefined)
+            }
+            DefinitionKind::Company => {
+                self.companies.get(key, at).cloned().map(DirectoryFact::CompanyDefined)
+            }
+            DefinitionKind::Skill => self.skills.get(key, at).cloned().map(DirectoryFact::SkillDefined),
+            DefinitionKind::Calendar => {
+                self.calendars.get(key, at).cloned().map(DirectoryFact::CalendarDefined)
+            }
+            DefinitionKind::Queue => self.queues.get(key, at).cloned().map(DirectoryFact::QueueDefined),
+            DefinitionKind::Flow => self.flows.get(key, at).cloned().map(DirectoryFact::FlowDefined),
+            DefinitionKind::Number => self.numbers.get(key, at).cloned().map(DirectoryFact::NumberDefined),
+            DefinitionKind::Agent => self.agents.get(key, at).cloned().map(DirectoryFact::AgentDefined),
+            DefinitionKind::ApiKey => self.api_keys.get(key, at).cloned().map(DirectoryFact::ApiKeyDefined),
+            DefinitionKind::BlocklistEntry => {
+                self.blocklist.get(key, at).cloned().map(DirectoryFact::BlocklistEntryDefined)
+            }
+            DefinitionKind::Person => self.people.get(key, at).cloned().map(DirectoryFact::PersonDefined),
+            DefinitionKind::Script => self.scripts.get(key, at).cloned().map(DirectoryFact::ScriptDefined),
+            DefinitionKind::Contract => None,
+        }
+    }
+
+    /// Takes one fact into account.
+    pub(super) fn take(&mut self, fact: &DirectoryFact) {
+        let since = self.folding;
+        let key = fact.subject().map(|(_, key)| key).unwrap_or_default();
+        match fact {
+            DirectoryFact::RevisionApplied { revision, effective_at, author, source_sha256 } => {
+                self.revocations.begin_revision(author, source_sha256);
+                self.folding = (*effective_at, *revision);
+                self.revision = self.revision.max(*revision);
+                let (effective_at, author) = (*effective_at, author.clone());
+                self.revisions.insert(*revision, Revision { effective_at, author });
+            }
+            DirectoryFact::RevisionWithdrawn { effective_at } => self.withdraw(*effective_at, since.1),
+            DirectoryFact::ContractRestored { contract_id } => {
+                if let Some(history) = self.contracts.get_mut(contract_id) {
+                    history.agreed.put(since, Some(()));
+                }
+            }
+            DirectoryFact::OperatorDefined(it) => self.operators.put(key, since, Some(it.clone())),
+            DirectoryFact::CompanyDefined(it) => self.companies.put(key, since, Some(it.clone())),
+            DirectoryFact::SkillDefined(it) => self.skills.put(key, since, Some(it.clone())),
+            DirectoryFact::CalendarDefined(it) => self.calendars.put(key, since, Some(it.clone())),
+            DirectoryFact::QueueDefined(it) => self.queues.put(key, since, Some(it.clone())),
+            DirectoryFact::FlowDefined(it) => self.flows.put(key, since, Some(it.clone())),
+            DirectoryFact::NumberDefined(it) => self.numbers.put(key, since, Some(it.clone())),
+            DirectoryFact::AgentDefined(it) => {
+                self.by_sip_user.entry(it.sip_user.clone()).or_default().insert(it.agent_id.clone());
+                self.agents.put(key, since, Some(it.clone()));
+            }
+            DirectoryFact::ContractDefined(it) => {
+                let history = self.contracts.entry(it.contract_id.clone()).or_default();
+                let brought = history.versions.entry(it.version).or_insert_with(|| (since.0, it.clone()));
+                // A version that was only planned may be brought forward.
+                if since.0 < brought.0 {
+                    *brought = (since.0, it.clone());
+                }
+            }
+            DirectoryFact::ApiKeyDefined(it) => self.revocations.define_key(&mut self.api_keys, since, it),
+            DirectoryFact::BlocklistEntryDefined(it) => self.blocklist.put(key, since, Some(it.clone())),
+            DirectoryFact::PersonDefined(it) => self.revocations.define_person(&mut self.people, since, it),
+            DirectoryFact::ScriptDefined(it) => self.scripts.put(key, since, Some(it.clone())),
+            // Gateways know passes, and the directory knows people.
+            DirectoryFact::PassKeyMinted { .. }
+            | DirectoryFact::PassEnded { .. }
+            | DirectoryFact::PersonSignedOut { .. } => {}
+            DirectoryFact::TrafficMoved { shares, percent_per_minute, at_once, moved_at, .. } => {
+                let before = self.traffic.as_ref();
+                self.traffic = Some(Traffic::moved(before, shares, *percent_per_minute, *at_once, *moved_at));
+            }
+            DirectoryFact::DefinitionRetired { kind, key } => self.retire(*kind, key.clone()),
+        }
+    }
+
+    fn retire(&mut self, kind: DefinitionKind, key: String) {
+        let since = self.folding;
+        match kind {
+            DefinitionKind::Operator => self.operators.put(key, since, None),
+            DefinitionKind::Company => self.companies.put(key, since, None),
+            DefinitionKind::Skill => self.skills.put(key, since, None),
+            DefinitionKind::Calendar => self.calendars.put(key, since, None),
+            DefinitionKind::Queue => self.queues.put(key, since, None),
+            DefinitionKind::Flow => self.flows.put(key, since, None),
+            DefinitionKind::Number => self.numbers.put(key, since, None),
+            DefinitionKind::Agent => self.agents.put(key, since, None),
+            DefinitionKind::ApiKey => self.revocations.retire(&mut self.api_keys, key, since),
+            DefinitionKind::BlocklistEntry => self.blocklist.put(key, since, None),
+            DefinitionKind::Person => self.revocations.retire(&mut self.people, key, since),
+            DefinitionKind::Script => self.scripts.put(key, since, None),
+            DefinitionKind::Contract => {
+                // A key that is no id was never defined: there is nothing to retire.
+                if let Ok(contract_id) = ContractId::parse(&key)
+                    && let Some(history) = self.contracts.get_mut(&contract_id)
+                {
+                    history.agreed.put(since, None);
+                }
+            }
+        }
+    }
+
+    /// Forgets what was planned for an instant, but not the revision `by` that says so: it may plan something else for it.
+    pub(super) fn withdraw(&mut self, at: Timestamp, by: u64) {
+        self.revisions.retain(|number, revision| *number == by || revision.effective_at != at);
+        self.operators.withdraw(at);
+        self.companies.withdraw(at);
+        self.skills.withdraw(at);
+        self.calendars.withdraw(at);
+        self.queues.withdraw(at);
+        self.flows.withdraw(at);
+        self.numbers.withdraw(at);
+        self.agents.withdraw(at);
+        self.api_keys.withdraw(at);
+        self.blocklist.withdraw(at);
+        self.people.withdraw(at);
+        self.scripts.withdraw(at);
+        self.contracts.retain(|_, history| {
+            history.withdraw(at);
+            !history.versions.is_empty()
+        });
+    }
+}
+
+/// What contacts and phones may still refer to after a revision has retired it.
+impl Directory {
+    /// A queue. A retired one is as it was last.
+    pub fn last_queue(&self, queue_id: &QueueId, at: Timestamp) -> Option<&Queue> {
+        self.queues.last(queue_id.as_str(), at)
+    }
+
+    /// Every queue that is or was defined, by id.
+    pub fn last_queues(&self, at: Timestamp) -> impl Iterator<Item = &Queue> {
+        self.queues.last_of_all(at)
+    }
+
+    /// A flow. A retired one is as it was last.
+    pub fn last_flow(&self, flow_id: &FlowId, at: Timestamp) -> Option<&Flow> {
+        self.flows.last(flow_id.as_str(), at)
+    }
+
+    /// A client company. A retired one is as it was last.
+    pub fn last_company(&self, company_id: &CompanyId, at: Timestamp) -> Option<&Company> {
+        self.companies.last(company_id.as_str(), at)
+    }
+
+    /// Every client company that is or was defined, by id.
+    pub fn last_companies(&self, at: Timestamp) -> impl Iterator<Item = &Company> {
+        self.companies.last_of_all(at)
+    }
+
+    /// An agent. A retired one is as it was last.
+    pub fn last_agent(&self, agent_id: &AgentId, at: Timestamp) -> Option<&Agent> {
+        self.agents.last(agent_id.as_str(), at)
+    }
+
+    /// Whether a skill was defined and is no longer.
+    pub fn skill_retired(&self, skill_id: &SkillId, at: Timestamp) -> bool {
+        self.skill(skill_id, at).is_none() && self.skills.last(skill_id.as_str(), at).is_some()
+    }
+}
+
+impl Projection for Directory {
+    type Event = Recorded<DirectoryFact>;
+
+    fn fold(&mut self, event: &Recorded<DirectoryFact>) {
+        self.take(&event.fact);
+    }
+}
+
+impl fmt::Debug for Directory {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "Directory(revision {})", self.revision)
+    }
+}
+
+/// The key of a blocklist entry, as [`DirectoryFact::subject`] makes it.
+fn blocklist_key(number: Option<&PhoneNumber>, company_id: Option<&CompanyId>) -> String {
+    let entry =
+        BlocklistEntry { number: number.cloned(), company_id: company_id.cloned(), reason: String::new() };
+    entry.key()
+}
+
+#[cfg(test)]
+mod tests;

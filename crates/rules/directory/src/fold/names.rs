@@ -1,0 +1,226 @@
+//! Display names of companies, queues, skills, agents and wrap-up codes. Reports outlive definitions, so removed ones
+//! keep their last name.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::fmt::Debug;
+
+use super::super::rebase::Rebase;
+use super::super::versions::Table;
+use super::Directory;
+use trunkline_model::facts::{Agent, Queue};
+use trunkline_model::vocabulary::{AgentId, Channel, Clause, CompanyId, SkillId, Timestamp, level_of};
+
+/// The name of a company, queue, skill or agent.
+#[derive(Debug, Clone, PartialEq, Eq)]
+#[allow(missing_docs, reason = "field meanings stand once, in proto/trunkline/directory/v1/names.proto")]
+pub struct DisplayName {
+    pub id: String,
+    pub name: String,
+    pub removed: bool,
+    /// The company and channel of a queue.
+    pub queue: Option<(CompanyId, Channel)>,
+}
+
+/// The meaning of a wrap-up code.
+#[derive(Debug, Clone, PartialEq, Eq)]
+#[allow(missing_docs, reason = "field meanings stand once, in proto/trunkline/directory/v1/names.proto")]
+pub struct WrapUpCodeName {
+    pub company_id: CompanyId,
+    pub code: String,
+    pub meaning: String,
+    pub removed: bool,
+}
+
+/// The names that one audience may read.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Names {
+    /// Companies, queues, skills and agents, each kind by id.
+    pub names: Vec<DisplayName>,
+    /// By company and code.
+    pub wrap_up_codes: Vec<WrapUpCodeName>,
+}
+
+impl Directory {
+    /// Every name of the operator.
+    pub fn all_names(&self, at: Timestamp) -> Names {
+        self.names(at, |_| true, |_| true, |_| true)
+    }
+
+    /// For an agent's desktop: all colleagues and skills, and the companies that the agent can serve.
+    pub fn names_for_agent(&self, agent_id: &AgentId, at: Timestamp) -> Names {
+        let mut companies = BTreeSet::new();
+        if let Some(agent) = self.last_agent(agent_id, at) {
+            let served = self.last_queues(at).filter(|queue| qualifies(agent, queue));
+            companies.extend(served.map(|queue| &queue.company_id).chain(&agent.team_company_id));
+        }
+        self.names(at, |it| companies.contains(it), |_| true, |_| true)
+    }
+
+    /// For the operator's staff on the pages of one company: its own names, and all agents and skills.
+    pub fn names_about_company(&self, company_id: &CompanyId, at: Timestamp) -> Names {
+        self.names(at, |it| it == company_id, |_| true, |_| true)
+    }
+
+    /// For a client company: its own names, the skills that its queues required, and the agents of its team and those that
+    /// `served` it. No agents when the operator hides their names.
+    pub fn names_for_client(
+        &self,
+        company_id: &CompanyId,
+        served: &BTreeSet<AgentId>,
+        at: Timestamp,
+    ) -> Names {
+        let queues = self.queues.history(at).map(|(_, it)| it).filter(|it| it.company_id == *company_id);
+        let conditions = queues.flat_map(requirements).flatten().flat_map(|it| &it.conditions);
+        let skills: BTreeSet<&SkillId> = conditions.map(|it| &it.skill_id).collect();
+        let team = self.agents.history(at).filter(|(_, it)| it.team_company_id.as_ref() == Some(company_id));
+        let agents: BTreeSet<&AgentId> = team.map(|(_, it)| &it.agent_id).chain(served).collect();
+        let named = !self.operator(at).is_some_and(|it| it.agents_unnamed);
+        self.names(at, |it| it == company_id, |it| skills.contains(it), |it| named && agents.contains(it))
+    }
+
+    fn names(
+        &self,
+        at: Timestamp,
+        company: impl Fn(&CompanyId) -> bool,
+        skill: impl Fn(&SkillId) -> bool,
+        agent: impl Fn(&AgentId) -> bool,
+    ) -> Names {
+        let plain = |name: &String| DisplayName {
+            id: String::new(),
+            name: name.clone(),
+            removed: false,
+            queue: None,
+        };
+        let queue = |it: &Queue| DisplayName {
+            queue: Some((it.company_id.clone(), it.plan.channel)),
+            ..plain(&it.name)
+        };
+        let mut names = last_names(&self.companies, at, |it| company(&it.company_id), |it| plain(&it.name));
+        names.extend(last_names(&self.queues, at, |it| company(&it.company_id), queue));
+        names.extend(last_names(&self.skills, at, |it| skill(&it.skill_id), |it| plain(&it.name)));
+        names.extend(last_names(&self.agents, at, |it| agent(&it.agent_id), |it| plain(&it.name)));
+        let mut meanings = BTreeMap::new();
+        for (_, version) in self.companies.history(at).filter(|(_, it)| company(&it.company_id)) {
+            meanings.extend(
+                version.wrap_up_codes.iter().map(|it| ((&version.company_id, &it.code), &it.meaning)),
+            );
+        }
+        let wrap_up_codes = meanings.into_iter().map(|((company_id, code), meaning)| {
+            let mut current = self.company(company_id, at).into_iter().flat_map(|it| &it.wrap_up_codes);
+            let removed = !current.any(|it| it.code == *code);
+            WrapUpCodeName {
+                company_id: company_id.clone(),
+                code: code.clone(),
+                meaning: meaning.clone(),
+                removed,
+            }
+        });
+        Names { names, wrap_up_codes: wrap_up_codes.collect() }
+    }
+}
+
+/// The name of each definition in its last visible version.
+fn last_names<T: Rebase + Debug>(
+    table: &Table<T>,
+    at: Timestamp,
+    visible: impl Fn(&T) -> bool,
+    name: impl Fn(&T) -> DisplayName,
+) -> Vec<DisplayName> {
+    let mut last = BTreeMap::new();
+    last.extend(table.history(at).filter(|(_, it)| visible(it)));
+    let removed = |id: &str| !table.get(id, at).is_some_and(&visible);
+    last.into_iter()
+        .map(|(id, it)| DisplayName { id: id.to_owned(), removed: removed(id), ..name(it) })
+        .collect()
+}
+
+/// The skills that a queue requires at first, and at each later step.
+fn requirements(queue: &Queue) -> impl Iterator<Item = &Vec<Clause>> {
+    let steps = queue.plan.steps.iter().filter_map(|it| it.required_skills.as_ref());
+    std::iter::once(&queue.required_skills).chain(steps)
+}
+
+fn qualifies(agent: &Agent, queue: &Queue) -> bool {
+    let holds = |clause: &Clause| clause.holds(|skill_id| level_of(&agent.skills, skill_id));
+    requirements(queue).any(|clauses| clauses.iter().all(holds))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::super::super::fixture::{agent, company, queue};
+    use super::*;
+    use trunkline_model::facts::{Company, DefinitionKind, DirectoryFact, Operator, Skill, WrapUpCode};
+    use trunkline_model::kernel::replay;
+    use trunkline_model::samples::{self, id, revision};
+    use trunkline_model::vocabulary::SkillLevel;
+
+    const NOW: Timestamp = Timestamp(10);
+
+    /// Aurora needs German and Borealis Greek. The second revision removes Anna, a queue and a code; the third is planned.
+    fn directory(agents_unnamed: bool) -> Directory {
+        let code = |code: &str| WrapUpCode { code: code.to_owned(), meaning: code.to_uppercase() };
+        let coded =
+            |name, wrap_up_codes| DirectoryFact::CompanyDefined(Company { wrap_up_codes, ..company(name) });
+        let skill = |skill_id, name: &str| {
+            DirectoryFact::SkillDefined(Skill { skill_id: id(skill_id), name: name.to_owned() })
+        };
+        let retired = |kind, key: &str| DirectoryFact::DefinitionRetired { kind, key: key.to_owned() };
+        let greek =
+            Queue { required_skills: vec![Clause::has(id("skl_greek"))], ..queue("borealis", "loans") };
+        replay(&[
+            revision(1, 0),
+            DirectoryFact::OperatorDefined(Operator { agents_unnamed, ..samples::operator() }),
+            skill("skl_german", "German"),
+            skill("skl_greek", "Greek"),
+            coded("aurora", vec![code("sale"), code("old")]),
+            coded("borealis", vec![code("loan")]),
+            DirectoryFact::QueueDefined(queue("aurora", "orders")),
+            DirectoryFact::QueueDefined(greek),
+            DirectoryFact::AgentDefined(agent("anna", "1")),
+            DirectoryFact::AgentDefined(Agent {
+                skills: vec![SkillLevel::whole(id("skl_greek"))],
+                ..agent("bert", "2")
+            }),
+            DirectoryFact::AgentDefined(Agent {
+                team_company_id: Some(id("cmp_aurora")),
+                ..agent("cleo", "3")
+            }),
+            revision(2, 5),
+            coded("aurora", vec![code("sale")]),
+            retired(DefinitionKind::Agent, "agt_anna"),
+            retired(DefinitionKind::Queue, "que_orders"),
+            revision(3, 99),
+            DirectoryFact::QueueDefined(queue("aurora", "planned")),
+        ])
+    }
+
+    /// Removed ones are in brackets.
+    fn listed(names: &Names) -> String {
+        let all = names.names.iter().map(|it| (&it.name, it.removed));
+        let all = all.chain(names.wrap_up_codes.iter().map(|it| (&it.meaning, it.removed)));
+        all.map(|(name, removed)| if removed { format!("[{name}]") } else { name.clone() })
+            .collect::<Vec<_>>()
+            .join(", ")
+    }
+
+    #[test]
+    fn a_client_reads_its_own_names_also_removed_ones_and_none_of_another_company() {
+        let (aurora, served) = (id("cmp_aurora"), BTreeSet::from([id("agt_anna")]));
+        let names = directory(false).names_for_client(&aurora, &served, NOW);
+        assert_eq!(listed(&names), "aurora, [The orders queue], German, [anna], cleo, [OLD], SALE");
+        let hidden = directory(true).names_for_client(&aurora, &served, NOW);
+        assert_eq!(listed(&hidden), "aurora, [The orders queue], German, [OLD], SALE");
+    }
+
+    #[test]
+    fn staff_read_all_agents_and_an_agent_only_the_companies_that_it_can_serve() {
+        let directory = directory(true);
+        let borealis = "borealis, The loans queue, German, Greek, [anna], bert, cleo, LOAN";
+        assert_eq!(listed(&directory.names_for_agent(&id("agt_bert"), NOW)), borealis);
+        assert_eq!(listed(&directory.names_about_company(&id("cmp_borealis"), NOW)), borealis);
+        assert_eq!(
+            listed(&directory.all_names(NOW)),
+            "aurora, borealis, The loans queue, [The orders queue], German, Greek, [anna], bert, cleo, [OLD], SALE, LOAN"
+        );
+    }
+}

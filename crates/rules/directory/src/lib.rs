@@ -1,0 +1,55 @@
+//! The configuration of an operator: what is defined, from when, by whom.
+//!
+//! [`Directory`] is the fold of the directory log that every service keeps; it answers "what was in force at this
+//! instant". Changes begin as a [`DesiredState`] configuration; [`plan`] compares it with what is, and the directory decides on
+//! [`ApplyRevision`]: the facts of one revision, or every reason why not.
+
+mod access;
+mod agent_numbers;
+mod check;
+mod describe;
+mod document;
+#[cfg(test)]
+mod external_tests;
+#[cfg(test)]
+mod fixture;
+mod fold;
+mod invoice_fonts;
+mod notices;
+mod permission;
+mod plan;
+#[cfg(test)]
+mod plan_tests;
+#[cfg(test)]
+mod planned_tests;
+mod preview;
+#[cfg(test)]
+mod queue_plan_tests;
+mod rebase;
+mod revision;
+mod revocations;
+#[cfg(test)]
+mod rule_tests;
+mod sounds;
+#[cfg(test)]
+mod steps_tests;
+mod traffic;
+mod versions;
+
+pub use access::{AccessChange, AccessRejection};
+pub use agent_numbers::AgentNumbers;
+pub use check::problems;
+pub use describe::{percent_text, span_text};
+pub use document::{DesiredState, Located, Problem, WantedContract};
+pub use fold::Directory;
+pub use fold::names::{DisplayName, Names, WrapUpCodeName};
+pub use invoice_fonts::BUILT_IN_CHARACTERS;
+pub use notices::notices;
+pub use permission::{Grant, GrantScope, Permission};
+pub use plan::{Change, ChangeKind, Plan, plan};
+pub use preview::{ChangePreview, Planned};
+pub use revision::{ApplyRevision, Rejection};
+pub use revocations::PROVIDER_AUTHOR;
+pub use sounds::{Sound, sounds};
+pub use traffic::{Traffic, TrafficError, check_traffic, traffic_point};
+pub use trunkline_model::facts::calendar::{CalendarError, day_start, parse_date};

@@ -1,0 +1,72 @@
+//! Warnings about likely mistakes in a desired configuration that is valid and can be applied.
+
+use std::collections::BTreeMap;
+
+use super::{DesiredState, Problem};
+use trunkline_model::facts::Queue;
+use trunkline_model::vocabulary::{Cell, Channel, Clause, level_of};
+
+/// Queues, and steps of their plans, that require skills that no agent has: agents may be defined later, and until then their
+/// contacts wait in vain. Guarantees of more agents than there are: each company then gets a part of its own. Prices for what
+/// billing does not measure.
+pub fn notices(wanted: &DesiredState) -> Vec<Problem> {
+    let mut notices = Vec::new();
+    for placed in &wanted.queues {
+        let (path, queue) = (&placed.path, &placed.wanted);
+        let channel = queue.plan.channel;
+        if channel != Channel::Voice && !somebody_can(wanted, queue, &[]) {
+            let reason = format!("nobody serves {channel}");
+            notices.push(Problem { path: format!("{path}.channel"), reason, other: None });
+        }
+        let mut look = |path: String, required: &[Clause]| {
+            if !required.is_empty() && !somebody_can(wanted, queue, required) {
+                let needs: Vec<String> = required.iter().map(ToString::to_string).collect();
+                let reason = format!("nobody can do what is needed here: {}", needs.join(" and "));
+                notices.push(Problem { path, reason, other: None });
+            }
+        };
+        look(format!("{path}.required_skills"), &queue.required_skills);
+        for (index, step) in queue.plan.steps.iter().enumerate() {
+            if let Some(required) = &step.required_skills {
+                look(format!("{path}.steps[{index}].required_skills"), required);
+            }
+        }
+    }
+    notices.extend(guaranteed_too_many(wanted));
+    notices.extend(super::invoice_fonts::font_notices(wanted));
+    notices
+}
+
+/// A cell's guarantees that are more than its agents, at the company with which they become so.
+fn guaranteed_too_many(wanted: &DesiredState) -> Vec<Problem> {
+    let mut guaranteed: BTreeMap<Cell, u32> = BTreeMap::new();
+    let mut notices = Vec::new();
+    for placed in &wanted.companies {
+        let (company, count) = (&placed.wanted, placed.wanted.share.guaranteed_agent_count);
+        let agents = wanted.agents.iter().filter(|agent| agent.wanted.cell == company.cell).count();
+        let agents = u32::try_from(agents).unwrap_or(u32::MAX);
+        let sum = guaranteed.entry(company.cell).or_default();
+        let before = *sum;
+        *sum = sum.saturating_add(count);
+        if before <= agents && *sum > agents {
+            let reason = format!("{sum} agents are guaranteed up to here, and there are {agents}");
+            let path = format!("{}.guaranteed_agents", placed.path);
+            notices.push(Problem { path, reason, other: None });
+        }
+    }
+    notices
+}
+
+fn somebody_can(wanted: &DesiredState, queue: &Queue, required: &[Clause]) -> bool {
+    let company = wanted.companies.iter().find(|it| it.wanted.company_id == queue.company_id);
+    let cell = company.map(|company| company.wanted.cell);
+    wanted.agents.iter().map(|placed| &placed.wanted).any(|agent| {
+        let holds = |clause: &Clause| clause.holds(|skill_id| level_of(&agent.skills, skill_id));
+        let channel = queue.plan.channel;
+        let served = match agent.channels.as_slice() {
+            [] => channel == Channel::Voice,
+            some => some.iter().any(|rule| rule.channel == channel),
+        };
+        Some(agent.cell) == cell && served && required.iter().all(holds)
+    })
+}

@@ -1,0 +1,195 @@
+//! Permissions, and the set of them that each role and kind of API key has.
+//!
+//! Each public RPC names one permission in its schema, with the option `trunkline.common.v1.permission`.
+
+use trunkline_model::facts::Role;
+
+macro_rules! permissions {
+    ($($(#[$doc:meta])* $variant:ident = $name:literal,)*) => {
+        /// The right to call a group of RPCs.
+        #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+        pub enum Permission {
+            $($(#[$doc])* $variant,)*
+        }
+
+        impl Permission {
+            /// Every permission.
+            pub const ALL: &[Permission] = &[$(Self::$variant,)*];
+
+            /// Its name in schemas and in the session response, as `invoices.read`.
+            pub const fn as_str(self) -> &'static str {
+                match self {
+                    $(Self::$variant => $name,)*
+                }
+            }
+        }
+    };
+}
+
+permissions! {
+    /// Read the display names of ids.
+    NamesRead = "names.read",
+    /// Read a company's reports, terms and live figures.
+    ReportsRead = "reports.read",
+    /// Read a company's contacts, callbacks and list of voicemails.
+    ContactsRead = "contacts.read",
+    /// Fetch the audio of recordings.
+    RecordingsListen = "recordings.listen",
+    /// Fetch the audio of voicemails.
+    VoicemailsListen = "voicemails.listen",
+    /// List exports and schedules, and fetch their files.
+    ExportsRead = "exports.read",
+    /// Create and delete exports and schedules.
+    ExportsWrite = "exports.write",
+    /// Read a company's contracts, charges, invoices and disputes.
+    InvoicesRead = "invoices.read",
+    /// Open and withdraw disputes.
+    DisputesWrite = "disputes.write",
+    /// Open and close digital contacts, and schedule callbacks.
+    ContactsWrite = "contacts.write",
+    /// Work at the agent desktop: presence, call control and wrap-up.
+    ContactsHandle = "contacts.handle",
+    /// Follow the states of agents.
+    AgentsWatch = "agents.watch",
+    /// Read the agents, queues and waiting contacts of all companies.
+    FloorRead = "floor.read",
+    /// Force an agent's state.
+    AgentsForce = "agents.force",
+    /// Pause, drain and replan queues, and move or assign waiting contacts.
+    QueuesControl = "queues.control",
+    /// Listen in on calls and take them over.
+    CallsMonitor = "calls.monitor",
+    /// Read staffing and timesheets.
+    WorkforceRead = "workforce.read",
+    /// Read how far reporting and billing are, and which work has no price.
+    StatusRead = "status.read",
+    /// Issue, cancel and credit invoices.
+    InvoicesWrite = "invoices.write",
+    /// Answer disputes.
+    DisputesAnswer = "disputes.answer",
+    /// Record costs and release suspended work.
+    BillingWrite = "billing.write",
+    /// Read margins.
+    MarginsRead = "margins.read",
+    /// Plan a document, and list planned revisions.
+    ConfigurationRead = "configuration.read",
+    /// Apply and withdraw revisions.
+    ConfigurationWrite = "configuration.write",
+    /// List people and API keys.
+    AccessRead = "access.read",
+    /// Change people and API keys.
+    AccessWrite = "access.write",
+    /// Read the audit log.
+    AuditRead = "audit.read",
+    /// Read Raft status, leases and the traffic shares of sites.
+    ClusterRead = "cluster.read",
+    /// Change Raft membership and move traffic.
+    ClusterWrite = "cluster.write",
+}
+
+impl Permission {
+    /// The permission of that name.
+    pub fn parse(name: &str) -> Option<Self> {
+        Self::ALL.iter().copied().find(|it| it.as_str() == name)
+    }
+}
+
+/// The data to which the permissions of a grant apply.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum GrantScope {
+    /// All companies and agents.
+    Everything,
+    /// The companies of the person or key.
+    OwnCompanies,
+    /// The agent that the person is.
+    OwnAgent,
+}
+
+/// The permissions of a role or an API key. Whatever is not listed is denied.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct Grant {
+    /// The permissions.
+    pub permissions: &'static [Permission],
+    /// Where they apply.
+    pub scope: GrantScope,
+}
+
+impl Grant {
+    /// Of an API key without a company.
+    pub const OPERATOR_KEY: Self = Self::of(Role::Administrator);
+    /// Of an API key of one company.
+    pub const COMPANY_KEY: Self = {
+        use Permission::*;
+        Self {
+            permissions: &[
+                NamesRead,
+                ReportsRead,
+                ContactsRead,
+                RecordingsListen,
+                VoicemailsListen,
+                ExportsRead,
+                ExportsWrite,
+                InvoicesRead,
+                DisputesWrite,
+                ContactsWrite,
+            ],
+            scope: GrantScope::OwnCompanies,
+        }
+    };
+
+    /// The grant of a role.
+    pub const fn of(role: Role) -> Self {
+        use Permission::*;
+        match role {
+            Role::Administrator => Self { permissions: Permission::ALL, scope: GrantScope::Everything },
+            Role::Supervisor => Self {
+                permissions: &[
+                    NamesRead,
+                    ReportsRead,
+                    ContactsRead,
+                    RecordingsListen,
+                    VoicemailsListen,
+                    ExportsRead,
+                    ExportsWrite,
+                    InvoicesRead,
+                    ContactsWrite,
+                    ContactsHandle,
+                    AgentsWatch,
+                    FloorRead,
+                    AgentsForce,
+                    QueuesControl,
+                    CallsMonitor,
+                    WorkforceRead,
+                    StatusRead,
+                ],
+                scope: GrantScope::Everything,
+            },
+            Role::Agent => {
+                Self { permissions: &[NamesRead, ContactsHandle, AgentsWatch], scope: GrantScope::OwnAgent }
+            }
+            Role::Manager => Self {
+                permissions: &[
+                    NamesRead,
+                    ReportsRead,
+                    ContactsRead,
+                    RecordingsListen,
+                    VoicemailsListen,
+                    ExportsRead,
+                    ExportsWrite,
+                    InvoicesRead,
+                    DisputesWrite,
+                ],
+                scope: GrantScope::OwnCompanies,
+            },
+            Role::Reader => Self {
+                permissions: &[NamesRead, ReportsRead, ContactsRead, ExportsRead, InvoicesRead],
+                scope: GrantScope::OwnCompanies,
+            },
+        }
+    }
+
+    /// Whether it includes a permission.
+    pub fn allows(self, permission: Permission) -> bool {
+        self.permissions.contains(&permission)
+    }
+}

@@ -1,0 +1,248 @@
+//! Previews a configuration change, including its effect on revisions that are scheduled for later.
+
+use super::check::check;
+use super::describe::{difference, difference_again};
+use super::plan::compare;
+use super::{
+    ApplyRevision, Change, DesiredState, Directory, Located, Plan, Problem, Rejection, WantedContract, plan,
+};
+use trunkline_model::facts::{DefinitionKind, DirectoryFact};
+use trunkline_model::vocabulary::Timestamp;
+
+/// The preview of a configuration change.
+#[derive(Debug, Clone, PartialEq, Eq, Default)]
+pub struct ChangePreview {
+    /// From when it would count.
+    pub effective_at: Timestamp,
+    /// What would change: what is removed first.
+    pub changes: Vec<Change>,
+    /// The facts of the revision behind its `RevisionApplied`; none when nothing would change.
+    pub facts: Vec<DirectoryFact>,
+    /// What planned revisions do to these changes when their time comes.
+    pub notices: Vec<Problem>,
+}
+
+/// A revision that is scheduled for a given time.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Planned {
+    /// The last revision of that date.
+    pub revision: u64,
+    /// The author of that revision.
+    pub author: String,
+    /// From when it counts.
+    pub effective_at: Timestamp,
+    /// What changes then, by all revisions of that date.
+    pub changes: Vec<Change>,
+}
+
+impl Directory {
+    /// What is planned for later than `now`, by date.
+    pub fn planned(&self, now: Timestamp) -> Vec<Planned> {
+        let mut planned = self.planned_dates(now);
+        for it in &mut planned {
+            it.changes = compare(&self.without(it.effective_at), self, it.effective_at);
+        }
+        planned
+    }
+
+    /// What an order would do at `now`.
+    ///
+    /// # Errors
+    /// Why it would be refused.
+    pub fn foresee(&self, now: Timestamp, order: &ApplyRevision) -> Result<ChangePreview, Rejection> {
+        let withdrawn_at = order.withdraws.map(|revision| self.planned_for(revision, now)).transpose()?;
+        // A document that takes the place of a planned one counts when that one would have.
+        let instead_at = withdrawn_at.filter(|_| order.wanted.is_some());
+        let effective_at = order.effective_at.or(instead_at).unwrap_or(now);
+        if effective_at < now {
+            return Err(Rejection::EffectiveInThePast { effective_at });
+        }
+        let (mut after, mut facts) = (self.clone(), Vec::new());
+        after.take(&DirectoryFact::RevisionApplied {
+            revision: self.revision() + 1,
+            author: order.author.clone(),
+            effective_at,
+            source_sha256: order.source_sha256.clone(),
+        });
+        if let Some(effective_at) = withdrawn_at {
+            let fact = DirectoryFact::RevisionWithdrawn { effective_at };
+            after.take(&fact);
+            facts.push(fact);
+        }
+        let Plan { mut changes, facts: planned } = match &order.wanted {
+            Some(wanted) => {
+                plan(&after, wanted, effective_at, order.cell_count).map_err(Rejection::Problems)?
+            }
+            None => Plan::default(),
+        };
+        if let (None, Some(at)) = (&order.wanted, withdrawn_at) {
+            changes = compare(self, &after, at);
+        }
+        planned.iter().for_each(|fact| after.take(fact));
+        facts.extend(planned);
+        let problems = self.broken_later(&after, effective_at, order.cell_count);
+        if !problems.is_empty() {
+            return Err(Rejection::Problems(problems));
+        }
+        let notices =
+            order.wanted.iter().flat_map(|it| after.changed_later(self, it, &changes, effective_at));
+        Ok(ChangePreview { effective_at, notices: notices.collect(), changes, facts })
+    }
+
+    /// For when a revision is planned.
+    fn planned_for(&self, revision: u64, now: Timestamp) -> Result<Timestamp, Rejection> {
+        let found = self.planned_revisions(now).find(|(number, _)| *number == revision);
+        found.map(|(_, it)| it.effective_at).ok_or(Rejection::NotPlanned { revision })
+    }
+
+    fn without(&self, effective_at: Timestamp) -> Self {
+        let mut without = self.clone();
+        without.withdraw(effective_at, 0);
+        without
+    }
+
+    /// What no longer fits together in the configurations that are planned for later, and did before.
+    pub(super) fn broken_later(
+        &self,
+        after: &Self,
+        effective_at: Timestamp,
+        cell_count: u32,
+    ) -> Vec<Problem> {
+        let mut problems = Vec::new();
+        for Planned { revision, effective_at: at, .. } in after.planned_dates(effective_at) {
+            let before = self.problems_at(at, cell_count);
+            for it in after.problems_at(at, cell_count).into_iter().filter(|it| !before.contains(it)) {
+                let reason = format!(
+                    "revision {revision}, planned from {at} on, would no longer fit: {}: {}; change or withdraw it \
+                     first (--withdraw {revision})",
+                    it.path, it.reason
+                );
+                problems.push(Problem { path: String::new(), reason, other: None });
+            }
+        }
+        problems
+    }
+
+    /// Changes of a document that a planned revision was to change as well, at their place in the document.
+    fn changed_later(
+        &self,
+        old: &Self,
+        wanted: &DesiredState,
+        changes: &[Change],
+        effective_at: Timestamp,
+    ) -> Vec<Problem> {
+        let places = wanted.definitions();
+        let mut notices = Vec::new();
+        for change in changes.iter().filter(|it| it.subject != DefinitionKind::Contract) {
+            let (kind, key) = (change.subject, &change.key);
+            let was = old.definition(kind, key, effective_at);
+            let mut before = self.definition(kind, key, effective_at);
+            for Planned { revision, effective_at: at, .. } in self.planned_dates(effective_at) {
+                let then = self.definition(kind, key, at);
+                let what = match (&was, &before, &then) {
+                    (Some(was), None, _) => match self.again(was, effective_at, at) {
+                        Some(name) => format!("comes back on {at} as {name}: withdraw revision {revision}"),
+                        None if old.definition(kind, key, at).is_some_and(|it| it != *was) => {
+                            format!("stays removed; revision {revision} was to change it on {at}")
+                        }
+                        None => continue,
+                    },
+                    (_, Some(_), None) => {
+                        format!("changes again on {at}, as planned in revision {revision}: it is removed")
+                    }
+                    (was, Some(before), Some(then)) => {
+                        let what = match was {
+                            Some(was) => difference_again(was, before, then),
+                            None => difference(before, then),
+                        };
+                        if what.is_empty() {
+                            continue;
+                        }
+                        format!("changes again on {at}, as planned in revision {revision}: {what}")
+                    }
+                    (None, None, _) => continue,
+                };
+                let subject = Some((kind, key.clone()));
+                let place = places.iter().find(|(_, fact)| fact.subject() == subject);
+                let path = place.map(|(path, _)| (*path).to_owned()).unwrap_or_default();
+                let reason = format!("{} {key} {what}", kind.as_str());
+                notices.push(Problem { path, reason, other: None });
+                before = then;
+            }
+        }
+        notices
+    }
+
+    /// The name under which a key or a telephone that was removed at `now` is to be let in again at `at`.
+    fn again(&self, removed: &DirectoryFact, now: Timestamp, at: Timestamp) -> Option<String> {
+        let name = |at| match removed {
+            DirectoryFact::ApiKeyDefined(it) => self.api_key(&it.key_sha256, at).map(|it| it.name.clone()),
+            DirectoryFact::AgentDefined(it) => {
+                self.agent_by_sip_user(&it.sip_user, at).map(|it| it.agent_id.to_string())
+            }
+            _ => None,
+        };
+        name(at).filter(|_| name(now).is_none())
+    }
+
+    /// The dates behind `now` for which something is planned, without what changes then.
+    fn planned_dates(&self, now: Timestamp) -> Vec<Planned> {
+        let mut dates: Vec<Planned> = Vec::new();
+        for (revision, it) in self.planned_revisions(now) {
+            let (author, effective_at) = (it.author.clone(), it.effective_at);
+            dates.retain(|before| before.effective_at != effective_at);
+            dates.push(Planned { revision, author, effective_at, changes: Vec::new() });
+        }
+        dates.sort_by_key(|it| it.effective_at);
+        dates
+    }
+
+    /// What does not fit together in the configuration of an instant.
+    pub(super) fn problems_at(&self, at: Timestamp, cell_count: u32) -> Vec<Problem> {
+        let Some(wanted) = self.wanted_at(at) else { return Vec::new() };
+        let mut problems = check(self, &wanted, at, cell_count);
+        // A document has these inside their companies.
+        let queues = wanted.queues.iter().map(|it| (&it.path, &it.wanted.company_id));
+        let flows = wanted.flows.iter().map(|it| (&it.path, &it.wanted.company_id));
+        let numbers = wanted.numbers.iter().map(|it| (&it.path, &it.wanted.company_id));
+        let contracts = wanted.contracts.iter().map(|it| (&it.path, &it.wanted.contract.company_id));
+        for (path, company_id) in queues.chain(flows).chain(numbers).chain(contracts) {
+            if self.company(company_id, at).is_none() {
+                let reason = format!("no company {company_id} is defined");
+                problems.push(Problem { path: path.clone(), reason, other: None });
+            }
+        }
+        problems
+    }
+
+    /// The configuration in force at an instant, as a document would have it. The place of a definition is its name.
+    fn wanted_at(&self, at: Timestamp) -> Option<DesiredState> {
+        fn named<'a, T: Clone + 'a>(
+            all: impl Iterator<Item = &'a T>,
+            name: impl Fn(&T) -> String,
+        ) -> Vec<Located<T>> {
+            all.map(|it| Located { path: name(it), wanted: it.clone() }).collect()
+        }
+        let operator = self.operator(at)?.clone();
+        let contracts = self.contract_ids(at).flat_map(|contract_id| self.contract_versions(contract_id));
+        let contracts = contracts.map(|contract| Located {
+            path: format!("contract {}", contract.contract_id),
+            wanted: WantedContract { contract: contract.clone(), dated: true },
+        });
+        Some(DesiredState {
+            operator: Located { path: "operator".to_owned(), wanted: operator },
+            skills: named(self.skills(at), |it| format!("skill {}", it.skill_id)),
+            calendars: named(self.calendars(at), |it| format!("calendar {}", it.calendar_id)),
+            companies: named(self.companies(at), |it| format!("company {}", it.company_id)),
+            queues: named(self.queues(at), |it| format!("queue {}", it.queue_id)),
+            flows: named(self.flows(at), |it| format!("flow {}", it.flow_id)),
+            numbers: named(self.numbers(at), |it| format!("number {}", it.number.reveal())),
+            agents: named(self.agents(at), |it| format!("agent {}", it.agent_id)),
+            contracts: contracts.collect(),
+            api_keys: named(self.api_keys(at), |it| format!("api_key {}", it.name)),
+            blocklist: named(self.blocklist(at), |it| format!("blocklist_entry {}", it.key())),
+            people: named(self.people(at), |it| format!("person {}", it.login)),
+            scripts: named(self.scripts(at), |it| format!("script {}", it.script_id)),
+        })
+    }
+}

@@ -1,0 +1,139 @@
+//! Rebases a scheduled definition onto changes that were made after it but take effect before it.
+
+use trunkline_model::facts::{
+    Agent, ApiKey, BlocklistEntry, Calendar, Company, Flow, Number, Operator, Person, Queue, Script, Skill,
+};
+use trunkline_model::vocabulary::QueuePlan;
+
+/// A definition, or a part of one, that was planned when `before` was in force.
+pub(super) trait Rebase: Clone + PartialEq {
+    /// Takes over what a later decision changed from `before` to `after`, except where this one plans a change of its own.
+    fn carry(&mut self, before: &Self, after: &Self);
+}
+
+/// Fields that stand for themselves change whole.
+fn whole<T: Clone + PartialEq>(planned: &mut T, before: &T, after: &T) {
+    if planned == before {
+        planned.clone_from(after);
+    }
+}
+
+/// Of a list, each item changes by itself. What was taken out stays out.
+fn each<T: Clone + PartialEq, K: PartialEq>(
+    planned: &mut Vec<T>,
+    before: &[T],
+    after: &[T],
+    key: impl Fn(&T) -> K,
+) {
+    if planned.as_slice() == before {
+        *planned = after.to_vec();
+        return;
+    }
+    let find = |list: &[T], it: &T| list.iter().position(|other| key(other) == key(it));
+    planned.retain(|it| find(before, it).is_none() || find(after, it).is_some());
+    for it in after {
+        match (find(before, it), find(planned, it)) {
+            (None, None) => planned.push(it.clone()),
+            (Some(old), Some(own)) => whole(&mut planned[own], &before[old], it),
+            _ => {}
+        }
+    }
+}
+
+/// Says how each field of a definition is carried. A field that is left out does not compile.
+macro_rules! carry {
+    ($($kind:ident { $($field:ident $(($how:ident $(, $key:expr)?))?),* $(,)? })*) => {$(
+        impl Rebase for $kind {
+            fn carry(&mut self, before: &Self, after: &Self) {
+                let $kind { $($field),* } = self;
+                $(carry!(@ $field, &before.$field, &after.$field $(, $how $(, $key)?)?);)*
+            }
+        }
+    )*};
+    (@ $planned:expr, $before:expr, $after:expr) => { whole($planned, $before, $after) };
+    (@ $planned:expr, $before:expr, $after:expr, parts) => { $planned.carry($before, $after) };
+    (@ $planned:expr, $before:expr, $after:expr, each, $key:expr) => { each($planned, $before, $after, $key) };
+}
+
+carry! {
+    Operator {
+        operator_id, name, time_zone, waiting_count_max, agents_unnamed, callers_shown,
+        not_ready_reasons(each, |it| it.reason.clone()),
+        trunks(each, |it| it.trunk_id.clone()),
+        number_zones(each, |it| it.prefix.clone()),
+        call_rules(each, |it| it.prefix.clone()),
+        sellers(each, |it| it.seller_id.clone()),
+        pay_rules(each, |it| it.name.clone()),
+    }
+    Company {
+        company_id, name, cell, service_level_threshold_ms, share, personal_day_count, contact_day_count,
+        recording_day_count, recordings_held,
+        invoicing,
+        terms(each, |it| it.name.clone()),
+        wrap_up_codes(each, |it| it.code.clone()),
+    }
+    Skill { skill_id, name }
+    Calendar {
+        calendar_id, time_zone, open,
+        closed_dates(each, Clone::clone),
+        open_dates(each, Clone::clone),
+    }
+    Queue {
+        queue_id, company_id, name, required_skills, priority, offer_timeout_ms, wrap_up_ms, wait_ms_max,
+        waiting_count_max, miss_count_max, reoffer_after_ms, wrap_up_mode, wrap_up_code_required,
+        wrap_up_extension_ms_max, miss_reason, miss_return_ms, service_level_threshold_ms, announcements, recording,
+        plan(parts),
+    }
+    QueuePlan {
+        tier, head_start_ms, ageing, steps, selection, ring, last_agent, pullable, channel,
+        exits(each, |it| it.when),
+    }
+    Flow {
+        flow_id, company_id, calendar_id, closed_prompt, closed_to, greeting_prompt, music, queue_id, survey_flow_id,
+        steps(each, |it| it.name.clone()),
+    }
+    Number { number, company_id, flow_id }
+    ApiKey { name, key_sha256, company_id, expires_at, previous_sha256, previous_until, kept }
+    BlocklistEntry { number, company_id, reason }
+    Person {
+        login, name, role, agent_id, language, password_hash, subject, kept, password_chosen,
+        companies(each, Clone::clone),
+    }
+    Script { script_id, company_id, title, text, queues(each, Clone::clone) }
+}
+
+impl Rebase for Agent {
+    fn carry(&mut self, before: &Self, after: &Self) {
+        let Agent {
+            agent_id,
+            name,
+            cell,
+            site_id,
+            skills,
+            sip_user,
+            sip_ha1_md5,
+            sip_ha1_sha256,
+            team_company_id,
+            channels,
+            pay_rule,
+        } = self;
+        whole(agent_id, &before.agent_id, &after.agent_id);
+        whole(name, &before.name, &after.name);
+        whole(cell, &before.cell, &after.cell);
+        whole(site_id, &before.site_id, &after.site_id);
+        whole(team_company_id, &before.team_company_id, &after.team_company_id);
+        whole(pay_rule, &before.pay_rule, &after.pay_rule);
+        each(skills, &before.skills, &after.skills, |it| it.skill_id.clone());
+        each(channels, &before.channels, &after.channels, |it| it.channel);
+        // The digests of the password contain the user: they change together.
+        let account = |it: &Agent| (it.sip_user.clone(), it.sip_ha1_md5.clone(), it.sip_ha1_sha256.clone());
+        let mut planned = (sip_user.clone(), sip_ha1_md5.clone(), sip_ha1_sha256.clone());
+        whole(&mut planned, &account(before), &account(after));
+        (*sip_user, *sip_ha1_md5, *sip_ha1_sha256) = planned;
+    }
+}
+
+/// Whether a contract is agreed.
+impl Rebase for () {
+    fn carry(&mut self, (): &Self, (): &Self) {}
+}

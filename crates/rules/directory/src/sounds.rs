@@ -1,0 +1,92 @@
+//! The prompts and music that a configuration names. They are files on the media nodes.
+
+use super::DesiredState;
+use trunkline_model::vocabulary::{Destination, StepTarget, spoken};
+
+/// A file that callers are to hear.
+#[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Sound {
+    /// A prompt, by its name.
+    Prompt(String),
+    /// A music class, by its name.
+    Music(String),
+}
+
+/// Every prompt and music class that a configuration names, with the place where it does.
+pub fn sounds(wanted: &DesiredState) -> Vec<(String, Sound)> {
+    let mut sounds = Vec::new();
+    let mut prompt = |path: String, name: &str| {
+        // What media puts together itself has no file of that name.
+        if !name.is_empty() && spoken(name).is_none() {
+            sounds.push((path, Sound::Prompt(name.to_owned())));
+        }
+    };
+    for placed in &wanted.queues {
+        let (path, queue) = (&placed.path, &placed.wanted);
+        for (index, it) in queue.announcements.iter().enumerate() {
+            prompt(format!("{path}.announcements[{index}].prompt"), &it.prompt);
+        }
+        for (index, to) in
+            queue.plan.steps.iter().enumerate().filter_map(|(at, it)| Some((at, it.to.as_ref()?)))
+        {
+            on_the_way(&format!("{path}.steps[{index}].to"), to, &mut prompt);
+        }
+        for (index, exit) in queue.plan.exits.iter().enumerate() {
+            on_the_way(&format!("{path}.exits[{index}].to"), &exit.to, &mut prompt);
+        }
+    }
+    for placed in &wanted.flows {
+        let (path, flow) = (&placed.path, &placed.wanted);
+        prompt(format!("{path}.greeting_prompt"), &flow.greeting_prompt);
+        prompt(format!("{path}.closed_prompt"), &flow.closed_prompt);
+        if let Some(to) = &flow.closed_to {
+            on_the_way(&format!("{path}.closed_to"), to, &mut prompt);
+        }
+        for (index, step) in flow.steps.iter().enumerate() {
+            let at = format!("{path}.steps[{index}]");
+            prompt(at.clone(), step.act.prompt());
+            for (way, to) in step.all_ways() {
+                if let StepTarget::To(to) = to {
+                    on_the_way(&format!("{at}{way}.to"), to, &mut prompt);
+                }
+            }
+        }
+    }
+    for placed in wanted.flows.iter().filter(|it| !it.wanted.music.is_empty()) {
+        sounds.push((format!("{}.music", placed.path), Sound::Music(placed.wanted.music.clone())));
+    }
+    sounds
+}
+
+fn on_the_way(path: &str, to: &Destination, prompt: &mut impl FnMut(String, &str)) {
+    match to {
+        Destination::Number(it) => on_the_way(&format!("{path}.otherwise"), &it.otherwise, prompt),
+        Destination::Callback(it) => prompt(format!("{path}.callback.prompt"), &it.prompt),
+        Destination::Voicemail(it) => prompt(format!("{path}.voicemail.prompt"), &it.prompt),
+        Destination::End { prompt: name } => prompt(path.to_owned(), name),
+        Destination::Queue(_) | Destination::Flow(_) => {}
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::super::fixture::good;
+    use super::*;
+
+    #[test]
+    fn every_prompt_and_music_is_found_where_it_is_named() {
+        let mut wanted = good();
+        wanted.flows.truncate(1);
+        wanted.flows[0].wanted.music = "calm".to_owned();
+        wanted.flows[0].wanted.closed_to = Some(Destination::End { prompt: "bye".to_owned() });
+        let flow = |key: &str| format!("companies[0].flows[0].{key}");
+        let prompt = |name: &str| Sound::Prompt(name.to_owned());
+        let expected = [
+            (flow("greeting_prompt"), prompt("hello/welcome_1")),
+            (flow("closed_prompt"), prompt("vm-goodbye")),
+            (flow("closed_to"), prompt("bye")),
+            (flow("music"), Sound::Music("calm".to_owned())),
+        ];
+        assert_eq!(sounds(&wanted), expected);
+    }
+}

@@ -1,0 +1,130 @@
+//! Configuration of the IVR steps of flows.
+
+use expect_test::expect;
+
+use super::plan_tests::check;
+use trunkline_model::samples::id;
+use trunkline_model::vocabulary::*;
+
+fn asking() -> Asking {
+    Asking { prompt: "menu".to_owned(), wait_ms: Millis(5_000), tries: 2 }
+}
+
+fn step(name: &str, act: StepAction, ways: &[(&str, StepTarget)], otherwise: StepTarget) -> FlowStep {
+    let ways = ways.iter().map(|(when, way)| StepWay { when: (*when).to_owned(), way: way.clone() });
+    FlowStep { name: name.to_owned(), act, ways: ways.collect(), otherwise }
+}
+
+fn say(prompt: &str) -> StepAction {
+    StepAction::Say { prompt: prompt.to_owned() }
+}
+
+fn to(name: &str) -> StepTarget {
+    StepTarget::Step(name.to_owned())
+}
+
+fn queue() -> StepTarget {
+    StepTarget::To(Destination::Queue(id("que_aurora")))
+}
+
+#[test]
+fn steps_are_told_in_a_line_each() {
+    check(
+        |it| {
+            let menu = StepAction::Menu(asking());
+            it.flows[0].wanted.steps = vec![
+                step("choose", menu, &[("1", to("number")), ("9", to("choose"))], queue()),
+                step("number", StepAction::Number { of: NumberOf::Caller }, &[("+49", queue())], queue()),
+            ];
+        },
+        expect![[r#"
+            Changed flow flw_aurora steps none → choose: menu menu (5 s, 2 times), 1 → number, 9 → choose, otherwise que_aurora, number: number caller, +49 → que_aurora, otherwise que_aurora
+        "#]],
+    );
+}
+
+#[test]
+fn every_step_is_reached_and_ends_and_leads_to_a_person() {
+    check(
+        |it| {
+            it.flows[0].wanted.steps = vec![
+                step("hello", say("hello"), &[], to("again")),
+                step("again", say("again"), &[], to("hello")),
+                step("alone", say("alone"), &[], queue()),
+            ];
+        },
+        expect![[r#"
+            companies[0].flows[0].steps[2]: never taken: no way leads to step alone
+            companies[0].flows[0].steps: no person can be reached from here: no way leads to a queue, a number or a callback
+            companies[0].flows[0].steps[0]: a caller who presses nothing goes round for ever: again, hello
+        "#]],
+    );
+    check(
+        |it| {
+            let bye = StepTarget::To(Destination::End { prompt: "bye".to_owned() });
+            it.flows[0].wanted.steps = vec![step("hello", say("hello"), &[], bye)];
+        },
+        expect![[r#"
+            companies[0].flows[0].steps: no person can be reached from here: no way leads to a queue, a number or a callback
+        "#]],
+    );
+}
+
+#[test]
+fn a_step_waits_for_what_can_come_out_of_it() {
+    check(
+        |it| {
+            let digits = StepAction::Digits {
+                asking: Asking { tries: 0, ..asking() },
+                count_min: 5,
+                count_max: 4,
+                secret: true,
+            };
+            let lookup = StepAction::Lookup { url: "ftp://x".to_owned(), wait_ms: Millis(60_000) };
+            it.flows[0].wanted.steps = vec![
+                step(
+                    "menu",
+                    StepAction::Menu(asking()),
+                    &[("17", queue()), ("1", to("nowhere"))],
+                    to("digits"),
+                ),
+                step("digits", digits, &[("4711", queue())], to("hours")),
+                step(
+                    "hours",
+                    StepAction::Hours { calendar_id: id("cal_gone") },
+                    &[("shut", queue())],
+                    to("language"),
+                ),
+                step(
+                    "language",
+                    StepAction::Language { language: "German".to_owned() },
+                    &[("de", queue())],
+                    to("who"),
+                ),
+                step("who", lookup, &[("a b", queue())], to("who there")),
+                step("who there", say(""), &[], queue()),
+                step("menu", StepAction::Priority { by: 2_000 }, &[], queue()),
+            ];
+            it.flows[0].wanted.survey_flow_id = Some(id("flw_aurora"));
+        },
+        expect![[r#"
+            companies[0].flows[0].survey: a flow cannot be its own survey
+            companies[0].flows[0].steps[0].on[0].is: `17` cannot come out of this step: expected a key of a telephone: 0 to 9, `*`, `#`
+            companies[0].flows[0].steps[0].on[1].next: no step nowhere is defined
+            companies[0].flows[0].steps[1].digits.tries: a caller is asked 1 to 10 times
+            companies[0].flows[0].steps[1].digits: expected 1 to 30 digits, the least before the most
+            companies[0].flows[0].steps[1].on[0].is: `4711` cannot come out of this step: expected `nothing`: the caller typed no digits
+            companies[0].flows[0].steps[2].hours: no calendar cal_gone is defined
+            companies[0].flows[0].steps[2].on[0].is: `shut` cannot come out of this step: expected `open` or `closed`
+            companies[0].flows[0].steps[3].language: `German` is no code of a language: expected as de or pt-br
+            companies[0].flows[0].steps[3].on[0].is: `de` cannot come out of this step: expected nothing here: this step has one way
+            companies[0].flows[0].steps[4].lookup.url: `ftp://x` is no address: expected as https://crm.example.net/callers
+            companies[0].flows[0].steps[4].lookup.wait: 1m is outside 200ms to 10s
+            companies[0].flows[0].steps[4].on[0].is: `a b` cannot come out of this step: expected a word that the program answers, or `failed`
+            companies[0].flows[0].steps[5].name: a step's name is 1 to 40 of a-z, A-Z, 0-9, `-`, `_`: `who there`
+            companies[0].flows[0].steps[5].say: a step without a prompt says nothing
+            companies[0].flows[0].steps[6].name: step menu is defined twice
+            companies[0].flows[0].steps[6].priority: 2000 is outside -1000 to 1000
+        "#]],
+    );
+}

@@ -1,0 +1,192 @@
+//! Definitions of one kind, by key and effective date.
+//!
+//! A revision may be planned for later, and others may count before it. It consists of what it changes: whatever a later
+//! decision changed in the meantime stays changed ([`Rebase`]), and what one removed stays removed.
+
+use std::collections::BTreeMap;
+use std::fmt::Debug;
+use std::sync::Arc;
+
+use super::rebase::Rebase;
+use trunkline_model::kernel::StateHasher;
+use trunkline_model::vocabulary::Timestamp;
+
+/// From when a version counts, and the revision that made it; later revisions win at the same instant.
+pub(super) type VersionKey = (Timestamp, u64);
+
+/// Every version of one definition. `None` is a removal.
+#[derive(Clone)]
+pub(super) struct Versions<T> {
+    /// As the revisions stated them, in the order of the decisions.
+    stated: BTreeMap<u64, (Timestamp, Option<Arc<T>>)>,
+    /// What counts from when.
+    counts: BTreeMap<VersionKey, Option<Arc<T>>>,
+}
+
+impl<T> Default for Versions<T> {
+    fn default() -> Self {
+        Self { stated: BTreeMap::new(), counts: BTreeMap::new() }
+    }
+}
+
+impl<T: Rebase> Versions<T> {
+    /// Adds what a revision states. The same again changes nothing.
+    pub(super) fn put(&mut self, (at, revision): VersionKey, definition: Option<T>) {
+        self.stated.insert(revision, (at, definition.map(Arc::new)));
+        match self.stated.last_key_value() {
+            Some((last, (_, definition))) if *last == revision => {
+                count(&mut self.counts, (at, revision), definition);
+            }
+            _ => self.count_again(),
+        }
+    }
+
+    /// Forgets what was stated for exactly this instant.
+    pub(super) fn withdraw(&mut self, at: Timestamp) {
+        let count = self.stated.len();
+        self.stated.retain(|_, (since, _)| *since != at);
+        if self.stated.len() != count {
+            self.count_again();
+        }
+    }
+
+    fn count_again(&mut self) {
+        self.counts.clear();
+        for (revision, (at, definition)) in &self.stated {
+            count(&mut self.counts, (*at, *revision), definition);
+        }
+    }
+
+    /// The version in force at an instant.
+    pub(super) fn get(&self, at: Timestamp) -> Option<&T> {
+        self.counts.range(..=(at, u64::MAX)).next_back().and_then(|(_, definition)| definition.as_deref())
+    }
+
+    /// When it changes, and whether it is there from then on.
+    pub(super) fn changes(&self) -> impl Iterator<Item = (Timestamp, bool)> {
+        self.counts.iter().map(|((at, _), definition)| (*at, definition.is_some()))
+    }
+}
+
+/// Adds the latest decision to what counts, also where an earlier one planned something for later.
+fn count<T: Rebase>(
+    counts: &mut BTreeMap<VersionKey, Option<Arc<T>>>,
+    since: VersionKey,
+    definition: &Option<Arc<T>>,
+) {
+    let behind = (since.0, u64::MAX);
+    let before = counts.range(..=behind).next_back().and_then(|(_, it)| it.clone());
+    for (_, planned) in counts.range_mut(behind..) {
+        match (&before, definition, planned.as_mut()) {
+            (_, None, _) => *planned = None,
+            (Some(before), Some(after), Some(planned)) => Arc::make_mut(planned).carry(before, after),
+            _ => {}
+        }
+    }
+    counts.insert(since, definition.clone());
+}
+
+impl<T: Debug> Debug for Versions<T> {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        self.counts.fmt(f)
+    }
+}
+
+/// Every version of every definition of one kind.
+#[derive(Clone)]
+pub(super) struct Table<T> {
+    by_key: BTreeMap<String, Versions<T>>,
+}
+
+impl<T> Default for Table<T> {
+    fn default() -> Self {
+        Self { by_key: BTreeMap::new() }
+    }
+}
+
+impl<T: Rebase + Debug> Table<T> {
+    /// Puts a version, or with `None` a removal, in its place. The same one again changes nothing.
+    pub(super) fn put(&mut self, key: String, since: VersionKey, definition: Option<T>) {
+        self.by_key.entry(key).or_default().put(since, definition);
+    }
+
+    /// Forgets every version that was stated for exactly this instant.
+    pub(super) fn withdraw(&mut self, at: Timestamp) {
+        self.by_key.retain(|_, versions| {
+            versions.withdraw(at);
+            !versions.stated.is_empty()
+        });
+    }
+
+    /// The version in force at an instant.
+    pub(super) fn get(&self, key: &str, at: Timestamp) -> Option<&T> {
+        self.by_key.get(key)?.get(at)
+    }
+
+    /// The version in force at an instant; the last one before it when the definition is retired.
+    pub(super) fn last(&self, key: &str, at: Timestamp) -> Option<&T> {
+        let versions = self.by_key.get(key)?.counts.range(..=(at, u64::MAX));
+        versions.rev().find_map(|(_, definition)| definition.as_deref())
+    }
+
+    /// As [`Table::last`], of every key.
+    pub(super) fn last_of_all(&self, at: Timestamp) -> impl Iterator<Item = &T> {
+        self.by_key.keys().filter_map(move |key| self.last(key, at))
+    }
+
+    /// Every version that counted up to an instant, by key and then oldest first.
+    pub(super) fn history(&self, at: Timestamp) -> impl Iterator<Item = (&str, &T)> {
+        self.by_key.iter().flat_map(move |(key, versions)| {
+            let past = versions.counts.range(..=(at, u64::MAX));
+            past.filter_map(move |(_, definition)| Some((key.as_str(), definition.as_deref()?)))
+        })
+    }
+
+    /// Every version that a revision stated for a key, planned ones included.
+    pub(super) fn stated(&self, key: &str) -> impl Iterator<Item = &T> {
+        let stated = self.by_key.get(key).into_iter().flat_map(|versions| versions.stated.values());
+        stated.filter_map(|(_, definition)| definition.as_deref())
+    }
+
+    /// Turns the matching versions that are planned for after `at` into removals.
+    pub(super) fn cancel_planned(&mut self, at: Timestamp, matches: impl Fn(&str, &T) -> bool) {
+        for (key, versions) in &mut self.by_key {
+            let mut cancelled = false;
+            for (_, planned) in versions.stated.values_mut().filter(|(since, _)| *since > at) {
+                cancelled |= planned.take_if(|it| matches(key, it)).is_some();
+            }
+            if cancelled {
+                versions.count_again();
+            }
+        }
+    }
+
+    /// Every definition in force at an instant, by key.
+    pub(super) fn all(&self, at: Timestamp) -> impl Iterator<Item = &T> {
+        self.by_key.values().filter_map(move |versions| versions.get(at))
+    }
+
+    /// Every definition in force at an instant with its key, by key.
+    pub(super) fn entries(&self, at: Timestamp) -> impl Iterator<Item = (&str, &T)> {
+        self.by_key.iter().filter_map(move |(key, versions)| Some((key.as_str(), versions.get(at)?)))
+    }
+
+    /// When anything of this kind changes next after an instant.
+    pub(super) fn next_change_after(&self, at: Timestamp) -> Option<Timestamp> {
+        let next = |versions: &Versions<T>| {
+            versions.counts.range((at, u64::MAX)..).map(|((since, _), _)| *since).find(|it| *it > at)
+        };
+        self.by_key.values().filter_map(next).min()
+    }
+
+    /// Adds every version to a digest. Keys are hashed whole: a value's `Debug` may be redacted.
+    pub(super) fn hash_into(&self, hasher: &mut StateHasher) {
+        hasher.number(self.by_key.len() as i128);
+        for (key, versions) in &self.by_key {
+            hasher.text(key).number(versions.counts.len() as i128);
+            for ((since, revision), definition) in &versions.counts {
+                hasher.number(i128::from(since.0)).number(i128::from(*revision)).debug(definition);
+            }
+        }
+    }
+}

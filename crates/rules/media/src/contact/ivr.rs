@@ -1,0 +1,460 @@
+//! The IVR: a caller hears prompts, chooses from DTMF menus and enters digits. The contact then goes to the flow's queue, or
+//! where a step leads. A survey may follow the conversation; it is a flow as well.
+
+use super::callback::QueuePlace;
+use super::consulting::disconnected;
+use super::{Contact, Phase, Timer};
+use crate::input::{NextDestination, QueueTerms, Service};
+use crate::output::Output;
+use crate::question::{Answer, Customer, Question};
+use trunkline_model::facts::{About, ContactFact};
+use trunkline_model::vocabulary::{
+    Channel, ContactEndCause, ContactId, Destination, FlowStep, Key, Millis, NumberOf, PRIORITIES, Party,
+    PhoneNumber, RecordingEnd, StepAction, StepTarget, Timestamp,
+};
+
+/// The music of a caller who is expected to press keys: silence.
+pub const QUIET: &str = "silence";
+/// Steps that one contact takes, at most. The directory refuses flows that go round without the caller's doing; this bound holds
+/// whatever the directory says.
+const STEPS_TAKEN_MAX: u32 = 200;
+/// How much later than a program of the company may answer, media gives its answer.
+const ANSWER_WITHIN: Millis = Millis(2_000);
+/// What agents read about a caller has at most so many characters.
+const NOTE_LEN_MAX: usize = 200;
+
+/// A caller's progress through the IVR steps of a flow.
+#[derive(Debug)]
+pub(super) struct IvrSession {
+    service: Box<Service>,
+    /// The number of the queue visit that comes next.
+    visit: u32,
+    /// The time that the contact's wait counts from. `None` when it has not been in a queue yet.
+    enqueued_at: Option<Timestamp>,
+    /// The place of the step in the flow.
+    step: usize,
+    doing: IvrActivity,
+}
+
+#[derive(Debug)]
+enum IvrActivity {
+    /// The caller hears the prompt of the step. For a step that asks, nothing is pressed yet.
+    Saying { prompt: String, since: Timestamp, tries: u32 },
+    /// The caller is to press a key. `keys` is what it has pressed.
+    Listening { keys: String, tries: u32 },
+    /// Media finds something out.
+    Asking { number: u32 },
+}
+
+/// The data that IVR steps have collected for a contact.
+#[derive(Debug, Default)]
+pub(super) struct IvrResult {
+    /// Steps taken.
+    count: u32,
+    /// What is added to the priority of queues.
+    priority: i32,
+    /// What the caller typed last.
+    digits: String,
+    /// What agents are told about the caller.
+    notes: Vec<String>,
+    /// The language that the present step has chosen, until a fact says so. Empty for none.
+    language: String,
+    caller: Option<PhoneNumber>,
+    dialled: Option<PhoneNumber>,
+    /// Whether the caller's agent has hung up, and a survey follows.
+    surveyed: bool,
+}
+
+impl IvrResult {
+    /// The numbers that steps may decide by.
+    pub fn between(caller: Option<PhoneNumber>, dialled: Option<PhoneNumber>) -> Self {
+        Self { caller, dialled, ..Self::default() }
+    }
+
+    /// Of a caller whose media node was lost. `priority` is the one that it had in its last queue.
+    pub fn again(caller: Option<PhoneNumber>, priority: i32, queue: &QueueTerms) -> Self {
+        Self { priority: priority.saturating_sub(queue.priority), ..Self::between(caller, None) }
+    }
+
+    pub fn priority_in(&self, queue: &QueueTerms) -> i32 {
+        let (first, last) = (*PRIORITIES.start(), *PRIORITIES.end());
+        match self.priority {
+            0 => queue.priority,
+            by => queue.priority.saturating_add(by).clamp(first, last),
+        }
+    }
+
+    /// A caller who leaves its survey was served all the same.
+    pub fn cause(&self, cause: ContactEndCause) -> ContactEndCause {
+        let left = matches!(cause, ContactEndCause::FlowedOut | ContactEndCause::LeftInFlow);
+        if self.surveyed && left { ContactEndCause::Completed } else { cause }
+    }
+
+    fn number(&self, of: NumberOf) -> &str {
+        let number = match of {
+            NumberOf::Caller => &self.caller,
+            NumberOf::Dialled => &self.dialled,
+            NumberOf::Digits => return &self.digits,
+        };
+        number.as_ref().map_or("", PhoneNumber::reveal)
+    }
+
+    /// What agents are told, once.
+    fn note(&mut self) -> Option<String> {
+        let note = std::mem::take(&mut self.notes).join("; ");
+        let plain = |it: char| if it.is_control() { ' ' } else { it };
+        let note: String = note.chars().map(plain).take(NOTE_LEN_MAX).collect();
+        (!note.is_empty()).then_some(note)
+    }
+}
+
+impl IvrSession {
+    fn step(&self) -> Option<&FlowStep> {
+        self.service.steps.get(self.step)
+    }
+
+    /// The fact that ends the prompt that the caller hears.
+    pub fn cut(&self, contact_id: &ContactId, now: Timestamp) -> Option<ContactFact> {
+        let IvrActivity::Saying { prompt, since, .. } = &self.doing else { return None };
+        let (contact_id, prompt) = (contact_id.clone(), prompt.clone());
+        Some(ContactFact::PromptFinished { contact_id, prompt, played_ms: now.since(*since) })
+    }
+}
+
+impl Contact {
+    /// Takes the steps of a flow, after `facts`.
+    pub(super) fn walk(
+        &mut self,
+        now: Timestamp,
+        service: Box<Service>,
+        visit: u32,
+        enqueued_at: Option<Timestamp>,
+        facts: Vec<ContactFact>,
+    ) {
+        let doing = IvrActivity::Asking { number: 0 };
+        self.take_step(now, IvrSession { service, visit, enqueued_at, step: 0, doing }, facts);
+    }
+
+    fn take_step(&mut self, now: Timestamp, walk: IvrSession, facts: Vec<ContactFact>) {
+        let Some(call) = &mut self.call else { return };
+        call.walked.count += 1;
+        let step = walk.step().filter(|_| call.walked.count <= STEPS_TAKEN_MAX).cloned();
+        let Some(step) = step else { return self.own_queue(now, walk, facts) };
+        let digits = call.walked.digits.clone();
+        match step.act {
+            StepAction::Say { prompt } => self.say_step(now, walk, prompt, 0, facts),
+            StepAction::Menu(asking) | StepAction::Digits { asking, .. } => {
+                self.say_step(now, walk, asking.prompt, asking.tries, facts);
+            }
+            StepAction::Hours { calendar_id } => {
+                self.ask(now, walk, Question::Hours(calendar_id), Millis::ZERO, facts);
+            }
+            StepAction::Lookup { url, wait_ms } => {
+                self.ask(now, walk, Question::Customer { url, wait_ms, digits }, wait_ms, facts);
+            }
+            StepAction::Language { language } => {
+                call.walked.language.clone_from(&language);
+                self.outputs.push_back(Output::Language { language });
+                self.step_taken(now, walk, "", "", facts);
+            }
+            StepAction::Priority { by } => {
+                call.walked.priority = call.walked.priority.saturating_add(by);
+                self.step_taken(now, walk, "", "", facts);
+            }
+            StepAction::Number { of } => {
+                let number = call.walked.number(of).to_owned();
+                self.step_taken(now, walk, &number, "", facts);
+            }
+        }
+    }
+
+    /// Plays a step's prompt after `facts`. Without one, the step goes on at once.
+    fn say_step(
+        &mut self,
+        now: Timestamp,
+        mut walk: IvrSession,
+        prompt: String,
+        tries: u32,
+        mut facts: Vec<ContactFact>,
+    ) {
+        let Some(call) = &self.call else { return };
+        if prompt.is_empty() {
+            return self.listen(now, walk, String::new(), tries, facts);
+        }
+        let contact_id = call.contact_id.clone();
+        facts.push(ContactFact::PromptStarted { contact_id, prompt: prompt.clone() });
+        self.record(now, facts);
+        self.outputs.push_back(Output::Play { prompt: prompt.clone() });
+        walk.doing = IvrActivity::Saying { prompt, since: now, tries };
+        self.phase = Phase::Stepping(Box::new(walk));
+    }
+
+    /// Waits for the caller's next key, after `facts`. A step that asks for none is over.
+    fn listen(
+        &mut self,
+        now: Timestamp,
+        mut walk: IvrSession,
+        keys: String,
+        tries: u32,
+        facts: Vec<ContactFact>,
+    ) {
+        let Some(wait_ms) = walk.step().and_then(|it| it.act.asking()).map(|it| it.wait_ms) else {
+            return self.step_taken(now, walk, "", "", facts);
+        };
+        self.record(now, facts);
+        if !matches!(walk.doing, IvrActivity::Listening { .. }) {
+            self.outputs.push_back(Output::Music { class: QUIET.to_owned() });
+        }
+        self.timers.set(Timer::Step, now + wait_ms);
+        walk.doing = IvrActivity::Listening { keys, tries };
+        self.phase = Phase::Stepping(Box::new(walk));
+    }
+
+    fn ask(
+        &mut self,
+        now: Timestamp,
+        mut walk: IvrSession,
+        question: Question,
+        wait_ms: Millis,
+        facts: Vec<ContactFact>,
+    ) {
+        let Some(call) = &self.call else { return };
+        let number = call.walked.count;
+        self.record(now, facts);
+        if wait_ms > Millis::ZERO {
+            self.outputs.push_back(Output::Music { class: QUIET.to_owned() });
+        }
+        self.timers.set(Timer::Step, now + wait_ms + ANSWER_WITHIN);
+        self.outputs.push_back(Output::Ask { number, question });
+        walk.doing = IvrActivity::Asking { number };
+        self.phase = Phase::Stepping(Box::new(walk));
+    }
+
+    /// Takes the caller out of its step, which the next function decides about.
+    fn leave_step(&mut self) -> Option<IvrSession> {
+        match std::mem::take(&mut self.phase) {
+            Phase::Stepping(walk) => {
+                self.timers.cancel(&Timer::Step);
+                Some(*walk)
+            }
+            other => {
+                self.phase = other;
+                None
+            }
+        }
+    }
+
+    /// The prompt of a step is over.
+    pub(super) fn step_said(&mut self, now: Timestamp, played_ms: Millis) {
+        // The end of a prompt that a key cut short comes later, and means nothing.
+        if !matches!(&self.phase, Phase::Stepping(walk) if matches!(walk.doing, IvrActivity::Saying { .. })) {
+            return;
+        }
+        let Some(walk) = self.leave_step() else { return };
+        let (IvrActivity::Saying { prompt, tries, .. }, Some(call)) = (&walk.doing, &self.call) else {
+            return;
+        };
+        let (contact_id, tries) = (call.contact_id.clone(), *tries);
+        let said = ContactFact::PromptFinished { contact_id, prompt: prompt.clone(), played_ms };
+        self.listen(now, walk, String::new(), tries, vec![said]);
+    }
+
+    /// The caller pressed no key in time, or media did not answer.
+    pub(super) fn step_over(&mut self, now: Timestamp) {
+        let Some(walk) = self.leave_step() else { return };
+        match (&walk.doing, walk.step().map(|it| &it.act)) {
+            (IvrActivity::Listening { keys, .. }, Some(StepAction::Digits { count_min, .. }))
+                if keys.len() >= *count_min as usize =>
+            {
+                let keys = keys.clone();
+                self.typed(now, walk, &keys, Vec::new());
+            }
+            (IvrActivity::Listening { tries, .. }, _) => {
+                let tries = *tries;
+                self.ask_again(now, walk, tries, Vec::new());
+            }
+            (IvrActivity::Asking { .. }, Some(StepAction::Lookup { .. })) => {
+                self.step_taken(now, walk, StepAction::FAILED, "", Vec::new());
+            }
+            _ => self.own_queue(now, walk, Vec::new()),
+        }
+    }
+
+    /// Returns whether the caller is in a step.
+    pub(super) fn step_key(&mut self, now: Timestamp, key: Key) -> bool {
+        let Phase::Stepping(walk) = &self.phase else { return false };
+        let (mut keys, tries) = match &walk.doing {
+            IvrActivity::Saying { tries, .. } if *tries > 0 => (String::new(), *tries),
+            IvrActivity::Listening { keys, tries } => (keys.clone(), *tries),
+            // Nothing is asked.
+            IvrActivity::Saying { .. } | IvrActivity::Asking { .. } => return true,
+        };
+        let Some(walk) = self.leave_step() else { return true };
+        let Some(act) = walk.step().map(|it| it.act.clone()) else { return true };
+        let cut = self.call.as_ref().and_then(|call| walk.cut(&call.contact_id, now)).into_iter().collect();
+        match (act, key.as_str()) {
+            (StepAction::Digits { count_min, .. }, "#") if keys.len() >= count_min as usize => {
+                self.typed(now, walk, &keys, cut);
+            }
+            (StepAction::Digits { .. }, "#") => self.ask_again(now, walk, tries, cut),
+            // The caller begins anew.
+            (StepAction::Digits { .. }, "*") => self.listen(now, walk, String::new(), tries, cut),
+            (StepAction::Digits { count_max, .. }, digit) => {
+                keys.push_str(digit);
+                match keys.len() >= count_max as usize {
+                    true => self.typed(now, walk, &keys, cut),
+                    false => self.listen(now, walk, keys, tries, cut),
+                }
+            }
+            (_, pressed) => {
+                let leads = walk.step().is_some_and(|it| it.ways.iter().any(|way| way.when == pressed));
+                match leads {
+                    true => self.step_taken(now, walk, pressed, "", cut),
+                    false => self.ask_again(now, walk, tries, cut),
+                }
+            }
+        }
+        true
+    }
+
+    fn ask_again(&mut self, now: Timestamp, walk: IvrSession, tries: u32, facts: Vec<ContactFact>) {
+        let prompt = walk.step().map(|it| it.act.prompt().to_owned()).unwrap_or_default();
+        match tries {
+            0 | 1 => self.step_taken(now, walk, StepAction::NOTHING, "", facts),
+            tries => self.say_step(now, walk, prompt, tries - 1, facts),
+        }
+    }
+
+    fn typed(&mut self, now: Timestamp, walk: IvrSession, digits: &str, facts: Vec<ContactFact>) {
+        let secret = walk.step().is_none_or(|it| matches!(it.act, StepAction::Digits { secret: true, .. }));
+        let Some(call) = &mut self.call else { return };
+        digits.clone_into(&mut call.walked.digits);
+        if let Some(step) = walk.step().filter(|_| !secret) {
+            call.walked.notes.push(format!("{}: {digits}", step.name));
+        }
+        self.step_taken(now, walk, "", if secret { "" } else { digits }, facts);
+    }
+
+    pub(super) fn answered(&mut self, now: Timestamp, number: u32, answer: Answer) {
+        let asked = |walk: &IvrSession| matches!(walk.doing, IvrActivity::Asking { number: asked } if asked == number);
+        if !matches!(&self.phase, Phase::Stepping(walk) if asked(walk)) {
+            return;
+        }
+        let Some(walk) = self.leave_step() else { return };
+        match answer {
+            Answer::Way(Some(to)) => self.out_of_flow(now, walk, *to, Vec::new()),
+            Answer::Way(None) => self.own_queue(now, walk, Vec::new()),
+            Answer::Hours { open } => {
+                self.step_taken(
+                    now,
+                    walk,
+                    if open { StepAction::OPEN } else { StepAction::CLOSED },
+                    "",
+                    Vec::new(),
+                );
+            }
+            Answer::Customer(None) => self.step_taken(now, walk, StepAction::FAILED, "", Vec::new()),
+            Answer::Customer(Some(Customer { answer, note, language, priority })) => {
+                let Some(call) = &mut self.call else { return };
+                call.walked.priority = call.walked.priority.saturating_add(priority);
+                if !note.is_empty() {
+                    call.walked.notes.push(note);
+                }
+                if !language.is_empty() {
+                    call.walked.language.clone_from(&language);
+                    self.outputs.push_back(Output::Language { language });
+                }
+                self.step_taken(now, walk, &answer, "", Vec::new());
+            }
+        }
+    }
+
+    /// Something came out of a step: the contact goes on where that leads.
+    fn step_taken(
+        &mut self,
+        now: Timestamp,
+        mut walk: IvrSession,
+        outcome: &str,
+        digits: &str,
+        mut facts: Vec<ContactFact>,
+    ) {
+        let (Some(step), Some(call)) = (walk.step().cloned(), &mut self.call) else { return };
+        // Whose number it is stands with the contact's arrival already.
+        let told = if matches!(step.act, StepAction::Number { .. }) { "" } else { outcome };
+        let language = std::mem::take(&mut call.walked.language);
+        facts.extend(walk.service.flow_id.clone().map(|flow_id| ContactFact::FlowStepTaken {
+            contact_id: call.contact_id.clone(),
+            company_id: walk.service.company_id.clone(),
+            flow_id,
+            step: step.name.clone(),
+            outcome: told.to_owned(),
+            digits: digits.to_owned(),
+            language,
+        }));
+        match step.way(outcome) {
+            StepTarget::Step(name) => {
+                let steps = &walk.service.steps;
+                // The directory refuses a way to a step that is not there. Behind the last one comes the queue.
+                walk.step = steps.iter().position(|it| it.name == *name).unwrap_or(steps.len());
+                self.take_step(now, walk, facts);
+            }
+            StepTarget::To(Destination::Queue(queue_id)) if *queue_id == walk.service.queue.queue_id => {
+                self.own_queue(now, walk, facts);
+            }
+            StepTarget::To(to) => self.ask(now, walk, Question::Way(to.clone()), Millis::ZERO, facts),
+        }
+    }
+
+    /// Goes on to the queue of the flow.
+    fn own_queue(&mut self, now: Timestamp, walk: IvrSession, facts: Vec<ContactFact>) {
+        let queue = Box::new(walk.service.queue.clone());
+        self.out_of_flow(now, walk, NextDestination::Queue(queue), facts);
+    }
+
+    fn out_of_flow(
+        &mut self,
+        now: Timestamp,
+        walk: IvrSession,
+        to: NextDestination,
+        mut facts: Vec<ContactFact>,
+    ) {
+        let Some(call) = &mut self.call else { return };
+        if let Some(note) = call.walked.note() {
+            let about = About { channel: Channel::Voice, subject: note.clone(), ..About::default() };
+            facts.push(ContactFact::ContactDescribed { contact_id: call.contact_id.clone(), about });
+            self.outputs.push_back(Output::Note { text: note });
+        }
+        let IvrSession { service, visit, enqueued_at, .. } = walk;
+        let enqueued_at = enqueued_at.unwrap_or(now);
+        self.go_on_without_music(now, QueuePlace { service, visit: visit - 1, enqueued_at }, to, facts);
+    }
+
+    /// The step in which the caller may press keys now.
+    pub fn step_that_asks(&self) -> Option<&FlowStep> {
+        let Phase::Stepping(walk) = &self.phase else { return None };
+        walk.step().filter(|it| it.act.asking().is_some())
+    }
+
+    /// Whether a survey follows when the caller's agent hangs up.
+    pub(super) fn surveys(&self) -> bool {
+        matches!(&self.phase, Phase::Talking { place, aside: None, .. } if place.service.survey.is_some())
+            && !self.is_written()
+    }
+
+    /// The agent has hung up, and the caller goes through the survey.
+    pub(super) fn survey(&mut self, now: Timestamp) {
+        let recorded = self.end_recording(now, RecordingEnd::Over);
+        let (mut place, offer, since) = match std::mem::take(&mut self.phase) {
+            Phase::Talking { place, offer, since, .. } => (place, offer, since),
+            other => return self.phase = other,
+        };
+        let (Some(call), Some(survey)) = (&mut self.call, place.service.survey.take()) else { return };
+        let mut facts =
+            vec![disconnected(&call.contact_id, &place.service, &offer, now.since(since), Party::Agent)];
+        facts.extend(recorded);
+        (call.owner, call.transferred, call.callback, call.walked.surveyed) = (None, true, None, true);
+        self.outputs.push_back(Output::Unbridge);
+        self.go_on_without_music(now, place, NextDestination::Flow(survey), facts);
+        self.let_go(offer);
+    }
+}

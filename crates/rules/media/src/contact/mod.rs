@@ -1,0 +1,516 @@
+//! The contact's state machine. `LIFECYCLE.md` draws its states, which are the variants of [`Phase`].
+
+mod announcing;
+mod callback;
+mod consulting;
+mod external;
+mod failover;
+mod ivr;
+mod leaving;
+mod monitoring;
+mod offering;
+mod opened;
+mod placing;
+mod recording;
+mod talking;
+mod transferring;
+mod voicemail;
+
+use std::collections::VecDeque;
+
+use self::announcing::AnnouncementSchedule;
+use self::callback::{Callback, QueuePlace, WaitingAgent};
+use self::consulting::Consultation;
+pub use self::consulting::HANDED_ON_FOR;
+use self::external::Stage;
+pub use self::ivr::QUIET;
+use self::ivr::{IvrResult, IvrSession};
+pub use self::leaving::REFUSED;
+pub use self::monitoring::SupervisorRefusal;
+pub use self::recording::RecordingRefusal;
+use self::recording::Recordings;
+pub use self::voicemail::{SILENCE_MS_MAX, TONE_MS, VOICEMAIL_MS_MIN};
+use super::input::{ExternalNumber, IncomingCall, Input, Offer, Plan, Service};
+use super::offer_leg::PastOffers;
+use super::output::Output;
+use super::round::Round;
+use trunkline_model::facts::{CallFailure, ContactFact, FlowOutReason, OfferFailure};
+use trunkline_model::kernel::{Engine, Timers};
+use trunkline_model::vocabulary::{
+    CallerDigest, CompanyId, ContactEndCause, ContactId, LegId, Millis, NodeId, OfferId, Owner, Party,
+    RecordingEnd, Timestamp,
+};
+
+/// One contact. The same inputs at the same times give the same outputs.
+///
+/// Facts come out before the effects that depend on them. The exception is an agent's answer: the ACK, the bridge and
+/// the end of the other phones' ringing depend on agent-state's grant alone. After [`Output::Closed`] only the ends
+/// of crossing messages come out: a late answer is acknowledged and hung up on, a late grant is released.
+#[derive(Debug, Default)]
+pub struct Contact {
+    outputs: VecDeque<Output>,
+    timers: Timers<Timer>,
+    call: Option<Call>,
+    phase: Phase,
+    past: PastOffers,
+    recordings: Recordings,
+}
+
+/// The state that a contact has in every phase.
+#[derive(Debug)]
+struct Call {
+    contact_id: ContactId,
+    node_id: NodeId,
+    leg_id: LegId,
+    company_id: Option<CompanyId>,
+    caller_digest: Option<CallerDigest>,
+    /// The callback that the caller was promised.
+    callback: Option<Callback>,
+    /// The agent that the contact waits for first.
+    owner: Option<Owner>,
+    /// Whether this is a digital contact: an agent reads it, and it never has a line.
+    written: bool,
+    /// Whether an agent has transferred the caller. A queue then admits the contact however full it is.
+    transferred: bool,
+    /// What the steps of flows left.
+    walked: IvrResult,
+}
+
+#[derive(Debug, Default)]
+enum Phase {
+    /// Nothing has happened yet.
+    #[default]
+    New,
+    /// The caller hears ringing.
+    Ringing(Box<Service>),
+    /// The caller hears a prompt.
+    Prompting { service: Box<Service>, prompt: String, since: Timestamp, then: AfterPrompt },
+    /// The caller takes the steps of a flow.
+    Stepping(Box<IvrSession>),
+    /// The contact waits in a queue. A caller on the line hears music.
+    Queued {
+        service: Box<Service>,
+        visit: u32,
+        /// When the visit began.
+        since: Timestamp,
+        /// The time that the wait counts from: the beginning of the contact's first visit.
+        enqueued_at: Timestamp,
+        /// The agents' phones that ring.
+        round: Round,
+        /// The announcements that the caller hears over the music.
+        announcing: AnnouncementSchedule,
+    },
+    /// The caller has hung up and waits for a callback, but may not be called yet.
+    Promised(QueuePlace),
+    /// Media calls the caller back. `waits` is the agent that already waits on the line.
+    CallingBack { place: QueuePlace, leg_id: LegId, since: Timestamp, waits: Option<WaitingAgent> },
+    /// An external number rings, or talks to the caller.
+    Outside { place: QueuePlace, outside: Box<ExternalNumber>, stage: Stage },
+    /// The caller leaves a message. `end` is set once the message is being written to disk; the contact ends when
+    /// that is done.
+    Voicemail { place: QueuePlace, end: Option<End> },
+    /// Caller and agent talk. `aside` is another person whom the agent has called.
+    Talking {
+        place: QueuePlace,
+        offer: Offer,
+        since: Timestamp,
+        held_by: Vec<Party>,
+        aside: Option<Box<Consultation>>,
+    },
+    /// The contact has ended.
+    Over,
+}
+
+/// The action that follows a prompt.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+enum AfterPrompt {
+    /// The flow's queue, as this visit. `enqueued_at` is set when the contact has already waited in another queue.
+    Queue { visit: u32, enqueued_at: Option<Timestamp> },
+    /// The end, for this cause.
+    End(ContactEndCause),
+    /// The place where a closed flow leads. If that is a queue, it gets this visit number.
+    Elsewhere { visit: u32, enqueued_at: Option<Timestamp> },
+    /// A tone, and then the caller's message.
+    Voicemail { visit: u32, enqueued_at: Timestamp, length_ms_max: Millis },
+    /// The caller hangs up and keeps its place in this visit's queue.
+    Back { visit: u32, enqueued_at: Timestamp },
+}
+
+#[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Hash)]
+enum Timer {
+    Answer,
+    OfferExpiry(OfferId),
+    WaitLimit,
+    Announcement,
+    CallBack,
+    RingLimit,
+    VoicemailLimit,
+    ConsultationLimit,
+    Step,
+}
+
+/// How a contact ends.
+#[derive(Debug)]
+struct End {
+    cause: ContactEndCause,
+    by: Party,
+    /// The reason when the contact flows out of its queue. `None` when the caller abandons.
+    flow_out: Option<FlowOutReason>,
+}
+
+impl Engine for Contact {
+    type Input = Input;
+    type Output = Output;
+
+    fn handle(&mut self, now: Timestamp, input: Input) {
+        while let Some((_, timer)) = self.timers.pop_due(now) {
+            match timer {
+                Timer::Answer => self.answer(now),
+                Timer::OfferExpiry(offer_id) => self.offer_expired(now, &offer_id),
+                Timer::WaitLimit => self.waited_too_long(now),
+                Timer::Announcement => self.announce(now),
+                Timer::CallBack => self.may_be_called(now),
+                Timer::VoicemailLimit => self.voicemail_over(now),
+                Timer::ConsultationLimit => self.not_consulted(now, CallFailure::Unanswered),
+                Timer::Step => self.step_over(now),
+                Timer::RingLimit => {
+                    self.not_reached(now, CallFailure::Unanswered);
+                    self.outside_failed(now, CallFailure::Unanswered);
+                }
+            }
+        }
+        match input {
+            Input::Invited(invited) => self.invited(now, *invited),
+            Input::CallerAcked | Input::Tick => {}
+            Input::CallerBye if self.is_promised() => self.hung_up_promised(now, None),
+            Input::CallerFailed | Input::MediaTimeout if self.is_promised() => {
+                self.hung_up_promised(now, Some(ContactEndCause::SignallingFailed));
+            }
+            Input::CallerBye => {
+                self.end(now, End { cause: self.cause_if_left(), by: Party::Caller, flow_out: None });
+            }
+            Input::CallerCancelled => self.caller_cancelled(now),
+            Input::CallerFailed | Input::MediaTimeout => {
+                let cause = ContactEndCause::SignallingFailed;
+                self.end(now, End { cause, by: Party::System, flow_out: None });
+            }
+            Input::Direction { by, held } => self.direction(now, by, held),
+            Input::Key(key) => self.key_pressed(now, key),
+            Input::VoicemailOver => self.voicemail_over(now),
+            Input::VoicemailKept { voicemail } => self.voicemail_kept(now, voicemail),
+            Input::PromptFinished { played_ms } if matches!(self.phase, Phase::Queued { .. }) => {
+                self.announced(now, played_ms);
+            }
+            Input::PromptFinished { played_ms } if matches!(self.phase, Phase::Stepping(_)) => {
+                self.step_said(now, played_ms);
+            }
+            Input::PromptFinished { played_ms } => self.prompt_finished(now, played_ms),
+            Input::Answered { number, answer } => self.answered(now, number, answer),
+            Input::Offer(offer) => self.offer(now, *offer),
+            Input::CancelOffer { offer_id } => self.cancel_offer(now, &offer_id),
+            Input::Leave { visit, reason, to } => self.leave(now, visit, reason, to),
+            Input::LeadsNowhere { visit, reason } => self.leads_nowhere(now, visit, reason),
+            Input::AgentAlerting { offer_id } => self.agent_alerting(now, &offer_id),
+            Input::AgentAnswered { offer_id } => self.agent_answered(now, &offer_id),
+            Input::AgentRefused { offer_id, status } => self.agent_refused(now, &offer_id, status),
+            Input::AgentUnreachable { offer_id } => {
+                self.offer_failed(now, &offer_id, OfferFailure::DeviceUnreachable);
+            }
+            Input::AgentBye { offer_id } => self.agent_bye(now, &offer_id),
+            Input::Called { leg_id, signal } => {
+                self.callback(now, &leg_id, signal);
+                self.outside(now, &leg_id, signal);
+                self.number_aside(now, &leg_id, signal);
+            }
+            Input::Transfer(transfer) => self.transfer(now, *transfer),
+            Input::Consult(consult) => self.consult(now, consult),
+            Input::TakeCaller { supervisor_id } => self.take_caller(now, supervisor_id),
+            Input::Join => self.join(now),
+            Input::HandOver => self.hand_over(now),
+            Input::Resume => self.resume(now, Party::Agent),
+            Input::Recording(wish) => self.recording_wish(now, wish),
+            Input::RecordingCut => self.recording_over(now, RecordingEnd::Cut),
+            Input::Resumed(resumed) => self.resumed(now, *resumed),
+            Input::Opened(opened) => self.opened(now, *opened, None),
+            Input::Placed(opened) => self.placed(now, *opened),
+            Input::Reopened(reopened) => self.reopened(now, *reopened),
+            Input::TakenOver(taken) => self.taken_over(now, *taken),
+            Input::Regained { line, answered } => self.regained(now, &line, answered),
+            Input::AcceptGranted { offer_id } => self.accept_granted(now, &offer_id),
+            Input::AcceptRefused { offer_id } => {
+                self.offer_failed(now, &offer_id, OfferFailure::ReservationRefused);
+            }
+            Input::GivenBack { offer_id } => self.given_back(now, &offer_id),
+            Input::Closed => self.taken_back(now),
+            Input::Drain if self.is_written() => self.put_away(now),
+            Input::Drain if self.placed_by().is_some() => self.taken_back(now),
+            Input::Drain if self.keeps_promise() => self.suspend(now),
+            Input::Drain => {
+                let flow_out = Some(FlowOutReason::Drained);
+                self.end(now, End { cause: ContactEndCause::Drained, by: Party::System, flow_out });
+            }
+        }
+        self.end_if_placed_in_vain(now);
+    }
+
+    fn poll(&mut self) -> Option<Output> {
+        self.outputs.pop_front()
+    }
+
+    fn next_timeout(&self) -> Option<Timestamp> {
+        self.timers.next_timeout()
+    }
+}
+
+/// Arrival, answer and prompts.
+impl Contact {
+    /// Whether the caller talks to an agent or to an external number.
+    pub fn is_connected(&self) -> bool {
+        matches!(self.phase, Phase::Talking { .. } | Phase::Outside { .. })
+    }
+
+    fn invited(&mut self, now: Timestamp, invited: IncomingCall) {
+        if !matches!(self.phase, Phase::New) {
+            return;
+        }
+        let IncomingCall {
+            contact_id,
+            node_id,
+            leg_id,
+            sip_call_id,
+            caller,
+            dialled,
+            forwarded_by,
+            directory_revision,
+            plan,
+        } = invited;
+        let (company_id, flow_id) = match &plan {
+            Plan::Refuse { company_id, flow_id, .. } => (company_id.clone(), flow_id.clone()),
+            Plan::Serve(service) => (Some(service.company_id.clone()), service.flow_id.clone()),
+        };
+        let both = company_id.as_ref().zip(caller.as_ref());
+        let caller_digest = both.map(|(company_id, caller)| CallerDigest::of(company_id, caller));
+        let walked = IvrResult::between(caller.clone(), dialled.clone());
+        let arrived = ContactFact::ContactArrived {
+            contact_id: contact_id.clone(),
+            company_id: company_id.clone(),
+            caller,
+            dialled,
+            node_id: node_id.clone(),
+            sip_call_id,
+            flow_id,
+            directory_revision,
+            forwarded_by,
+        };
+        let contact = contact_id.clone();
+        let call = Call {
+            contact_id: contact,
+            node_id,
+            leg_id,
+            company_id,
+            caller_digest,
+            callback: None,
+            owner: None,
+            written: false,
+            transferred: false,
+            walked,
+        };
+        match plan {
+            Plan::Refuse { cause, status, .. } => {
+                let status = status.unwrap_or_else(|| cause.sip_status());
+                let ended = call.ended(cause, Party::System, Some(status));
+                self.call = Some(call);
+                self.phase = Phase::Over;
+                self.record(now, vec![arrived, ended]);
+                self.outputs.extend([Output::RefuseCaller { status, cause }, Output::Closed]);
+            }
+            Plan::Serve(service) => {
+                let mut facts = vec![arrived];
+                if let Some((calendar_id, open)) = service.hours.clone() {
+                    facts.push(ContactFact::BusinessHoursChecked { contact_id, calendar_id, open });
+                }
+                self.call = Some(call);
+                if service.ring_ms > Millis::ZERO {
+                    self.timers.set(Timer::Answer, now + service.ring_ms);
+                    self.phase = Phase::Ringing(service);
+                    self.record(now, facts);
+                    self.outputs.push_back(Output::RingCaller);
+                } else {
+                    self.answer_with(now, service, facts);
+                }
+            }
+        }
+    }
+
+    fn answer(&mut self, now: Timestamp) {
+        match std::mem::take(&mut self.phase) {
+            Phase::Ringing(service) => self.answer_with(now, service, Vec::new()),
+            other => self.phase = other,
+        }
+    }
+
+    /// Answers the caller after `facts`, and begins the flow.
+    fn answer_with(&mut self, now: Timestamp, service: Box<Service>, mut facts: Vec<ContactFact>) {
+        let Some(call) = &self.call else { return };
+        facts.push(ContactFact::LegAnswered {
+            contact_id: call.contact_id.clone(),
+            leg_id: call.leg_id.clone(),
+            party: Party::Caller,
+            agent_id: None,
+            dialog: None,
+        });
+        let then = AfterPrompt::Queue { visit: 1, enqueued_at: None };
+        self.begin_flow(now, service, facts, Some(Output::AnswerCaller), then);
+    }
+
+    /// Begins a flow after `facts`, open or closed as the calendar says. `answer` is the output that answers the
+    /// caller; `None` when the caller was answered before.
+    fn begin_flow(
+        &mut self,
+        now: Timestamp,
+        service: Box<Service>,
+        mut facts: Vec<ContactFact>,
+        answer: Option<Output>,
+        then: AfterPrompt,
+    ) {
+        let Some(call) = &self.call else { return };
+        let open = service.hours.as_ref().is_none_or(|(_, open)| *open);
+        let (prompt, then) = match (open, then) {
+            (true, then) => (service.greeting_prompt.clone(), then),
+            (false, AfterPrompt::Queue { visit, enqueued_at }) if service.closed_to.is_some() => {
+                (service.closed_prompt.clone(), AfterPrompt::Elsewhere { visit, enqueued_at })
+            }
+            (false, _) => (service.closed_prompt.clone(), AfterPrompt::End(ContactEndCause::Closed)),
+        };
+        if prompt.is_empty() {
+            self.record(now, facts);
+            self.outputs.extend(answer);
+            return self.behind_prompt(now, service, then, Vec::new());
+        }
+        facts
+            .push(ContactFact::PromptStarted { contact_id: call.contact_id.clone(), prompt: prompt.clone() });
+        self.record(now, facts);
+        self.outputs.extend(answer.into_iter().chain([Output::Play { prompt: prompt.clone() }]));
+        self.phase = Phase::Prompting { service, prompt, since: now, then };
+    }
+
+    fn prompt_finished(&mut self, now: Timestamp, played_ms: Millis) {
+        match (std::mem::take(&mut self.phase), &self.call) {
+            (Phase::Prompting { service, prompt, then, .. }, Some(call)) => {
+                let contact_id = call.contact_id.clone();
+                let finished = ContactFact::PromptFinished { contact_id, prompt, played_ms };
+                self.behind_prompt(now, service, then, vec![finished]);
+            }
+            (other, _) => self.phase = other,
+        }
+    }
+
+    fn behind_prompt(
+        &mut self,
+        now: Timestamp,
+        service: Box<Service>,
+        then: AfterPrompt,
+        mut facts: Vec<ContactFact>,
+    ) {
+        let Some(call) = &self.call else { return };
+        match then {
+            AfterPrompt::End(cause) => {
+                facts.push(call.ended(cause, Party::System, None));
+                self.phase = Phase::Over;
+                self.record(now, facts);
+                self.outputs.extend([Output::ByeCaller { cause }, Output::Closed]);
+            }
+            AfterPrompt::Back { visit, enqueued_at } => {
+                self.record(now, facts);
+                self.outputs.push_back(Output::ByeCaller { cause: ContactEndCause::FlowedOut });
+                self.hung_up(now, QueuePlace { service, visit, enqueued_at });
+            }
+            AfterPrompt::Elsewhere { visit, enqueued_at } => {
+                let enqueued_at = enqueued_at.unwrap_or(now);
+                self.closed(now, QueuePlace { service, visit: visit - 1, enqueued_at }, facts);
+            }
+            AfterPrompt::Voicemail { visit, enqueued_at, length_ms_max } => {
+                self.take_voicemail(now, QueuePlace { service, visit, enqueued_at }, length_ms_max, facts);
+            }
+            AfterPrompt::Queue { visit, enqueued_at } if !service.steps.is_empty() => {
+                self.walk(now, service, visit, enqueued_at, facts);
+            }
+            AfterPrompt::Queue { visit, enqueued_at } => {
+                let enqueued_at = enqueued_at.unwrap_or(now);
+                facts.push(call.queue_requested(&service, visit, enqueued_at));
+                self.record(now, facts);
+                self.outputs.push_back(Output::Music { class: service.music.clone() });
+                self.begin_visit(now, service, visit, enqueued_at);
+            }
+        }
+    }
+
+    fn begin_visit(&mut self, now: Timestamp, service: Box<Service>, visit: u32, enqueued_at: Timestamp) {
+        self.timers.cancel(&Timer::WaitLimit);
+        if let Some(limit) = self.wait_limit(&service, now) {
+            self.timers.set(Timer::WaitLimit, limit);
+        }
+        let announcing = match self.is_away() {
+            true => AnnouncementSchedule::default(),
+            false => AnnouncementSchedule::of(&service.queue.announcements, now),
+        };
+        if let Some(at) = announcing.next_at() {
+            self.timers.set(Timer::Announcement, at);
+        }
+        let round = Round::default();
+        self.phase = Phase::Queued { service, visit, since: now, enqueued_at, round, announcing };
+    }
+
+    /// When a visit that began at `since` ends without an agent. A caller who waits for a callback keeps waiting for
+    /// as long as media may call.
+    fn wait_limit(&self, service: &Service, since: Timestamp) -> Option<Timestamp> {
+        let wait_ms_max = service.queue.wait_ms_max;
+        self.callable_until(since).or_else(|| (wait_ms_max > Millis::ZERO).then(|| since + wait_ms_max))
+    }
+
+    fn caller_cancelled(&mut self, now: Timestamp) {
+        // RFC 3261 §9.2: after the final response a CANCEL changes nothing.
+        if matches!(self.phase, Phase::Ringing(_)) {
+            self.end(now, End { cause: ContactEndCause::LeftInFlow, by: Party::Caller, flow_out: None });
+        }
+    }
+}
+
+impl Call {
+    fn queue_requested(&self, service: &Service, visit: u32, enqueued_at: Timestamp) -> ContactFact {
+        ContactFact::ContactQueueRequested {
+            contact_id: self.contact_id.clone(),
+            company_id: service.company_id.clone(),
+            queue_id: service.queue.queue_id.clone(),
+            visit,
+            priority: self.walked.priority_in(&service.queue),
+            enqueued_at,
+            required_skills: service.queue.required_skills.clone(),
+            caller_digest: self.caller_digest,
+            node_id: self.node_id.clone(),
+            owner: self.owner.clone(),
+            keeps_place: self.callback.is_some() || self.transferred,
+        }
+    }
+
+    /// Requests the queue for a contact that goes back to the place it had.
+    fn queue_requested_again(&self, service: &Service, visit: u32, enqueued_at: Timestamp) -> ContactFact {
+        let mut requested = self.queue_requested(service, visit, enqueued_at);
+        if let ContactFact::ContactQueueRequested { keeps_place, .. } = &mut requested {
+            *keeps_place = true;
+        }
+        requested
+    }
+
+    fn ended(&self, cause: ContactEndCause, by: Party, sip_status: Option<u16>) -> ContactFact {
+        ContactFact::ContactEnded {
+            contact_id: self.contact_id.clone(),
+            company_id: self.company_id.clone(),
+            cause: self.walked.cause(cause),
+            by,
+            sip_status,
+            rtp_received_count: 0,
+            rtp_sent_count: 0,
+        }
+    }
+}

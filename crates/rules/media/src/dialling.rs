@@ -1,0 +1,155 @@
+//! Whether an agent may call a customer, and for which queue. The queue's company pays for the call, so it is never guessed.
+
+use trunkline_directory_rules::Directory;
+use trunkline_model::facts::{Agent, Queue};
+use trunkline_model::vocabulary::{
+    AgentId, CallbackTerms, CalledFirst, CallingHours, Channel, Millis, Owner, PhoneNumber, QueueId,
+    Timestamp, level_of,
+};
+
+/// How long a placed call waits for its agent to be ready.
+const WAITS_FOR: Millis = Millis(60_000);
+/// How long the customer's phone rings.
+const RINGS_FOR: Millis = Millis(60_000);
+
+/// How an agent names the queue for which it calls.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub enum CallFor {
+    /// By its id.
+    Queue(QueueId),
+    /// By the last digits of a number that leads to it.
+    Number(String),
+    /// Not at all: the agent works for one company.
+    Unnamed,
+}
+
+/// Why an agent cannot call a customer.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
+pub enum DialRefusal {
+    /// No rule allows the number.
+    #[error("no rule of operator.agents_may_call allows this number")]
+    NotAllowed,
+    /// The queue does not exist, is not for calls, or needs other skills.
+    #[error("the agent serves no such queue for calls")]
+    NoQueue,
+    /// Queues of several companies fit.
+    #[error("the agent works for several companies: name the queue to call for")]
+    SeveralCompanies,
+}
+
+/// Whether an agent has the skills of a queue, and is in the cell of its company.
+pub fn serves(directory: &Directory, agent: &Agent, queue: &Queue, at: Timestamp) -> bool {
+    let cell = directory.company(&queue.company_id, at).map(|company| company.cell);
+    let level = |skill_id: &_| level_of(&agent.skills, skill_id);
+    cell == Some(agent.cell) && queue.required_skills.iter().all(|clause| clause.holds(level))
+}
+
+/// The queues for which an agent can call customers, in the order of their ids. None when no rule allows any number.
+pub fn queues_to_call_for<'a>(directory: &'a Directory, agent_id: &AgentId, at: Timestamp) -> Vec<&'a Queue> {
+    let allowed = directory.operator(at).is_some_and(|it| it.call_rules.iter().any(|rule| rule.allowed));
+    let Some(agent) = directory.agent(agent_id, at).filter(|_| allowed) else { return Vec::new() };
+    let for_calls = directory.queues(at).filter(|queue| queue.plan.channel == Channel::Voice);
+    for_calls.filter(|queue| serves(directory, agent, queue, at)).collect()
+}
+
+/// The queue for which an agent calls a number. Of several queues of one company that fit, it is the first.
+///
+/// # Errors
+/// Why the agent cannot make this call.
+pub fn queue_to_call_for<'a>(
+    directory: &'a Directory,
+    agent_id: &AgentId,
+    number: &PhoneNumber,
+    named: &CallFor,
+    at: Timestamp,
+) -> Result<&'a Queue, DialRefusal> {
+    if !directory.may_call(number, at) {
+        return Err(DialRefusal::NotAllowed);
+    }
+    let fits = |queue: &&Queue| match named {
+        CallFor::Queue(queue_id) => queue.queue_id == *queue_id,
+        CallFor::Number(digits) => directory
+            .numbers(at)
+            .filter(|it| it.number.reveal().ends_with(digits.as_str()))
+            .filter_map(|it| directory.flow(&it.flow_id, at))
+            .any(|flow| flow.queue_id == queue.queue_id),
+        CallFor::Unnamed => true,
+    };
+    let mut queues = queues_to_call_for(directory, agent_id, at).into_iter().filter(fits);
+    let first = queues.next().ok_or(DialRefusal::NoQueue)?;
+    let one_company = queues.all(|queue| queue.company_id == first.company_id);
+    one_company.then_some(first).ok_or(DialRefusal::SeveralCompanies)
+}
+
+/// The terms and the owner of a call that an agent places now. The agent owns it for longer than it can wait and ring, so
+/// that routing offers it to no other agent.
+pub fn placed_terms(agent_id: AgentId, now: Timestamp) -> (CallbackTerms, Owner) {
+    let terms = CallbackTerms {
+        prompt: String::new(),
+        first: CalledFirst::Agent,
+        attempts_max: 1,
+        retry_ms: Millis::ZERO,
+        ring_ms: RINGS_FOR,
+        within_ms: WAITS_FOR,
+        hours: CallingHours::ALWAYS,
+        trunk_id: None,
+    };
+    (terms, Owner { agent_id, until: now + WAITS_FOR + RINGS_FOR + WAITS_FOR })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use trunkline_model::facts::{CallRule, DirectoryFact, Flow, Operator};
+    use trunkline_model::kernel::Decider;
+    use trunkline_model::samples::{self, id};
+
+    /// Anna works for both companies, Ben for Boreal.
+    fn directory() -> Directory {
+        let rule = |prefix: &str, allowed| CallRule { prefix: prefix.to_owned(), allowed };
+        let call_rules = vec![rule("+49", true), rule("+49900", false)];
+        let mut facts = vec![DirectoryFact::OperatorDefined(Operator { call_rules, ..samples::operator() })];
+        for (name, number) in [("aurora", "+4930100100"), ("boreal", "+4930100200")] {
+            let queue = Queue {
+                company_id: id(&format!("cmp_{name}")),
+                required_skills: vec![format!("skl_{name}").parse().unwrap()],
+                ..samples::queue(name)
+            };
+            facts.extend([
+                DirectoryFact::CompanyDefined(samples::company(name)),
+                DirectoryFact::FlowDefined(Flow { queue_id: queue.queue_id.clone(), ..samples::flow(name) }),
+                DirectoryFact::QueueDefined(queue),
+                DirectoryFact::NumberDefined(samples::number(number, name)),
+            ]);
+        }
+        for (name, skills) in [("anna", &["skl_aurora", "skl_boreal"][..]), ("ben", &["skl_boreal"])] {
+            let skills = skills.iter().map(|it| it.parse().unwrap()).collect();
+            facts.push(DirectoryFact::AgentDefined(Agent { skills, ..samples::agent(name) }));
+        }
+        let mut directory = Directory::default();
+        facts.iter().for_each(|fact| directory.evolve(fact));
+        directory
+    }
+
+    #[test]
+    fn an_agent_calls_allowed_numbers_for_a_company_that_is_beyond_doubt() {
+        let directory = directory();
+        let by_number = |digits: &str| CallFor::Number(digits.to_owned());
+        for (agent, number, named, queue) in [
+            ("agt_ben", "+49307770", CallFor::Unnamed, Ok("que_boreal")),
+            ("agt_anna", "+49307770", CallFor::Unnamed, Err(DialRefusal::SeveralCompanies)),
+            ("agt_anna", "+49307770", CallFor::Queue(id("que_boreal")), Ok("que_boreal")),
+            ("agt_anna", "+49307770", by_number("200"), Ok("que_boreal")),
+            ("agt_anna", "+49307770", by_number("00"), Err(DialRefusal::SeveralCompanies)),
+            ("agt_ben", "+49307770", by_number("100"), Err(DialRefusal::NoQueue)),
+            ("agt_ben", "+49307770", CallFor::Queue(id("que_aurora")), Err(DialRefusal::NoQueue)),
+            ("agt_zoe", "+49307770", CallFor::Unnamed, Err(DialRefusal::NoQueue)),
+            ("agt_ben", "+499007770", CallFor::Unnamed, Err(DialRefusal::NotAllowed)),
+            ("agt_ben", "+12125550100", CallFor::Unnamed, Err(DialRefusal::NotAllowed)),
+        ] {
+            let found =
+                queue_to_call_for(&directory, &id(agent), &samples::phone(number), &named, Timestamp(1));
+            assert_eq!(found.map(|it| it.queue_id.as_str()), queue, "{agent} calls {number} for {named:?}");
+        }
+    }
+}

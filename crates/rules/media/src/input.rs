@@ -1,0 +1,497 @@
+//! Everything that can happen to a contact, as the media service reports it.
+
+use super::lost_call::LostCall;
+use super::output::LegRef;
+use super::question::Answer;
+use trunkline_model::facts::{About, CallFailure, ContactFact, FlowOutReason};
+use trunkline_model::vocabulary::{
+    AgentId, Announcement, CalendarId, Clause, CompanyId, ContactEndCause, ContactId, Destination, Exit,
+    ExitCause, FlowId, FlowStep, Key, LegId, Millis, NodeId, OfferId, Owner, Party, PhoneNumber, Promise,
+    QueueId, RecordingRule, Timestamp, TrunkId, VoicemailTerms,
+};
+
+/// One thing that happened.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub enum Input {
+    /// A caller's INVITE arrived, and media looked the number up in the directory. Always the first input of a call.
+    Invited(Box<IncomingCall>),
+    /// The caller acknowledged our 200.
+    CallerAcked,
+    /// The caller hung up (BYE).
+    CallerBye,
+    /// The caller hung up before the answer (CANCEL).
+    CallerCancelled,
+    /// The caller never acknowledged our 200, or can no longer be reached.
+    CallerFailed,
+    /// A party began or ended a hold (re-INVITE or UPDATE).
+    Direction {
+        /// The party that sent it.
+        by: Party,
+        /// Whether this party now holds the other.
+        held: bool,
+    },
+    /// The caller pressed a key.
+    Key(Key),
+    /// The caller's message is over: the caller has been silent for [`SILENCE_MS_MAX`](super::SILENCE_MS_MAX), or the
+    /// disk cannot take more.
+    VoicemailOver,
+    /// The recording has ended, and the message is on disk.
+    VoicemailKept {
+        /// The message. `None` when it is shorter than [`VOICEMAIL_MS_MIN`](super::VOICEMAIL_MS_MIN).
+        voicemail: Option<Voicemail>,
+    },
+    /// Media answers the contact's question with this number.
+    Answered {
+        /// The number of the question.
+        number: u32,
+        /// What media found out.
+        answer: Answer,
+    },
+    /// The latest prompt reached its end, was cut, or could not be played.
+    PromptFinished {
+        /// How much of the prompt the caller heard.
+        played_ms: Millis,
+    },
+    /// Routing offers the contact to an agent.
+    Offer(Box<Offer>),
+    /// Routing withdraws an offer.
+    CancelOffer {
+        /// The offer.
+        offer_id: OfferId,
+    },
+    /// The contact leaves its queue without an agent.
+    Leave {
+        /// The queue visit that ends.
+        visit: u32,
+        /// Why the contact leaves.
+        reason: FlowOutReason,
+        /// Where the contact goes.
+        to: NextDestination,
+    },
+    /// The directory no longer has the destination of a way out.
+    LeadsNowhere {
+        /// The queue visit that the contact was to leave.
+        visit: u32,
+        /// Why the contact was to leave.
+        reason: FlowOutReason,
+    },
+    /// An agent's phone rings (180, 183).
+    AgentAlerting {
+        /// The offer that it rings for.
+        offer_id: OfferId,
+    },
+    /// An agent's phone answered (200). The answer is not acknowledged yet.
+    AgentAnswered {
+        /// The offer that the agent answered.
+        offer_id: OfferId,
+    },
+    /// An agent's phone refused (3xx to 6xx).
+    AgentRefused {
+        /// The offer that was refused.
+        offer_id: OfferId,
+        /// The SIP status of the refusal.
+        status: u16,
+    },
+    /// An agent's phone could not be reached.
+    AgentUnreachable {
+        /// The offer that the phone was called for.
+        offer_id: OfferId,
+    },
+    /// An agent hung up (BYE).
+    AgentBye {
+        /// The offer that the agent had answered.
+        offer_id: OfferId,
+    },
+    /// An external number answered, refused or hung up. The number is the caller's, for a callback, or one that the caller was
+    /// sent to.
+    Called {
+        /// The leg of the call.
+        leg_id: LegId,
+        /// What happened to the call.
+        signal: CallSignal,
+    },
+    /// The agent that has the caller hands it on. The agent's call ends.
+    Transfer(Box<Transfer>),
+    /// The agent that has the caller calls another person. The caller waits.
+    Consult(ConsultedParty),
+    /// A supervisor takes the caller over from its agent.
+    TakeCaller {
+        /// The agent that the supervisor is.
+        supervisor_id: AgentId,
+    },
+    /// The agent brings the caller and the person it called together.
+    Join,
+    /// The agent leaves the caller to the person it called.
+    HandOver,
+    /// The agent hangs up on the person it called, and talks to the caller again.
+    Resume,
+    /// The agent that has the caller wants something of the recording.
+    Recording(RecordingWish),
+    /// The recording has ended by itself: the disk takes no more, or it is as long as it may be.
+    RecordingCut,
+    /// A program opened a contact that no call began. Always the first input of such a contact.
+    Opened(Box<OpenedContact>),
+    /// An agent calls a customer: a callback that is due now, with the agent as its owner. Always the first input of
+    /// such a contact.
+    Placed(Box<OpenedContact>),
+    /// The log has a digital contact of this node that has not ended. Always the first input when the node goes on with it.
+    Reopened(Box<ReopenedContact>),
+    /// The log has a contact of this node whose caller waits for a callback. Always the first input when the node
+    /// goes on with it.
+    Resumed(Box<ResumedCallback>),
+    /// The log has a call whose media node was lost. Always the first input when a node goes on with it.
+    TakenOver(Box<TakenOver>),
+    /// A party answered or refused the INVITE of [`Output::Regain`](super::Output::Regain), or did not answer.
+    Regained {
+        /// The party's line.
+        line: LegRef,
+        /// Whether the party answered.
+        answered: bool,
+    },
+    /// Agent-state accepted the reservation: caller and agent may be connected.
+    AcceptGranted {
+        /// The offer that the reservation is for.
+        offer_id: OfferId,
+    },
+    /// Agent-state refused the reservation, or did not answer.
+    AcceptRefused {
+        /// The offer that the reservation is for.
+        offer_id: OfferId,
+    },
+    /// A party has sent no audio for longer than the configuration allows.
+    MediaTimeout,
+    /// The grace period of a shutdown is over.
+    Drain,
+    /// Agent-state ended the session of the agent that has a digital contact. The contact goes back to its queue.
+    GivenBack {
+        /// The offer by which the agent had the contact.
+        offer_id: OfferId,
+    },
+    /// The company no longer wants a digital contact or a callback, or an agent a call that it placed.
+    Closed,
+    /// Nothing but time passed.
+    Tick,
+}
+
+/// An INVITE, and what the directory says about it now.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct IncomingCall {
+    /// The id that media gave the contact.
+    pub contact_id: ContactId,
+    /// The media node that holds the contact.
+    pub node_id: NodeId,
+    /// The caller's leg.
+    pub leg_id: LegId,
+    /// The Call-ID of the INVITE.
+    pub sip_call_id: String,
+    /// The caller's number, when the INVITE has one.
+    pub caller: Option<PhoneNumber>,
+    /// The number that was dialled, when it is one.
+    pub dialled: Option<PhoneNumber>,
+    /// The number that was called first, when the call was forwarded from there.
+    pub forwarded_by: Option<PhoneNumber>,
+    /// The revision of the directory that media read.
+    pub directory_revision: u64,
+    /// What to do with the call.
+    pub plan: Plan,
+}
+
+/// How to treat an arriving call, according to the directory and the node's state.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub enum Plan {
+    /// Refuse the call without answering it.
+    Refuse {
+        /// The company of the dialled number, when the number is known.
+        company_id: Option<CompanyId>,
+        /// The flow of the dialled number.
+        flow_id: Option<FlowId>,
+        /// Why the call is refused.
+        cause: ContactEndCause,
+        /// The SIP status to refuse with, when it is not the one of the cause.
+        status: Option<u16>,
+    },
+    /// Take the caller through a flow.
+    Serve(Box<Service>),
+}
+
+/// A flow, as far as one contact needs it.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Service {
+    /// The company whose flow it is.
+    pub company_id: CompanyId,
+    /// The flow. `None` for a contact that no call began.
+    pub flow_id: Option<FlowId>,
+    /// The flow's calendar, and whether it is open now. `None` for a flow that is always open.
+    pub hours: Option<(CalendarId, bool)>,
+    /// How long the caller hears ringing before the answer. Zero to answer at once.
+    pub ring_ms: Millis,
+    /// The prompt before the queue, when the flow is open. Empty for none.
+    pub greeting_prompt: String,
+    /// The prompt when the flow is closed. Empty for none.
+    pub closed_prompt: String,
+    /// Where a closed flow leads after its prompt. `None` ends the contact.
+    pub closed_to: Option<Box<NextDestination>>,
+    /// The music while the caller waits.
+    pub music: String,
+    /// The queue where the contact waits.
+    pub queue: QueueTerms,
+    /// What the caller goes through before the queue.
+    pub steps: Vec<FlowStep>,
+    /// The flow for a caller whose agent has hung up.
+    pub survey: Option<Box<Service>>,
+}
+
+impl Service {
+    /// Straight to a queue, without a flow.
+    pub fn straight(company_id: CompanyId, queue: QueueTerms) -> Self {
+        Self {
+            company_id,
+            flow_id: None,
+            hours: None,
+            ring_ms: Millis::ZERO,
+            greeting_prompt: String::new(),
+            closed_prompt: String::new(),
+            closed_to: None,
+            music: String::new(),
+            queue,
+            steps: Vec::new(),
+            survey: None,
+        }
+    }
+}
+
+/// The progress of a call to an external number.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum CallSignal {
+    /// The number answered.
+    Answered,
+    /// The number did not answer.
+    Failed(CallFailure),
+    /// The number had answered, and hung up. Only for a number that the caller was sent to.
+    HungUp,
+}
+
+/// An external number to which a caller is sent.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct ExternalNumber {
+    /// The id for the leg of the call.
+    pub leg_id: LegId,
+    /// The number to call.
+    pub number: PhoneNumber,
+    /// The trunk to call through. `None` for the operator's first trunk.
+    pub trunk_id: Option<TrunkId>,
+    /// How long the number may ring.
+    pub ring_ms: Millis,
+    /// Where the contact goes when the number does not answer.
+    pub otherwise: NextDestination,
+}
+
+/// The target of a transfer.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub enum Target {
+    /// A queue of the same company.
+    Queue(QueueId),
+    /// A colleague.
+    Agent(AgentId),
+    /// An external number.
+    Number(PhoneNumber),
+}
+
+/// A blind transfer by an agent.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Transfer {
+    /// The target, for the log.
+    pub target: Target,
+    /// The way there.
+    pub to: NextDestination,
+    /// The colleague that gets the caller before all others.
+    pub owner: Option<Owner>,
+    /// What the agent says about the caller. Empty for nothing.
+    pub note: String,
+}
+
+/// The party that an agent consults while the caller waits.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub enum ConsultedParty {
+    /// A colleague, whom routing reserves.
+    Agent(AgentId),
+    /// An external number.
+    Number {
+        /// The id for the leg of the call.
+        leg_id: LegId,
+        /// The number to call.
+        number: PhoneNumber,
+    },
+}
+
+/// An agent's command for the recording of its conversation.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum RecordingWish {
+    /// One begins.
+    Begin,
+    /// Nothing is kept of what is said from now on.
+    Pause,
+    /// It goes on.
+    Resume,
+    /// It ends.
+    End,
+}
+
+/// A contact that did not start with an inbound call.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct OpenedContact {
+    /// The id that media gave the contact.
+    pub contact_id: ContactId,
+    /// The media node that holds the contact.
+    pub node_id: NodeId,
+    /// The queue where the contact waits, and its terms.
+    pub service: Box<Service>,
+    /// What the contact is about.
+    pub about: About,
+    /// The revision of the directory that media read.
+    pub directory_revision: u64,
+    /// The callback that was arranged. `None` for a digital contact.
+    pub callback: Option<Box<Promise>>,
+}
+
+/// A digital contact, as the log has it.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct ReopenedContact {
+    /// The contact.
+    pub contact_id: ContactId,
+    /// The media node that holds the contact now.
+    pub node_id: NodeId,
+    /// The queue where the contact waits, and its terms.
+    pub service: Box<Service>,
+    /// The number of the contact's last queue visit, which is over.
+    pub visit: u32,
+    /// The time that the contact's wait counts from.
+    pub enqueued_at: Timestamp,
+    /// The agent that had the contact.
+    pub owner: Option<Owner>,
+}
+
+/// A contact whose caller was promised a callback, as the log has it.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct ResumedCallback {
+    /// The contact.
+    pub contact_id: ContactId,
+    /// The media node that holds the contact now.
+    pub node_id: NodeId,
+    /// The queue where the contact waits, and its terms.
+    pub service: Box<Service>,
+    /// The number of the contact's last queue visit, which is over.
+    pub visit: u32,
+    /// The time that the contact's wait counts from.
+    pub enqueued_at: Timestamp,
+    /// What the caller was promised.
+    pub promise: Promise,
+    /// When the caller was promised it.
+    pub promised_at: Timestamp,
+    /// How often media has called the caller back.
+    pub called_count: u32,
+    /// How many of those calls count as attempts, see [`CallFailure::counts`].
+    pub missed_count: u32,
+}
+
+/// A call whose media node was lost, as the log has it.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct TakenOver {
+    /// The contact.
+    pub contact_id: ContactId,
+    /// The media node that holds the contact now.
+    pub node_id: NodeId,
+    /// The queue that the caller waits in or came from, and its terms.
+    pub service: Box<Service>,
+    /// How far the call had come.
+    pub call: LostCall,
+    /// The fencing token of the agent's reservation. 0 when there is no agent.
+    pub token: u64,
+    /// When the node was lost.
+    pub lost_at: Timestamp,
+    /// The facts that close what was open then, see [`LiveContact::interrupted`](super::LiveContact::interrupted).
+    pub interrupted: Vec<ContactFact>,
+}
+
+/// Where a contact goes after its queue, with what the directory says about it.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub enum NextDestination {
+    /// To another queue.
+    Queue(Box<QueueTerms>),
+    /// To another flow.
+    Flow(Box<Service>),
+    /// To an external number.
+    Outside(Box<ExternalNumber>),
+    /// Back to its place in the queue. The caller hangs up and is called back.
+    Callback(Box<Promise>),
+    /// To voicemail: the caller leaves a message, and the contact ends.
+    Voicemail(Box<VoicemailTerms>),
+    /// To its end.
+    End {
+        /// The last prompt that the caller hears. Empty for none.
+        prompt: String,
+    },
+}
+
+impl NextDestination {
+    /// The end without a prompt.
+    pub const fn end() -> Self {
+        Self::End { prompt: String::new() }
+    }
+}
+
+/// A message that a caller left, on the disk of its media node.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Voicemail {
+    /// The length of the message.
+    pub recorded_ms: Millis,
+    /// The size of its file.
+    pub byte_count: u64,
+    /// The SHA-256 of the file, in hex.
+    pub sha256: String,
+}
+
+/// A queue, as far as one contact needs it.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct QueueTerms {
+    /// The queue.
+    pub queue_id: QueueId,
+    /// The queue's priority. A smaller number is served first.
+    pub priority: i32,
+    /// The skills that an agent needs.
+    pub required_skills: Vec<Clause>,
+    /// The longest wait. Zero for no limit.
+    pub wait_ms_max: Millis,
+    /// The ways out that media itself opens: by a key, and after the longest wait.
+    pub exits: Vec<Exit>,
+    /// What the queue says to waiting callers.
+    pub announcements: Vec<Announcement>,
+    /// Whether its conversations are recorded.
+    pub recording: RecordingRule,
+}
+
+impl QueueTerms {
+    /// Where the way out leads that this opens.
+    pub fn exit(&self, when: ExitCause) -> Option<&Destination> {
+        self.exits.iter().find(|exit| exit.when == when).map(|exit| &exit.to)
+    }
+}
+
+/// Routing offers a contact to an agent.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Offer {
+    /// The offer's id.
+    pub offer_id: OfferId,
+    /// The agent that is called.
+    pub agent_id: AgentId,
+    /// The reservation's fencing token.
+    pub token: u64,
+    /// The queue visit that the offer is for.
+    pub visit: u32,
+    /// When the agent's phone stops ringing.
+    pub expires_at: Timestamp,
+    /// The id for the agent's leg.
+    pub leg_id: LegId,
+    /// The SIP URI of the agent's phone. `None` when the agent has no phone registered.
+    pub device_uri: Option<String>,
+}

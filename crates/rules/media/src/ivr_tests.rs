@@ -1,0 +1,267 @@
+//! Callers on their way through menus, digits and branches, and what follows their agent.
+
+use expect_test::expect;
+
+use super::tests::{answered, check, granted, id, offer, service};
+use super::*;
+use trunkline_model::vocabulary::*;
+
+fn asking(prompt: &str) -> Asking {
+    Asking { prompt: prompt.to_owned(), wait_ms: Millis(5_000), tries: 2 }
+}
+
+fn way(when: &str, way: StepTarget) -> StepWay {
+    StepWay { when: when.to_owned(), way }
+}
+
+fn to_step(name: &str) -> StepTarget {
+    StepTarget::Step(name.to_owned())
+}
+
+fn step(name: &str, act: StepAction, ways: Vec<StepWay>, otherwise: StepTarget) -> FlowStep {
+    FlowStep { name: name.to_owned(), act, ways, otherwise }
+}
+
+fn own_queue() -> StepTarget {
+    StepTarget::To(Destination::Queue(id("que_sales")))
+}
+
+/// Key 1 leads to the number of the customer, 2 to another queue. A caller that presses nothing goes to the flow's queue.
+pub(super) fn with_steps() -> Service {
+    let digits = StepAction::Digits { asking: asking("number"), count_min: 2, count_max: 4, secret: false };
+    let steps = vec![
+        step(
+            "choose",
+            StepAction::Menu(asking("menu")),
+            vec![
+                way("1", to_step("customer")),
+                way("2", StepTarget::To(Destination::Queue(id("que_other")))),
+            ],
+            own_queue(),
+        ),
+        step("customer", digits, vec![way(StepAction::NOTHING, to_step("sorry"))], to_step("first")),
+        step("sorry", StepAction::Say { prompt: "sorry".to_owned() }, Vec::new(), own_queue()),
+        step("first", StepAction::Priority { by: -5 }, Vec::new(), own_queue()),
+    ];
+    Service { hours: None, greeting_prompt: String::new(), steps, ..service() }
+}
+
+fn key(at: i64, key: &str) -> (i64, Input) {
+    (at, Input::Key(key.parse().unwrap()))
+}
+
+fn said(at: i64) -> (i64, Input) {
+    (at, Input::PromptFinished { played_ms: Millis(1_000) })
+}
+
+#[test]
+fn a_key_cuts_the_menu_short_and_digits_go_to_the_agent() {
+    let script = [key(300, "1"), said(1_400), key(1_500, "4"), key(1_700, "7"), key(1_800, "#")];
+    check(
+        with_steps(),
+        &script,
+        expect![[r#"
+            @0 ContactArrived {caller: Some(+…11), dialled: Some(+…22), , sip_call_id: "abc", flow_id: Some(flw_main), directory_revision: 7, forwarded_by: None} + LegAnswered {leg_id: leg_caller, party: Caller, agent_id: None}
+              > AnswerCaller
+            @0 PromptStarted {prompt: "menu"}
+              > Play {prompt: "menu"}
+            @300 PromptFinished {prompt: "menu", played_ms: 300ms} + FlowStepTaken {flow_id: flw_main, step: "choose", outcome: "1", digits: ""} + PromptStarted {prompt: "number"}
+              > Play {prompt: "number"}
+            @1400 PromptFinished {prompt: "number", played_ms: 1000ms}
+              > Music {class: "silence"}
+              > Note {text: "customer: 47"}
+            @1800 FlowStepTaken {flow_id: flw_main, step: "customer", outcome: "", digits: "47"} + FlowStepTaken {flow_id: flw_main, step: "first", outcome: "", digits: ""} + ContactDescribed {about: About {channel: Voice, reference: "", subject: "customer: 47", link: "", author: ""}} + ContactQueueRequested {visit: 1, priority: -4, enqueued_at: @1800, required_skills: [skl_sales]}
+              > Music {class: "default"}
+        "#]],
+    );
+}
+
+#[test]
+fn a_caller_who_presses_nothing_is_asked_again_and_then_goes_to_the_queue() {
+    let tick = |at| (at, Input::Tick);
+    let script = [said(1_000), key(2_000, "9"), said(3_000), tick(8_000), tick(60_000)];
+    check(
+        with_steps(),
+        &script,
+        expect![[r#"
+            @0 ContactArrived {caller: Some(+…11), dialled: Some(+…22), , sip_call_id: "abc", flow_id: Some(flw_main), directory_revision: 7, forwarded_by: None} + LegAnswered {leg_id: leg_caller, party: Caller, agent_id: None}
+              > AnswerCaller
+            @0 PromptStarted {prompt: "menu"}
+              > Play {prompt: "menu"}
+            @1000 PromptFinished {prompt: "menu", played_ms: 1000ms}
+              > Music {class: "silence"}
+            @2000 PromptStarted {prompt: "menu"}
+              > Play {prompt: "menu"}
+            @3000 PromptFinished {prompt: "menu", played_ms: 1000ms}
+              > Music {class: "silence"}
+            @8000 FlowStepTaken {flow_id: flw_main, step: "choose", outcome: "nothing", digits: ""} + ContactQueueRequested {visit: 1, priority: 1, enqueued_at: @8000, required_skills: [skl_sales]}
+              > Music {class: "default"}
+        "#]],
+    );
+}
+
+#[test]
+fn another_queue_is_looked_up_and_the_flow_s_own_takes_its_place_when_it_is_gone() {
+    let answer = |way| (310, Input::Answered { number: 1, answer: Answer::Way(way) });
+    let other = QueueTerms { queue_id: id("que_other"), ..service().queue };
+    let there = Some(Box::new(NextDestination::Queue(Box::new(other))));
+    check(
+        with_steps(),
+        &[key(300, "2"), answer(there)],
+        expect![[r#"
+            @0 ContactArrived {caller: Some(+…11), dialled: Some(+…22), , sip_call_id: "abc", flow_id: Some(flw_main), directory_revision: 7, forwarded_by: None} + LegAnswered {leg_id: leg_caller, party: Caller, agent_id: None}
+              > AnswerCaller
+            @0 PromptStarted {prompt: "menu"}
+              > Play {prompt: "menu"}
+            @300 PromptFinished {prompt: "menu", played_ms: 300ms} + FlowStepTaken {flow_id: flw_main, step: "choose", outcome: "2", digits: ""}
+              > Ask {number: 1, question: Way(Queue(que_other))}
+            @310 ContactQueueRequested {queue_id: que_other, visit: 1, priority: 1, enqueued_at: @310, required_skills: [skl_sales]}
+              > Music {class: "default"}
+        "#]],
+    );
+    let late = (400, Input::Answered { number: 1, answer: Answer::Way(None) });
+    check(
+        with_steps(),
+        &[key(300, "2"), answer(None), late],
+        expect![[r#"
+            @0 ContactArrived {caller: Some(+…11), dialled: Some(+…22), , sip_call_id: "abc", flow_id: Some(flw_main), directory_revision: 7, forwarded_by: None} + LegAnswered {leg_id: leg_caller, party: Caller, agent_id: None}
+              > AnswerCaller
+            @0 PromptStarted {prompt: "menu"}
+              > Play {prompt: "menu"}
+            @300 PromptFinished {prompt: "menu", played_ms: 300ms} + FlowStepTaken {flow_id: flw_main, step: "choose", outcome: "2", digits: ""}
+              > Ask {number: 1, question: Way(Queue(que_other))}
+            @310 ContactQueueRequested {visit: 1, priority: 1, enqueued_at: @310, required_skills: [skl_sales]}
+              > Music {class: "default"}
+        "#]],
+    );
+}
+
+#[test]
+fn a_program_says_who_calls_or_does_not_answer_in_time() {
+    let lookup = StepAction::Lookup { url: "https://crm.example/callers".to_owned(), wait_ms: Millis(1_000) };
+    let steps = vec![
+        step(
+            "who",
+            lookup,
+            vec![way("gold", to_step("gold")), way(StepAction::FAILED, own_queue())],
+            own_queue(),
+        ),
+        step("gold", StepAction::Language { language: "de".to_owned() }, Vec::new(), own_queue()),
+    ];
+    let service = || Service { steps: steps.clone(), ..with_steps() };
+    let customer = Customer {
+        answer: "gold".to_owned(),
+        note: "owes us\nnothing".to_owned(),
+        language: String::new(),
+        priority: -2_000,
+    };
+    let answer = Answer::Customer(Some(customer));
+    check(
+        service(),
+        &[(200, Input::Answered { number: 1, answer })],
+        expect![[r#"
+            @0 ContactArrived {caller: Some(+…11), dialled: Some(+…22), , sip_call_id: "abc", flow_id: Some(flw_main), directory_revision: 7, forwarded_by: None} + LegAnswered {leg_id: leg_caller, party: Caller, agent_id: None}
+              > AnswerCaller
+              > Music {class: "silence"}
+              > Ask {number: 1, question: Customer {url: "https://crm.example/callers", wait_ms: 1000ms, digits: ""}}
+              > Language {language: "de"}
+              > Note {text: "owes us nothing"}
+            @200 FlowStepTaken {flow_id: flw_main, step: "who", outcome: "gold", digits: ""} + FlowStepTaken {flow_id: flw_main, step: "gold", outcome: "", digits: "", language: "de"} + ContactDescribed {about: About {channel: Voice, reference: "", subject: "owes us nothing", link: "", author: ""}} + ContactQueueRequested {visit: 1, priority: -1000, enqueued_at: @200, required_skills: [skl_sales]}
+              > Music {class: "default"}
+        "#]],
+    );
+    check(
+        service(),
+        &[(3_000, Input::Tick)],
+        expect![[r#"
+            @0 ContactArrived {caller: Some(+…11), dialled: Some(+…22), , sip_call_id: "abc", flow_id: Some(flw_main), directory_revision: 7, forwarded_by: None} + LegAnswered {leg_id: leg_caller, party: Caller, agent_id: None}
+              > AnswerCaller
+              > Music {class: "silence"}
+              > Ask {number: 1, question: Customer {url: "https://crm.example/callers", wait_ms: 1000ms, digits: ""}}
+            @3000 FlowStepTaken {flow_id: flw_main, step: "who", outcome: "failed", digits: ""} + ContactQueueRequested {visit: 1, priority: 1, enqueued_at: @3000, required_skills: [skl_sales]}
+              > Music {class: "default"}
+        "#]],
+    );
+}
+
+#[test]
+fn a_caller_who_hangs_up_in_a_menu_left_in_the_flow() {
+    check(
+        with_steps(),
+        &[(400, Input::CallerBye)],
+        expect![[r#"
+            @0 ContactArrived {caller: Some(+…11), dialled: Some(+…22), , sip_call_id: "abc", flow_id: Some(flw_main), directory_revision: 7, forwarded_by: None} + LegAnswered {leg_id: leg_caller, party: Caller, agent_id: None}
+              > AnswerCaller
+            @0 PromptStarted {prompt: "menu"}
+              > Play {prompt: "menu"}
+            @400 PromptFinished {prompt: "menu", played_ms: 400ms} + ContactEnded {cause: LeftInFlow, by: Caller, sip_status: None}
+              > Closed
+        "#]],
+    );
+}
+
+#[test]
+fn a_survey_follows_the_agent_and_the_contact_is_served() {
+    let grade = StepAction::Menu(asking("grade"));
+    let steps = vec![step(
+        "grade",
+        grade,
+        vec![way("5", StepTarget::To(Destination::end()))],
+        StepTarget::To(Destination::end()),
+    )];
+    let survey = Service { flow_id: Some(id("flw_survey")), steps, ..with_steps() };
+    let service = Service { steps: Vec::new(), survey: Some(Box::new(survey)), ..with_steps() };
+    let bye = Input::AgentBye { offer_id: super::tests::offer_id(1) };
+    let onward = Answer::Way(Some(Box::new(NextDestination::end())));
+    let script = [
+        (10, offer(1, 9_000)),
+        (20, answered(1)),
+        (30, granted(1)),
+        (5_000, bye),
+        key(6_000, "5"),
+        (6_001, Input::Answered { number: 1, answer: onward }),
+    ];
+    check(
+        service,
+        &script,
+        expect![[r#"
+            @0 ContactArrived {caller: Some(+…11), dialled: Some(+…22), , sip_call_id: "abc", flow_id: Some(flw_main), directory_revision: 7, forwarded_by: None} + LegAnswered {leg_id: leg_caller, party: Caller, agent_id: None}
+              > AnswerCaller
+            @0 ContactQueueRequested {visit: 1, priority: 1, enqueued_at: @0, required_skills: [skl_sales]}
+              > Music {class: "default"}
+              > InviteAgent {offer_id: ofr_1, leg_id: leg_agent-1, device_uri: "sip:anna@127.0.0.1:5070"}
+            @20 LegAnswered {leg_id: leg_agent-1, party: Agent, agent_id: Some(agt_anna)}
+              > RequestAccept {offer_id: ofr_1, token: 101}
+              > AckAgent {offer_id: ofr_1}
+              > Bridge {offer_id: ofr_1}
+            @30 ContactConnected {visit: 1, offer_id: ofr_1, leg_id: leg_agent-1, waited_ms: 30ms}
+              > Unbridge
+            @5000 ContactDisconnected {offer_id: ofr_1, talked_ms: 4970ms, by: Agent} + FlowEntered {flow_id: flw_survey}
+            @5000 PromptStarted {prompt: "grade"}
+              > Play {prompt: "grade"}
+              > ByeAgent {offer_id: ofr_1}
+              > Release {offer_id: ofr_1, token: 101, outcome: Completed}
+            @6000 PromptFinished {prompt: "grade", played_ms: 1000ms} + FlowStepTaken {flow_id: flw_survey, step: "grade", outcome: "5", digits: ""}
+              > Ask {number: 1, question: Way(End {prompt: ""})}
+            @6001 ContactEnded {cause: Completed, by: System, sip_status: None}
+              > ByeCaller {cause: FlowedOut}
+              > Closed
+        "#]],
+    );
+}
+
+/// The directory refuses such a flow. A contact that has one all the same comes to its queue.
+#[test]
+fn steps_that_go_round_end_in_the_queue() {
+    let steps = vec![step("round", StepAction::Priority { by: 0 }, Vec::new(), to_step("round"))];
+    let mut contact = Contact::default();
+    let service = Service { steps, ..with_steps() };
+    trunkline_model::kernel::Engine::handle(
+        &mut contact,
+        Timestamp(0),
+        super::tests::invited(Plan::Serve(Box::new(service))),
+    );
+    let outputs: Vec<Output> =
+        std::iter::from_fn(|| trunkline_model::kernel::Engine::poll(&mut contact)).collect();
+    assert!(matches!(outputs.last(), Some(Output::Music { .. })), "{:?}", outputs.last());
+}

@@ -1,0 +1,111 @@
+//! The agent's side of one offer, and the contact's memory of earlier offers.
+
+use std::collections::VecDeque;
+
+use super::input::Offer;
+use super::output::Output;
+use trunkline_model::facts::ReleaseOutcome;
+use trunkline_model::vocabulary::{OfferId, Timestamp};
+
+/// How many ended offers a contact remembers, so that it recognises retries and late answers. This covers several
+/// rounds of as many phones as may ring at once.
+pub(super) const PAST_OFFER_COUNT_MAX: usize = 256;
+
+/// A live offer.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub(super) struct OfferLeg {
+    pub offer: Offer,
+    pub state: LegState,
+}
+
+/// How far the call to the agent's phone has come.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) enum LegState {
+    /// The INVITE is sent. The phone has not answered anything yet.
+    Inviting,
+    /// The phone rings.
+    Alerting { since: Timestamp },
+    /// The agent answered, and agent-state has not decided yet.
+    Accepting,
+}
+
+impl OfferLeg {
+    /// Ends the agent's leg: CANCEL before the agent's answer, BYE after it.
+    pub fn hang_up(&self) -> Vec<Output> {
+        let offer_id = self.offer.offer_id.clone();
+        match self.state {
+            LegState::Inviting | LegState::Alerting { .. } => vec![Output::CancelAgent { offer_id }],
+            LegState::Accepting => {
+                vec![Output::AckAgent { offer_id: offer_id.clone() }, Output::ByeAgent { offer_id }]
+            }
+        }
+    }
+
+    pub fn release(&self, outcome: ReleaseOutcome) -> Output {
+        release(&self.offer, outcome)
+    }
+}
+
+pub(super) fn release(offer: &Offer, outcome: ReleaseOutcome) -> Output {
+    Output::Release {
+        offer_id: offer.offer_id.clone(),
+        agent_id: offer.agent_id.clone(),
+        token: offer.token,
+        outcome,
+    }
+}
+
+/// Offers that have ended, oldest first.
+#[derive(Debug, Default)]
+pub(super) struct PastOffers(VecDeque<EndedOffer>);
+
+#[derive(Debug)]
+struct EndedOffer {
+    offer_id: OfferId,
+    /// Ends the reservation if agent-state's grant comes after the offer's end. `None` when there is no reservation
+    /// to end.
+    release: Option<Output>,
+    /// Whether the agent's answer has been dealt with.
+    answered: bool,
+}
+
+impl PastOffers {
+    pub fn is_empty(&self) -> bool {
+        self.0.is_empty()
+    }
+
+    pub fn knows(&self, offer_id: &OfferId) -> bool {
+        self.0.iter().any(|past| past.offer_id == *offer_id)
+    }
+
+    pub fn push(&mut self, offer_id: OfferId, release: Option<Output>, answered: bool) {
+        if self.knows(&offer_id) {
+            return;
+        }
+        if self.0.len() == PAST_OFFER_COUNT_MAX {
+            self.0.pop_front();
+        }
+        self.0.push_back(EndedOffer { offer_id, release, answered });
+    }
+
+    /// Ends a call that the agent answered while our CANCEL was on its way. The second time there is nothing left to
+    /// end.
+    pub fn late_answer(&mut self, offer_id: &OfferId) -> Vec<Output> {
+        match self.0.iter_mut().find(|past| past.offer_id == *offer_id) {
+            Some(past) if !past.answered => {
+                past.answered = true;
+                vec![
+                    Output::AckAgent { offer_id: offer_id.clone() },
+                    Output::ByeAgent { offer_id: offer_id.clone() },
+                ]
+            }
+            _ => Vec::new(),
+        }
+    }
+
+    /// Releases a reservation that agent-state accepted after the offer's end. Otherwise the agent would stay
+    /// reserved.
+    pub fn late_grant(&self, offer_id: &OfferId) -> Option<Output> {
+        self.0.iter().find(|past| past.offer_id == *offer_id).and_then(|past| past.release.clone())
+    }
+}

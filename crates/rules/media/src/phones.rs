@@ -1,0 +1,114 @@
+//! Media's view of the agents log: where each agent is called, and which reservations are live.
+
+use std::collections::BTreeMap;
+
+use trunkline_model::facts::{AgentFact, Recorded};
+use trunkline_model::kernel::{Projection, StateHash, StateHasher};
+use trunkline_model::vocabulary::{
+    AgentId, AgentPhones, ContactId, DeviceId, NodeId, OfferId, Phone, Timestamp,
+};
+
+/// A live reservation of an agent.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Reservation {
+    /// The agent that is reserved.
+    pub agent_id: AgentId,
+    /// The contact that the agent is reserved for.
+    pub contact_id: ContactId,
+    /// The reservation's fencing token.
+    pub token: u64,
+    /// The media node that holds the contact. After a takeover, the node that took it over.
+    pub node_id: NodeId,
+}
+
+/// The registered phones and live reservations of all agents.
+#[derive(Debug, Clone, Default)]
+pub struct Phones {
+    by_agent: BTreeMap<AgentId, AgentPhones>,
+    reservations: BTreeMap<OfferId, Reservation>,
+}
+
+impl Phones {
+    /// The phone on which an agent is called at `at`.
+    pub fn to_call(&self, agent_id: &AgentId, at: Timestamp) -> Option<&Phone> {
+        self.by_agent.get(agent_id)?.to_call(at)
+    }
+
+    /// Every phone of an agent that is registered at `at`.
+    pub fn registered(&self, agent_id: &AgentId, at: Timestamp) -> Vec<(&DeviceId, &Phone)> {
+        self.by_agent.get(agent_id).into_iter().flat_map(|devices| devices.registered(at)).collect()
+    }
+
+    /// Sets one of an agent's phones, or removes it with `None`. The registrar calls this as soon as agent-state has
+    /// confirmed the change, because the log has it a little later.
+    pub fn know(&mut self, agent_id: &AgentId, device_id: &DeviceId, device: Option<Phone>) {
+        let devices = self.by_agent.entry(agent_id.clone()).or_default();
+        match device {
+            Some(device) => devices.register(device_id.clone(), device),
+            None => devices.unregister(device_id),
+        }
+    }
+
+    /// The live reservations for contacts of one node, by offer.
+    pub fn reservations_of(&self, node_id: &NodeId) -> Vec<(OfferId, Reservation)> {
+        self.reservations
+            .iter()
+            .filter(|(_, reservation)| reservation.node_id == *node_id)
+            .map(|(offer_id, reservation)| (offer_id.clone(), reservation.clone()))
+            .collect()
+    }
+
+    /// The live reservation of an offer.
+    pub fn reservation(&self, offer_id: &OfferId) -> Option<&Reservation> {
+        self.reservations.get(offer_id)
+    }
+
+    /// A digest of the whole state.
+    pub fn state_hash(&self) -> StateHash {
+        let mut hasher = StateHasher::new();
+        hasher.debug(&self.by_agent).debug(&self.reservations);
+        hasher.finish()
+    }
+}
+
+impl Projection for Phones {
+    type Event = Recorded<AgentFact>;
+
+    fn fold(&mut self, event: &Recorded<AgentFact>) {
+        match &event.fact {
+            AgentFact::DeviceRegistered { agent_id, device_id, contact_uri, expires_at, .. } => {
+                let (contact_uri, expires_at) = (contact_uri.clone(), *expires_at);
+                let registered_at = event.meta.occurred_at;
+                self.know(agent_id, device_id, Some(Phone { contact_uri, expires_at, registered_at }));
+            }
+            AgentFact::DeviceUnregistered { agent_id, device_id, .. } => self.know(agent_id, device_id, None),
+            AgentFact::AgentReserved { agent_id, offer_id, contact_id, token, node_id, .. } => {
+                self.reservations.insert(
+                    offer_id.clone(),
+                    Reservation {
+                        agent_id: agent_id.clone(),
+                        contact_id: contact_id.clone(),
+                        token: *token,
+                        node_id: node_id.clone(),
+                    },
+                );
+            }
+            AgentFact::ReservationTakenOver { offer_id, node_id, .. } => {
+                if let Some(reservation) = self.reservations.get_mut(offer_id) {
+                    reservation.node_id = node_id.clone();
+                }
+            }
+            AgentFact::ReservationReleased { offer_id, .. } => {
+                self.reservations.remove(offer_id);
+            }
+            // Any other fact changes no phone, and not whose contact may ring it. Agent-state checks the token again when the agent
+            // answers.
+            _ => {}
+        }
+    }
+}
+
+trunkline_model::saved_records! {
+    Phones { by_agent, reservations }
+    Reservation { agent_id, contact_id, token, node_id }
+}

@@ -1,0 +1,49 @@
+//! The lookups that a contact needs before it can continue a flow, and media's answers.
+
+use super::input::NextDestination;
+use trunkline_model::vocabulary::{CalendarId, Destination, Millis};
+
+/// A question to the media service.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub enum Question {
+    /// The way to a destination, as the directory has it now.
+    Way(Destination),
+    /// Whether a calendar is open now.
+    Hours(CalendarId),
+    /// What a program of the company says about the caller.
+    Customer {
+        /// Where the program is asked.
+        url: String,
+        /// How long the program has.
+        wait_ms: Millis,
+        /// What the caller typed last. Empty for nothing.
+        digits: String,
+    },
+}
+
+/// The answer to a [`Question`].
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub enum Answer {
+    /// The way. `None` when the directory no longer has the destination.
+    Way(Option<Box<NextDestination>>),
+    /// Whether the calendar is open.
+    Hours {
+        /// Whether it is.
+        open: bool,
+    },
+    /// What the program says. `None` when it did not answer, or not in time.
+    Customer(Option<Customer>),
+}
+
+/// The result of a CRM lookup for a caller.
+#[derive(Debug, Clone, PartialEq, Eq, Default)]
+pub struct Customer {
+    /// The word that decides about the way.
+    pub answer: String,
+    /// What the agent reads about the caller. Empty for nothing.
+    pub note: String,
+    /// The language in which the caller hears prompts from now on. Empty for the one it has.
+    pub language: String,
+    /// What is added to the priority of queues.
+    pub priority: i32,
+}

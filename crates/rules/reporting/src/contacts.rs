@@ -1,0 +1,320 @@
+//! The record of every contact, folded from the contacts log alone.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use super::handling::{ContactHandlings, Handling};
+use trunkline_model::contact::ContactHistory;
+use trunkline_model::facts::{About, ContactFact, Recorded};
+use trunkline_model::kernel::{Projection, SetHash, StateHash, StateHasher};
+use trunkline_model::vocabulary::{
+    AgentId, Channel, CompanyId, ContactEndCause, ContactId, Millis, NodeId, OfferId, Party, PhoneNumber,
+    QueueId, Timestamp,
+};
+
+/// One contact, as it came out so far.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct ContactRecord {
+    /// Which.
+    pub contact_id: ContactId,
+    /// The sequence of the last fact folded; what is not higher was heard before.
+    pub sequence: u64,
+    /// Whose; `None` when nobody owns the dialled number.
+    pub company_id: Option<CompanyId>,
+    /// Who called.
+    pub caller: Option<PhoneNumber>,
+    /// What was dialled.
+    pub dialled: Option<PhoneNumber>,
+    /// The SIP Call-ID of the caller's leg.
+    pub sip_call_id: String,
+    /// When it arrived.
+    pub arrived_at: Timestamp,
+    /// Its channel. Unlike `about`, it stays when personal data is erased.
+    pub channel: Channel,
+    /// What it is about, if nobody called for it.
+    pub about: Option<About>,
+    /// The callback that its caller was promised and has not had.
+    pub promised: Option<PromisedCallback>,
+    /// Its origin and segments.
+    pub history: ContactHistory,
+    /// The offers that alerted or were tried.
+    pub offers: BTreeSet<OfferId>,
+    /// The message that its caller left.
+    pub voicemail: Option<LeftVoicemail>,
+    /// How it ended; `None` while live.
+    pub end: Option<ContactEnd>,
+}
+
+/// A callback that is to come.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct PromisedCallback {
+    /// From when on.
+    pub due_at: Timestamp,
+    /// By whom, if that was promised.
+    pub agent_id: Option<AgentId>,
+    /// The queue that it goes through; `None` in rows of store version 6.
+    pub queue_id: Option<QueueId>,
+    /// How often it was tried.
+    pub attempt_count: u32,
+}
+
+/// A message that a caller left, and where it is.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct LeftVoicemail {
+    /// When.
+    pub left_at: Timestamp,
+    /// The queue that led there; none when the contact came to none.
+    pub queue_id: Option<QueueId>,
+    /// The media node that has it.
+    pub node_id: NodeId,
+    /// How long it is.
+    pub recorded_ms: Millis,
+    /// The length of its file.
+    pub byte_count: u64,
+    /// SHA-256 of the file, hex.
+    pub sha256: String,
+}
+
+/// How a contact ended.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct ContactEnd {
+    /// When.
+    pub at: Timestamp,
+    /// Why.
+    pub cause: ContactEndCause,
+    /// Who ended it.
+    pub by: Party,
+    /// The final SIP status when the INVITE was never answered.
+    pub sip_status: Option<u16>,
+}
+
+impl ContactRecord {
+    fn begun(contact_id: &ContactId, at: Timestamp) -> Self {
+        Self {
+            contact_id: contact_id.clone(),
+            sequence: 0,
+            company_id: None,
+            caller: None,
+            dialled: None,
+            sip_call_id: String::new(),
+            arrived_at: at,
+            channel: Channel::Voice,
+            about: None,
+            promised: None,
+            history: ContactHistory::default(),
+            offers: BTreeSet::new(),
+            voicemail: None,
+            end: None,
+        }
+    }
+
+    /// Waiting time of all visits that ended.
+    pub fn waited_ms(&self) -> Millis {
+        self.history.queues.iter().filter_map(|it| it.waited_ms()).sum()
+    }
+
+    /// The time for which agents that have left were connected to the caller, with hold.
+    pub fn talked_ms(&self) -> Millis {
+        self.history.agents.iter().filter_map(|it| Some(it.ended_at?.since(it.joined_at?))).sum()
+    }
+
+    /// The last queue; of a scheduled callback that is not due yet, the queue that it will go through.
+    pub fn last_queue(&self) -> Option<&QueueId> {
+        let last = self.history.queues.last().map(|it| &it.queue_id);
+        last.or_else(|| self.promised.as_ref()?.queue_id.as_ref())
+    }
+
+    /// The final result; empty for none. A contact that no agent was connected to has the code of its last attempt.
+    pub fn result<'a>(&self, handlings: &'a ContactHandlings) -> &'a str {
+        if !self.history.served() {
+            let coded = handlings.values().filter(|it| !it.wrap_up_code.is_empty());
+            return coded.max_by_key(|it| it.accepted_at).map_or("", |it| &it.wrap_up_code);
+        }
+        let code = |it: &'a Handling| it.wrap_up_code.as_str();
+        let result = self
+            .history
+            .final_result(|it| handlings.get(&(it.agent_id.clone(), it.offer_id.clone())).map(code));
+        result.unwrap_or_default()
+    }
+
+    /// The digest of the record, with the numbers that its text leaves out.
+    pub fn state_hash(&self) -> StateHash {
+        let number = |it: &Option<PhoneNumber>| it.as_ref().map_or("", PhoneNumber::reveal).to_owned();
+        let mut hasher = StateHasher::new();
+        hasher.debug(self).text(&number(&self.caller)).text(&number(&self.dialled));
+        hasher.finish()
+    }
+
+    /// Whether caller and agent hear each other now.
+    pub fn talking(&self) -> bool {
+        self.history.handlers().any(|segment| segment.ended_at.is_none())
+    }
+}
+
+/// The fold of the contacts log: every contact's record. One that ended can be taken out; the digest stays the same.
+///
+/// A fact whose sequence is not higher than the last one of its contact was heard before and changes nothing, so that
+/// duplicates, and any interleaving of contacts, give the same state.
+#[derive(Debug, Clone, PartialEq, Eq, Default)]
+pub struct Contacts {
+    records: BTreeMap<ContactId, ContactRecord>,
+    // A function of the records, kept so that questions about the present need not walk them all.
+    live: BTreeSet<ContactId>,
+    taken_out: SetHash,
+    newest_at: Option<Timestamp>,
+}
+
+impl Projection for Contacts {
+    type Event = Recorded<ContactFact>;
+
+    fn fold(&mut self, event: &Self::Event) {
+        let at = event.meta.occurred_at;
+        self.newest_at = self.newest_at.max(Some(at));
+        let contact_id = event.fact.contact_id();
+        let known = self.records.get(contact_id);
+        if known.is_some_and(|record| event.meta.sequence <= record.sequence) {
+            return;
+        }
+        if known.is_none() {
+            self.live.insert(contact_id.clone());
+        }
+        let record =
+            self.records.entry(contact_id.clone()).or_insert_with(|| ContactRecord::begun(contact_id, at));
+        record.sequence = event.meta.sequence;
+        record.history.apply(at, &event.fact);
+        match &event.fact {
+            ContactFact::ContactArrived { company_id, caller, dialled, sip_call_id, .. } => {
+                record.company_id.clone_from(company_id);
+                record.caller.clone_from(caller);
+                record.dialled.clone_from(dialled);
+                record.sip_call_id.clone_from(sip_call_id);
+                record.arrived_at = at;
+            }
+            ContactFact::OfferAlerting { offer_id, .. }
+            | ContactFact::OfferDeclined { offer_id, .. }
+            | ContactFact::OfferUnanswered { offer_id, .. }
+            | ContactFact::OfferFailed { offer_id, .. }
+            | ContactFact::OfferWithdrawn { offer_id, .. }
+            | ContactFact::ContactJoined { offer_id: Some(offer_id), .. } => {
+                record.offers.insert(offer_id.clone());
+            }
+            ContactFact::ContactConnected { offer_id, .. } => {
+                record.promised = None;
+                record.offers.insert(offer_id.clone());
+            }
+            ContactFact::ContactEnded { cause, by, sip_status, .. } => {
+                record.end = Some(ContactEnd { at, cause: *cause, by: *by, sip_status: *sip_status });
+                self.live.remove(contact_id);
+            }
+            ContactFact::ContactDescribed { about, .. } => {
+                record.channel = about.channel;
+                record.about = Some(about.clone());
+            }
+            ContactFact::CallbackPromised { due_at, owner, queue_id, .. } => {
+                record.promised = Some(PromisedCallback {
+                    due_at: due_at.unwrap_or(at),
+                    agent_id: owner.as_ref().map(|owner| owner.agent_id.clone()),
+                    queue_id: Some(queue_id.clone()),
+                    attempt_count: 0,
+                });
+            }
+            ContactFact::OutsideConnected { .. } => record.promised = None,
+            ContactFact::CallbackBegun { attempt, .. } => {
+                if let Some(promised) = &mut record.promised {
+                    promised.attempt_count = *attempt;
+                }
+            }
+            ContactFact::VoicemailLeft { queue_id, node_id, recorded_ms, byte_count, sha256, .. } => {
+                record.voicemail = Some(LeftVoicemail {
+                    left_at: at,
+                    queue_id: queue_id.clone(),
+                    node_id: node_id.clone(),
+                    recorded_ms: *recorded_ms,
+                    byte_count: *byte_count,
+                    sha256: sha256.clone(),
+                });
+            }
+            // Any other fact changes at most the history.
+            _ => {}
+        }
+    }
+}
+
+impl Contacts {
+    /// The record of a contact.
+    pub fn get(&self, contact_id: &ContactId) -> Option<&ContactRecord> {
+        self.records.get(contact_id)
+    }
+
+    /// Every record, by contact.
+    pub fn records(&self) -> impl Iterator<Item = &ContactRecord> {
+        self.records.values()
+    }
+
+    /// How many contacts are known.
+    pub fn len(&self) -> usize {
+        self.records.len()
+    }
+
+    /// Whether no contact is known.
+    pub fn is_empty(&self) -> bool {
+        self.records.is_empty()
+    }
+
+    /// The contacts that have not ended, by id.
+    pub fn live(&self) -> impl Iterator<Item = &ContactRecord> {
+        self.live.iter().filter_map(|contact_id| self.records.get(contact_id))
+    }
+
+    /// The contacts of one company whose callers are to be called back, with what they were promised; who is due first comes first.
+    pub fn callbacks(&self, company_id: &CompanyId) -> Vec<(&ContactRecord, &PromisedCallback)> {
+        let ours = self.live().filter(|record| record.company_id.as_ref() == Some(company_id));
+        let mut callbacks: Vec<_> =
+            ours.filter_map(|record| Some((record, record.promised.as_ref()?))).collect();
+        callbacks.sort_by_key(|(record, promised)| (promised.due_at, &record.contact_id));
+        callbacks
+    }
+
+    /// When the newest fact happened.
+    pub fn newest_at(&self) -> Option<Timestamp> {
+        self.newest_at
+    }
+
+    /// Puts back when the newest fact happened.
+    pub fn restore_newest_at(&mut self, at: Option<Timestamp>) {
+        self.newest_at = self.newest_at.max(at);
+    }
+
+    /// Takes out the record of a contact that ended. `digest` has its [`ContactRecord::state_hash`] alone.
+    pub fn take_out(&mut self, contact_id: &ContactId, digest: &SetHash) -> Option<ContactRecord> {
+        let record = self.records.remove(contact_id)?;
+        self.live.remove(contact_id);
+        self.taken_out.merge(digest);
+        Some(record)
+    }
+
+    /// Puts a record back that was taken out, because there is more to say about it.
+    pub fn put_back(&mut self, record: ContactRecord) {
+        self.taken_out.remove(&record.state_hash());
+        self.restore(record);
+    }
+
+    /// Puts a stored record back that was never taken out.
+    pub fn restore(&mut self, record: ContactRecord) {
+        if record.end.is_none() {
+            self.live.insert(record.contact_id.clone());
+        }
+        self.records.insert(record.contact_id.clone(), record);
+    }
+
+    /// The digest of the records that were taken out, which is stored with them.
+    pub fn taken_out(&mut self) -> &mut SetHash {
+        &mut self.taken_out
+    }
+
+    /// Adds the state to a digest: that of all records, whether they were taken out or not.
+    pub fn hash_into(&self, hasher: &mut StateHasher) {
+        let mut all = self.taken_out;
+        self.records.values().for_each(|record| all.add(&record.state_hash()));
+        hasher.text("contacts").debug(&self.newest_at).debug(&all);
+    }
+}

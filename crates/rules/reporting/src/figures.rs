@@ -1,0 +1,220 @@
+//! The figures of a period: sums and counts that can be added. Ratios are formed when they are shown.
+
+use std::collections::BTreeMap;
+
+use super::intervals::VisitCounts;
+use super::measured::VisitExit;
+use super::scope::{Counted, Scope, WaitKind};
+use super::service_level::{Formula, Tally};
+use super::stay::CountedVisit;
+use super::work::Work;
+use trunkline_model::facts::FlowOutReason;
+use trunkline_model::vocabulary::{Millis, ServiceLevel};
+
+/// Callers who gave up sooner than this are short abandons, where a definition names no limit of its own.
+pub const SHORT_ABANDON: Millis = Millis::from_secs(5);
+
+/// Upper bounds of the wait histogram, in seconds; what is longer is in one more bucket.
+pub const WAIT_BOUNDS_SECS: [u32; 12] = [5, 10, 15, 20, 30, 45, 60, 90, 120, 180, 300, 600];
+
+/// What was counted of contacts, each at most once in any count. Adding is commutative.
+#[derive(Debug, Clone, PartialEq, Eq, Default)]
+pub struct Figures {
+    /// The contacts that were offered.
+    pub visits: VisitCounts,
+    /// The contacts that waited again, as after a transfer.
+    pub requeued: VisitCounts,
+    /// The callbacks.
+    pub callbacks: VisitCounts,
+    /// The calls that agents placed.
+    pub outbound: VisitCounts,
+    /// Why visits left without an agent.
+    pub left: BTreeMap<FlowOutReason, u64>,
+    /// The visits that ended, split at their thresholds.
+    pub tally: Tally,
+    /// Sum of the waits of the answered.
+    pub answered_wait_ms: Millis,
+    /// Sum of the waits of the abandoned.
+    pub abandoned_wait_ms: Millis,
+    /// Sum of the waits of all others that ended.
+    pub other_wait_ms: Millis,
+    /// The longest wait that ended.
+    pub wait_ms_max: Millis,
+    /// All work of agents.
+    pub work: Work,
+    /// The part of it that belongs to callbacks.
+    pub called_back: Work,
+    answered_waits: Vec<u32>,
+    abandoned_waits: Vec<u32>,
+}
+
+/// A metric that has not been divided yet.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct Metric {
+    /// What is measured.
+    pub name: &'static str,
+    /// Which of its usual definitions.
+    pub variant: &'static str,
+    /// Whether it is a share; else milliseconds.
+    pub share: bool,
+    /// Above the line.
+    pub numerator: u64,
+    /// Below it; zero when there was nothing to measure.
+    pub denominator: u64,
+}
+
+fn count(counts: &mut VisitCounts, leaving: VisitExit) {
+    counts.entered += 1;
+    match leaving {
+        VisitExit::Waiting => counts.waiting += 1,
+        VisitExit::Answered => counts.answered += 1,
+        VisitExit::Abandoned => counts.abandoned += 1,
+        VisitExit::CalledBack | VisitExit::FlowedOut => counts.flowed_out += 1,
+    }
+}
+
+fn positive(span: Millis) -> u64 {
+    u64::try_from(span.0).unwrap_or(0)
+}
+
+impl Figures {
+    /// Counts one contact for a scope, whenever its visits began. Their thresholds are set.
+    pub fn add_contact(&mut self, stays: &[CountedVisit], scope: Scope<'_>) {
+        scope.count(stays).for_each(|it| self.add(&it));
+    }
+
+    /// Counts one wait of a contact, with the work that followed it.
+    pub fn add(&mut self, counted: &Counted) {
+        let it = &counted.wait;
+        self.work.merge(&counted.work);
+        if counted.kind == WaitKind::Callback {
+            self.called_back.merge(&counted.work);
+        }
+        match counted.kind {
+            _ if !counted.wait_in_scope => return,
+            WaitKind::Requeued => return count(&mut self.requeued, it.leaving),
+            WaitKind::Callback => return count(&mut self.callbacks, it.leaving),
+            WaitKind::Outbound => return count(&mut self.outbound, it.leaving),
+            WaitKind::Offered => count(&mut self.visits, it.leaving),
+        }
+        if let Some(reason) = counted.reason {
+            *self.left.entry(reason).or_default() += 1;
+        }
+        if it.leaving == VisitExit::Waiting {
+            return;
+        }
+        let waited = it.waited_ms();
+        let within = waited <= it.threshold_ms;
+        let short = u32::try_from(waited.0.max(0)).unwrap_or(u32::MAX);
+        self.wait_ms_max = self.wait_ms_max.max(waited);
+        let tally = &mut self.tally;
+        match it.leaving {
+            VisitExit::Waiting => {}
+            VisitExit::Answered => {
+                self.answered_wait_ms = self.answered_wait_ms + waited;
+                self.answered_waits.push(short);
+                *(if within { &mut tally.answered_within } else { &mut tally.answered_after }) += 1;
+            }
+            VisitExit::Abandoned => {
+                self.abandoned_wait_ms = self.abandoned_wait_ms + waited;
+                self.abandoned_waits.push(short);
+                *(if within { &mut tally.abandoned_within } else { &mut tally.abandoned_after }) += 1;
+                tally.abandoned_short += u64::from(waited < SHORT_ABANDON);
+            }
+            VisitExit::CalledBack => {
+                self.other_wait_ms = self.other_wait_ms + waited;
+                *(if within { &mut tally.callback_within } else { &mut tally.callback_after }) += 1;
+            }
+            VisitExit::FlowedOut => {
+                self.other_wait_ms = self.other_wait_ms + waited;
+                *(if within { &mut tally.flowed_out_within } else { &mut tally.flowed_out_after }) += 1;
+            }
+        }
+    }
+
+    /// Adds what was counted elsewhere.
+    pub fn merge(&mut self, other: &Figures) {
+        self.visits.merge(&other.visits);
+        self.requeued.merge(&other.requeued);
+        self.callbacks.merge(&other.callbacks);
+        self.outbound.merge(&other.outbound);
+        other.left.iter().for_each(|(reason, count)| *self.left.entry(*reason).or_default() += count);
+        self.tally.merge(&other.tally);
+        self.answered_wait_ms = self.answered_wait_ms + other.answered_wait_ms;
+        self.abandoned_wait_ms = self.abandoned_wait_ms + other.abandoned_wait_ms;
+        self.other_wait_ms = self.other_wait_ms + other.other_wait_ms;
+        self.wait_ms_max = self.wait_ms_max.max(other.wait_ms_max);
+        self.work.merge(&other.work);
+        self.called_back.merge(&other.called_back);
+        self.answered_waits.extend(&other.answered_waits);
+        self.abandoned_waits.extend(&other.abandoned_waits);
+    }
+
+    /// The waits of answered visits at these percentiles, by nearest rank: the smallest wait that so many did not exceed.
+    pub fn percentiles<const N: usize>(&self, percents: [u32; N]) -> [Option<Millis>; N] {
+        let mut waits = self.answered_waits.clone();
+        waits.sort_unstable();
+        percents.map(|percent| {
+            let rank = (waits.len() as u64 * u64::from(percent)).div_ceil(100).max(1);
+            waits.get(rank as usize - 1).map(|wait| Millis(i64::from(*wait)))
+        })
+    }
+
+    /// How many answered and abandoned visits waited how long: by [`WAIT_BOUNDS_SECS`], each bound inclusive, and what is longer.
+    pub fn waits(&self) -> [(u64, u64); WAIT_BOUNDS_SECS.len() + 1] {
+        let mut buckets = [(0, 0); WAIT_BOUNDS_SECS.len() + 1];
+        let place = |wait: u32| WAIT_BOUNDS_SECS.partition_point(|bound| bound * 1_000 < wait);
+        for wait in &self.answered_waits {
+            buckets[place(*wait)].0 += 1;
+        }
+        for wait in &self.abandoned_waits {
+            buckets[place(*wait)].1 += 1;
+        }
+        buckets
+    }
+
+    /// Every metric in each of its usual definitions.
+    pub fn metrics(&self) -> Vec<Metric> {
+        let share = |name, variant, numerator, denominator| Metric {
+            name,
+            variant,
+            share: true,
+            numerator,
+            denominator,
+        };
+        let time = |name, variant, sum: Millis, denominator| Metric {
+            name,
+            variant,
+            share: false,
+            numerator: positive(sum),
+            denominator,
+        };
+        let VisitCounts { entered, answered, abandoned, flowed_out, .. } = self.visits;
+        let short = self.tally.abandoned_short;
+        let (work, handled, held) = (self.work, self.work.handled_count, self.work.held_count);
+        let all_waits = self.answered_wait_ms + self.abandoned_wait_ms + self.other_wait_ms;
+        let presets = Formula::ALL.into_iter().zip(ServiceLevel::PRESETS);
+        let mut metrics: Vec<Metric> = presets
+            .map(|(formula, (name, _))| {
+                let it = formula.share(&self.tally);
+                share("service_level", name, it.numerator, it.denominator)
+            })
+            .collect();
+        metrics.extend([
+            share("abandonment", "of_entered", abandoned, entered),
+            share("abandonment", "of_answered_and_abandoned", abandoned, answered + abandoned),
+            share("abandonment", "without_short", abandoned - short, entered - short),
+            time("average_speed_of_answer", "answered", self.answered_wait_ms, answered),
+            time("average_wait", "all_that_left", all_waits, answered + abandoned + flowed_out),
+            time("average_time_to_abandon", "abandoned", self.abandoned_wait_ms, abandoned),
+            time("patience", "censored", self.answered_wait_ms + self.abandoned_wait_ms, abandoned),
+            time("average_handling_time", "talk_hold_wrap_up", work.total_ms(), handled),
+            time("average_talk_time", "without_hold", work.talk_ms, handled),
+            time("average_hold_time", "of_held", work.hold_ms, held),
+            time("average_hold_time", "of_handled", work.hold_ms, handled),
+            time("average_wrap_up_time", "of_handled", work.wrap_up_ms, handled),
+            share("transfer_rate", "of_handled", work.transferred_count, handled),
+        ]);
+        metrics
+    }
+}

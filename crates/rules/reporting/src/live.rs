@@ -1,0 +1,48 @@
+//! Live counts of one company.
+
+use super::contacts::Contacts;
+use super::timesheet::{Activity, Agents};
+use trunkline_model::vocabulary::{AgentId, CompanyId, Timestamp};
+
+/// Live counts of one company. An agent who can serve several companies counts for each of them.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
+pub struct LiveBoard {
+    /// Contacts not ended.
+    pub live_contact_count: u32,
+    /// Of these, waiting in a queue.
+    pub waiting_count: u32,
+    /// Of these, in conversation.
+    pub talking_count: u32,
+    /// Since when the longest waits.
+    pub longest_waiting_since: Option<Timestamp>,
+    /// Agents who could take a contact of the company now: ready, with a device that can be called.
+    pub ready_agent_count: u32,
+    /// Agents signed in who can serve the company.
+    pub signed_in_agent_count: u32,
+}
+
+/// The live counts of one company.
+pub fn live_board(
+    contacts: &Contacts,
+    agents: &Agents,
+    company_id: &CompanyId,
+    serves: impl Fn(&AgentId) -> bool,
+) -> LiveBoard {
+    let mut board = LiveBoard::default();
+    for record in contacts.live().filter(|it| it.company_id.as_ref() == Some(company_id)) {
+        board.live_contact_count += 1;
+        board.talking_count += u32::from(record.talking());
+        if let Some(since) = record.history.waiting_since() {
+            board.waiting_count += 1;
+            let since = board.longest_waiting_since.map_or(since, |it| it.min(since));
+            board.longest_waiting_since = Some(since);
+        }
+    }
+    let signed_in = agents.sheets().iter().filter_map(|(id, it)| Some((id, it.session.as_ref()?, it)));
+    for (_, session, sheet) in signed_in.filter(|(agent_id, ..)| serves(agent_id)) {
+        board.signed_in_agent_count += 1;
+        let ready = session.account().activity == Activity::Idle && !sheet.devices.is_empty();
+        board.ready_agent_count += u32::from(ready);
+    }
+    board
+}

@@ -1,0 +1,66 @@
+//! One visit as reports measure it: what every figure of a period is made of.
+
+use trunkline_model::vocabulary::{AgentId, Millis, QueueId, Timestamp};
+
+/// How a visit left its queue.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub enum VisitExit {
+    /// It has not: the caller waits.
+    Waiting,
+    /// An agent answered.
+    Answered,
+    /// The caller gave up.
+    Abandoned,
+    /// The caller asked to be called back.
+    CalledBack,
+    /// The plan, the operator or a fault took it out.
+    FlowedOut,
+}
+
+/// A visit with its handling.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Measured {
+    /// Where it waited.
+    pub queue_id: QueueId,
+    /// When it came to the queue.
+    pub entered_at: Timestamp,
+    /// When it left the queue; while it waits, the time of the report.
+    pub left_at: Timestamp,
+    /// When its contact ended; while it lives, the time of the report.
+    pub ended_at: Timestamp,
+    /// How it left.
+    pub leaving: VisitExit,
+    /// The agent who answered.
+    pub agent_id: Option<AgentId>,
+    /// The talk time of all its agents, without hold.
+    pub talk_ms: Millis,
+    /// Their hold time.
+    pub hold_ms: Millis,
+    /// Their wrap-up time.
+    pub wrap_up_ms: Millis,
+    /// The threshold in force for its queue when it came.
+    pub threshold_ms: Millis,
+}
+
+impl Measured {
+    /// A visit that has just come to its queue, without a threshold.
+    pub fn begun(queue_id: QueueId, at: Timestamp) -> Self {
+        Self {
+            queue_id,
+            entered_at: at,
+            left_at: at,
+            ended_at: at,
+            leaving: VisitExit::Waiting,
+            agent_id: None,
+            talk_ms: Millis::ZERO,
+            hold_ms: Millis::ZERO,
+            wrap_up_ms: Millis::ZERO,
+            threshold_ms: Millis::ZERO,
+        }
+    }
+
+    /// How long it waited.
+    pub fn waited_ms(&self) -> Millis {
+        self.left_at.since(self.entered_at)
+    }
+}

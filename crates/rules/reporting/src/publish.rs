@@ -1,0 +1,259 @@
+//! Which figures are published, and when: those of a local day or month once it is complete, and again when a late fact
+//! changes one of them. What was published stays as it was.
+
+use std::collections::BTreeMap;
+
+use super::periods::{Period, PeriodError};
+use trunkline_model::facts::{Correction, Figure, FiguresPublished, Recorded, ReportFact};
+use trunkline_model::kernel::Projection;
+use trunkline_model::vocabulary::{Cell, CompanyId, EventId, Millis, QueueId, TermPeriod, Timestamp};
+
+/// How long behind the end of a period, in the time of facts, its own facts are waited for.
+pub const LATE_MS: Millis = Millis::from_secs(15 * 60);
+
+/// A contact that goes on for longer than this no longer keeps its period from being published.
+pub const OPEN_MS_MAX: Millis = Millis::from_secs(24 * 3600);
+
+/// The first periods published of a company ended no longer ago than this. Older ones were never vouched for.
+pub const PAST_MS_MAX: Millis = Millis::from_secs(62 * 24 * 3600);
+
+/// What each correction of the counting rules changed. Append an entry with any change that can alter a published
+/// figure: every period that was published under earlier rules is then measured again.
+const RULE_CHANGES: [&str; 1] = [
+    "A caller is offered once and waits from first queueing, across overflows. A transfer is no second \
+     call. Handle time includes every agent of a contact. Outbound calls are not callbacks, and a callback counts once.",
+];
+
+/// The version of the counting rules.
+pub const RULES_VERSION: u32 = RULE_CHANGES.len() as u32;
+
+/// No month is longer, whatever the clocks do.
+const MONTH_MS_MAX: Millis = Millis::from_secs(32 * 24 * 3600);
+
+/// A local day or month of a company.
+#[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
+pub struct Span {
+    /// Whose.
+    pub company_id: CompanyId,
+    /// As `2026-12-24` or `2026-12`.
+    pub period: String,
+    /// An IANA name.
+    pub time_zone: String,
+    /// Its first instant.
+    pub from: Timestamp,
+    /// The first instant after it.
+    pub to: Timestamp,
+}
+
+/// What is known of a span.
+#[derive(Debug, Clone, PartialEq, Eq, Default)]
+pub struct Measurement {
+    /// In any order. One that is there twice counts once.
+    pub figures: Vec<Figure>,
+    /// When the youngest visit began whose contact goes on.
+    pub open_since: Option<Timestamp>,
+}
+
+/// What is known of a published period besides its figures.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Outline {
+    /// An IANA name.
+    pub time_zone: String,
+    /// Its first instant.
+    pub from: Timestamp,
+    /// The first instant after it.
+    pub to: Timestamp,
+    /// The last revision.
+    pub revision: u32,
+    /// The counting rules of the last revision.
+    pub rules_version: u32,
+}
+
+/// The fold of the reports log: every period that was published. The figures are on disk, because every revision is kept for ever.
+#[derive(Debug, Clone, PartialEq, Eq, Default)]
+pub struct Published {
+    /// By company, then period.
+    periods: BTreeMap<CompanyId, BTreeMap<String, Outline>>,
+    /// The last fact of each stream. A company that moves to another cell has a stream in each.
+    sequences: BTreeMap<(Cell, CompanyId), u64>,
+}
+
+impl Projection for Published {
+    type Event = Recorded<ReportFact>;
+
+    fn fold(&mut self, event: &Self::Event) {
+        let ReportFact::FiguresPublished(fact) = &event.fact;
+        self.restore_sequence(event.meta.cell, &fact.company_id, event.meta.sequence);
+        self.restore(&fact.company_id, &fact.period, Outline::of(fact));
+    }
+}
+
+impl Published {
+    /// Puts back what is known of a period; what is known already stays when it is newer.
+    pub fn restore(&mut self, company_id: &CompanyId, period: &str, outline: Outline) {
+        let periods = self.periods.entry(company_id.clone()).or_default();
+        if periods.get(period).is_none_or(|known| known.revision < outline.revision) {
+            periods.insert(period.to_owned(), outline);
+        }
+    }
+
+    /// Puts back the last fact of a stream.
+    pub fn restore_sequence(&mut self, cell: Cell, company_id: &CompanyId, sequence: u64) {
+        let known = self.sequences.entry((cell, company_id.clone())).or_default();
+        *known = sequence.max(*known);
+    }
+
+    /// What is known of a period.
+    pub fn outline(&self, company_id: &CompanyId, period: &str) -> Option<&Outline> {
+        self.periods.get(company_id)?.get(period)
+    }
+
+    /// The number of the next fact about a company in the log of a cell.
+    pub fn next_sequence(&self, cell: Cell, company_id: &CompanyId) -> u64 {
+        self.sequences.get(&(cell, company_id.clone())).copied().unwrap_or_default() + 1
+    }
+
+    /// The published periods that hold an instant.
+    pub fn holding(&self, company_id: &CompanyId, at: Timestamp) -> impl Iterator<Item = Span> {
+        let periods = self.periods.get(company_id).into_iter().flat_map(|it| it.iter().rev());
+        // A month comes behind its days, so the first day that ended before is not the end of the search.
+        let near = periods.take_while(move |(_, it)| it.to + MONTH_MS_MAX > at);
+        near.filter(move |(_, it)| (it.from..it.to).contains(&at))
+            .map(|(period, it)| it.span(company_id, period))
+    }
+
+    /// The periods whose last revision was computed under earlier counting rules.
+    pub fn under_earlier_rules(&self) -> impl Iterator<Item = Span> {
+        self.periods.iter().flat_map(|(company_id, periods)| {
+            let earlier = periods.iter().filter(|(_, it)| it.rules_version < RULES_VERSION);
+            earlier.map(move |(period, it)| it.span(company_id, period))
+        })
+    }
+
+    /// The companies with publications in the log of a cell.
+    pub fn companies(&self, cell: Cell) -> impl Iterator<Item = &CompanyId> {
+        self.sequences.keys().filter(move |(of, _)| *of == cell).map(|(_, company_id)| company_id)
+    }
+
+    /// The days and months of a company that are over and not published yet, in order. `heard_to` is how far the facts
+    /// have come. `first_since` tells when the first visit began since a time; it is asked when nothing was published.
+    ///
+    /// # Errors
+    /// When there is no such zone.
+    pub fn awaited(
+        &self,
+        company_id: &CompanyId,
+        time_zone: &str,
+        first_since: impl Fn(Timestamp) -> Option<Timestamp>,
+        heard_to: Timestamp,
+    ) -> Result<Vec<Span>, PeriodError> {
+        let mut awaited = Vec::new();
+        let earliest = self.periods.get(company_id).and_then(|it| it.values().next());
+        let earliest = earliest.map(|it| it.from).or_else(|| first_since(heard_to - PAST_MS_MAX));
+        let Some(earliest) = earliest else { return Ok(awaited) };
+        for kind in [TermPeriod::Day, TermPeriod::Month] {
+            let begin = self.end_of(company_id, kind).unwrap_or(earliest);
+            let mut period = Period::holding(kind, begin, time_zone)?;
+            while period.to + LATE_MS <= heard_to {
+                let next = period.to;
+                if self.outline(company_id, &period.name).is_none() {
+                    awaited.push(Span {
+                        company_id: company_id.clone(),
+                        period: period.name,
+                        time_zone: time_zone.to_owned(),
+                        from: period.from,
+                        to: period.to,
+                    });
+                }
+                period = Period::holding(kind, next, time_zone)?;
+            }
+        }
+        Ok(awaited)
+    }
+
+    /// Where the last published day or month ends.
+    fn end_of(&self, company_id: &CompanyId, kind: TermPeriod) -> Option<Timestamp> {
+        let names = self.periods.get(company_id)?.iter();
+        // A day has two hyphens, a month one.
+        let hyphens = if kind == TermPeriod::Day { 2 } else { 1 };
+        let mut last = names.rev().filter(|(name, _)| name.matches('-').count() == hyphens);
+        last.next().map(|(_, it)| it.to)
+    }
+}
+
+impl Outline {
+    fn of(it: &FiguresPublished) -> Self {
+        Self {
+            time_zone: it.time_zone.clone(),
+            from: it.from,
+            to: it.to,
+            revision: it.revision,
+            rules_version: it.rules_version,
+        }
+    }
+
+    fn span(&self, company_id: &CompanyId, period: &str) -> Span {
+        let (company_id, period, time_zone) = (company_id.clone(), period.to_owned(), self.time_zone.clone());
+        Span { company_id, period, time_zone, from: self.from, to: self.to }
+    }
+}
+
+impl Span {
+    /// What is to be published of it now: its first revision if it is complete, or another one if a published figure changed.
+    /// `before` is the last revision, and `cause` the last fact that touched it since.
+    pub fn decide(
+        &self,
+        before: Option<&FiguresPublished>,
+        measurement: Measurement,
+        heard_to: Timestamp,
+        cause: Option<&EventId>,
+    ) -> Option<FiguresPublished> {
+        let held_up = measurement.open_since.is_some_and(|since| since + OPEN_MS_MAX > heard_to);
+        let mut figures = measurement.figures;
+        figures.sort();
+        figures.dedup();
+        let corrections = before.map(|it| corrections(&it.figures, &figures));
+        match &corrections {
+            None if held_up || self.to + LATE_MS > heard_to => return None,
+            Some(corrections) if corrections.is_empty() => return None,
+            None | Some(_) => {}
+        }
+        let rules_before = before.map_or(RULES_VERSION, |it| it.rules_version);
+        Some(FiguresPublished {
+            rules_version: RULES_VERSION,
+            rule_change: RULE_CHANGES.get(rules_before as usize..).unwrap_or_default().join(" "),
+            company_id: self.company_id.clone(),
+            period: self.period.clone(),
+            time_zone: self.time_zone.clone(),
+            from: self.from,
+            to: self.to,
+            revision: before.map_or(0, |it| it.revision) + 1,
+            figures,
+            cause: corrections.as_ref().and(cause.cloned()),
+            corrections: corrections.unwrap_or_default(),
+        })
+    }
+}
+
+/// Every figure whose value differs, in the order of figures. Another version of a definition that gives the same value
+/// corrects nothing.
+fn corrections(old: &[Figure], new: &[Figure]) -> Vec<Correction> {
+    type Values = ((u64, u64), (u64, u64));
+    let mut values: BTreeMap<(&Option<QueueId>, &str), Values> = BTreeMap::new();
+    for it in old {
+        values.entry((&it.queue_id, &it.name)).or_default().0 = (it.numerator, it.denominator);
+    }
+    for it in new {
+        values.entry((&it.queue_id, &it.name)).or_default().1 = (it.numerator, it.denominator);
+    }
+    let changed = values.into_iter().filter(|(_, (old, new))| old != new);
+    let correction = |((queue_id, name), (old, new)): ((&Option<QueueId>, &str), Values)| Correction {
+        queue_id: queue_id.clone(),
+        name: name.to_owned(),
+        old_numerator: old.0,
+        old_denominator: old.1,
+        new_numerator: new.0,
+        new_denominator: new.1,
+    };
+    changed.map(correction).collect()
+}

@@ -1,0 +1,160 @@
+//! How one contact counts for a company, for some of its queues, or for one agent.
+//!
+//! A contact is offered to a scope once, when it first comes to one of the scope's queues. An overflow within the scope
+//! continues that wait. A later wait, as after a transfer, is no second offer.
+
+use std::collections::BTreeSet;
+
+use super::measured::{Measured, VisitExit};
+use super::stay::CountedVisit;
+use super::work::Work;
+use trunkline_model::contact::QueueEntry;
+use trunkline_model::facts::FlowOutReason;
+use trunkline_model::vocabulary::{AgentId, QueueId};
+
+/// What a figure is about.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct Scope<'a> {
+    /// The queues; empty for all queues of the company.
+    pub queues: &'a [QueueId],
+    /// The agent, for the waits that it answered and its own work; `None` for all waits and all work.
+    pub agent_id: Option<&'a AgentId>,
+}
+
+/// The kinds of wait that figures keep apart.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum WaitKind {
+    /// The contact's first wait in the scope. Service levels count no other.
+    Offered,
+    /// The waits after transfers, and after an agent gave the contact back.
+    Requeued,
+    /// The attempts of a callback.
+    Callback,
+    /// A call that an agent placed.
+    Outbound,
+}
+
+/// A contact's visits of one kind within a scope, joined into one.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Counted {
+    /// The kind of the visits.
+    pub kind: WaitKind,
+    /// Queue, beginning and threshold are those of the first visit; the end is that of the last. The time is in `work`.
+    pub wait: Measured,
+    /// Why the last visit ended without an agent.
+    pub reason: Option<FlowOutReason>,
+    /// Whether the wait belongs to the scope. It doesn't when the scope's agent only joined the contact later.
+    pub wait_in_scope: bool,
+    /// The work of the scope's agents.
+    pub work: Work,
+}
+
+impl<'a> Scope<'a> {
+    /// The whole company.
+    pub const COMPANY: Scope<'static> = Scope { queues: &[], agent_id: None };
+
+    /// One queue.
+    pub fn queue(queue_id: &'a QueueId) -> Self {
+        Self { queues: std::slice::from_ref(queue_id), agent_id: None }
+    }
+
+    /// One agent in all queues.
+    pub fn agent(agent_id: &'a AgentId) -> Self {
+        Self { queues: &[], agent_id: Some(agent_id) }
+    }
+
+    /// Counts the visits of one contact, given in order. Gives each kind of wait at most once.
+    pub fn count(self, stays: &[CountedVisit]) -> impl Iterator<Item = Counted> + use<> {
+        let mut all: [Option<Counted>; 4] = Default::default();
+        let (mut continued, mut earlier) = (None, Work::default());
+        for stay in stays {
+            if stay.entry != QueueEntry::Overflow {
+                continued = None;
+            }
+            if !self.has_queue(&stay.measured.queue_id) {
+                continue;
+            }
+            let kind = match (stay.entry, continued) {
+                (QueueEntry::Callback, _) => WaitKind::Callback,
+                (QueueEntry::Outbound, _) => WaitKind::Outbound,
+                (_, Some(kind)) => kind,
+                _ if all.iter().all(Option::is_none) => WaitKind::Offered,
+                _ => WaitKind::Requeued,
+            };
+            continued = Some(kind);
+            let counted = match &mut all[kind as usize] {
+                Some(counted) => counted.extend(stay),
+                slot => slot.insert(Counted::begin(kind, stay)),
+            };
+            counted.wait_in_scope =
+                self.agent_id.is_none() || self.agent_id == counted.wait.agent_id.as_ref();
+            for (_, work) in stay.work.iter().filter(|(agent_id, _)| self.has_agent(agent_id)) {
+                let work = work.after(&earlier);
+                earlier.merge(&work);
+                counted.work.merge(&work);
+            }
+        }
+        all.into_iter().flatten().filter(|it| it.wait_in_scope || it.work != Work::default())
+    }
+
+    /// Counts one contact for each of the scope's queues by itself. The queue is that of [`Counted::wait`].
+    pub fn count_by_queue(self, stays: &[CountedVisit], mut each: impl FnMut(Counted)) {
+        for (index, stay) in stays.iter().enumerate() {
+            let queue_id = &stay.measured.queue_id;
+            if self.has_queue(queue_id) && stays[..index].iter().all(|it| it.measured.queue_id != *queue_id) {
+                Scope { agent_id: self.agent_id, ..Scope::queue(queue_id) }.count(stays).for_each(&mut each);
+            }
+        }
+    }
+
+    /// Counts one contact for each of the scope's agents by itself. Waits that no agent answered come with `None`.
+    pub fn count_by_agent(self, stays: &[CountedVisit], mut each: impl FnMut(Option<&AgentId>, Counted)) {
+        let agents = stays.iter().flat_map(|stay| &stay.work).map(|(agent_id, _)| agent_id);
+        for agent_id in agents.filter(|it| self.has_agent(it)).collect::<BTreeSet<_>>() {
+            let own = Scope { queues: self.queues, agent_id: Some(agent_id) };
+            own.count(stays).for_each(|it| each(Some(agent_id), it));
+        }
+        for unanswered in self.count(stays).filter(|it| it.wait_in_scope && it.wait.agent_id.is_none()) {
+            each(None, Counted { work: Work::default(), ..unanswered });
+        }
+    }
+
+    /// The wait by which agreed terms judge a contact, with the handle time of all agents that it led to.
+    pub fn offered(self, stays: &[CountedVisit]) -> Option<Measured> {
+        let mut counted = self.count(stays);
+        let Counted { wait, mut work, .. } = counted.next().filter(|it| it.kind == WaitKind::Offered)?;
+        counted.filter(|it| it.kind == WaitKind::Requeued).for_each(|it| work.merge(&it.work));
+        Some(Measured { talk_ms: work.talk_ms, hold_ms: work.hold_ms, wrap_up_ms: work.wrap_up_ms, ..wait })
+    }
+
+    fn has_queue(self, queue_id: &QueueId) -> bool {
+        self.queues.is_empty() || self.queues.contains(queue_id)
+    }
+
+    fn has_agent(self, agent_id: &AgentId) -> bool {
+        self.agent_id.is_none_or(|it| it == agent_id)
+    }
+}
+
+impl Counted {
+    fn begin(kind: WaitKind, stay: &CountedVisit) -> Self {
+        Self {
+            kind,
+            wait: stay.measured.clone(),
+            reason: stay.reason,
+            wait_in_scope: true,
+            work: Work::default(),
+        }
+    }
+
+    fn extend(&mut self, stay: &CountedVisit) -> &mut Self {
+        // A callback that has reached its caller stays answered, even if the caller asks for another.
+        if self.kind != WaitKind::Callback || self.wait.leaving != VisitExit::Answered {
+            self.wait.left_at = stay.measured.left_at;
+            self.wait.leaving = stay.measured.leaving;
+            self.wait.agent_id.clone_from(&stay.measured.agent_id);
+            self.reason = stay.reason;
+        }
+        self
+    }
+}

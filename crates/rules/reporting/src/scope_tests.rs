@@ -1,0 +1,240 @@
+//! One contact with several queues and agents, counted for the company, for its queues and for its agents.
+
+use super::*;
+use trunkline_model::facts::{AgentFact, ContactFact, DirectoryFact, FlowOutReason, ReleaseOutcome};
+use trunkline_model::kernel::Projection;
+use trunkline_model::samples::{self, Call, FactRecorder, id, revision, signed_in};
+use trunkline_model::vocabulary::{ContactEndCause, Millis};
+
+/// One contact of a company whose threshold is 20 s. Times are in seconds.
+struct Story {
+    reporting: Reporting,
+    pen: FactRecorder,
+}
+
+impl Story {
+    fn new() -> Self {
+        let mut it = Self { reporting: Reporting::default(), pen: FactRecorder::default() };
+        for fact in [revision(1, 0), DirectoryFact::CompanyDefined(samples::company("aurora"))] {
+            it.reporting.definitions.fold(&it.pen.write(0, fact));
+        }
+        it.agents(0, [signed_in(&id("agt_anna")), signed_in(&id("agt_ben"))]);
+        it
+    }
+
+    fn contacts(&mut self, secs: i64, facts: impl IntoIterator<Item = ContactFact>) {
+        facts.into_iter().for_each(|it| self.reporting.contacts.fold(&self.pen.write(secs * 1_000, it)));
+    }
+
+    fn agents(&mut self, secs: i64, facts: impl IntoIterator<Item = AgentFact>) {
+        facts.into_iter().for_each(|it| self.reporting.agents.fold(&self.pen.write(secs * 1_000, it)));
+    }
+
+    fn answers(&mut self, secs: i64, call: &Call) {
+        self.agents(secs, [call.reserved(), call.accepted()]);
+        self.contacts(secs, [call.connected()]);
+    }
+
+    /// The agent leaves, and wraps up for 10 s.
+    fn leaves(&mut self, secs: i64, call: &Call) {
+        self.contacts(secs, [call.disconnected()]);
+        self.agents(secs, [call.released(ReleaseOutcome::Completed), call.wrapping_up(0)]);
+        self.agents(secs + 10, [call.wrapped_up()]);
+    }
+
+    fn stays(&self) -> Vec<CountedVisit> {
+        let record = self.reporting.contacts.records().next().unwrap();
+        let mut stays = stays(record, &self.reporting.agents.handlings, Timestamp(0));
+        stays.iter_mut().for_each(|it| self.reporting.definitions.set_threshold(it));
+        stays
+    }
+
+    fn figures(&self, scope: Scope<'_>) -> Figures {
+        let mut figures = Figures::default();
+        figures.add_contact(&self.stays(), scope);
+        figures
+    }
+
+    /// The names of the counts that have the contact. Checks that exactly these open it, and that none has it twice.
+    #[track_caller]
+    fn counted_in(&self, scope: Scope<'_>) -> String {
+        let figures = self.figures(scope);
+        let mut names = Vec::new();
+        for (name, count) in FIGURE_COUNTS {
+            let mut drill_down = DrillDown {
+                target: DrillTarget::Report(count, None),
+                definitions: self.reporting.definitions.clone(),
+                period: Timestamp(0)..Timestamp(i64::MAX),
+                queue_id: scope.queues.first().cloned(),
+                agent_id: scope.agent_id.cloned(),
+                waited: Millis::ZERO..=Millis(i64::MAX),
+            };
+            assert_eq!(count(&figures), u64::from(drill_down.counts(&mut self.stays())), "{name}");
+            names.extend((count(&figures) > 0).then_some(name));
+        }
+        names.join(" ")
+    }
+
+    /// Talk, hold and wrap-up of an agent. Checks them against the agent's timesheet.
+    #[track_caller]
+    fn times(&self, call: &Call) -> [i64; 3] {
+        let work = self.figures(Scope::agent(&call.agent_id)).work;
+        let sheet = &self.reporting.agents.sheets()[&call.agent_id];
+        let booked = [Activity::Talk, Activity::Hold, Activity::WrapUp].map(|activity| {
+            let spans = sheet.contact_time.iter().filter(|(account, _)| account.activity == activity);
+            spans.map(|(_, span)| *span).sum::<Millis>()
+        });
+        assert_eq!([work.talk_ms + work.dialling_ms, work.hold_ms, work.wrap_up_ms], booked);
+        [work.talk_ms, work.hold_ms, work.wrap_up_ms].map(|it| it.0 / 1_000)
+    }
+}
+
+fn anna() -> Call {
+    samples::call("one")
+}
+
+fn ben(queue_id: &str) -> Call {
+    Call { visit: 2, queue_id: id(queue_id), offer_id: id("ofr_ben"), agent_id: id("agt_ben"), ..anna() }
+}
+
+#[test]
+fn an_overflow_does_not_reset_the_wait_of_the_company() {
+    let (mut story, first, ben) = (Story::new(), anna(), ben("que_support"));
+    story.contacts(0, [first.arrived(), first.requested()]);
+    story.contacts(18, [first.flowed_out(FlowOutReason::Overflowed), ben.requested()]);
+    let live = story.reporting.live_board(&first.company_id, |_| true);
+    assert_eq!(live.longest_waiting_since, Some(Timestamp(0)));
+    story.answers(25, &ben);
+    assert_eq!(story.counted_in(Scope::COMPANY), "entered answered answered_late handled");
+    assert_eq!(story.figures(Scope::COMPANY).answered_wait_ms, Millis(25_000));
+    assert_eq!(story.counted_in(Scope::queue(&first.queue_id)), "entered flowed_out");
+    assert_eq!(story.counted_in(Scope::queue(&ben.queue_id)), "entered answered answered_in_time handled");
+}
+
+#[test]
+fn a_blind_transfer_is_no_second_call_answered_in_time() {
+    for (queue_id, in_target_queue) in [
+        ("que_support", "entered answered answered_in_time handled"),
+        ("que_orders", "entered answered answered_late handled transferred requeued"),
+    ] {
+        let (mut story, anna, ben) = (Story::new(), anna(), ben(queue_id));
+        story.contacts(0, [anna.arrived(), anna.requested()]);
+        story.answers(30, &anna);
+        story.leaves(90, &anna);
+        story.contacts(90, [anna.transferred(None), ben.requested()]);
+        story.answers(91, &ben);
+        story.leaves(121, &ben);
+        let company = "entered answered answered_late handled transferred requeued";
+        assert_eq!(story.counted_in(Scope::COMPANY), company);
+        assert_eq!(story.counted_in(Scope::queue(&ben.queue_id)), in_target_queue);
+        assert_eq!(story.counted_in(Scope::agent(&ben.agent_id)), "handled requeued");
+        assert_eq!([story.times(&anna), story.times(&ben)], [[60, 0, 10], [30, 0, 10]]);
+        let metrics = story.figures(Scope::COMPANY).metrics();
+        let metric =
+            |name| metrics.iter().find(|it| it.name == name).map(|it| (it.numerator, it.denominator));
+        assert_eq!(
+            (metric("transfer_rate"), metric("average_handling_time")),
+            (Some((1, 1)), Some((110_000, 1)))
+        );
+        assert_eq!(Scope::COMPANY.offered(&story.stays()).map(|it| it.talk_ms), Some(Millis(90_000)));
+    }
+}
+
+#[test]
+fn a_caller_that_hangs_up_after_a_transfer_was_answered_and_is_counted_apart() {
+    let (mut story, anna, ben) = (Story::new(), anna(), ben("que_support"));
+    story.contacts(0, [anna.arrived(), anna.requested()]);
+    story.answers(1, &anna);
+    story.leaves(9, &anna);
+    story.contacts(9, [anna.transferred(None), ben.requested()]);
+    story.contacts(99, [ben.ended(ContactEndCause::Abandoned)]);
+    let company = "entered answered answered_in_time handled transferred requeued requeued_abandoned";
+    assert_eq!(story.counted_in(Scope::COMPANY), company);
+    assert_eq!(story.counted_in(Scope::queue(&ben.queue_id)), "entered abandoned abandoned_long");
+}
+
+/// Anna talks from 0 s, calls Ben at 20 s, and he answers at 25 s.
+fn consultation() -> (Story, Call, Call) {
+    let (mut story, anna, ben) = (Story::new(), anna(), ben("que_orders"));
+    story.contacts(0, [anna.arrived(), anna.requested()]);
+    story.answers(0, &anna);
+    story.contacts(20, [anna.consults(&ben, false)]);
+    story.agents(20, [anna.consulting(), ben.reserved()]);
+    story.contacts(25, [ben.consultation_began()]);
+    story.agents(25, [ben.accepted(), ben.consulting()]);
+    (story, anna, ben)
+}
+
+#[test]
+fn a_consulted_colleague_has_time_and_no_contact() {
+    let (mut story, anna, ben) = consultation();
+    story.contacts(40, [ben.consultation_ended()]);
+    story.agents(40, [ben.released(ReleaseOutcome::CallerGone), anna.held(false)]);
+    story.leaves(50, &anna);
+    assert_eq!([story.times(&anna), story.times(&ben)], [[30, 20, 10], [0, 15, 0]]);
+    assert_eq!(story.counted_in(Scope::agent(&ben.agent_id)), "consulted held");
+    assert_eq!(story.figures(Scope::COMPANY).work.consult_ms, Millis(35_000));
+}
+
+#[test]
+fn both_agents_of_a_conference_and_a_warm_transfer_have_their_rows_and_the_rows_add_up() {
+    let (mut story, anna, ben) = consultation();
+    story.contacts(40, [ben.joined()]);
+    story.agents(40, [anna.held(false), ben.held(false)]);
+    story.leaves(50, &anna);
+    story.contacts(50, [anna.transferred(Some(&ben))]);
+    story.leaves(100, &ben);
+    assert_eq!([story.times(&anna), story.times(&ben)], [[30, 20, 10], [60, 15, 10]]);
+    assert_eq!(story.counted_in(Scope::agent(&ben.agent_id)), "handled held");
+    assert_eq!(
+        story.counted_in(Scope::COMPANY),
+        "entered answered answered_in_time handled transferred held"
+    );
+    let mut rows = Figures::default();
+    Scope::COMPANY.count_by_agent(&story.stays(), |_, it| rows.add(&it));
+    let total = story.figures(Scope::COMPANY);
+    assert_eq!((rows.visits, rows.work.total_ms()), (total.visits, Millis(145_000)));
+    assert_eq!(total.work.total_ms(), Millis(145_000));
+}
+
+#[test]
+fn a_supervisor_that_takes_over_has_time_and_the_agent_has_no_transfer() {
+    let (mut story, anna, ben) = (Story::new(), anna(), ben("que_orders"));
+    story.contacts(0, [anna.arrived(), anna.requested()]);
+    story.answers(0, &anna);
+    story.contacts(30, [anna.consults(&ben, true), ben.consultation_began(), ben.joined()]);
+    story.agents(30, [ben.reserved(), ben.accepted()]);
+    story.leaves(30, &anna);
+    story.contacts(30, [anna.transferred(Some(&ben))]);
+    story.leaves(100, &ben);
+    assert_eq!([story.times(&anna), story.times(&ben)], [[30, 0, 10], [70, 0, 10]]);
+    assert_eq!(story.counted_in(Scope::COMPANY), "entered answered answered_in_time handled");
+}
+
+#[test]
+fn a_callback_counts_once_with_the_work_of_every_attempt() {
+    let (mut story, first) = (Story::new(), anna());
+    let (vain, reached) = (ben("que_orders"), Call { visit: 3, ..anna() });
+    story.contacts(0, [first.arrived(), first.requested()]);
+    story
+        .contacts(9, [first.flowed_out(FlowOutReason::CallbackPromised), first.promised(), vain.requested()]);
+    story.agents(20, [vain.reserved(), vain.accepted()]);
+    story.contacts(50, [vain.flowed_out(FlowOutReason::CallbackFailed)]);
+    story.agents(50, [vain.released(ReleaseOutcome::CallerGone), vain.wrapping_up(0)]);
+    story.agents(55, [vain.wrapped_up()]);
+    story.contacts(100, [reached.requested()]);
+    story.agents(100, [reached.reserved(), reached.accepted()]);
+    story.contacts(108, [reached.connected()]);
+    story.leaves(128, &reached);
+    assert_eq!(story.counted_in(Scope::COMPANY), "entered flowed_out callback callback_answered handled");
+    assert_eq!([story.times(&vain), story.times(&reached)], [[0, 0, 5], [20, 0, 10]]);
+}
+
+#[test]
+fn an_outbound_call_is_neither_offered_nor_a_callback() {
+    let (mut story, anna) = (Story::new(), anna());
+    story.contacts(0, [anna.arrived(), anna.placed(), anna.requested()]);
+    story.answers(3, &anna);
+    assert_eq!(story.counted_in(Scope::COMPANY), "outbound outbound_answered handled");
+    assert_eq!(Scope::COMPANY.offered(&story.stays()), None);
+}

@@ -1,0 +1,99 @@
+//! The queue visits of a contact, each with the work of its agents, ready to be counted.
+
+use super::contacts::ContactRecord;
+use super::handling::{ContactHandlings, Handling, HandlingIndex};
+use super::measured::{Measured, VisitExit};
+use super::work::Work;
+use trunkline_model::contact::{QueueEntry, QueueOutcome, QueueSegment};
+use trunkline_model::facts::FlowOutReason;
+use trunkline_model::vocabulary::{AgentId, CompanyId, Timestamp};
+
+/// A queue segment with the agent segments that followed it. [`Scope`](super::Scope) decides how it counts.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct CountedVisit {
+    /// The queue's company.
+    pub company_id: CompanyId,
+    /// The wait, and the time of all agents together. The threshold is zero until a definition sets it.
+    pub measured: Measured,
+    /// Why the contact left without an agent.
+    pub reason: Option<FlowOutReason>,
+    /// How the contact came to the queue.
+    pub entry: QueueEntry,
+    /// The work of each agent segment.
+    pub work: Vec<(AgentId, Work)>,
+}
+
+/// The visits of a contact as of `now`, in order.
+pub fn stays(record: &ContactRecord, handlings: &HandlingIndex, now: Timestamp) -> Vec<CountedVisit> {
+    stays_with(record, handlings.of_contact(&record.contact_id).unwrap_or(&ContactHandlings::new()), now)
+}
+
+/// [`stays`] for a caller that holds the contact's own handlings.
+pub fn stays_with(record: &ContactRecord, handlings: &ContactHandlings, now: Timestamp) -> Vec<CountedVisit> {
+    let history = &record.history;
+    let mut stays: Vec<CountedVisit> =
+        history.queues.iter().map(|segment| stay(record, segment, now)).collect();
+    for segment in &history.agents {
+        if let Some(index) = history.queues.iter().position(|it| it.visit == segment.visit) {
+            let work = Work::of_segment(history, segment, handlings);
+            stays[index].add(&segment.agent_id, work);
+        }
+    }
+    // An agent that waited for a customer in vain has no segment, but has worked and may wrap up.
+    for ((agent_id, offer_id), handling) in handlings {
+        if history.agent_segment(offer_id).is_none() {
+            add_unconnected(&mut stays, agent_id, handling);
+        }
+    }
+    stays
+}
+
+fn stay(record: &ContactRecord, segment: &QueueSegment, now: Timestamp) -> CountedVisit {
+    let mut measured = Measured {
+        left_at: segment.exit.as_ref().map_or(now.max(segment.entered_at), |exit| exit.at),
+        ended_at: record.end.map_or(now, |end| end.at),
+        ..Measured::begun(segment.queue_id.clone(), segment.entered_at)
+    };
+    let mut reason = None;
+    match segment.exit.as_ref().map(|exit| &exit.outcome) {
+        None => {}
+        Some(QueueOutcome::Answered(offer_id)) => {
+            measured.leaving = VisitExit::Answered;
+            measured.agent_id = record.history.agent_segment(offer_id).map(|it| it.agent_id.clone());
+        }
+        Some(QueueOutcome::Abandoned) => measured.leaving = VisitExit::Abandoned,
+        Some(QueueOutcome::FlowedOut(why)) => {
+            let called_back = *why == FlowOutReason::CallbackPromised;
+            measured.leaving = if called_back { VisitExit::CalledBack } else { VisitExit::FlowedOut };
+            reason = Some(*why);
+        }
+    }
+    CountedVisit {
+        company_id: segment.company_id.clone(),
+        measured,
+        reason,
+        entry: segment.entry,
+        work: Vec::new(),
+    }
+}
+
+fn add_unconnected(stays: &mut [CountedVisit], agent_id: &AgentId, handling: &Handling) {
+    let Some(accepted_at) = handling.accepted_at else { return };
+    let index = stays.iter().rposition(|stay| stay.measured.entered_at <= accepted_at).unwrap_or(0);
+    if let Some(stay) = stays.get_mut(index) {
+        let work = Work::unconnected(stay.entry, handling);
+        if work != Work::default() {
+            stay.add(agent_id, work);
+        }
+    }
+}
+
+impl CountedVisit {
+    fn add(&mut self, agent_id: &AgentId, work: Work) {
+        let it = &mut self.measured;
+        it.talk_ms = it.talk_ms + work.talk_ms;
+        it.hold_ms = it.hold_ms + work.hold_ms;
+        it.wrap_up_ms = it.wrap_up_ms + work.wrap_up_ms;
+        self.work.push((agent_id.clone(), work));
+    }
+}

@@ -1,0 +1,147 @@
+//! An agent's availability for each channel, regardless of a contact's requirements.
+
+use super::selection::Stats;
+use super::shares::{GroupNo, NO_SHARE};
+use crate::engine::{Router, Timer};
+use crate::state::agents::AgentView;
+use trunkline_model::facts::PassedOverReason;
+use trunkline_model::vocabulary::{AgentId, Channel, ChannelRule, Channels, CompanyId};
+
+/// How near a signed-in agent is to being offered a contact whose skills it has, the nearest first.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) enum Availability {
+    /// It can be offered one now.
+    Available,
+    /// It lacks only a phone.
+    NoDevice,
+    /// It is reserved, talks, does after-contact work or has an offer. Or the router is asking for it, or
+    /// agent-state has just refused it.
+    Busy,
+    /// It takes no contacts.
+    NotReady,
+}
+
+impl Availability {
+    pub(crate) const COUNT: usize = 4;
+
+    /// Why an agent this near was passed over, though it could serve the contact.
+    pub(crate) fn reason(self) -> PassedOverReason {
+        match self {
+            Self::Available => PassedOverReason::RanksBehind,
+            Self::NoDevice => PassedOverReason::NoDevice,
+            Self::Busy => PassedOverReason::Busy,
+            Self::NotReady => PassedOverReason::NotReady,
+        }
+    }
+}
+
+/// A signed-in agent's availability for each channel, and its selection statistics.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) struct AgentAvailability {
+    /// How near the agent is to a contact of each channel, in the order of [`Channel::ALL`].
+    pub nearness: [Availability; Channel::ALL.len()],
+    /// What selection looks at.
+    pub stats: Stats,
+    /// The group of the company that the agent is at work for.
+    pub at_work_for: GroupNo,
+}
+
+impl AgentAvailability {
+    pub(crate) fn near(&self, channel: Channel) -> Availability {
+        self.nearness[channel as usize]
+    }
+}
+
+/// The channels that an agent with these rules serves; `None` for one call at a time and nothing else.
+pub(crate) fn served(rules: &[ChannelRule]) -> Option<Channels> {
+    // The directory has checked the rules.
+    (!rules.is_empty()).then(|| Channels::new(rules.iter().cloned()).unwrap_or_default())
+}
+
+impl Router {
+    /// How an agent of the directory stands who serves these channels; `None` while it is signed out.
+    pub(crate) fn standing(
+        &self,
+        agent_id: &AgentId,
+        view: &AgentView,
+        channels: Option<&Channels>,
+    ) -> Option<AgentAvailability> {
+        if !view.signed_in {
+            return None;
+        }
+        let asked = self.keeps_back(agent_id);
+        let (busy, at_hand) = match channels {
+            // An agent who serves only calls has one contact or none.
+            None => (view.busy() || !self.book.offers_to(agent_id).is_empty(), Vec::new()),
+            Some(_) => {
+                let at_hand = self.at_hand(agent_id, view);
+                (!at_hand.is_empty(), at_hand)
+            }
+        };
+        let fits = |channel| match channels {
+            None => channel == Channel::Voice && !busy,
+            Some(channels) => channels.fits(channel, &at_hand),
+        };
+        let nearness = Channel::ALL.map(|channel| {
+            if asked || !fits(channel) {
+                Availability::Busy
+            } else if !view.ready {
+                Availability::NotReady
+            } else if channel == Channel::Voice && !view.reachable(self.now) {
+                Availability::NoDevice
+            } else {
+                Availability::Available
+            }
+        });
+        let turns = self.book.turns(agent_id);
+        let stats = Stats {
+            idle_since: view.idle_since,
+            last_contact_at: view.last_contact_at,
+            signed_in_at: view.signed_in_at,
+            last_inbound_at: turns
+                .and_then(|it| it.answered_inbound_at)
+                .map_or(view.signed_in_at, |at| at.max(view.signed_in_at)),
+            contact_count: view.contact_count,
+            talk_ms: view.talk_ms,
+            offered_last: turns.map_or(0, |it| it.offered_last),
+            load: u8::try_from(at_hand.len()).unwrap_or(u8::MAX),
+        };
+        let counted = (busy || asked) && !self.pools.shares.is_empty();
+        let company_id = if counted { self.at_work_for(agent_id, view) } else { None };
+        let at_work_for = company_id.map_or(NO_SHARE, |company_id| self.pools.shares.group(company_id));
+        Some(AgentAvailability { nearness, stats, at_work_for })
+    }
+
+    /// Whether the router itself keeps an agent back, because agent-state has not answered a question about
+    /// it or has just refused it.
+    pub(crate) fn keeps_back(&self, agent_id: &AgentId) -> bool {
+        self.pending.about_agent(agent_id)
+            || self.timers.get(&Timer::AgentKeptBack(agent_id.clone())).is_some()
+    }
+
+    /// The channels of all contacts that an agent is called for, has or does after-contact work of. The
+    /// router knows of an offer before the agents log says that the agent is reserved, and still knows of it
+    /// after the log says that the agent is not.
+    pub(crate) fn at_hand(&self, agent_id: &AgentId, view: &AgentView) -> Vec<Channel> {
+        let held = view.held.iter().map(|held| held.channel);
+        let offers = self.book.offers_to(agent_id).iter().filter(|it| view.held_under(it).is_none());
+        let offered = offers.filter_map(|offer_id| self.book.offer(offer_id)).map(|offer| offer.channel);
+        held.chain(view.wrap_ups.values().copied()).chain(offered).collect()
+    }
+
+    /// The company that an agent is at work for: the company of the contact that the router last asked it
+    /// for, that it is called for or has, or that it does after-contact work of.
+    pub(crate) fn at_work_for<'a>(
+        &'a self,
+        agent_id: &AgentId,
+        view: &'a AgentView,
+    ) -> Option<&'a CompanyId> {
+        let called_for = || {
+            let offer = self.book.offer(self.book.offers_to(agent_id).last()?)?;
+            self.book.waiting(&offer.contact_id).map(|waiting| &waiting.company_id)
+        };
+        let asked_for = || self.pending.wish_for(agent_id).map(|wish| &wish.company_id);
+        // The latest contact counts. An agent who leaves an e-mail for a call works for the caller's company.
+        asked_for().or_else(called_for).or_else(|| view.at_work_for())
+    }
+}

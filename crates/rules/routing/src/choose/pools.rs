@@ -1,0 +1,362 @@
+//! The contacts that seek an agent and the agents of the directory, kept ready for the next turn.
+//!
+//! Contacts that want the same share a pool (`pool.rs`). An input updates only what it changes, so its cost
+//! does not grow with the number of waiting contacts or idle agents. `matching.rs` makes the pairs.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+pub(crate) use super::availability::{AgentAvailability, Availability, served};
+use super::pool::Pool;
+use super::selection::{Fixed, Key, Want, key_of};
+use super::shares::{GroupNo, NO_SHARE, Shares};
+use crate::queue::unserved::{Watch, Watches};
+use crate::queue::waiting::Rank;
+use trunkline_model::kernel::Index;
+use trunkline_model::vocabulary::{
+    AgentId, Channel, ChannelRule, Channels, ContactId, QueueId, SkillId, SkillLevel, Timestamp, Unserved,
+    level_of,
+};
+
+/// The number of an agent: its position in the directory, ordered by id.
+pub(crate) type AgentNo = u32;
+/// The number of a pool.
+pub(crate) type PoolNo = u32;
+/// The sort key of contacts that seek an agent. A contact for which fewer phones ring comes first; then the order of service
+/// decides.
+pub(crate) type SeekOrder = (u32, Rank);
+
+/// Every agent of the directory, and every contact that seeks one.
+#[derive(Debug, Default)]
+pub(crate) struct Pools {
+    pub(super) agents: Vec<Agent>,
+    numbers: Index<AgentId, AgentNo>,
+    pub(super) pools: Vec<Pool>,
+    by_want: Index<Want, PoolNo>,
+    /// For each defined queue, the pool of a contact that comes there now.
+    queues: BTreeMap<QueueId, PoolNo>,
+    /// Whether the number of available agents has changed in any pool.
+    restaffed: bool,
+    /// Every contact that seeks an agent.
+    pub(super) seeking: Index<ContactId, SeekingContact>,
+    /// The same contacts by front. Contacts of companies without a share that seek in a pool are missing
+    /// here; their pool has them.
+    pub(super) fronts: BTreeMap<(AgentScope, GroupNo), BTreeSet<SeekOrder>>,
+    /// Whose contacts come first where companies share agents.
+    pub shares: Shares,
+    /// The signed-in agents, the longest idle first.
+    signed_in: BTreeSet<(Timestamp, AgentNo)>,
+    /// For each watched pool, since when no agent serves it.
+    watches: Watches,
+}
+
+/// The agents among which a contact's match is sought.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) enum AgentScope {
+    /// Every agent who can serve it.
+    Pool(PoolNo),
+    /// One agent, who need not be in the contact's pool.
+    One(AgentNo, Channel),
+}
+
+#[derive(Debug)]
+pub(super) struct Agent {
+    agent_id: AgentId,
+    skills: Vec<SkillLevel>,
+    rules: Vec<ChannelRule>,
+    /// The channels that follow from the rules; `None` for one call at a time and nothing else.
+    channels: Option<Box<Channels>>,
+    /// The pools that the agent can serve, with what never changes of its place in each.
+    pub(super) pools: Vec<(PoolNo, Fixed)>,
+    /// `None` while the agent is signed out.
+    pub(super) standing: Option<AgentAvailability>,
+}
+
+#[derive(Debug)]
+pub(super) struct SeekingContact {
+    pub(super) ask: SeekOrder,
+    pub(super) among: AgentScope,
+    /// The group whose claim the contact has.
+    pub(super) group: GroupNo,
+    /// How many agents the contact may still get, one after the other.
+    pub(super) count: u32,
+    /// Whether an agent missed the contact a short time ago.
+    pub(super) missed: bool,
+}
+
+impl Pools {
+    /// Builds the pools for the agents of a directory, given in the order of their ids with their skills and
+    /// channels. No contact seeks yet, and no agent is signed in.
+    pub(crate) fn of<'a>(
+        agents: impl Iterator<Item = (&'a AgentId, &'a [SkillLevel], &'a [ChannelRule])>,
+    ) -> Self {
+        let mut pools = Self::default();
+        for (agent_id, skills, rules) in agents {
+            let number = AgentNo::try_from(pools.agents.len()).unwrap_or(AgentNo::MAX);
+            pools.numbers.insert(agent_id.clone(), number);
+            pools.agents.push(Agent {
+                agent_id: agent_id.clone(),
+                skills: skills.to_vec(),
+                rules: rules.to_vec(),
+                channels: served(rules).map(Box::new),
+                pools: Vec::new(),
+                standing: None,
+            });
+        }
+        pools
+    }
+
+    /// Makes the pool of a want before a contact needs it.
+    pub(crate) fn prepare(&mut self, want: &Want) {
+        self.pool(want);
+    }
+
+    /// Makes the pool of a queue before a contact comes there.
+    pub(crate) fn prepare_for(&mut self, queue_id: &QueueId, want: &Want) {
+        let pool = self.pool(want);
+        self.queues.insert(queue_id.clone(), pool);
+    }
+
+    /// How many agents could be offered a contact that comes to a queue now.
+    pub(crate) fn available_in(&self, queue_id: &QueueId) -> u32 {
+        self.queues.get(queue_id).map_or(0, |pool| self.pools[*pool as usize].count(Availability::Available))
+    }
+
+    /// What keeps a contact that comes to a queue now from being served; `None` when an agent serves it.
+    pub(crate) fn missing_in(&self, queue_id: &QueueId) -> Option<Unserved> {
+        self.queues.get(queue_id).and_then(|pool| self.pools[*pool as usize].missing())
+    }
+
+    /// Whether the number of available agents has changed in any pool since the last call of
+    /// [`Pools::restaffed_queues`].
+    pub(crate) fn restaffed(&self) -> bool {
+        self.restaffed
+    }
+
+    /// The queues whose number of available agents has changed since the last call.
+    pub(crate) fn restaffed_queues(&mut self) -> Vec<QueueId> {
+        if !std::mem::take(&mut self.restaffed) {
+            return Vec::new();
+        }
+        let restaffed = self.queues.iter().filter(|(_, pool)| self.pools[**pool as usize].restaffed);
+        let queues = restaffed.map(|(queue_id, _)| queue_id.clone()).collect();
+        self.pools.iter_mut().for_each(|pool| pool.restaffed = false);
+        queues
+    }
+
+    /// The number of an agent; `None` when the directory does not know the agent.
+    pub(crate) fn number(&self, agent_id: &AgentId) -> Option<AgentNo> {
+        self.numbers.get(agent_id).copied()
+    }
+
+    pub(crate) fn agent_id(&self, agent: AgentNo) -> &AgentId {
+        &self.agents[agent as usize].agent_id
+    }
+
+    /// The channels that an agent serves; `None` for one call at a time and nothing else.
+    pub(crate) fn channels(&self, agent: AgentNo) -> Option<&Channels> {
+        self.agents[agent as usize].channels.as_deref()
+    }
+
+    /// Records how an agent stands now. Returns whether it is available for any channel.
+    pub(crate) fn stands(&mut self, agent: AgentNo, standing: Option<AgentAvailability>) -> bool {
+        let it = &mut self.agents[agent as usize];
+        let before = std::mem::replace(&mut it.standing, standing);
+        if before != standing {
+            for (number, fixed) in &it.pools {
+                let pool = &mut self.pools[*number as usize];
+                if pool.moves(agent, *fixed, before.as_ref(), standing.as_ref()) {
+                    self.restaffed |= pool.restaffed;
+                    self.watches.stir(*number);
+                }
+            }
+            let at_work_for = |it: Option<AgentAvailability>| it.map_or(NO_SHARE, |it| it.at_work_for);
+            self.shares.moves(at_work_for(before), at_work_for(standing));
+            let idle_since = |it: Option<AgentAvailability>| it.map(|it| it.stats.idle_since);
+            let (before, after) = (idle_since(before), idle_since(standing));
+            if before != after {
+                before.map(|since| self.signed_in.remove(&(since, agent)));
+                after.map(|since| self.signed_in.insert((since, agent)));
+            }
+        }
+        standing.is_some_and(|it| it.nearness.contains(&Availability::Available))
+    }
+
+    /// A contact seeks up to `count` agents from now on. `missed` says that an agent missed it a short time
+    /// ago.
+    pub(crate) fn seeks(&mut self, ask: SeekOrder, group: GroupNo, want: &Want, count: u32, missed: bool) {
+        let among = AgentScope::Pool(self.pool(want));
+        self.enter(SeekingContact { ask, among, group, count, missed });
+    }
+
+    /// A contact seeks only this agent from now on. Its pool is made too, because explanations list the other
+    /// agents who could serve it.
+    pub(crate) fn seeks_one(&mut self, ask: SeekOrder, group: GroupNo, agent: AgentNo, want: &Want) {
+        self.prepare(want);
+        self.enter(SeekingContact {
+            ask,
+            among: AgentScope::One(agent, want.channel),
+            group,
+            count: 1,
+            missed: false,
+        });
+    }
+
+    /// A contact seeks no agent any more, and the router no longer watches its pool for it.
+    pub(crate) fn seeks_no_more(&mut self, contact_id: &ContactId) {
+        self.leave(contact_id);
+        self.watches.leave(contact_id);
+    }
+
+    pub(super) fn enter(&mut self, seeker: SeekingContact) {
+        let ask = seeker.ask.clone();
+        match (seeker.among, seeker.group) {
+            (AgentScope::Pool(pool), NO_SHARE) => self.pools[pool as usize].seekers.insert(ask),
+            front => self.fronts.entry(front).or_default().insert(ask),
+        };
+        self.seeking.insert(seeker.ask.1.2.clone(), seeker);
+    }
+
+    pub(super) fn leave(&mut self, contact_id: &ContactId) -> Option<SeekingContact> {
+        let seeker = self.seeking.remove(contact_id)?;
+        match (seeker.among, seeker.group) {
+            (AgentScope::Pool(pool), NO_SHARE) => drop(self.pools[pool as usize].seekers.remove(&seeker.ask)),
+            front => {
+                if let Some(there) = self.fronts.get_mut(&front) {
+                    there.remove(&seeker.ask);
+                    if there.is_empty() {
+                        self.fronts.remove(&front);
+                    }
+                }
+            }
+        }
+        Some(seeker)
+    }
+
+    /// The pool of a want. The first contact with this want makes the pool, which looks at every agent once.
+    fn pool(&mut self, want: &Want) -> PoolNo {
+        if let Some(pool) = self.by_want.get(want) {
+            return *pool;
+        }
+        let number = PoolNo::try_from(self.pools.len()).unwrap_or(PoolNo::MAX);
+        let mut pool = Pool::of(want.clone());
+        for (agent, it) in self.agents.iter_mut().enumerate() {
+            if want.fulfilled_by(&it.skills, &it.rules) {
+                let agent = AgentNo::try_from(agent).unwrap_or(AgentNo::MAX);
+                let fixed = want.fixed(&it.agent_id, &it.skills);
+                pool.able = true;
+                it.pools.push((number, fixed));
+                pool.moves(agent, fixed, None, it.standing.as_ref());
+            }
+        }
+        // The number of available agents has not changed; the new pool has only learned it.
+        pool.restaffed = false;
+        self.pools.push(pool);
+        self.by_want.insert(want.clone(), number);
+        number
+    }
+
+    /// Since when no agent serves a want. From now on the pools keep this up to date, and [`Pools::turned`]
+    /// returns `leaver` when it changes.
+    pub(crate) fn watch(&mut self, now: Timestamp, want: &Want, leaver: Option<&ContactId>) -> Watch {
+        let number = self.pool(want);
+        let missing = self.pools[number as usize].missing();
+        self.watches.begin(now, number, missing, leaver)
+    }
+
+    /// The same for a want that is watched already; `None` for any other.
+    pub(crate) fn watched(&self, want: &Want) -> Option<Watch> {
+        self.by_want.get(want).and_then(|pool| self.watches.get(*pool))
+    }
+
+    /// Contacts to recheck because their pool gained or lost its last agent: the last one who is signed in,
+    /// or the last one who takes contacts.
+    pub(crate) fn turned(&mut self, now: Timestamp) -> Vec<ContactId> {
+        let mut contacts = Vec::new();
+        for number in self.watches.stirred() {
+            let missing = self.pools[number as usize].missing();
+            contacts.extend(self.watches.look(now, number, missing));
+        }
+        contacts
+    }
+
+    /// Whether a contact of another company comes first by its company's claim. Only contacts count that have
+    /// no agent yet and could get one of the same agents.
+    pub(crate) fn others_first(&self, want: &Want, group: GroupNo) -> bool {
+        let Some(ours) = self.shares.precedence(group) else { return false };
+        let without_share =
+            self.pools.iter().zip(0..).map(|(it, pool)| (AgentScope::Pool(pool), NO_SHARE, &it.seekers));
+        let fronts = self.fronts.iter().map(|((among, group), there)| (*among, *group, there));
+        let first = fronts.chain(without_share).filter(|(_, group, there)| {
+            there.first().is_some_and(|(count, _)| *count == 0)
+                && self.shares.precedence(*group).is_some_and(|theirs| theirs < ours)
+        });
+        let theirs: BTreeSet<AgentScope> = first.map(|(among, _, _)| among).collect();
+        let shared = |agent: AgentNo| {
+            let pools = self.agents[agent as usize].pools.iter().map(|(pool, _)| AgentScope::Pool(*pool));
+            let alone = Channel::ALL.map(|channel| AgentScope::One(agent, channel));
+            pools.chain(alone).any(|among| theirs.contains(&among))
+        };
+        !theirs.is_empty() && self.staff(want).any(|(_, _, agent)| shared(agent))
+    }
+
+    /// The signed-in agents who can serve a want: first those who are available or lack only a phone, in the
+    /// order of selection; then the others.
+    pub(crate) fn staff(&self, want: &Want) -> impl Iterator<Item = (Availability, Key, AgentNo)> {
+        let pool = self.by_want.get(want).map(|pool| &self.pools[*pool as usize]);
+        pool.into_iter().flat_map(|pool| pool.staff(|agent| self.standing(agent)))
+    }
+
+    /// The signed-in agents who cannot serve a want, the longest idle first.
+    pub(crate) fn others(&self, want: &Want) -> impl Iterator<Item = AgentNo> {
+        let able = move |agent: &AgentNo| self.able(*agent, want);
+        self.signed_in.iter().map(|(_, agent)| *agent).filter(move |agent| !able(agent))
+    }
+
+    /// How many agents of the directory can serve a want, signed in or not.
+    pub(crate) fn able_count(&self, want: &Want) -> u32 {
+        let able = self.agents.iter().filter(|it| want.fulfilled_by(&it.skills, &it.rules)).count();
+        u32::try_from(able).unwrap_or(u32::MAX)
+    }
+
+    /// How many signed-in agents can serve a want, by how near they are.
+    pub(crate) fn staffing(&self, want: &Want) -> BTreeMap<Availability, u32> {
+        use Availability::{Available, Busy, NoDevice, NotReady};
+        let pool = self.by_want.get(want).map(|pool| &self.pools[*pool as usize]);
+        let counts = pool.into_iter().flat_map(|pool| {
+            [Available, NoDevice, Busy, NotReady].map(|nearness| (nearness, pool.count(nearness)))
+        });
+        counts.filter(|(_, count)| *count > 0).collect()
+    }
+
+    /// Skills that a want names and that no agent of the directory has at any level.
+    pub(crate) fn unheard_of<'a>(&self, want: &'a Want) -> Vec<&'a SkillId> {
+        let mut named: Vec<&SkillId> =
+            want.required.iter().flat_map(|it| &it.conditions).map(|it| &it.skill_id).collect();
+        named.sort_unstable();
+        named.dedup();
+        named.retain(|skill_id| self.agents.iter().all(|agent| level_of(&agent.skills, skill_id) == 0));
+        named
+    }
+
+    pub(super) fn available(&self, agent: AgentNo, channel: Channel) -> bool {
+        self.standing(agent).is_some_and(|standing| standing.near(channel) == Availability::Available)
+    }
+
+    /// How an agent stands; `None` while it is signed out.
+    pub(crate) fn standing(&self, agent: AgentNo) -> Option<AgentAvailability> {
+        self.agents[agent as usize].standing
+    }
+
+    /// An agent's place in the order of selection; `None` while it is signed out.
+    pub(crate) fn key(&self, agent: AgentNo, want: &Want) -> Option<Key> {
+        let it = &self.agents[agent as usize];
+        let fixed = want.fixed(&it.agent_id, &it.skills);
+        it.standing.map(|standing| key_of(&want.selection, fixed, &standing.stats))
+    }
+
+    /// Whether an agent can serve a want.
+    pub(crate) fn able(&self, agent: AgentNo, want: &Want) -> bool {
+        let it = &self.agents[agent as usize];
+        want.fulfilled_by(&it.skills, &it.rules)
+    }
+}

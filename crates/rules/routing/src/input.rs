@@ -1,0 +1,159 @@
+//! The router's inputs, and its requests to its shell, the process around it.
+
+use trunkline_model::facts::{AgentFact, ContactFact, DirectoryFact, Outcome, RoutingFact, WayOut};
+use trunkline_model::vocabulary::{
+    AgentId, Cell, Channel, CompanyId, ContactId, Epoch, NodeId, OfferId, Position, QueueId, Timestamp,
+};
+
+/// Everything that can wake the router.
+///
+/// A new owner gives these inputs in this order:
+///
+/// 1. routing's own log ([`Input::Own`]);
+/// 2. the agents log and the directory log to their ends;
+/// 3. [`Input::Taken`];
+/// 4. the contacts log to its end;
+/// 5. [`Input::CaughtUp`].
+///
+/// A record that comes again, or that is older than the last one of its log, changes nothing.
+#[derive(Debug, Clone)]
+pub enum Input {
+    /// A record of routing's own log, in order. Comes only before [`Input::Taken`].
+    Own(Outcome<RoutingFact>),
+    /// This process owns the partition, and the fence record of `epoch` is durable.
+    Taken {
+        /// The node that owns the partition.
+        owner: NodeId,
+        /// The fence of this owner.
+        epoch: Epoch,
+    },
+    /// A record of the contacts log of this cell.
+    Contacts {
+        /// The record's position in the log.
+        position: Position,
+        /// The record's facts.
+        outcome: Outcome<ContactFact>,
+    },
+    /// A record of the agents log of any cell. Of other cells, only leases count.
+    Agents {
+        /// The cell of the log.
+        cell: Cell,
+        /// The record's position in the log.
+        position: Position,
+        /// The record's facts.
+        outcome: Outcome<AgentFact>,
+    },
+    /// A record of the directory log.
+    Directory {
+        /// The record's position in the log.
+        position: Position,
+        /// The record's facts.
+        outcome: Outcome<DirectoryFact>,
+    },
+    /// The input logs are read up to where they ended when the partition was taken. The router begins to make
+    /// decisions.
+    CaughtUp,
+    /// Agent-state has answered the reservation requests of a turn.
+    ReservationsAnswered {
+        /// For each reservation request, the token of the reservation or the code of the refusal.
+        answers: Vec<(OfferId, Result<u64, String>)>,
+    },
+    /// The media node will call the agent's device.
+    OfferTaken {
+        /// The offer that the node took.
+        offer_id: OfferId,
+    },
+    /// The media node did not take an offer, or could not be told in time.
+    OfferRefused {
+        /// The offer as the node was told.
+        offer: OfferCommand,
+        /// Why the node did not take it.
+        refusal: OfferRefusal,
+    },
+    /// Time has passed.
+    Tick,
+}
+
+/// Why a media node did not take an offer.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub enum OfferRefusal {
+    /// The contact does not wait at that node, or waits there no longer.
+    ContactGone,
+    /// The node could not be reached before the offer's deadline.
+    NodeUnreachable,
+}
+
+/// Everything that the router may ask of its shell, in this order within one turn. An outcome is durable
+/// before anything behind it is done, except for reservations and offers ([`Outgoing`](super::Outgoing)).
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub enum Output {
+    /// Append to the routing log.
+    Append(Outcome<RoutingFact>),
+    /// Ask agent-state for the reservations of one turn. Retry under one command id until it answers.
+    Reserve(Vec<ReservationRequest>),
+    /// Tell the media node to call the agent. Retry until the offer's deadline.
+    Offer(OfferCommand),
+    /// Tell the media node once that the offer is over. If the node does not hear it, the deadline ends the
+    /// offer.
+    Cancel(OfferCommand),
+    /// Tell the media node once that the contact leaves its queue. The router asks for this again while the
+    /// visit is not over.
+    TurnAway(TurnAwayCommand),
+    /// Tell agent-state that the reservation is over, as rescinded. Retry until it answers.
+    Release(ReleaseCommand),
+}
+
+/// One reservation that the router wants.
+#[derive(Debug, Clone, PartialEq, Eq)]
+#[allow(missing_docs, reason = "as in proto/trunkline/agent_state/v1, ReservationWish")]
+pub struct ReservationRequest {
+    pub offer_id: OfferId,
+    pub agent_id: AgentId,
+    pub contact_id: ContactId,
+    pub company_id: CompanyId,
+    pub queue_id: QueueId,
+    pub node_id: NodeId,
+    pub expires_at: Timestamp,
+    pub ring_many: bool,
+    pub channel: Channel,
+    pub beside: bool,
+}
+
+/// An offer as its media node is told.
+#[derive(Debug, Clone, PartialEq, Eq)]
+#[allow(missing_docs, reason = "as in proto/trunkline/media/v1, OfferContactRequest")]
+pub struct OfferCommand {
+    pub offer_id: OfferId,
+    pub contact_id: ContactId,
+    pub agent_id: AgentId,
+    pub token: u64,
+    pub visit: u32,
+    pub expires_at: Timestamp,
+    pub node_id: NodeId,
+    /// Where the node answers gRPC, by its lease.
+    pub address: String,
+    /// The SIP URI to call; `None` when the agent has no device or the contact needs none.
+    pub device_uri: Option<String>,
+}
+
+/// A contact that leaves its queue without an agent, as its media node is told.
+#[derive(Debug, Clone, PartialEq, Eq)]
+#[allow(missing_docs, reason = "as in proto/trunkline/media/v1, TurnAwayContactRequest")]
+pub struct TurnAwayCommand {
+    pub contact_id: ContactId,
+    pub visit: u32,
+    /// Why the contact leaves, and where it goes.
+    pub way_out: WayOut,
+    pub node_id: NodeId,
+    /// Where the node answers gRPC, by its lease.
+    pub address: String,
+}
+
+/// A reservation that is over.
+#[derive(Debug, Clone, PartialEq, Eq)]
+#[allow(missing_docs, reason = "as in proto/trunkline/agent_state/v1, ReleaseReservationRequest")]
+pub struct ReleaseCommand {
+    pub agent_id: AgentId,
+    pub offer_id: OfferId,
+    pub token: u64,
+}

@@ -1,0 +1,154 @@
+//! Live offers: what the media node is told about them, and how they end.
+
+use crate::engine::{Cause, Router, Timer};
+use crate::input::{OfferCommand, OfferRefusal, Output, ReleaseCommand};
+use crate::state::agents::HeldFor;
+use trunkline_model::facts::{OfferEnd, OfferFailure, ReleaseOutcome, RoutingFact};
+use trunkline_model::vocabulary::{AgentId, Millis, OfferId};
+
+/// How long after its deadline an offer lapses when the router has heard nothing of it. This leaves time for
+/// the media node's word to arrive.
+pub const LAPSE_AFTER: Millis = Millis(2_000);
+/// How long the router keeps a contact back when a refusal was about the contact, or when its media node
+/// could not be reached.
+pub(crate) const CONTACT_KEPT_BACK: Millis = Millis(500);
+
+impl Router {
+    /// A live offer as its media node is told; `None` while the node has no lease.
+    pub(crate) fn offer_command(&self, offer_id: &OfferId) -> Option<OfferCommand> {
+        let offer = self.book.offer(offer_id)?;
+        let device = self.agents.get(&offer.agent_id).and_then(|agent| agent.devices.to_call(self.now));
+        Some(OfferCommand {
+            offer_id: offer_id.clone(),
+            contact_id: offer.contact_id.clone(),
+            agent_id: offer.agent_id.clone(),
+            token: offer.token,
+            visit: offer.visit,
+            expires_at: offer.expires_at,
+            node_id: offer.node_id.clone(),
+            address: self.nodes.address(&offer.node_id)?.to_owned(),
+            device_uri: device.map(|device| device.contact_uri.clone()),
+        })
+    }
+
+    /// Ends a live offer. Does nothing when the offer is over already.
+    pub(crate) fn end_offer(&mut self, offer_id: &OfferId, end: OfferEnd, cause: Cause) {
+        let Some(offer) = self.book.offer(offer_id) else { return };
+        let fact = RoutingFact::OfferEnded {
+            contact_id: offer.contact_id.clone(),
+            offer_id: offer_id.clone(),
+            agent_id: offer.agent_id.clone(),
+            end,
+        };
+        self.timers.cancel(&Timer::Lapse(offer_id.clone()));
+        self.record(fact, cause);
+    }
+
+    /// Takes back a live offer: the media node and agent-state are told.
+    pub(crate) fn withdraw(&mut self, offer_id: &OfferId, cause: Cause) {
+        let Some(offer) = self.book.offer(offer_id) else { return };
+        let (agent_id, token) = (offer.agent_id.clone(), offer.token);
+        self.cancel(offer_id);
+        self.release(agent_id, offer_id.clone(), token);
+        self.end_offer(offer_id, OfferEnd::Withdrawn, cause);
+    }
+
+    /// Tells the media node that a live offer is over.
+    pub(crate) fn cancel(&mut self, offer_id: &OfferId) {
+        if let Some(command) = self.offer_command(offer_id) {
+            self.commands.push(Output::Cancel(command));
+        }
+    }
+
+    pub(crate) fn release(&mut self, agent_id: AgentId, offer_id: OfferId, token: u64) {
+        self.commands.push(Output::Release(ReleaseCommand { agent_id, offer_id, token }));
+    }
+
+    pub(crate) fn lapse(&mut self, offer_id: &OfferId) {
+        let Some(offer) = self.book.offer(offer_id) else { return };
+        let held = self.agents.get(&offer.agent_id).and_then(|agent| agent.held_under(offer_id));
+        if held.is_some_and(HeldFor::accepted) {
+            // The agent answered. The contacts log will tell of the conversation, or of the loss of the node.
+            self.timers.set(Timer::Lapse(offer_id.clone()), self.now + LAPSE_AFTER);
+            return;
+        }
+        let (agent_id, token, cause) = (offer.agent_id.clone(), offer.token, Cause::of(&offer.made_by));
+        self.cancel(offer_id);
+        self.release(agent_id, offer_id.clone(), token);
+        self.end_offer(offer_id, OfferEnd::Lapsed, cause);
+    }
+
+    pub(crate) fn offer_refused(&mut self, offer: &OfferCommand, refusal: OfferRefusal) {
+        // Whatever has become of the offer meanwhile, the node will not release a reservation that it did not
+        // take.
+        self.release(offer.agent_id.clone(), offer.offer_id.clone(), offer.token);
+        let Some(made_by) = self.book.offer(&offer.offer_id).map(|offer| offer.made_by.clone()) else {
+            return;
+        };
+        let failure = match refusal {
+            OfferRefusal::ContactGone => OfferFailure::ContactGone,
+            OfferRefusal::NodeUnreachable => OfferFailure::NodeLost,
+        };
+        self.end_offer(&offer.offer_id, OfferEnd::Failed(failure), Cause::of(&made_by));
+        // The contacts log will say that the contact has gone. Until then, or until the node is back, another
+        // offer would fail too.
+        self.timers.set(Timer::ContactKeptBack(offer.contact_id.clone()), self.now + CONTACT_KEPT_BACK);
+        self.touch_contact(&offer.contact_id);
+    }
+
+    /// Ends an offer whose reservation agent-state itself has ended. After any other release, the media node
+    /// says in the contacts log how the offer ended.
+    pub(crate) fn settle_released(&mut self, offer_id: &OfferId) {
+        let Some(offer) = self.book.offer(offer_id) else { return };
+        let release = self.agents.get(&offer.agent_id).and_then(|agent| agent.last_release.as_ref());
+        let end = match release.filter(|(released, _)| released == offer_id).map(|(_, outcome)| outcome) {
+            Some(ReleaseOutcome::Expired | ReleaseOutcome::SignedOut | ReleaseOutcome::SessionLost) => {
+                OfferEnd::Lapsed
+            }
+            // The router ends an offer before it takes the reservation back. So agent-state rescinded this
+            // one: another agent of the round has answered.
+            Some(ReleaseOutcome::Rescinded) => OfferEnd::Withdrawn,
+            _ => return,
+        };
+        let cause = Cause::of(&offer.made_by);
+        self.cancel(offer_id);
+        self.end_offer(offer_id, end, cause);
+    }
+
+    /// Gives back an agent's reservations that an earlier owner asked for and whose offer the log does not
+    /// know. They would keep the agent and the contact apart until their deadline.
+    ///
+    /// A phone may ring for such a reservation. The earlier owner told the media node at once, and died
+    /// before the log had the offer.
+    pub(crate) fn give_back_orphan(&mut self, agent_id: &AgentId) {
+        for held in self.agents.get(agent_id).into_iter().flat_map(|agent| &agent.held) {
+            let made = self.book.offer(&held.offer_id).is_some()
+                || self.found_live.contains(&held.offer_id)
+                || self.book.waiting(&held.contact_id).is_some_and(|waiting| {
+                    waiting.missed.get(agent_id).is_some_and(|(offer_id, _)| *offer_id == held.offer_id)
+                });
+            if !made && !held.accepted() && held.routing_epoch < self.epoch {
+                let (agent_id, offer_id, token) = (agent_id.clone(), held.offer_id.clone(), held.token);
+                self.commands.extend(self.orphan(agent_id.clone(), held).map(Output::Cancel));
+                self.commands.push(Output::Release(ReleaseCommand { agent_id, offer_id, token }));
+            }
+        }
+    }
+
+    /// The offer that the media node may have been told for such a reservation; `None` when the contact does
+    /// not wait or its node has no lease.
+    fn orphan(&self, agent_id: AgentId, held: &HeldFor) -> Option<OfferCommand> {
+        let waiting = self.book.waiting(&held.contact_id)?;
+        Some(OfferCommand {
+            offer_id: held.offer_id.clone(),
+            contact_id: held.contact_id.clone(),
+            agent_id,
+            token: held.token,
+            visit: waiting.visit,
+            expires_at: self.now,
+            node_id: waiting.node_id.clone(),
+            address: self.nodes.address(&waiting.node_id)?.to_owned(),
+            device_uri: None,
+        })
+    }
+}

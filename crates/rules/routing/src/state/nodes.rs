@@ -1,0 +1,46 @@
+//! Where the media nodes answer, folded from their leases.
+
+use std::collections::BTreeMap;
+
+use trunkline_model::facts::AgentFact;
+use trunkline_model::kernel::StateHasher;
+use trunkline_model::vocabulary::{Epoch, NodeId};
+
+/// The media nodes that hold a lease, each with its epoch and address.
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
+pub(crate) struct Nodes(BTreeMap<NodeId, (Epoch, String)>);
+
+impl Nodes {
+    /// Where a node answers gRPC; `None` while it has no lease.
+    pub(crate) fn address(&self, node_id: &NodeId) -> Option<&str> {
+        self.0.get(node_id).map(|(_, address)| address.as_str())
+    }
+
+    /// Takes a fact into account. Returns whether it brought a node or took one away.
+    pub(crate) fn fold(&mut self, fact: &AgentFact) -> bool {
+        let before = self.0.len();
+        match fact {
+            AgentFact::LeaseGranted { resource, holder, epoch, address, .. } if is_of(resource, holder) => {
+                self.0.insert(holder.clone(), (*epoch, address.clone()));
+            }
+            AgentFact::LeaseLapsed { resource, holder, epoch }
+            | AgentFact::LeaseReleased { resource, holder, epoch }
+                if is_of(resource, holder) && self.0.get(holder).is_some_and(|(held, _)| held <= epoch) =>
+            {
+                self.0.remove(holder);
+            }
+            _ => {}
+        }
+        self.0.len() != before
+    }
+
+    pub(crate) fn hash_into(&self, hasher: &mut StateHasher) {
+        hasher.debug(&self.0);
+    }
+}
+
+fn is_of(resource: &str, holder: &NodeId) -> bool {
+    resource.strip_prefix("media/") == Some(holder.as_str())
+}
+
+trunkline_model::saved_records!(Nodes { 0 });

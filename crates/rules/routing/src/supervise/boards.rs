@@ -1,0 +1,132 @@
+//! The live view of each queue, and which queues have changed since a client last looked.
+//!
+//! While a client watches, an input only marks the queues that it changes. The router puts the picture of a
+//! queue together when a client asks for it, once for any number of inputs. It uses numbers that are kept up
+//! to date and counts no waiting contact.
+
+use std::collections::BTreeSet;
+
+use super::expected::ExpectedWait;
+use crate::engine::Router;
+use crate::queue::switches::Switch;
+use trunkline_model::facts::{QueueMode, RoutingFact};
+use trunkline_model::vocabulary::{CompanyId, QueueId, Timestamp};
+
+/// A queue that is defined, or in which contacts wait.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct QueueBoard<'a> {
+    /// The company that the queue belongs to.
+    pub company_id: &'a CompanyId,
+    /// Its name; empty when the queue is no longer defined.
+    pub name: &'a str,
+    /// How many contacts wait, offered ones included.
+    pub waiting_count: u32,
+    /// For how many of them a phone rings.
+    pub offered_count: u32,
+    /// Since when the contact with the longest wait has waited.
+    pub longest_waiting_since: Option<Timestamp>,
+    /// How many agents could be offered one of its contacts now, by what the queue requires as it is defined.
+    pub available_count: u32,
+    /// How long a contact that comes now will wait; `None` while the router cannot say.
+    pub expected: Option<ExpectedWait>,
+    /// The decision that paused or drained the queue.
+    pub switch: Option<&'a Switch>,
+}
+
+/// The queues that may look different.
+#[derive(Debug, Default)]
+pub(crate) struct Marked {
+    watched: bool,
+    /// Every queue may look different.
+    all: bool,
+    queues: BTreeSet<QueueId>,
+}
+
+impl Marked {
+    /// Marks every queue.
+    pub(crate) fn all(&mut self) {
+        self.all = true;
+    }
+}
+
+impl Router {
+    /// Begins to note which queues look different, or ceases to. At first every queue counts as different.
+    pub fn watch_queues(&mut self, watched: bool) {
+        self.marked = Marked { watched, all: watched, queues: BTreeSet::new() };
+    }
+
+    /// Whether a queue may look different since the last call of [`Router::changed_queues`].
+    pub fn queues_changed(&self) -> bool {
+        let Marked { watched, all, queues } = &self.marked;
+        *watched && (*all || !queues.is_empty() || self.pools.restaffed())
+    }
+
+    /// The queues that may look different since the last call. `None` means every queue, also those that no
+    /// longer exist.
+    pub fn changed_queues(&mut self) -> Option<BTreeSet<QueueId>> {
+        let mut queues = std::mem::take(&mut self.marked.queues);
+        queues.extend(self.pools.restaffed_queues());
+        (!std::mem::take(&mut self.marked.all)).then_some(queues)
+    }
+
+    /// The queues of this cell that are defined or in which contacts wait.
+    pub fn queue_ids(&self) -> BTreeSet<QueueId> {
+        let queues = self.directory.queues(self.now);
+        let ours = queues.filter(|queue| self.directory.is_in_cell(&queue.company_id, self.cell, self.now));
+        let defined = ours.map(|queue| &queue.queue_id);
+        defined.chain(self.book.lines().queue_ids()).cloned().collect()
+    }
+
+    /// What a queue looks like; `None` when it is not defined and no contact waits there.
+    pub fn queue_board(&self, queue_id: &QueueId) -> Option<QueueBoard<'_>> {
+        let queue = self.directory.queue(queue_id, self.now);
+        let first = self.book.in_queue(queue_id).next().map(|(_, waiting)| &waiting.company_id);
+        let waiting_count = self.book.waiting_in(queue_id);
+        Some(QueueBoard {
+            company_id: queue.map(|queue| &queue.company_id).or(first)?,
+            name: queue.map_or("", |queue| &queue.name),
+            waiting_count,
+            offered_count: self.book.lines().offered_count(queue_id),
+            longest_waiting_since: self.book.lines().longest_since(queue_id),
+            available_count: self.pools.available_in(queue_id),
+            expected: self.expected_next(queue_id, waiting_count),
+            switch: self.book.switch(queue_id),
+        })
+    }
+
+    /// How long a contact that comes to a queue now will wait.
+    fn expected_next(&self, queue_id: &QueueId, waiting_count: u32) -> Option<ExpectedWait> {
+        let offers = self.switched(queue_id, QueueMode::Open);
+        if waiting_count == 0 && offers && self.pools.available_in(queue_id) > 0 {
+            return Some(ExpectedWait::NONE);
+        }
+        // How fast the queue has moved says nothing while no agent serves it.
+        let served = offers && self.pools.missing_in(queue_id).is_none();
+        self.book.pace(queue_id).filter(|_| served)?.expected(waiting_count + 1)
+    }
+
+    /// Marks the queue that a fact is about.
+    pub(crate) fn mark(&mut self, fact: &RoutingFact) {
+        if !self.marked.watched {
+            return;
+        }
+        let queue_id = match fact {
+            RoutingFact::ContactQueued { queue_id, .. }
+            | RoutingFact::OfferMade { queue_id, .. }
+            | RoutingFact::ContactDequeued { queue_id, .. }
+            | RoutingFact::ContactTurnedAway { queue_id, .. }
+            | RoutingFact::QueueSwitched { queue_id, .. } => Some(queue_id),
+            RoutingFact::OfferAccepted { contact_id, .. } | RoutingFact::OfferEnded { contact_id, .. } => {
+                self.book.waiting(contact_id).map(|waiting| &waiting.queue_id)
+            }
+            RoutingFact::StepBegan { .. }
+            | RoutingFact::ContactReplanned { .. }
+            | RoutingFact::AgentWanted { .. }
+            | RoutingFact::ContactOpened { .. }
+            | RoutingFact::CallbackArranged { .. }
+            | RoutingFact::ReservationRefused { .. }
+            | RoutingFact::PartitionTaken { .. } => None,
+        };
+        self.marked.queues.extend(queue_id.cloned());
+    }
+}

@@ -1,0 +1,264 @@
+//! Supervisor commands: a new plan for waiting contacts, another priority, another queue, one agent first, or a place before all
+//! others; and to pause, drain or open a queue. Each command is recorded as a fact with its author and reason.
+
+use crate::Input;
+use crate::choose::wanted::PULLED_FOR;
+use crate::engine::{Cause, Router};
+use trunkline_model::facts::{OpenedReason, QueueMode, RoutingFact};
+use trunkline_model::kernel::Engine;
+use trunkline_model::vocabulary::{
+    AgentId, Clause, CompanyId, ContactId, Destination, Millis, PRIORITIES, QueueId, QueuePlan, Step,
+    Timestamp, WantedBecause,
+};
+
+/// The longest author of an order, in bytes.
+pub const AUTHOR_LEN_MAX: usize = 128;
+/// The longest reason of an order, in bytes.
+pub const REASON_LEN_MAX: usize = 200;
+
+/// A supervisor's command, with its author and reason.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct SupervisorCommand {
+    /// What the person decides.
+    pub what: SupervisorAction,
+    /// The author of the command: 1 to [`AUTHOR_LEN_MAX`] bytes.
+    pub author: String,
+    /// Why: 1 to [`REASON_LEN_MAX`] bytes.
+    pub reason: String,
+}
+
+/// An action that a supervisor can take.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub enum SupervisorAction {
+    /// Contacts that wait in this queue and are not leaving it are served as the queue is defined now.
+    Replan(QueueId),
+    /// The queue is paused, drained or open from now on.
+    Switch(QueueId, QueueMode),
+    /// The contact has this priority from now on. Its steps and ageing go on from there.
+    Reprioritise(ContactId, i32),
+    /// The contact goes to this queue and keeps the time it has waited. An offer that rings goes on to its
+    /// end first.
+    Move(ContactId, QueueId),
+    /// The contact belongs to this agent: for a time, no other agent gets it.
+    Want {
+        /// The contact.
+        contact_id: ContactId,
+        /// The agent that the contact belongs to.
+        agent_id: AgentId,
+        /// For how long: 1 s to [`WANTED_MS_MAX`](trunkline_model::vocabulary::WANTED_MS_MAX).
+        for_ms: Millis,
+        /// Whether the contact waits while the agent has another one.
+        wait_if_busy: bool,
+    },
+    /// The contact is the next that this agent gets, before all other waiting contacts and whatever it needs.
+    Push {
+        /// The contact.
+        contact_id: ContactId,
+        /// The agent who gets the contact.
+        agent_id: AgentId,
+        /// How long the contact waits for that agent: 1 s to
+        /// [`WANTED_MS_MAX`](trunkline_model::vocabulary::WANTED_MS_MAX).
+        for_ms: Millis,
+    },
+    /// The agent takes this contact out of turn. The contact's queue must let agents do so.
+    Pull {
+        /// The contact.
+        contact_id: ContactId,
+        /// The agent who takes the contact.
+        agent_id: AgentId,
+    },
+}
+
+/// Why the router does not carry out an order.
+#[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
+pub enum OrderRefused {
+    /// The partition is being taken over, or another partition decides this.
+    #[error("this partition is being taken over, or another partition decides this")]
+    NotOwned,
+    /// The contact waits in no queue of this partition.
+    #[error("contact {0} waits in no queue")]
+    NotWaiting(ContactId),
+    /// The queue is not defined, or it belongs to another company.
+    #[error("queue {0} is not defined, or it belongs to another company")]
+    UnknownQueue(QueueId),
+    /// The queue takes no contacts in now.
+    #[error("queue {0} is full or drained, and would turn the contact away")]
+    NoRoom(QueueId),
+    /// The contact waits in that queue already.
+    #[error("contact {0} waits in that queue already")]
+    SameQueue(ContactId),
+    /// The priority is out of bounds.
+    #[error("priority {0} is out of bounds: it must be from -1000 to 1000")]
+    BadPriority(i32),
+    /// The time to wait for one agent is out of bounds.
+    #[error("a contact can wait for one agent for 1 s to 1 h, not for {0}")]
+    BadSpan(Millis),
+    /// The contact cannot wait for that agent.
+    #[error("the contact cannot wait for {agent_id}: {}", reason.as_str())]
+    InVain {
+        /// The agent.
+        agent_id: AgentId,
+        /// Why the contact cannot wait for it.
+        reason: OpenedReason,
+    },
+    /// The queue does not let agents choose contacts.
+    #[error("agents may not choose contacts from {0}")]
+    NotPullable(QueueId),
+    /// The agent has taken another contact already. It may take one at a time.
+    #[error("{0} has already taken another contact")]
+    TakesAnother(AgentId),
+    /// The author or the reason is missing or too long.
+    #[error(
+        "an order needs an author of 1 to {AUTHOR_LEN_MAX} bytes and a reason of 1 to {REASON_LEN_MAX} bytes"
+    )]
+    NotSigned,
+}
+
+impl Router {
+    /// Carries out an order and returns how many facts it led to: one for each contact or queue that changed.
+    /// What follows from it comes out as after an input.
+    ///
+    /// # Errors
+    /// Returns why the order cannot be carried out. Nothing has happened then.
+    pub fn order(&mut self, now: Timestamp, order: &SupervisorCommand) -> Result<u32, OrderRefused> {
+        if !self.decides() {
+            return Err(OrderRefused::NotOwned);
+        }
+        let signed = |text: &str, most: usize| !text.trim().is_empty() && text.len() <= most;
+        if !signed(&order.author, AUTHOR_LEN_MAX) || !signed(&order.reason, REASON_LEN_MAX) {
+            return Err(OrderRefused::NotSigned);
+        }
+        // Timers that are due come first.
+        self.handle(now, Input::Tick);
+        let replanned = match &order.what {
+            SupervisorAction::Replan(queue_id) => self.replan(queue_id, order)?,
+            SupervisorAction::Switch(queue_id, mode) => self.switch(queue_id, *mode, order)?,
+            SupervisorAction::Reprioritise(contact_id, priority) => {
+                self.reprioritise(contact_id, *priority, order)?
+            }
+            SupervisorAction::Move(contact_id, to) => self.send_to(contact_id, to, order)?,
+            SupervisorAction::Want { contact_id, agent_id, for_ms, wait_if_busy } => {
+                let wanted = self.wanted(agent_id, WantedBecause::Owner, *for_ms, *wait_if_busy);
+                self.want(contact_id, wanted, order)?
+            }
+            SupervisorAction::Push { contact_id, agent_id, for_ms } => {
+                let wanted = self.wanted(agent_id, WantedBecause::Pushed, *for_ms, true);
+                self.want(contact_id, wanted, order)?
+            }
+            SupervisorAction::Pull { contact_id, agent_id } => {
+                self.may_pull(contact_id, agent_id)?;
+                let wanted = self.wanted(agent_id, WantedBecause::Pulled, PULLED_FOR, true);
+                self.want(contact_id, wanted, order)?
+            }
+        };
+        let count = u32::try_from(replanned.len()).unwrap_or(u32::MAX);
+        for fact in replanned {
+            let queued_by = fact_cause(self, &fact);
+            self.record(fact, queued_by);
+        }
+        self.handle(now, Input::Tick);
+        Ok(count)
+    }
+
+    fn replan(
+        &self,
+        queue_id: &QueueId,
+        order: &SupervisorCommand,
+    ) -> Result<Vec<RoutingFact>, OrderRefused> {
+        let queue = self.directory.queue(queue_id, self.now);
+        let queue = queue.ok_or_else(|| OrderRefused::UnknownQueue(queue_id.clone()))?;
+        self.decides_for(&queue.company_id)?;
+        // A contact on its way to another queue goes on: its media node may have been told already.
+        let there = self
+            .book
+            .in_order()
+            .filter(|(_, waiting)| waiting.queue_id == *queue_id && waiting.leaves_for().is_none());
+        let replanned = there.filter_map(|(contact_id, _)| {
+            let came_with = (queue.required_skills.clone(), queue.priority);
+            let (waiting, plan) = (self.book.waiting(contact_id)?, queue.plan.clone());
+            self.replanned(
+                contact_id,
+                came_with,
+                plan.resumed(waiting.queued_at.since(waiting.plan_from)),
+                order,
+            )
+        });
+        Ok(replanned.collect())
+    }
+
+    /// Whether the contacts of a company wait in this partition.
+    pub(crate) fn decides_for(&self, company_id: &CompanyId) -> Result<(), OrderRefused> {
+        let ours = self.directory.is_in_cell(company_id, self.cell, self.now);
+        if ours { Ok(()) } else { Err(OrderRefused::NotOwned) }
+    }
+
+    fn reprioritise(
+        &self,
+        contact_id: &ContactId,
+        priority: i32,
+        order: &SupervisorCommand,
+    ) -> Result<Vec<RoutingFact>, OrderRefused> {
+        if !PRIORITIES.contains(&priority) {
+            return Err(OrderRefused::BadPriority(priority));
+        }
+        let not_waiting = || OrderRefused::NotWaiting(contact_id.clone());
+        let waiting = self.book.waiting(contact_id).ok_or_else(not_waiting)?;
+        let came_with = (waiting.came_with.0.clone(), priority);
+        Ok(self.replanned(contact_id, came_with, waiting.plan.clone(), order).into_iter().collect())
+    }
+
+    fn send_to(
+        &self,
+        contact_id: &ContactId,
+        to: &QueueId,
+        order: &SupervisorCommand,
+    ) -> Result<Vec<RoutingFact>, OrderRefused> {
+        let not_waiting = || OrderRefused::NotWaiting(contact_id.clone());
+        let waiting = self.book.waiting(contact_id).ok_or_else(not_waiting)?;
+        if waiting.queue_id == *to {
+            return Err(OrderRefused::SameQueue(contact_id.clone()));
+        }
+        let queue = self.directory.queue(to, self.now);
+        if queue.is_none_or(|queue| queue.company_id != waiting.company_id) {
+            return Err(OrderRefused::UnknownQueue(to.clone()));
+        }
+        if !self.has_room(to) {
+            return Err(OrderRefused::NoRoom(to.clone()));
+        }
+        let leaves = Step {
+            after_ms: self.now.since(waiting.plan_from),
+            to: Some(Destination::Queue(to.clone())),
+            ..Step::default()
+        };
+        let plan = QueuePlan { steps: vec![leaves], ..waiting.plan.clone() };
+        Ok(self.replanned(contact_id, waiting.came_with.clone(), plan, order).into_iter().collect())
+    }
+
+    fn replanned(
+        &self,
+        contact_id: &ContactId,
+        came_with: (Vec<Clause>, i32),
+        plan: QueuePlan,
+        order: &SupervisorCommand,
+    ) -> Option<RoutingFact> {
+        let waiting = self.book.waiting(contact_id)?;
+        let (required_skills, priority) = came_with;
+        Some(RoutingFact::ContactReplanned {
+            contact_id: contact_id.clone(),
+            queue_id: waiting.queue_id.clone(),
+            visit: waiting.visit,
+            priority,
+            required_skills,
+            plan,
+            waited_ms: self.now.since(waiting.plan_from).max(Millis::ZERO),
+            author: order.author.clone(),
+            reason: order.reason.clone(),
+        })
+    }
+}
+
+fn fact_cause(router: &Router, fact: &RoutingFact) -> Cause {
+    use trunkline_model::facts::LogFact;
+    let waiting = fact.contact().and_then(|contact_id| router.book.waiting(contact_id));
+    waiting.map_or_else(Cause::nothing, |waiting| Cause::of(&waiting.queued_by))
+}
