@@ -196,15 +196,12 @@ test('no page says “none” or shows a zero when its requests fail', async () 
     'exports',
     'agreement',
   ];
-  // Each page tries three times before it reports a failure, so they wait side by side.
-  await Promise.all(
-    pages.map(async (at) => {
-      const prepare = (page) => timeOut(page, /\/v1\//);
-      const { page, context } = await open(browser, { key: AURORA, at: `/cmp_aurora/${at}`, prepare });
-      await page.getByText('Not known now: billing did not answer in time.').first().waitFor();
-      const text = (await page.locator('main, aside').allInnerTexts()).join('\n');
-      assert.doesNotMatch(text, /\b(No|None|Nothing|Nobody)\b|(^|\s|€)0(\.0+%?|:00)?(\s|$)/, at);
-      await context.close();
-    }),
-  );
+  const prepare = (page) => timeOut(page, /\/v1\//);
+  const { page } = await open(browser, { key: AURORA, at: '/cmp_aurora', prepare });
+  for (const at of pages) {
+    await page.goto(`/cmp_aurora/${at}`);
+    await page.getByText('Not known now: billing did not answer in time.').first().waitFor();
+    const text = (await page.locator('main, aside').allInnerTexts()).join('\n');
+    assert.doesNotMatch(text, /\b(No|None|Nothing|Nobody)\b|(^|\s|€)0(\.0+%?|:00)?(\s|$)/, at);
+  }
 });
