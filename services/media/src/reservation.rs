@@ -96,7 +96,9 @@ impl Node {
             }
             let node_id = own.to_string();
             let Reservation { offer_id, agent_id, token, mut epoch } = reservation;
-            let mut told = ReservationState::Connected;
+            // The first update is always sent: agent-state accepts a colleague or a supervisor as consulting, and a lost
+            // node may have left any state. Agent-state ignores a state that it already has.
+            let mut told = None;
             loop {
                 let (standing, traceparent) = heard.borrow_and_update().clone();
                 let client = client.with_traceparent(&traceparent);
@@ -113,7 +115,7 @@ impl Node {
                     let attempt = |command_id, epoch| client.release_reservation(request(command_id, epoch));
                     return insist("release", &offer_id, &mint, &mut epoch, attempt).await;
                 }
-                if standing != told {
+                if told != Some(standing) {
                     let request = |command_id, epoch: Epoch| api::HoldReservationRequest {
                         command_id,
                         agent_id: agent_id.to_string(),
@@ -126,7 +128,7 @@ impl Node {
                     };
                     let attempt = |command_id, epoch| client.hold_reservation(request(command_id, epoch));
                     insist("hold", &offer_id, &mint, &mut epoch, attempt).await;
-                    told = standing;
+                    told = Some(standing);
                 }
                 if heard.changed().await.is_err() {
                     return;

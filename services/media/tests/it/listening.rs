@@ -143,3 +143,20 @@ async fn a_supervisor_that_listens_takes_the_caller_over_without_another_ring() 
     ];
     assert_eq!(told, expected);
 }
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_supervisor_that_takes_the_caller_over_is_retrieved_from_hold() {
+    let mut talk = Talk::new(RecordingRule::Never).await;
+    let _vera = vera_listens(&mut talk).await;
+    let take =
+        TakeOverCallRequest { contact_id: talk.contact_id.to_string(), agent_id: "agt_vera".to_owned() };
+    talk.node.calls.take_over_call(take).await.unwrap();
+    let asked = talk.world.fact("ConsultationRequested").await.fact;
+    let ContactFact::ConsultationRequested { visit, .. } = asked else { panic!("{asked:?}") };
+    let request =
+        OfferContactRequest { agent_id: "agt_vera".to_owned(), visit, ..offer(&talk.contact_id, 1_000, 1) };
+    talk.node.rpc.offer_contact(request).await.unwrap();
+    talk.anna_is_let_go().await;
+    // Agent-state accepts her as consulting, which counts as hold until the retrieve.
+    talk.world.agent_state.wait_for_retrieve("ofr_1000").await;
+}

@@ -94,7 +94,9 @@ async fn a_conversation_outlives_its_node_and_is_counted_once() {
     assert!(again.cseq().unwrap().number > 1_000);
     assert!(again.value("contact").unwrap().contains(&next.sip.to_string()), "{again:?}");
     assert!(caller.1.reaches(&phone.1, CALLER) && phone.1.reaches(&caller.1, ANNA));
-    world.agent_state.heard_last("taken over").await;
+    // The lost node may have left the agent on hold, so the next node reports the state anew.
+    let heard = world.agent_state.heard_last("retrieved").await;
+    assert!(heard.contains(&"taken over"), "{heard:?}");
 
     // A hold, as on any call.
     let sdp = [caller.1.sdp(), b"a=sendonly\r\n".to_vec()].concat();

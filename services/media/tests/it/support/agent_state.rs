@@ -33,6 +33,8 @@ pub struct FakeAgentState {
     pub busy: AtomicU64,
     /// The beginning and end of every hold, and every release, in order.
     pub heard: watch::Sender<Vec<&'static str>>,
+    /// The offers of all retrieved reservations, in order.
+    retrieved: watch::Sender<Vec<String>>,
     /// Every release, as `offer outcome`.
     pub released: Mutex<mpsc::UnboundedReceiver<(String, ReservationOutcome)>>,
     releases: mpsc::UnboundedSender<(String, ReservationOutcome)>,
@@ -54,6 +56,7 @@ impl FakeAgentState {
             renews: AtomicBool::new(true),
             busy: AtomicU64::new(0),
             heard: watch::Sender::default(),
+            retrieved: watch::Sender::default(),
             released: Mutex::new(released),
             releases,
         });
@@ -81,6 +84,13 @@ impl FakeAgentState {
         let mut heard = self.heard.subscribe();
         let wait = heard.wait_for(|heard| heard.last() == Some(&last));
         tokio::time::timeout(super::PATIENCE, wait).await.expect("heard in time").unwrap().clone()
+    }
+
+    /// Waits until the reservation of an offer is retrieved.
+    pub async fn wait_for_retrieve(&self, offer_id: &str) {
+        let mut retrieved = self.retrieved.subscribe();
+        let wait = retrieved.wait_for(|offers| offers.iter().any(|it| it == offer_id));
+        tokio::time::timeout(super::PATIENCE, wait).await.expect("retrieved in time").unwrap();
     }
 
     /// Writes one fact to the agents log.
@@ -152,7 +162,11 @@ impl AgentStateService for Service {
         &self,
         request: Request<HoldReservationRequest>,
     ) -> Result<Response<HoldReservationResponse>, Status> {
-        self.0.hears(if request.into_inner().on_hold { "on hold" } else { "retrieved" })?;
+        let it = request.into_inner();
+        self.0.hears(if it.on_hold { "on hold" } else { "retrieved" })?;
+        if !it.on_hold {
+            self.0.retrieved.send_modify(|offers| offers.push(it.offer_id));
+        }
         Ok(Response::new(HoldReservationResponse {}))
     }
 
