@@ -25,6 +25,8 @@ pub(super) struct Leg {
     pub channel: String,
     /// The channel that the leg was bridged to, if that channel has records of its own.
     pub peer: String,
+    /// The channel that answered. An attended transfer bridges it to the caller without a new ring.
+    pub answered_channel: String,
     pub customer: String,
     pub outbound: bool,
     pub kind: LegKind,
@@ -72,6 +74,7 @@ impl Leg {
             revision: None,
             channel: String::new(),
             peer: String::new(),
+            answered_channel: String::new(),
             customer: customer.to_owned(),
             outbound: false,
             kind: LegKind::Visit,
@@ -98,12 +101,21 @@ pub(super) fn into_calls(mut legs: Vec<Leg>) -> Vec<Call> {
     // A union-find forest in which each call's root is its first leg.
     let mut parents: Vec<usize> = (0..legs.len()).collect();
     let mut latest: HashMap<&str, (usize, Timestamp)> = HashMap::new();
+    let mut last_answers: HashMap<&str, (usize, Timestamp)> = HashMap::new();
     for (nth, leg) in legs.iter().enumerate() {
+        // A switch may reuse a channel's name, so the leg must begin and be answered just as the other one ends.
+        if !leg.answered_channel.is_empty()
+            && let Some((other, ended_at)) =
+                last_answers.insert(leg.answered_channel.as_str(), (nth, leg.segment.ended_at()))
+            && ended_at <= leg.segment.queued_at + ROUNDING
+            && leg.segment.dequeued_at() <= ended_at + ROUNDING
+        {
+            join(&mut parents, nth, other);
+        }
         for link in &leg.links {
             let (other, until) = latest.entry(&link.name).or_insert((nth, leg.segment.queued_at));
             if leg.segment.queued_at <= *until + link.gap_max {
-                let roots = (root(&mut parents, nth), root(&mut parents, *other));
-                parents[roots.0.max(roots.1)] = roots.0.min(roots.1);
+                join(&mut parents, nth, *other);
             }
             (*other, *until) = (nth, leg.segment.ended_at().max(*until));
         }
@@ -113,6 +125,11 @@ pub(super) fn into_calls(mut legs: Vec<Leg>) -> Vec<Call> {
         calls.entry(root(&mut parents, nth)).or_default().push(leg);
     }
     calls.into_values().map(call).collect()
+}
+
+fn join(parents: &mut [usize], one: usize, other: usize) {
+    let roots = (root(parents, one), root(parents, other));
+    parents[roots.0.max(roots.1)] = roots.0.min(roots.1);
 }
 
 fn root(parents: &mut [usize], mut leg: usize) -> usize {

@@ -54,6 +54,30 @@ fn asterisk_rows_of_ring_attempts_and_a_transfer_are_one_call_with_or_without_id
 }
 
 #[test]
+fn an_attended_transfer_is_one_call_although_the_consultation_has_its_own_uniqueid() {
+    let (help, caller, colleague) = (["Queue", "help"], "PJSIP/trunk-01", "PJSIP/32-04");
+    let rows = [
+        master("1777888800.1", [caller, "PJSIP/31-02"], help, (0, Some(4), 70)),
+        master("1777888830.3", ["PJSIP/31-03", colleague], ["Dial", "PJSIP/32"], (30, Some(36), 70)),
+        master("1777888800.1", [caller, colleague], help, (70, Some(70), 150)),
+    ];
+    assert_eq!(shown(&read(&rows.concat())), ["05-04T10:00:00 [help] 4 31 66+0+0 [help] 6 32 114+0+0"]);
+}
+
+#[test]
+fn calls_that_follow_each_other_on_a_reused_channel_name_stay_apart() {
+    let (help, agent) = (["Queue", "help"], "DAHDI/9-1");
+    let rows = [
+        master("1777888800.1", ["DAHDI/1-1", agent], help, (0, Some(5), 60)),
+        master("1777888860.3", ["DAHDI/2-1", agent], help, (60, Some(64), 100)),
+    ];
+    assert_eq!(
+        shown(&read(&rows.concat())),
+        ["05-04T10:00:00 [help] 5 9 55+0+0", "05-04T10:01:00 [help] 4 9 36+0+0"]
+    );
+}
+
+#[test]
 fn freepbx_counts_talk_from_the_local_channel_and_not_from_the_queues_answer() {
     let records = read(
         "calldate,src,dst,channel,dstchannel,lastapp,lastdata,duration,billsec,disposition,uniqueid\n\

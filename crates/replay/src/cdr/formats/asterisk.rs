@@ -111,6 +111,9 @@ pub(super) fn leg(row: &Row<'_>) -> Result<Leg, RowError> {
     let customer = if outbound { dialled } else { row.text(Column::Caller) };
     let mut leg =
         Leg { kind, outbound, ..Leg::new(if linked.is_empty() { id } else { linked }, customer, segment) };
+    if leg.segment.handling().is_some() {
+        peer.clone_into(&mut leg.answered_channel);
+    }
     // The two halves of a Local channel have different ids, and end in `;1` and `;2`.
     leg.channel = channel.strip_suffix(";2").or(channel.strip_suffix(",2")).unwrap_or_default().to_owned();
     leg.peer = peer.strip_suffix(";1").or(peer.strip_suffix(",1")).unwrap_or_default().to_owned();
