@@ -77,7 +77,7 @@ fn outcome(state: &str, given: &[Step], when: &Action) -> Result<String, &'stati
     match world.at(THEN, when.clone()) {
         Err(rejection) => return Err(rejection.code()),
         Ok(CommandResult::Reserved { answers }) => {
-            drop(answers[0].granted.as_ref().map_err(Rejection::code)?)
+            answers[0].granted.as_ref().map_err(Rejection::code)?;
         }
         Ok(_) => {}
     }
