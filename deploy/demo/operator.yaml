@@ -63,7 +63,7 @@ companies:
     terms:
       - { name: 80 % within 20 s, metric: service_level, target: 80 %, period: month }
       - { name: Callers who give up, metric: abandonment, target: 5 %, period: month, short_abandons: 5s }
-      - { name: Speed of answer, metric: average_speed_of_answer, target: 15s, period: day }
+      - { name: Speed of answer, metric: average_speed_of_answer, target: 30s, period: day }
     retention: { personal: 90d, contacts: 730d }
     wrap_up_codes:
       - { code: booked, meaning: Trip booked }
