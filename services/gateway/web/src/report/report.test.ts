@@ -102,13 +102,14 @@ test('a story marks where the charge begins, pauses and ends', () => {
 
 const told = (facts) => story(facts.slice(2, 6), INBOUND, []).map((it) => it.id);
 
+const queued = (...names) =>
+  story(
+    names.map((name) => Object.assign({}, call[0], { name })),
+    INBOUND,
+    [],
+  );
+
 test('a story says once that a call was queued, also when it was imported', () => {
-  const queued = (...names) =>
-    story(
-      names.map((name) => Object.assign({}, call[0], { name })),
-      INBOUND,
-      [],
-    );
   expect(queued('ContactQueueRequested').map((it) => it.id)).toEqual(['story.queued']);
   expect(queued('ContactQueueRequested', 'ContactQueued').map((it) => it.fact.name)).toEqual(['ContactQueued']);
 });
