@@ -1,1 +1,0 @@
-import{P as e,k as t,p as n}from"./packages-DWbA_MM-.js";import{r}from"./disputes-WWi4yWh1.js";import{B as i}from"./parts-BuNTzgTU.js";var a=e();function o({company:e}){let o=i(),{data:s}=t(r(e));return s?a.jsx(n,{to:`/$company/disputes`,params:{company:e},activeOptions:{includeSearch:!1},children:o(`nav.disputes`)}):null}export{o as DisputesLink};

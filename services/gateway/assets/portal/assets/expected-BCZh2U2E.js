@@ -1,1 +1,0 @@
-import{n as e}from"./rolldown-runtime-Dl_DZoUm.js";import{F as t}from"./packages-DWbA_MM-.js";import{B as n,S as r}from"./parts-BuNTzgTU.js";var i=e(t(),1);function a(){let e=n();return i.useCallback(t=>t===void 0?`–`:Number(t)<1e3?e(`live.atOnce`):e(`queue.upTo`,{time:r(Number(t))}),[e])}export{a as t};

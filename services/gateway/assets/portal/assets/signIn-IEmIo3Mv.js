@@ -1,0 +1,1 @@
+export{n as signIn}from"./signIn-BVPYS_2M.js";
