@@ -189,7 +189,7 @@ impl BillingService for BillingApi {
         &self,
         request: Request<ListRatedItemsRequest>,
     ) -> Result<Response<ListRatedItemsResponse>, Status> {
-        items::list(self, request.into_inner()).await.map(Response::new)
+        items::list(self, request.into_inner(), items::ItemSource::Month).await.map(Response::new)
     }
 
     async fn get_billing_state(

@@ -4,7 +4,8 @@ use std::collections::BTreeMap;
 
 use super::invoice::{InvoiceError, measured_items};
 use super::issue::{
-    Decision, Document, Documents, LineCredit, Note, Refused, TEXT_LEN_MAX, check_text, correctable, credited,
+    Decision, Document, Documents, LineCredit, Note, Refused, TEXT_LEN_MAX, check_text, correctable,
+    credited, issued_terms,
 };
 use super::ledger::Ledger;
 use super::month::Month;
@@ -187,7 +188,7 @@ pub fn evidence(
         month => (month, line_id.split_once('/').map_or("", |(_, of_month)| of_month)),
     };
     let Some(month) = Month::parse(month) else { return Ok(Vec::new()) };
-    let terms = terms.as_pinned(&says.time_zone, &[]);
+    let terms = issued_terms(terms, invoice);
     let (from, to) = month.bounds(&says.time_zone).unwrap_or_default();
     let items = invoiced_items(&terms, &[ledger], &invoice.company_id, from, to);
     let wanted = |of: &Option<ContactId>| contact_id.is_none() || of.as_ref() == contact_id;

@@ -9,7 +9,8 @@ use super::segments::with_margin;
 use super::staff::Staff;
 use super::work::Work;
 use trunkline_model::facts::{
-    Calendar, Contract, DefinitionKind, DirectoryFact, Invoicing, MinimumPeriod, Recorded, Seller, UsageUnit,
+    Calendar, Contract, DefinitionKind, DirectoryFact, Invoicing, MinimumPeriod, PricedPer, Recorded, Seller,
+    UsageUnit,
 };
 use trunkline_model::kernel::{Projection, StateHash, StateHasher};
 use trunkline_model::vocabulary::{
@@ -349,6 +350,13 @@ impl Terms {
             terms.calendars.extend(version.map(|it| (calendar_id.clone(), it.clone())));
         }
         Cow::Owned(terms)
+    }
+
+    /// Makes every contract price each segment alone, as the first rules did.
+    pub(super) fn price_per_segment(&mut self) {
+        for contract in self.contracts.values_mut().flatten().filter_map(|it| it.value.as_mut()) {
+            contract.priced_per = PricedPer::Segment;
+        }
     }
 
     /// A contract by version, whenever it was in force.

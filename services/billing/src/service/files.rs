@@ -4,12 +4,11 @@ use std::collections::BTreeMap;
 
 use futures::StreamExt as _;
 use futures::stream::{self, BoxStream};
-use tonic::{Request, Status};
+use tonic::Status;
 use trunkline_billing_rules::{Draft, Problem, Refused};
 use trunkline_invoices::{Document, Kind, Language, csv, pdf, ubl};
 use trunkline_model::facts::{InvoiceLine, InvoiceProfile, IssuedDocument};
 use trunkline_model::vocabulary::{CompanyId, Currency, ItemId};
-use trunkline_proto::billing::v1::billing_service_server::BillingService as _;
 use trunkline_proto::billing::v1::{
     DownloadInvoiceRequest, DownloadInvoiceResponse, InvoiceFormat, ListRatedItemsRequest,
     ListRatedItemsResponse,
@@ -17,6 +16,7 @@ use trunkline_proto::billing::v1::{
 use trunkline_runtime::grpc::{RejectionKind, status_of};
 
 use super::issued::{company, invoice, read_back, refused};
+use super::items::{ItemSource, list};
 use super::lines::requested_language;
 use super::workbook::Workbook;
 use super::{BillingApi, rows};
@@ -34,6 +34,7 @@ struct FileContent {
     says: Result<IssuedDocument, Status>,
     currency: Option<Currency>,
     month: String,
+    item_source: ItemSource,
     /// What the file is called, without what tells its form.
     name: String,
     /// The English names of its lines, by id, for the files of items.
@@ -122,6 +123,7 @@ async fn issued(bills: &BillingApi, company_id: &CompanyId, invoice_id: &str) ->
     Ok(FileContent {
         kind: if found.corrects.is_some() { Kind::CreditNote } else { Kind::Invoice },
         month: says.month.clone(),
+        item_source: ItemSource::Invoice(found.corrects.as_ref().unwrap_or(&found.invoice_id).clone()),
         name: says.printed_number.replace('/', "-"),
         line_names: line_names(&says.lines, Some(found.currency)),
         says: Ok(says),
@@ -138,6 +140,7 @@ async fn running(bills: &BillingApi, company_id: &CompanyId, month: &str) -> Res
     let draft = bills.draft(company_id, month).await?;
     Ok(FileContent {
         kind: Kind::Preview,
+        item_source: ItemSource::Preview,
         month: month.to_string(),
         name: format!("{company_id}-{month}-{PREVIEW}"),
         currency: draft.currency,
@@ -201,7 +204,7 @@ async fn item_rows(
     let mut table = rows::HEAD.to_owned();
     let mut page_token = String::new();
     loop {
-        let page = bills.items(company_id, &told.month, page_token).await?;
+        let page = bills.items(company_id, told, page_token).await?;
         page.items
             .iter()
             .for_each(|it| table.push_str(&rows::row(it, currency, told.line_name(&it.line_id))));
@@ -226,7 +229,7 @@ async fn workbook(
     let mut workbook = Workbook::create(&bills.folder, &zone, &currency).await?;
     let mut page_token = String::new();
     loop {
-        let page = bills.items(company_id.as_str(), &told.month, page_token).await?;
+        let page = bills.items(company_id.as_str(), told, page_token).await?;
         for it in &page.items {
             let what = match it.contact_id.is_empty() && it.agent_id.is_empty() {
                 true => bills.cost(&it.item_id).await?,
@@ -246,17 +249,17 @@ impl BillingApi {
     async fn items(
         &self,
         company_id: &str,
-        month: &str,
+        told: &FileContent,
         page_token: String,
     ) -> Result<ListRatedItemsResponse, Status> {
         let request = ListRatedItemsRequest {
             company_id: company_id.to_owned(),
-            month: month.to_owned(),
+            month: told.month.clone(),
             page_size: u32::MAX,
             page_token,
             ..ListRatedItemsRequest::default()
         };
-        let mut page = self.list_rated_items(Request::new(request)).await?.into_inner();
+        let mut page = list(self, request, told.item_source.clone()).await?;
         if self.view.lock().terms.staff().hidden(self.clock.now()) {
             page.items.iter_mut().for_each(|it| it.agent_id.clear());
         }

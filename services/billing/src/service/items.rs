@@ -1,13 +1,15 @@
 //! The items behind an invoice, in pages.
 
+use std::borrow::Cow;
 use std::sync::{Arc, Mutex, PoisonError};
 use std::time::{Duration, Instant};
 
 use tonic::Status;
 use trunkline_billing_rules::{
-    Breakdown, InvoiceError, Item, Ledger, MeasuredItem, Month, Terms, invoiced_items, measured_items_of,
+    Breakdown, Document, InvoiceError, Item, Ledger, MeasuredItem, Month, Terms, invoiced_items,
+    issued_terms, measured_items_of, unreproducible_lines,
 };
-use trunkline_model::vocabulary::{CompanyId, ContactId, ItemId};
+use trunkline_model::vocabulary::{CompanyId, ContactId, InvoiceId, ItemId};
 use trunkline_proto::billing::v1::{
     BilledPart, FreeTime, ItemBreakdown, ListRatedItemsRequest, ListRatedItemsResponse, RatedItem,
 };
@@ -21,6 +23,17 @@ const PAGE_SIZE_MAX: usize = 10_000;
 /// So long the next page comes from the same list as the one before.
 const LIST_KEPT: Duration = Duration::from_secs(60);
 
+/// The document whose terms and rules price the items of a month.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub(super) enum ItemSource {
+    /// The month's invoice that is not cancelled; without one, the preview.
+    Month,
+    /// The preview, under the present rules.
+    Preview,
+    /// This invoice, cancelled or not.
+    Invoice(InvoiceId),
+}
+
 /// The list that was asked for last: a month is read once, and not for each of its pages.
 #[derive(Default)]
 pub(super) struct Pages(Mutex<Option<Listed>>);
@@ -28,17 +41,18 @@ pub(super) struct Pages(Mutex<Option<Listed>>);
 struct Listed {
     /// The request without its page.
     of: ListRatedItemsRequest,
+    source: ItemSource,
     at: Instant,
     items: Arc<Vec<RatedItem>>,
 }
 
 impl Pages {
-    fn find(&self, of: &ListRatedItemsRequest) -> Option<Arc<Vec<RatedItem>>> {
+    fn find(&self, of: &ListRatedItemsRequest, source: &ItemSource) -> Option<Arc<Vec<RatedItem>>> {
         let mut listed = self.0.lock().unwrap_or_else(PoisonError::into_inner);
         if listed.as_ref().is_some_and(|it| it.at.elapsed() > LIST_KEPT) {
             *listed = None;
         }
-        listed.as_ref().filter(|it| it.of == *of).map(|it| it.items.clone())
+        listed.as_ref().filter(|it| it.of == *of && it.source == *source).map(|it| it.items.clone())
     }
 
     fn keep(&self, listed: Option<Listed>) {
@@ -79,6 +93,7 @@ fn key(item: &RatedItem) -> (i64, &str) {
 pub(super) async fn list(
     bills: &BillingApi,
     request: ListRatedItemsRequest,
+    source: ItemSource,
 ) -> Result<ListRatedItemsResponse, Status> {
     let company_id = CompanyId::parse(&request.company_id).map_err(|error| bad_id(&error))?;
     let contact_id = match request.contact_id.as_str() {
@@ -87,22 +102,58 @@ pub(super) async fn list(
     };
     let token = Token::read(&request.page_token)?;
     let of = ListRatedItemsRequest { page_size: 0, page_token: String::new(), ..request.clone() };
-    let items = match bills.pages.find(&of).filter(|_| token.is_some()) {
+    let items = match bills.pages.find(&of, &source).filter(|_| token.is_some()) {
         Some(items) => items,
         None => {
             let (present, filter) = (bills.present(&company_id, &request.month)?, of.clone());
+            let source = source.clone();
             let items = bills.ask(move |store, terms| {
-                let past = present.past(store, terms)?;
+                let shelf = store.shelf(&company_id)?;
+                let invoice = match &source {
+                    ItemSource::Month => shelf.documents.invoice_of(&company_id, &present.month.to_string()),
+                    ItemSource::Preview => None,
+                    ItemSource::Invoice(invoice_id) => shelf.documents.get(&company_id, invoice_id),
+                };
+                let terms = invoice.map_or(Cow::Borrowed(terms), |it| issued_terms(terms, it));
+                let past = present.past(store, &terms)?;
+                if let Some(status) = invoice.and_then(|it| unreproducible(&terms, &past, it, &filter)) {
+                    return Ok(Err(status));
+                }
                 let books = [&past, &present.going_on];
-                Ok(all(terms, &books, &company_id, present.month, &filter, contact_id.as_ref()))
+                Ok(all(&terms, &books, &company_id, present.month, &filter, contact_id.as_ref()))
             });
             Arc::new(items.await?)
         }
     };
     let answer = page(&items, &request, token)?;
     let more = !answer.next_page_token.is_empty();
-    bills.pages.keep(more.then(|| Listed { of, at: Instant::now(), items }));
+    bills.pages.keep(more.then(|| Listed { of, source, at: Instant::now(), items }));
     Ok(answer)
+}
+
+/// The refusal of a request for whole lines of an invoice to which the items would not add up.
+fn unreproducible(
+    terms: &Terms,
+    ledger: &Ledger,
+    invoice: &Document,
+    request: &ListRatedItemsRequest,
+) -> Option<Status> {
+    if !request.contact_id.is_empty() || !request.item_id.is_empty() {
+        return None;
+    }
+    let mut line_ids = unreproducible_lines(terms, ledger, invoice);
+    line_ids.retain(|it| request.line_id.is_empty() || *it == request.line_id);
+    if line_ids.is_empty() {
+        return None;
+    }
+    let message = format!(
+        "{} was issued under earlier billing rules, and the items of {} cannot be reproduced: download the items of the \
+         preview of {}, which follow the corrected rules",
+        invoice.says.printed_number,
+        line_ids.join(", "),
+        invoice.says.month
+    );
+    Some(status_of(RejectionKind::FailedPrecondition, "ITEMS_NOT_REPRODUCIBLE", message))
 }
 
 fn page(

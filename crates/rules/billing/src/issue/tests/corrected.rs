@@ -113,6 +113,18 @@ fn an_invoice_of_the_first_rules_stands_and_the_next_one_corrects_it_with_the_ca
     let march = desk.document(&invoice_id);
     assert_eq!(march.net_micros, 4_000_000);
 
+    // The invoice keeps an item for each segment, also as evidence in a dispute.
+    let terms = issued_terms(&desk.terms, &march).into_owned();
+    let items = measured_items(&terms, &desk.ledger, &company(), month("2026-03")).unwrap();
+    let amounts: Vec<_> = items.iter().map(|it| it.amount.round_half_up(1)).collect();
+    assert_eq!(amounts, [Some(2_000_000), Some(2_000_000)]);
+    assert_eq!(evidence(&desk.terms, &desk.ledger, &march, "ctr_aurora/1/calls", None).unwrap().len(), 2);
+    assert!(unreproducible_lines(&terms, &desk.ledger, &march).is_empty());
+    // A line that pricing per segment does not explain is named.
+    let mut other = march.clone();
+    other.says.lines[0].amount_micros = 3_000_000;
+    assert_eq!(unreproducible_lines(&terms, &desk.ledger, &other), ["ctr_aurora/1/calls"]);
+
     let april = desk.issue("2026-04", MAY).unwrap();
     let [line] = &april.says.lines[..] else { panic!("{april:?}") };
     assert_eq!((line.line_id.as_str(), line.amount_micros), ("2026-03/ctr_aurora/1/calls", -2_000_000));
