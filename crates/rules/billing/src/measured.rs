@@ -221,6 +221,22 @@ impl Charged<'_> {
         lines.chain(awaited)
     }
 
+    /// A line of no amount for each measured term. It gives the latest figure to a correction that takes a credit or bonus back.
+    pub fn measured_term_lines(&self) -> Vec<InvoiceLine> {
+        let mut lines = Vec::new();
+        for result in &self.service.kept {
+            let term = result.term.as_str();
+            let line_id = format!("{}/{}/{term}", self.contract.contract_id, self.contract.version);
+            let description = format!("credit or bonus for {term}{}", self.reached(term));
+            let details = Some(Box::new(LineDetails::named(term)));
+            lines.push(InvoiceLine {
+                details,
+                ..InvoiceLine::new(line_id, InvoiceLineKind::Credit, description, 0)
+            });
+        }
+        lines
+    }
+
     fn line_id(&self, line: &BillLine) -> String {
         let part = match line.kind {
             LineKind::Time(band) | LineKind::Pieces(band) => part_of(band, line.factor),

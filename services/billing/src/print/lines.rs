@@ -204,8 +204,13 @@ impl LineWriter {
     fn service(&self, line: &InvoiceLine, details: &LineDetails) -> Vec<String> {
         let words = self.words;
         let Some(it) = details.service_credit else {
-            // A line without details has both levels at the end of its description: `: 77.4%, agreed 80%`.
-            let levels = line.description.rsplit_once(": ").and_then(|(_, it)| it.split_once(", agreed "));
+            // Both levels end the description: `: 77.4%, agreed 80%`. In a correction the cause follows them, and without
+            // details they are those of the corrected line.
+            let text = match line.description.rsplit_once(". Cause: ") {
+                Some((text, _)) if line.details.is_some() => text,
+                _ => line.description.as_str(),
+            };
+            let levels = text.rsplit_once(": ").and_then(|(_, it)| it.split_once(", agreed "));
             return match levels
                 .and_then(|(measured, target)| basis_points(measured).zip(basis_points(target)))
             {

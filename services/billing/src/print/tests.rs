@@ -254,3 +254,17 @@ proptest! {
         prop_assert_eq!(explain(&[line], currency, Language::English)[0].quantity.unit, Unit::Second);
     }
 }
+
+#[test]
+fn a_correction_that_takes_a_credit_back_shows_the_figure_and_the_cause() {
+    let correction = InvoiceLine {
+        corrected_month: "2026-10".to_owned(),
+        description: "Correction of 2026-10: credit or bonus for speed: 82%, agreed 80%. Cause: late calls"
+            .to_owned(),
+        details: Some(Box::new(LineDetails::named("speed"))),
+        ..line("2026-10/ctr_a/1/speed", InvoiceLineKind::Credit, 750_000)
+    };
+    let explanation = explain(&[correction], euro(), Language::English).remove(0).explanation;
+    assert!(explanation.starts_with("Measured 82 %, target 80 %."), "{explanation}");
+    assert!(explanation.contains("late calls"), "{explanation}");
+}

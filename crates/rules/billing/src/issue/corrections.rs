@@ -9,7 +9,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use super::credited::{ALREADY_CREDITED, CARRIED_SUFFIX, Credited};
 use super::documents::{Document, Documents};
-use super::draft::{InvoiceInputs, Problem, month_lines};
+use super::draft::{InvoiceInputs, Problem, due_lines};
 use crate::details::price_correction;
 use crate::invoice::InvoiceError;
 use crate::ledger::Ledger;
@@ -146,7 +146,7 @@ pub fn month_again(
     invoice: &Document,
 ) -> Result<Vec<InvoiceLine>, InvoiceError> {
     let month = Month::parse(&invoice.says.month).ok_or(InvoiceError::OutOfRange)?;
-    month_lines(terms, ledger, &invoice.company_id, month).map(|it| it.lines)
+    due_lines(terms, ledger, &invoice.company_id, month)
 }
 
 fn lines_by_now(books: &InvoiceInputs<'_>, invoice: &Document) -> Result<Vec<InvoiceLine>, InvoiceError> {
@@ -231,8 +231,9 @@ fn correction(
     let lead = lead(month);
     let like = now.or(before.map(|it| it.line));
     let text = like.map(subject);
-    let kind = like.map_or(InvoiceLineKind::Fee, |it| it.kind);
     let taxed = before.map(|it| it.line);
+    // A line of no amount does not tell a credit from a bonus.
+    let kind = now.filter(|it| it.amount_micros != 0).or(taxed).map_or(InvoiceLineKind::Fee, |it| it.kind);
     let time = |now: Option<Millis>, before: Option<Millis>| {
         Millis(now.unwrap_or_default().0 - before.unwrap_or_default().0)
     };

@@ -345,6 +345,23 @@ pub(super) fn month_lines(
     invoice(terms, ledger, company_id, month).map(with_line_ids)
 }
 
+/// The lines of a month, and a line of no amount for each measured term that earns neither a credit nor a bonus.
+pub(super) fn due_lines(
+    terms: &Terms,
+    ledger: &Ledger,
+    company_id: &CompanyId,
+    month: Month,
+) -> Result<Vec<InvoiceLine>, InvoiceError> {
+    let billed = BilledMonth::of(terms, ledger, company_id, month)?;
+    let mut lines = billed.invoice.lines;
+    for line in billed.charged.iter().flat_map(Charged::measured_term_lines) {
+        if !lines.iter().any(|it| it.line_id == line.line_id) {
+            lines.push(line);
+        }
+    }
+    Ok(lines)
+}
+
 /// A month with what tariffs charge for it.
 struct BilledMonth<'a> {
     charged: Vec<Charged<'a>>,

@@ -108,3 +108,22 @@ fn a_month_without_contacts_waits_an_hour_for_figures_and_no_longer() {
     desk.record(APRIL, measured("a", APRIL + DAY, 20));
     assert!(matches!(desk.issue("2026-04", JUNE), Err(Refused::Problems(_))));
 }
+
+#[test]
+fn a_correction_that_takes_a_credit_back_has_the_latest_figure() {
+    let mut desk = with_credit();
+    publish(&mut desk, "2026-03", 75);
+    desk.record(MARCH, measured("a", MARCH + DAY, 20));
+    assert_eq!(desk.issue("2026-03", APRIL).unwrap().net_micros, 14_250_000);
+
+    desk.ledger = Ledger::default();
+    desk.record(MARCH, measured("a", MARCH + DAY, 20));
+    publish(&mut desk, "2026-03", 82);
+    publish(&mut desk, "2026-04", 80);
+    desk.record(APRIL, measured("b", APRIL + DAY, 20));
+    let april = desk.issue("2026-04", MAY).unwrap();
+    let line = april.line("2026-03/ctr_aurora/1/answered").unwrap();
+    assert_eq!(line.amount_micros, 750_000);
+    assert!(line.description.contains("answered: 82%, agreed 80%"), "{line:?}");
+    assert_eq!(line.details.as_ref().unwrap().service_credit, None);
+}
