@@ -81,11 +81,17 @@ impl Charged<'_> {
 /// Gives a correction the price of the line that it corrects, when the difference in quantity at that price is its amount.
 ///
 /// A correction is the difference of two rounded amounts, so it can be a cent off that product. It then stays a lump sum.
-pub(super) fn price_correction(correction: &mut InvoiceLine, corrected: &InvoiceLine, currency: Currency) {
+/// `piece_count` is the difference in pieces. The line stores its magnitude, and the amount has its sign.
+pub(super) fn price_correction(
+    correction: &mut InvoiceLine,
+    corrected: &InvoiceLine,
+    piece_count: i128,
+    currency: Currency,
+) {
     let unit = i128::from(corrected.price_micros) * i128::from(corrected.factor_basis_points);
     let (quantity, per) = match corrected.kind {
         InvoiceLineKind::Time => (i128::from(correction.billed_ms.0), i128::from(corrected.price_per_ms.0)),
-        InvoiceLineKind::Pieces => (i128::from(correction.item_count), i128::from(corrected.price_per_count)),
+        InvoiceLineKind::Pieces => (piece_count, i128::from(corrected.price_per_count)),
         _ => return,
     };
     let exact = unit.checked_mul(quantity).and_then(|it| Exact::new(it, per * i128::from(WHOLE)));
@@ -97,6 +103,6 @@ pub(super) fn price_correction(correction: &mut InvoiceLine, corrected: &Invoice
     correction.price_per_count = corrected.price_per_count;
     correction.factor_basis_points = corrected.factor_basis_points;
     if corrected.kind == InvoiceLineKind::Pieces {
-        correction.piece_count = correction.item_count;
+        correction.piece_count = u64::try_from(piece_count.unsigned_abs()).unwrap_or_default();
     }
 }

@@ -58,7 +58,9 @@ fn candidates(line: &InvoiceLine, details: &LineDetails, currency: Currency) -> 
             priced(count(days)?, Unit::Day, count(u64::from(details.period_day_count))?)
         }
         InvoiceLineKind::Pieces | InvoiceLineKind::Fee if line.piece_count > 0 => {
-            priced(count(line.piece_count)?, Unit::Piece, count(line.price_per_count.max(1))?)
+            let pieces = i64::try_from(line.piece_count).ok()?;
+            let pieces = if line.amount_micros < 0 { -pieces } else { pieces };
+            priced(Decimal::whole(pieces), Unit::Piece, count(line.price_per_count.max(1))?)
         }
         // Costs in another currency have parts of a cent, which can decide the last cent of the amount.
         InvoiceLineKind::Passed if line.price_micros != 0 => {

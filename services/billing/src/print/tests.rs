@@ -268,3 +268,18 @@ fn a_correction_that_takes_a_credit_back_shows_the_figure_and_the_cause() {
     assert!(explanation.starts_with("Measured 82 %, target 80 %."), "{explanation}");
     assert!(explanation.contains("late calls"), "{explanation}");
 }
+
+#[test]
+fn a_correction_downwards_by_the_piece_has_a_negative_quantity() {
+    let correction = InvoiceLine {
+        corrected_month: "2026-10".to_owned(),
+        piece_count: 2,
+        price_micros: 18_000_000,
+        price_per_count: 1,
+        factor_basis_points: 10_000,
+        ..line("2026-10/ctr_a/1/sales", InvoiceLineKind::Pieces, -36_000_000)
+    };
+    let shown = explain(&[correction], euro(), Language::English).remove(0).quantity;
+    assert_eq!(shown.unit, trunkline_invoices::Unit::Piece);
+    assert_eq!(shown.quantity, trunkline_invoices::Decimal::whole(-2));
+}

@@ -27,6 +27,7 @@ struct Charged<'a> {
     currency: Currency,
     amount_micros: i64,
     item_count: u64,
+    piece_count: i128,
     measured_ms: Millis,
     billed_ms: Millis,
 }
@@ -46,16 +47,24 @@ fn charged<'a>(
                 currency: document.currency,
                 amount_micros: 0,
                 item_count: 0,
+                piece_count: 0,
                 measured_ms: Millis::ZERO,
                 billed_ms: Millis::ZERO,
             });
             charged.amount_micros = charged.amount_micros.saturating_add(line.amount_micros);
             charged.item_count = charged.item_count.saturating_add(line.item_count);
+            charged.piece_count += signed_pieces(line);
             charged.measured_ms = charged.measured_ms + line.measured_ms;
             charged.billed_ms = charged.billed_ms + line.billed_ms;
         }
     }
     months
+}
+
+/// The pieces that a line charges; negative for a correction downwards. A lump sum has only its number of items.
+fn signed_pieces(line: &InvoiceLine) -> i128 {
+    let count = i128::from(if line.piece_count == 0 { line.item_count } else { line.piece_count });
+    if line.amount_micros < 0 { -count } else { count }
 }
 
 /// The month that a line of a document is about, and the id that the line has on that month's own invoice.
@@ -201,7 +210,8 @@ fn differences(
             now.map_or(0, |it| it.amount_micros).saturating_sub(before.map_or(0, |it| it.amount_micros));
         let mut line = (difference != 0).then(|| correction(month, line_id, now, before, difference))?;
         if let Some((corrected, of_month)) = now.or(before.map(|it| it.line)).zip(charged.values().next()) {
-            price_correction(&mut line, corrected, of_month.currency);
+            let piece_count = now.map_or(0, signed_pieces) - before.map_or(0, |it| it.piece_count);
+            price_correction(&mut line, corrected, piece_count, of_month.currency);
         }
         let cause = match line_id {
             ALREADY_CREDITED => "what a credit note gave back is not given back twice".to_owned(),

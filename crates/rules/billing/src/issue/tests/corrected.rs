@@ -128,6 +128,7 @@ fn an_invoice_of_the_first_rules_stands_and_the_next_one_corrects_it_with_the_ca
     let april = desk.issue("2026-04", MAY).unwrap();
     let [line] = &april.says.lines[..] else { panic!("{april:?}") };
     assert_eq!((line.line_id.as_str(), line.amount_micros), ("2026-03/ctr_aurora/1/calls", -2_000_000));
+    assert_eq!((line.piece_count, line.price_micros, line.price_per_count), (1, 2_000_000, 1));
     let cause = correction_cause(line).unwrap();
     assert!(
         cause.starts_with("NW-000001 of 2026-04-01 is recomputed") && cause.contains("a contact counts once"),
