@@ -3,10 +3,12 @@
 use std::borrow::Cow;
 
 use clap::Args;
-use trunkline_billing_rules::{Item, Ledger, Terms, round_per_contact};
+use trunkline_billing_rules::{
+    Documents, Item, Ledger, MeasuredItem, Terms, round_per_contact, tariff_items_of_contact,
+};
 use trunkline_model::facts::{AnyFact, LogFact, Meta, Recorded};
 use trunkline_model::kernel::Projection;
-use trunkline_model::vocabulary::{ContactId, LogName, Position, Timestamp};
+use trunkline_model::vocabulary::{ContactId, Currency, LogName, Money, Position, Timestamp};
 use trunkline_proto::prose::prose;
 use trunkline_reporting_rules::{ContactHandlings, ContactRecord, INTERVAL, Reporting, Work};
 
@@ -38,6 +40,7 @@ pub(crate) async fn run(args: ContactArgs) -> Result<(), Failure> {
     let logs = history::read(&log).await?;
     let mut reporting = Reporting::default();
     let mut ledger = Ledger::default();
+    let mut documents = Documents::default();
     let mut lines = Vec::new();
     let mut terms = Terms::default();
     for (_, record) in &logs.directory {
@@ -64,6 +67,7 @@ pub(crate) async fn run(args: ContactArgs) -> Result<(), Failure> {
     for (_, record) in &logs.billing {
         for fact in &record.outcome.facts {
             ledger.fold(fact);
+            documents.fold(fact);
             lines.extend(line(&wanted, record.position, fact, AnyFact::Billing));
         }
     }
@@ -83,6 +87,11 @@ pub(crate) async fn run(args: ContactArgs) -> Result<(), Failure> {
     let mut invoiced: Vec<_> = segments.map(Cow::Borrowed).collect();
     round_per_contact(&terms, &mut invoiced);
     let items: Vec<&Item> = invoiced.iter().map(|item| &**item).collect();
+    let tariff_items = match &record.company_id {
+        Some(company_id) => tariff_items_of_contact(&terms, &ledger, &documents, company_id, &wanted)
+            .map_err(|error| Failure::world(format!("could not price {wanted}: {error}")))?,
+        None => Vec::new(),
+    };
     let cells: Vec<(Timestamp, String)> = record
         .history
         .queues
@@ -91,13 +100,13 @@ pub(crate) async fn run(args: ContactArgs) -> Result<(), Failure> {
         .collect();
     let handlings = reporting.agents.handlings.of_contact(&wanted).cloned().unwrap_or_default();
     if args.json {
-        print_json(record, &handlings, &lines, &cells, &items);
+        print_json(record, &handlings, &lines, &cells, &items, &tariff_items);
     } else {
         for line in &lines {
             println!("{}  {:<9} {:<24} {}", line.meta.occurred_at, line.log.as_str(), line.name, line.text);
         }
         print_segments(record, &handlings);
-        print_text(&cells, &items);
+        print_text(&cells, &items, &tariff_items);
     }
     Ok(())
 }
@@ -133,12 +142,42 @@ fn line<F: LogFact>(
     })
 }
 
-fn print_text(cells: &[(Timestamp, String)], items: &[&Item]) {
+/// The amount of an item, rounded to a micro-unit.
+fn amount(item: &MeasuredItem<'_>, currency: Currency) -> String {
+    item.amount.round_half_up(1).map_or_else(String::new, |micros| Money { currency, micros }.to_string())
+}
+
+fn print_tariff_items(items: &[(MeasuredItem<'_>, Currency)]) {
+    let rows: Vec<Vec<String>> = items
+        .iter()
+        .map(|(item, currency)| {
+            let causes: Vec<&str> = item.work.causes.iter().map(|id| id.as_str()).collect();
+            vec![
+                item.work.item_id.to_string(),
+                item.line_id.clone(),
+                item.measured_ms().0.to_string(),
+                item.billed_ms.0.to_string(),
+                amount(item, *currency),
+                causes.join(" "),
+            ]
+        })
+        .collect();
+    print!(
+        "{}",
+        table::render(&["item", "invoice line", "measured ms", "billed ms", "amount", "facts"], &rows)
+    );
+}
+
+fn print_text(cells: &[(Timestamp, String)], items: &[&Item], tariff_items: &[(MeasuredItem<'_>, Currency)]) {
     for (from, queue) in cells {
         println!("counts in the interval from {from} of {queue}");
     }
-    if items.is_empty() {
+    if !tariff_items.is_empty() {
+        print_tariff_items(tariff_items);
+    } else if items.is_empty() {
         println!("no invoice item");
+    }
+    if items.is_empty() {
         return;
     }
     let rows: Vec<Vec<String>> = items
@@ -167,6 +206,7 @@ fn print_json(
     lines: &[StoryLine],
     cells: &[(Timestamp, String)],
     items: &[&Item],
+    tariff_items: &[(MeasuredItem<'_>, Currency)],
 ) {
     let facts: Vec<_> = lines
         .iter()
@@ -180,7 +220,7 @@ fn print_json(
         .collect();
     let intervals: Vec<_> =
         cells.iter().map(|(from, queue)| serde_json::json!({"from_ms": from.0, "queue_id": queue})).collect();
-    let rated: Vec<_> = items
+    let mut rated: Vec<_> = items
         .iter()
         .map(|item| {
             let causes: Vec<&str> = item.causes.iter().map(|id| id.as_str()).collect();
@@ -191,6 +231,13 @@ fn print_json(
             })
         })
         .collect();
+    for (item, currency) in tariff_items {
+        let causes: Vec<&str> = item.work.causes.iter().map(|id| id.as_str()).collect();
+        rated.push(serde_json::json!({
+            "item_id": item.work.item_id.as_str(), "line_id": item.line_id.as_str(), "measured_ms": item.measured_ms().0,
+            "billed_ms": item.billed_ms.0, "amount": amount(item, *currency), "causes": causes,
+        }));
+    }
     let history = &record.history;
     let queues = history.queues.iter().map(|it| {
         serde_json::json!({"queue_id": it.queue_id.as_str(), "entry": it.entry.as_str(), "outcome": it.outcome_name()})

@@ -77,7 +77,7 @@ pub use invoice::{
 pub use issue::{
     ALREADY_CREDITED, CARRIED_SUFFIX, Decision, Document, Documents, Draft, InvoiceInputs, LineCredit,
     Problem, Refused, Settled, cancel, correction_cause, credit, draft, issue, issued_terms, month_again,
-    pinned_terms, unreproducible_lines,
+    pinned_terms, tariff_items_of_contact, unreproducible_lines,
 };
 pub use ledger::{Entry, EntryKind, Item, Ledger, Released, UnratedItem, state_hash_of};
 pub use margin::{AgentTime, Margin, MarginError, MarginHour, margin};

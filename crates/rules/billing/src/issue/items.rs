@@ -1,15 +1,21 @@
 //! The terms under which the items of an issued invoice are listed. Items are not stored with the invoice, but priced again.
 
 use std::borrow::Cow;
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use super::corrections::pinned_terms;
-use super::documents::Document;
+use super::documents::{Document, Documents};
 use super::draft::month_lines;
+use crate::invoice::{InvoiceError, measured_items};
 use crate::ledger::Ledger;
+use crate::measured::MeasuredItem;
 use crate::month::Month;
 use crate::terms::{RULES, Terms};
 use trunkline_model::facts::{InvoiceLine, InvoiceLineKind};
+use trunkline_model::vocabulary::{CompanyId, ContactId, Currency, Millis, Timestamp};
+
+/// A tariff's own time zone moves the bounds of a month by no more than this.
+const ZONE_OFFSET_MAX: Millis = Millis::from_secs(26 * 3_600);
 
 /// The terms that give the items of an invoice: its [`pinned_terms`], and pricing per segment if it pins no rules.
 pub fn issued_terms<'a>(terms: &'a Terms, invoice: &Document) -> Cow<'a, Terms> {
@@ -41,6 +47,40 @@ pub fn unreproducible_lines(terms: &Terms, ledger: &Ledger, invoice: &Document) 
         *difference = difference.saturating_sub(line.amount_micros);
     }
     differences.into_iter().filter(|(_, micros)| *micros != 0).map(|(id, _)| id.to_owned()).collect()
+}
+
+/// What tariffs charge for one contact, each item with its currency. An invoiced month is priced by its [`issued_terms`].
+///
+/// # Errors
+/// When a month of the contact cannot be added up.
+pub fn tariff_items_of_contact<'a>(
+    terms: &Terms,
+    ledger: &'a Ledger,
+    documents: &Documents,
+    company_id: &CompanyId,
+    contact_id: &ContactId,
+) -> Result<Vec<(MeasuredItem<'a>, Currency)>, InvoiceError> {
+    let mut months: BTreeSet<Month> = BTreeSet::new();
+    for work in ledger.measured_in(company_id, Timestamp(i64::MIN), Timestamp(i64::MAX)) {
+        if work.contact_id.as_ref() == Some(contact_id) {
+            let edges = [work.began_at - ZONE_OFFSET_MAX, work.ended_at + ZONE_OFFSET_MAX];
+            months.extend(edges.into_iter().filter_map(|at| Month::of(at, terms.time_zone())));
+        }
+    }
+    let mut found = Vec::new();
+    for month in months {
+        let invoice = documents.invoice_of(company_id, &month.to_string());
+        let terms = invoice.map_or(Cow::Borrowed(terms), |it| issued_terms(terms, it));
+        let Some((from, to)) = month.bounds(terms.time_zone()) else { continue };
+        let currency = terms.contracts_in(company_id, from, to).first().map(|it| it.currency);
+        let Some(currency) = currency else { continue };
+        for item in measured_items(&terms, ledger, company_id, month)? {
+            if item.work.contact_id.as_ref() == Some(contact_id) {
+                found.push((item, currency));
+            }
+        }
+    }
+    Ok(found)
 }
 
 fn sums_items(line: &InvoiceLine) -> bool {

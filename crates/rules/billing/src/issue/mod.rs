@@ -17,7 +17,7 @@ pub use corrections::{correction_cause, month_again, pinned_terms};
 pub use credited::{ALREADY_CREDITED, CARRIED_SUFFIX};
 pub use documents::{Document, Documents};
 pub use draft::{Draft, InvoiceInputs, Problem, Settled, draft};
-pub use items::{issued_terms, unreproducible_lines};
+pub use items::{issued_terms, tariff_items_of_contact, unreproducible_lines};
 
 use super::costs::CostError;
 use super::invoice::InvoiceError;

@@ -29,3 +29,15 @@ fn a_taxed_correction_keeps_an_invoice_outside_the_scope_of_vat_from_being_issue
     let refusal = desk.issue("2026-04", MAY).unwrap_err();
     assert_eq!(refusal, Refused::Problems(vec![Problem::MixedVatScope { month: "2026-03".to_owned() }]));
 }
+
+#[test]
+fn a_contact_under_a_tariff_has_an_item_on_each_line_that_charges_it() {
+    let mut desk = Desk::new(banded());
+    desk.record(MARCH, measured("a", MARCH + DAY, 8));
+    desk.record(MARCH, measured("b", MARCH + 2 * DAY, 4));
+    let items = tariff_items_of_contact(&desk.terms, &desk.ledger, &desk.documents, &company(), &id("ctc_b"))
+        .unwrap();
+    let items: Vec<_> =
+        items.iter().map(|(it, _)| (it.line_id.as_str(), it.amount.round_half_up(1))).collect();
+    assert_eq!(items, [("ctr_aurora/1/talk", Some(2_000_000)), ("ctr_aurora/1/talk/2", Some(1_000_000))]);
+}
