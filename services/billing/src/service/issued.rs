@@ -76,7 +76,7 @@ pub(super) fn refused(refusal: &Refused) -> Status {
         Refused::LineTwice(_) => (InvalidArgument, "LINE_TWICE"),
         Refused::NoCredits => (InvalidArgument, "NO_CREDITS"),
         Refused::Amount { .. } => (InvalidArgument, "MALFORMED_AMOUNT"),
-        Refused::TooMuch { .. } => (FailedPrecondition, "TOO_MUCH"),
+        Refused::TooMuch { .. } | Refused::MoreThanInvoice { .. } => (FailedPrecondition, "TOO_MUCH"),
         Refused::Text { .. } => (InvalidArgument, "MALFORMED_TEXT"),
         Refused::KeyUsed(_) => (AlreadyExists, "REQUEST_KEY_USED"),
         Refused::UnknownDispute => (NotFound, "UNKNOWN_DISPUTE"),

@@ -97,6 +97,14 @@ pub enum Refused {
         /// What can be given back.
         most: Money,
     },
+    /// Each credit fits its line, but together they exceed what the month was charged.
+    #[error("{asked} is more than {most}, which is left of the invoice")]
+    MoreThanInvoice {
+        /// The sum of the credits, before VAT.
+        asked: Money,
+        /// What can be given back.
+        most: Money,
+    },
     /// A text is absent or too long.
     #[error("{what} needs 1 to {most} characters")]
     Text {
@@ -230,7 +238,7 @@ pub fn credit(
     Ok(Decision::Decided(credit_note_id.clone(), vec![note.pin(documents, invoice, credit_note_id, now)?]))
 }
 
-/// The lines of a credit note, once each credit fits its line.
+/// The lines of a credit note, once each credit fits its line and their sum fits the invoice.
 pub(super) fn credited(invoice: &Document, credits: &[LineCredit]) -> Result<Vec<InvoiceLine>, Refused> {
     if invoice.cancelled {
         return Err(Refused::Cancelled(invoice.says.printed_number.clone()));
@@ -256,6 +264,14 @@ pub(super) fn credited(invoice: &Document, credits: &[LineCredit]) -> Result<Vec
             return Err(Refused::TooMuch { line_id, asked, most: money(left) });
         }
         lines.push(given_back(line, *amount_micros));
+    }
+    // A service credit is a negative line, so the month costs less than its other lines.
+    let of_month = |line: &&InvoiceLine| line.corrected_month.is_empty();
+    let asked = sum(lines.iter().filter(of_month).map(|it| it.amount_micros)).ok_or(Refused::OutOfRange)?;
+    let left = invoice.says.lines.iter().filter(of_month).map(|it| invoice.left_of(it));
+    let left = sum(left).ok_or(Refused::OutOfRange)?.max(0);
+    if asked > left {
+        return Err(Refused::MoreThanInvoice { asked: money(asked), most: money(left) });
     }
     Ok(lines)
 }

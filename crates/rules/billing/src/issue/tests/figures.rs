@@ -127,3 +127,19 @@ fn a_correction_that_takes_a_credit_back_has_the_latest_figure() {
     assert!(line.description.contains("answered: 82%, agreed 80%"), "{line:?}");
     assert_eq!(line.details.as_ref().unwrap().service_credit, None);
 }
+
+#[test]
+fn credit_notes_give_back_no_more_than_an_invoice_with_a_service_credit_charged() {
+    let mut desk = with_credit();
+    desk.record(MARCH, measured("a", MARCH + DAY, 20));
+    publish(&mut desk, "2026-03", 75);
+    let march = desk.issue("2026-03", APRIL).unwrap();
+    assert_eq!(march.net_micros, 14_250_000);
+    desk.credit(&march, 0, 1_000, "first band").unwrap();
+    let refusal = desk.credit(&march, 1, 500, "second band").unwrap_err();
+    assert!(
+        matches!(refusal, Refused::MoreThanInvoice { most, .. } if most.micros == 4_250_000),
+        "{refusal}"
+    );
+    desk.credit(&march, 1, 425, "the rest").unwrap();
+}
