@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use super::handling::{ContactHandlings, Handling};
-use trunkline_model::contact::ContactHistory;
+use trunkline_model::contact::{ContactHistory, QueueEntry};
 use trunkline_model::facts::{About, ContactFact, Recorded};
 use trunkline_model::kernel::{Projection, SetHash, StateHash, StateHasher};
 use trunkline_model::vocabulary::{
@@ -107,9 +107,15 @@ impl ContactRecord {
         }
     }
 
-    /// Waiting time of all visits that ended.
+    /// Waiting time of all visits that ended. A wait that goes on in the next visit has no gap, as in reports: the caller also
+    /// waits while another media node takes the call over.
     pub fn waited_ms(&self) -> Millis {
-        self.history.queues.iter().filter_map(|it| it.waited_ms()).sum()
+        let queues = &self.history.queues;
+        let waits = queues.iter().enumerate().filter_map(|(index, it)| {
+            let continued = queues.get(index + 1).filter(|next| next.entry == QueueEntry::Overflow);
+            continued.map(|next| next.entered_at.since(it.entered_at)).or_else(|| it.waited_ms())
+        });
+        waits.sum()
     }
 
     /// The time for which agents that have left were connected to the caller, with hold.

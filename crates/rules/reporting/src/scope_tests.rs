@@ -238,3 +238,14 @@ fn an_outbound_call_is_neither_offered_nor_a_callback() {
     assert_eq!(story.counted_in(Scope::COMPANY), "outbound outbound_answered handled");
     assert_eq!(Scope::COMPANY.offered(&story.stays()), None);
 }
+
+#[test]
+fn a_contact_and_the_report_have_the_same_wait_after_a_lost_node() {
+    let (mut story, first, ben) = (Story::new(), anna(), ben("que_support"));
+    story.contacts(0, [first.arrived(), first.requested()]);
+    story.contacts(5, [first.flowed_out(FlowOutReason::MediaLost)]);
+    story.contacts(9, [ben.requested()]);
+    story.answers(15, &ben);
+    let record = story.reporting.contacts.records().next().unwrap();
+    assert_eq!([record.waited_ms(), story.figures(Scope::COMPANY).answered_wait_ms], [Millis(15_000); 2]);
+}
