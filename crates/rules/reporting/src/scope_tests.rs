@@ -249,3 +249,13 @@ fn a_contact_and_the_report_have_the_same_wait_after_a_lost_node() {
     let record = story.reporting.contacts.records().next().unwrap();
     assert_eq!([record.waited_ms(), story.figures(Scope::COMPANY).answered_wait_ms], [Millis(15_000); 2]);
 }
+
+#[test]
+fn an_unanswered_outbound_call_is_in_the_row_of_its_agent() {
+    let (mut story, anna) = (Story::new(), anna());
+    story.contacts(0, [anna.arrived(), anna.placed(), anna.requested()]);
+    story.agents(1, [anna.reserved(), anna.accepted()]);
+    story.contacts(6, [anna.flowed_out(FlowOutReason::CallbackFailed)]);
+    story.agents(6, [anna.released(ReleaseOutcome::CallerGone)]);
+    assert_eq!(story.counted_in(Scope::agent(&anna.agent_id)), "outbound");
+}

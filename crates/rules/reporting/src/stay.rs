@@ -83,6 +83,10 @@ fn add_unconnected(stays: &mut [CountedVisit], agent_id: &AgentId, handling: &Ha
     if let Some(stay) = stays.get_mut(index) {
         let work = Work::unconnected(stay.entry, handling);
         if work != Work::default() {
+            if stay.entry == QueueEntry::Outbound {
+                // The call is its agent's, answered or not.
+                stay.measured.agent_id.get_or_insert_with(|| agent_id.clone());
+            }
             stay.add(agent_id, work);
         }
     }
