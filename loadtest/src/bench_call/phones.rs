@@ -355,7 +355,7 @@ mod tests {
                 0 calls, None
             "#]],
             expect![[
-                r#"[Rung { contact_id: "ctc_1", offer_id: "ofr_1", invited_at: 0, answered_at: 200000, acked_at: 210000 }]"#
+                r#"[RingRecord { contact_id: "ctc_1", offer_id: "ofr_1", invited_at: 0, answered_at: 200000, acked_at: 210000 }]"#
             ]],
         );
     }
@@ -381,7 +381,7 @@ mod tests {
                 0 calls, Some(2101000)
             "#]],
             expect![[
-                r#"[Rung { contact_id: "ctc_1", offer_id: "ofr_1", invited_at: 0, answered_at: 200000, acked_at: 701000 }]"#
+                r#"[RingRecord { contact_id: "ctc_1", offer_id: "ofr_1", invited_at: 0, answered_at: 200000, acked_at: 701000 }]"#
             ]],
         );
     }
@@ -397,7 +397,7 @@ mod tests {
                 0 calls, None
             "#]],
             expect![[
-                r#"[Rung { contact_id: "ctc_1", offer_id: "ofr_1", invited_at: 0, answered_at: 0, acked_at: 0 }]"#
+                r#"[RingRecord { contact_id: "ctc_1", offer_id: "ofr_1", invited_at: 0, answered_at: 0, acked_at: 0 }]"#
             ]],
         );
         check(
@@ -409,7 +409,7 @@ mod tests {
                 0 calls, None
             "#]],
             expect![[
-                r#"[Rung { contact_id: "ctc_1", offer_id: "ofr_1", invited_at: 0, answered_at: 200000, acked_at: 210000 }]"#
+                r#"[RingRecord { contact_id: "ctc_1", offer_id: "ofr_1", invited_at: 0, answered_at: 200000, acked_at: 210000 }]"#
             ]],
         );
     }

@@ -193,9 +193,9 @@ fn a_read_does_not_go_back() {
         agent 0 is not linearizable:
           then [0.000..1.000 ms] client 1: Agent(SignIn { session: #1 }) -> Session(#1)
           then [2.000..20.000 ms] client 1: Agent(GoReady) -> Done
-          then [5.000..6.000 ms] client 2: Agent(Read) -> Seen(Seen { activity: Ready, reason: None, session: Some(#1), contact: None })
+          then [5.000..6.000 ms] client 2: Agent(Read) -> Seen(AgentView { activity: Ready, reason: None, session: Some(#1), contact: None })
           and the state is Agent(Agent { session: Some(#1), not_ready: None, next: None, held: None, wrap_up: None, missed_count: 0, highest: 0 })
-          fits nowhere: [8.000..9.000 ms] client 3: Agent(Read) -> Seen(Seen { activity: NotReady, reason: Some(SignedIn), session: Some(#1), contact: None }); here it would be answered Seen(Seen { activity: Ready, reason: None, session: Some(#1), contact: None })"#]],
+          fits nowhere: [8.000..9.000 ms] client 3: Agent(Read) -> Seen(AgentView { activity: NotReady, reason: Some(SignedIn), session: Some(#1), contact: None }); here it would be answered Seen(AgentView { activity: Ready, reason: None, session: Some(#1), contact: None })"#]],
     );
     fails(
         &[ready.to_vec(), vec![ok(2, 21, 22, READ, old.clone())]].concat(),
@@ -204,7 +204,7 @@ fn a_read_does_not_go_back() {
           then [0.000..1.000 ms] client 1: Agent(SignIn { session: #1 }) -> Session(#1)
           then [2.000..20.000 ms] client 1: Agent(GoReady) -> Done
           and the state is Agent(Agent { session: Some(#1), not_ready: None, next: None, held: None, wrap_up: None, missed_count: 0, highest: 0 })
-          fits nowhere: [21.000..22.000 ms] client 2: Agent(Read) -> Seen(Seen { activity: NotReady, reason: Some(SignedIn), session: Some(#1), contact: None }); here it would be answered Seen(Seen { activity: Ready, reason: None, session: Some(#1), contact: None })"#]],
+          fits nowhere: [21.000..22.000 ms] client 2: Agent(Read) -> Seen(AgentView { activity: NotReady, reason: Some(SignedIn), session: Some(#1), contact: None }); here it would be answered Seen(AgentView { activity: Ready, reason: None, session: Some(#1), contact: None })"#]],
     );
 }
 
@@ -236,7 +236,7 @@ fn an_agent_is_not_reserved_twice() {
               then [0.000..1.000 ms] client 1: Agent(SignIn { session: #1 }) -> Session(#1)
               then [2.000..3.000 ms] client 1: Agent(GoReady) -> Done
               then [5.000..8.000 ms] client 2: Agent(Reserve { offer: #8 }) -> Token(80)
-              and the state is Agent(Agent { session: Some(#1), not_ready: None, next: None, held: Some(Held { offer: #8, token: Some(80), accepted: false, on_hold: false }), wrap_up: None, missed_count: 0, highest: 80 })
+              and the state is Agent(Agent { session: Some(#1), not_ready: None, next: None, held: Some(HeldReservation { offer: #8, token: Some(80), accepted: false, on_hold: false }), wrap_up: None, missed_count: 0, highest: 80 })
               fits nowhere: [4.000..9.000 ms] client 1: Agent(Reserve { offer: #7 }) -> Token(70); here it would be answered Refused("ALREADY_RESERVED")"#]],
     );
     passes(&[ready.to_vec(), vec![first, ok(2, 5, 8, reserve(8), no("ALREADY_RESERVED"))]].concat());
