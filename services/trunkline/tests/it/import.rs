@@ -208,8 +208,9 @@ fn abandoned_and_transferred_calls_are_imported_once_for_each_company_and_keep_e
         let output =
             trunkline(&["report", "cmp_twice", "--period", "2026-01", "--json", "--data", &cluster.data()]);
         let report: Value = serde_json::from_slice(&output.stdout).map_err(|it| it.to_string())?;
-        let sum = |name| list(&report, "rows").iter().map(|row| int(&row["figures"], name)).sum::<i64>();
-        let counts = ["entered_count", "answered_count", "abandoned_count"].map(sum);
+        // The rows count a contact in each of its queues, the total once.
+        let counts =
+            ["entered_count", "answered_count", "abandoned_count"].map(|name| int(&report["total"], name));
         if counts == [3, 2, 1] { Ok(()) } else { Err(format!("{counts:?}")) }
     });
     // 180 s and 120 s at a cent a second. The price does not count the 10 s in which Ann was consulted.
