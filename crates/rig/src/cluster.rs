@@ -198,11 +198,21 @@ impl Cluster {
     /// # Errors
     /// When something does not come up; the message says what, why, and where its log is.
     pub async fn up(&self) -> Result<(), Failure> {
+        self.up_within(crate::PATIENCE).await
+    }
+
+    /// As [`Self::up`], for processes that have a long history to read before they are ready.
+    ///
+    /// # Errors
+    /// As of [`Self::up`].
+    pub async fn up_within(&self, limit: std::time::Duration) -> Result<(), Failure> {
         Brokers::up(&self.brokers.dir, self.shape.brokers).await?;
         for process in self.processes.iter().filter(|process| process.pid().is_none()) {
             process.start(&self.program)?;
         }
-        self.ready().await?;
+        for process in &self.processes {
+            process.ready_within(limit).await?;
+        }
         self.announce()
     }
 

@@ -272,8 +272,12 @@ impl Process {
     /// # Errors
     /// When it ends, or is not ready in time; the message says why, and where its log is.
     pub async fn ready(&self) -> Result<(), Failure> {
+        self.ready_within(PATIENCE).await
+    }
+
+    pub(crate) async fn ready_within(&self, limit: Duration) -> Result<(), Failure> {
         let what = format!("readiness of {}", self.name);
-        let state = within(PATIENCE, &what, async || match self.state().await {
+        let state = within(limit, &what, async || match self.state().await {
             // While services start, all that are there may be ready for a moment.
             State::Ready { .. } if self.announced().is_some() => Ok(true),
             State::Down => Ok(false),

@@ -3,6 +3,8 @@
 mod history;
 mod links;
 
+use std::time::Duration;
+
 use serde_json::{Value, json};
 use trunkline_rig::http::{Rest, int, list, text};
 use trunkline_rig::{Cluster, Failure, clear, interrupted, unix_ms, until};
@@ -15,6 +17,9 @@ use crate::stage::{Options, Stage, say, start};
 
 /// The company that the first link shows.
 const AURORA: &str = CLIENTS[0].company;
+
+/// How long the services may take to read the history. A debug build needs half a minute, and minutes on a busy machine.
+const READ_TIME_MAX: Duration = Duration::from_secs(600);
 
 /// Prints the links and a summary, and stays up until Ctrl-C. Without `keep_calling` it places the options' calls first, and no more.
 ///
@@ -90,7 +95,7 @@ async fn add_history(cluster: &Cluster, options: &Options) -> Result<Vec<(&'stat
         call_count += count;
     }
     say(&format!("reporting and billing read {call_count} calls"));
-    cluster.up().await?;
+    cluster.up_within(READ_TIME_MAX).await?;
     let (month, operator) = (weeks.last_month(), cluster.rest(OPERATOR_KEY));
     say(&format!("issuing the invoices of {month}"));
     past::pass_on_carrier_bill(&trunkline, &month).await?;
