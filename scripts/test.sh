@@ -205,19 +205,16 @@ run_steps() {
     if wanted schemas; then collect 'schemas' no_tests; fi
     if wanted portal; then collect 'portal' vitest_tests; fi
     if wanted chart; then collect 'chart' one_test; fi
-    # The browser waits for pages, and the smoke runs for the ends of calls. Smoke runs and chaos follow each other, because they
-    # compare times, some of them to milliseconds.
+    # These follow each other: smoke runs and chaos compare times, some of them to milliseconds.
     if wanted browser; then
         need_command chromium chromium
-        beside 'browser' services/gateway/web/check --demo "$(target)/debug/trunkline-loadtest" &
+        step 'browser' node_tests services/gateway/web/check --demo "$(target)/debug/trunkline-loadtest"
     fi
     if wanted smoke; then
         step 'smoke' one_test smoke embedded
         step 'smoke on kafka' one_test smoke kafka --secure
         step 'same outcomes' one_test compare
     fi
-    wait
-    if wanted browser; then collect 'browser' node_tests; fi
     if wanted chaos; then run_chaos; fi
     wanted install || return 0
     if [[ -n ${TRUNKLINE_KUBE:-} ]]; then
