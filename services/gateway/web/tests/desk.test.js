@@ -67,7 +67,7 @@ test('result, note and recording state survive an outage, a reload, a second tab
   const contact = await contactOf(VERA);
   const work = page.getByRole('region', { name: 'Helio Mobile' });
   // What an operator types stays text, unless it is one of the few forms of a script.
-  await work.getByText(MARKUP).waitFor();
+  await work.getByText(MARKUP).filter({ hasText: 'customer number' }).waitFor();
   assert.deepEqual(await work.getByRole('link').allTextContents(), ['Prices']);
 
   await shown(page, 'Recording');
