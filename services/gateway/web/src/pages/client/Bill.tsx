@@ -49,7 +49,7 @@ export function Bill({ company, bill, read, line }: Props): ReactNode {
           <li key={it.lineId} aria-current={it.lineId === line || undefined}>
             <Link to="." search={(old) => ({ ...old, line: it.lineId, item: undefined })}>
               <span>{it.name}</span>
-              <span>{undecided(it) ? t('line.undecided') : money(it.amountMicros, currency)}</span>
+              <span className="money">{undecided(it) ? t('line.undecided') : money(it.amountMicros, currency)}</span>
             </Link>
             {!undecided(it) && <p className="small quiet formula">{text.formula(it)}</p>}
             {it.explanation && it.kind !== 'INVOICE_LINE_KIND_TIME' && <p className="small quiet">{it.explanation}</p>}

@@ -26,7 +26,7 @@ export function InvoiceSoFar({ company }: { company: string }): ReactNode {
             {invoice.lines.map((line) => (
               <li key={line.lineId}>
                 <span>{line.name}</span>
-                <Link {...to} search={{ line: line.lineId }} className="n">
+                <Link {...to} search={{ line: line.lineId }} className="n money">
                   {undecided(line) ? t('line.undecided') : money(line.amountMicros, invoice.currency)}
                 </Link>
               </li>
