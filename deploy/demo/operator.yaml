@@ -5,10 +5,6 @@ operator:
   id: opr_northwind
   name: Northwind Contact Services
   time_zone: Europe/Berlin
-  not_ready_reasons:
-    - { reason: coffee, limit: 15m }
-    - { reason: lunch, limit: 45m }
-    - { reason: training }
   sellers:
     - id: sel_northwind
       name: Northwind Kundendienst GmbH
@@ -19,6 +15,10 @@ operator:
       contact: { name: Accounts, phone: +49 40 66969 100, email: accounts@northwind.example }
       account: { number: DE89 3704 0044 0532 0130 00, bic: COBADEFFXXX }
       number_prefix: NW-
+  not_ready_reasons:
+    - { reason: coffee, limit: 15m }
+    - { reason: lunch, limit: 45m }
+    - { reason: training }
   # What agents are paid: `trunkline margin` compares it with what their work brings. Clients see nothing of it.
   pay:
     - name: standard
