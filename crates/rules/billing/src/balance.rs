@@ -6,15 +6,15 @@
 
 use std::collections::BTreeMap;
 
-use super::invoice::InvoiceError;
-use super::ledger::Ledger;
-use super::measured::{Charged, MeasuredWork};
-use super::month::Month;
-use super::quantity::{Charge, Free};
-use super::segments::{invoiced_items, with_margin};
-use super::terms::Terms;
-use super::unpriced::{Count, Unpriced};
-use super::versions::charged;
+use crate::invoice::InvoiceError;
+use crate::ledger::Ledger;
+use crate::measured::{Charged, MeasuredWork};
+use crate::segments::{invoiced_items, with_margin};
+use crate::tariff::month::Month;
+use crate::tariff::quantity::{Charge, Free};
+use crate::terms::Terms;
+use crate::unpriced::{Count, Unpriced};
+use crate::versions::charged;
 use trunkline_model::facts::{PricedPer, WorkFate as Fate, WorkPart};
 use trunkline_model::vocabulary::{CompanyId, ContactId, Millis, Timestamp};
 
@@ -30,7 +30,7 @@ pub struct WorkBalance {
 /// The balance of a company for a month. `books` are those of its invoice, and `unpriced` is what has no item.
 ///
 /// # Errors
-/// As [`invoice`](super::invoice()).
+/// As [`invoice`](crate::invoice()).
 pub fn work_balance<'a>(
     terms: &Terms,
     books: &[&Ledger],

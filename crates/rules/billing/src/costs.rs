@@ -5,8 +5,8 @@
 
 use std::collections::BTreeMap;
 
-use super::measured::MeasuredWork;
-use super::terms::Terms;
+use crate::measured::MeasuredWork;
+use crate::terms::Terms;
 use trunkline_model::facts::{BillingFact, ExchangeRate, Measure, PassedCost};
 use trunkline_model::kernel::StateHasher;
 use trunkline_model::vocabulary::{CompanyId, Currency, ItemId, Millis, Money, Timestamp};

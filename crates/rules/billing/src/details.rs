@@ -1,9 +1,9 @@
 //! The contract terms and figures that name and explain an invoice line. No amount depends on them.
 
-use super::bands::steps;
-use super::bill::{BillLine, LineKind};
-use super::measured::Charged;
-use super::surcharge::{Surcharges, WHOLE};
+use crate::measured::Charged;
+use crate::tariff::bands::steps;
+use crate::tariff::bill::{BillLine, LineKind};
+use crate::tariff::surcharge::{Surcharges, WHOLE};
 use trunkline_model::facts::{BandRule, InvoiceLine, InvoiceLineKind, LineDetails, Price, ServiceCredit};
 use trunkline_model::vocabulary::{Currency, Exact, Millis};
 

@@ -2,15 +2,15 @@
 
 use std::collections::BTreeMap;
 
-use super::invoice::{InvoiceError, measured_items};
-use super::issue::{
+use crate::invoice::{InvoiceError, measured_items};
+use crate::issue::{
     Decision, Document, Documents, LineCredit, Note, Refused, TEXT_LEN_MAX, check_text, correctable,
     credited, issued_terms,
 };
-use super::ledger::Ledger;
-use super::month::Month;
-use super::segments::invoiced_items;
-use super::terms::Terms;
+use crate::ledger::Ledger;
+use crate::segments::invoiced_items;
+use crate::tariff::month::Month;
+use crate::terms::Terms;
 use trunkline_model::facts::{BillingFact, InvoiceLine, RatedItem, Recorded};
 use trunkline_model::kernel::Projection;
 use trunkline_model::vocabulary::{

@@ -6,14 +6,14 @@
 
 use std::collections::BTreeMap;
 
-use super::bill::RatingError;
-use super::ledger::{Item, Ledger};
-use super::measured::{Charged, MeasuredItem};
-use super::month::Month;
-use super::proration::{Proration, VersionSpan, top_up};
-use super::segments::invoiced_items;
-use super::terms::Terms;
-use super::versions::charged;
+use crate::ledger::{Item, Ledger};
+use crate::measured::{Charged, MeasuredItem};
+use crate::segments::invoiced_items;
+use crate::tariff::bill::RatingError;
+use crate::tariff::month::Month;
+use crate::tariff::proration::{Proration, VersionSpan, top_up};
+use crate::terms::Terms;
+use crate::versions::charged;
 use trunkline_model::facts::{Contract, InvoiceLine, InvoiceLineKind, LineDetails, MinimumPeriod, UsageUnit};
 use trunkline_model::kernel::{StateHash, StateHasher};
 use trunkline_model::vocabulary::{CompanyId, ContractId, Currency, Exact, Millis, Money, Timestamp};
@@ -76,7 +76,7 @@ pub fn invoice(
     invoice_of(terms, &[ledger], company_id, month)
 }
 
-/// The [`invoice`] of several books: the ledger, and behind it the work that goes on (see [`going_on`](super::going_on())).
+/// The [`invoice`] of several books: the ledger, and behind it the work that goes on (see [`going_on`](crate::going_on())).
 ///
 /// # Errors
 /// As [`invoice`].

@@ -2,10 +2,10 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use super::measured::MeasuredWork;
-use super::month::Month;
-use super::rating::amount;
-use super::term_results::TermResults;
+use crate::measured::MeasuredWork;
+use crate::rating::amount;
+use crate::tariff::month::Month;
+use crate::term_results::TermResults;
 use trunkline_model::facts::{BillingFact, Recorded, ReportFact, UsageUnit};
 use trunkline_model::kernel::{Projection, SetHash, StateHash, StateHasher};
 use trunkline_model::vocabulary::{
@@ -256,7 +256,7 @@ impl Ledger {
 
     /// The items of a company whose work ended in `from..to`, by time, then id.
     ///
-    /// Each is rounded alone. An invoice rounds once a contact: see [`invoiced_items`](super::invoiced_items).
+    /// Each is rounded alone. An invoice rounds once a contact: see [`invoiced_items`](crate::invoiced_items).
     pub fn items_of(
         &self,
         company_id: &CompanyId,

@@ -6,71 +6,35 @@
 //!
 //! A contract with several prices has a tariff. Its work is measured alone ([`MeasuredWork`]), and [`bill`] charges a month of it.
 
-mod adjust;
 mod balance;
-#[cfg(test)]
-mod balance_tests;
-mod bands;
-mod bill;
-mod breakdown;
-mod busy;
-mod caller_time;
 mod costs;
-#[cfg(test)]
-mod costs_tests;
 mod details;
 mod dispute;
-mod going_on;
-mod increments;
+mod in_progress;
 mod invoice;
 mod issue;
 mod ledger;
 mod margin;
-#[cfg(test)]
-mod margin_tests;
 mod measured;
-mod month;
-#[cfg(test)]
-mod month_tests;
 mod parts;
-#[cfg(test)]
-mod parts_tests;
-mod proration;
-mod quantity;
 mod rating;
 mod release;
 mod saved;
 mod segments;
-#[cfg(test)]
-mod segments_tests;
-mod sheet;
 mod staff;
-mod steps;
-mod surcharge;
-mod talks;
-#[cfg(test)]
-mod tariff_tests;
+mod tariff;
 mod term_results;
 mod terms;
 #[cfg(test)]
 mod tests;
 mod unpriced;
-mod usage;
 mod versions;
-#[cfg(test)]
-mod versions_tests;
 mod work;
-#[cfg(test)]
-mod work_tests;
 
-pub use adjust::{ServiceBasis, TermResult};
 pub use balance::{WorkBalance, work_balance};
-pub use bill::{Balance, Bill, BillLine, Billable, LineKind, RatingError, bill, bill_contacts};
-pub use breakdown::Breakdown;
 pub use costs::{CostEntry, CostError, cost_item, name_costs, record_costs};
 pub use dispute::{Dispute, DisputeClaim, DisputeState, Disputes, answer, evidence, object, withdraw};
-pub use going_on::going_on;
-pub use increments::billed;
+pub use in_progress::going_on;
 pub use invoice::{
     Invoice, InvoiceError, invoice, invoice_of, measured_items, measured_items_of, month_at, running_invoice,
 };
@@ -82,19 +46,23 @@ pub use issue::{
 pub use ledger::{Entry, EntryKind, Item, Ledger, Released, UnratedItem, state_hash_of};
 pub use margin::{AgentTime, Margin, MarginError, MarginHour, margin};
 pub use measured::{MeasuredItem, MeasuredWork};
-pub use month::Month;
-pub use proration::Days;
-pub use quantity::{Charge, Free, Portion};
 pub use rating::{amount, rate};
 pub use release::{Release, ReleaseRejection, release};
 pub use segments::{invoiced_items, round_per_contact};
 pub use staff::Staff;
-pub use surcharge::{Surcharges, WHOLE};
-pub use talks::Talks;
+pub use tariff::adjustments::{ServiceBasis, TermResult};
+pub use tariff::bill::{Balance, Bill, BillLine, Billable, LineKind, RatingError, bill, bill_contacts};
+pub use tariff::breakdown::Breakdown;
+pub use tariff::increments::billed;
+pub use tariff::month::Month;
+pub use tariff::proration::Days;
+pub use tariff::quantity::{Charge, Free, Portion};
+pub use tariff::surcharge::{Surcharges, WHOLE};
+pub use tariff::usage::{Usage, UsageKind};
 pub use terms::Terms;
 pub use unpriced::{Count, Unpriced, UnpricedPart, unpriced_parts};
-pub use usage::{Usage, UsageKind};
 pub use versions::contacts_invoiced;
+pub use work::talks::Talks;
 pub use work::{Contradiction, Engagements, Work};
 
 pub use trunkline_model::facts::{InvoiceLine, WorkFate as Fate};

@@ -5,13 +5,13 @@
 
 use std::collections::BTreeMap;
 
-use super::RatingError;
-use super::invoice::{InvoiceError, invoice_of, measured_items_of};
-use super::ledger::Ledger;
-use super::month::Month;
-use super::segments::invoiced_items;
-use super::staff::Pay;
-use super::terms::Terms;
+use crate::RatingError;
+use crate::invoice::{InvoiceError, invoice_of, measured_items_of};
+use crate::ledger::Ledger;
+use crate::segments::invoiced_items;
+use crate::staff::Pay;
+use crate::tariff::month::Month;
+use crate::terms::Terms;
 use trunkline_model::vocabulary::{AgentId, CompanyId, Currency, Exact, Millis, Timestamp};
 
 const HOUR: Millis = Millis(3_600_000);

@@ -3,14 +3,14 @@
 use std::fmt;
 use std::sync::Arc;
 
-use super::bill::{Bill, BillLine, LineKind};
-use super::breakdown::Breakdown;
-use super::ledger::Ledger;
-use super::quantity::Portion;
-use super::surcharge::{Surcharges, WHOLE};
-use super::term_results::Service;
-use super::terms::Terms;
-use super::usage::{Usage, UsageKind};
+use crate::ledger::Ledger;
+use crate::tariff::bill::{Bill, BillLine, LineKind};
+use crate::tariff::breakdown::Breakdown;
+use crate::tariff::quantity::Portion;
+use crate::tariff::surcharge::{Surcharges, WHOLE};
+use crate::tariff::usage::{Usage, UsageKind};
+use crate::term_results::Service;
+use crate::terms::Terms;
 use trunkline_model::facts::{
     Activity, BillingFact, Contract, InvoiceLine, InvoiceLineKind, LineDetails, Measure, PassedCost, Price,
     Tariff, WorkSpan,

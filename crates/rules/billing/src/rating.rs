@@ -1,9 +1,9 @@
 //! Prices a piece of work: contract, increments, exact price.
 
-use super::increments::billed;
-use super::parts::{Part, parts};
-use super::terms::Terms;
-use super::work::Work;
+use crate::parts::{Part, parts};
+use crate::tariff::increments::billed;
+use crate::terms::Terms;
+use crate::work::Work;
 use trunkline_model::facts::{BillingFact, UsageUnit, WorkSpan};
 use trunkline_model::vocabulary::{Exact, Millis, Money};
 

@@ -4,9 +4,9 @@
 //! as if the facts had said so. Its item has the id that it would always have had, so nothing is charged twice. Work of a company
 //! without a contract needs no release: the first contract that counts from then prices it. Both can be made free instead.
 
-use super::rating::rate;
-use super::terms::Terms;
-use super::work::Work;
+use crate::rating::rate;
+use crate::terms::Terms;
+use crate::work::Work;
 use trunkline_model::facts::{Activity, BillingFact, UsageUnit, WorkSpan};
 use trunkline_model::vocabulary::{CompanyId, Millis, Timestamp};
 

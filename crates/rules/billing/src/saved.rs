@@ -1,8 +1,8 @@
 //! The serial form of the work in hand and of suspended work, so that billing begins where it stopped.
 
-use super::month::Month;
-use super::unpriced::UnpricedPart;
-use super::work::{Contradiction, Mark, Work};
+use crate::tariff::month::Month;
+use crate::unpriced::UnpricedPart;
+use crate::work::{Contradiction, Mark, Work};
 use trunkline_model::kernel::{Saved, restore_text, save_text};
 use trunkline_model::{saved_choices, saved_records};
 

@@ -7,11 +7,11 @@
 use std::borrow::Cow;
 use std::collections::BTreeMap;
 
-use super::increments::billed;
-use super::ledger::{Item, Ledger};
-use super::measured::MeasuredWork;
-use super::terms::Terms;
-use super::usage::{Usage, UsageKind};
+use crate::ledger::{Item, Ledger};
+use crate::measured::MeasuredWork;
+use crate::tariff::increments::billed;
+use crate::tariff::usage::{Usage, UsageKind};
+use crate::terms::Terms;
 use trunkline_model::contact::{AgentRole, AgentSegment, ContactHistory};
 use trunkline_model::facts::{Activity, PricedPer, WorkSpan};
 use trunkline_model::vocabulary::{CompanyId, ContactId, ContractId, Millis, OfferId, Timestamp};

@@ -2,8 +2,8 @@
 
 use std::collections::BTreeMap;
 
-use super::RatingError;
-use super::surcharge::{Surcharges, WHOLE};
+use crate::RatingError;
+use crate::tariff::surcharge::{Surcharges, WHOLE};
 use trunkline_model::facts::{Calendar, DirectoryFact, PaidTime, PayRule, Tariff};
 use trunkline_model::vocabulary::{AgentId, CalendarId, Exact, Millis, Timestamp};
 

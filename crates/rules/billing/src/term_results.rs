@@ -2,9 +2,9 @@
 
 use std::collections::BTreeMap;
 
-use super::adjust::TermResult;
-use super::month::Month;
-use super::terms::Terms;
+use crate::tariff::adjustments::TermResult;
+use crate::tariff::month::Month;
+use crate::terms::Terms;
 use trunkline_model::facts::{FiguresPublished, ReportFact, Tariff};
 use trunkline_model::vocabulary::CompanyId;
 

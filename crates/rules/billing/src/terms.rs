@@ -4,10 +4,10 @@
 use std::borrow::Cow;
 use std::collections::BTreeMap;
 
-use super::month::Month;
-use super::segments::with_margin;
-use super::staff::Staff;
-use super::work::Work;
+use crate::segments::with_margin;
+use crate::staff::Staff;
+use crate::tariff::month::Month;
+use crate::work::Work;
 use trunkline_model::facts::{
     Calendar, Contract, DefinitionKind, DirectoryFact, Invoicing, MinimumPeriod, PricedPer, Recorded, Seller,
     UsageUnit,

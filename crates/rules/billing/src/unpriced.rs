@@ -3,10 +3,10 @@
 
 use std::collections::BTreeMap;
 
-use super::month::Month;
-use super::parts::{Gap, gaps};
-use super::terms::Terms;
-use super::work::Work;
+use crate::parts::{Gap, gaps};
+use crate::tariff::month::Month;
+use crate::terms::Terms;
+use crate::work::Work;
 use trunkline_model::facts::{Activity, UsageUnit};
 use trunkline_model::vocabulary::{CompanyId, Millis};
 

@@ -2,16 +2,16 @@
 
 use std::collections::BTreeSet;
 
-use super::bill::{ContractMonth, LineKind, Version, bill_versions};
-use super::invoice::{InvoiceError, rated_micros};
-use super::ledger::Ledger;
-use super::measured::Charged;
-use super::month::Month;
-use super::proration::VersionSpan;
-use super::segments::{invoiced_items, usage_by_contact, with_margin};
-use super::term_results::Service;
-use super::terms::Terms;
-use super::usage::{Usage, served_at};
+use crate::invoice::{InvoiceError, rated_micros};
+use crate::ledger::Ledger;
+use crate::measured::Charged;
+use crate::segments::{invoiced_items, usage_by_contact, with_margin};
+use crate::tariff::bill::{ContractMonth, LineKind, Version, bill_versions};
+use crate::tariff::month::Month;
+use crate::tariff::proration::VersionSpan;
+use crate::tariff::usage::{Usage, served_at};
+use crate::term_results::Service;
+use crate::terms::Terms;
 use trunkline_model::facts::{Contract, Measure, MinimumPeriod, PricedPer};
 use trunkline_model::vocabulary::{CompanyId, ContactId, ItemId, Timestamp};
 
@@ -40,7 +40,7 @@ pub(super) fn charged<'a>(
 /// price counts a contact in the month in which its first item ends.
 ///
 /// # Errors
-/// As [`invoice`](super::invoice()).
+/// As [`invoice`](crate::invoice()).
 pub fn contacts_invoiced(
     terms: &Terms,
     ledger: &Ledger,

@@ -13,7 +13,7 @@ use super::draft::{InvoiceInputs, Problem, due_lines};
 use crate::details::price_correction;
 use crate::invoice::InvoiceError;
 use crate::ledger::Ledger;
-use crate::month::Month;
+use crate::tariff::month::Month;
 use crate::terms::{RULES, Terms};
 use trunkline_model::facts::{InvoiceLine, InvoiceLineKind, Invoicing};
 use trunkline_model::vocabulary::{CalendarId, CompanyId, Currency, Millis};

@@ -9,7 +9,7 @@ use super::draft::month_lines;
 use crate::invoice::{InvoiceError, measured_items};
 use crate::ledger::Ledger;
 use crate::measured::MeasuredItem;
-use crate::month::Month;
+use crate::tariff::month::Month;
 use crate::terms::{RULES, Terms};
 use trunkline_model::facts::{InvoiceLine, InvoiceLineKind};
 use trunkline_model::vocabulary::{CompanyId, ContactId, Currency, Millis, Timestamp};

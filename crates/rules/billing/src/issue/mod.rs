@@ -19,9 +19,9 @@ pub use documents::{Document, Documents};
 pub use draft::{Draft, InvoiceInputs, Problem, Settled, draft};
 pub use items::{issued_terms, tariff_items_of_contact, unreproducible_lines};
 
-use super::costs::CostError;
-use super::invoice::InvoiceError;
-use super::month::Month;
+use crate::costs::CostError;
+use crate::invoice::InvoiceError;
+use crate::tariff::month::Month;
 use draft::local_day;
 use trunkline_model::facts::{BillingFact, InvoiceLine, IssuedDocument};
 use trunkline_model::vocabulary::{CompanyId, EventId, InvoiceId, Money, Timestamp};

@@ -2,16 +2,16 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use super::bands::steps;
-use super::bill::{BillLine, LineKind, RatingError};
-use super::quantity::{Charge, Portion};
-use super::surcharge::WHOLE;
-use super::usage::{Usage, UsageKind};
+use crate::tariff::bands::steps;
+use crate::tariff::bill::{BillLine, LineKind, RatingError};
+use crate::tariff::quantity::{Charge, Portion};
+use crate::tariff::surcharge::WHOLE;
+use crate::tariff::usage::{Usage, UsageKind};
 use trunkline_model::facts::Price;
 use trunkline_model::vocabulary::{Currency, Exact, MoneyError};
 
 /// The lines as they come.
-pub(super) struct Sheet {
+pub(crate) struct Sheet {
     currency: Currency,
     pub lines: Vec<BillLine>,
 }

@@ -4,14 +4,14 @@
 
 use std::collections::{BTreeMap, VecDeque};
 
-use super::adjust::{ServiceBasis, TermResult, close};
-use super::bands::apply;
-use super::month::Month;
-use super::proration::{Days, VersionSpan};
-use super::quantity::{Charge, Free, charge, counted};
-use super::sheet::Sheet;
-use super::surcharge::Surcharges;
-use super::usage::{Usage, priced_segments};
+use crate::tariff::adjustments::{ServiceBasis, TermResult, close};
+use crate::tariff::bands::apply;
+use crate::tariff::month::Month;
+use crate::tariff::proration::{Days, VersionSpan};
+use crate::tariff::quantity::{Charge, Free, charge, counted};
+use crate::tariff::sheet::Sheet;
+use crate::tariff::surcharge::Surcharges;
+use crate::tariff::usage::{Usage, priced_segments};
 use trunkline_model::facts::{Calendar, Measure, MinimumPeriod, Price, Tariff};
 use trunkline_model::vocabulary::{CalendarId, Currency, Exact, Money, MoneyError, Timestamp};
 
@@ -43,7 +43,7 @@ pub struct Billable<'a> {
 }
 
 /// A month of one contract, with all its versions.
-pub(super) struct ContractMonth<'a> {
+pub(crate) struct ContractMonth<'a> {
     pub month: Month,
     /// The zone of the month when a tariff names none.
     pub time_zone: &'a str,
@@ -63,7 +63,7 @@ pub(super) struct ContractMonth<'a> {
 }
 
 /// One tariff of a [`ContractMonth`].
-pub(super) struct Version<'a> {
+pub(crate) struct Version<'a> {
     pub tariff: &'a Tariff,
     pub currency: Currency,
     /// Its index in [`ContractMonth::spans`].
@@ -195,7 +195,7 @@ pub fn bill_contacts(it: &Billable<'_>, contacts: &[&[Usage]]) -> Result<Bill, R
 /// Charges a month of a contract: one bill for each of its [`ContractMonth::versions`].
 ///
 /// Prices of the same name share one monthly allowance, one count of short contacts and one position in the bands.
-pub(super) fn bill_versions(month: &ContractMonth<'_>) -> Result<Vec<Bill>, RatingError> {
+pub(crate) fn bill_versions(month: &ContractMonth<'_>) -> Result<Vec<Bill>, RatingError> {
     let mut meters: BTreeMap<(&str, bool), Meter<'_>> = BTreeMap::new();
     let mut unpriced = Vec::new();
     for version in month.versions {

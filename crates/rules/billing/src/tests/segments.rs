@@ -1,7 +1,7 @@
 //! A contact with several agents is priced once. The facts of the agents log go through the fold, the rating and the ledger.
 
-use super::tests::{DAY, call, charge, company, contract, defined};
-use super::*;
+use crate::tests::{DAY, call, charge, company, contract, defined};
+use crate::*;
 use trunkline_model::facts::{
     AgentFact, Boundary, Contract, Measure, Price, PricedPer, ReleaseOutcome, Steps, Tariff, UsageUnit,
 };

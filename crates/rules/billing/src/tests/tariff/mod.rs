@@ -8,7 +8,7 @@ mod times;
 
 use std::collections::BTreeMap;
 
-use super::*;
+use crate::*;
 use trunkline_model::facts::{Activity, Band, Measure, Price, Steps, Tariff, WorkSpan};
 use trunkline_model::samples::euros;
 use trunkline_model::vocabulary::{Exact, Millis, Money, Timestamp};

@@ -1,7 +1,7 @@
 //! Which facts are work for a contact, and how long the work took.
 
-use super::tests::call;
-use super::*;
+use crate::tests::call;
+use crate::*;
 use trunkline_model::facts::{Activity, AgentFact, ReleaseOutcome, UsageUnit};
 use trunkline_model::samples::{FactRecorder, id, signed_out};
 

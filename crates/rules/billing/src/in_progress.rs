@@ -1,9 +1,9 @@
 //! Work that goes on: a running invoice counts it until now. It becomes an item for good when it ends.
 
-use super::ledger::Ledger;
-use super::rating::rate;
-use super::terms::Terms;
-use super::work::Engagements;
+use crate::ledger::Ledger;
+use crate::rating::rate;
+use crate::terms::Terms;
+use crate::work::Engagements;
 use trunkline_model::vocabulary::{CompanyId, Timestamp};
 
 /// The sessions that go on and that a company pays for, priced as if they ended now. Their items have the ids that they will keep unless

@@ -1,8 +1,18 @@
+mod balance;
+mod costs;
+mod margin;
+mod month;
+mod parts;
+mod segments;
+mod tariff;
+mod versions;
+mod work;
+
 use std::collections::VecDeque;
 
 use proptest::prelude::*;
 
-use super::*;
+use crate::*;
 use trunkline_model::facts::{
     Agent, BillingFact, ContactFact, Contract, DefinitionKind, DirectoryFact, Recorded, UsageUnit,
 };

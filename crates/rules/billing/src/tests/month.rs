@@ -1,7 +1,7 @@
 //! What a month has besides the work of agents that has ended: credits for service, time without an agent, and sessions that go on.
 
-use super::tests::{DAY, call, charge, company, contract, defined};
-use super::*;
+use crate::tests::{DAY, call, charge, company, contract, defined};
+use crate::*;
 use trunkline_model::facts::{
     Activity, Company, ContactFact, Contract, Credit, DirectoryFact, Figure, FiguresPublished, Measure,
     Price, ReportFact, Tariff, UsageUnit,

@@ -17,7 +17,7 @@ pub struct Days {
 
 /// The time in which one version of a contract is in force, with its minimum.
 #[derive(Debug, Clone, Copy)]
-pub(super) struct VersionSpan {
+pub(crate) struct VersionSpan {
     pub from: Timestamp,
     /// Exclusive.
     pub to: Timestamp,
@@ -25,7 +25,7 @@ pub(super) struct VersionSpan {
 }
 
 impl VersionSpan {
-    /// The span of a version as [`Terms::versions_in`](super::Terms::versions_in) gives it.
+    /// The span of a version as [`Terms::versions_in`](crate::Terms::versions_in) gives it.
     pub fn of(&(from, to, contract): &(Timestamp, Timestamp, &Contract)) -> Self {
         Self { from, to, minimum: contract.minimum() }
     }
@@ -33,7 +33,7 @@ impl VersionSpan {
 
 /// The calendar days of a period, by version.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub(super) struct Proration {
+pub(crate) struct Proration {
     /// In the order of the spans.
     pub day_counts: Vec<i64>,
     period_day_count: i64,
@@ -82,7 +82,7 @@ impl Proration {
 }
 
 /// What is missing from `minimum` after `spent_micros`; never negative. `None` when it leaves 128 bits.
-pub(super) fn top_up(minimum: Exact, spent_micros: i64) -> Option<Exact> {
+pub(crate) fn top_up(minimum: Exact, spent_micros: i64) -> Option<Exact> {
     let rest = minimum.checked_sub(Exact::new(i128::from(spent_micros), 1)?)?;
     Some(if minimum.numerator() > 0 && rest.numerator() > 0 { rest } else { Exact::ZERO })
 }

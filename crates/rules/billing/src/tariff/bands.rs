@@ -1,6 +1,6 @@
 //! What is free each month, whole packages, and bands of price: in the order in which the work began.
 
-use super::quantity::{Charge, Free, Portion};
+use crate::tariff::quantity::{Charge, Free, Portion};
 use trunkline_model::facts::{BandRule, Price};
 use trunkline_model::vocabulary::Money;
 
@@ -29,7 +29,7 @@ pub fn steps(price: &Price) -> Vec<Step> {
 ///
 /// `versions` are the month of one price: each version of it with its charges, in the order in which the work began. A version
 /// has its own allowance and bands, and starts from what the earlier ones used.
-pub(super) fn apply(versions: &mut [(&Price, Vec<Charge>)]) -> Vec<(usize, Money)> {
+pub(crate) fn apply(versions: &mut [(&Price, Vec<Charge>)]) -> Vec<(usize, Money)> {
     let Some(&(last, _)) = versions.last() else { return Vec::new() };
     let (mut free_total, mut free_so_far) = (0, Vec::new());
     for (price, charges) in versions.iter_mut() {

@@ -2,8 +2,8 @@
 
 use proptest::prelude::*;
 
-use super::tests::{DAY, call, charge, company, contract, defined};
-use super::*;
+use crate::tests::{DAY, call, charge, company, contract, defined};
+use crate::*;
 use trunkline_model::facts::{Contract, Measure, Price, ReleaseOutcome, Steps, Tariff, UsageUnit};
 use trunkline_model::samples::{self, Call, FactRecorder, euros};
 use trunkline_model::vocabulary::{ContactEndCause, Millis};

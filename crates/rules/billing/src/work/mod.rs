@@ -1,13 +1,17 @@
 //! Finds the pieces of work in the facts and measures them.
 //!
-//! There is one fold for each log, and each yields a piece of work at its last fact. [`Talks`](super::Talks) finds the
+//! There is one fold for each log, and each yields a piece of work at its last fact. [`Talks`](crate::Talks) finds the
 //! conversations in the contacts log, and what callers heard and said without an agent. [`Engagements`] finds the agents' work for
 //! contacts, and their sessions, in the agents log. If an agent has several contacts at once, each counts with its own time: the
 //! contact time of the timesheet, not its activities.
 
+pub(crate) mod busy;
+pub(crate) mod caller_time;
+pub(crate) mod talks;
+
 use std::collections::{BTreeMap, BTreeSet};
 
-use super::busy::{Busy, Day};
+use crate::work::busy::{Busy, Day};
 use trunkline_model::facts::{
     Activity, AgentFact, Meta, Outcome, Recorded, ReleaseOutcome, UsageUnit, WorkSpan,
 };

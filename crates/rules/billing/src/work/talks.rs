@@ -2,8 +2,8 @@
 
 use std::collections::BTreeMap;
 
-use super::caller_time::CallerTime;
-use super::work::{Contradiction, Mark, Work, bounds, causes, item_id, measure};
+use crate::work::caller_time::CallerTime;
+use crate::work::{Contradiction, Mark, Work, bounds, causes, item_id, measure};
 use trunkline_model::facts::{ContactFact, FlowOutReason, Meta, Recorded, UsageUnit};
 use trunkline_model::vocabulary::{AgentId, Channel, CompanyId, ContactId, Millis, OfferId};
 

@@ -2,9 +2,9 @@
 
 use std::collections::BTreeMap;
 
-use super::bands::steps;
-use super::surcharge::{Surcharges, WHOLE};
-use super::usage::{Usage, UsageKind, share};
+use crate::tariff::bands::steps;
+use crate::tariff::surcharge::{Surcharges, WHOLE};
+use crate::tariff::usage::{Usage, UsageKind, share};
 use trunkline_model::facts::{Boundary, Measure, Price, Simultaneous, WorkSpan};
 use trunkline_model::vocabulary::{Exact, Millis, Timestamp};
 
@@ -108,7 +108,7 @@ impl Charge {
         self.portions.iter().map(|it| it.quantity).sum()
     }
 
-    pub(super) fn add_free(&mut self, why: Free, quantity: i64) {
+    pub(crate) fn add_free(&mut self, why: Free, quantity: i64) {
         if quantity != 0 {
             *self.free.entry(why).or_default() += quantity;
         }
@@ -125,7 +125,7 @@ impl Charge {
 
 /// The time of all segments of a contact that decides whether it is short, before any rounding. A price by the piece that
 /// names no activities counts those of contact time.
-pub(super) fn counted(price: &Price, contact: &[Usage]) -> Millis {
+pub(crate) fn counted(price: &Price, contact: &[Usage]) -> Millis {
     let usual = Measure::ContactTime.activities();
     let activities = if price.activities.is_empty() { &usual } else { &price.activities };
     let spans = contact.iter().flat_map(|it| &it.spans).filter(|it| activities.contains(&it.activity));
@@ -141,7 +141,7 @@ fn own(price: &Price, span: &WorkSpan, ms: i64) -> i64 {
 ///
 /// Time is rounded and capped once for all segments, and what rounding adds belongs to the part that ends last. `short` says
 /// that the contact is free because it was short.
-pub(super) fn charge(
+pub(crate) fn charge(
     price: &Price,
     at: Timestamp,
     segments: &[&Usage],
@@ -214,7 +214,7 @@ fn spread(price: &Price, pieces: &[Piece], short: bool, charges: &mut [Charge]) 
     let mut before = price.after_ms.0.clamp(0, total);
     let most = if price.length_ms_max.0 > 0 { price.length_ms_max.0 } else { i64::MAX };
     let mut open = if short { 0 } else { (total - before).min(most) };
-    let mut billed = super::steps::rounded(&price.steps, Millis(open)).0.min(most);
+    let mut billed = crate::tariff::steps::rounded(&price.steps, Millis(open)).0.min(most);
     for piece in pieces {
         let skipped = if short { 0 } else { piece.own.min(before) };
         before -= skipped;

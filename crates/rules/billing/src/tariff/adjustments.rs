@@ -2,11 +2,11 @@
 
 use std::collections::BTreeSet;
 
-use super::bill::{BillLine, ContractMonth, LineKind, RatingError, Version};
-use super::proration::{Days, Proration, top_up};
-use super::sheet::Sheet;
-use super::surcharge::WHOLE;
-use super::usage::served_at;
+use crate::tariff::bill::{BillLine, ContractMonth, LineKind, RatingError, Version};
+use crate::tariff::proration::{Days, Proration, top_up};
+use crate::tariff::sheet::Sheet;
+use crate::tariff::surcharge::WHOLE;
+use crate::tariff::usage::served_at;
 use trunkline_model::facts::{Credit, Due, MinimumPeriod};
 use trunkline_model::vocabulary::{Exact, Timestamp};
 
@@ -45,7 +45,7 @@ pub struct ServiceBasis {
 }
 
 /// Adds fees, the top-up and credits to the sheets of a month's versions.
-pub(super) fn close(
+pub(crate) fn close(
     month: &ContractMonth<'_>,
     zone: &str,
     bounds: (Timestamp, Timestamp),

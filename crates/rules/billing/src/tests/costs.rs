@@ -1,7 +1,7 @@
 //! Costs that are passed on, and written contacts: what they are charged, and that nothing is charged twice.
 
-use super::tests::{DAY, call, charge, company, defined};
-use super::*;
+use crate::tests::{DAY, call, charge, company, defined};
+use crate::*;
 use trunkline_model::facts::{AgentFact, BillingFact, Contract, Measure, Price, ReleaseOutcome, Tariff};
 use trunkline_model::kernel::Projection;
 use trunkline_model::samples::{self, FactRecorder, euros};

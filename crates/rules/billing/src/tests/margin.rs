@@ -1,7 +1,7 @@
 //! What companies bring and cost by the hour.
 
-use super::tests::{DAY, call, charge, company, contract, defined};
-use super::*;
+use crate::tests::{DAY, call, charge, company, contract, defined};
+use crate::*;
 use trunkline_model::facts::{
     Combined, DirectoryFact, Operator, PaidTime, PayRule, Surcharge, SurchargeHours, UsageUnit,
 };

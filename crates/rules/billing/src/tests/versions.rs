@@ -1,7 +1,7 @@
 //! A month in which the contract changes. January 1970 in Berlin has 31 days.
 
-use super::tests::{DAY, call, charge, company, contract, defined};
-use super::*;
+use crate::tests::{DAY, call, charge, company, contract, defined};
+use crate::*;
 use trunkline_model::facts::{
     Band, BandRule, Company, Contract, Credit, DefinitionKind, DirectoryFact, Due, Fee, Figure,
     FiguresPublished, Measure, Minimum, MinimumPeriod, Price, ReleaseOutcome, ReportFact, Tariff, UsageUnit,

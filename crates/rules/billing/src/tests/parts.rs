@@ -1,7 +1,7 @@
 //! Work that goes over the end of a month, a change of price or a change of team, and work that gets its price later.
 
-use super::tests::{DAY, call, charge, company, contract, defined};
-use super::*;
+use crate::tests::{DAY, call, charge, company, contract, defined};
+use crate::*;
 use trunkline_model::facts::{
     Activity, Agent, AgentFact, Contract, DefinitionKind, DirectoryFact, Measure, Price, ReleaseOutcome,
     Tariff, UsageUnit,

@@ -1,6 +1,6 @@
 //! How the time that a price counts of one piece of work became the time that it bills.
 
-use super::quantity::{Charge, Free};
+use crate::tariff::quantity::{Charge, Free};
 use trunkline_model::facts::{Activity, Boundary, Price, WorkSpan};
 use trunkline_model::vocabulary::{Millis, Timestamp};
 
@@ -19,7 +19,7 @@ pub struct Breakdown {
 
 impl Breakdown {
     /// The breakdown of `charge`, which `price` made of `spans` within `period`. `line_ids` are those of its portions.
-    pub(super) fn new(
+    pub(crate) fn new(
         price: &Price,
         spans: &[WorkSpan],
         period: (Timestamp, Timestamp),

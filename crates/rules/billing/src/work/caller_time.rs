@@ -1,12 +1,12 @@
 //! What a caller's line was busy with when no agent was on it: announcements, a message for voicemail, a number outside.
 
-use super::work::{Mark, Work, item_id};
+use crate::work::{Mark, Work, item_id};
 use trunkline_model::facts::{Activity, ContactFact, Meta, Recorded, WorkSpan};
 use trunkline_model::vocabulary::{Channel, CompanyId, ContactId, EventId, QueueId, Timestamp};
 
 /// The line of one contact so far.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
-pub(super) struct CallerTime {
+pub(crate) struct CallerTime {
     company_id: Option<CompanyId>,
     /// The last queue that the contact came to.
     queue_id: Option<QueueId>,

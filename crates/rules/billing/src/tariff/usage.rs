@@ -51,7 +51,7 @@ pub enum UsageKind {
 }
 
 /// When an agent first served the contact with these segments; `None` when no agent did.
-pub(super) fn served_at(contact: &[Usage]) -> Option<Timestamp> {
+pub(crate) fn served_at(contact: &[Usage]) -> Option<Timestamp> {
     let served = |it: &&Usage| matches!(it.kind, UsageKind::Contact { served: true } | UsageKind::Written);
     contact.iter().find(served).map(|it| it.at)
 }
@@ -61,7 +61,7 @@ pub(super) fn served_at(contact: &[Usage]) -> Option<Timestamp> {
 /// A price by time charges every segment that fits it. A price by the piece charges one segment, dated when the contact was
 /// first served: the last handler's for a result, else the first's. Where such prices differ by queue, a transferred contact
 /// has only those of one queue: the first that has any, and for a result the last.
-pub(super) fn priced_segments<'a>(
+pub(crate) fn priced_segments<'a>(
     tariff: &Tariff,
     price: &Price,
     contact: &'a [Usage],
@@ -80,7 +80,7 @@ pub(super) fn priced_segments<'a>(
 }
 
 /// What part of `ms` of a span belongs to its contact. Over all contacts of the span the parts add up to `ms`.
-pub(super) fn share(span: &WorkSpan, ms: i64) -> i64 {
+pub(crate) fn share(span: &WorkSpan, ms: i64) -> i64 {
     let (ms, at_once, place) = (i128::from(ms), i128::from(span.at_once.max(1)), i128::from(span.place));
     let up_to = |count: i128| ms * count / at_once;
     i64::try_from(up_to(place + 1) - up_to(place)).unwrap_or_default()

@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use jiff::civil::{Date, DateTime, Time};
 use jiff::tz::TimeZone;
 
-use super::RatingError;
+use crate::RatingError;
 use trunkline_model::facts::{Calendar, Combined, SurchargeHours, Tariff};
 use trunkline_model::vocabulary::{CalendarId, Timestamp};
 
@@ -84,7 +84,7 @@ impl Surcharges {
 
     /// The names of the surcharges that give `factor` at some time from `from` to `to`, in the contract's order. Surcharges that add up
     /// are one entry, joined with ` + `.
-    pub(super) fn names(&self, factor: i64, (from, to): (Timestamp, Timestamp)) -> Vec<String> {
+    pub(crate) fn names(&self, factor: i64, (from, to): (Timestamp, Timestamp)) -> Vec<String> {
         if factor == WHOLE {
             return Vec::new();
         }

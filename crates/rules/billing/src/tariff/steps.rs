@@ -1,11 +1,11 @@
 //! How the time of one piece of work is rounded.
 
-use super::increments::billed;
+use crate::tariff::increments::billed;
 use trunkline_model::facts::{Rounding, Seconds, Steps};
 use trunkline_model::vocabulary::Millis;
 
 /// `measured` as charged: nothing for nothing, else rounded as the contract says and at least the first increment.
-pub(super) fn rounded(steps: &Steps, measured: Millis) -> Millis {
+pub(crate) fn rounded(steps: &Steps, measured: Millis) -> Millis {
     if measured <= Millis::ZERO {
         return Millis::ZERO;
     }

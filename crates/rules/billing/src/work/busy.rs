@@ -7,7 +7,7 @@ use trunkline_model::vocabulary::{OfferId, Timestamp};
 
 /// The contacts that an agent had at each instant, since the oldest of those that it still has.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
-pub(super) struct Busy(Vec<(Timestamp, BTreeSet<OfferId>)>);
+pub(crate) struct Busy(Vec<(Timestamp, BTreeSet<OfferId>)>);
 
 impl Busy {
     /// A contact is with the agent from now on, or no longer.
@@ -52,7 +52,7 @@ impl Busy {
 
 /// What an agent did since it signed in: worked, waited or paused.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
-pub(super) struct Day(Vec<(Timestamp, Activity)>);
+pub(crate) struct Day(Vec<(Timestamp, Activity)>);
 
 impl Day {
     /// From now on the agent does this.

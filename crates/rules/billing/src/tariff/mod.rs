@@ -1,0 +1,14 @@
+//! Prices a month of usage by a tariff: increments, bands, surcharges, fees and credits.
+
+pub(crate) mod adjustments;
+pub(crate) mod bands;
+pub(crate) mod bill;
+pub(crate) mod breakdown;
+pub(crate) mod increments;
+pub(crate) mod month;
+pub(crate) mod proration;
+pub(crate) mod quantity;
+pub(crate) mod sheet;
+pub(crate) mod steps;
+pub(crate) mod surcharge;
+pub(crate) mod usage;
