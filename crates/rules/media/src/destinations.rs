@@ -1,6 +1,6 @@
 //! Resolves a contact's queue, flow and next destinations from the directory.
 
-use super::input::{ExternalNumber, NextDestination, QueueTerms, Service};
+use crate::input::{ExternalNumber, NextDestination, QueueTerms, Service};
 use trunkline_directory_rules::Directory;
 use trunkline_model::facts::{Company, Flow, Queue};
 use trunkline_model::vocabulary::{Destination, ExitCause, FlowId, LegId, PhoneNumber, Promise, Timestamp};

@@ -1,7 +1,7 @@
 //! DTMF feature codes, with which an agent controls a call from any phone. A command begins with `*`; other digits are for the
 //! other side.
 
-use super::input::RecordingWish;
+use crate::input::RecordingWish;
 use trunkline_model::vocabulary::{Key, Millis};
 
 /// After this pause a command that was begun is forgotten.

@@ -1,8 +1,8 @@
 //! Everything that can happen to a contact, as the media service reports it.
 
-use super::lost_call::LostCall;
-use super::output::LegRef;
-use super::question::Answer;
+use crate::lost_call::LostCall;
+use crate::output::LegRef;
+use crate::question::Answer;
 use trunkline_model::facts::{About, CallFailure, ContactFact, FlowOutReason};
 use trunkline_model::vocabulary::{
     AgentId, Announcement, CalendarId, Clause, CompanyId, ContactEndCause, ContactId, Destination, Exit,
@@ -32,12 +32,12 @@ pub enum Input {
     },
     /// The caller pressed a key.
     Key(Key),
-    /// The caller's message is over: the caller has been silent for [`SILENCE_MS_MAX`](super::SILENCE_MS_MAX), or the
+    /// The caller's message is over: the caller has been silent for [`SILENCE_MS_MAX`](crate::SILENCE_MS_MAX), or the
     /// disk cannot take more.
     VoicemailOver,
     /// The recording has ended, and the message is on disk.
     VoicemailKept {
-        /// The message. `None` when it is shorter than [`VOICEMAIL_MS_MIN`](super::VOICEMAIL_MS_MIN).
+        /// The message. `None` when it is shorter than [`VOICEMAIL_MS_MIN`](crate::VOICEMAIL_MS_MIN).
         voicemail: Option<Voicemail>,
     },
     /// Media answers the contact's question with this number.
@@ -141,7 +141,7 @@ pub enum Input {
     Resumed(Box<ResumedCallback>),
     /// The log has a call whose media node was lost. Always the first input when a node goes on with it.
     TakenOver(Box<TakenOver>),
-    /// A party answered or refused the INVITE of [`Output::Regain`](super::Output::Regain), or did not answer.
+    /// A party answered or refused the INVITE of [`Output::Regain`](crate::Output::Regain), or did not answer.
     Regained {
         /// The party's line.
         line: LegRef,
@@ -409,7 +409,7 @@ pub struct TakenOver {
     pub token: u64,
     /// When the node was lost.
     pub lost_at: Timestamp,
-    /// The facts that close what was open then, see [`LiveContact::interrupted`](super::LiveContact::interrupted).
+    /// The facts that close what was open then, see [`LiveContact::interrupted`](crate::LiveContact::interrupted).
     pub interrupted: Vec<ContactFact>,
 }
 

@@ -26,50 +26,24 @@
 //! [`Neighbours`] which node failed, [`Phones`] where agents are called, and [`RoutingOwners`] which routing owner media
 //! obeys.
 
-#[cfg(test)]
-mod announcing_tests;
-#[cfg(test)]
-mod callback_tests;
-#[cfg(test)]
-mod consulting_tests;
 mod contact;
 mod destinations;
 mod dialling;
-#[cfg(test)]
-mod digital_tests;
-#[cfg(test)]
-mod external_tests;
 mod feature_keys;
 mod input;
-#[cfg(test)]
-mod ivr_tests;
 mod legs;
 mod lost;
 mod lost_call;
-#[cfg(test)]
-mod lost_call_tests;
 mod neighbours;
 mod offer_leg;
 mod output;
 mod owners;
 mod phones;
-#[cfg(test)]
-mod placing_tests;
-#[cfg(test)]
-mod property_tests;
 mod question;
-#[cfg(test)]
-mod recording_tests;
 mod round;
-#[cfg(test)]
-mod round_tests;
 mod speech;
 #[cfg(test)]
 mod tests;
-#[cfg(test)]
-mod turn_away_tests;
-#[cfg(test)]
-mod voicemail_tests;
 
 pub use contact::{
     Contact, HANDED_ON_FOR, QUIET, REFUSED, RecordingRefusal, SILENCE_MS_MAX, SupervisorRefusal, TONE_MS,

@@ -3,7 +3,7 @@
 //! The lease of the lost node decides which node that is: one node at a time has it. The fence of that lease ends what
 //! the lost node may still write.
 
-use super::lost::{LiveContact, LiveContacts};
+use crate::lost::{LiveContact, LiveContacts};
 use trunkline_model::facts::{ContactFact, SipDialog};
 use trunkline_model::vocabulary::{
     AgentId, Channel, ContactId, FlowId, LegId, NodeId, OfferId, Party, PhoneNumber, QueueId, Timestamp,

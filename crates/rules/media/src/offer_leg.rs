@@ -2,8 +2,8 @@
 
 use std::collections::VecDeque;
 
-use super::input::Offer;
-use super::output::Output;
+use crate::input::Offer;
+use crate::output::Output;
 use trunkline_model::facts::ReleaseOutcome;
 use trunkline_model::vocabulary::{OfferId, Timestamp};
 

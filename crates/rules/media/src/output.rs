@@ -1,6 +1,6 @@
 //! Everything that a contact asks the media service to do.
 
-use super::question::Question;
+use crate::question::Question;
 use trunkline_model::facts::{ContactFact, FlowOutReason, ReleaseOutcome};
 use trunkline_model::vocabulary::{
     AgentId, CompanyId, ContactEndCause, Destination, LegId, Millis, OfferId, PhoneNumber, Timestamp, TrunkId,
@@ -49,7 +49,7 @@ pub enum Output {
         /// The prompt's name in the prompt library.
         prompt: String,
     },
-    /// Find something out for the contact. Media answers with [`Input::Answered`](super::Input::Answered).
+    /// Find something out for the contact. Media answers with [`Input::Answered`](crate::Input::Answered).
     Ask {
         /// The number of the question.
         number: u32,
@@ -67,7 +67,7 @@ pub enum Output {
         text: String,
     },
     /// Play a tone to the caller, and record what the caller says after it. The recording ends at `length_ms_max`, or
-    /// when the caller has been silent for [`SILENCE_MS_MAX`](super::SILENCE_MS_MAX).
+    /// when the caller has been silent for [`SILENCE_MS_MAX`](crate::SILENCE_MS_MAX).
     TakeVoicemail {
         /// The company that the message is for.
         company_id: CompanyId,
@@ -75,7 +75,7 @@ pub enum Output {
         length_ms_max: Millis,
     },
     /// End the recording, and write it to disk. Media answers at once with
-    /// [`Input::VoicemailKept`](super::Input::VoicemailKept).
+    /// [`Input::VoicemailKept`](crate::Input::VoicemailKept).
     KeepVoicemail,
     /// Play music to the caller until the next output about the caller's audio.
     Music {
@@ -83,7 +83,7 @@ pub enum Output {
         class: String,
     },
     /// Invite a party again in its old dialog. Its media node was lost. The answer comes back as
-    /// [`Input::Regained`](super::Input::Regained).
+    /// [`Input::Regained`](crate::Input::Regained).
     Regain(LegRef),
     /// Call an agent's phone.
     InviteAgent {
@@ -227,8 +227,8 @@ pub enum Output {
         /// The offer.
         offer_id: OfferId,
     },
-    /// Look up where a way out of the queue leads. Media answers at once with [`Input::Leave`](super::Input::Leave),
-    /// or with [`Input::LeadsNowhere`](super::Input::LeadsNowhere).
+    /// Look up where a way out of the queue leads. Media answers at once with [`Input::Leave`](crate::Input::Leave),
+    /// or with [`Input::LeadsNowhere`](crate::Input::LeadsNowhere).
     LeadOut {
         /// The queue visit that ends.
         visit: u32,

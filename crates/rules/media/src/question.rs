@@ -1,6 +1,6 @@
 //! The lookups that a contact needs before it can continue a flow, and media's answers.
 
-use super::input::NextDestination;
+use crate::input::NextDestination;
 use trunkline_model::vocabulary::{CalendarId, Destination, Millis};
 
 /// A question to the media service.

@@ -1,6 +1,6 @@
 //! The agents' phones that ring for one contact at the same time.
 
-use super::offer_leg::{LegState, OfferLeg};
+use crate::offer_leg::{LegState, OfferLeg};
 use trunkline_model::vocabulary::{OfferId, RINGS_MAX};
 
 /// The legs of the live offers, in the order of the offers. Each leg ends by itself. When agent-state accepts the

@@ -30,10 +30,10 @@ pub use self::monitoring::SupervisorRefusal;
 pub use self::recording::RecordingRefusal;
 use self::recording::Recordings;
 pub use self::voicemail::{SILENCE_MS_MAX, TONE_MS, VOICEMAIL_MS_MIN};
-use super::input::{ExternalNumber, IncomingCall, Input, Offer, Plan, Service};
-use super::offer_leg::PastOffers;
-use super::output::Output;
-use super::round::Round;
+use crate::input::{ExternalNumber, IncomingCall, Input, Offer, Plan, Service};
+use crate::offer_leg::PastOffers;
+use crate::output::Output;
+use crate::round::Round;
 use trunkline_model::facts::{CallFailure, ContactFact, FlowOutReason, OfferFailure};
 use trunkline_model::kernel::{Engine, Timers};
 use trunkline_model::vocabulary::{

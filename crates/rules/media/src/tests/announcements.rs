@@ -2,8 +2,8 @@
 
 use expect_test::{Expect, expect};
 
-use super::tests::{answered, check, granted, offer, service};
-use super::*;
+use crate::tests::{answered, check, granted, offer, service};
+use crate::*;
 use trunkline_model::facts::FlowOutReason;
 use trunkline_model::vocabulary::{Announcement, Destination, Exit, ExitCause, Millis};
 

@@ -2,14 +2,14 @@
 
 use expect_test::{Expect, expect};
 
-use super::tests::{answered, granted, id, line, offer, service};
-use super::*;
+use crate::tests::{answered, granted, id, line, offer, service};
+use crate::*;
 use trunkline_model::facts::{CallFailure, FlowOutReason};
 use trunkline_model::kernel::{Engine, Projection};
 use trunkline_model::samples::FactRecorder;
 use trunkline_model::vocabulary::*;
 
-pub(super) fn terms() -> CallbackTerms {
+pub(crate) fn terms() -> CallbackTerms {
     CallbackTerms {
         prompt: String::new(),
         first: CalledFirst::Agent,
@@ -29,7 +29,7 @@ fn promised(terms: CallbackTerms) -> Input {
     Input::Leave { visit: 1, reason: FlowOutReason::ExitKey, to }
 }
 
-pub(super) fn reached(attempt: u32) -> Input {
+pub(crate) fn reached(attempt: u32) -> Input {
     signal(attempt, CallSignal::Answered)
 }
 
@@ -52,7 +52,7 @@ fn offer_in(visit: u32, number: u32, expires_at: i64) -> Input {
 fn story(terms: CallbackTerms, script: &[(i64, Input)]) -> String {
     let mut contact = Contact::default();
     let service = Service { hours: None, greeting_prompt: String::new(), ..service() };
-    contact.handle(Timestamp(-5_000), super::tests::invited(Plan::Serve(Box::new(service))));
+    contact.handle(Timestamp(-5_000), crate::tests::invited(Plan::Serve(Box::new(service))));
     while contact.poll().is_some() {}
     let mut text = String::new();
     for (at, input) in std::iter::once(&(0, promised(terms))).chain(script) {
@@ -271,7 +271,7 @@ fn an_agent_who_hangs_up_while_the_phone_rings_ends_the_call_and_not_the_promise
             (10_000, offer_in(2, 1, 30_000)),
             (11_000, answered(1)),
             (11_010, granted(1)),
-            (12_000, Input::AgentBye { offer_id: super::tests::offer_id(1) }),
+            (12_000, Input::AgentBye { offer_id: crate::tests::offer_id(1) }),
             (72_000, Input::Tick),
         ],
         expect![[r#"
@@ -477,7 +477,7 @@ fn whoever_was_put_through_outside_is_not_called_back_when_the_node_is_lost() {
     let to = NextDestination::Outside(Box::new(outside));
     let service = Service { hours: None, greeting_prompt: String::new(), ..service() };
     let script = [
-        (-5_000, super::tests::invited(Plan::Serve(Box::new(service)))),
+        (-5_000, crate::tests::invited(Plan::Serve(Box::new(service)))),
         (0, promised(CallbackTerms { first: CalledFirst::Caller, ..terms() })),
         (600_000, offer_in(2, 1, 620_000)),
         (606_000, reached(1)),
@@ -512,7 +512,7 @@ fn who_was_called_back_and_asks_for_it_again_is_called_on_another_leg() {
     let Input::Leave { reason, to, .. } = promised(terms.clone()) else { panic!("a promise") };
     let service = Service { hours: None, greeting_prompt: String::new(), ..service() };
     let script = [
-        (-5_000, super::tests::invited(Plan::Serve(Box::new(service)))),
+        (-5_000, crate::tests::invited(Plan::Serve(Box::new(service)))),
         (0, promised(terms)),
         (600_000, offer_in(2, 1, 620_000)),
         (606_000, reached(1)),

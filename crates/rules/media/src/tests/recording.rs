@@ -2,9 +2,9 @@
 
 use expect_test::{Expect, expect};
 
-use super::consulting_tests::{offer_in, transfer};
-use super::tests::{invited, line, offer, offer_id, service};
-use super::*;
+use crate::tests::consultation::{offer_in, transfer};
+use crate::tests::{invited, line, offer, offer_id, service};
+use crate::*;
 use trunkline_model::kernel::Engine;
 use trunkline_model::samples::id;
 use trunkline_model::vocabulary::*;

@@ -2,8 +2,8 @@
 
 use expect_test::expect;
 
-use super::tests::{check, check_queued, id, service};
-use super::*;
+use crate::tests::{check, check_queued, id, service};
+use crate::*;
 use trunkline_model::facts::{CallFailure, FlowOutReason};
 use trunkline_model::vocabulary::*;
 

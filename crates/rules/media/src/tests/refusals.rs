@@ -2,8 +2,8 @@
 
 use expect_test::expect;
 
-use super::tests::{answered, check, check_queued, granted, offer, offer_id, service};
-use super::*;
+use crate::tests::{answered, check, check_queued, granted, offer, offer_id, service};
+use crate::*;
 use trunkline_model::facts::FlowOutReason;
 use trunkline_model::vocabulary::{Clause, Destination, Exit, ExitCause, Millis, QueueId, RecordingRule};
 

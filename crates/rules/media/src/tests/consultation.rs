@@ -2,20 +2,20 @@
 
 use expect_test::{Expect, expect};
 
-use super::tests::{invited, line, offer, offer_id, service};
-use super::*;
+use crate::tests::{invited, line, offer, offer_id, service};
+use crate::*;
 use trunkline_model::facts::CallFailure;
 use trunkline_model::kernel::Engine;
 use trunkline_model::samples::id;
 use trunkline_model::vocabulary::*;
 
 /// An offer to Ben, for this visit or this request to consult him.
-pub(super) fn offer_in(visit: u32, number: u32, expires_at: i64) -> Input {
+pub(crate) fn offer_in(visit: u32, number: u32, expires_at: i64) -> Input {
     let Input::Offer(offer) = offer(number, expires_at) else { unreachable!() };
     Input::Offer(Box::new(Offer { agent_id: id("agt_ben"), visit, ..*offer }))
 }
 
-pub(super) fn transfer(to: NextDestination) -> Input {
+pub(crate) fn transfer(to: NextDestination) -> Input {
     let target = Target::Queue(id("que_sales"));
     Input::Transfer(Box::new(Transfer { target, to, owner: None, note: String::new() }))
 }

@@ -2,8 +2,8 @@
 
 use expect_test::expect;
 
-use super::tests::{answered, check, granted, id, offer, service};
-use super::*;
+use crate::tests::{answered, check, granted, id, offer, service};
+use crate::*;
 use trunkline_model::vocabulary::*;
 
 fn asking(prompt: &str) -> Asking {
@@ -27,7 +27,7 @@ fn own_queue() -> StepTarget {
 }
 
 /// Key 1 leads to the number of the customer, 2 to another queue. A caller that presses nothing goes to the flow's queue.
-pub(super) fn with_steps() -> Service {
+pub(crate) fn with_steps() -> Service {
     let digits = StepAction::Digits { asking: asking("number"), count_min: 2, count_max: 4, secret: false };
     let steps = vec![
         step(
@@ -211,7 +211,7 @@ fn a_survey_follows_the_agent_and_the_contact_is_served() {
     )];
     let survey = Service { flow_id: Some(id("flw_survey")), steps, ..with_steps() };
     let service = Service { steps: Vec::new(), survey: Some(Box::new(survey)), ..with_steps() };
-    let bye = Input::AgentBye { offer_id: super::tests::offer_id(1) };
+    let bye = Input::AgentBye { offer_id: crate::tests::offer_id(1) };
     let onward = Answer::Way(Some(Box::new(NextDestination::end())));
     let script = [
         (10, offer(1, 9_000)),
@@ -259,7 +259,7 @@ fn steps_that_go_round_end_in_the_queue() {
     trunkline_model::kernel::Engine::handle(
         &mut contact,
         Timestamp(0),
-        super::tests::invited(Plan::Serve(Box::new(service))),
+        crate::tests::invited(Plan::Serve(Box::new(service))),
     );
     let outputs: Vec<Output> =
         std::iter::from_fn(|| trunkline_model::kernel::Engine::poll(&mut contact)).collect();

@@ -2,8 +2,8 @@
 
 use expect_test::{Expect, expect};
 
-use super::tests::{check, check_queued, id, line, service};
-use super::*;
+use crate::tests::{check, check_queued, id, line, service};
+use crate::*;
 use trunkline_model::facts::FlowOutReason;
 use trunkline_model::kernel::Projection;
 use trunkline_model::samples::FactRecorder;
@@ -211,7 +211,7 @@ fn what_was_said_when_the_node_was_lost_is_a_message() {
     let mut live = LiveContacts::default();
     let mut pen = FactRecorder::default();
     let service = Service { hours: None, greeting_prompt: String::new(), ..service() };
-    let invited = super::tests::invited(Plan::Serve(Box::new(service)));
+    let invited = crate::tests::invited(Plan::Serve(Box::new(service)));
     for (at, input) in [(0, invited), (10, goes(voicemail("")))] {
         trunkline_model::kernel::Engine::handle(&mut contact, Timestamp(at), input);
         while let Some(output) = trunkline_model::kernel::Engine::poll(&mut contact) {

@@ -2,15 +2,15 @@
 
 use expect_test::{Expect, expect};
 
-use super::callback_tests::{reached, terms};
-use super::tests::{answered, granted, id, line, offer, offer_id, service};
-use super::*;
+use crate::tests::callbacks::{reached, terms};
+use crate::tests::{answered, granted, id, line, offer, offer_id, service};
+use crate::*;
 use trunkline_model::facts::About;
 use trunkline_model::kernel::{Engine, Projection};
 use trunkline_model::samples::FactRecorder;
 use trunkline_model::vocabulary::*;
 
-pub(super) fn opened(callback: Option<Promise>) -> Input {
+pub(crate) fn opened(callback: Option<Promise>) -> Input {
     let channel = if callback.is_some() { Channel::Voice } else { Channel::Email };
     let service = Service { flow_id: None, hours: None, greeting_prompt: String::new(), ..service() };
     Input::Opened(Box::new(OpenedContact {
@@ -28,7 +28,7 @@ pub(super) fn opened(callback: Option<Promise>) -> Input {
     }))
 }
 
-pub(super) fn tell(contact: &mut Contact, script: &[(i64, Input)]) -> (String, Vec<Output>) {
+pub(crate) fn tell(contact: &mut Contact, script: &[(i64, Input)]) -> (String, Vec<Output>) {
     let (mut text, mut outputs) = (String::new(), Vec::new());
     for (at, input) in script {
         contact.handle(Timestamp(*at), input.clone());
@@ -41,7 +41,7 @@ pub(super) fn tell(contact: &mut Contact, script: &[(i64, Input)]) -> (String, V
 }
 
 /// What the log has of a contact.
-pub(super) fn folded(outputs: &[Output]) -> LiveContacts {
+pub(crate) fn folded(outputs: &[Output]) -> LiveContacts {
     let (mut live, mut pen) = (LiveContacts::default(), FactRecorder::default());
     for output in outputs {
         let Output::Record { at, facts } = output else { continue };

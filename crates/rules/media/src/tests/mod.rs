@@ -1,8 +1,22 @@
 //! Scripts of inputs, and the text of what comes out.
 
+mod announcements;
+mod callbacks;
+mod consultation;
+mod digital;
+mod external;
+mod failover;
+mod ivr;
+mod outbound;
+mod properties;
+mod recording;
+mod refusals;
+mod ring_groups;
+mod voicemail;
+
 use expect_test::{Expect, expect};
 
-use super::*;
+use crate::*;
 use trunkline_model::kernel::Engine;
 pub(super) use trunkline_model::samples::id;
 use trunkline_model::vocabulary::*;

@@ -2,8 +2,8 @@
 
 use expect_test::{Expect, expect};
 
-use super::tests::{answered, granted, id, invited, line, offer, offer_id, service};
-use super::*;
+use crate::tests::{answered, granted, id, invited, line, offer, offer_id, service};
+use crate::*;
 use trunkline_model::facts::FlowOutReason;
 use trunkline_model::kernel::Engine;
 use trunkline_model::vocabulary::{RINGS_MAX, Timestamp};

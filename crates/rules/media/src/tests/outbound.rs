@@ -1,16 +1,16 @@
 //! Calls that agents make to customers.
 
-use super::callback_tests::reached;
-use super::digital_tests::{folded, opened, tell};
-use super::tests::{answered, granted, id, offer, offer_id};
-use super::*;
+use crate::tests::callbacks::reached;
+use crate::tests::digital::{folded, opened, tell};
+use crate::tests::{answered, granted, id, offer, offer_id};
+use crate::*;
 use trunkline_model::facts::{CallFailure, ContactFact, FlowOutReason};
 use trunkline_model::kernel::Engine;
 use trunkline_model::samples;
 use trunkline_model::vocabulary::*;
 
 /// Anna calls a customer at the time 0.
-pub(super) fn placed() -> Input {
+pub(crate) fn placed() -> Input {
     let (terms, owner) = placed_terms(id("agt_anna"), Timestamp(0));
     let (number, time_zone) = (samples::phone("+4930111111"), "UTC".to_owned());
     let promise = Promise { number, time_zone, terms, due_at: None, owner: Some(owner) };
@@ -27,7 +27,7 @@ fn a_placed_call_is_tried_once_and_by_its_agent_alone() {
     let failed = |why| Input::Called { leg_id: id("leg_1-1"), signal: CallSignal::Failed(why) };
     let Input::Offer(to_anna) = offer(1, 15_000) else { panic!() };
     let to_ben = Input::Offer(Box::new(Offer { agent_id: id("agt_ben"), ..*to_anna }));
-    let to = NextDestination::Queue(Box::new(super::tests::service().queue));
+    let to = NextDestination::Queue(Box::new(crate::tests::service().queue));
     let overflows = Input::Leave { visit: 1, reason: FlowOutReason::Overflowed, to };
     for (case, script, call_count, cause) in [
         ("they talk", rings(&[(40, reached(1)), (200_000, Input::CallerBye)]), 1, Completed),

@@ -2,8 +2,8 @@
 
 use proptest::prelude::*;
 
-use super::tests::{invited, offer, offer_id, service};
-use super::*;
+use crate::tests::{invited, offer, offer_id, service};
+use crate::*;
 use trunkline_model::facts::{CallFailure, ContactFact, FlowOutReason};
 use trunkline_model::kernel::{Engine, Projection, restored, saved};
 use trunkline_model::samples::FactRecorder;
@@ -58,7 +58,7 @@ fn outside(otherwise: NextDestination) -> NextDestination {
 
 /// Key 0 ends the contact, 1 leads to a queue, 2 and 3 to a callback, 4 to voicemail. The longest wait leads through
 /// another flow.
-pub(super) fn exits() -> Vec<Exit> {
+pub(crate) fn exits() -> Vec<Exit> {
     let exit =
         |event, to| Exit { when: ExitCause::Key(Key::of_event(event).unwrap()), after_ms: Millis::ZERO, to };
     let callback = |first| Destination::Callback(Box::new(terms(first)));
@@ -75,7 +75,7 @@ pub(super) fn exits() -> Vec<Exit> {
     ]
 }
 
-pub(super) fn announcements() -> Vec<Announcement> {
+pub(crate) fn announcements() -> Vec<Announcement> {
     let announcement = |after_ms, every_ms, prompt: &str| Announcement {
         after_ms: Millis(after_ms),
         every_ms: Millis(every_ms),
@@ -89,7 +89,7 @@ fn message() -> VoicemailTerms {
 }
 
 /// What the media service answers at once.
-pub(super) fn answered_at_once(output: &Output) -> Option<Input> {
+pub(crate) fn answered_at_once(output: &Output) -> Option<Input> {
     if *output == Output::KeepVoicemail {
         let recorded_ms = Millis(1_000);
         let voicemail = Some(Voicemail { recorded_ms, byte_count: 8_142, sha256: String::new() });
@@ -114,14 +114,14 @@ fn way_to(to: &Destination) -> NextDestination {
             NextDestination::Queue(Box::new(QueueTerms { exits, announcements, ..service().queue }))
         }
         Destination::Callback(terms) => called_back((**terms).clone()),
-        Destination::Flow(_) => NextDestination::Flow(Box::new(super::ivr_tests::with_steps())),
+        Destination::Flow(_) => NextDestination::Flow(Box::new(crate::tests::ivr::with_steps())),
         Destination::Number(_) => outside(NextDestination::end()),
         Destination::Voicemail(terms) => NextDestination::Voicemail(terms.clone()),
         Destination::End { prompt } => NextDestination::End { prompt: prompt.clone() },
     }
 }
 
-pub(super) fn input() -> impl Strategy<Value = Input> {
+pub(crate) fn input() -> impl Strategy<Value = Input> {
     let n = 1u32..4;
     prop_oneof![
         1 => Just(Input::CallerBye),
@@ -164,7 +164,7 @@ pub(super) fn input() -> impl Strategy<Value = Input> {
         2 => n.clone().prop_map(|n| Input::GivenBack { offer_id: offer_id(n) }),
         1 => Just(Input::Closed),
         // What the agent does with the caller.
-        4 => (n.clone(), 2u32..4, 0i64..40_000).prop_map(|(n, visit, at)| super::consulting_tests::offer_in(visit, n, at)),
+        4 => (n.clone(), 2u32..4, 0i64..40_000).prop_map(|(n, visit, at)| crate::tests::consultation::offer_in(visit, n, at)),
         3 => prop_oneof![
             2 => Just(ConsultedParty::Agent("agt_ben".parse().unwrap())),
             1 => Just(ConsultedParty::Number {
@@ -176,7 +176,7 @@ pub(super) fn input() -> impl Strategy<Value = Input> {
         2 => prop_oneof![Just(Input::Join), Just(Input::HandOver), Just(Input::Resume)],
         2 => Just(Input::TakeCaller { supervisor_id: "agt_ben".parse().unwrap() }),
         1 => prop_oneof![Just(NextDestination::Queue(Box::new(service().queue))), Just(outside(NextDestination::end()))]
-            .prop_map(super::consulting_tests::transfer),
+            .prop_map(crate::tests::consultation::transfer),
         4 => prop_oneof![
             Just(RecordingWish::Begin), Just(RecordingWish::Pause), Just(RecordingWish::Resume), Just(RecordingWish::End)
         ]
@@ -188,7 +188,7 @@ pub(super) fn input() -> impl Strategy<Value = Input> {
 
 /// What a contact's facts have opened and not closed. Panics when they contradict each other.
 #[derive(Default)]
-pub(super) struct Story {
+pub(crate) struct Story {
     facts: usize,
     pub ended: bool,
     visit_open: bool,
@@ -424,9 +424,9 @@ proptest! {
         let mut now = 0;
         let first = match begins {
             ContactStart::Called => invited(Plan::Serve(Box::new(plan))),
-            ContactStart::Placed => super::placing_tests::placed(),
-            ContactStart::Written => super::digital_tests::opened(None),
-            ContactStart::Arranged => super::digital_tests::opened(Some(promise(terms(CalledFirst::Agent), Some(Timestamp(900))))),
+            ContactStart::Placed => crate::tests::outbound::placed(),
+            ContactStart::Written => crate::tests::digital::opened(None),
+            ContactStart::Arranged => crate::tests::digital::opened(Some(promise(terms(CalledFirst::Agent), Some(Timestamp(900))))),
         };
         wire.written = begins == ContactStart::Written;
         let script = std::iter::once((0, first))

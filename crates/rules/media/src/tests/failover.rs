@@ -3,9 +3,9 @@
 use expect_test::{Expect, expect};
 use proptest::prelude::*;
 
-use super::property_tests::{Story, announcements, answered_at_once, exits, input};
-use super::tests::{answered, granted, id, invited, line, offer, service};
-use super::*;
+use crate::tests::properties::{Story, announcements, answered_at_once, exits, input};
+use crate::tests::{answered, granted, id, invited, line, offer, service};
+use crate::*;
 use trunkline_model::facts::{ContactFact, FlowOutReason, SipDialog};
 use trunkline_model::kernel::{Engine, Projection, restored, saved};
 use trunkline_model::samples::FactRecorder;
@@ -264,7 +264,7 @@ fn only_its_own_node_goes_on_with_a_contact_whose_dialogs_are_not_recorded() {
 
 #[test]
 fn a_caller_in_a_menu_is_let_go_and_one_that_leaves_a_message_keeps_its_node() {
-    let steps = || NextDestination::Flow(Box::new(super::ivr_tests::with_steps()));
+    let steps = || NextDestination::Flow(Box::new(crate::tests::ivr::with_steps()));
     let message = VoicemailTerms { prompt: String::new(), length_ms_max: Millis(60_000) };
     for (to, prompts, stays) in
         [(steps(), 1, false), (steps(), 0, false), (NextDestination::Voicemail(Box::new(message)), 0, true)]
@@ -284,7 +284,7 @@ fn a_caller_in_a_menu_is_let_go_and_one_that_leaves_a_message_keeps_its_node() {
 #[test]
 fn what_the_flow_gave_a_caller_outlives_the_node() {
     let mut lives = begun(RecordingRule::Never);
-    let (mut flow, by) = (super::ivr_tests::with_steps(), -5);
+    let (mut flow, by) = (crate::tests::ivr::with_steps(), -5);
     let step =
         |name: &str, act, otherwise| FlowStep { name: name.to_owned(), act, ways: Vec::new(), otherwise };
     let queue = StepTarget::To(Destination::Queue(service().queue.queue_id));
