@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use super::handling::{ContactHandlings, Handling};
+use crate::handling::{ContactHandlings, Handling};
 use trunkline_model::contact::{ContactHistory, QueueEntry};
 use trunkline_model::facts::{About, ContactFact, Recorded};
 use trunkline_model::kernel::{Projection, SetHash, StateHash, StateHasher};

@@ -1,6 +1,6 @@
 //! Applies a definition of service level to single visits.
 
-use super::measured::{Measured, VisitExit};
+use crate::measured::{Measured, VisitExit};
 use trunkline_model::vocabulary::{Millis, ServiceLevel, Treatment};
 
 /// Whether a visit was served in time; `None` when it doesn't count. A visit that waits is not decided and doesn't count yet.
@@ -33,8 +33,8 @@ pub fn short(definition: &ServiceLevel, visit: &Measured) -> bool {
 mod tests {
     use proptest::prelude::*;
 
-    use super::super::service_level::{Formula, Share, Tally};
     use super::*;
+    use crate::planning::service_level::{Formula, Share, Tally};
     use trunkline_directory_rules::percent_text;
     use trunkline_model::samples::id;
     use trunkline_model::vocabulary::Timestamp;

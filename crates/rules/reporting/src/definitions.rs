@@ -3,8 +3,8 @@
 
 use std::collections::BTreeMap;
 
-use super::agreements::Agreements;
-use super::stay::CountedVisit;
+use crate::agreements::Agreements;
+use crate::visits::CountedVisit;
 use trunkline_model::facts::{DirectoryFact, Recorded};
 use trunkline_model::kernel::{Projection, StateHasher};
 use trunkline_model::vocabulary::{CompanyId, Millis, QueueId, Timestamp};

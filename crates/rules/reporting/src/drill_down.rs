@@ -2,11 +2,11 @@
 
 use std::ops::{Range, RangeInclusive};
 
-use super::definitions::Definitions;
-use super::figures::Figures;
-use super::scope::Scope;
-use super::stay::CountedVisit;
-use super::terms::{TermMeter, TermPart};
+use crate::definitions::Definitions;
+use crate::figures::Figures;
+use crate::scope::Scope;
+use crate::terms::{TermMeter, TermPart};
+use crate::visits::CountedVisit;
 use trunkline_model::facts::FlowOutReason;
 use trunkline_model::vocabulary::{AgentId, Millis, QueueId, Timestamp};
 

@@ -2,12 +2,12 @@
 
 use std::collections::BTreeMap;
 
-use super::intervals::VisitCounts;
-use super::measured::VisitExit;
-use super::scope::{Counted, Scope, WaitKind};
-use super::service_level::{Formula, Tally};
-use super::stay::CountedVisit;
-use super::work::Work;
+use crate::intervals::VisitCounts;
+use crate::measured::VisitExit;
+use crate::planning::service_level::{Formula, Tally};
+use crate::scope::{Counted, Scope, WaitKind};
+use crate::visits::CountedVisit;
+use crate::work::Work;
 use trunkline_model::facts::FlowOutReason;
 use trunkline_model::vocabulary::{Millis, ServiceLevel};
 

@@ -7,13 +7,13 @@
 
 use std::collections::BTreeMap;
 
-use super::contacts::Contacts;
-use super::definitions::Definitions;
-use super::figures::Figures;
-use super::scope::Scope;
-use super::stay::stays;
-use super::timesheet::Agents;
-use super::work::Work;
+use crate::contacts::Contacts;
+use crate::definitions::Definitions;
+use crate::figures::Figures;
+use crate::scope::Scope;
+use crate::timesheet::Agents;
+use crate::visits::stays;
+use crate::work::Work;
 use trunkline_model::vocabulary::{CompanyId, Millis, QueueId, Timestamp};
 
 /// The width of a cell. Local hours and days are unions of cells.

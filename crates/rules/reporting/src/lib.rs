@@ -9,32 +9,21 @@ mod contacts;
 mod definition;
 mod definitions;
 mod drill_down;
-mod erlang;
 mod figures;
-mod forecast;
 mod handling;
 mod intervals;
 mod live;
 mod measured;
 mod periods;
-#[cfg(test)]
-mod periods_tests;
+mod planning;
 mod publish;
-#[cfg(test)]
-mod publish_tests;
 mod scope;
-#[cfg(test)]
-mod scope_tests;
-mod service_level;
-mod staffing;
-mod stay;
 mod terms;
-#[cfg(test)]
-mod terms_tests;
 #[cfg(test)]
 mod tests;
 mod thresholds;
 mod timesheet;
+mod visits;
 mod work;
 
 pub use agreements::{Agreements, TermVersion};
@@ -42,19 +31,18 @@ pub use contacts::{ContactEnd, ContactRecord, Contacts, LeftVoicemail, PromisedC
 pub use definition::{served_in_time, short};
 pub use definitions::{Definitions, Threshold};
 pub use drill_down::{DrillDown, DrillTarget, FIGURE_COUNTS, FigureCount};
-pub use erlang::{ErlangA, ErlangC, ServedWithin, agents_needed, blocking, lines_needed};
 pub use figures::{Figures, Metric, SHORT_ABANDON, WAIT_BOUNDS_SECS};
-pub use forecast::{COVERAGE, DAY_COUNT_MAX, DAY_COUNT_MIN, Forecast, ForecastInput, forecast};
 pub use handling::{ContactHandlings, Handling, HandlingIndex, WrapUp};
 pub use intervals::{INTERVAL, IntervalCell, VisitCounts, interval_cells};
 pub use live::{LiveBoard, live_board};
 pub use measured::{Measured, VisitExit};
 pub use periods::{Period, PeriodError, STEP_COUNT_MAX, Step, StepSpan};
+pub use planning::erlang::{ErlangA, ErlangC, ServedWithin, agents_needed, blocking, lines_needed};
+pub use planning::forecast::{COVERAGE, DAY_COUNT_MAX, DAY_COUNT_MIN, Forecast, ForecastInput, forecast};
+pub use planning::service_level::{Formula, Share, Tally};
+pub use planning::staffing::{Demand, Goal, Service, Staffing, StaffingError, staffing};
 pub use publish::{LATE_MS, Measurement, OPEN_MS_MAX, Outline, Published, RULES_VERSION, Span};
 pub use scope::{Counted, Scope, WaitKind};
-pub use service_level::{Formula, Share, Tally};
-pub use staffing::{Demand, Goal, Service, Staffing, StaffingError, staffing};
-pub use stay::{CountedVisit, stays, stays_with};
 pub use terms::{
     JudgedPeriod, TermDay, TermExpected, TermMeter, TermPart, TermState, TermTally, TermValue, Verdict,
 };
@@ -62,6 +50,7 @@ pub use thresholds::Thresholds;
 pub use timesheet::{
     Account, Activity, Agents, Engagement, Presence, Quarter, SIGNED_IN, Session, Timesheet,
 };
+pub use visits::{CountedVisit, stays, stays_with};
 pub use work::Work;
 
 use trunkline_model::kernel::{StateHash, StateHasher};

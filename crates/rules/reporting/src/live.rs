@@ -1,7 +1,7 @@
 //! Live counts of one company.
 
-use super::contacts::Contacts;
-use super::timesheet::{Activity, Agents};
+use crate::contacts::Contacts;
+use crate::timesheet::{Activity, Agents};
 use trunkline_model::vocabulary::{AgentId, CompanyId, Timestamp};
 
 /// Live counts of one company. An agent who can serve several companies counts for each of them.

@@ -3,7 +3,7 @@
 
 use std::collections::BTreeMap;
 
-use super::periods::{Period, PeriodError};
+use crate::periods::{Period, PeriodError};
 use trunkline_model::facts::{Correction, Figure, FiguresPublished, Recorded, ReportFact};
 use trunkline_model::kernel::Projection;
 use trunkline_model::vocabulary::{Cell, CompanyId, EventId, Millis, QueueId, TermPeriod, Timestamp};

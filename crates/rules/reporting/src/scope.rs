@@ -5,9 +5,9 @@
 
 use std::collections::BTreeSet;
 
-use super::measured::{Measured, VisitExit};
-use super::stay::CountedVisit;
-use super::work::Work;
+use crate::measured::{Measured, VisitExit};
+use crate::visits::CountedVisit;
+use crate::work::Work;
 use trunkline_model::contact::QueueEntry;
 use trunkline_model::facts::FlowOutReason;
 use trunkline_model::vocabulary::{AgentId, QueueId};

@@ -7,16 +7,16 @@
 use std::collections::BTreeMap;
 use std::ops::Range;
 
-use super::agreements::TermVersion;
-use super::definition::{served_in_time, short};
-use super::definitions::Definitions;
-use super::forecast::{DAY_COUNT_MAX, ForecastInput, forecast};
-use super::intervals::INTERVAL;
-use super::measured::{Measured, VisitExit};
-use super::periods::{Period, PeriodError, Step, StepSpan};
-use super::scope::Scope;
-use super::service_level::Share;
-use super::stay::CountedVisit;
+use crate::agreements::TermVersion;
+use crate::definition::{served_in_time, short};
+use crate::definitions::Definitions;
+use crate::intervals::INTERVAL;
+use crate::measured::{Measured, VisitExit};
+use crate::periods::{Period, PeriodError, Step, StepSpan};
+use crate::planning::forecast::{DAY_COUNT_MAX, ForecastInput, forecast};
+use crate::planning::service_level::Share;
+use crate::scope::Scope;
+use crate::visits::CountedVisit;
 use trunkline_model::facts::Calendar;
 use trunkline_model::vocabulary::{CompanyId, CountedWhen, Millis, Term, TermMetric, TermPeriod, Timestamp};
 

@@ -2,8 +2,8 @@
 
 use std::collections::BTreeMap;
 
-use super::definitions::Definitions;
-use super::stay::CountedVisit;
+use crate::definitions::Definitions;
+use crate::visits::CountedVisit;
 use trunkline_model::vocabulary::{CompanyId, Millis, QueueId, Timestamp};
 
 /// The thresholds of one company. Each queue is looked up once, and then remembered with the times at which it changes.

@@ -15,8 +15,8 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use super::handling::HandlingIndex;
-use super::intervals::INTERVAL;
+use crate::handling::HandlingIndex;
+use crate::intervals::INTERVAL;
 use trunkline_model::facts::{AgentFact, Recorded};
 use trunkline_model::kernel::{Projection, StateHasher};
 use trunkline_model::vocabulary::{

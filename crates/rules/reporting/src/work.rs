@@ -1,6 +1,6 @@
 //! The time that agents spent on contacts, and the contacts that they spent it on.
 
-use super::handling::{ContactHandlings, Handling};
+use crate::handling::{ContactHandlings, Handling};
 use trunkline_model::contact::{AgentSegment, ContactHistory, QueueEntry};
 use trunkline_model::vocabulary::Millis;
 

@@ -1,6 +1,6 @@
 use proptest::prelude::*;
 
-use super::publish::{LATE_MS, Measurement, OPEN_MS_MAX, Published, Span};
+use crate::publish::{LATE_MS, Measurement, OPEN_MS_MAX, Published, Span};
 use trunkline_model::facts::{Figure, FiguresPublished, LogFact, ReportFact};
 use trunkline_model::kernel::Projection;
 use trunkline_model::samples::{FactRecorder, id};

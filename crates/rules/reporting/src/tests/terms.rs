@@ -1,10 +1,10 @@
 use expect_test::{Expect, expect};
 use proptest::prelude::*;
 
-use super::definitions::Definitions;
-use super::measured::{Measured, VisitExit};
-use super::periods::Period;
-use super::terms::{TermMeter, TermPart, TermState, TermValue, Verdict};
+use crate::definitions::Definitions;
+use crate::measured::{Measured, VisitExit};
+use crate::periods::Period;
+use crate::terms::{TermMeter, TermPart, TermState, TermValue, Verdict};
 use trunkline_model::facts::{Calendar, Company, DirectoryFact, OpeningSpan};
 use trunkline_model::kernel::Projection;
 use trunkline_model::samples::{self, FactRecorder, id, revision};

@@ -3,7 +3,7 @@
 //! Callers who never give up are computed by Erlang C, others by Erlang A. Both take one group of agents who can all serve every
 //! contact, arrivals at random, and a load that stays the same for some time: a half-hour at most.
 
-use super::erlang::{ErlangA, ErlangC, above, least};
+use crate::planning::erlang::{ErlangA, ErlangC, above, least};
 
 /// The most erlangs that staffing is computed for.
 pub const LOAD_MAX: f64 = 100_000.0;

@@ -86,12 +86,12 @@ const COUNT_MAX: u32 = 1 << 20;
     clippy::cast_sign_loss,
     reason = "truncation is meant, and `as` saturates"
 )]
-pub(super) fn above(offered_load: f64) -> u32 {
+pub(crate) fn above(offered_load: f64) -> u32 {
     (offered_load as u32).saturating_add(1)
 }
 
 /// The least number from `first` on that reaches something which every greater number reaches too.
-pub(super) fn least(first: u32, reaches: impl Fn(u32) -> bool) -> Option<u32> {
+pub(crate) fn least(first: u32, reaches: impl Fn(u32) -> bool) -> Option<u32> {
     let (mut short, mut enough, mut step) = (first, first, 1);
     while !reaches(enough) {
         short = enough + 1;

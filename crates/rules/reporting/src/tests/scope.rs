@@ -1,6 +1,6 @@
 //! One contact with several queues and agents, counted for the company, for its queues and for its agents.
 
-use super::*;
+use crate::*;
 use trunkline_model::facts::{AgentFact, ContactFact, DirectoryFact, FlowOutReason, ReleaseOutcome};
 use trunkline_model::kernel::Projection;
 use trunkline_model::samples::{self, Call, FactRecorder, id, revision, signed_in};

@@ -1,6 +1,11 @@
+mod periods;
+mod publish;
+mod scope;
+mod terms;
+
 use proptest::prelude::*;
 
-use super::*;
+use crate::*;
 use trunkline_model::contact::{QueueExit, QueueOutcome};
 use trunkline_model::facts::{
     AgentFact, Company, ContactFact, DirectoryFact, FlowOutReason, LogFact, Recorded, ReleaseOutcome,

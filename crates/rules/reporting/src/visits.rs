@@ -1,14 +1,14 @@
 //! The queue visits of a contact, each with the work of its agents, ready to be counted.
 
-use super::contacts::ContactRecord;
-use super::handling::{ContactHandlings, Handling, HandlingIndex};
-use super::measured::{Measured, VisitExit};
-use super::work::Work;
+use crate::contacts::ContactRecord;
+use crate::handling::{ContactHandlings, Handling, HandlingIndex};
+use crate::measured::{Measured, VisitExit};
+use crate::work::Work;
 use trunkline_model::contact::{QueueEntry, QueueOutcome, QueueSegment};
 use trunkline_model::facts::FlowOutReason;
 use trunkline_model::vocabulary::{AgentId, CompanyId, Timestamp};
 
-/// A queue segment with the agent segments that followed it. [`Scope`](super::Scope) decides how it counts.
+/// A queue segment with the agent segments that followed it. [`Scope`](crate::Scope) decides how it counts.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct CountedVisit {
     /// The queue's company.

@@ -9,7 +9,7 @@
 //! come add up as if they were independent; the error of the means themselves is added to them. When good and bad days come in
 //! series, the interval is too narrow.
 
-use super::service_level::Share;
+use crate::planning::service_level::Share;
 
 /// How often the truth is expected to be within the interval.
 pub const COVERAGE: f64 = 0.8;

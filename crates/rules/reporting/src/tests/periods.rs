@@ -1,7 +1,7 @@
 use jiff::tz::TimeZone;
 use proptest::prelude::*;
 
-use super::periods::{Period, PeriodError, Step};
+use crate::periods::{Period, PeriodError, Step};
 use trunkline_model::vocabulary::{TermPeriod, Timestamp};
 
 const QUARTER_HOUR_MS: i64 = 900_000;

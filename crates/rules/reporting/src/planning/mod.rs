@@ -1,0 +1,6 @@
+//! Forecasts and staffing: what is expected, and how many agents it takes.
+
+pub(crate) mod erlang;
+pub(crate) mod forecast;
+pub(crate) mod service_level;
+pub(crate) mod staffing;
