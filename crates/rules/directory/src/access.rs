@@ -3,8 +3,8 @@
 //! A document states everything, and would undo them. So what the portal changed last is marked as kept, and
 //! [`DesiredState::keep`] takes it over into each document. It also leaves out what was revoked.
 
-use super::revocations::Credential;
-use super::{DesiredState, Directory, Located, Problem};
+use crate::revocations::Credential;
+use crate::{DesiredState, Directory, Located, Problem};
 use trunkline_model::facts::{ApiKey, DefinitionKind, DirectoryFact, Person, Role};
 use trunkline_model::vocabulary::{Millis, Timestamp};
 
@@ -318,9 +318,9 @@ impl DesiredState {
 mod tests {
     use expect_test::{Expect, expect};
 
-    use super::super::fixture::{good, placed};
-    use super::super::{ApplyRevision, plan};
     use super::*;
+    use crate::fixture::{good, placed};
+    use crate::{ApplyRevision, plan};
     use trunkline_model::facts::LogFact;
     use trunkline_model::kernel::Decider;
     use trunkline_model::samples::person;

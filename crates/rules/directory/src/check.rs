@@ -18,7 +18,7 @@ mod terms;
 
 use std::collections::BTreeMap;
 
-use super::{DesiredState, Directory, Located, Problem, WantedContract};
+use crate::{DesiredState, Directory, Located, Problem, WantedContract};
 use trunkline_model::vocabulary::{Cell, CompanyId, Millis, Timestamp};
 
 /// The longest name accepted, in bytes.
@@ -90,8 +90,8 @@ impl<'a> Check<'a> {
 
     fn span(&mut self, path: String, span: Millis, from: Millis, to: Millis) {
         if span < from || span > to {
-            let (from, to) = (super::span_text(from), super::span_text(to));
-            self.problem(path, format!("{} is outside {from} to {to}", super::span_text(span)));
+            let (from, to) = (crate::span_text(from), crate::span_text(to));
+            self.problem(path, format!("{} is outside {from} to {to}", crate::span_text(span)));
         }
     }
 

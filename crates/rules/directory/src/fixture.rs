@@ -1,6 +1,6 @@
 //! A good configuration for tests to spoil.
 
-use super::*;
+use crate::*;
 use trunkline_model::facts::*;
 pub(super) use trunkline_model::samples::company;
 use trunkline_model::samples::{self, euros, id, phone};

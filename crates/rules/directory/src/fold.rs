@@ -6,10 +6,10 @@ pub(super) mod names;
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
 
-use super::rebase::Rebase;
-use super::revocations::Revocations;
-use super::traffic::Traffic;
-use super::versions::{Table, Versions};
+use crate::rebase::Rebase;
+use crate::revocations::Revocations;
+use crate::traffic::Traffic;
+use crate::versions::{Table, Versions};
 use trunkline_model::facts::{
     Agent, ApiKey, BlocklistEntry, Calendar, Company, Contract, DefinitionKind, DirectoryFact, Flow, Number,
     Operator, Person, Queue, Recorded, Script, Skill, Trunk,

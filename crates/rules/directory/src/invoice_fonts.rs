@@ -2,7 +2,7 @@
 
 use std::ops::RangeInclusive;
 
-use super::{DesiredState, Problem};
+use crate::{DesiredState, Problem};
 use trunkline_model::facts::LegalParty;
 
 /// The characters that a PDF prints without further fonts. A test of billing compares this list with the fonts.

@@ -10,29 +10,19 @@ mod check;
 mod describe;
 mod document;
 #[cfg(test)]
-mod external_tests;
-#[cfg(test)]
 mod fixture;
 mod fold;
 mod invoice_fonts;
 mod notices;
 mod permission;
 mod plan;
-#[cfg(test)]
-mod plan_tests;
-#[cfg(test)]
-mod planned_tests;
 mod preview;
-#[cfg(test)]
-mod queue_plan_tests;
 mod rebase;
 mod revision;
 mod revocations;
-#[cfg(test)]
-mod rule_tests;
 mod sounds;
 #[cfg(test)]
-mod steps_tests;
+mod tests;
 mod traffic;
 mod versions;
 

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use super::{DesiredState, Problem};
+use crate::{DesiredState, Problem};
 use trunkline_model::facts::Queue;
 use trunkline_model::vocabulary::{Cell, Channel, Clause, level_of};
 
@@ -33,7 +33,7 @@ pub fn notices(wanted: &DesiredState) -> Vec<Problem> {
         }
     }
     notices.extend(guaranteed_too_many(wanted));
-    notices.extend(super::invoice_fonts::font_notices(wanted));
+    notices.extend(crate::invoice_fonts::font_notices(wanted));
     notices
 }
 

@@ -2,9 +2,9 @@
 
 use std::collections::BTreeSet;
 
-use super::check::check;
-use super::describe::{difference, summary};
-use super::{DesiredState, Directory, Problem};
+use crate::check::check;
+use crate::describe::{difference, summary};
+use crate::{DesiredState, Directory, Problem};
 use trunkline_model::facts::{DefinitionKind, DirectoryFact};
 use trunkline_model::vocabulary::Timestamp;
 

@@ -1,9 +1,9 @@
 //! Previews a configuration change, including its effect on revisions that are scheduled for later.
 
-use super::check::check;
-use super::describe::{difference, difference_again};
-use super::plan::compare;
-use super::{
+use crate::check::check;
+use crate::describe::{difference, difference_again};
+use crate::plan::compare;
+use crate::{
     ApplyRevision, Change, DesiredState, Directory, Located, Plan, Problem, Rejection, WantedContract, plan,
 };
 use trunkline_model::facts::{DefinitionKind, DirectoryFact};

@@ -1,6 +1,6 @@
 //! The one command of the directory: apply a wanted configuration as its next revision.
 
-use super::{ChangePreview, DesiredState, Directory, Problem};
+use crate::{ChangePreview, DesiredState, Directory, Problem};
 use trunkline_model::facts::DirectoryFact;
 use trunkline_model::kernel::Decider;
 use trunkline_model::vocabulary::Timestamp;
@@ -73,8 +73,8 @@ impl Decider for Directory {
 mod tests {
     use expect_test::{Expect, expect};
 
-    use super::super::fixture::good;
     use super::*;
+    use crate::fixture::good;
     use trunkline_model::kernel::replay;
     use trunkline_model::vocabulary::Millis;
 

@@ -6,8 +6,8 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::Debug;
 
-use super::rebase::Rebase;
-use super::versions::{Table, VersionKey};
+use crate::rebase::Rebase;
+use crate::versions::{Table, VersionKey};
 use trunkline_model::facts::{ApiKey, Person};
 use trunkline_model::kernel::StateHasher;
 use trunkline_model::vocabulary::Timestamp;

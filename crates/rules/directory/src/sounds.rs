@@ -1,6 +1,6 @@
 //! The prompts and music that a configuration names. They are files on the media nodes.
 
-use super::DesiredState;
+use crate::DesiredState;
 use trunkline_model::vocabulary::{Destination, StepTarget, spoken};
 
 /// A file that callers are to hear.
@@ -70,8 +70,8 @@ fn on_the_way(path: &str, to: &Destination, prompt: &mut impl FnMut(String, &str
 
 #[cfg(test)]
 mod tests {
-    use super::super::fixture::good;
     use super::*;
+    use crate::fixture::good;
 
     #[test]
     fn every_prompt_and_music_is_found_where_it_is_named() {

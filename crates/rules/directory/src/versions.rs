@@ -7,7 +7,7 @@ use std::collections::BTreeMap;
 use std::fmt::Debug;
 use std::sync::Arc;
 
-use super::rebase::Rebase;
+use crate::rebase::Rebase;
 use trunkline_model::kernel::StateHasher;
 use trunkline_model::vocabulary::Timestamp;
 

@@ -124,7 +124,7 @@ impl Check<'_> {
                 // What is planned for later may begin now.
                 Some(known) if planned && same_terms(known) => {}
                 Some(known) if *known != contract => {
-                    let difference = super::super::describe::difference(
+                    let difference = crate::describe::difference(
                         &trunkline_model::facts::DirectoryFact::ContractDefined(known.clone()),
                         &trunkline_model::facts::DirectoryFact::ContractDefined(contract.clone()),
                     );

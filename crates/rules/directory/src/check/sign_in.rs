@@ -112,8 +112,8 @@ fn argon2(text: &str) -> Result<(), String> {
 mod tests {
     use expect_test::{Expect, expect};
 
-    use super::super::super::fixture::{good, placed};
-    use super::super::super::{Directory, plan};
+    use crate::fixture::{good, placed};
+    use crate::{Directory, plan};
     use trunkline_model::facts::{Person, Role};
     use trunkline_model::samples::person;
     use trunkline_model::vocabulary::Timestamp;

@@ -4,9 +4,9 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::Debug;
 
-use super::super::rebase::Rebase;
-use super::super::versions::Table;
 use super::Directory;
+use crate::rebase::Rebase;
+use crate::versions::Table;
 use trunkline_model::facts::{Agent, Queue};
 use trunkline_model::vocabulary::{AgentId, Channel, Clause, CompanyId, SkillId, Timestamp, level_of};
 
@@ -147,8 +147,8 @@ fn qualifies(agent: &Agent, queue: &Queue) -> bool {
 
 #[cfg(test)]
 mod tests {
-    use super::super::super::fixture::{agent, company, queue};
     use super::*;
+    use crate::fixture::{agent, company, queue};
     use trunkline_model::facts::{Company, DefinitionKind, DirectoryFact, Operator, Skill, WrapUpCode};
     use trunkline_model::kernel::replay;
     use trunkline_model::samples::{self, id, revision};

@@ -1,6 +1,6 @@
-use super::super::fixture::{good, placed};
-use super::super::{AccessChange, AccessRejection, ApplyRevision, DesiredState, Directory};
 use super::*;
+use crate::fixture::{good, placed};
+use crate::{AccessChange, AccessRejection, ApplyRevision, DesiredState, Directory};
 use trunkline_model::facts::{DirectoryFact, Role};
 use trunkline_model::kernel::{Decider, replay};
 use trunkline_model::samples::person;

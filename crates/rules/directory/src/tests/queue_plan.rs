@@ -2,9 +2,9 @@
 
 use expect_test::expect;
 
-use super::fixture::{good, placed, queue};
-use super::plan_tests::check;
-use super::*;
+use crate::fixture::{good, placed, queue};
+use crate::tests::plan::check;
+use crate::*;
 use trunkline_model::vocabulary::*;
 
 fn step(after_s: i64) -> Step {

@@ -2,7 +2,7 @@
 
 use expect_test::expect;
 
-use super::plan_tests::check;
+use crate::tests::plan::check;
 use trunkline_model::samples::id;
 use trunkline_model::vocabulary::*;
 

@@ -2,8 +2,8 @@
 
 use expect_test::{Expect, expect};
 
-use super::fixture::{agent, company, contract, flow, good, number, placed, queue};
-use super::*;
+use crate::fixture::{agent, company, contract, flow, good, number, placed, queue};
+use crate::*;
 use trunkline_model::facts::*;
 use trunkline_model::kernel::Projection;
 use trunkline_model::samples::{self, record};
@@ -12,7 +12,7 @@ use trunkline_model::vocabulary::*;
 const NOW: Timestamp = Timestamp(1_000_000);
 
 /// The directory after a wanted configuration was applied from `at` on.
-pub(super) fn applied(mut directory: Directory, wanted: &DesiredState, at: Timestamp) -> Directory {
+pub(crate) fn applied(mut directory: Directory, wanted: &DesiredState, at: Timestamp) -> Directory {
     let plan = plan(&directory, wanted, at, 1).unwrap();
     let revision = directory.revision() + 1;
     let facts = std::iter::once(samples::revision(revision, at.0)).chain(plan.facts);
@@ -22,7 +22,7 @@ pub(super) fn applied(mut directory: Directory, wanted: &DesiredState, at: Times
 
 /// Applies the good configuration at `NOW`, then asks for `change` of it 1 s later.
 #[track_caller]
-pub(super) fn check(change: impl FnOnce(&mut DesiredState), expected: Expect) {
+pub(crate) fn check(change: impl FnOnce(&mut DesiredState), expected: Expect) {
     let directory = applied(Directory::default(), &good(), NOW);
     let mut wanted = good();
     change(&mut wanted);

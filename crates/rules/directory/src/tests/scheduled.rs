@@ -1,7 +1,7 @@
 //! Revisions that are planned for later, and what comes before them.
 
-use super::fixture::{company, contract, flow, good, number, placed};
-use super::*;
+use crate::fixture::{company, contract, flow, good, number, placed};
+use crate::*;
 use trunkline_model::facts::*;
 use trunkline_model::kernel::Decider;
 use trunkline_model::samples::{id, phone};

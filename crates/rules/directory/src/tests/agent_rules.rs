@@ -2,9 +2,9 @@
 
 use expect_test::expect;
 
-use super::fixture::good;
-use super::notices;
-use super::plan_tests::check;
+use crate::fixture::good;
+use crate::notices;
+use crate::tests::plan::check;
 use trunkline_model::facts::*;
 use trunkline_model::vocabulary::*;
 

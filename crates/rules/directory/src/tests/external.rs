@@ -2,9 +2,9 @@
 
 use expect_test::expect;
 
-use super::Directory;
-use super::fixture::good;
-use super::plan_tests::{applied, check};
+use crate::Directory;
+use crate::fixture::good;
+use crate::tests::plan::{applied, check};
 use trunkline_model::facts::*;
 use trunkline_model::vocabulary::*;
 

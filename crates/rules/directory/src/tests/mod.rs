@@ -1,0 +1,8 @@
+//! Tests of checks, plans and revisions.
+
+mod agent_rules;
+mod external;
+mod ivr_steps;
+mod plan;
+mod queue_plan;
+mod scheduled;
