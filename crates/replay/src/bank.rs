@@ -10,12 +10,12 @@
 
 use trunkline_model::vocabulary::{Millis, Timestamp};
 
-use crate::datetime::date;
-use crate::fault::Place;
-use crate::notation::Notation;
-use crate::rows::{self, Field};
 use crate::seen::{LoggedCall, Outcome, Talk};
-use crate::values::{RowError, clock, seconds, whole};
+use crate::table::datetime::date;
+use crate::table::fault::Place;
+use crate::table::notation::Notation;
+use crate::table::rows::{self, Field};
+use crate::table::values::{RowError, clock, seconds, whole};
 
 /// How much earlier than they came calls of priority 2 are queued.
 pub const HEAD_START: Millis = Millis::from_secs(90);
@@ -151,7 +151,7 @@ mod tests {
     use super::*;
     use crate::day::{End, Shift};
     use crate::log::Log;
-    use crate::text::Text;
+    use crate::table::text::Text;
 
     fn read(text: &str) -> Log {
         Log::read(&[Text::of("log", text.as_bytes(), None).unwrap()], 1).unwrap()

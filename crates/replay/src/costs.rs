@@ -5,12 +5,12 @@
 
 use jiff::civil::Date;
 
-use crate::datetime::{Moment, date, moment};
-use crate::fault::Fault;
-use crate::notation::{DecimalMark, Evidence, Notation};
-use crate::rows::{Field, Rows, SEPARATORS, column};
-use crate::text::Text;
-use crate::values::RowError;
+use crate::table::datetime::{Moment, date, moment};
+use crate::table::fault::Fault;
+use crate::table::notation::{DecimalMark, Evidence, Notation};
+use crate::table::rows::{Field, Rows, SEPARATORS, column};
+use crate::table::text::Text;
+use crate::table::values::RowError;
 
 /// The names of columns are among so many lines at the beginning of a file.
 const TITLES_MAX: usize = 100;

@@ -6,13 +6,13 @@ use std::sync::Arc;
 
 use trunkline_model::vocabulary::Timestamp;
 
-use crate::fault::{Fault, Place, Unread};
 use crate::log::Source;
-use crate::notation::{Evidence, Notation};
-use crate::rows::{Field, Rows, SEPARATORS};
 use crate::seen::{LogContent, LoggedCall};
-use crate::text::Text;
-use crate::values::RowError;
+use crate::table::fault::{Fault, Place, Unread};
+use crate::table::notation::{Evidence, Notation};
+use crate::table::rows::{Field, Rows, SEPARATORS};
+use crate::table::text::Text;
+use crate::table::values::RowError;
 use crate::{bank, queue_log};
 
 /// The names of columns, or the first line that can be read, are among so many lines at the beginning of a file.

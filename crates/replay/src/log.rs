@@ -20,11 +20,11 @@ use trunkline_model::vocabulary::{Millis, QueuePlan, Timestamp};
 use crate::agents::{Agents, agents};
 use crate::day::{Call, Day, End, Queue, Shift};
 use crate::drawn::DurationSampler;
-use crate::fault::{Fault, Unread};
 use crate::files::Files;
-use crate::notation::Notation;
 use crate::seen::{LogContent, Outcome};
-use crate::text::Text;
+use crate::table::fault::{Fault, Unread};
+use crate::table::notation::Notation;
+use crate::table::text::Text;
 
 /// What a log was written by.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]

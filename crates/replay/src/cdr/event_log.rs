@@ -7,12 +7,12 @@ use super::call::{Attendance, Handling, Outcome, Segment};
 use super::legs::Leg;
 use super::{CallRecords, Options};
 use crate::day::Shift;
-use crate::fault::Fault;
 use crate::files::Files;
 use crate::log::Source;
 use crate::seen::{self, LoggedCall, without};
-use crate::text::Text;
-use crate::values::RowError;
+use crate::table::fault::Fault;
+use crate::table::text::Text;
+use crate::table::values::RowError;
 
 /// Reads the files as one log, and adds the agents' attendance and the account of its lines to `records`.
 pub(super) fn read(files: &[&Text], options: &Options, records: &mut CallRecords) -> Result<Vec<Leg>, Fault> {

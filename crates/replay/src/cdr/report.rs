@@ -2,7 +2,7 @@
 
 use std::fmt;
 
-use crate::fault::Fault;
+use crate::table::fault::Fault;
 
 /// What became of each row. Headers, titles and empty lines are not rows.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]

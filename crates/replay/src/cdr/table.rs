@@ -10,12 +10,12 @@ use super::formats::{Format, is_yes_or_no, unknown_outcome};
 use super::legs::Leg;
 use super::row::Row;
 use super::{CallRecords, Options, RowReport};
-use crate::fault::Fault;
 use crate::files::says_something;
-use crate::notation::{Evidence, Notation};
-use crate::rows::{Field, Rows, SEPARATORS};
-use crate::text::Text;
-use crate::values::RowError;
+use crate::table::fault::Fault;
+use crate::table::notation::{Evidence, Notation};
+use crate::table::rows::{Field, Rows, SEPARATORS};
+use crate::table::text::Text;
+use crate::table::values::RowError;
 
 /// The header is among so many lines at the beginning of a file.
 const TITLES_MAX: usize = 100;

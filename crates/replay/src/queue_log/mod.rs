@@ -24,12 +24,12 @@ use trunkline_model::vocabulary::{Millis, Timestamp};
 
 use self::presence::Members;
 use self::visits::Visits;
-use crate::datetime::event_time;
-use crate::fault::Place;
-use crate::notation::Notation;
-use crate::rows::{self, Field};
 use crate::seen::LogContent;
-use crate::values::{RowError, milliseconds, seconds};
+use crate::table::datetime::event_time;
+use crate::table::fault::Place;
+use crate::table::notation::Notation;
+use crate::table::rows::{self, Field};
+use crate::table::values::{RowError, milliseconds, seconds};
 
 /// A line that matters.
 #[derive(Debug, Clone, PartialEq, Eq, Hash)]

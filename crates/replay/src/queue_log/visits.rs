@@ -3,8 +3,8 @@
 use trunkline_model::vocabulary::{Millis, Timestamp};
 
 use super::{By, Event, QueueEvent};
-use crate::fault::Place;
 use crate::seen::{LoggedCall, Outcome, Talk};
+use crate::table::fault::Place;
 
 /// One call in one queue.
 struct Visit {

@@ -4,7 +4,7 @@ use crate::forms::log_of;
 
 use trunkline_model::vocabulary::Millis;
 use trunkline_replay::log::{Log, Source};
-use trunkline_replay::text::Text;
+use trunkline_replay::table::text::Text;
 use trunkline_replay::{End, Shift, play};
 
 const fn s(seconds: i64) -> Millis {

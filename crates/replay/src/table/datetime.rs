@@ -5,8 +5,8 @@ use jiff::civil::{Date, DateTime, Time};
 use jiff::tz::{Offset, TimeZone};
 use trunkline_model::vocabulary::Timestamp;
 
-use crate::notation::{DateOrder, Notation};
-use crate::values::{RowError, billionths, whole};
+use crate::table::notation::{DateOrder, Notation};
+use crate::table::values::{RowError, billionths, whole};
 
 /// The serial numbers that spreadsheets give the days from 1954 to 2119.
 const SERIAL_DAYS: std::ops::Range<i128> = 20_000..80_000;

@@ -11,8 +11,8 @@ use std::path::Path;
 use encoding_rs::{Encoding, UTF_8, UTF_16BE, UTF_16LE, WINDOWS_1252};
 use flate2::read::MultiGzDecoder;
 
-use crate::fault::Fault;
-use crate::workbook;
+use crate::table::fault::Fault;
+use crate::table::workbook;
 
 /// A log may have so many bytes when it is unpacked.
 pub const BYTES_MAX: usize = 2_000_000_000;

@@ -2,7 +2,7 @@
 
 use trunkline_model::vocabulary::Millis;
 
-use crate::notation::Notation;
+use crate::table::notation::Notation;
 
 /// Why a line is not taken.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -166,7 +166,7 @@ mod tests {
 
     #[test]
     fn the_decimal_mark_settles_a_number_with_three_decimals() {
-        use crate::notation::DecimalMark::{Comma, Point};
+        use crate::table::notation::DecimalMark::{Comma, Point};
         for (text, mark, ms) in
             [("1.500", Point, 1_500), ("1.500", Comma, 1_500_000), ("1,500", Point, 1_500_000)]
         {
