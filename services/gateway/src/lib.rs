@@ -6,32 +6,13 @@
 //! A key of one company sees `/v1/companies/{its company}/…` and nothing else; whatever else it asks for, there or not,
 //! is the same 404. Each role and key has a set of permissions ([`roles`]).
 
-mod attempts;
-mod audit;
-mod codec;
-mod display_names;
+mod api;
+mod auth;
 mod edge;
-mod etag;
-mod events;
-mod files;
-mod listening;
-mod media_nodes;
-mod names;
-mod numbers;
-mod oidc;
-mod openapi;
 mod page;
-mod passthrough;
-mod principal;
 mod problem;
-mod providers;
-mod rates;
-mod rest;
-mod roles;
 mod server;
-mod session;
 mod surface;
-mod transcode;
 mod upstream;
 
 use std::net::SocketAddr;
@@ -60,15 +41,15 @@ use trunkline_runtime::platform::Platform;
 use trunkline_runtime::session_token::LIFE_MAX;
 use trunkline_runtime::shutdown::Shutdown;
 
-pub use providers::ProviderConfig;
+pub use auth::providers::ProviderConfig;
 pub use surface::{Surface, SurfaceError};
 
-use audit::Audit;
-use display_names::ServingAgents;
-use principal::Principal;
-use providers::Provider;
-use rates::Rates;
-use session::SignIns;
+use api::display_names::ServingAgents;
+use auth::audit::Audit;
+use auth::principal::Principal;
+use auth::providers::Provider;
+use auth::rate_limit::Rates;
+use auth::session::SignIns;
 use surface::{Route, Service};
 use upstream::Upstreams;
 
@@ -207,7 +188,7 @@ impl Gateway {
         traceparent: &str,
     ) -> Result<DynamicMessage, Status> {
         if route.service == Service::Gateway {
-            return display_names::answer(self, visitor, route, &request).await;
+            return api::display_names::answer(self, visitor, route, &request).await;
         }
         let mut answer =
             self.upstreams.call(route, &request, traceparent, visitor.credential.as_ref()).await?;
@@ -254,7 +235,7 @@ pub async fn run(
     let provider = |it: &ProviderConfig| Provider::new(it.clone(), &config.public_address);
     let providers: Result<Vec<_>, _> = config.providers.iter().map(provider).collect();
     let gateway = Arc::new(Gateway {
-        openapi: Bytes::from(openapi::document(&surface).to_string()),
+        openapi: Bytes::from(api::openapi::document(&surface).to_string()),
         upstreams: Upstreams::new(&platform, Duration::from_millis(config.request_ms_max)),
         surface,
         keys,
@@ -281,13 +262,13 @@ fn router(gateway: Arc<Gateway>) -> Router {
     Router::new()
         .route("/", get(page::index))
         .route("/assets/{*name}", get(page::asset))
-        .route("/openapi.json", get(rest::openapi))
-        .route("/session", get(session::get).post(session::post).delete(session::delete))
-        .route("/session/ways", get(session::ways))
-        .route("/session/links", post(session::link))
-        .route("/session/password", post(session::password))
-        .route("/session/start", get(oidc::start))
-        .route("/session/callback", get(oidc::back))
+        .route("/openapi.json", get(api::rest::openapi))
+        .route("/session", get(auth::session::get).post(auth::session::post).delete(auth::session::delete))
+        .route("/session/ways", get(auth::session::ways))
+        .route("/session/links", post(auth::session::link))
+        .route("/session/password", post(auth::session::password))
+        .route("/session/start", get(auth::oidc::start))
+        .route("/session/callback", get(auth::oidc::back))
         .fallback(anything_else)
         .with_state(gateway)
 }
@@ -297,5 +278,5 @@ async fn anything_else(state: State<Arc<Gateway>>, request: Request<Body>) -> Re
     if page::is_view(&request) {
         return page::index(request.into_parts().0.headers).await;
     }
-    rest::handle(state, request).await
+    api::rest::handle(state, request).await
 }

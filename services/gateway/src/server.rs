@@ -13,7 +13,7 @@ use tokio::sync::Semaphore;
 use trunkline_runtime::shutdown::Shutdown;
 
 use crate::GatewayConfig;
-use crate::principal::Peer;
+use crate::auth::principal::Peer;
 
 /// The largest head of a request, in bytes; beyond it the client hears 431.
 const HEAD_BYTES_MAX: usize = 16 * 1024;

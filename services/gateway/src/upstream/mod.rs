@@ -1,5 +1,8 @@
 //! The connections to the services behind the gateway.
 
+pub(crate) mod codec;
+pub(crate) mod media_nodes;
+
 use std::collections::BTreeMap;
 use std::sync::atomic::{AtomicUsize, Ordering};
 use std::time::Duration;
@@ -26,9 +29,9 @@ use trunkline_runtime::session_token::SessionToken;
 use trunkline_runtime::telemetry;
 use trunkline_runtime::tls::Identity;
 
-use crate::codec::DynamicCodec;
-use crate::media_nodes::MediaNodes;
 use crate::surface::{Route, Service};
+use crate::upstream::codec::DynamicCodec;
+use crate::upstream::media_nodes::MediaNodes;
 
 /// The field that makes a retry recognisable.
 const COMMAND_ID: &str = "command_id";

@@ -12,13 +12,13 @@ use trunkline_model::vocabulary::Millis;
 use trunkline_proto::directory::v1::AdmitPersonRequest;
 
 use crate::Gateway;
-use crate::audit::Actor;
-use crate::principal::cookie_named;
-use crate::problem::Problem;
-use crate::providers::{
+use crate::auth::audit::Actor;
+use crate::auth::principal::cookie_named;
+use crate::auth::providers::{
     Claims, PendingSignIn, Provider, ProviderError, email_unverified, groups_left_out, person, subject,
 };
-use crate::session;
+use crate::auth::session;
+use crate::problem::Problem;
 
 /// The cookie that waits for the person to come back.
 const COOKIE_NAME: &str = "trunkline_referral";

@@ -14,11 +14,12 @@ use http::{HeaderMap, HeaderValue};
 use prost_reflect::{DynamicMessage, Kind, ReflectMessage, Value};
 use tonic::Streaming;
 
-use crate::listening::StreamItem;
-use crate::principal::Principal;
+use crate::Gateway;
+use crate::api::stream_guard::StreamItem;
+use crate::api::{stream_guard, transcode};
+use crate::auth::principal::Principal;
 use crate::problem::Problem;
 use crate::surface::Route;
-use crate::{Gateway, listening, transcode};
 
 /// What a client that was cut off sends.
 const LAST_EVENT_ID: &str = "last-event-id";
@@ -61,7 +62,7 @@ pub(crate) fn response(
         let (gateway, visitor) = (Arc::clone(&gateway), Arc::clone(&visitor));
         async move {
             let mut messages = messages?;
-            let (text, rest) = match listening::next(&gateway, &visitor, &mut messages).await {
+            let (text, rest) = match stream_guard::next(&gateway, &visitor, &mut messages).await {
                 StreamItem::Message(message) => (event(&message), Some(messages)),
                 StreamItem::End => return None,
                 StreamItem::SignedOut => (problem(&Problem::signed_out()), None),

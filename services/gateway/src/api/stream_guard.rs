@@ -10,7 +10,7 @@ use trunkline_runtime::keys::Caller;
 use trunkline_runtime::session_token::PassKind;
 
 use crate::Gateway;
-use crate::principal::Principal;
+use crate::auth::principal::Principal;
 
 /// How often a silent stream looks whether its client may still listen.
 const LOOK_EVERY: Duration = Duration::from_secs(1);

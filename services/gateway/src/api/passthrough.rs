@@ -17,13 +17,14 @@ use trunkline_runtime::grpc::{RejectionKind, status_of};
 use trunkline_runtime::telemetry::Span;
 use trunkline_runtime::telemetry::names::attribute;
 
-use crate::codec::DynamicCodec;
-use crate::listening::StreamItem;
-use crate::principal::Principal;
+use crate::api::stream_guard;
+use crate::api::stream_guard::StreamItem;
+use crate::auth::principal::Principal;
+use crate::auth::roles::{Access, Reach, access, reach};
 use crate::problem::Problem;
-use crate::roles::{Access, Reach, access, reach};
 use crate::surface::Route;
-use crate::{BODY_BYTES_MAX, Gateway, listening};
+use crate::upstream::codec::DynamicCodec;
+use crate::{BODY_BYTES_MAX, Gateway};
 
 /// Whether a request is gRPC.
 pub(crate) fn grpc(headers: &HeaderMap) -> bool {
@@ -96,7 +97,7 @@ async fn stream(
         let state = (Arc::clone(gateway), Arc::clone(&visitor), Some(messages));
         Ok(tonic::Response::new(unfold(state, |(gateway, visitor, messages)| async move {
             let mut messages = messages?;
-            let (told, rest) = match listening::next(&gateway, &visitor, &mut messages).await {
+            let (told, rest) = match stream_guard::next(&gateway, &visitor, &mut messages).await {
                 StreamItem::Message(message) => (Ok(message), Some(messages)),
                 StreamItem::End => return None,
                 StreamItem::SignedOut => (Err(refused(&Problem::signed_out())), None),

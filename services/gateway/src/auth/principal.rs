@@ -11,10 +11,11 @@ use trunkline_model::vocabulary::Timestamp;
 use trunkline_runtime::keys::{Caller, Keys};
 use trunkline_runtime::session_token::{PassKind, SessionToken};
 
-use crate::audit::Actor;
+use crate::Gateway;
+use crate::auth::audit::Actor;
+use crate::auth::{agent_masking, number_masking, roles};
 use crate::problem::Problem;
 use crate::surface::Route;
-use crate::{Gateway, names, numbers, roles};
 
 /// The cookie with the session token of a person.
 pub(crate) const COOKIE_NAME: &str = "trunkline_session";
@@ -106,11 +107,11 @@ impl Gateway {
     ) -> Result<(), Problem> {
         let keys = self.keys.read();
         if visitor.caller.of_client() {
-            names::uncover(message, &keys);
+            agent_masking::uncover(message, &keys);
         }
         let Caller::Person(person) = &visitor.caller else {
             if route.rpc.parent_service().name() == ACCESS {
-                numbers::sign_unsigned(message, &visitor.actor.name);
+                number_masking::sign_unsigned(message, &visitor.actor.name);
             }
             return Ok(());
         };
@@ -119,9 +120,9 @@ impl Gateway {
         {
             return Err(Problem::nothing());
         }
-        let whole = if numbers::whole_in(route) {
+        let whole = if number_masking::whole_in(route) {
             Some("this file has whole telephone numbers, and readers see their last digits alone")
-        } else if numbers::sought(message) {
+        } else if number_masking::sought(message) {
             Some("readers see the last digits of telephone numbers alone, and cannot look for others")
         } else {
             None
@@ -129,7 +130,7 @@ impl Gateway {
         if let Some(detail) = whole.filter(|_| masked(&visitor.caller, &keys, self.platform.clock.now())) {
             return Err(Problem::new(StatusCode::FORBIDDEN, "NUMBERS_MASKED", detail));
         }
-        numbers::sign(message, &person.login);
+        number_masking::sign(message, &person.login);
         Ok(())
     }
 
@@ -137,10 +138,10 @@ impl Gateway {
     pub(crate) fn cover(&self, caller: &Caller, answer: &mut DynamicMessage) {
         let (keys, now) = (self.keys.read(), self.platform.clock.now());
         if caller.of_client() {
-            names::cover(answer, &keys, now);
+            agent_masking::cover(answer, &keys, now);
         }
         if masked(caller, &keys, now) {
-            numbers::mask(answer);
+            number_masking::mask(answer);
         }
     }
 

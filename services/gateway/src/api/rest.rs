@@ -13,11 +13,12 @@ use trunkline_runtime::keys::Caller;
 use trunkline_runtime::telemetry::names::{self, attribute, span};
 use trunkline_runtime::telemetry::{Span, TRACEPARENT, Traceparent};
 
-use crate::principal::changes;
+use crate::api::{etag, events, files, passthrough, transcode};
+use crate::auth::principal::changes;
+use crate::auth::roles::{Access, access};
 use crate::problem::Problem;
-use crate::roles::{Access, access};
 use crate::surface::{Body as BodyRule, Bound, Route, RouteMatch};
-use crate::{BODY_BYTES_MAX, Gateway, etag, events, files, passthrough, transcode};
+use crate::{BODY_BYTES_MAX, Gateway};
 
 /// The document of what can be called. Needs no key: it says nothing about anybody.
 pub(crate) async fn openapi(State(gateway): State<Arc<Gateway>>, headers: HeaderMap) -> Response {

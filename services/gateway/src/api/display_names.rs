@@ -14,7 +14,7 @@ use trunkline_proto::reporting::v1::GetReportRequest;
 use trunkline_runtime::grpc::{RejectionKind, status_of};
 
 use crate::Gateway;
-use crate::principal::Principal;
+use crate::auth::principal::Principal;
 use crate::problem::Problem;
 use crate::surface::Route;
 
