@@ -1,44 +1,21 @@
 //! The command line of Trunkline.
 
-mod agents;
-mod apply;
-mod archive;
-mod audit;
-mod check;
-mod contact;
-mod costs;
-mod dev;
+mod billing;
+mod config;
 mod endpoints;
-mod erlang;
-mod export;
-mod flow;
 mod history;
-mod import;
 mod input;
-mod invoice;
+mod inspect;
 mod key;
 mod live;
 mod logs;
-mod margin;
-mod password;
-mod process;
-mod prompts;
-mod queues;
 mod raft;
-mod rate;
 mod reference;
-mod replay;
-mod replay_day;
-mod report;
+mod reports;
+mod server;
 mod settings;
-mod sites;
-mod snapshots;
 mod table;
-mod tail;
-mod topics;
-mod verify;
 mod voters;
-mod work;
 
 use std::process::ExitCode;
 use std::time::Duration;
@@ -66,65 +43,65 @@ struct Cli {
 #[derive(Subcommand)]
 enum Command {
     /// Run the whole cluster in one process, by default with an embedded log and one Raft voter.
-    Dev(dev::ProcessArgs),
+    Dev(server::dev::ProcessArgs),
     /// Run one or several services in one process, beside the other processes of the cluster.
-    Serve(dev::ServeArgs),
+    Serve(server::dev::ServeArgs),
     /// Show what a configuration document would change, and apply it.
-    Apply(apply::ApplyArgs),
+    Apply(config::apply::ApplyArgs),
     /// Say what is wrong with a configuration document, without a cluster.
-    Check(check::CheckArgs),
+    Check(config::check::CheckArgs),
     /// Play the flows of a configuration document without a phone.
     #[command(subcommand)]
-    Flow(flow::FlowCommand),
+    Flow(config::flow::FlowCommand),
     /// Make the prompts that tell callers their place and their wait, with a speech engine of this machine.
-    Prompts(prompts::PromptsArgs),
+    Prompts(config::prompts::PromptsArgs),
     /// Make the hash of a password for `people` in a configuration document: typed, or the first line of the input.
     Password,
     /// Print every key of the document and every setting, with its default and meaning.
     Reference,
     /// Print a log as prose, one line a fact.
-    Tail(tail::TailArgs),
+    Tail(inspect::tail::TailArgs),
     /// Rebuild the state of the configuration, the reports and the ledger from the logs, and print counts and state
     /// hashes.
-    Replay(replay::ReplayArgs),
+    Replay(inspect::replay::ReplayArgs),
     /// Replay the calls of a log through routing in virtual time, as they were served and with another strategy.
-    ReplayDay(replay_day::ReplayDayArgs),
+    ReplayDay(reports::replay_day::ReplayDayArgs),
     /// Show what the calls of a log would cost under a contract, and compare two contracts.
-    Rate(rate::RateArgs),
+    Rate(billing::rate::RateArgs),
     /// Create or check the logs of a data directory, or the topics on Kafka.
-    Topics(topics::TopicsArgs),
+    Topics(inspect::topics::TopicsArgs),
     /// Take snapshots of the states of the services, from which this version of the program starts fast.
-    Snapshot(snapshots::SnapshotArgs),
+    Snapshot(server::snapshots::SnapshotArgs),
     /// Copy the logs into an embedded log that can be read anywhere.
-    Export(export::ExportArgs),
+    Export(inspect::export::ExportArgs),
     /// Write the calls of another product's log into the logs of a data directory, for a company of their own.
-    Import(import::ImportArgs),
+    Import(reports::import::ImportArgs),
     /// Check the logs against the promises of the cluster.
-    Verify(verify::VerifyArgs),
+    Verify(inspect::verify::VerifyArgs),
     /// Show who looked at, listened to or changed what, and check that the audit log is as it was written.
-    Audit(audit::AuditArgs),
+    Audit(inspect::audit::AuditArgs),
     /// Show the present activity of each agent, updated until Ctrl-C.
-    Agents(agents::AgentsArgs),
+    Agents(reports::agents::AgentsArgs),
     /// Show how many contacts wait in each queue, updated until Ctrl-C, or explain why one contact waits.
-    Queues(queues::QueuesArgs),
+    Queues(reports::queues::QueuesArgs),
     /// Show and change the voters of agent-state and their leader, and list the leases.
     Raft(raft::RaftArgs),
     /// Show which site takes how much, and move new calls and agents' phones between sites.
-    Sites(sites::SitesArgs),
+    Sites(config::sites::SitesArgs),
     /// Print the service of a company over a period, with the agreed terms.
-    Report(report::ReportArgs),
+    Report(reports::report::ReportArgs),
     /// Print the invoice of a company for a month, as a table, PDF, XML, CSV or XLSX; issue, cancel, credit and list invoices.
-    Invoice(invoice::InvoiceArgs),
+    Invoice(billing::invoice::InvoiceArgs),
     /// Show where the time of a month went, list suspended work, and release it.
-    Work(work::WorkArgs),
+    Work(billing::work::WorkArgs),
     /// List and record costs that a company's contract passes on, such as a carrier's bill.
-    Costs(costs::CostsArgs),
+    Costs(billing::costs::CostsArgs),
     /// Print what a company brings and what its agents cost, by day or hour.
-    Margin(margin::MarginArgs),
+    Margin(billing::margin::MarginArgs),
     /// Print everything recorded about one contact: facts, report intervals, invoice items.
-    Contact(contact::ContactArgs),
+    Contact(inspect::contact::ContactArgs),
     /// Compute how many lines or agents a load needs, by Erlang B, C or A.
-    Erlang(erlang::ErlangArgs),
+    Erlang(reports::erlang::ErlangArgs),
     /// Print shell completions.
     Completions {
         /// The shell.
@@ -176,38 +153,38 @@ fn main() -> ExitCode {
     };
     let result = runtime.block_on(async {
         match cli.command {
-            Command::Dev(args) => dev::run(args).await,
-            Command::Serve(args) => dev::serve(args).await,
-            Command::Apply(args) => apply::run(args).await,
-            Command::Check(args) => check::run(&args),
-            Command::Flow(flow::FlowCommand::Try(args)) => flow::run(&args),
-            Command::Prompts(args) => prompts::run(&args),
-            Command::Password => password::run(),
+            Command::Dev(args) => server::dev::run(args).await,
+            Command::Serve(args) => server::dev::serve(args).await,
+            Command::Apply(args) => config::apply::run(args).await,
+            Command::Check(args) => config::check::run(&args),
+            Command::Flow(config::flow::FlowCommand::Try(args)) => config::flow::run(&args),
+            Command::Prompts(args) => config::prompts::run(&args),
+            Command::Password => config::password::run(),
             Command::Reference => {
                 print!("{}", reference::text());
                 Ok(())
             }
-            Command::Tail(args) => tail::run(args).await,
-            Command::Replay(args) => replay::run(args).await,
-            Command::ReplayDay(args) => replay_day::run(&args),
-            Command::Rate(args) => rate::run(&args),
-            Command::Topics(args) => topics::run(args).await,
-            Command::Snapshot(args) => snapshots::run(args).await,
-            Command::Export(args) => export::run(args).await,
-            Command::Verify(args) => verify::run(args).await,
-            Command::Audit(args) => audit::run(args).await,
-            Command::Agents(args) => agents::run(args).await,
-            Command::Queues(args) => queues::run(args).await,
+            Command::Tail(args) => inspect::tail::run(args).await,
+            Command::Replay(args) => inspect::replay::run(args).await,
+            Command::ReplayDay(args) => reports::replay_day::run(&args),
+            Command::Rate(args) => billing::rate::run(&args),
+            Command::Topics(args) => inspect::topics::run(args).await,
+            Command::Snapshot(args) => server::snapshots::run(args).await,
+            Command::Export(args) => inspect::export::run(args).await,
+            Command::Verify(args) => inspect::verify::run(args).await,
+            Command::Audit(args) => inspect::audit::run(args).await,
+            Command::Agents(args) => reports::agents::run(args).await,
+            Command::Queues(args) => reports::queues::run(args).await,
             Command::Raft(args) => raft::run(args).await,
-            Command::Sites(args) => sites::run(args).await,
-            Command::Import(args) => import::run(args).await,
-            Command::Report(args) => report::run(args).await,
-            Command::Invoice(args) => invoice::run(args).await,
-            Command::Work(args) => work::run(args).await,
-            Command::Costs(args) => costs::run(args).await,
-            Command::Margin(args) => margin::run(args).await,
-            Command::Contact(args) => contact::run(args).await,
-            Command::Erlang(args) => erlang::run(&args),
+            Command::Sites(args) => config::sites::run(args).await,
+            Command::Import(args) => reports::import::run(args).await,
+            Command::Report(args) => reports::report::run(args).await,
+            Command::Invoice(args) => billing::invoice::run(args).await,
+            Command::Work(args) => billing::work::run(args).await,
+            Command::Costs(args) => billing::costs::run(args).await,
+            Command::Margin(args) => billing::margin::run(args).await,
+            Command::Contact(args) => inspect::contact::run(args).await,
+            Command::Erlang(args) => reports::erlang::run(&args),
             Command::Completions { shell } => {
                 clap_complete::generate(shell, &mut Cli::command(), "trunkline", &mut std::io::stdout());
                 Ok(())

@@ -22,8 +22,9 @@ use trunkline_runtime::shutdown::{Drain, Shutdown};
 use trunkline_runtime::telemetry::{self, Telemetry};
 
 use crate::endpoints::Addresses;
+use crate::server::archive;
 use crate::settings::{Config, EndpointsSection, Service, identify};
-use crate::{Failure, archive, logs};
+use crate::{Failure, logs};
 
 /// The sockets of the services here that answer gRPC, bound before any of them starts.
 struct Listeners(BTreeMap<Service, TcpListener>);

@@ -15,7 +15,7 @@ use trunkline_proto::directory::v1::traffic_service_client::TrafficServiceClient
 use trunkline_proto::media::v1::DescribeNodeResponse;
 use trunkline_runtime::grpc::{address_error, channel};
 
-use crate::apply::author;
+use crate::config::apply::author;
 use crate::endpoints::Addresses;
 use crate::key::Key;
 use crate::live::span;

@@ -13,10 +13,10 @@ use trunkline_model::facts::{Calendar, Contract, PricedPer, Tariff};
 use trunkline_model::vocabulary::{CalendarId, ContractId, Millis, Timestamp};
 use trunkline_replay::cdr::Call;
 use trunkline_replay::import::Definitions;
-use trunkline_replay::text::Text;
+use trunkline_replay::table::text::Text;
 
 use crate::Failure;
-use crate::check::{place, read};
+use crate::config::check::{place, read};
 use crate::input::{CdrArgs, time_zone};
 
 #[derive(Args)]

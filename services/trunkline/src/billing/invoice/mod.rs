@@ -161,7 +161,7 @@ pub(crate) struct LoginName;
 
 impl Interceptor for LoginName {
     fn call(&mut self, mut request: tonic::Request<()>) -> Result<tonic::Request<()>, tonic::Status> {
-        let author = crate::apply::author(None);
+        let author = crate::config::apply::author(None);
         request.metadata_mut().insert_bin(AUTHOR, MetadataValue::from_bytes(author.as_bytes()));
         Ok(request)
     }

@@ -12,7 +12,7 @@ use trunkline_runtime::platform::Platform;
 use trunkline_runtime::shutdown::Shutdown;
 use trunkline_runtime::telemetry::names;
 
-use crate::snapshots;
+use crate::server::snapshots;
 
 /// How long the lease lasts without renewal. No request depends on the archive.
 const LEASE_TTL: Millis = Millis::from_secs(10);

@@ -14,9 +14,10 @@ use trunkline_proto::routing::v1::routing_service_client::RoutingServiceClient;
 use trunkline_runtime::grpc::{channel_to, channel_with_deadline};
 use trunkline_runtime::tls::Identity;
 
+use crate::Failure;
 use crate::key::Key;
+use crate::reports::queues;
 use crate::voters::VoterArgs;
-use crate::{Failure, queues};
 
 /// How long one service may take to answer.
 const ASK_TIME_MAX: Duration = Duration::from_secs(2);

@@ -6,9 +6,10 @@ use std::path::PathBuf;
 use clap::Args;
 use trunkline_runtime::event_log::settings::settings;
 
+use crate::Failure;
 use crate::endpoints::DATA_DIR;
+use crate::server::process;
 use crate::settings::{Config, Service};
-use crate::{Failure, process};
 
 #[derive(Args)]
 pub(crate) struct ProcessArgs {

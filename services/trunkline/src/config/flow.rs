@@ -17,7 +17,7 @@ use trunkline_model::vocabulary::{
 };
 
 use crate::Failure;
-use crate::check::{read, refuse};
+use crate::config::check::{read, refuse};
 
 /// Steps of a caller who does nothing but wait, at most.
 const SILENT_MAX: u32 = 1_000;

@@ -7,7 +7,7 @@ use trunkline_proto::billing::v1::{
 };
 
 use crate::Failure;
-use crate::invoice::{Billing, Server};
+use crate::billing::invoice::{Billing, Server};
 use crate::live::span;
 use crate::table;
 

@@ -12,7 +12,7 @@ use trunkline_directory::document::{Document, PlacedProblem};
 use trunkline_proto::directory::v1 as pb;
 use trunkline_proto::directory::v1::directory_service_client::DirectoryServiceClient;
 
-use crate::check::{SoundArgs, place, read, unheard};
+use crate::config::check::{SoundArgs, place, read, unheard};
 use crate::endpoints::{Addresses, DATA_DIR};
 use crate::key::{Key, KeyArgs};
 use crate::{Failure, table};

@@ -8,7 +8,7 @@ use serde_json::json;
 use trunkline_model::vocabulary::{Currency, Money};
 use trunkline_proto::billing::v1::{GetMarginRequest, GetMarginResponse};
 
-use crate::invoice::{Billing, Server};
+use crate::billing::invoice::{Billing, Server};
 use crate::live::span;
 use crate::{Failure, table};
 

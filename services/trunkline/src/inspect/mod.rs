@@ -1,0 +1,9 @@
+//! Commands that read, copy and check the event logs.
+
+pub(crate) mod audit;
+pub(crate) mod contact;
+pub(crate) mod export;
+pub(crate) mod replay;
+pub(crate) mod tail;
+pub(crate) mod topics;
+pub(crate) mod verify;

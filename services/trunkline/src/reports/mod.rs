@@ -1,0 +1,8 @@
+//! Commands that show figures, live or of a period, and that import and replay call logs.
+
+pub(crate) mod agents;
+pub(crate) mod erlang;
+pub(crate) mod import;
+pub(crate) mod queues;
+pub(crate) mod replay_day;
+pub(crate) mod report;
