@@ -8,7 +8,7 @@ use trunkline_runtime::config::within;
 use trunkline_runtime::network::Network;
 
 use crate::plane::PlaneConfig;
-use crate::recordings::store::RecordingsConfig;
+use crate::recording::store::RecordingsConfig;
 use crate::sip::tls::SipTlsConfig;
 
 /// The settings of a media node.

@@ -23,31 +23,31 @@ use trunkline_runtime::lease::{AcquireError, Candidate, ExpiryPolicy, LeaseError
 use trunkline_runtime::platform::Platform;
 use trunkline_runtime::shutdown::Shutdown;
 
-use crate::calls::CallApi;
+use crate::api::call_control::CallApi;
+use crate::api::contacts::ContactApi;
+use crate::api::offers::MediaApi;
+use crate::call;
+use crate::call::message::CallMessage;
 use crate::config::MediaConfig;
-use crate::contact_task;
-use crate::desk::ContactApi;
-use crate::dispatch;
 use crate::error::MediaError;
-use crate::follow;
-use crate::message::CallMessage;
+use crate::failover::recovery;
+use crate::failover::standby::Standby;
+use crate::failover::takeover;
+use crate::intake::dispatch;
+use crate::intake::phone_calls;
+use crate::node::follow;
+use crate::node::sites;
+use crate::node::writer::PausedWriter;
 use crate::node::{AudioHome, Node};
-use crate::phone_calls;
 use crate::plane::{DEFAULT_MUSIC, MediaPlane};
-use crate::recordings::answer::RecordingApi;
-use crate::recordings::store::{self, RecordingStore};
-use crate::recovery;
-use crate::rpc::MediaApi;
+use crate::recording::answer::RecordingApi;
+use crate::recording::store::{self, RecordingStore};
+use crate::recording::voicemail::answer::VoicemailApi;
 use crate::sip::addresses::Unusable;
 use crate::sip::digest::Guard;
 use crate::sip::stack::{Stack, StackConfig};
 use crate::sip::tls::Certificates;
-use crate::sites;
-use crate::standby::Standby;
-use crate::taking_over;
-use crate::trunks;
-use crate::voicemail::answer::VoicemailApi;
-use crate::writer::PausedWriter;
+use crate::sip::trunks;
 
 /// How long contacts have to end after the grace period.
 const LAST_WORDS: Duration = Duration::from_secs(2);
@@ -167,7 +167,7 @@ impl Media {
         followers.spawn("media take-overs", {
             let standby = Standby::begin(&node, &followers);
             let (watched, ended) =
-                (taking_over::watch(Arc::clone(&node), standby, lost_nodes), followers.clone());
+                (takeover::watch(Arc::clone(&node), standby, lost_nodes), followers.clone());
             async move {
                 tokio::select! {
                     biased;
@@ -283,7 +283,7 @@ async fn own(node: &Arc<Node>, address: &str, shutdown: &Shutdown) -> Result<(),
         if !kept.is_empty() {
             info!(kept_count = kept.len(), "goes on with the contacts of an earlier run of this node");
         }
-        kept.into_iter().for_each(|arrival| contact_task::start_again(node, &generation, arrival));
+        kept.into_iter().for_each(|arrival| call::start_again(node, &generation, arrival));
         ready.ready();
         info!(epoch = %lease.epoch, live_count = node.contact_count(), "this media node takes calls");
         let (tenure, mut valid) = (lease.tenure(), true);

@@ -187,7 +187,7 @@ impl Cluster {
         self.schedule(down, Event::NodeStarts);
     }
 
-    /// Recovers as `services/media/src/recovery.rs` does.
+    /// Recovers as `services/media/src/failover/recovery.rs` does.
     pub fn start_node(&mut self) {
         let (epoch, renewed_at) = self.acquire(LANE, NODE);
         self.node.epoch = Some(epoch);

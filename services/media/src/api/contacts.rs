@@ -1,0 +1,263 @@
+//! The API for agents' desktops and other clients: they open digital contacts and callbacks, and agents accept, decline and
+//! complete them.
+
+use std::sync::{Arc, PoisonError};
+
+use tonic::{Request, Response, Status};
+use trunkline_media_rules::serves;
+use trunkline_model::facts::About;
+use trunkline_model::vocabulary::{
+    AgentId, CallbackTerms, CalledFirst, CallingHours, Channel, CompanyId, ContactId, Millis, Owner,
+    PhoneNumber, QueueId, Timestamp,
+};
+use trunkline_proto::media::v1 as api;
+use trunkline_proto::media::v1::contact_service_server::ContactService;
+use trunkline_runtime::grpc::{RejectionKind, status_of};
+use trunkline_runtime::guard::may_ask_about;
+use trunkline_runtime::telemetry;
+
+use crate::api::offers::{gone, id};
+use crate::call::message::{ContactAction, NotDone};
+use crate::intake::opening::{NotOpened, OpenRequest, ScheduledCallback};
+use crate::node::Node;
+
+const MINUTE: i64 = 60_000;
+const DAY: i64 = 86_400_000;
+/// How far ahead a callback can be arranged.
+const DUE_AHEAD_MAX: Millis = Millis(31 * DAY);
+
+/// Answers `trunkline.media.v1.ContactService`.
+pub(crate) struct ContactApi(pub Arc<Node>);
+
+pub(crate) fn refused(code: &'static str, why: impl Into<String>) -> Status {
+    status_of(RejectionKind::InvalidArgument, code, why.into())
+}
+
+/// A text without outer white space. Refused when it has fewer than `least` or more than `most` bytes.
+pub(crate) fn text(what: &str, text: String, least: usize, most: usize) -> Result<String, Status> {
+    match text.trim().len() {
+        len if (least..=most).contains(&len) => Ok(text.trim().to_owned()),
+        len => Err(refused("BAD_TEXT", format!("{what} has {len} bytes: expected {least} to {most}"))),
+    }
+}
+
+pub(crate) fn about(
+    reference: String,
+    subject: String,
+    link: String,
+    author: String,
+) -> Result<About, Status> {
+    Ok(About {
+        channel: Channel::Voice,
+        reference: text("reference", reference, 0, 100)?,
+        subject: text("subject", subject, 0, 200)?,
+        link: text("link", link, 0, 500)?,
+        author: text("author", author, 1, 128)?,
+    })
+}
+
+/// A duration in ms. Zero means `otherwise`; a value outside `bounds` is refused.
+fn span(
+    what: &str,
+    said: i64,
+    otherwise: i64,
+    bounds: std::ops::RangeInclusive<i64>,
+) -> Result<Millis, Status> {
+    match said {
+        0 => Ok(Millis(otherwise)),
+        said if bounds.contains(&said) => Ok(Millis(said)),
+        said => {
+            let why = format!("{what} is {said}: expected {} to {}", bounds.start(), bounds.end());
+            Err(refused("OUT_OF_BOUNDS", why))
+        }
+    }
+}
+
+pub(crate) fn not_opened(why: &NotOpened) -> Status {
+    let (kind, code) = match why {
+        // Another media node may be able to open the contact.
+        NotOpened::Closed | NotOpened::NoOperator => (RejectionKind::Unavailable, "NOT_OPEN"),
+        NotOpened::NoTrunk => (RejectionKind::FailedPrecondition, "NO_TRUNK"),
+        NotOpened::Full => (RejectionKind::Unavailable, "NODE_FULL"),
+        NotOpened::UnknownQueue(_) => (RejectionKind::InvalidArgument, "UNKNOWN_QUEUE"),
+        NotOpened::OtherChannel { .. } => (RejectionKind::InvalidArgument, "OTHER_CHANNEL"),
+    };
+    status_of(kind, code, why.to_string())
+}
+
+impl ContactApi {
+    /// The company of a queue that the agent can serve. Other queues are not there for the agent.
+    fn served(&self, agent_id: &AgentId, queue_id: &QueueId) -> Result<CompanyId, Status> {
+        let at = self.0.now();
+        let directory = self.0.directory.read().unwrap_or_else(PoisonError::into_inner);
+        let (agent, queue) = (directory.agent(agent_id, at), directory.queue(queue_id, at));
+        let served = agent.zip(queue).filter(|(agent, queue)| serves(&directory, agent, queue, at));
+        served.map(|(_, queue)| queue.company_id.clone()).ok_or_else(|| {
+            let why = format!("{agent_id} serves no queue {queue_id}");
+            status_of(RejectionKind::NotFound, "UNKNOWN_QUEUE", why)
+        })
+    }
+
+    /// Keeps an agent from reaching a forbidden number by promising it a callback. A callback needs no rule that allows it.
+    fn not_forbidden(&self, number: &PhoneNumber) -> Result<(), Status> {
+        let directory = self.0.directory.read().unwrap_or_else(PoisonError::into_inner);
+        if directory.call_rule(number, self.0.now()) == Some(false) {
+            let why = "operator.agents_may_not_call forbids this number";
+            return Err(status_of(RejectionKind::FailedPrecondition, "NUMBER_NOT_ALLOWED", why));
+        }
+        Ok(())
+    }
+
+    async fn open(&self, order: OpenRequest, traceparent: &str) -> Result<(String, bool), Status> {
+        let opened = self.0.open_contact(order, traceparent).await;
+        opened.map(|(contact_id, known)| (contact_id.to_string(), known)).map_err(|why| not_opened(&why))
+    }
+
+    async fn does(&self, contact_id: &str, deed: ContactAction) -> Result<(), Status> {
+        let contact_id: ContactId = id(contact_id)?;
+        let contact = self.0.contact(&contact_id).ok_or_else(|| gone(&contact_id))?;
+        let done = deed.to(&contact).await.ok_or_else(|| gone(&contact_id))?;
+        done.map_err(|why| not_done(&contact_id, why))
+    }
+}
+
+/// Why a contact refused what an agent or a program wanted.
+pub(crate) fn not_done(contact_id: &ContactId, why: NotDone) -> Status {
+    let (code, why) = match why {
+        NotDone::NotTheirs => ("NOT_THEIRS", "is not offered to this agent, and the agent does not have it"),
+        NotDone::TooLate => ("TOO_LATE", "can no longer go to this agent"),
+        NotDone::IsACall => ("IS_A_CALL", "is a call: it ends when one side hangs up"),
+        NotDone::NotOurs => return gone(contact_id),
+        NotDone::Refused(code, why) => (code, why),
+    };
+    status_of(RejectionKind::FailedPrecondition, code, format!("contact {contact_id} {why}"))
+}
+
+fn arranged(request: &api::ScheduleCallbackRequest, now: Timestamp) -> Result<ScheduledCallback, Status> {
+    let number =
+        PhoneNumber::parse(&request.number).map_err(|error| refused("BAD_NUMBER", error.to_string()))?;
+    let due_at = Timestamp(if request.due_at_ms == 0 { now.0 } else { request.due_at_ms });
+    if due_at > now + DUE_AHEAD_MAX {
+        return Err(refused("OUT_OF_BOUNDS", "due_at_ms is more than 31 days from now"));
+    }
+    let within_ms = span("within_ms", request.within_ms, DAY, MINUTE..=7 * DAY)?;
+    let retry_ms = span("retry_ms", request.retry_ms, 5 * MINUTE, MINUTE..=DAY)?;
+    let attempts_max = match request.attempt_count_max {
+        0 => 3,
+        count @ 1..=10 => count,
+        count => {
+            return Err(refused("OUT_OF_BOUNDS", format!("attempt_count_max is {count}: expected 1 to 10")));
+        }
+    };
+    let owned_for = span("owned_for_ms", request.owned_for_ms, within_ms.0, 1_000..=7 * DAY)?;
+    let owner = match request.agent_id.as_str() {
+        "" => None,
+        agent_id => Some(Owner { agent_id: id(agent_id)?, until: due_at.max(now) + owned_for }),
+    };
+    let terms = CallbackTerms {
+        prompt: String::new(),
+        first: CalledFirst::Agent,
+        attempts_max,
+        retry_ms,
+        ring_ms: Millis(30_000),
+        within_ms,
+        // The person to be called chose the time, so no calling hours apply.
+        hours: CallingHours::ALWAYS,
+        trunk_id: None,
+    };
+    Ok(ScheduledCallback { number, terms, due_at, owner, placed: None })
+}
+
+#[tonic::async_trait]
+impl ContactService for ContactApi {
+    async fn open_contact(
+        &self,
+        request: Request<api::OpenContactRequest>,
+    ) -> Result<Response<api::OpenContactResponse>, Status> {
+        may_ask_about(&request, &request.get_ref().company_id)?;
+        let traceparent = telemetry::extract(&request);
+        let api::OpenContactRequest { company_id, queue_id, reference, subject, link, author } =
+            request.into_inner();
+        let about = about(reference, subject, link, author)?;
+        let order =
+            OpenRequest { company_id: id(&company_id)?, queue_id: id(&queue_id)?, about, callback: None };
+        let (contact_id, known) = self.open(order, &traceparent).await?;
+        Ok(Response::new(api::OpenContactResponse { contact_id, known }))
+    }
+
+    async fn schedule_callback(
+        &self,
+        request: Request<api::ScheduleCallbackRequest>,
+    ) -> Result<Response<api::ScheduleCallbackResponse>, Status> {
+        may_ask_about(&request, &request.get_ref().company_id)?;
+        let traceparent = telemetry::extract(&request);
+        let request = request.into_inner();
+        let callback = Some(arranged(&request, self.0.now())?);
+        let api::ScheduleCallbackRequest { company_id, queue_id, reference, subject, link, author, .. } =
+            request;
+        let about = about(reference, subject, link, author)?;
+        let order = OpenRequest { company_id: id(&company_id)?, queue_id: id(&queue_id)?, about, callback };
+        let (contact_id, known) = self.open(order, &traceparent).await?;
+        Ok(Response::new(api::ScheduleCallbackResponse { contact_id, known }))
+    }
+
+    async fn promise_callback(
+        &self,
+        request: Request<api::PromiseCallbackRequest>,
+    ) -> Result<Response<api::PromiseCallbackResponse>, Status> {
+        let traceparent = telemetry::extract(&request);
+        let it = request.into_inner();
+        let (agent_id, queue_id) = (id(&it.agent_id)?, id(&it.queue_id)?);
+        let company_id = self.served(&agent_id, &queue_id)?;
+        let wanted = api::ScheduleCallbackRequest {
+            number: it.number,
+            due_at_ms: it.due_at_ms,
+            agent_id: if it.own { it.agent_id.clone() } else { String::new() },
+            ..api::ScheduleCallbackRequest::default()
+        };
+        let callback = arranged(&wanted, self.0.now())?;
+        self.not_forbidden(&callback.number)?;
+        let callback = Some(callback);
+        let about = about(it.reference, it.subject, String::new(), it.agent_id)?;
+        let (contact_id, known) =
+            self.open(OpenRequest { company_id, queue_id, about, callback }, &traceparent).await?;
+        Ok(Response::new(api::PromiseCallbackResponse { contact_id, known }))
+    }
+
+    async fn close_contact(
+        &self,
+        request: Request<api::CloseContactRequest>,
+    ) -> Result<Response<api::CloseContactResponse>, Status> {
+        may_ask_about(&request, &request.get_ref().company_id)?;
+        let api::CloseContactRequest { company_id, contact_id } = request.into_inner();
+        self.does(&contact_id, ContactAction::Close(id(&company_id)?)).await?;
+        Ok(Response::new(api::CloseContactResponse {}))
+    }
+
+    async fn take_contact(
+        &self,
+        request: Request<api::TakeContactRequest>,
+    ) -> Result<Response<api::TakeContactResponse>, Status> {
+        let api::TakeContactRequest { contact_id, agent_id } = request.into_inner();
+        self.does(&contact_id, ContactAction::Take(id(&agent_id)?)).await?;
+        Ok(Response::new(api::TakeContactResponse {}))
+    }
+
+    async fn decline_contact(
+        &self,
+        request: Request<api::DeclineContactRequest>,
+    ) -> Result<Response<api::DeclineContactResponse>, Status> {
+        let api::DeclineContactRequest { contact_id, agent_id } = request.into_inner();
+        self.does(&contact_id, ContactAction::Decline(id(&agent_id)?)).await?;
+        Ok(Response::new(api::DeclineContactResponse {}))
+    }
+
+    async fn complete_contact(
+        &self,
+        request: Request<api::CompleteContactRequest>,
+    ) -> Result<Response<api::CompleteContactResponse>, Status> {
+        let api::CompleteContactRequest { contact_id, agent_id } = request.into_inner();
+        self.does(&contact_id, ContactAction::Complete(id(&agent_id)?)).await?;
+        Ok(Response::new(api::CompleteContactResponse {}))
+    }
+}

@@ -1,0 +1,7 @@
+//! Continues the contacts of a node that was lost or restarted.
+
+pub(crate) mod lost_calls;
+pub(crate) mod recovery;
+pub(crate) mod resumed;
+pub(crate) mod standby;
+pub(crate) mod takeover;

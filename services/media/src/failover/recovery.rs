@@ -1,0 +1,194 @@
+//! Recovers this node's contacts when it takes ownership of its lane.
+//!
+//! The node drains what an earlier ownership left in the spool, fences its lane in every cell and folds it. It goes on with
+//! the contacts of an earlier run of this node: it invites the parties of each call again. Calls that cannot go on end. After
+//! a lost lease the contacts are still live: they go on, and keep their agents, unless another node has taken them over.
+
+use std::collections::BTreeSet;
+use std::sync::Arc;
+
+use tokio::sync::watch;
+use tracing::info;
+use trunkline_model::facts::{AgentFact, ContactFact, Outcome, ReleaseOutcome};
+use trunkline_model::vocabulary::{Cell, ContactId, LogName};
+use trunkline_runtime::event_log::LogError;
+use trunkline_runtime::lease::Lease;
+use trunkline_runtime::snapshots;
+use trunkline_runtime::spool::{SpoolError, SpooledWriter};
+use trunkline_runtime::telemetry::names::span;
+
+use crate::call::fact_stream::FactStream;
+use crate::call::message::CallMessage;
+use crate::call::reservation::Reservation;
+use crate::failover::lost_calls::{Lost, Next, hang_up};
+use crate::failover::resumed::resume;
+use crate::intake::arrival::Arrival;
+use crate::node::Node;
+use crate::node::followed_state::{KnownAgents, KnownContacts};
+use crate::node::writer::{LeasedWriter, PausedWriter};
+
+/// The lane of this node's facts. Its lease has the same name.
+pub(crate) fn lane(node: &Node) -> String {
+    format!("media/{}", node.platform.node_id)
+}
+
+/// Opens the lane under a new lease. The contacts of `stilled` go on. Returns the other contacts that go on: calls, callers that
+/// wait for a callback, and digital contacts. Every contact that cannot go on ends once, as lost. Calls go on only in the `first`
+/// ownership of this run: a later one finds calls that this run has hung up on.
+///
+/// # Errors
+/// When the log cannot be read or written, or when the spool of an earlier ownership cannot be drained. The spool is drained
+/// before the new fence: behind that fence its facts would be void. `stilled` stays as it is.
+pub(crate) async fn begin(
+    node: &Arc<Node>,
+    lease: &Lease,
+    stilled: &mut Option<PausedWriter>,
+    first: bool,
+) -> Result<(Arc<LeasedWriter>, Vec<Arrival>), SpoolError> {
+    let lane = lane(node);
+    let log = &node.platform.log;
+    for cell in (0..log.cell_count()).map(Cell) {
+        node.spool.drain(log, LogName::Contacts, cell, &lane).await?;
+    }
+    let mut writers = Vec::new();
+    match fence(node, lease, &lane, &mut writers, stilled.is_some(), first).await {
+        Ok(RecoveredState { kept, moved }) => {
+            for contact in moved.iter().filter_map(|contact_id| node.contact(contact_id)) {
+                tokio::spawn(async move { drop(contact.send(CallMessage::TakenOver).await) });
+            }
+            let generation = match stilled.take() {
+                Some(stilled) => stilled.go_on(lease, writers, &moved),
+                None => Arc::new(LeasedWriter::new(lease, writers)),
+            };
+            Ok((generation, kept))
+        }
+        Err(error) => {
+            for writer in &writers {
+                writer.end().await;
+            }
+            Err(error)
+        }
+    }
+}
+
+/// The contacts recovered from an earlier tenure.
+#[derive(Default)]
+struct RecoveredState {
+    /// Contacts that go on.
+    kept: Vec<Arrival>,
+    /// Contacts that this node knows, and that another node has taken over.
+    moved: BTreeSet<ContactId>,
+}
+
+/// Begins the epoch in every cell, and puts one writer for each cell into `writers`. `go_on` when the contacts that this
+/// node knows are live.
+async fn fence(
+    node: &Arc<Node>,
+    lease: &Lease,
+    lane: &str,
+    writers: &mut Vec<SpooledWriter<ContactFact>>,
+    go_on: bool,
+    first: bool,
+) -> Result<RecoveredState, SpoolError> {
+    let lives = |contact_id: &ContactId| go_on && node.contact(contact_id).is_some();
+    let log = &node.platform.log;
+    let (mut lost_count, mut left, mut calls) = (0, RecoveredState::default(), BTreeSet::new());
+    for cell in (0..log.cell_count()).map(Cell) {
+        let (writer, fence) = SpooledWriter::open(log, &node.spool, cell, lane, lease.epoch).await?;
+        writers.push(writer);
+        let writer = &writers[writers.len() - 1];
+        let (mut known, marks) = snapshots::begin::<KnownContacts>(log, cell).await;
+        let mut reader = marks.reader::<ContactFact>(log, cell).await?;
+        let mut written = BTreeSet::new();
+        writer
+            .catch_up(&mut reader, fence, |delivered| {
+                if go_on && delivered.lane != lane {
+                    let contacts = delivered.outcome.facts.iter().map(|it| it.fact.contact_id());
+                    written.extend(contacts.filter(|contact_id| lives(contact_id)).cloned());
+                }
+                known.fold(&delivered);
+            })
+            .await?;
+        let mut live = known.of(lane);
+        let elsewhere = known.elsewhere(lane).filter(|contact_id| lives(contact_id)).cloned();
+        left.moved.extend(elsewhere.chain(written).filter(|contact_id| !live.has(contact_id)));
+        for (contact_id, contact) in live.take().filter(|(contact_id, _)| !lives(contact_id)) {
+            let at = contact.lost_at(lease.previous_renewed_at);
+            // A caller that had begun to leave a message is not called back.
+            let voicemail = node.voicemail_of(&contact_id).await;
+            let resumed = match &voicemail {
+                Some(_) => None,
+                None => resume(node, &contact_id, &contact, node.now()),
+            };
+            if first && voicemail.is_none() && resumed.is_none() {
+                let from = &node.platform.node_id;
+                match (Lost { contact_id: &contact_id, live: &contact, from, at }).next(node) {
+                    Next::GoOn(arrival, _) => {
+                        calls.insert(contact_id);
+                        left.kept.push(*arrival);
+                        continue;
+                    }
+                    Next::End(dialogs) => {
+                        let node = Arc::clone(node);
+                        tokio::spawn(async move {
+                            for dialog in &dialogs {
+                                hang_up(&node, dialog).await;
+                            }
+                        });
+                    }
+                    Next::Leave => {}
+                }
+            }
+            let facts = match &resumed {
+                Some(_) => contact.closed(&contact_id, at),
+                None => contact.lost(&contact_id, at, voicemail),
+            };
+            lost_count += u32::from(resumed.is_none());
+            let mut stream = FactStream::behind(&contact_id, &contact);
+            let span = node.platform.telemetry.span(span::HANG_UP, &contact.traceparent);
+            let facts = facts.into_iter().map(|fact| stream.next(node, at, span.traceparent(), fact));
+            let outcome = Outcome { epoch: lease.epoch, consumed: Vec::new(), facts: facts.collect() };
+            if !outcome.facts.is_empty() {
+                writer.append(&outcome).await?;
+            }
+            left.kept.extend(resumed.map(|arrival| Arrival { stream, ..arrival }));
+        }
+    }
+    if lost_count > 0 {
+        info!(lost_count, "ended the contacts that were lost with an earlier run of this node");
+    }
+    settle_reservations(node, lease, lives, &calls).await?;
+    Ok(left)
+}
+
+/// Keeps the agents that are reserved for live contacts of this node, and releases those whose contact was lost. The tasks of
+/// `calls` keep theirs.
+async fn settle_reservations(
+    node: &Arc<Node>,
+    lease: &Lease,
+    lives: impl Fn(&ContactId) -> bool,
+    calls: &BTreeSet<ContactId>,
+) -> Result<(), LogError> {
+    let log = &node.platform.log;
+    let (mut known, marks) = snapshots::begin::<KnownAgents>(log, Cell(0)).await;
+    for cell in (0..log.cell_count()).map(Cell) {
+        let mut reader = marks.reader::<AgentFact>(log, cell).await?;
+        reader.fold_to_end(|delivered| known.fold(&delivered.outcome)).await?;
+    }
+    let mut kept = Vec::new();
+    for (offer_id, held) in known.phones.reservations_of(&node.platform.node_id) {
+        if calls.contains(&held.contact_id) {
+            continue;
+        }
+        let lives = lives(&held.contact_id);
+        let epoch = watch::Sender::new(lease.epoch).subscribe();
+        let reservation = Reservation { offer_id, agent_id: held.agent_id, token: held.token, epoch };
+        match lives {
+            true => kept.push(node.take_over(reservation)),
+            false => node.release(reservation, ReleaseOutcome::MediaLost, String::new()),
+        }
+    }
+    // All at once: agent-state waits for some seconds only.
+    futures::future::join_all(kept).await;
+    Ok(())
+}

@@ -1,0 +1,136 @@
+//! Follows the contacts of all media nodes, so that this node can go on with the calls of one that dies.
+//!
+//! Without this, a node would first have to read the contacts log when another one has died, while callers hear nothing.
+
+use std::sync::Arc;
+
+use futures::future::join_all;
+use tokio::sync::{mpsc, oneshot};
+use tracing::error;
+use trunkline_media_rules::LiveContacts;
+use trunkline_model::facts::{ContactFact, Delivered};
+use trunkline_model::vocabulary::{Cell, Epoch};
+use trunkline_runtime::error_chain;
+use trunkline_runtime::event_log::{LogError, Pace};
+use trunkline_runtime::facts::{FactReader, FactWriter};
+use trunkline_runtime::shutdown::Shutdown;
+use trunkline_runtime::snapshots;
+
+use crate::call::message::CallMessage;
+use crate::failover::recovery::lane;
+use crate::node::Node;
+use crate::node::followed_state::KnownContacts;
+
+/// The followers of all cells.
+#[derive(Clone)]
+pub(crate) struct Standby(Vec<mpsc::Sender<Fence>>);
+
+/// Ends what the owner of a lane may write, and asks for the contacts that it had.
+struct Fence {
+    lane: String,
+    epoch: Epoch,
+    reply: oneshot::Sender<Result<LiveContacts, LogError>>,
+}
+
+impl Standby {
+    /// Begins to follow every cell.
+    pub fn begin(node: &Arc<Node>, followers: &Shutdown) -> Self {
+        let cells = (0..node.platform.log.cell_count()).map(Cell);
+        let follow = |cell| {
+            let (fences, asked) = mpsc::channel(4);
+            let (node, shutdown) = (Arc::clone(node), followers.clone());
+            followers.spawn("media standby", async move {
+                if let Err(error) = follow(&node, cell, asked, &shutdown).await
+                    && !shutdown.is_begun()
+                {
+                    let error = error_chain(&error);
+                    error!(%cell, error, "could not go on reading a log: this node takes no calls over from others");
+                }
+            });
+            fences
+        };
+        Self(cells.map(follow).collect())
+    }
+
+    /// Fences a lane in every cell under `epoch`, whose lease this node holds. Returns the contacts that were live
+    /// there. A cell that cannot be fenced is left as it is.
+    pub async fn fence(&self, lane: &str, epoch: Epoch) -> Vec<LiveContacts> {
+        let ask = |fences: &mpsc::Sender<Fence>| {
+            let (fences, lane) = (fences.clone(), lane.to_owned());
+            async move {
+                let (reply, answer) = oneshot::channel();
+                fences.send(Fence { lane, epoch, reply }).await.ok()?;
+                match answer.await.ok()? {
+                    Ok(live) => Some(live),
+                    Err(error) => {
+                        let error = error_chain(&error);
+                        error!(error, "could not fence the lane of a lost media node");
+                        None
+                    }
+                }
+            }
+        };
+        join_all(self.0.iter().map(ask)).await.into_iter().flatten().collect()
+    }
+}
+
+async fn follow(
+    node: &Arc<Node>,
+    cell: Cell,
+    mut asked: mpsc::Receiver<Fence>,
+    shutdown: &Shutdown,
+) -> Result<(), LogError> {
+    let log = &node.platform.log;
+    let (mut known, marks) = snapshots::begin::<KnownContacts>(log, cell).await;
+    let mut reader = marks.reader::<ContactFact>(log, cell).await?;
+    tokio::select! {
+        biased;
+        () = shutdown.begun() => return Ok(()),
+        read = reader.fold_to_end(|delivered| known.fold(&delivered)) => drop(read?),
+    }
+    reader.pace(Pace::Unhurried);
+    loop {
+        tokio::select! {
+            biased;
+            () = shutdown.begun() => return Ok(()),
+            Some(fence) = asked.recv() => {
+                reader.pace(Pace::Prompt);
+                let live = begin_epoch(node, cell, &fence, &mut reader, &mut known).await;
+                reader.pace(Pace::Unhurried);
+                // The task that asked may have ended.
+                let _ = fence.reply.send(live);
+            }
+            delivered = reader.next() => {
+                let delivered = delivered?;
+                known.fold(&delivered);
+                tell_contacts(node, &delivered);
+            }
+        }
+    }
+}
+
+async fn begin_epoch(
+    node: &Arc<Node>,
+    cell: Cell,
+    fence: &Fence,
+    reader: &mut FactReader<ContactFact>,
+    known: &mut KnownContacts,
+) -> Result<LiveContacts, LogError> {
+    let (log, Fence { lane, epoch, .. }) = (&node.platform.log, fence);
+    let (writer, position) = FactWriter::<ContactFact>::open(log, cell, lane, *epoch).await?;
+    reader.catch_up(&writer, position, |delivered| known.fold(&delivered)).await?;
+    Ok(known.of(lane))
+}
+
+/// Another node writes about a contact of this node: it has taken the contact over, because this node seemed lost. The
+/// contact ends here, without a word to anyone.
+fn tell_contacts(node: &Arc<Node>, delivered: &Delivered<ContactFact>) {
+    if delivered.lane == lane(node) {
+        return;
+    }
+    for recorded in &delivered.outcome.facts {
+        if let Some(contact) = node.contact(recorded.fact.contact_id()) {
+            tokio::spawn(async move { drop(contact.send(CallMessage::TakenOver).await) });
+        }
+    }
+}

@@ -1,0 +1,116 @@
+//! Dispatches external input to its contact: SIP requests from the network, and events from the media plane.
+
+use std::sync::Arc;
+
+use tokio::sync::mpsc;
+use trunkline_model::vocabulary::Millis;
+use trunkline_runtime::telemetry::names;
+
+use crate::call;
+use crate::call::message::{CallMessage, INBOX_LEN_MAX};
+use crate::intake::arrival;
+use crate::intake::phone_calls;
+use crate::leg::dialled::forward;
+use crate::node::Node;
+use crate::plane::PlaneEvent;
+use crate::sip::message::{Message, Method};
+use crate::sip::registrar;
+use crate::sip::stack::{ServerTransaction, lock};
+use crate::sip::validator::ALLOW;
+
+/// Takes SIP requests until the stack ends. Never waits: a request that takes time gets a task of its own.
+pub(crate) async fn requests(node: Arc<Node>, mut requests: mpsc::UnboundedReceiver<ServerTransaction>) {
+    while let Some(transaction) = requests.recv().await {
+        take(&node, transaction);
+    }
+}
+
+fn take(node: &Arc<Node>, transaction: ServerTransaction) {
+    let request = &transaction.request;
+    let answer = |status| Message::response(request, status, "trunkline").with("Allow", ALLOW);
+    if request.method() == Some(&Method::Register) {
+        let node = Arc::clone(node);
+        tokio::spawn(async move { registrar::register(&node, transaction).await });
+        return;
+    }
+    if let Some(local_tag) = request.to_tag() {
+        match node.in_dialog(request.call_id(), &local_tag) {
+            // A full inbox drops the transaction, and the request is answered 500.
+            Some(contact) => drop(contact.try_send(CallMessage::Request(transaction))),
+            None => transaction.responder.respond(Message::response(request, 481, "trunkline")),
+        }
+        return;
+    }
+    match request.method() {
+        Some(Method::Invite) => match phone_calls::caller(node, request, &transaction.source, node.now()) {
+            Some(agent) => phone_calls::take(node, transaction, &agent),
+            None => invite(node, transaction),
+        },
+        Some(Method::Options) => {
+            let answer = match node.open() {
+                Some(_) => answer(200).with("Accept", "application/sdp"),
+                None => unavailable(request),
+            };
+            transaction.responder.respond(answer);
+        }
+        Some(Method::Bye | Method::Info | Method::Update) => transaction.responder.respond(answer(481)),
+        _ => transaction.responder.respond(answer(405)),
+    }
+}
+
+/// A caller calls: a contact begins.
+fn invite(node: &Arc<Node>, transaction: ServerTransaction) {
+    let Some(generation) = node.open() else {
+        return transaction.responder.respond(unavailable(&transaction.request));
+    };
+    if let Some(site) = node.site_of_call(&transaction.request, node.now()) {
+        tracing::debug!(site, "left a call to another site");
+        node.platform.telemetry.counter(names::CALLS_LEFT, &[]).inc();
+        // Without `Retry-After`: the carrier may send the next call here.
+        return transaction.responder.respond(Message::response(&transaction.request, 503, "trunkline"));
+    }
+    transaction.responder.respond(Message::response(&transaction.request, 100, ""));
+    let (outbox, inbox) = mpsc::channel(INBOX_LEN_MAX);
+    let signals = transaction.signals;
+    let transaction = ServerTransaction { signals: mpsc::unbounded_channel().1, ..transaction };
+    let arrival = arrival::arrive(node, transaction);
+    if let Some(dialog) = &arrival.caller.dialog {
+        node.expect(&dialog.call_id, &dialog.local_tag, outbox.clone());
+    }
+    if let Some(session) = &arrival.caller.session {
+        node.listen(session.media.handle, &outbox);
+    }
+    tokio::spawn(forward(signals, outbox.clone(), CallMessage::Invite));
+    call::start(node, generation, arrival, inbox, outbox);
+}
+
+fn unavailable(request: &Message) -> Message {
+    Message::response(request, 503, "trunkline").with("Retry-After", "5")
+}
+
+/// Tells contacts about prompts that ended and keys that callers pressed, until the media plane ends.
+pub(crate) async fn audio(node: Arc<Node>, mut events: mpsc::Receiver<PlaneEvent>) {
+    while let Some(event) = events.recv().await {
+        match event {
+            PlaneEvent::PlayEnded { leg, played_ms, .. } => {
+                if let Some(contact) = node.listener(leg) {
+                    let played_ms = Millis(i64::try_from(played_ms).unwrap_or(i64::MAX));
+                    // The contact must learn of this even when its inbox is full. The wait ends when it reads.
+                    let _ = contact.send(CallMessage::Played { played_ms }).await;
+                }
+            }
+            // A key is lost when the contact's inbox is full: the caller presses faster than the contact reads.
+            PlaneEvent::KeyPressed { leg, key } => {
+                if let Some(contact) = node.listener(leg) {
+                    let _ = contact.try_send(CallMessage::Key(key));
+                }
+            }
+            PlaneEvent::Typed { leg, command } => {
+                if let Some((_, contact)) = lock(&node.agent_lines).on(leg) {
+                    let _ = contact.try_send(CallMessage::Typed { line: leg, command });
+                }
+            }
+            PlaneEvent::Latched { .. } => {}
+        }
+    }
+}

@@ -1,0 +1,163 @@
+//! Opens contacts that do not start with an inbound call: digital contacts, scheduled callbacks, and agents' outbound calls.
+
+use std::sync::{Arc, PoisonError};
+
+use tokio::sync::oneshot;
+use trunkline_directory_rules::Directory;
+use trunkline_media_rules::{Input, OpenedContact};
+use trunkline_model::facts::{About, Company, Queue};
+use trunkline_model::vocabulary::{
+    CallbackTerms, Channel, CompanyId, ContactId, Owner, PhoneNumber, Promise, QueueId, Timestamp,
+};
+
+use crate::call;
+use crate::call::fact_stream::FactStream;
+use crate::call::message::ContactAction;
+use crate::call::trace::Trace;
+use crate::intake::arrival::{Arrival, OtherLeg};
+use crate::leg::dialled::Dialled;
+use crate::leg::legs::CallerLeg;
+use crate::node::Node;
+use crate::node::directory::service_without_flow;
+use crate::sip::stack::lock;
+
+/// Contacts without a caller on a line that one node may have. Each costs a task but no ports, so there may be more
+/// of them than callers.
+pub(crate) const AWAY_COUNT_MAX: usize = 50_000;
+
+/// A contact to open.
+pub(crate) struct OpenRequest {
+    pub company_id: CompanyId,
+    pub queue_id: QueueId,
+    pub about: About,
+    /// The callback that was arranged. `None` for a digital contact.
+    pub callback: Option<ScheduledCallback>,
+}
+
+/// A callback at a time that was arranged.
+pub(crate) struct ScheduledCallback {
+    pub number: PhoneNumber,
+    pub terms: CallbackTerms,
+    pub due_at: Timestamp,
+    pub owner: Option<Owner>,
+    /// Set when the owner calls a customer now, who was promised nothing.
+    pub placed: Option<CallPlacement>,
+}
+
+/// From where an agent makes a call.
+pub(crate) enum CallPlacement {
+    /// From a desktop: the agent's phone has to be called.
+    AtDesk,
+    /// From the phone, with this call.
+    ByPhone(Box<Dialled>),
+}
+
+/// Why a contact is not opened.
+#[derive(Debug, thiserror::Error)]
+pub(crate) enum NotOpened {
+    #[error("this media node takes no new contacts now")]
+    Closed,
+    #[error("this media node has no room for another contact")]
+    Full,
+    #[error("this company has no queue {0}")]
+    UnknownQueue(QueueId),
+    #[error("queue {queue_id} is for {channel}")]
+    OtherChannel { queue_id: QueueId, channel: Channel },
+    #[error("no operator is defined")]
+    NoOperator,
+    #[error("no trunk is defined to call numbers through: add one to the operator's `trunks`")]
+    NoTrunk,
+}
+
+/// The number that a called person sees: the company's first number that leads to the queue, else its first number.
+fn number_of(directory: &Directory, company: &Company, queue: &Queue, at: Timestamp) -> Option<PhoneNumber> {
+    let mut ours: Vec<_> = directory.numbers(at).filter(|it| it.company_id == company.company_id).collect();
+    ours.sort_by_key(|it| directory.flow(&it.flow_id, at).is_none_or(|flow| flow.queue_id != queue.queue_id));
+    ours.first().map(|it| it.number.clone())
+}
+
+impl Node {
+    /// Opens a contact, and returns when its first facts are in the log. Returns its id, and whether a live contact
+    /// had the order's reference already: that one's id is returned then, and no contact is opened.
+    pub async fn open_contact(
+        self: &Arc<Self>,
+        order: OpenRequest,
+        traceparent: &str,
+    ) -> Result<(ContactId, bool), NotOpened> {
+        let generation = self.open().ok_or(NotOpened::Closed)?;
+        let OpenRequest { company_id, queue_id, about, mut callback } = order;
+        let (first, dialled): (fn(_) -> Input, _) = match callback.as_mut().and_then(|it| it.placed.take()) {
+            None => (Input::Opened, None),
+            Some(CallPlacement::AtDesk) => (Input::Placed, None),
+            Some(CallPlacement::ByPhone(dialled)) => (Input::Placed, Some(dialled)),
+        };
+        let (at, contact_id) = (self.now(), self.platform.mint.contact());
+        let (begun, told) = oneshot::channel();
+        let arrival = {
+            let directory = self.directory.read().unwrap_or_else(PoisonError::into_inner);
+            let queue = directory.queue(&queue_id, at).filter(|queue| queue.company_id == company_id);
+            let company = directory.company(&company_id, at);
+            let (Some(queue), Some(company)) = (queue, company) else {
+                return Err(NotOpened::UnknownQueue(queue_id));
+            };
+            let channel = queue.plan.channel;
+            if callback.is_some() != (channel == Channel::Voice) {
+                return Err(NotOpened::OtherChannel { queue_id, channel });
+            }
+            if callback.is_some() && directory.operator(at).is_some() && directory.trunk(None, at).is_none() {
+                return Err(NotOpened::NoTrunk);
+            }
+            let promise = callback.map(|ScheduledCallback { number, terms, due_at, owner, .. }| {
+                let time_zone = directory.zone_of(&number, at).ok_or(NotOpened::NoOperator)?.to_owned();
+                Ok(Box::new(Promise { number, time_zone, terms, due_at: Some(due_at), owner }))
+            });
+            let promise = promise.transpose()?;
+            let (service, shown_as) = service_without_flow(company, queue);
+            let opened = OpenedContact {
+                contact_id: contact_id.clone(),
+                node_id: self.platform.node_id.clone(),
+                service: Box::new(service),
+                about: About { channel, ..about.clone() },
+                directory_revision: directory.revision(),
+                callback: promise.clone(),
+            };
+            Arrival {
+                stream: FactStream::new(contact_id.clone(), company.cell),
+                company_id: None,
+                first: first(Box::new(opened)),
+                caller: CallerLeg::away(),
+                caller_number: promise.map(|promise| promise.number),
+                withheld: false,
+                withheld_numbers: Default::default(),
+                dialled: number_of(&directory, company, queue, at),
+                trace: Trace::begin(&self.platform.telemetry, &contact_id, traceparent),
+                at,
+                shown_as,
+                begun: Some(begun),
+                other: OtherLeg { dialled, ..OtherLeg::default() },
+            }
+        };
+        if self.away_count() >= AWAY_COUNT_MAX {
+            return Err(NotOpened::Full);
+        }
+        let known = {
+            // The lock is held until the contact has begun, so a second order with the same reference finds it.
+            let mut references = lock(&self.references);
+            let known = references.name(&company_id, &about.reference, &contact_id);
+            if known.is_none() {
+                call::start_away(self, &generation, arrival);
+            }
+            known
+        };
+        if let Some(known) = known {
+            // The contact's first facts may still be on their way to the log: it answers once they are there.
+            return match self.contact(&known) {
+                Some(contact) if ContactAction::Nothing.to(&contact).await.is_some() => Ok((known, true)),
+                _ => Err(NotOpened::Closed),
+            };
+        }
+        // The sender is dropped when the contact's facts could not be recorded.
+        told.await.map_err(|_| NotOpened::Closed)?;
+        Ok((contact_id, false))
+    }
+}

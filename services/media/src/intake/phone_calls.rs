@@ -1,0 +1,132 @@
+//! Calls that agents' phones make: a consultation while a caller waits, or a call to a customer or a colleague.
+//!
+//! An INVITE comes from an agent's phone when From names the agent and the phone is registered at the INVITE's address.
+//! The phone has to give its password, so that no stranger calls at the operator's cost.
+
+use std::sync::{Arc, PoisonError};
+
+use tracing::info;
+use trunkline_media_rules::{CallFor, Target};
+use trunkline_model::facts::{About, Agent};
+use trunkline_model::vocabulary::{AgentId, OfferId, Timestamp};
+
+use crate::call::message::CallMessage;
+use crate::intake::colleagues;
+use crate::intake::opening::CallPlacement;
+use crate::intake::outbound::{self, NotPlaced, Presence};
+use crate::intake::targets::target_named;
+use crate::leg::dialled::Dialled;
+use crate::node::Node;
+use crate::node::sites::{ANSWER_TIME_MAX, describe_node};
+use crate::sip::fields::{NameAddr, Uri};
+use crate::sip::message::Message;
+use crate::sip::registrar;
+use crate::sip::stack::{Peer, ServerTransaction, Transport, lock};
+
+/// The agent whose phone sent a call. `None` for a caller's call through a trunk.
+pub(crate) fn caller(node: &Node, invite: &Message, source: &Peer, now: Timestamp) -> Option<Agent> {
+    let user = Uri::parse(&invite.from()?.uri)?.user;
+    let agent = {
+        let directory = node.directory.read().unwrap_or_else(PoisonError::into_inner);
+        directory.agent_by_sip_user(&user, now).cloned()?
+    };
+    let contact = NameAddr::parse(invite.list("contact").first()?).and_then(|it| Uri::parse(&it.uri));
+    let phones = node.phones.read().unwrap_or_else(PoisonError::into_inner);
+    let same = |uri: &str| {
+        let Some(phone) = Uri::parse(uri) else { return false };
+        if let Some(received) = phone.param("received") {
+            return received == source.address.to_string();
+        }
+        let port = phone.port.unwrap_or(5060);
+        let sent = phone.host.parse() == Ok(source.address.ip()) && port == source.address.port();
+        let told =
+            contact.as_ref().is_some_and(|it| it.host == phone.host && it.port.unwrap_or(5060) == port);
+        sent || told
+    };
+    phones.registered(&agent.agent_id, now).iter().any(|(_, phone)| same(&phone.contact_uri)).then_some(agent)
+}
+
+/// Takes a call from an agent's phone. If the agent has a caller, the call belongs to that contact.
+pub(crate) fn take(node: &Arc<Node>, transaction: ServerTransaction, agent: &Agent) {
+    let ServerTransaction { request, arrived_at, responder, .. } = &transaction;
+    if let Err(answer) = registrar::authenticate(node, request, &agent.sip_user, *arrived_at) {
+        return responder.respond(answer);
+    }
+    let user = request.uri().and_then(Uri::parse).map(|uri| uri.user).unwrap_or_default();
+    let (named, typed) = match user.split_once('*') {
+        Some((digits, typed)) => (CallFor::Number(digits.to_owned()), typed),
+        None => (CallFor::Unnamed, user.as_str()),
+    };
+    let Some(target) = target_named(node, typed, *arrived_at) else {
+        return responder.respond(Message::response(request, 404, "trunkline"));
+    };
+    responder.respond(Message::response(request, 100, ""));
+    let agent_id = agent.agent_id.clone();
+    if let Some(owner) = lock(&node.agent_lines).call_of(&agent_id) {
+        // A full inbox drops the transaction, and the call is answered 500.
+        return drop(owner.try_send(CallMessage::PhoneCalls { transaction, agent_id, target }));
+    }
+    let (node, request, responder) = (Arc::clone(node), request.clone(), responder.clone());
+    tokio::spawn(async move {
+        if let Err(why) = first_call(&node, transaction, &agent_id, target, &named).await {
+            info!(%agent_id, %why, "refused a call of an agent's phone");
+            // RFC 3261 §20.43: many phones show this text.
+            let warning = format!("399 trunkline \"{why}\"");
+            responder
+                .respond(Message::response(&request, why.sip_status(), "trunkline").with("Warning", warning));
+        }
+    });
+}
+
+/// Takes the call of an agent that has no other call on this node.
+async fn first_call(
+    node: &Arc<Node>,
+    transaction: ServerTransaction,
+    agent_id: &AgentId,
+    target: Target,
+    named: &CallFor,
+) -> Result<(), NotPlaced> {
+    let presence = node.presence(agent_id).await;
+    if let Presence::OnCall(offer_id) = &presence
+        && let Some(moved) = to_callers_node(node, &transaction, offer_id).await
+    {
+        transaction.responder.respond(moved);
+        return Ok(());
+    }
+    let Some(dialled) = Dialled::take(node, transaction, None).await else { return Ok(()) };
+    let (line, from) = (dialled.session.media.handle, CallPlacement::ByPhone(Box::new(dialled)));
+    let placed = match (target, presence) {
+        (Target::Queue(_), _) => Err(NotPlaced::OwnNumber),
+        (Target::Agent(colleague_id), _) => colleagues::call(node, agent_id, &colleague_id, from).await,
+        // The agent would listen to silence until the call is given up.
+        (Target::Number(_), Presence::SignedOut | Presence::NotReady) => Err(NotPlaced::NotReady),
+        (Target::Number(number), _) => {
+            let about = About { author: agent_id.to_string(), ..About::default() };
+            outbound::call_customer(node, agent_id, (number, named), about, from, "").await.map(drop)
+        }
+    };
+    if placed.is_err() {
+        node.free(line).await;
+    }
+    placed
+}
+
+/// The response that sends a phone's second call to the node that has its caller (RFC 3261 §21.3.3). A phone sends all its
+/// calls to the node at which it has registered, and a caller arrives at any node.
+async fn to_callers_node(
+    node: &Node,
+    transaction: &ServerTransaction,
+    offer_id: &OfferId,
+) -> Option<Message> {
+    let holder = {
+        let phones = node.phones.read().unwrap_or_else(PoisonError::into_inner);
+        phones.reservation(offer_id).map(|it| it.node_id.clone()).filter(|it| *it != node.platform.node_id)?
+    };
+    let address = lock(&node.neighbours).address(&holder)?.to_owned();
+    let other = describe_node(&address, ANSWER_TIME_MAX).await?;
+    let ServerTransaction { request, source, .. } = transaction;
+    let at = if source.transport == Transport::Tls { other.sip_tls_address } else { other.sip_address };
+    let (dialled, _) = request.uri()?.split_once('@').filter(|_| !at.is_empty())?;
+    let contact = format!("<{dialled}@{at}{}>", source.transport.suffix());
+    Some(Message::response(request, 302, "trunkline").with("Contact", contact))
+}

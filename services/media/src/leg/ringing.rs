@@ -1,0 +1,219 @@
+//! Calls to phones and to external numbers: the INVITE, what comes of it, and the way of later requests.
+
+use std::sync::Arc;
+
+use tokio::sync::mpsc;
+use trunkline_model::vocabulary::{Millis, Timestamp};
+
+use crate::call::message::{CallMessage, CalledPhone, PhoneSignal};
+use crate::leg::legs::{Cancel, SDP, Session};
+use crate::node::Node;
+use crate::sip::dialog::Dialog;
+use crate::sip::message::{Message, Method};
+use crate::sip::refreshing::{self, Refreshing};
+use crate::sip::reliable::{self, Early};
+use crate::sip::stack::{Peer, RECEIVED, Transport, lock};
+use crate::sip::trunks::account::Account;
+
+/// An INVITE that begins a dialog, with its From tag and its Call-ID. `from` has no tag yet.
+pub(crate) fn invitation(
+    node: &Node,
+    uri: &str,
+    from: &str,
+    session: &mut Session,
+) -> (Message, String, String) {
+    let (local_tag, call_id) = (node.stack.unique(), node.stack.unique());
+    let peer = node.stack.outlook(uri);
+    let uri = called_as(uri);
+    let invite = Message::request(Method::Invite, uri.to_owned())
+        .with("Max-Forwards", "70")
+        .with("From", format!("{from};tag={local_tag}"))
+        .with("To", format!("<{uri}>"))
+        .with("Call-ID", &call_id)
+        .with("CSeq", "1 INVITE")
+        .with("Contact", node.stack.contact("", &peer, Some(uri)))
+        .with("Allow", crate::sip::validator::ALLOW)
+        .with("Supported", format!("{}, {}", reliable::EXTENSION, refreshing::EXTENSION))
+        .with_body(SDP, session.offer_over(peer.transport));
+    (invite, local_tag, call_id)
+}
+
+/// The URI that a phone registered. Behind it may stand where the phone was found instead.
+pub(crate) fn called_as(uri: &str) -> &str {
+    uri.split_once(RECEIVED).map_or(uri, |(uri, _)| uri)
+}
+
+/// How long a cancelled INVITE waits for its final response: 64·T1, "the client … SHOULD consider the original
+/// transaction cancelled" (RFC 3261 §9.1).
+const CANCELLED_WAIT_MAX: Millis = Millis(64 * 500);
+
+/// A phone, or a number at a trunk.
+pub(crate) struct Callee {
+    /// The URI of the call. Behind it may stand where the phone was found.
+    pub uri: String,
+    /// Where the call goes. Looked up by the URI when it is not known.
+    pub peer: Option<Peer>,
+    /// Answers a carrier that asks for a password.
+    pub account: Option<Account>,
+}
+
+impl Callee {
+    /// An agent's phone.
+    pub fn phone(uri: String) -> Self {
+        Self { uri, peer: None, account: None }
+    }
+}
+
+/// Calls a phone until its final response, and tells the contact. When a 2xx crosses our CANCEL, it is acknowledged
+/// and ended here (RFC 3261 §9.1: "the UAC … SHOULD … send a BYE"). The same happens when the contact has ended.
+pub(crate) async fn call_phone(
+    node: Arc<Node>,
+    invite: Message,
+    callee: Callee,
+    called: CalledPhone,
+    cancel: Cancel,
+    contact: mpsc::Sender<CallMessage>,
+) {
+    let Callee { uri, peer, mut account } = callee;
+    let tell = async |signal: PhoneSignal, at: Timestamp| {
+        contact.send(CallMessage::Phone { called: called.clone(), signal, at }).await.is_ok()
+    };
+    let found = match peer {
+        Some(peer) => Ok(peer),
+        None => node.stack.resolve(&uri).await,
+    };
+    let target = match found {
+        Ok(target) => target,
+        Err(reason) => {
+            tracing::info!(%called, reason, "could not find the address of a phone");
+            tell(PhoneSignal::Unreachable, node.now()).await;
+            return;
+        }
+    };
+    if cancel.is_cancelled() {
+        tell(PhoneSignal::Gone, node.now()).await;
+        return;
+    }
+    let mut call = node.stack.request(invite.clone(), target.clone()).await;
+    let (mut alerted, mut provisional, mut cancelled) = (false, false, false);
+    let (mut heard_early, mut early) = (false, None);
+    let mut silent_at = None;
+    loop {
+        let response = tokio::select! {
+            biased;
+            () = cancel.cancelled(), if !cancelled => {
+                cancelled = true;
+                silent_at = Some(node.now() + CANCELLED_WAIT_MAX);
+                if provisional {
+                    node.stack.cancel(&call.request, target.clone(), cancel.reason()).await;
+                }
+                continue;
+            }
+            response = call.responses.recv() => response,
+            () = node.platform.clock.sleep_until(silent_at) => None,
+        };
+        let now = node.now();
+        let Some(response) = response else {
+            tell(if cancelled { PhoneSignal::Gone } else { PhoneSignal::Unreachable }, now).await;
+            return;
+        };
+        match response.status().unwrap_or(500) {
+            100..200 => {
+                let prack = Early::acknowledge(&mut early, &call.request, &response, &target);
+                if let Some(prack) = prack {
+                    node.stack.request(prack, target.clone()).await;
+                }
+                // RFC 3261 §9.1: no CANCEL before a provisional response.
+                if !std::mem::replace(&mut provisional, true) {
+                    if cancelled {
+                        node.stack.cancel(&call.request, target.clone(), cancel.reason()).await;
+                    } else if matches!(called, CalledPhone::Outside(_)) {
+                        tell(PhoneSignal::Trying, now).await;
+                    }
+                }
+                if !response.body.is_empty() && !cancelled && !std::mem::replace(&mut heard_early, true) {
+                    tell(PhoneSignal::Early(response.body.clone()), now).await;
+                }
+                if response.status() != Some(100) && !cancelled && !std::mem::replace(&mut alerted, true) {
+                    tell(PhoneSignal::Alerting, now).await;
+                }
+            }
+            200..300 => {
+                let dialog = Dialog::of_agent(&call.request, &response, target.clone());
+                let dialog = dialog.map(|it| if uri.contains(RECEIVED) { it.on_its_flow() } else { it });
+                let Some(mut dialog) = dialog.map(|it| Early::confirmed(early.take(), it)) else {
+                    tell(PhoneSignal::Unreachable, now).await;
+                    return;
+                };
+                dialog.refreshing = Refreshing::agreed(&response, now);
+                if cancelled {
+                    hang_up_late(&node, dialog).await;
+                    tell(PhoneSignal::Gone, now).await;
+                    return;
+                }
+                let body = response.body.clone();
+                if !tell(PhoneSignal::Answered { dialog: Box::new(dialog.clone()), body }, now).await {
+                    hang_up_late(&node, dialog).await;
+                }
+                return;
+            }
+            401 | 407 if !cancelled && account.is_some() => {
+                // Once: wrong credentials are not repeated.
+                let answers = account.take().and_then(|account| {
+                    account.answer(
+                        &response,
+                        "INVITE",
+                        invite.uri().unwrap_or_default(),
+                        &node.stack.unique(),
+                    )
+                });
+                let Some((name, value)) = answers else {
+                    tell(PhoneSignal::Refused(403), now).await;
+                    return;
+                };
+                let next = with_credentials(&invite, name, &value);
+                call = node.stack.request(next, target.clone()).await;
+                provisional = false;
+            }
+            status => {
+                let local = response.to_tag().is_none() && matches!(status, 408 | 503);
+                let signal = match status {
+                    _ if cancelled => PhoneSignal::Gone,
+                    _ if local => PhoneSignal::Unreachable,
+                    status => PhoneSignal::Refused(status),
+                };
+                tell(signal, now).await;
+                return;
+            }
+        }
+    }
+}
+
+/// The same INVITE with credentials. It is a new request (RFC 3261 §22.2).
+fn with_credentials(invite: &Message, name: &str, value: &str) -> Message {
+    let mut invite = invite.clone().with(name, value);
+    let number = invite.cseq().map_or(1, |cseq| cseq.number);
+    invite.set("CSeq", format!("{} INVITE", number + 1));
+    invite
+}
+
+/// Acknowledges an answer that came too late, and hangs up.
+pub(crate) async fn hang_up_late(node: &Node, mut dialog: Dialog) {
+    let target = next_hop(node, &dialog).await;
+    node.stack.acknowledge(dialog.ack_invite(), target.clone()).await;
+    let bye = dialog.request(Method::Bye);
+    node.stack.request(bye, target).await;
+}
+
+/// Where the next request of a dialog goes. A dialog over TCP or TLS stays on its connection.
+pub(crate) async fn next_hop(node: &Node, dialog: &Dialog) -> Peer {
+    let peer = &dialog.peer;
+    if dialog.flow || (peer.transport != Transport::Udp && node.stack.reaches(peer)) {
+        return peer.clone();
+    }
+    // A carrier closed the connection that it had opened. The node knows the name for a new one.
+    if let Some(trunk) = lock(&node.trunks).over_tls(peer) {
+        return trunk;
+    }
+    node.stack.resolve(&dialog.next_hop()).await.unwrap_or_else(|_| peer.clone())
+}

@@ -1,0 +1,158 @@
+//! The logs that a media node follows: the directory, for what callers reach, and the agents log, for where agents
+//! are called. What cannot be followed or recorded is said in the node's health.
+
+use std::sync::{Arc, PoisonError};
+
+use tokio::sync::mpsc;
+use trunkline_model::facts::{AgentFact, DirectoryFact, Outcome, ReleaseOutcome};
+use trunkline_model::kernel::Projection;
+use trunkline_model::vocabulary::{Cell, NodeId};
+use trunkline_runtime::event_log::{LogError, Pace, ReadFrom};
+use trunkline_runtime::facts::FactReader;
+use trunkline_runtime::health::Component;
+use trunkline_runtime::shutdown::Shutdown;
+use trunkline_runtime::snapshots;
+use trunkline_runtime::spool::SpoolState;
+
+use crate::call::message::CallMessage;
+use crate::node::Node;
+use crate::node::followed_state::KnownAgents;
+use crate::sip::stack::lock;
+
+/// Reads both logs to their ends, and keeps following them. From then on, `gone` is told of each media node whose lease runs
+/// out.
+///
+/// # Errors
+/// When a log cannot be read.
+pub(crate) async fn logs(
+    node: &Arc<Node>,
+    followers: &Shutdown,
+    gone: &mpsc::UnboundedSender<NodeId>,
+) -> Result<(), LogError> {
+    let log = &node.platform.log;
+    let mut directory = FactReader::<DirectoryFact>::open(log, Cell(0), ReadFrom::Start).await?;
+    directory
+        .fold_to_end(|delivered| {
+            let mut fold = node.directory.write().unwrap_or_else(PoisonError::into_inner);
+            delivered.outcome.facts.iter().for_each(|fact| fold.fold(fact));
+        })
+        .await?;
+    let follower = follow_directory(Arc::clone(node), directory, followers.clone());
+    followers.spawn("media directory fold", follower);
+    let (known, marks) = snapshots::begin::<KnownAgents>(log, Cell(0)).await;
+    *node.phones.write().unwrap_or_else(PoisonError::into_inner) = known.phones;
+    *lock(&node.routing_owners) = known.owners;
+    for cell in (0..log.cell_count()).map(Cell) {
+        let mut agents = marks.reader::<AgentFact>(log, cell).await?;
+        agents.fold_to_end(|delivered| drop(know_agents(node, &delivered.outcome))).await?;
+        // No call waits for this log: an offer says where the agent is called, and a new routing owner's commands
+        // carry its epoch.
+        agents.pace(Pace::Unhurried);
+        let follower = follow_agents(Arc::clone(node), agents, followers.clone(), gone.clone());
+        followers.spawn("media agents fold", follower);
+    }
+    Ok(())
+}
+
+/// Folds the directory log into the node as it grows.
+async fn follow_directory(node: Arc<Node>, mut reader: FactReader<DirectoryFact>, shutdown: Shutdown) {
+    loop {
+        let delivered = tokio::select! {
+            biased;
+            () = shutdown.begun() => return,
+            delivered = reader.next() => delivered,
+        };
+        match delivered {
+            Ok(delivered) => {
+                let mut directory = node.directory.write().unwrap_or_else(PoisonError::into_inner);
+                delivered.outcome.facts.iter().for_each(|fact| directory.fold(fact));
+            }
+            Err(error) => return stop(&node, "directory", &error, &shutdown),
+        }
+    }
+}
+
+/// Folds one record of the agents log: where agents are called, which routing owner media obeys, and which media nodes hold
+/// their leases. Returns the nodes whose leases have run out.
+fn know_agents(node: &Node, outcome: &Outcome<AgentFact>) -> Vec<NodeId> {
+    let mut phones = node.phones.write().unwrap_or_else(PoisonError::into_inner);
+    let mut owners = lock(&node.routing_owners);
+    let mut neighbours = lock(&node.neighbours);
+    let mut gone = Vec::new();
+    for fact in &outcome.facts {
+        gone.extend(neighbours.fold(&fact.fact));
+        phones.fold(fact);
+        owners.fold(&fact.fact);
+        if let AgentFact::ReservationReleased {
+            offer_id,
+            contact_id,
+            outcome: ReleaseOutcome::SignedOut | ReleaseOutcome::SessionLost,
+            ..
+        } = &fact.fact
+            && let Some(contact) = node.contact(contact_id)
+        {
+            // The phone of a call's agent hangs up by itself. For a digital contact only this fact tells that the agent is gone.
+            let given_back = CallMessage::GivenBack { offer_id: offer_id.clone() };
+            tokio::spawn(async move { drop(contact.send(given_back).await) });
+        }
+    }
+    gone
+}
+
+/// Folds one cell of the agents log into the node as it grows.
+async fn follow_agents(
+    node: Arc<Node>,
+    mut reader: FactReader<AgentFact>,
+    shutdown: Shutdown,
+    gone: mpsc::UnboundedSender<NodeId>,
+) {
+    loop {
+        let delivered = tokio::select! {
+            biased;
+            () = shutdown.begun() => return,
+            delivered = reader.next() => delivered,
+        };
+        match delivered {
+            Ok(delivered) => {
+                // The receiver is gone when the node stops.
+                know_agents(&node, &delivered.outcome).into_iter().for_each(|it| drop(gone.send(it)));
+            }
+            Err(error) => return stop(&node, "agents", &error, &shutdown),
+        }
+    }
+}
+
+/// Says in the node's health whether facts reach the log. If not: why, and how many wait on disk.
+pub(crate) async fn spool(node: Arc<Node>, component: Component, shutdown: Shutdown) {
+    let mut spool = node.spool.watch();
+    loop {
+        say(&component, &spool.borrow_and_update());
+        tokio::select! {
+            biased;
+            () = shutdown.begun() => return,
+            // Never fails: the node keeps the sender.
+            _ = spool.changed() => {}
+        }
+    }
+}
+
+fn say(component: &Component, spool: &SpoolState) {
+    let SpoolState { record_count, bytes, bytes_max, .. } = spool;
+    match spool.reason() {
+        None => component.ready(),
+        Some(reason) if spool.short_of_room() => component
+            .not_ready(format!("the spool is full, {bytes} of {bytes_max} bytes: no new calls; {reason}")),
+        Some(reason) => {
+            component.ready_with(format!("spools its facts: {reason}, {record_count} records, {bytes} bytes"))
+        }
+    }
+}
+
+/// A log can no longer be read. The node goes on with what it knows, and its health says so.
+fn stop(node: &Node, log: &'static str, error: &LogError, shutdown: &Shutdown) {
+    if !shutdown.is_begun() {
+        tracing::error!(log, %error, "could not go on reading a log");
+        let said = format!("can no longer read the {log} log");
+        node.platform.health.component("media logs").not_ready(said);
+    }
+}

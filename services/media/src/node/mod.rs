@@ -1,0 +1,330 @@
+//! The state that all contacts of a media node share: its settings and clients, its copy of the directory, its phones, and where
+//! each contact is reached.
+
+pub(crate) mod agent_lines;
+pub(crate) mod crm_lookup;
+pub(crate) mod directory;
+pub(crate) mod follow;
+pub(crate) mod followed_state;
+pub(crate) mod numbers;
+pub(crate) mod queue_position;
+pub(crate) mod references;
+pub(crate) mod registry;
+pub(crate) mod sites;
+pub(crate) mod writer;
+
+use std::collections::BTreeMap;
+use std::net::IpAddr;
+use std::sync::atomic::{AtomicBool, Ordering};
+use std::sync::{Arc, Mutex, PoisonError, RwLock};
+use std::time::Duration;
+
+use tokio::sync::mpsc;
+use tonic::transport::Channel;
+use tracing::warn;
+use trunkline_directory_rules::Directory;
+use trunkline_media_rules::{Neighbours, Phones, RoutingOwners};
+use trunkline_model::facts::ContactFact;
+use trunkline_model::vocabulary::{AgentId, CompanyId, ContactId, Timestamp};
+use trunkline_runtime::agent_state_client::AgentStateClient;
+use trunkline_runtime::platform::Platform;
+use trunkline_runtime::spool::{Spool, SpoolOptions};
+use trunkline_runtime::telemetry::names;
+
+use crate::call::message::CallMessage;
+use crate::config::MediaConfig;
+use crate::node::agent_lines::AgentLines;
+use crate::node::crm_lookup::CrmLookup;
+use crate::node::references::References;
+use crate::node::registry::ContactRegistry;
+use crate::node::sites::Sites;
+use crate::node::writer::LeasedWriter;
+use crate::plane::{LegHandle, LegStats, MediaPlane};
+use crate::recording::store::RecordingStore;
+use crate::sip::dialog::Dialog;
+use crate::sip::digest::Guard;
+use crate::sip::stack::{Stack, lock};
+use crate::sip::trunks::Trunks;
+
+/// The node's addresses for audio of one kind, IPv4 or IPv6.
+#[derive(Debug, Clone, Copy)]
+pub(crate) struct AudioHome {
+    /// Where audio is received.
+    pub ip: IpAddr,
+    /// What peers are told.
+    pub advertised: IpAddr,
+}
+
+/// One media node.
+pub(crate) struct Node {
+    pub config: MediaConfig,
+    pub platform: Platform,
+    /// Keeps facts on this node's disk while the log cannot be written.
+    pub spool: Spool,
+    /// The main address for audio.
+    pub audio: AudioHome,
+    pub stack: Stack,
+    pub plane: MediaPlane,
+    pub agent_state: AgentStateClient,
+    pub directory: RwLock<Directory>,
+    pub phones: RwLock<Phones>,
+    pub agent_lines: Mutex<AgentLines>,
+    /// Checks the passwords of agents' phones, and knows the nonces in use.
+    pub passwords: Mutex<Guard>,
+    /// The newest owner of each routing partition. Media refuses commands of older ones.
+    pub routing_owners: Mutex<RoutingOwners>,
+    /// The leases of the other media nodes.
+    pub neighbours: Mutex<Neighbours>,
+    /// What this node knows of the operator's trunks.
+    pub trunks: Mutex<Trunks>,
+    pub draining: AtomicBool,
+    /// What this node knows of the other sites.
+    pub sites: Mutex<Sites>,
+    /// The recordings of conversations.
+    pub recordings: RecordingStore,
+    /// Programs of companies that say who calls.
+    pub customers: CrmLookup,
+    /// The processes of routing.
+    pub routing: Vec<Channel>,
+    contacts: Mutex<ContactRegistry>,
+    /// The contact of each dialog, by Call-ID and our tag.
+    dialogs: Mutex<BTreeMap<(String, String), mpsc::Sender<CallMessage>>>,
+    /// The contact that hears about the audio of a leg.
+    listeners: Mutex<BTreeMap<LegHandle, mpsc::Sender<CallMessage>>>,
+    /// The names that contacts have in the systems they come from.
+    pub references: Mutex<References>,
+    /// The ownership under which new contacts begin.
+    generation: Mutex<Option<Arc<LeasedWriter>>>,
+    /// The ownership before that, until its contacts have ended.
+    before: Mutex<Option<Arc<LeasedWriter>>>,
+}
+
+impl Node {
+    #[allow(clippy::too_many_arguments, reason = "each is a different type and all are needed")]
+    pub fn new(
+        config: MediaConfig,
+        platform: Platform,
+        stack: Stack,
+        plane: MediaPlane,
+        agent_state: AgentStateClient,
+        audio: AudioHome,
+        passwords: Guard,
+        recordings: RecordingStore,
+    ) -> Self {
+        let spool = SpoolOptions {
+            after: Duration::from_millis(config.spool_after_ms),
+            bytes_max: config.spool_bytes_max,
+            ..SpoolOptions::new(platform.data_dir.join("media").join("spool"))
+        };
+        // The settings were checked.
+        let allowed = config.lookup_networks().unwrap_or_default();
+        Self {
+            spool: Spool::new(spool, &platform.telemetry),
+            customers: CrmLookup::new(allowed, config.lookup_token_dir.clone()),
+            routing: queue_position::channels(&platform.endpoints.routing),
+            config,
+            platform,
+            audio,
+            stack,
+            plane,
+            agent_state,
+            directory: RwLock::default(),
+            phones: RwLock::default(),
+            agent_lines: Mutex::default(),
+            passwords: Mutex::new(passwords),
+            routing_owners: Mutex::default(),
+            neighbours: Mutex::default(),
+            trunks: Mutex::default(),
+            draining: AtomicBool::new(false),
+            recordings,
+            contacts: Mutex::default(),
+            dialogs: Mutex::default(),
+            listeners: Mutex::default(),
+            references: Mutex::default(),
+            sites: Mutex::default(),
+            generation: Mutex::default(),
+            before: Mutex::default(),
+        }
+    }
+
+    pub fn now(&self) -> Timestamp {
+        self.platform.clock.now()
+    }
+
+    /// The addresses for audio that goes to `ip`. Those of the main kind when the node has no others.
+    pub fn audio_near(&self, ip: IpAddr) -> AudioHome {
+        match self.config.ipv6 {
+            Some(ipv6) if ip.is_ipv6() => AudioHome { ip: ipv6.into(), advertised: ipv6.into() },
+            _ => self.audio,
+        }
+    }
+
+    /// The URIs of an agent's registered phones.
+    pub fn phones_of(&self, agent_id: &AgentId) -> Vec<String> {
+        let phones = self.phones.read().unwrap_or_else(PoisonError::into_inner);
+        let registered = phones.registered(agent_id, self.now());
+        registered.into_iter().map(|(_, phone)| phone.contact_uri.clone()).collect()
+    }
+
+    /// The ownership under which new contacts begin. `None` without a lease.
+    pub fn generation(&self) -> Option<Arc<LeasedWriter>> {
+        lock(&self.generation).clone().filter(|generation| !generation.ended.is_cancelled())
+    }
+
+    /// The ownership under which a contact may begin now. Also `None` while the node drains, while its lease is in
+    /// doubt, and while the spool is so full that the rest of its room is kept for the ends of contacts that are
+    /// live.
+    pub fn open(&self) -> Option<Arc<LeasedWriter>> {
+        let closed = self.draining.load(Ordering::Acquire) || self.spool.short_of_room();
+        self.generation().filter(|generation| !closed && generation.tenure().valid(self.now()))
+    }
+
+    /// Begins an ownership. With `None`, the node takes no more contacts.
+    pub fn own(&self, generation: Option<Arc<LeasedWriter>>) {
+        if let Some(before) = std::mem::replace(&mut *lock(&self.generation), generation) {
+            *lock(&self.before) = Some(before);
+        }
+    }
+
+    /// Takes out the ownership before this one, whose contacts may still be live.
+    pub fn previous(&self) -> Option<Arc<LeasedWriter>> {
+        lock(&self.before).take()
+    }
+
+    pub fn contact_count(&self) -> usize {
+        lock(&self.contacts).len()
+    }
+
+    /// How many contacts have no caller on a line.
+    pub fn away_count(&self) -> usize {
+        lock(&self.contacts).away_count()
+    }
+
+    /// Whether the node takes one more contact of a company. `shared` when the cluster serves other companies too.
+    pub fn room_for(&self, company_id: &CompanyId, shared: bool) -> bool {
+        lock(&self.contacts).room_for(company_id, self.config.contact_count_max, shared)
+    }
+
+    pub fn contact(&self, contact_id: &ContactId) -> Option<mpsc::Sender<CallMessage>> {
+        lock(&self.contacts).get(contact_id).cloned()
+    }
+
+    pub fn every_contact(&self) -> Vec<mpsc::Sender<CallMessage>> {
+        lock(&self.contacts).all().cloned().collect()
+    }
+
+    /// The contact that a request inside a dialog is for.
+    pub fn in_dialog(&self, call_id: &str, local_tag: &str) -> Option<mpsc::Sender<CallMessage>> {
+        lock(&self.dialogs).get(&(call_id.to_owned(), local_tag.to_owned())).cloned()
+    }
+
+    /// Requests inside this dialog go to `contact` from now on.
+    pub fn expect(&self, call_id: &str, local_tag: &str, contact: mpsc::Sender<CallMessage>) {
+        lock(&self.dialogs).insert((call_id.to_owned(), local_tag.to_owned()), contact);
+    }
+
+    pub fn unexpect(&self, call_id: &str, local_tag: &str) {
+        lock(&self.dialogs).remove(&(call_id.to_owned(), local_tag.to_owned()));
+    }
+
+    /// A contact begins.
+    pub fn meet(
+        &self,
+        contact_id: ContactId,
+        company_id: Option<CompanyId>,
+        contact: mpsc::Sender<CallMessage>,
+    ) {
+        if lock(&self.contacts).meet(contact_id, company_id, contact) {
+            self.platform.telemetry.gauge(names::CONTACTS_LIVE, &[]).add(1);
+        }
+    }
+
+    /// The caller of a contact has hung up, and the contact goes on: media will call back.
+    pub fn part(&self, contact_id: &ContactId) {
+        lock(&self.contacts).part(contact_id);
+    }
+
+    /// A contact is over.
+    pub fn forget(&self, contact_id: &ContactId, caller: Option<&Dialog>) {
+        lock(&self.references).forget(contact_id);
+        if lock(&self.contacts).forget(contact_id).is_some() {
+            self.platform.telemetry.gauge(names::CONTACTS_LIVE, &[]).add(-1);
+        }
+        if let Some(caller) = caller {
+            self.unexpect(&caller.call_id, &caller.local_tag);
+        }
+    }
+
+    /// The contact that hears about the audio of a leg.
+    pub fn listener(&self, leg: LegHandle) -> Option<mpsc::Sender<CallMessage>> {
+        lock(&self.listeners).get(&leg).cloned()
+    }
+
+    /// Tells a contact from now on what becomes of its caller's audio.
+    pub fn listen(self: &Arc<Self>, leg: LegHandle, contact: &mpsc::Sender<CallMessage>) {
+        lock(&self.listeners).insert(leg, contact.clone());
+        if self.config.media_timeout_ms > 0 {
+            tokio::spawn(watch_audio(Arc::clone(self), leg, contact.clone()));
+        }
+    }
+
+    /// Closes a leg's ports.
+    pub async fn free(&self, leg: LegHandle) {
+        lock(&self.listeners).remove(&leg);
+        lock(&self.agent_lines).end(leg);
+        match self.plane.free(leg).await {
+            Ok(stats) => self.meter_audio(&stats),
+            Err(error) => warn!(%error, "could not free a leg"),
+        }
+    }
+
+    /// Counts the audio of a leg that is over.
+    fn meter_audio(&self, leg: &LegStats) {
+        let telemetry = &self.platform.telemetry;
+        telemetry.counter(names::RTP_PACKETS_RECEIVED, &[]).add(leg.rtp_received_count);
+        telemetry.counter(names::RTP_PACKETS_SENT, &[]).add(leg.rtp_sent_count);
+        telemetry.counter(names::RTP_PACKETS_LOST, &[]).add(leg.lost_count);
+        for (reason, count) in [
+            ("no RTP", leg.invalid_count),
+            ("payload type not agreed", leg.other_payload_count),
+            ("not from the peer", leg.other_source_count),
+            ("not encrypted with the agreed key", leg.unauthentic_count),
+            ("came twice", leg.replayed_count),
+            ("the other leg cannot take it", leg.unmapped_count),
+            ("not sent by the system", leg.send_failed_count),
+        ] {
+            telemetry.counter(names::RTP_PACKETS_DROPPED, &[("reason", reason)]).add(count);
+        }
+    }
+
+    /// Counts contacts that arrive and end.
+    pub fn meter(&self, fact: &ContactFact) {
+        match fact {
+            ContactFact::ContactArrived { .. } => {
+                self.platform.telemetry.counter(names::CONTACTS_ARRIVED, &[]).inc();
+            }
+            ContactFact::ContactEnded { cause, .. } => {
+                let labels = [("cause", cause.as_str())];
+                self.platform.telemetry.counter(names::CONTACTS_ENDED, &labels).inc();
+            }
+            _ => {}
+        }
+    }
+}
+
+/// Tells a contact when its caller has sent no audio for `media_timeout_ms`.
+async fn watch_audio(node: Arc<Node>, leg: LegHandle, contact: mpsc::Sender<CallMessage>) {
+    let silence_max = Duration::from_millis(node.config.media_timeout_ms);
+    let mut heard = 0;
+    loop {
+        tokio::time::sleep(silence_max).await;
+        let Ok(stats) = node.plane.stats(leg).await else { return };
+        if stats.rtp_received_count == heard {
+            // A contact whose caller is on hold goes on, and is asked again.
+            if contact.send(CallMessage::MediaTimeout).await.is_err() {
+                return;
+            }
+        }
+        heard = stats.rtp_received_count;
+    }
+}

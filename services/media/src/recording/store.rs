@@ -1,0 +1,401 @@
+//! The recording store. A recording in progress is on the disk of its node; a finished one moves to the configured location, and
+//! is deleted there when its company's retention period ends.
+
+use std::collections::BTreeSet;
+use std::fmt;
+use std::path::{Path, PathBuf};
+use std::sync::{Arc, Mutex, PoisonError};
+use std::time::Duration;
+
+use bytes::Bytes;
+use serde::Deserialize;
+use tokio::sync::Notify;
+use tracing::{info, warn};
+use trunkline_directory_rules::Directory;
+use trunkline_model::vocabulary::{CompanyId, ContactId, Timestamp};
+use trunkline_runtime::config::Secret;
+use trunkline_runtime::event_log::archive::{ArchiveStore, Folder, PlaceError};
+use trunkline_runtime::event_log::settings::{BucketKey, place};
+use trunkline_runtime::health::Component;
+use trunkline_runtime::id_generator::time_of;
+
+use super::encryption::{Key, MasterKey, read};
+use crate::node::Node;
+use crate::recording::voicemail::on_disk;
+use crate::sip::stack::lock;
+
+/// How often what could not be moved is tried again.
+const AGAIN_AFTER: Duration = Duration::from_secs(30);
+/// How often the recording store is searched for recordings that are no longer kept.
+const TIDIED_EVERY: Duration = Duration::from_secs(6 * 3_600);
+/// Names of expired recordings that are held in memory at a time.
+const TIDY_BATCH_LEN: usize = 10_000;
+const DAY_MS: i64 = 86_400_000;
+
+/// Where recordings are kept, and how.
+#[derive(Debug, Clone, Default, Deserialize)]
+#[serde(default, deny_unknown_fields)]
+pub struct RecordingsConfig {
+    /// The folder or bucket for finished recordings, as `file:///srv/recordings` or `s3://bucket/folder`. Without one, each node
+    /// keeps its own.
+    pub place: String,
+    /// A file with the key that recordings are encrypted with: 64 hex digits, the same on every media node. Needed with `place`.
+    /// Without one, the node makes a key of its own.
+    pub key_file: PathBuf,
+    /// The address of a storage service with the interface of S3. Without it, that of Amazon.
+    pub s3_endpoint: String,
+    /// The region of the bucket. Without it, `us-east-1`.
+    pub s3_region: String,
+    /// The name of the key for the bucket.
+    pub s3_access_key_id: String,
+    /// The key for the bucket.
+    pub s3_secret_access_key: Secret,
+}
+
+impl RecordingsConfig {
+    fn place(&self) -> Result<Option<Arc<dyn ArchiveStore>>, String> {
+        let region = if self.s3_region.is_empty() { "us-east-1" } else { &self.s3_region };
+        let key = BucketKey {
+            endpoint: &self.s3_endpoint,
+            region,
+            access_key_id: &self.s3_access_key_id,
+            secret_access_key: &self.s3_secret_access_key,
+        };
+        place(&self.place, key).map_err(|reason| format!("place: {reason}"))
+    }
+
+    /// Checks the settings. Files are read when the node starts.
+    ///
+    /// # Errors
+    /// One sentence that begins with the name of the wrong setting.
+    pub fn check(&self) -> Result<(), String> {
+        if self.place()?.is_some() && self.key_file.as_os_str().is_empty() {
+            return Err(
+                "key_file: is needed with media.recordings.place, because all nodes read there".to_owned()
+            );
+        }
+        Ok(())
+    }
+}
+
+/// The name of a recording: its day, its contact and its number. The company is its folder.
+#[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) struct RecordingName {
+    pub company_id: CompanyId,
+    text: String,
+}
+
+impl RecordingName {
+    pub fn new(company_id: &CompanyId, contact_id: &ContactId, number: u32) -> Self {
+        // The day on which the contact came, so that its id is enough to find the file.
+        let text = format!("{}.{contact_id}.{number}", day(time_of(contact_id.as_str()).unwrap_or_default()));
+        Self { company_id: company_id.clone(), text }
+    }
+}
+
+impl fmt::Display for RecordingName {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "{}/{}", self.company_id, self.text)
+    }
+}
+
+/// The date, in UTC.
+fn day(at: Timestamp) -> String {
+    at.to_string().chars().take(10).collect()
+}
+
+/// The recordings of a node. Cheap to clone.
+#[derive(Clone)]
+pub(crate) struct RecordingStore(Arc<Inner>);
+
+struct Inner {
+    master: MasterKey,
+    /// Recordings that are not in the store yet.
+    desk: PathBuf,
+    place: Arc<dyn ArchiveStore>,
+    /// Those that are being written.
+    live: Mutex<BTreeSet<RecordingName>>,
+    finished: Notify,
+}
+
+impl RecordingStore {
+    /// The recording store of a node with this directory.
+    ///
+    /// # Errors
+    /// When the key cannot be read or made.
+    pub fn open(config: &RecordingsConfig, dir: &Path) -> Result<Self, String> {
+        let (desk, shelf) = (dir.join("desk"), dir.join("shelf"));
+        std::fs::create_dir_all(&desk)
+            .and_then(|()| std::fs::create_dir_all(&shelf))
+            .map_err(|error| format!("recordings: could not make {}: {error}", dir.display()))?;
+        let master = match config.key_file.as_os_str().is_empty() {
+            true => MasterKey::read_or_make(&dir.join("key")),
+            false => MasterKey::read(&config.key_file),
+        };
+        let master = master.map_err(|reason| format!("recordings.key_file: {reason}"))?;
+        let place = config.place().map_err(|reason| format!("recordings.{reason}"))?;
+        let place = place.unwrap_or_else(|| Arc::new(Folder::new(shelf)));
+        let (live, finished) = (Mutex::default(), Notify::new());
+        Ok(Self(Arc::new(Inner { master, desk, place, live, finished })))
+    }
+
+    /// What encrypts a recording.
+    pub fn key(&self, name: &RecordingName) -> Key {
+        self.0.master.of(name)
+    }
+
+    fn path(&self, name: &RecordingName) -> PathBuf {
+        self.0.desk.join(name.to_string())
+    }
+
+    /// A recording begins; gives the path of its file.
+    pub fn begin(&self, name: &RecordingName) -> PathBuf {
+        lock(&self.0.live).insert(name.clone());
+        self.path(name)
+    }
+
+    /// Nothing more is written to a recording.
+    pub fn end(&self, name: &RecordingName) {
+        lock(&self.0.live).remove(name);
+        self.0.finished.notify_one();
+    }
+
+    /// A recording, encrypted, as far as it was written. `None` when there is none.
+    ///
+    /// # Errors
+    /// When the place or the disk cannot be read.
+    pub async fn get(&self, name: &RecordingName) -> Result<Option<Bytes>, PlaceError> {
+        if let Some(file) = self.placed(name).await? {
+            return Ok(Some(file));
+        }
+        let path = self.path(name);
+        match on_disk(move || read(&path)).await {
+            Ok(file) => Ok(Some(file.into())),
+            // It was moved between the two looks.
+            Err(error) if error.kind() == std::io::ErrorKind::NotFound => self.placed(name).await,
+            Err(error) => Err(PlaceError::Failed { action: "read", reason: error.to_string() }),
+        }
+    }
+
+    async fn placed(&self, name: &RecordingName) -> Result<Option<Bytes>, PlaceError> {
+        match self.0.place.get(&name.to_string()).await {
+            Err(PlaceError::Missing) => Ok(None),
+            file => file.map(Some),
+        }
+    }
+
+    /// Moves every finished recording to its place.
+    async fn put_away(&self) -> Result<usize, String> {
+        let desk = self.0.desk.clone();
+        let mut names = on_disk(move || names_in(&desk)).await.map_err(|error| error.to_string())?;
+        // After the listing: a recording is live before its file exists, so a listed one that is not live now is finished.
+        names.retain(|name| !lock(&self.0.live).contains(name));
+        let (mut count, mut conflict) = (0, None);
+        for name in names {
+            let path = self.path(&name);
+            let from = path.clone();
+            let file = Bytes::from(on_disk(move || read(&from)).await.map_err(|error| error.to_string())?);
+            if !self.upload(&name, file).await.map_err(|error| error.to_string())? {
+                conflict = Some(format!("the place has other content under the name {name}"));
+                continue;
+            }
+            on_disk(move || std::fs::remove_file(path)).await.map_err(|error| error.to_string())?;
+            count += 1;
+        }
+        conflict.map_or(Ok(count), Err)
+    }
+
+    /// Returns whether the place has exactly this file now, be it from an earlier attempt.
+    async fn upload(&self, name: &RecordingName, file: Bytes) -> Result<bool, PlaceError> {
+        let stored = self.0.place.put_new(&name.to_string(), file.clone()).await?;
+        Ok(stored || self.placed(name).await? == Some(file))
+    }
+
+    /// Deletes the recordings of a company that came before a day. Returns how many.
+    async fn tidy(&self, company_id: &CompanyId, before: &str) -> Result<usize, PlaceError> {
+        let mut count = 0;
+        loop {
+            // Names begin with their day.
+            let expired = "0".to_owned()..before.to_owned();
+            let names = self.0.place.list_range(company_id.as_str(), expired, TIDY_BATCH_LEN).await?;
+            for name in &names {
+                self.0.place.remove(&format!("{company_id}/{name}")).await?;
+            }
+            count += names.len();
+            if names.len() < TIDY_BATCH_LEN {
+                return Ok(count);
+            }
+        }
+    }
+}
+
+/// The recordings on a node's desk.
+fn names_in(desk: &Path) -> std::io::Result<Vec<RecordingName>> {
+    let mut names = Vec::new();
+    for folder in std::fs::read_dir(desk)? {
+        let folder = folder?;
+        let Ok(company_id) = folder.file_name().to_string_lossy().parse::<CompanyId>() else { continue };
+        for file in std::fs::read_dir(folder.path())? {
+            let text = file?.file_name().to_string_lossy().into_owned();
+            names.push(RecordingName { company_id: company_id.clone(), text });
+        }
+    }
+    Ok(names)
+}
+
+/// Puts finished recordings away, and deletes those that their companies no longer keep. `component` says what waits.
+pub(crate) async fn keep(node: Arc<Node>, component: Component) {
+    component.ready();
+    let uploads = async {
+        loop {
+            match node.recordings.put_away().await {
+                Ok(_) => component.ready(),
+                Err(reason) => {
+                    component.ready_with(format!("finished recordings wait on this node: {reason}"))
+                }
+            }
+            tokio::select! {
+                () = node.recordings.0.finished.notified() => {}
+                () = tokio::time::sleep(AGAIN_AFTER) => {}
+            }
+        }
+    };
+    // Beside the uploads, which must not wait for a long deletion.
+    let deletions = async {
+        loop {
+            tidy(&node).await;
+            tokio::time::sleep(TIDIED_EVERY).await;
+        }
+    };
+    tokio::select! {
+        () = uploads => {}
+        () = deletions => {}
+    }
+}
+
+/// The first day whose recordings are kept, of each company that limits them. A removed company keeps its last limit.
+fn first_kept_days(directory: &Directory, now: Timestamp) -> Vec<(CompanyId, String)> {
+    let limited = directory.last_companies(now).filter(|it| it.recordings_last_days() > 0);
+    let first = |days: u32| day(Timestamp(now.0 - i64::from(days) * DAY_MS));
+    limited.map(|it| (it.company_id.clone(), first(it.recordings_last_days()))).collect()
+}
+
+async fn tidy(node: &Node) {
+    let companies =
+        first_kept_days(&node.directory.read().unwrap_or_else(PoisonError::into_inner), node.now());
+    for (company_id, before) in companies {
+        match node.recordings.tidy(&company_id, &before).await {
+            Ok(0) => {}
+            Ok(count) => info!(%company_id, count, before, "deleted recordings that are no longer kept"),
+            Err(error) => warn!(%company_id, %error, "could not delete old recordings"),
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[tokio::test]
+    async fn a_finished_recording_is_moved_once_and_found_wherever_it_is() {
+        let dir = tempfile::tempdir().unwrap();
+        let shelf = RecordingStore::open(&RecordingsConfig::default(), dir.path()).unwrap();
+        let company_id: CompanyId = "cmp_acme".parse().unwrap();
+        // Both came on 30 July 2016, the first example of the ULID specification.
+        let names = [1, 2].map(|number| {
+            RecordingName::new(&company_id, &"ctc_01aryz6s41tsv4rrffq69g5fav".parse().unwrap(), number)
+        });
+        for name in &names {
+            let path = shelf.begin(name);
+            std::fs::create_dir_all(path.parent().unwrap()).unwrap();
+            std::fs::write(path, name.to_string()).unwrap();
+        }
+        assert_eq!(names[0].to_string(), "cmp_acme/2016-07-30.ctc_01aryz6s41tsv4rrffq69g5fav.1");
+        shelf.end(&names[0]);
+        assert_eq!(shelf.put_away().await, Ok(1), "the other one is being written");
+        for name in &names {
+            assert_eq!(shelf.get(name).await.unwrap().unwrap(), name.to_string());
+        }
+        shelf.end(&names[1]);
+        assert_eq!((shelf.put_away().await, shelf.put_away().await), (Ok(1), Ok(0)));
+        assert_eq!(shelf.tidy(&company_id, "2016-07-30").await.unwrap(), 0);
+        assert_eq!(shelf.tidy(&company_id, "2016-07-31").await.unwrap(), 2);
+        assert_eq!(shelf.get(&names[0]).await.unwrap(), None);
+    }
+
+    #[test]
+    fn a_place_that_nodes_share_needs_a_key_that_they_share() {
+        let config =
+            |place: &str| RecordingsConfig { place: place.to_owned(), ..RecordingsConfig::default() };
+        assert_eq!(config("").check(), Ok(()));
+        let refused = config("file:///srv/recordings").check().unwrap_err();
+        assert!(refused.starts_with("key_file: is needed"), "{refused}");
+        assert!(config("/srv").check().unwrap_err().starts_with("place: `/srv`: expected a folder"));
+    }
+
+    fn first_recording() -> RecordingName {
+        RecordingName::new(
+            &"cmp_acme".parse().unwrap(),
+            &"ctc_01aryz6s41tsv4rrffq69g5fav".parse().unwrap(),
+            1,
+        )
+    }
+
+    fn record(shelf: &RecordingStore, name: &RecordingName, audio: &str) -> PathBuf {
+        let path = shelf.begin(name);
+        std::fs::create_dir_all(path.parent().unwrap()).unwrap();
+        std::fs::write(&path, audio).unwrap();
+        path
+    }
+
+    #[test]
+    fn a_recording_that_begins_while_others_are_put_away_stays_on_the_disk() {
+        let dir = tempfile::tempdir().unwrap();
+        let shelf = RecordingStore::open(&RecordingsConfig::default(), dir.path()).unwrap();
+        // The only thread for the disk is busy, so the listing waits until the recording has begun.
+        let runtime = tokio::runtime::Builder::new_current_thread().max_blocking_threads(1).build().unwrap();
+        let (go_on, wait) = std::sync::mpsc::channel::<()>();
+        runtime.spawn_blocking(move || wait.recv());
+        runtime.block_on(async {
+            let mut round = std::pin::pin!(shelf.put_away());
+            assert!(futures::FutureExt::now_or_never(&mut round).is_none());
+            let path = record(&shelf, &first_recording(), "the first words");
+            drop(go_on);
+            assert_eq!(round.await, Ok(0));
+            assert!(path.exists());
+        });
+    }
+
+    #[tokio::test]
+    async fn the_local_file_is_deleted_only_when_the_place_has_the_same_bytes() {
+        let dir = tempfile::tempdir().unwrap();
+        let (shelf, name) =
+            (RecordingStore::open(&RecordingsConfig::default(), dir.path()).unwrap(), first_recording());
+        for (audio, moved) in [("half", true), ("half", true), ("half and the rest", false)] {
+            let path = record(&shelf, &name, audio);
+            shelf.end(&name);
+            assert_eq!((shelf.put_away().await.is_ok(), path.exists()), (moved, !moved), "{audio}");
+        }
+    }
+
+    #[test]
+    fn the_recordings_of_a_removed_company_expire() {
+        use trunkline_model::facts::{Company, DefinitionKind, DirectoryFact};
+        use trunkline_model::kernel::Projection;
+        use trunkline_model::samples;
+
+        let company = Company { personal_day_count: 2, ..samples::company("aurora") };
+        let retired =
+            DirectoryFact::DefinitionRetired { kind: DefinitionKind::Company, key: "cmp_aurora".to_owned() };
+        let facts = [
+            samples::revision(1, 0),
+            DirectoryFact::CompanyDefined(company),
+            samples::revision(2, 1),
+            retired,
+        ];
+        let mut directory = Directory::default();
+        samples::record(0, 0, facts).facts.iter().for_each(|it| directory.fold(it));
+        let kept = first_kept_days(&directory, Timestamp(9 * DAY_MS));
+        assert_eq!(kept, [(samples::id("cmp_aurora"), "1970-01-08".to_owned())]);
+    }
+}

@@ -1,0 +1,244 @@
+//! Monitors the trunks with OPTIONS pings, and registers the accounts whose carriers require it.
+
+use std::collections::BTreeMap;
+use std::sync::atomic::Ordering;
+use std::sync::{Arc, PoisonError};
+use std::time::Duration;
+
+use tracing::{info, warn};
+use trunkline_model::facts::Trunk;
+use trunkline_model::vocabulary::{Millis, Timestamp, TrunkId};
+use trunkline_runtime::health::Component;
+
+use crate::node::Node;
+use crate::sip::fields::{NameAddr, Uri};
+use crate::sip::message::{Message, Method};
+use crate::sip::stack::{Peer, lock};
+use crate::sip::trunks::uri_at;
+
+/// How often a trunk is asked. One that does not answer is asked three times as often.
+const EVERY: Millis = Millis(30_000);
+const EVERY_IF_SILENT: Millis = Millis(10_000);
+/// How long a trunk may take to answer.
+const ANSWERS_IN: Duration = Duration::from_secs(4);
+/// How long a node that stops waits for carriers to hear of it.
+const LEFT_IN: Duration = Duration::from_secs(2);
+/// The length of a registration, when the carrier does not say another one.
+const REGISTERED_FOR_S: i64 = 600;
+/// The pause after a refused registration.
+const REFUSED_PAUSE: Millis = Millis(60_000);
+
+/// A trunk, with the times of its next OPTIONS ping and registration.
+struct MonitoredTrunk {
+    trunk: Trunk,
+    asked_again_at: Timestamp,
+    registered_again_at: Timestamp,
+    call_id: String,
+    cseq: u32,
+}
+
+/// Looks after the trunks until the node ends. `component` says which of them do not answer.
+pub(crate) async fn keep(node: Arc<Node>, component: Component) {
+    component.ready();
+    let mut kept: BTreeMap<TrunkId, MonitoredTrunk> = BTreeMap::new();
+    loop {
+        let now = node.now();
+        let trunks = trunks_of(&node, now);
+        lock(&node.trunks).retain(&trunks);
+        kept.retain(|_, it| trunks.contains(&it.trunk));
+        for trunk in trunks {
+            kept.entry(trunk.trunk_id.clone()).or_insert_with(|| MonitoredTrunk::new(&node, trunk, now));
+        }
+        let asked = kept.values_mut().map(|it| it.look_after(&node, now));
+        futures::future::join_all(asked).await;
+        match lock(&node.trunks).remark() {
+            Some(remark) => component.ready_with(remark),
+            None => component.ready(),
+        }
+        tokio::time::sleep(Duration::from_secs(1)).await;
+    }
+}
+
+fn trunks_of(node: &Node, now: Timestamp) -> Vec<Trunk> {
+    let directory = node.directory.read().unwrap_or_else(PoisonError::into_inner);
+    directory.operator(now).map(|operator| operator.trunks.clone()).unwrap_or_default()
+}
+
+/// Takes this node's registrations back, so that carriers send no calls to a node that stops.
+pub(crate) async fn leave(node: &Node) {
+    let now = node.now();
+    let registered = trunks_of(node, now).into_iter().filter(|trunk| trunk.registers);
+    let left = registered.map(|trunk| async {
+        let mut kept = MonitoredTrunk::new(node, trunk, now);
+        let contact = kept.contact(node);
+        let asked = [("Contact", contact), ("Expires", "0".to_owned())];
+        if kept.ask(node, Method::Register, &asked).await.is_none() {
+            let trunk_id = &kept.trunk.trunk_id;
+            warn!(%trunk_id, "could not take back a registration: the carrier may still send calls here");
+        }
+    });
+    let left = futures::future::join_all(left);
+    let _ = tokio::time::timeout(LEFT_IN, left).await;
+}
+
+impl MonitoredTrunk {
+    fn new(node: &Node, trunk: Trunk, now: Timestamp) -> Self {
+        let call_id = node.stack.unique();
+        Self { trunk, asked_again_at: now, registered_again_at: now, call_id, cseq: 0 }
+    }
+
+    async fn look_after(&mut self, node: &Node, now: Timestamp) {
+        let stops = node.draining.load(Ordering::Acquire);
+        if self.trunk.registers && !stops && self.registered_again_at <= now {
+            let next = self.register(node).await;
+            self.registered_again_at = node.now() + next;
+        }
+        if self.asked_again_at <= now {
+            let answers = self.answers(node).await;
+            let trunk_id = &self.trunk.trunk_id;
+            if lock(&node.trunks).heard(trunk_id, answers) {
+                match answers {
+                    true => info!(%trunk_id, "a trunk answers again"),
+                    false => info!(%trunk_id, "a trunk does not answer: calls go through the others"),
+                }
+            }
+            self.asked_again_at = node.now() + if answers { EVERY } else { EVERY_IF_SILENT };
+        }
+    }
+
+    /// The trunk's servers to which the node can connect.
+    async fn reach(&self, node: &Node, uri: &str) -> Vec<Peer> {
+        let trunk_id = &self.trunk.trunk_id;
+        let servers = node.stack.ways(uri).await;
+        let (mut reached, mut why) = (Vec::new(), servers.as_ref().err().cloned());
+        for peer in servers.unwrap_or_default() {
+            match node.stack.connect(&peer).await {
+                Ok(()) => reached.push(peer),
+                Err(error) => why = Some(error),
+            }
+        }
+        if !reached.is_empty() {
+            lock(&node.trunks).found(trunk_id, reached.clone());
+        } else if let Some(why) = why
+            && lock(&node.trunks).unreached(trunk_id, why.clone())
+        {
+            warn!(%trunk_id, why, "could not reach a trunk");
+        }
+        reached
+    }
+
+    /// Sends a request of ours to the trunk: to one server after the other, until one answers.
+    async fn ask(&mut self, node: &Node, method: Method, more: &[(&str, String)]) -> Option<Message> {
+        let uri = uri_at("", &self.trunk.address);
+        let mut servers = self.reach(node, &uri).await;
+        for nth in 0..servers.len() {
+            if let Some(answer) = self.ask_at(node, &servers[nth], (&uri, &method), more).await {
+                if nth > 0 {
+                    // Calls go there first.
+                    servers.swap(0, nth);
+                    lock(&node.trunks).found(&self.trunk.trunk_id, servers);
+                }
+                return Some(answer);
+            }
+        }
+        None
+    }
+
+    /// The account answers a challenge.
+    async fn ask_at(
+        &mut self,
+        node: &Node,
+        peer: &Peer,
+        (uri, method): (&str, &Method),
+        more: &[(&str, String)],
+    ) -> Option<Message> {
+        let account = node.account(&self.trunk);
+        let user = if self.trunk.user.is_empty() { "trunkline" } else { &self.trunk.user };
+        let host = Uri::parse(uri).map(|uri| uri.host)?;
+        let own = format!("<sip:{user}@{host}>");
+        let mut proof = None;
+        // The second round has the credentials, the third those for a new nonce.
+        for _ in 0..3 {
+            self.cseq += 1;
+            let mut request = Message::request(method.clone(), uri)
+                .with("Max-Forwards", "70")
+                .with("From", format!("{own};tag={}", node.stack.unique()))
+                .with("To", if *method == Method::Register { own.clone() } else { format!("<{uri}>") })
+                .with("Call-ID", &self.call_id)
+                .with("CSeq", format!("{} {}", self.cseq, method.as_str()));
+            for (name, value) in more.iter().cloned().chain(proof.take()) {
+                request.push(name, value);
+            }
+            let answer = answer_of(node, request, peer.clone()).await?;
+            let cnonce = node.stack.unique();
+            match account.as_ref().and_then(|it| it.answer(&answer, method.as_str(), uri, &cnonce)) {
+                Some(answers) => proof = Some(answers),
+                None => return Some(answer),
+            }
+        }
+        None
+    }
+
+    /// Whether the trunk answers. Any answer counts, also a refusal (RFC 3261 §11).
+    async fn answers(&mut self, node: &Node) -> bool {
+        self.ask(node, Method::Options, &[]).await.is_some()
+    }
+
+    /// Where the carrier reaches this node.
+    fn contact(&self, node: &Node) -> String {
+        let peer = lock(&node.trunks).peer(&self.trunk.trunk_id).cloned();
+        let peer = peer.unwrap_or_else(|| node.stack.outlook(&uri_at("", &self.trunk.address)));
+        node.stack.contact(&self.trunk.user, &peer, None)
+    }
+
+    /// Registers the account. Returns the time until the next registration.
+    async fn register(&mut self, node: &Node) -> Millis {
+        let contact = self.contact(node);
+        let asked = [("Contact", contact.clone()), ("Expires", REGISTERED_FOR_S.to_string())];
+        let answer = self.ask(node, Method::Register, &asked).await;
+        let trunk_id = &self.trunk.trunk_id;
+        let refused = match answer.as_ref().and_then(Message::status) {
+            Some(200..300) => None,
+            Some(status) => Some(format!("the carrier answers {status}")),
+            None => Some("the carrier does not answer".to_owned()),
+        };
+        if let Some(reason) = &refused {
+            warn!(%trunk_id, reason, "could not register a trunk's account");
+        }
+        let accepted = refused.is_none();
+        lock(&node.trunks).registered(trunk_id, refused);
+        if !accepted {
+            return REFUSED_PAUSE;
+        }
+        let granted = answer.as_ref().and_then(|it| granted(it, &contact)).unwrap_or(REGISTERED_FOR_S);
+        // Half of the time is left for further attempts.
+        Millis::from_secs((granted / 2).max(15))
+    }
+}
+
+/// For how many seconds the carrier keeps our registration.
+fn granted(answer: &Message, contact: &str) -> Option<i64> {
+    let own = NameAddr::parse(contact)?.uri;
+    let bindings = answer.list("contact");
+    let ours = bindings.iter().filter_map(|it| NameAddr::parse(it)).find(|it| it.uri == own);
+    let expires =
+        ours.and_then(|it| it.param("expires")).or_else(|| answer.value("expires").map(str::to_owned));
+    expires?.trim().parse().ok()
+}
+
+/// The final response of the trunk. `None` when it does not answer in time.
+async fn answer_of(node: &Node, request: Message, peer: Peer) -> Option<Message> {
+    let mut call = node.stack.request(request, peer).await;
+    let answer = async {
+        loop {
+            let answer = call.responses.recv().await?;
+            // A response without a tag is our own stack's: nothing came.
+            match answer.status()? {
+                100..200 => {}
+                408 | 503 if answer.to_tag().is_none() => return None,
+                _ => return Some(answer),
+            }
+        }
+    };
+    tokio::time::timeout(ANSWERS_IN, answer).await.ok().flatten()
+}
