@@ -5,9 +5,10 @@
 //! much, no more.
 
 use std::sync::atomic::{AtomicI64, Ordering};
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError, Weak};
+use std::sync::{Arc, Weak};
 use std::time::{Duration, Instant};
 
+use parking_lot::{Mutex, MutexGuard};
 use trunkline_rig::unix_ms;
 
 /// How often the kernel is asked. What it withholds comes as standstills of many ms.
@@ -102,7 +103,7 @@ impl StallMonitor {
 }
 
 fn locked(looks: &Mutex<Vec<Look>>) -> MutexGuard<'_, Vec<Look>> {
-    looks.lock().unwrap_or_else(PoisonError::into_inner)
+    looks.lock()
 }
 
 /// From the last look before the one time to the first after the other.

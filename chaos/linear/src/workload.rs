@@ -1,7 +1,7 @@
 //! Chooses the next request of a client. Any client may use any key, so that clients conflict. The weights reach every
 //! state and every rejection.
 
-use std::sync::{Mutex, PoisonError};
+use parking_lot::Mutex;
 
 use crate::model::{AgentCall, Call, Key, LeaseCall, Mark, Reply, ReservationEnd};
 use crate::rng::Rng;
@@ -53,12 +53,12 @@ impl Board {
     }
 
     fn of(&self, agent: u32) -> Offers {
-        let known = self.0.lock().unwrap_or_else(PoisonError::into_inner);
+        let known = self.0.lock();
         known.get(agent as usize).cloned().unwrap_or_default()
     }
 
     fn note(&self, agent: u32, offer: Mark, token: Option<u64>) {
-        let mut known = self.0.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut known = self.0.lock();
         let Some(offers) = known.get_mut(agent as usize) else { return };
         offers.retain(|(known, _)| *known != offer);
         offers.push((offer, token));

@@ -1,9 +1,10 @@
 //! A caller's mouth and ear: one socket that speaks a tone of its own and keeps what it hears.
 
 use std::net::SocketAddr;
-use std::sync::{Arc, Mutex, PoisonError};
+use std::sync::Arc;
 use std::time::Duration;
 
+use parking_lot::Mutex;
 use tokio::net::UdpSocket;
 use tokio::task::JoinHandle;
 
@@ -47,17 +48,17 @@ impl AudioProbe {
 
     /// Speaks to this address from now on.
     pub fn speak_to(&self, address: SocketAddr) {
-        *self.told.lock().unwrap_or_else(PoisonError::into_inner) = Some(address);
+        *self.told.lock() = Some(address);
     }
 
     /// What was heard so far.
     pub fn heard(&self) -> ReceivedAudio {
-        self.heard.lock().unwrap_or_else(PoisonError::into_inner).clone()
+        self.heard.lock().clone()
     }
 
     /// How many packets were heard so far.
     pub fn heard_count(&self) -> usize {
-        self.heard.lock().unwrap_or_else(PoisonError::into_inner).packets.len()
+        self.heard.lock().packets.len()
     }
 
     /// Ends it and gives what was heard.
@@ -89,15 +90,15 @@ async fn converse(
                     ticks.reset();
                 }
                 let entry = (unix_ms(), packet[1] & 0x7f, packet[HEADER_LEN..].to_vec());
-                heard.lock().unwrap_or_else(PoisonError::into_inner).packets.push(entry);
+                heard.lock().packets.push(entry);
             }
             _ = ticks.tick() => {
-                let told = *told.lock().unwrap_or_else(PoisonError::into_inner);
+                let told = *told.lock();
                 let Some(peer) = told.or(peer) else { continue };
                 let packet = tone_packet(&audio, tone_hz, count);
                 count += 1;
                 if socket.send_to(&packet, peer).await.is_ok() {
-                    heard.lock().unwrap_or_else(PoisonError::into_inner).said_count += 1;
+                    heard.lock().said_count += 1;
                 }
             }
         }

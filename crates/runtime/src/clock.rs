@@ -7,9 +7,10 @@
 //! Wall time ([`Timestamp`]) is for facts and absolute deadlines. Timers that only limit an attempt (a retry, a
 //! connect) use tokio's monotonic time directly and never become a fact.
 
-use std::sync::{Arc, Mutex, PoisonError};
+use std::sync::Arc;
 use std::time::{Duration, Instant, SystemTime, UNIX_EPOCH};
 
+use parking_lot::Mutex;
 use tokio::sync::watch;
 use trunkline_model::vocabulary::{Millis, Timestamp};
 
@@ -67,7 +68,7 @@ impl Clock {
     pub fn now(&self) -> Timestamp {
         match &self.0 {
             Source::System(steady, offset) => {
-                let mut steady = steady.lock().unwrap_or_else(PoisonError::into_inner);
+                let mut steady = steady.lock();
                 steady.tell(system_now() + *offset, Instant::now())
             }
             Source::Manual(time) => *time.borrow(),
@@ -78,7 +79,7 @@ impl Clock {
     /// reported time moved forward. A manual clock ignores this.
     pub fn not_before(&self, at: Timestamp) -> Millis {
         let Source::System(steady, offset) = &self.0 else { return Millis::ZERO };
-        let mut steady = steady.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut steady = steady.lock();
         let now = Instant::now();
         let behind = at.since(steady.tell(system_now() + *offset, now)).max(Millis::ZERO);
         if behind > Millis::ZERO {

@@ -5,10 +5,11 @@
 //! and the state, and begins again with a new epoch.
 
 use std::marker::PhantomData;
+use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
-use std::sync::{Arc, Mutex, PoisonError};
 
 use bytes::Bytes;
+use parking_lot::Mutex;
 use trunkline_model::facts::{Delivered, Outcome};
 use trunkline_model::vocabulary::{Cell, Epoch, Position};
 use trunkline_proto::convert::WireFact;
@@ -189,7 +190,7 @@ impl<F: WireFact> FactReader<F> {
     }
 
     fn stream(&mut self) -> &mut Box<dyn RecordStream> {
-        self.stream.get_mut().unwrap_or_else(PoisonError::into_inner)
+        self.stream.get_mut()
     }
 
     /// How soon it is to learn of what comes, from now on.

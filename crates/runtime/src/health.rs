@@ -4,8 +4,9 @@
 //! lease, or a media node that spools its facts. A remark is visible and takes nothing out of service.
 
 use std::collections::BTreeMap;
-use std::sync::{Arc, Mutex, PoisonError};
+use std::sync::Arc;
 
+use parking_lot::Mutex;
 use tokio::sync::watch;
 
 /// What a component says until it says something else.
@@ -60,7 +61,7 @@ impl Health {
 
     /// Why it is not ready: component and reason, by component. Empty when ready.
     pub fn reasons(&self) -> Vec<(String, String)> {
-        let components = self.0.components.lock().unwrap_or_else(PoisonError::into_inner);
+        let components = self.0.components.lock();
         if components.is_empty() {
             return vec![("process".to_owned(), "no component has reported yet".to_owned())];
         }
@@ -73,7 +74,7 @@ impl Health {
 
     /// What components that are ready want to be known: component and remark, by component.
     pub fn remarks(&self) -> Vec<(String, String)> {
-        let components = self.0.components.lock().unwrap_or_else(PoisonError::into_inner);
+        let components = self.0.components.lock();
         let said = components.iter().filter_map(|(name, state)| match state {
             State::Remarking(remark) => Some(((*name).to_owned(), remark.clone())),
             State::Ready | State::NotReady(_) => None,
@@ -83,7 +84,7 @@ impl Health {
 
     /// The components that have registered, by name.
     pub fn names(&self) -> Vec<&'static str> {
-        let components = self.0.components.lock().unwrap_or_else(PoisonError::into_inner);
+        let components = self.0.components.lock();
         components.keys().copied().collect()
     }
 
@@ -100,7 +101,7 @@ impl Health {
     }
 
     fn put(&self, name: &'static str, state: State) {
-        let mut components = self.0.components.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut components = self.0.components.lock();
         components.insert(name, state);
         let ready = !components.values().any(|state| matches!(state, State::NotReady(_)));
         self.0.ready.send_if_modified(|was| std::mem::replace(was, ready) != ready);
@@ -120,7 +121,7 @@ impl Component {
 
     /// Whether it said last that it is ready.
     pub fn is_ready(&self) -> bool {
-        let components = self.health.0.components.lock().unwrap_or_else(PoisonError::into_inner);
+        let components = self.health.0.components.lock();
         matches!(components.get(self.name), Some(State::Ready | State::Remarking(_)))
     }
 

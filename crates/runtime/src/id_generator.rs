@@ -1,7 +1,8 @@
 //! The only source of random numbers and of new ids.
 
-use std::sync::{Arc, Mutex, PoisonError};
+use std::sync::Arc;
 
+use parking_lot::Mutex;
 use trunkline_model::vocabulary::{
     CommandId, ContactId, DisputeId, EventId, IdError, InvoiceId, LegId, NodeId, OfferId, SessionId,
     Timestamp,
@@ -51,12 +52,12 @@ impl IdGenerator {
     /// The next name: 26 characters of `0-9a-z`, larger than every one before from this generator.
     pub fn name(&self) -> String {
         // A panic while the lock is held cannot leave a half-made state: it is one assignment.
-        encode(self.0.lock().unwrap_or_else(PoisonError::into_inner).next())
+        encode(self.0.lock().next())
     }
 
     /// A number drawn evenly from all 64-bit numbers, as for RTP's SSRC or a SIP tag.
     pub fn random(&self) -> u64 {
-        self.0.lock().unwrap_or_else(PoisonError::into_inner).chance.draw()
+        self.0.lock().chance.draw()
     }
 
     /// A new contact.

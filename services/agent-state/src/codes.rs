@@ -4,8 +4,9 @@
 //! replay.
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::sync::{Arc, PoisonError, RwLock};
+use std::sync::Arc;
 
+use parking_lot::RwLock;
 use trunkline_agent_state_rules::{Slot, State};
 use trunkline_directory_rules::Directory;
 use trunkline_model::vocabulary::{AgentId, CompanyId, OfferId, Timestamp};
@@ -22,13 +23,13 @@ impl Codes {
             let codes = company.wrap_up_codes.iter().map(|it| it.code.clone());
             (company.company_id.clone(), codes.collect())
         });
-        *self.0.write().unwrap_or_else(PoisonError::into_inner) = codes.collect();
+        *self.0.write() = codes.collect();
     }
 
     /// Forgets them when this voter leads no more. It would refuse codes that are listed later, instead of naming the
     /// leader.
     pub fn forget(&self) {
-        self.0.write().unwrap_or_else(PoisonError::into_inner).clear();
+        self.0.write().clear();
     }
 
     /// Whether the company of the contact that the agent serves or wraps up lists codes, and this one is not among them.
@@ -41,7 +42,7 @@ impl Codes {
             Slot::Held(held) => &held.wish.company_id,
             Slot::WrapUp(wrap_up) => &wrap_up.company_id,
         });
-        let codes = self.0.read().unwrap_or_else(PoisonError::into_inner);
+        let codes = self.0.read();
         let listed = company_id.and_then(|it| codes.get(it));
         !code.is_empty() && listed.is_some_and(|listed| !listed.contains(code))
     }

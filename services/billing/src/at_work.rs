@@ -1,7 +1,8 @@
 //! The agents at work in a cell, shared by its owner, which follows them, and the answers about work that goes on.
 
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::Arc;
 
+use parking_lot::{Mutex, MutexGuard};
 use trunkline_billing_rules::{Engagements, Work};
 use trunkline_model::facts::{AgentFact, Outcome};
 
@@ -22,6 +23,6 @@ impl AtWork {
 
     /// The fold, alone, for the time of one record or one answer. The view may be locked before it, never behind it.
     pub fn lock(&self) -> MutexGuard<'_, Engagements> {
-        self.0.lock().unwrap_or_else(PoisonError::into_inner)
+        self.0.lock()
     }
 }

@@ -1,8 +1,9 @@
 //! What answers come from: the store, the terms, the agents at work, and the cells that have not caught up.
 
 use std::collections::BTreeMap;
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::Arc;
 
+use parking_lot::{Mutex, MutexGuard};
 use tokio::sync::mpsc;
 use trunkline_billing_rules::{Ledger, Terms, going_on};
 use trunkline_model::vocabulary::{Cell, CompanyId, Timestamp};
@@ -52,7 +53,7 @@ impl SharedView {
 
     /// The view, alone, for a moment. The store is asked without it.
     pub fn lock(&self) -> MutexGuard<'_, View> {
-        self.0.lock().unwrap_or_else(PoisonError::into_inner)
+        self.0.lock()
     }
 }
 

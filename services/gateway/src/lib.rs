@@ -16,7 +16,7 @@ mod surface;
 mod upstream;
 
 use std::net::SocketAddr;
-use std::sync::{Arc, Mutex};
+use std::sync::Arc;
 use std::time::Duration;
 
 use axum::Router;
@@ -26,6 +26,7 @@ use axum::response::Response;
 use axum::routing::{get, post};
 use bytes::Bytes;
 use http::{HeaderValue, Request};
+use parking_lot::Mutex;
 use prost_reflect::DynamicMessage;
 use serde::Deserialize;
 use tonic::Status;

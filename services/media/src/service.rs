@@ -3,8 +3,8 @@
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
 use std::net::SocketAddr;
+use std::sync::Arc;
 use std::sync::atomic::Ordering;
-use std::sync::{Arc, PoisonError};
 use std::time::Duration;
 
 use tokio::sync::mpsc;
@@ -331,7 +331,7 @@ async fn own(node: &Arc<Node>, address: &str, shutdown: &Shutdown) -> Result<(),
 async fn read_music(node: &Node) {
     let mut classes = BTreeMap::<String, usize>::new();
     {
-        let directory = node.directory.read().unwrap_or_else(PoisonError::into_inner);
+        let directory = node.directory.read();
         directory.flows(node.now()).for_each(|flow| *classes.entry(flow.music.clone()).or_default() += 1);
     }
     let mut classes: Vec<_> = classes.into_iter().collect();

@@ -1,9 +1,10 @@
 //! How far the folds of a book are on their way to the end that the logs had at the start.
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::Arc;
 use std::time::{Duration, Instant};
 
+use parking_lot::{Mutex, MutexGuard};
 use tokio::sync::Notify;
 use trunkline_model::vocabulary::{Millis, Position, Timestamp};
 use trunkline_runtime::event_log::LogError;
@@ -80,7 +81,7 @@ impl CatchUp {
     }
 
     fn behind(&self) -> MutexGuard<'_, CatchUpProgress> {
-        self.0.behind.lock().unwrap_or_else(PoisonError::into_inner)
+        self.0.behind.lock()
     }
 
     /// How far it is, while some partition is behind.

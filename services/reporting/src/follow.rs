@@ -1,8 +1,9 @@
 //! Follows a partition: reads, folds, and tells when it has caught up.
 
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::Arc;
 use std::time::Duration;
 
+use parking_lot::{Mutex, MutexGuard};
 use tokio::sync::Notify;
 use trunkline_model::facts::{
     AgentFact, BillingFact, ContactFact, DirectoryFact, LogFact, Recorded, RoutingFact,
@@ -41,7 +42,7 @@ impl SharedBook {
 
     /// The book, alone. A panic while it was held has stopped the process's group of tasks already.
     pub fn lock(&self) -> MutexGuard<'_, ReportState> {
-        self.0.book.lock().unwrap_or_else(PoisonError::into_inner)
+        self.0.book.lock()
     }
 
     /// Resolves when a fold waits for a checkpoint. Cancel-safe.

@@ -1,8 +1,9 @@
 //! Combines the readiness of all cells of this process into one component.
 
 use std::collections::BTreeMap;
-use std::sync::{Arc, Mutex, PoisonError};
+use std::sync::Arc;
 
+use parking_lot::Mutex;
 use trunkline_model::vocabulary::Cell;
 use trunkline_runtime::health::Component;
 use trunkline_runtime::host::owner::IdleReason;
@@ -55,7 +56,7 @@ impl Readiness {
 
     fn say(&self, cell: Cell, state: State) {
         // Held while the component is told, so that the last word of two cells is the last one told.
-        let mut cells = self.0.cells.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut cells = self.0.cells.lock();
         cells.insert(cell, state);
         let mut reasons = cells.values().filter_map(|state| match state {
             State::NotReady(reason) => Some(reason),

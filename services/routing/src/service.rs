@@ -3,10 +3,11 @@
 use std::fmt::Display;
 use std::pin::Pin;
 use std::str::FromStr;
-use std::sync::{Arc, Mutex, PoisonError};
+use std::sync::Arc;
 use std::time::Duration;
 
 use futures::Stream;
+use parking_lot::Mutex;
 use tokio::sync::mpsc::error::TrySendError;
 use tokio::sync::{mpsc, oneshot};
 use tonic::{Request, Response, Status};
@@ -67,14 +68,14 @@ impl OwnerHandle {
     /// Opens it, until the receiver is dropped. What is asked is in the receiver.
     pub(crate) fn open(&self) -> mpsc::Receiver<QueueQuery> {
         let (sender, receiver) = mpsc::channel(ASKS_MAX);
-        *self.0.lock().unwrap_or_else(PoisonError::into_inner) = Some(sender);
+        *self.0.lock() = Some(sender);
         receiver
     }
 
     async fn ask<T>(&self, ask: impl FnOnce(oneshot::Sender<T>) -> QueueQuery) -> Result<T, Status> {
         let not_owned =
             || status_of(RejectionKind::Unavailable, "NOT_OWNED", "the partition has no owner here now");
-        let sender = self.0.lock().unwrap_or_else(PoisonError::into_inner).clone().ok_or_else(not_owned)?;
+        let sender = self.0.lock().clone().ok_or_else(not_owned)?;
         let (reply, answer) = oneshot::channel();
         sender.try_send(ask(reply)).map_err(|refused| match refused {
             TrySendError::Closed(_) => not_owned(),

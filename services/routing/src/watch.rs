@@ -5,12 +5,13 @@
 //! reader gets fewer messages.
 
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::Arc;
 use std::time::Duration;
 
 use futures::Stream;
 use futures::future::select_all;
 use futures::stream::unfold;
+use parking_lot::{Mutex, MutexGuard};
 use tokio::sync::watch;
 use tokio::time::Instant;
 use tonic::Status;
@@ -46,7 +47,7 @@ struct PublishedQueues {
 
 impl Board {
     fn told(&self) -> MutexGuard<'_, PublishedQueues> {
-        self.told.lock().unwrap_or_else(PoisonError::into_inner)
+        self.told.lock()
     }
 }
 

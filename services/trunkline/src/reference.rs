@@ -42,11 +42,11 @@ fn sections() -> impl IntoIterator<Item = Section> {
         "billing" "BillingConfig" in "../../billing/src/config.rs" = trunkline_billing::BillingConfig;
         "directory" "DirectoryConfig" in "../../directory/src/service.rs" = trunkline_directory::DirectoryConfig;
         "gateway" "GatewayConfig" in "../../gateway/src/lib.rs" = trunkline_gateway::GatewayConfig;
-        "gateway.providers" "ProviderConfig" in "../../gateway/src/providers/config.rs"
+        "gateway.providers" "ProviderConfig" in "../../gateway/src/auth/providers/config.rs"
             = trunkline_gateway::ProviderConfig;
         "media" "MediaConfig" in "../../media/src/config.rs" = trunkline_media::MediaConfig;
         "media.plane" "PlaneConfig" in "../../media/src/plane/mod.rs" = trunkline_media::plane::PlaneConfig;
-        "media.recordings" "RecordingsConfig" in "../../media/src/recordings/store.rs"
+        "media.recordings" "RecordingsConfig" in "../../media/src/recording/store.rs"
             = trunkline_media::RecordingsConfig;
         "media.sip_tls" "SipTlsConfig" in "../../media/src/sip/tls.rs" = trunkline_media::SipTlsConfig;
         "reporting" "ReportingConfig" in "../../reporting/src/config.rs" = trunkline_reporting::ReportingConfig;

@@ -1,9 +1,10 @@
 //! The load: clients reserve agents while voters fail, and record each answer.
 
+use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicU32, Ordering};
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::{Duration, Instant};
 
+use parking_lot::{Mutex, MutexGuard};
 use tokio::task::JoinSet;
 use trunkline_loadtest::floor::{Floor, Offer, decided, token};
 use trunkline_proto::agent_state::v1 as api;
@@ -194,11 +195,11 @@ impl Load {
     }
 
     fn deals(&self) -> MutexGuard<'_, Vec<OfferRecord>> {
-        self.deals.lock().unwrap_or_else(PoisonError::into_inner)
+        self.deals.lock()
     }
 
     fn tasks(&self) -> MutexGuard<'_, JoinSet<Result<(), Failure>>> {
-        self.tasks.lock().unwrap_or_else(PoisonError::into_inner)
+        self.tasks.lock()
     }
 }
 

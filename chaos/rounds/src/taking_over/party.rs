@@ -3,10 +3,11 @@
 //! sipp sends every request of a call to one address. These parties go where a re-INVITE leads them, with their audio too.
 
 use std::net::SocketAddr;
+use std::sync::Arc;
 use std::sync::atomic::{AtomicU32, Ordering};
-use std::sync::{Arc, Mutex, PoisonError};
 use std::time::Duration;
 
+use parking_lot::Mutex;
 use tokio::net::UdpSocket;
 use tokio::task::JoinHandle;
 use trunkline_loadtest::bench_call::message::Message;
@@ -144,8 +145,8 @@ impl Party {
 }
 
 impl SipLeg {
-    fn dialog(&self) -> std::sync::MutexGuard<'_, Dialog> {
-        self.dialog.lock().unwrap_or_else(PoisonError::into_inner)
+    fn dialog(&self) -> parking_lot::MutexGuard<'_, Dialog> {
+        self.dialog.lock()
     }
 
     /// The headers and the body that say where the party hears.

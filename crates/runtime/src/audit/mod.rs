@@ -8,9 +8,10 @@ mod entry;
 mod notes;
 
 use std::path::Path;
-use std::sync::{Arc, Mutex, PoisonError};
+use std::sync::Arc;
 use std::time::Duration;
 
+use parking_lot::Mutex;
 use tokio::sync::Notify;
 use tonic::Request;
 use tonic::transport::Channel;
@@ -101,7 +102,7 @@ impl AuditTrail {
     }
 
     fn with_notes<T>(&self, work: impl FnOnce(&mut Notes) -> T) -> T {
-        let mut notes = self.0.notes.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut notes = self.0.notes.lock();
         let done = work(&mut notes);
         self.0.waiting.set(i64::try_from(notes.waiting()).unwrap_or(i64::MAX));
         done

@@ -1,7 +1,8 @@
 //! Folds logs into a state that queries read: load, catch up, become ready, follow, save.
 
-use std::sync::{Arc, RwLock, RwLockReadGuard};
+use std::sync::Arc;
 
+use parking_lot::{RwLock, RwLockReadGuard};
 use trunkline_model::kernel::Projection;
 use trunkline_model::vocabulary::{Cell, LogName};
 
@@ -77,11 +78,11 @@ impl<P: Default> Default for Shared<P> {
 impl<P> Shared<P> {
     /// The state as of now. Held only as long as it takes to copy an answer out; never across an await.
     pub fn read(&self) -> RwLockReadGuard<'_, P> {
-        self.0.read().expect("nothing panics while it folds: Projection::fold cannot fail")
+        self.0.read()
     }
 
     pub(crate) fn change(&self, change: impl FnOnce(&mut P)) {
-        change(&mut self.0.write().expect("nothing panics while it folds: Projection::fold cannot fail"));
+        change(&mut self.0.write());
     }
 }
 

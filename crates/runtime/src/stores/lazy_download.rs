@@ -10,10 +10,11 @@ use std::io::{self, ErrorKind};
 use std::ops::{Bound, Range};
 use std::os::unix::fs::{FileExt, MetadataExt};
 use std::path::{Path, PathBuf};
+use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
-use std::sync::{Arc, Condvar, Mutex, MutexGuard, PoisonError};
 use std::time::{Duration, Instant};
 
+use parking_lot::{Condvar, Mutex};
 use redb::backends::FileBackend;
 use redb::{BackendError, StorageBackend};
 use tokio::sync::Notify;
@@ -56,10 +57,6 @@ struct Parts {
 /// The files that are on their way to this process.
 static COMING: Mutex<Vec<Arc<LazyDownload>>> = Mutex::new(Vec::new());
 
-fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
-    mutex.lock().unwrap_or_else(PoisonError::into_inner)
-}
-
 fn marker(path: &Path) -> PathBuf {
     path.with_extension("coming")
 }
@@ -81,7 +78,7 @@ pub(crate) fn discard_unfinished(path: &Path) -> io::Result<()> {
 
 /// The file that is on its way to `path`. `None` when it is whole, or another file has taken its place.
 pub(super) fn at(path: &Path) -> Option<Arc<LazyDownload>> {
-    let mut coming = lock(&COMING);
+    let mut coming = COMING.lock();
     let place = coming.iter().position(|it| it.path == path)?;
     if coming[place].is_in_place() {
         return Some(Arc::clone(&coming[place]));
@@ -129,11 +126,11 @@ impl LazyDownload {
             whole: AtomicBool::new(false),
             damaged: Notify::new(),
         });
-        lock(&COMING).push(Arc::clone(&coming));
+        COMING.lock().push(Arc::clone(&coming));
         let (filled, thread) =
             (Arc::clone(&coming), std::thread::Builder::new().name("store-copy".to_owned()));
         if let Err(error) = thread.spawn(move || filled.fill(&source)) {
-            lock(&COMING).retain(|it| !Arc::ptr_eq(it, &coming));
+            COMING.lock().retain(|it| !Arc::ptr_eq(it, &coming));
             give_up(path);
             return Err(error);
         }
@@ -157,9 +154,9 @@ impl LazyDownload {
 
     /// Waits until the file is whole on this disk. Blocks.
     pub fn wait(&self) {
-        let mut parts = lock(&self.parts);
+        let mut parts = self.parts.lock();
         while !self.whole.load(Ordering::Acquire) {
-            parts = self.came.wait(parts).unwrap_or_else(PoisonError::into_inner);
+            self.came.wait(&mut parts);
         }
     }
 
@@ -181,13 +178,13 @@ impl LazyDownload {
             tracing::warn!(path = %self.path.display(), %error, "could not finish a copy of a store");
             std::thread::sleep(PAUSE);
         }
-        let mut coming = lock(&COMING);
+        let mut coming = COMING.lock();
         if let Some(place) = coming.iter().position(|it| std::ptr::eq(it.as_ref(), self)) {
             coming.remove(place);
             let _ = fs::remove_file(marker(&self.path));
         }
         drop(coming);
-        let parts = lock(&self.parts);
+        let parts = self.parts.lock();
         self.whole.store(true, Ordering::Release);
         drop(parts);
         self.came.notify_all();
@@ -197,12 +194,12 @@ impl LazyDownload {
 
     /// The part to fetch next. `None` when all are here.
     fn next(&self) -> Option<u64> {
-        let parts = lock(&self.parts);
+        let parts = self.parts.lock();
         parts.wanted.front().or(parts.missing.first()).copied()
     }
 
     fn take(&self, nth: u64, part: Option<Vec<u8>>) -> io::Result<()> {
-        let mut parts = lock(&self.parts);
+        let mut parts = self.parts.lock();
         match part {
             // What was never written in a file is zeros.
             Some(part) if part.iter().all(|byte| *byte == 0) => {}
@@ -227,7 +224,7 @@ impl LazyDownload {
     fn shorten(&self, len: u64, file: &FileBackend) -> Result<(), BackendError> {
         // The part in which the file ends is there before, so that it makes the file no longer.
         self.need(len.saturating_sub(1)..len);
-        let mut parts = lock(&self.parts);
+        let mut parts = self.parts.lock();
         parts.missing.split_off(&len.div_ceil(self.part_bytes));
         file.set_len(len)
     }
@@ -238,11 +235,11 @@ impl LazyDownload {
             return;
         }
         let needed = bytes.start / self.part_bytes..=(bytes.end - 1) / self.part_bytes;
-        let mut parts = lock(&self.parts);
+        let mut parts = self.parts.lock();
         let missing: Vec<u64> = parts.missing.range(needed.clone()).copied().collect();
         parts.wanted.extend(missing);
         while parts.missing.range(needed.clone()).next().is_some() {
-            parts = self.came.wait(parts).unwrap_or_else(PoisonError::into_inner);
+            self.came.wait(&mut parts);
         }
     }
 
@@ -352,7 +349,7 @@ mod tests {
         fn part(&self, nth: u64) -> Result<Option<Vec<u8>>, String> {
             self.asked.send(nth).map_err(|error| error.to_string())?;
             // When the test is over, everything comes.
-            let _ = lock(&self.gate).recv();
+            let _ = self.gate.lock().recv();
             let part = self.bytes.chunks(PART as usize).nth(nth as usize);
             Ok(part.filter(|_| self.lost != Some(nth)).map(<[u8]>::to_vec))
         }
@@ -375,9 +372,9 @@ mod tests {
         let read = std::thread::spawn(move || {
             let mut out = [0; 2];
             backend.read(PART * 5 - 1, &mut out).unwrap();
-            (out, lock(&reader.parts).missing.iter().copied().collect::<Vec<_>>())
+            (out, reader.parts.lock().missing.iter().copied().collect::<Vec<_>>())
         });
-        while lock(&coming.parts).wanted.is_empty() {
+        while coming.parts.lock().wanted.is_empty() {
             std::thread::yield_now();
         }
         let mut order = Vec::new();
@@ -423,7 +420,7 @@ mod tests {
         let mut came = 0;
         while !work.is_finished() {
             // A part comes only when one is waited for.
-            if lock(&coming.parts).wanted.is_empty() {
+            if coming.parts.lock().wanted.is_empty() {
                 std::thread::yield_now();
             } else if asked.try_recv().is_ok() {
                 go.send(()).unwrap();

@@ -2,9 +2,10 @@
 
 use std::collections::BTreeMap;
 use std::fmt::Write;
+use std::sync::Arc;
 use std::sync::atomic::{AtomicI64, AtomicU64, Ordering};
-use std::sync::{Arc, Mutex, PoisonError};
 
+use parking_lot::Mutex;
 use trunkline_model::vocabulary::Millis;
 
 use super::names::{self, SECONDS};
@@ -156,7 +157,7 @@ impl Registry {
         labels: &[(&'static str, &str)],
         make: impl FnOnce() -> Metric,
     ) -> Metric {
-        let mut series = self.0.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut series = self.0.lock();
         let key = (name, render_labels(labels));
         if !series.by_key.contains_key(&key) && series.by_key.len() >= SERIES_COUNT_MAX {
             series.dropped_count += 1;
@@ -167,7 +168,7 @@ impl Registry {
 
     /// Every series in the text format of Prometheus, by name.
     pub fn render(&self) -> String {
-        let series = self.0.lock().unwrap_or_else(PoisonError::into_inner);
+        let series = self.0.lock();
         let mut text = String::new();
         let mut last = "";
         for ((name, labels), metric) in &series.by_key {

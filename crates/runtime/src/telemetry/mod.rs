@@ -13,12 +13,13 @@ mod otlp;
 mod spans;
 
 use std::collections::BTreeMap;
-use std::sync::{Arc, Mutex, PoisonError};
+use std::sync::Arc;
 
 use opentelemetry::trace::TracerProvider;
 use opentelemetry_sdk::Resource;
 use opentelemetry_sdk::resource::EnvResourceDetector;
 use opentelemetry_sdk::trace::{SdkTracer, SdkTracerProvider};
+use parking_lot::Mutex;
 use serde::Deserialize;
 
 use crate::config::within;
@@ -169,7 +170,7 @@ impl Telemetry {
     pub async fn flush(&self) {
         let Some(sink) = &self.shared.spans else { return };
         let providers: Vec<_> = {
-            let providers = sink.providers.lock().unwrap_or_else(PoisonError::into_inner);
+            let providers = sink.providers.lock();
             providers.iter().map(|(name, provider)| (*name, provider.clone())).collect()
         };
         for (service, provider) in providers {
@@ -186,7 +187,7 @@ impl Telemetry {
 
 impl SpanSink {
     fn tracer(&self, name: &'static str) -> SdkTracer {
-        let mut providers = self.providers.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut providers = self.providers.lock();
         let provider = providers.entry(name).or_insert_with(|| self.provider(name));
         provider.tracer("trunkline")
     }

@@ -1,11 +1,11 @@
 //! Spans: pieces of work in a trace, each with its time and its parent.
 
 use std::borrow::Cow;
-use std::sync::{Mutex, MutexGuard, PoisonError};
 use std::time::{Duration, SystemTime, UNIX_EPOCH};
 
 use opentelemetry::trace::{Link, Span as _, SpanKind, Status, TraceContextExt, Tracer};
 use opentelemetry::{Context, KeyValue};
+use parking_lot::{Mutex, MutexGuard};
 use trunkline_model::vocabulary::Timestamp;
 
 use super::{Telemetry, Traceparent};
@@ -107,7 +107,7 @@ impl Span {
     }
 
     fn lock(&self) -> Option<MutexGuard<'_, opentelemetry_sdk::trace::Span>> {
-        Some(self.inner.as_ref()?.lock().unwrap_or_else(PoisonError::into_inner))
+        Some(self.inner.as_ref()?.lock())
     }
 }
 

@@ -1,9 +1,10 @@
 //! The files with the certificates, read again when they have changed.
 
 use std::path::{Path, PathBuf};
-use std::sync::{Arc, Mutex, PoisonError};
+use std::sync::Arc;
 use std::time::{Duration, Instant};
 
+use parking_lot::Mutex;
 use tokio_rustls::rustls::crypto::{CryptoProvider, ring};
 use tokio_rustls::rustls::pki_types::pem::PemObject;
 use tokio_rustls::rustls::pki_types::{CertificateDer, PrivateKeyDer};
@@ -77,7 +78,7 @@ impl Files {
 
     /// What the files say now; what they said before when they are being changed.
     pub fn current(&self) -> Current {
-        let mut seen = self.seen.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut seen = self.seen.lock();
         if seen.looked_at.elapsed() >= LOOK_EVERY {
             seen.looked_at = Instant::now();
             match Contents::read(&self.dir) {

@@ -56,7 +56,7 @@ async fn a_task_that_does_not_end_is_cut_off_at_the_deadline_and_named() {
 async fn stages_end_one_after_the_other() {
     let mut drain = Drain::new();
     let (edge, log) = (drain.stage("edge"), drain.stage("log"));
-    let order = Arc::new(std::sync::Mutex::new(Vec::new()));
+    let order = Arc::new(parking_lot::Mutex::new(Vec::new()));
     for (stage, name) in [(&edge, "edge"), (&log, "log")] {
         let (stop, order) = (stage.clone(), Arc::clone(&order));
         stage.spawn(name, async move {
@@ -64,11 +64,11 @@ async fn stages_end_one_after_the_other() {
             for _ in 0..10 {
                 tokio::task::yield_now().await;
             }
-            order.lock().unwrap().push(name);
+            order.lock().push(name);
         });
     }
     assert_eq!(drain.run(PATIENCE).await, Vec::<String>::new());
-    assert_eq!(*order.lock().unwrap(), vec!["edge", "log"]);
+    assert_eq!(*order.lock(), vec!["edge", "log"]);
 }
 
 #[tokio::test]

@@ -1,10 +1,11 @@
 //! A fold with checkpoints equals one without, and an owner begins again from its lease.
 use crate::support;
 
+use std::sync::Arc;
 use std::sync::atomic::{AtomicUsize, Ordering};
-use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
+use parking_lot::Mutex;
 use support::Fake;
 use tokio::sync::{Semaphore, watch};
 use tracing_subscriber::layer::{Context, Layer, SubscriberExt};
@@ -70,12 +71,12 @@ type Saved = (Skills, Vec<u8>);
 
 impl Checkpoint<Skills> for Memory {
     fn load(&mut self) -> Result<Option<(Skills, Marks)>, CheckpointError> {
-        let saved = self.0.lock().unwrap().clone();
+        let saved = self.0.lock().clone();
         Ok(saved.map(|(state, marks)| (state, Marks::from_bytes(&marks).unwrap())))
     }
 
     fn save(&mut self, state: &Skills, marks: &Marks) -> Result<(), CheckpointError> {
-        *self.0.lock().unwrap() = Some((state.clone(), marks.to_bytes()));
+        *self.0.lock() = Some((state.clone(), marks.to_bytes()));
         Ok(())
     }
 }
@@ -188,7 +189,7 @@ async fn an_owner_that_fails_begins_again_with_a_new_epoch_and_everything_folded
         let (mut writer, fence) = FactWriter::open(log, Cell(0), &seat.resource, grant.epoch).await?;
         let mut own = FactReader::<DirectoryFact>::open(log, Cell(0), ReadFrom::Start).await?;
         own.catch_up(&writer, fence, |delivered| count += delivered.outcome.facts.len() as u64).await?;
-        found.lock().unwrap().push((count, grant.epoch));
+        found.lock().push((count, grant.epoch));
         writer.append(&outcome(grant.epoch, count + 1))?.await?;
         if count < 2 {
             return Err(TenureError::Planted);
@@ -205,7 +206,7 @@ async fn an_owner_that_fails_begins_again_with_a_new_epoch_and_everything_folded
         })
     });
     ended.await.unwrap();
-    let found = found.into_inner().unwrap();
+    let found = found.into_inner();
     assert_eq!(found.iter().map(|(count, _)| *count).collect::<Vec<_>>(), vec![0, 1, 2]);
     assert!(found.windows(2).all(|pair| pair[0].1 < pair[1].1), "each tenure has a newer epoch: {found:?}");
     assert!(scene.fake.state().leases.is_empty(), "the lease was given back");
@@ -226,7 +227,7 @@ async fn an_owner_whose_lease_is_lost_is_dropped_where_it_stands() {
     let component = platform.health.component("directory/owner");
     let began = Mutex::new(Vec::new());
     let tenure = async |grant: Grant, _: ColdStandby| {
-        began.lock().unwrap().push((grant.epoch, grant.previous_renewed_at));
+        began.lock().push((grant.epoch, grant.previous_renewed_at));
         component.ready();
         std::future::pending::<Result<(), TenureError>>().await
     };
@@ -237,7 +238,7 @@ async fn an_owner_whose_lease_is_lost_is_dropped_where_it_stands() {
             platform.health.became_ready().await;
             // Agent-state forgets the lease: the next renewal is refused.
             scene.fake.state().leases.clear();
-            while began.lock().unwrap().len() < 2 {
+            while began.lock().len() < 2 {
                 hand.advance(Millis(100));
                 tokio::time::sleep(Duration::from_millis(1)).await;
             }
@@ -246,7 +247,7 @@ async fn an_owner_whose_lease_is_lost_is_dropped_where_it_stands() {
     });
     ended.await.unwrap();
     assert_eq!(scene.restarts("lease lost"), 1);
-    let began = began.into_inner().unwrap();
+    let began = began.into_inner();
     assert!(began[0].0 < began[1].0);
     assert_eq!(began[1].1, Some(Timestamp(77)), "as agent-state said");
 }
@@ -333,9 +334,9 @@ async fn a_standby_folds_before_it_asks_for_the_lease_and_on_while_it_waits_and_
     let (opened, may_open) = (Mutex::new(0_u32), Semaphore::new(0));
     let said = watch::channel(Vec::<String>::new()).0;
     let stand_by = async || {
-        *opened.lock().unwrap() += 1;
+        *opened.lock() += 1;
         may_open.acquire().await.unwrap().forget();
-        if *opened.lock().unwrap() <= 2 {
+        if *opened.lock() <= 2 {
             return Err(TenureError::Planted);
         }
         Ok(Folding { steps: steps.clone(), folded: 0 })
@@ -366,7 +367,7 @@ async fn a_standby_folds_before_it_asks_for_the_lease_and_on_while_it_waits_and_
             may_open.add_permits(1);
             hear("cannot fold the logs of directory/0: a planted failure").await;
             may_open.add_permits(1);
-            while *opened.lock().unwrap() < 3 {
+            while *opened.lock() < 3 {
                 tokio::time::sleep(Duration::from_millis(1)).await;
             }
             assert!(fake.state().seen.is_empty(), "who has not folded does not ask");
@@ -388,7 +389,7 @@ async fn a_standby_folds_before_it_asks_for_the_lease_and_on_while_it_waits_and_
         })
     });
     ended.await.unwrap();
-    assert_eq!(*opened.lock().unwrap(), 5, "each tenure begins with a standby of its own");
+    assert_eq!(*opened.lock(), 5, "each tenure begins with a standby of its own");
     assert_eq!(began.borrow()[0], FAILS + 7, "folded while it waited");
     assert_eq!((scene.restarts("standby failed"), scene.restarts("failed")), (3, 1));
     assert_eq!(logged.0.load(Ordering::Relaxed), 2, "when it begins to fail, not each time");

@@ -2,7 +2,7 @@
 //! else.
 use std::collections::BTreeMap;
 use std::net::TcpListener;
-use std::sync::{Arc, Mutex};
+use std::sync::Arc;
 
 use opentelemetry_proto::tonic::collector::trace::v1::trace_service_server::{
     TraceService, TraceServiceServer,
@@ -12,6 +12,7 @@ use opentelemetry_proto::tonic::collector::trace::v1::{
 };
 use opentelemetry_proto::tonic::common::v1::{KeyValue, any_value::Value};
 use opentelemetry_proto::tonic::trace::v1::status::StatusCode;
+use parking_lot::Mutex;
 use tonic::service::Routes;
 use tonic::{Request, Response, Status};
 use trunkline_model::vocabulary::Timestamp;
@@ -67,7 +68,7 @@ impl TraceService for Collector {
                     started_at_ns: it.start_time_unix_nano,
                     ended_at_ns: it.end_time_unix_nano,
                 };
-                self.0.lock().unwrap().insert(it.name, arrived);
+                self.0.lock().insert(it.name, arrived);
             }
         }
         Ok(Response::new(ExportTraceServiceResponse::default()))
@@ -87,7 +88,7 @@ impl Collector {
     }
 
     fn span(&self, name: &str) -> Arrived {
-        let spans = self.0.lock().unwrap();
+        let spans = self.0.lock();
         spans.get(name).unwrap_or_else(|| panic!("{name} in {:?}", spans.keys())).clone()
     }
 }

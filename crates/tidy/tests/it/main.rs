@@ -309,7 +309,7 @@ const ASLEEP: &[(&str, usize, &str)] = &[
     ("services/routing/src/owner.rs", 2, "until the router's next time; outcomes on which no offer stands"),
     ("services/routing/src/watch.rs", 2, "changes that are told together; a stream that says it is alive"),
     (
-        "services/media/src/call.rs",
+        "services/media/src/call/mod.rs",
         2,
         "until the contact's next time; until the caller's session needs a refresh",
     ),

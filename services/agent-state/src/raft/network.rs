@@ -6,7 +6,7 @@
 #![allow(clippy::result_large_err, reason = "the error type is openraft's")]
 
 use std::collections::BTreeMap;
-use std::sync::{Arc, Mutex, PoisonError};
+use std::sync::Arc;
 use std::time::Duration;
 
 use futures::Stream;
@@ -19,6 +19,7 @@ use openraft::raft::{
     VoteResponse,
 };
 use openraft::{BasicNode, OptionalSend};
+use parking_lot::Mutex;
 use serde::de::DeserializeOwned;
 use tokio::time::Instant;
 use tonic::transport::Channel;
@@ -256,7 +257,7 @@ impl Reachability {
     fn note(&self, address: &str, failed: Option<&str>) {
         let now = Instant::now();
         let said = {
-            let mut voters = self.0.lock().unwrap_or_else(PoisonError::into_inner);
+            let mut voters = self.0.lock();
             voters.entry(address.to_owned()).or_insert_with(|| Voter::new(now)).note(failed.is_none(), now)
         };
         let reason = failed.unwrap_or_default();
@@ -381,7 +382,7 @@ mod tests {
         drop(reach.ask("v:1"));
         reach.ask("v:2").over(None);
         reach.ask("v:3").over(Some(&Status::unavailable("down")));
-        let voters = reach.0.lock().unwrap();
+        let voters = reach.0.lock();
         let answered: Vec<_> = voters.values().map(|voter| voter.answered).collect();
         assert_eq!(answered, [false, true, false]);
     }

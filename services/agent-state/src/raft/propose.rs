@@ -2,12 +2,13 @@
 //!
 //! A write to disk and a round trip cost the same for one command and for many.
 
+use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
-use std::sync::{Arc, MutexGuard, PoisonError};
 use std::time::{Duration, Instant};
 
 use openraft::async_runtime::watch::WatchReceiver;
 use openraft::error::{ClientWriteError, ForwardReason, RaftError};
+use parking_lot::MutexGuard;
 use prost::Message;
 use tokio::sync::{Mutex, Notify, oneshot};
 use trunkline_agent_state_rules::{Reply, WISH_COUNT_MAX};
@@ -85,13 +86,13 @@ impl Waiting {
 /// A command whose result is not awaited. It does not justify an entry of its own, and is added to the next one.
 #[derive(Default)]
 struct DeferredCommand {
-    command: std::sync::Mutex<Option<api::LoggedCommand>>,
+    command: parking_lot::Mutex<Option<api::LoggedCommand>>,
     came: Notify,
 }
 
 impl DeferredCommand {
-    fn seat(&self) -> std::sync::MutexGuard<'_, Option<api::LoggedCommand>> {
-        self.command.lock().unwrap_or_else(PoisonError::into_inner)
+    fn seat(&self) -> parking_lot::MutexGuard<'_, Option<api::LoggedCommand>> {
+        self.command.lock()
     }
 
     /// Takes it, when it has waited for long enough.
@@ -118,14 +119,14 @@ pub struct Proposer {
 
 /// The queue of commands that wait for the next entry.
 struct ProposalQueue {
-    lines: std::sync::Mutex<(FairQueue<Waiting>, Pace)>,
+    lines: parking_lot::Mutex<(FairQueue<Waiting>, Pace)>,
     came: Notify,
     closed: AtomicBool,
 }
 
 impl ProposalQueue {
     fn lines(&self) -> MutexGuard<'_, (FairQueue<Waiting>, Pace)> {
-        self.lines.lock().unwrap_or_else(PoisonError::into_inner)
+        self.lines.lock()
     }
 
     /// Queues a command. If that evicts a command, its client is told when to retry.
@@ -186,7 +187,7 @@ pub type WriteTurn = Arc<Mutex<()>>;
 impl Proposer {
     /// Opens the room in front of a replica. It closes when the last clone is gone.
     pub fn start(raft: Raft, quorum: Quorum, turn: WriteTurn, time_max: Duration) -> Self {
-        let lines = std::sync::Mutex::new((FairQueue::new(WAITING_COUNT_MAX), Pace::default()));
+        let lines = parking_lot::Mutex::new((FairQueue::new(WAITING_COUNT_MAX), Pace::default()));
         let room = Arc::new(ProposalQueue { lines, came: Notify::new(), closed: AtomicBool::new(false) });
         let rider = Arc::new(DeferredCommand::default());
         tokio::spawn(run(Writer { raft, quorum, time_max }, turn, room.clone(), rider.clone()));

@@ -3,10 +3,11 @@
 //! In openraft, a leader without a majority keeps leading, so each command would wait until its deadline. With this
 //! check the leader refuses commands at once.
 
-use std::sync::{Arc, Mutex, PoisonError};
+use std::sync::Arc;
 use std::time::Duration;
 
 use openraft::{Instant as _, ServerState};
+use parking_lot::Mutex;
 use tokio::time::Instant;
 
 use super::types::Metrics;
@@ -31,7 +32,7 @@ impl Quorum {
     }
 
     fn silent_at(&self, metrics: &Metrics, now: Instant) -> bool {
-        let mut unheard = self.unheard.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut unheard = self.unheard.lock();
         if metrics.state != ServerState::Leader {
             *unheard = None;
             return false;

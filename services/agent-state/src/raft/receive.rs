@@ -25,7 +25,7 @@ const VOTE_TIME_MAX: Duration = Duration::from_secs(2);
 /// Receives a snapshot in chunks. Cheap to clone; clones share their state.
 #[derive(Clone, Default)]
 pub struct Receiver {
-    begun: Arc<std::sync::Mutex<Option<Partial>>>,
+    begun: Arc<parking_lot::Mutex<Option<Partial>>>,
     /// Held while one is being installed.
     installing: Arc<Mutex<()>>,
 }
@@ -75,7 +75,7 @@ impl Receiver {
 
     /// Adds a part; gives the whole with the last.
     fn add(&self, chunk: Chunk) -> Result<Option<(Vote, SnapshotMeta, Vec<u8>)>, Status> {
-        let mut begun = self.begun.lock().unwrap_or_else(std::sync::PoisonError::into_inner);
+        let mut begun = self.begun.lock();
         let Chunk { vote, meta, offset, data, done } = chunk;
         let mut partial = match begun.take() {
             _ if offset == 0 => Partial { vote, meta, state: Vec::new() },

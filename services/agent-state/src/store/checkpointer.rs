@@ -4,9 +4,11 @@
 //! for each batch. A batch for each entry took more of a small machine than all other work. An agent that changes ten
 //! times between two batches is one row of the next.
 
-use std::sync::{Arc, Condvar, Mutex, MutexGuard, PoisonError};
+use std::sync::Arc;
 use std::thread::JoinHandle;
 use std::time::Duration;
+
+use parking_lot::{Condvar, Mutex, MutexGuard};
 
 /// How far the database may lag behind. A replica that is started again applies what was committed in so long a time once
 /// more, which takes a small part of it.
@@ -64,16 +66,16 @@ impl Drop for Checkpointer {
 
 impl Wakeup {
     fn rung(&self) -> MutexGuard<'_, WakeupState> {
-        self.state.lock().unwrap_or_else(PoisonError::into_inner)
+        self.state.lock()
     }
 
     /// Waits until something is due and a while has passed; says whether there is something. What is due when it is stopped
     /// comes at once.
     fn wait(&self) -> bool {
         let idle = |rung: &mut WakeupState| !rung.due && !rung.stopped;
-        let rung = self.changed.wait_while(self.rung(), idle).unwrap_or_else(PoisonError::into_inner);
-        let pause = self.changed.wait_timeout_while(rung, KEEP_EVERY, |rung| !rung.stopped);
-        let (mut rung, _) = pause.unwrap_or_else(PoisonError::into_inner);
+        let mut rung = self.rung();
+        self.changed.wait_while(&mut rung, idle);
+        self.changed.wait_while_for(&mut rung, |rung| !rung.stopped, KEEP_EVERY);
         std::mem::take(&mut rung.due)
     }
 }

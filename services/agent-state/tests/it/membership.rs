@@ -2,10 +2,11 @@
 use crate::common;
 
 use std::collections::BTreeSet;
-use std::sync::{Arc, Mutex};
+use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use common::*;
+use parking_lot::Mutex;
 use tonic::{Code, Status};
 use trunkline_agent_state::raft::{Identity, Role};
 use trunkline_agent_state::store::Store;
@@ -105,7 +106,7 @@ impl Load {
             for number in 0.. {
                 let resource = format!("media/nod_load{number}");
                 client.acquire_lease(acquire(&resource, &format!("nod_load{number}"))).await.unwrap();
-                noted.lock().unwrap().add(resource, last.elapsed());
+                noted.lock().add(resource, last.elapsed());
                 last = Instant::now();
                 // There may be 4,096 leases.
                 tokio::time::sleep(Duration::from_millis(4)).await;
@@ -119,7 +120,7 @@ impl Load {
         assert!(!self.task.is_finished(), "a command was refused");
         self.task.abort();
         let _ = self.task.await;
-        let granted = std::mem::take(&mut *self.granted.lock().unwrap());
+        let granted = std::mem::take(&mut *self.granted.lock());
         (granted.resources, granted.gap_max)
     }
 }
@@ -255,7 +256,7 @@ async fn a_leader_that_is_stopped_hands_the_leadership_over_before() {
     let now = group.identity(after).await;
     assert_eq!((term(&now), now.told.unwrap().role), (old_term + 1, Role::Leader));
     let granted = load.granted.clone();
-    until("commands after it", async || (granted.lock().unwrap().resources.len() > 20).then_some(())).await;
+    until("commands after it", async || (granted.lock().resources.len() > 20).then_some(())).await;
     let (granted, gap_max) = load.end().await;
     println!("{} commands, at most {gap_max:?} between two", granted.len());
     group.agree().await;

@@ -1,9 +1,10 @@
 //! The items behind an invoice, in pages.
 
 use std::borrow::Cow;
-use std::sync::{Arc, Mutex, PoisonError};
+use std::sync::Arc;
 use std::time::{Duration, Instant};
 
+use parking_lot::Mutex;
 use tonic::Status;
 use trunkline_billing_rules::{
     Breakdown, Document, InvoiceError, Item, Ledger, MeasuredItem, Month, Terms, invoiced_items,
@@ -48,7 +49,7 @@ struct Listed {
 
 impl Pages {
     fn find(&self, of: &ListRatedItemsRequest, source: &ItemSource) -> Option<Arc<Vec<RatedItem>>> {
-        let mut listed = self.0.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut listed = self.0.lock();
         if listed.as_ref().is_some_and(|it| it.at.elapsed() > LIST_KEPT) {
             *listed = None;
         }
@@ -56,7 +57,7 @@ impl Pages {
     }
 
     fn keep(&self, listed: Option<Listed>) {
-        *self.0.lock().unwrap_or_else(PoisonError::into_inner) = listed;
+        *self.0.lock() = listed;
     }
 }
 

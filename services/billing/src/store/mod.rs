@@ -20,9 +20,10 @@ mod tests;
 mod waiting;
 
 use std::path::{Path, PathBuf};
+use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
-use std::sync::{Arc, PoisonError, RwLock};
 
+use parking_lot::RwLock;
 use redb::{Database, Durability, ReadTransaction, ReadableDatabase, WriteTransaction};
 use tokio::sync::Notify;
 use trunkline_runtime::{error_chain, stores};
@@ -196,7 +197,7 @@ impl Store {
     /// # Errors
     /// When it cannot be opened.
     pub fn reopen(&self) -> Result<(), StoreError> {
-        let edition = self.opened.read().unwrap_or_else(PoisonError::into_inner).edition;
+        let edition = self.opened.read().edition;
         if self.edition.is_some_and(|it| it != edition) {
             return Ok(());
         }
@@ -204,7 +205,7 @@ impl Store {
     }
 
     fn replace(&self, change: impl FnOnce(&Path) -> Result<(), StoreError>) -> Result<(), StoreError> {
-        let mut opened = self.opened.write().unwrap_or_else(PoisonError::into_inner);
+        let mut opened = self.opened.write();
         // An answer that still reads the old file delays the new one; `open_database` waits for it.
         opened.db = None;
         opened.edition += 1;
@@ -217,13 +218,13 @@ impl Store {
 
     /// The store for as long as it keeps everything that was written: later, [`StoreError::Replaced`].
     pub fn session(&self) -> Self {
-        let edition = self.opened.read().unwrap_or_else(PoisonError::into_inner).edition;
+        let edition = self.opened.read().edition;
         Self { edition: Some(edition), ..self.clone() }
     }
 
     /// Closes the file as soon as nothing reads it any more. Later questions are refused.
     pub fn close(&self) {
-        self.opened.write().unwrap_or_else(PoisonError::into_inner).db = None;
+        self.opened.write().db = None;
     }
 
     /// Where the file is.
@@ -248,7 +249,7 @@ impl Store {
     pub fn sync(&self) -> Result<(), StoreError> {
         // A store that is closed after a failure is not in order, although nothing waits to be written.
         drop(self.db()?);
-        if !self.opened.read().unwrap_or_else(PoisonError::into_inner).changed.swap(false, Ordering::AcqRel) {
+        if !self.opened.read().changed.swap(false, Ordering::AcqRel) {
             return Ok(());
         }
         let mut write = self.db()?.begin_write().map_err(failed("write"))?;
@@ -289,7 +290,7 @@ impl Store {
     }
 
     fn db(&self) -> Result<Arc<Database>, StoreError> {
-        let opened = self.opened.read().unwrap_or_else(PoisonError::into_inner);
+        let opened = self.opened.read();
         if self.edition.is_some_and(|it| it != opened.edition) {
             return Err(StoreError::Replaced);
         }
@@ -310,7 +311,7 @@ impl Store {
         write.set_durability(Durability::None).map_err(failed("write"))?;
         let changed = change(&write)?;
         write.commit().map_err(failed("write"))?;
-        self.opened.read().unwrap_or_else(PoisonError::into_inner).changed.store(true, Ordering::Release);
+        self.opened.read().changed.store(true, Ordering::Release);
         Ok(changed)
     }
 }

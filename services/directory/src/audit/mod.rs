@@ -8,8 +8,9 @@ mod search;
 mod service;
 mod writer;
 
-use std::sync::{Arc, Mutex, PoisonError, RwLock};
+use std::sync::Arc;
 
+use parking_lot::{Mutex, RwLock};
 use tokio::sync::{mpsc, oneshot};
 use tonic::Status;
 use trunkline_model::facts::AuditEntry;
@@ -46,17 +47,16 @@ struct Open {
 impl AuditDoor {
     fn open(&self, register: &Arc<RwLock<Register>>) -> mpsc::Receiver<Batch> {
         let (batches, receiver) = mpsc::channel(BATCHES_MAX);
-        *self.0.lock().unwrap_or_else(PoisonError::into_inner) =
-            Some(Open { batches, register: Arc::clone(register) });
+        *self.0.lock() = Some(Open { batches, register: Arc::clone(register) });
         receiver
     }
 
     fn close(&self) {
-        *self.0.lock().unwrap_or_else(PoisonError::into_inner) = None;
+        *self.0.lock() = None;
     }
 
     fn opened(&self) -> Result<Open, Status> {
-        let open = self.0.lock().unwrap_or_else(PoisonError::into_inner).clone();
+        let open = self.0.lock().clone();
         open.ok_or_else(|| {
             let reason = "this process does not have the audit log now";
             status_of(RejectionKind::Unavailable, "AUDIT_AWAY", reason)
@@ -66,7 +66,7 @@ impl AuditDoor {
     /// Reads the register; nothing while the audit log is away.
     pub(crate) fn read<T>(&self, read: impl FnOnce(&Register) -> T) -> Option<T> {
         let open = self.opened().ok()?;
-        let register = open.register.read().unwrap_or_else(PoisonError::into_inner);
+        let register = open.register.read();
         Some(read(&register))
     }
 

@@ -1,7 +1,8 @@
 //! The one writer of the audit log.
 
-use std::sync::{Arc, PoisonError, RwLock};
+use std::sync::Arc;
 
+use parking_lot::RwLock;
 use tonic::Status;
 use trunkline_model::facts::{AuditEntry, AuditFact, LogFact, Meta, Outcome, Recorded};
 use trunkline_model::vocabulary::{Epoch, EventId, Millis, Timestamp};
@@ -60,7 +61,7 @@ async fn keep(platform: &Platform, epoch: Epoch, door: &AuditDoor) -> Result<(),
     let mut batches = door.open(&register);
     while let Some(Batch { entries, answer }) = batches.recv().await {
         let outcome = {
-            let register = register.read().unwrap_or_else(PoisonError::into_inner);
+            let register = register.read();
             outcome(&register, epoch, entries, platform.clock.now())
         };
         if outcome.facts.is_empty() {
@@ -74,7 +75,7 @@ async fn keep(platform: &Platform, epoch: Epoch, door: &AuditDoor) -> Result<(),
             let mut counted = false;
             while let Some(delivered) = reader.next_to(position).await? {
                 counted |= delivered.position == position;
-                let mut register = register.write().unwrap_or_else(PoisonError::into_inner);
+                let mut register = register.write();
                 register.fold(&delivered, reader.fence());
             }
             if counted {

@@ -1,8 +1,8 @@
 //! Answers `NameService` from the gateway's copy of the directory.
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::sync::{Mutex, PoisonError};
 
+use parking_lot::Mutex;
 use prost::Message;
 use prost_reflect::DynamicMessage;
 use tonic::Status;
@@ -88,7 +88,7 @@ impl ServingAgents {
         company_id: &CompanyId,
         now: Timestamp,
     ) -> Result<BTreeSet<AgentId>, Status> {
-        let cache = || self.0.lock().unwrap_or_else(PoisonError::into_inner);
+        let cache = || self.0.lock();
         let cached = cache().get(company_id).filter(|(at, _)| now.since(*at) < HISTORY_CACHED_FOR).cloned();
         let from = if cached.is_some() { (now - RECENT).max(Timestamp(0)) } else { Timestamp(0) }.to_string();
         let request = GetReportRequest {

@@ -2,8 +2,8 @@
 
 use std::collections::HashMap;
 use std::net::IpAddr;
-use std::sync::{Mutex, PoisonError};
 
+use parking_lot::Mutex;
 use prost_reflect::DynamicMessage;
 use trunkline_model::facts::AuditEntry;
 use trunkline_model::vocabulary::{Millis, Timestamp};
@@ -67,7 +67,7 @@ impl Audit {
     /// Notes that a key is in use, once an hour.
     pub(crate) fn key_used(&self, actor: &Actor, now: Timestamp) {
         let due = {
-            let mut keys = self.keys.lock().unwrap_or_else(PoisonError::into_inner);
+            let mut keys = self.keys.lock();
             let noted_at = keys.get(&actor.name).copied();
             let due = noted_at.is_none_or(|at| now.since(at) >= KEY_NOTED_EVERY);
             if due {

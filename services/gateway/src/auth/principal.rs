@@ -1,7 +1,6 @@
 //! Identifies the client of a request: by an API key, or by the cookie of a person who signed in.
 
 use std::net::{IpAddr, SocketAddr};
-use std::sync::PoisonError;
 
 use http::header::{AUTHORIZATION, COOKIE};
 use http::{Extensions, HeaderMap, HeaderValue, Method, StatusCode};
@@ -87,7 +86,7 @@ impl Gateway {
     /// # Errors
     /// 429 when it asks too often.
     fn count(&self, client: impl FnOnce() -> String) -> Result<(), Problem> {
-        let mut rates = self.rates.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut rates = self.rates.lock();
         if !rates.bounded() || rates.take(&client(), self.platform.clock.now().0.saturating_mul(1_000)) {
             return Ok(());
         }

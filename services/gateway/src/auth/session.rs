@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 use std::net::IpAddr;
-use std::sync::{Arc, LazyLock, Mutex, PoisonError};
+use std::sync::{Arc, LazyLock};
 use std::time::Duration;
 
 use axum::body::Body;
@@ -10,6 +10,7 @@ use axum::extract::State;
 use axum::response::{IntoResponse, Response};
 use http::header::SET_COOKIE;
 use http::{Extensions, HeaderMap, HeaderValue, Request, StatusCode};
+use parking_lot::Mutex;
 use serde::Deserialize;
 use serde_json::json;
 use tokio::sync::{Semaphore, SemaphorePermit};
@@ -274,7 +275,7 @@ async fn by_password(
     let hash = gateway.keys.read().directory().person(&login, now).map(|it| it.password_hash.clone());
     let hash = hash.filter(|hash| !hash.is_empty());
     let known = hash.is_some();
-    let attempts = || gateway.sign_ins.attempts.lock().unwrap_or_else(PoisonError::into_inner);
+    let attempts = || gateway.sign_ins.attempts.lock();
     attempts().begin(&login, known, address, now).map_err(|wait| {
         let seconds = (wait.0 + 999) / 1_000;
         Problem::too_many("SIGN_IN_SLOWED_DOWN", format!("too many attempts: wait {seconds} s"), seconds)
@@ -303,7 +304,7 @@ async fn by_link(gateway: &Gateway, link: &str) -> Result<String, Problem> {
     let now = gateway.platform.clock.now();
     let pass = gateway.keys.read().person(PassKind::Link, link, now).map(|(pass, _)| pass);
     let pass = pass.ok_or_else(refused)?;
-    let used = || gateway.sign_ins.links_used.lock().unwrap_or_else(PoisonError::into_inner);
+    let used = || gateway.sign_ins.links_used.lock();
     if !used().insert(pass.pass_id.clone()) {
         return Err(refused());
     }

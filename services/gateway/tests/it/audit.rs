@@ -36,7 +36,7 @@ async fn who_signs_in_and_looks_at_a_contact_is_noted_with_role_and_address() {
         "supervisor signed_out",
     ];
     assert_eq!(directory.audited(expected.len()).await, expected);
-    let entries = directory.audited.lock().unwrap().clone();
+    let entries = directory.audited.lock().clone();
     let it = &entries[2];
     let told = [&it.source, &it.actor_kind, &it.role, &it.address, &it.company_id].map(String::as_str);
     assert_eq!(told, ["nod_a/gateway", "person", "supervisor", "127.0.0.1", "cmp_boreal"]);
@@ -52,7 +52,7 @@ async fn requests_go_on_while_the_audit_log_is_away() {
     for _ in 0..5 {
         assert_eq!(scene.get(AURORA, "/v1/companies/cmp_aurora/contacts/ctc_a").await.status, 200);
     }
-    assert!(directory.audited.lock().unwrap().is_empty());
+    assert!(directory.audited.lock().is_empty());
     directory.away.store(false, std::sync::atomic::Ordering::Relaxed);
     let told = directory.audited(6).await;
     assert_eq!(told.iter().filter(|it| it.ends_with("contact_viewed ctc_a")).count(), 5, "{told:?}");

@@ -110,6 +110,6 @@ async fn a_proxy_may_forward_the_address_with_a_port() {
     }
     let directory = scene.directory.as_ref().unwrap();
     directory.audited(forwarded.len()).await;
-    let addresses: Vec<_> = directory.audited.lock().unwrap().iter().map(|it| it.address.clone()).collect();
+    let addresses: Vec<_> = directory.audited.lock().iter().map(|it| it.address.clone()).collect();
     assert_eq!(addresses, ["203.0.113.7", "2001:db8::7", "2001:db8::8", "2001:db8::9", "127.0.0.1"]);
 }

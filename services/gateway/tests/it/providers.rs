@@ -5,12 +5,13 @@ use std::collections::BTreeMap;
 use std::io::{BufRead, BufReader};
 use std::path::Path;
 use std::process::{Child, ChildStdout, Command, Stdio};
-use std::sync::{Arc, Mutex};
+use std::sync::Arc;
 use std::time::{SystemTime, UNIX_EPOCH};
 
 use axum::Router;
 use axum::extract::State;
 use axum::routing::{get, post};
+use parking_lot::Mutex;
 use ring::rand::SystemRandom;
 use ring::signature::{ECDSA_P256_SHA256_FIXED_SIGNING, EcdsaKeyPair, KeyPair};
 use serde_json::{Value, json};
@@ -220,7 +221,7 @@ impl StandIn {
         let state = (Arc::clone(&says), Arc::new(pair));
         type Shared = State<(Arc<Mutex<MockResponse>>, Arc<EcdsaKeyPair>)>;
         let about = |State((says, _)): Shared| async move {
-            let issuer = says.lock().unwrap().issuer.clone();
+            let issuer = says.lock().issuer.clone();
             axum::Json(json!({
                 "issuer": issuer, "authorization_endpoint": format!("{issuer}/authorize"),
                 "token_endpoint": format!("{issuer}/token"), "jwks_uri": format!("{issuer}/keys"),
@@ -230,7 +231,7 @@ impl StandIn {
             }))
         };
         let keys = |State((says, pair)): Shared| async move {
-            let mut says = says.lock().unwrap();
+            let mut says = says.lock();
             says.keys_asked += 1;
             let point = pair.public_key().as_ref();
             let (x, y) = (base64(&point[1..33]), base64(&point[33..]));
@@ -240,7 +241,7 @@ impl StandIn {
             )
         };
         let token = |State((says, pair)): Shared, body: String| async move {
-            let says = says.lock().unwrap().clone();
+            let says = says.lock().clone();
             if says.silent {
                 std::future::pending::<()>().await;
             }
@@ -266,7 +267,7 @@ impl StandIn {
             )
         };
         let user_info = |State((says, _)): Shared| async move {
-            let (status, body) = says.lock().unwrap().user_info.clone();
+            let (status, body) = says.lock().user_info.clone();
             (http::StatusCode::from_u16(status).unwrap(), axum::Json(body))
         };
         let router = Router::new()
@@ -280,7 +281,7 @@ impl StandIn {
     }
 
     fn issuer(&self) -> String {
-        self.says.lock().unwrap().issuer.clone()
+        self.says.lock().issuer.clone()
     }
 
     /// Signs a person in who comes back with what `change` makes of the answers; says where the gateway leads then.
@@ -309,7 +310,7 @@ impl StandIn {
             ("S256", "openid profile email")
         );
         {
-            let mut says = self.says.lock().unwrap();
+            let mut says = self.says.lock();
             (says.nonce, says.challenge) = (asked["nonce"].clone(), asked["code_challenge"].clone());
             says.claims = |_| {};
             says.head = |_| {};
@@ -365,7 +366,7 @@ async fn a_new_key_of_the_provider_is_fetched_and_one_that_is_away_leaves_the_pa
     let scene = Scene::with(config(&provider.issuer())).await;
     assert_eq!(provider.signs_in(&scene, |_| {}).await, "/floor");
     assert_eq!(provider.signs_in(&scene, |says| says.key = 2).await, "/floor");
-    assert_eq!(provider.says.lock().unwrap().keys_asked, 2, "asked when it was needed");
+    assert_eq!(provider.says.lock().keys_asked, 2, "asked when it was needed");
 
     provider.server.abort();
     let issuer = provider.issuer();

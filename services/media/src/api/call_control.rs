@@ -1,6 +1,6 @@
 //! The call control API for agents' desktops: dial, transfer, consult and conference.
 
-use std::sync::{Arc, PoisonError};
+use std::sync::Arc;
 
 use tokio::sync::oneshot;
 use tonic::{Request, Response, Status};
@@ -107,7 +107,7 @@ impl CallService for CallApi {
         request: Request<api::ListCallQueuesRequest>,
     ) -> Result<Response<api::ListCallQueuesResponse>, Status> {
         let agent_id: AgentId = id(&request.get_ref().agent_id)?;
-        let directory = self.0.directory.read().unwrap_or_else(PoisonError::into_inner);
+        let directory = self.0.directory.read();
         let queues = queues_to_call_for(&directory, &agent_id, self.0.now());
         let queue_ids = queues.iter().map(|queue| queue.queue_id.to_string()).collect();
         Ok(Response::new(api::ListCallQueuesResponse { queue_ids }))

@@ -1,7 +1,7 @@
 //! The API for agents' desktops and other clients: they open digital contacts and callbacks, and agents accept, decline and
 //! complete them.
 
-use std::sync::{Arc, PoisonError};
+use std::sync::Arc;
 
 use tonic::{Request, Response, Status};
 use trunkline_media_rules::serves;
@@ -89,7 +89,7 @@ impl ContactApi {
     /// The company of a queue that the agent can serve. Other queues are not there for the agent.
     fn served(&self, agent_id: &AgentId, queue_id: &QueueId) -> Result<CompanyId, Status> {
         let at = self.0.now();
-        let directory = self.0.directory.read().unwrap_or_else(PoisonError::into_inner);
+        let directory = self.0.directory.read();
         let (agent, queue) = (directory.agent(agent_id, at), directory.queue(queue_id, at));
         let served = agent.zip(queue).filter(|(agent, queue)| serves(&directory, agent, queue, at));
         served.map(|(_, queue)| queue.company_id.clone()).ok_or_else(|| {
@@ -100,7 +100,7 @@ impl ContactApi {
 
     /// Keeps an agent from reaching a forbidden number by promising it a callback. A callback needs no rule that allows it.
     fn not_forbidden(&self, number: &PhoneNumber) -> Result<(), Status> {
-        let directory = self.0.directory.read().unwrap_or_else(PoisonError::into_inner);
+        let directory = self.0.directory.read();
         if directory.call_rule(number, self.0.now()) == Some(false) {
             let why = "operator.agents_may_not_call forbids this number";
             return Err(status_of(RejectionKind::FailedPrecondition, "NUMBER_NOT_ALLOWED", why));

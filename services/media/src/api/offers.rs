@@ -1,6 +1,6 @@
 //! Answers routing's commands: offer a contact to an agent, withdraw an offer, send a contact out of its queue.
 
-use std::sync::{Arc, PoisonError};
+use std::sync::Arc;
 
 use tokio::sync::oneshot;
 use tonic::{Request, Response, Status};
@@ -20,7 +20,6 @@ use trunkline_runtime::telemetry;
 
 use crate::call::message::{CallMessage, OfferReply};
 use crate::node::Node;
-use crate::sip::stack::lock;
 
 /// Answers `trunkline.media.v1.MediaService`.
 pub(crate) struct MediaApi(pub Arc<Node>);
@@ -28,7 +27,7 @@ pub(crate) struct MediaApi(pub Arc<Node>);
 impl MediaApi {
     /// Refuses a command of a routing owner that another owner has replaced.
     fn check_epoch(&self, cell: u32, epoch: u64) -> Result<(), Status> {
-        lock(&self.0.routing_owners).admit(Cell(cell), Epoch(epoch)).map_err(|newest| {
+        self.0.routing_owners.lock().admit(Cell(cell), Epoch(epoch)).map_err(|newest| {
             let message =
                 format!("routing epoch {epoch} of cell {cell} is out of date: the newest is {newest}");
             status_of(RejectionKind::FailedPrecondition, "STALE_EPOCH", message)
@@ -120,7 +119,7 @@ impl MediaService for MediaApi {
         let contact = self.0.contact(&contact_id).ok_or_else(|| gone(&contact_id))?;
         // Routing's URI counts first, because routing reads the agents log sooner than this node does.
         let device_uri = Some(device_uri).filter(|uri| !uri.is_empty()).or_else(|| {
-            let phones = self.0.phones.read().unwrap_or_else(PoisonError::into_inner);
+            let phones = self.0.phones.read();
             phones.to_call(&agent_id, self.0.now()).map(|device| device.contact_uri.clone())
         });
         let offer = Box::new(Offer {

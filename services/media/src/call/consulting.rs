@@ -1,8 +1,6 @@
 //! Blind transfer, consultation, warm transfer and three-way conference. The rules for external numbers are checked here, before
 //! any INVITE.
 
-use std::sync::PoisonError;
-
 use tracing::info;
 use trunkline_media_rules::{
     ConsultedParty, ExternalNumber, HANDED_ON_FOR, Input, LegRef, NextDestination, QueueTerms, Target,
@@ -100,7 +98,7 @@ impl ContactTask {
         let from = self.engine.queue().cloned().ok_or(NotDone::TooLate)?;
         match target {
             Target::Queue(queue_id) => {
-                let directory = self.node.directory.read().unwrap_or_else(PoisonError::into_inner);
+                let directory = self.node.directory.read();
                 let queue = directory.queue(queue_id, now);
                 let ours = queue.filter(|it| Some(&it.company_id) == self.engine.company_id());
                 let queue = ours.filter(|it| it.plan.channel == Channel::Voice);
@@ -130,11 +128,11 @@ impl ContactTask {
         if colleague == agent_id {
             return Err(NotDone::Refused("SAME_AGENT", "is with this agent already"));
         }
-        let directory = self.node.directory.read().unwrap_or_else(PoisonError::into_inner);
+        let directory = self.node.directory.read();
         directory
             .agent(colleague, now)
             .ok_or(NotDone::Refused("UNKNOWN_AGENT", "cannot go to an unknown agent"))?;
-        let phones = self.node.phones.read().unwrap_or_else(PoisonError::into_inner);
+        let phones = self.node.phones.read();
         let reached = phones.to_call(colleague, now).is_some();
         reached
             .then_some(())
@@ -143,7 +141,7 @@ impl ContactTask {
 
     /// Refuses numbers that no rule of the operator allows, so that a stolen password calls no number that costs.
     fn may_call(&self, now: Timestamp, number: &PhoneNumber) -> Result<(), NotDone> {
-        let directory = self.node.directory.read().unwrap_or_else(PoisonError::into_inner);
+        let directory = self.node.directory.read();
         if !directory.may_call(number, now) {
             info!(contact_id = %self.stream.contact_id, "refused a call to a number outside that no rule allows");
             return Err(NotDone::Refused(

@@ -8,7 +8,6 @@ use super::{ContactTask, Fenced, SAME_PRESS};
 use crate::call::message::{CallControl, NotDone};
 use crate::intake::targets::target_named;
 use crate::plane::LegHandle;
-use crate::sip::stack::lock;
 
 /// The DTMF digits that the agent has typed towards a feature code.
 #[derive(Default)]
@@ -28,7 +27,7 @@ impl ContactTask {
     /// From now on, the second calls and the commands of an agent's phone come to this contact.
     pub(super) fn agent_on_line(&self, agent_id: &AgentId, offer_id: &OfferId) {
         let Some(line) = self.line_of(offer_id) else { return };
-        lock(&self.node.agent_lines).begin(agent_id, line, &self.outbox);
+        self.node.agent_lines.lock().begin(agent_id, line, &self.outbox);
         if self.node.config.feature_keys {
             self.said(self.node.plane.read_commands(line), "read an agent's keys");
         }
@@ -37,7 +36,7 @@ impl ContactTask {
     /// The agent is done with the contact, which may go on.
     pub(super) fn agent_off_line(&self, offer_id: &OfferId) {
         if let Some(line) = self.line_of(offer_id) {
-            lock(&self.node.agent_lines).end(line);
+            self.node.agent_lines.lock().end(line);
         }
     }
 
@@ -62,7 +61,7 @@ impl ContactTask {
         line: LegHandle,
         command: KeyCommand,
     ) -> Result<(), Fenced> {
-        let Some((agent_id, _)) = lock(&self.node.agent_lines).on(line) else { return Ok(()) };
+        let Some((agent_id, _)) = self.node.agent_lines.lock().on(line) else { return Ok(()) };
         let before = self.keypad.last.replace((command.clone(), now));
         if before.is_some_and(|(last, at)| last == command && now.since(at) < SAME_PRESS) {
             return Ok(());

@@ -1,7 +1,7 @@
 //! Calls to external numbers, through a trunk: callbacks, and calls to people to whom a caller is sent. An answered callback
 //! becomes the caller's leg.
 
-use std::sync::{Arc, PoisonError};
+use std::sync::Arc;
 
 use tracing::{debug, warn};
 use trunkline_media_rules::{CallSignal, Input};
@@ -15,7 +15,7 @@ use crate::leg::ringing::{invitation, next_hop};
 use crate::node::numbers;
 use crate::plane::RINGING;
 use crate::sip::message::Method;
-use crate::sip::stack::{Peer, lock};
+use crate::sip::stack::Peer;
 use crate::sip::trunks::{CallThrough, Route, uri_at};
 
 /// Callbacks.
@@ -116,10 +116,10 @@ impl ContactTask {
 impl ContactTask {
     /// Where the trunk for a call is, or the first trunk when the call names none.
     pub(super) fn near_trunk(&self, trunk_id: Option<&TrunkId>) -> Option<Peer> {
-        let directory = self.node.directory.read().unwrap_or_else(PoisonError::into_inner);
+        let directory = self.node.directory.read();
         let trunks = &directory.operator(self.node.now())?.trunks;
         let named = trunks.iter().find(|trunk| Some(&trunk.trunk_id) == trunk_id).or(trunks.first())?;
-        let found = lock(&self.node.trunks).peer(&named.trunk_id).cloned();
+        let found = self.node.trunks.lock().peer(&named.trunk_id).cloned();
         Some(found.unwrap_or_else(|| self.node.stack.outlook(&uri_at("", &named.address))))
     }
 
@@ -133,11 +133,11 @@ impl ContactTask {
         session: Option<Session>,
     ) {
         let trunks = {
-            let directory = self.node.directory.read().unwrap_or_else(PoisonError::into_inner);
+            let directory = self.node.directory.read();
             let operator = directory.operator(self.node.now());
             // The trunk that the contact's plan names may be retired since: another one reaches the number too.
             let all = operator.map(|operator| operator.trunks.as_slice()).unwrap_or_default();
-            lock(&self.node.trunks).order(all, trunk_id, self.node.platform.mint.random())
+            self.node.trunks.lock().order(all, trunk_id, self.node.platform.mint.random())
         };
         let (Some(first), Some(mut session)) = (trunks.first().cloned(), session) else {
             warn!(%leg_id, trunk_count = trunks.len(), "could not call a number outside");

@@ -1,6 +1,6 @@
 //! Failover: re-INVITEs the parties of a call whose media node was lost, in their old dialogs.
 
-use std::sync::{Arc, PoisonError};
+use std::sync::Arc;
 use std::time::Duration;
 
 use tokio::sync::mpsc;
@@ -21,7 +21,6 @@ use crate::node::writer::LeasedWriter;
 use crate::sip::dialog::Dialog;
 use crate::sip::message::{Message, Method};
 use crate::sip::refreshing::{INTERVAL, Refreshing};
-use crate::sip::stack::lock;
 use crate::sip::validator::ALLOW;
 
 /// How long a party may take to answer.
@@ -208,8 +207,8 @@ pub(super) async fn invite_again(node: &Arc<Node>, mut dialog: Dialog, offer: &s
             Some(401 | 407) if !asked => {
                 asked = true;
                 let account = {
-                    let directory = node.directory.read().unwrap_or_else(PoisonError::into_inner);
-                    let known = lock(&node.trunks);
+                    let directory = node.directory.read();
+                    let known = node.trunks.lock();
                     let trunk =
                         numbers::trunk_at(&directory, &known, target.address.ip(), node.now()).cloned();
                     drop(known);

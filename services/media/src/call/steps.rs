@@ -1,6 +1,6 @@
 //! The lookups that a contact makes during the IVR steps of a flow, and the prompts in the caller's language.
 
-use std::sync::{Arc, PoisonError};
+use std::sync::Arc;
 
 use tracing::warn;
 use trunkline_media_rules::{Answer, Input, Question, place, wait};
@@ -25,7 +25,7 @@ impl ContactTask {
                 Answer::Way(way.inspect_err(told).ok().map(Box::new))
             }
             Question::Hours(calendar_id) => {
-                let directory = self.node.directory.read().unwrap_or_else(PoisonError::into_inner);
+                let directory = self.node.directory.read();
                 Answer::Hours { open: directory.open(&calendar_id, self.node.now()) }
             }
             Question::Customer { url, wait_ms, digits } => {

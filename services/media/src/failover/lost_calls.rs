@@ -1,7 +1,5 @@
 //! Rebuilds a contact from the facts of a call whose media node was lost.
 
-use std::sync::PoisonError;
-
 use tokio::sync::oneshot;
 use trunkline_media_rules::{FailoverAction, Input, LiveContact, LostCall, OtherSide, TakenOver};
 use trunkline_model::facts::SipDialog;
@@ -72,7 +70,7 @@ impl Lost<'_> {
     ) -> Option<Arrival> {
         let (service, shown_as) = service_of(node, call.flow_id.as_ref(), &call.queue_id, now)?;
         let shared = {
-            let directory = node.directory.read().unwrap_or_else(PoisonError::into_inner);
+            let directory = node.directory.read();
             directory.companies(now).nth(1).is_some()
         };
         if !node.room_for(&service.company_id, shared) {
@@ -84,7 +82,7 @@ impl Lost<'_> {
         match &call.other {
             OtherSide::Queue => {}
             OtherSide::Agent { offer_id, agent_id, leg_id, held_by, dialog: kept, .. } => {
-                let phones = node.phones.read().unwrap_or_else(PoisonError::into_inner);
+                let phones = node.phones.read();
                 // Without a reservation the conversation goes on all the same.
                 token = phones.reservation(offer_id).map_or(0, |it| it.token);
                 drop(phones);

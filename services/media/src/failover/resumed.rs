@@ -1,7 +1,5 @@
 //! Contacts that an earlier ownership of this node had, and that go on: callers who wait for a callback, and digital contacts.
 
-use std::sync::PoisonError;
-
 use trunkline_media_rules::{
     DestinationResolver, DigitalContactState, HAD_BEFORE, Input, LiveContact, PendingCallback,
     ReopenedContact, ResumedCallback, Service, shown_as,
@@ -14,7 +12,6 @@ use crate::intake::arrival::{Arrival, OtherLeg};
 use crate::leg::legs::CallerLeg;
 use crate::node::Node;
 use crate::node::directory::service_without_flow;
-use crate::sip::stack::lock;
 
 /// Goes on with a contact behind its last fact. Its flow and queue may be retired: it came by them, and what was
 /// promised is kept. `None` when the contact was a call, see `lost_calls.rs`.
@@ -50,7 +47,7 @@ pub(crate) fn service_of(
     queue_id: &QueueId,
     at: Timestamp,
 ) -> Option<(Service, String)> {
-    let directory = node.directory.read().unwrap_or_else(PoisonError::into_inner);
+    let directory = node.directory.read();
     let queue = directory.last_queue(queue_id, at)?;
     Some(match flow_id {
         None => service_without_flow(directory.last_company(&queue.company_id, at)?, queue),
@@ -70,7 +67,7 @@ pub(crate) fn service_of(
 fn reopen(node: &Node, contact_id: &ContactId, live: &LiveContact, at: Timestamp) -> Option<Arrival> {
     let DigitalContactState { queue_id, visit, enqueued_at, agent_id } = live.written()?;
     let (service, shown_as) = {
-        let directory = node.directory.read().unwrap_or_else(PoisonError::into_inner);
+        let directory = node.directory.read();
         let queue = directory.last_queue(&queue_id, at)?;
         service_without_flow(directory.last_company(&queue.company_id, at)?, queue)
     };
@@ -92,7 +89,7 @@ fn reopen(node: &Node, contact_id: &ContactId, live: &LiveContact, at: Timestamp
 /// What both kinds have in common. The caller of this function sets the first input.
 fn behind(node: &Node, contact_id: &ContactId, live: &LiveContact, at: Timestamp) -> Arrival {
     if let (Some(about), Some(company_id)) = (live.about(), &live.company_id) {
-        lock(&node.references).name(company_id, &about.reference, contact_id);
+        node.references.lock().name(company_id, &about.reference, contact_id);
     }
     Arrival {
         stream: FactStream::behind(contact_id, live),

@@ -9,10 +9,11 @@
 //! 6. It gives the lease back as soon as every call is in its own lane.
 
 use std::collections::BTreeMap;
-use std::sync::{Arc, Mutex};
+use std::sync::Arc;
 use std::time::Duration;
 
 use futures::future::join_all;
+use parking_lot::Mutex;
 use tokio::sync::mpsc;
 use tracing::info;
 use trunkline_model::vocabulary::{Millis, NodeId};
@@ -26,7 +27,6 @@ use crate::failover::standby::Standby;
 use crate::node::Node;
 use crate::node::sites::describe_node;
 use crate::node::writer::LeasedWriter;
-use crate::sip::stack::lock;
 
 /// How long a node may take to say that it lives.
 const ANSWER_TIME_MAX: Duration = Duration::from_secs(1);
@@ -48,7 +48,7 @@ type Sites = Arc<Mutex<BTreeMap<NodeId, String>>>;
 pub(crate) async fn watch(node: Arc<Node>, standby: Standby, mut gone: mpsc::UnboundedReceiver<NodeId>) {
     let listed = node.agent_state.with_time_max(ANSWER_TIME_MAX);
     if let Ok(listed) = listed.list_leases(ListLeasesRequest { stale_ok: true }).await {
-        let mut neighbours = lock(&node.neighbours);
+        let mut neighbours = node.neighbours.lock();
         for lease in listed.leases {
             if let Some(Ok(node_id)) = lease.resource.strip_prefix("media/").map(NodeId::parse) {
                 neighbours.know(node_id, lease.address);
@@ -73,20 +73,20 @@ pub(crate) async fn watch(node: Arc<Node>, standby: Standby, mut gone: mpsc::Unb
 /// Whether another node is at this one's site. Between sites, a node that cannot be reached may still have its calls.
 fn same_site(node: &Node, sites: &Sites, other: &NodeId) -> bool {
     let own = node.config.site.as_str();
-    own.is_empty() || lock(sites).get(other).is_some_and(|site| site == own)
+    own.is_empty() || sites.lock().get(other).is_some_and(|site| site == own)
 }
 
 async fn learn_sites(node: &Node, sites: &Sites) {
     let own = &node.platform.node_id;
     let unknown: Vec<(NodeId, String)> = {
-        let (neighbours, sites) = (lock(&node.neighbours), lock(sites));
+        let (neighbours, sites) = (node.neighbours.lock(), sites.lock());
         let held = neighbours.held().filter(|(node_id, _)| *node_id != own && !sites.contains_key(*node_id));
         held.map(|(node_id, address)| (node_id.clone(), address.to_owned())).collect()
     };
     let ask =
         |(node_id, address): (NodeId, String)| async move { Some((node_id, describe(&address).await?)) };
     let told = join_all(unknown.into_iter().map(ask)).await;
-    lock(sites).extend(told.into_iter().flatten());
+    sites.lock().extend(told.into_iter().flatten());
 }
 
 /// The site of a node that answers.
@@ -97,7 +97,7 @@ async fn describe(address: &str) -> Option<String> {
 async fn take_over(node: Arc<Node>, standby: Standby, from: NodeId) {
     loop {
         let address = {
-            let neighbours = lock(&node.neighbours);
+            let neighbours = node.neighbours.lock();
             if !neighbours.unheld(&from) {
                 return;
             }

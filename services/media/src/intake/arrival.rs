@@ -1,7 +1,5 @@
 //! A contact's arrival: the inputs that its task starts with, and how media derives them from a caller's INVITE.
 
-use std::sync::PoisonError;
-
 use tokio::sync::oneshot;
 use trunkline_directory_rules::Directory;
 use trunkline_media_rules::{DestinationResolver, IncomingCall, Input, Plan, Service, shown_as};
@@ -22,7 +20,7 @@ use crate::sip::dialog::Dialog;
 use crate::sip::fields::{NameAddr, Uri, param};
 use crate::sip::message::Message;
 use crate::sip::privacy::WithheldNumbers;
-use crate::sip::stack::{Peer, ServerTransaction, lock};
+use crate::sip::stack::{Peer, ServerTransaction};
 
 /// The inputs with which a contact's task starts.
 pub(crate) struct Arrival {
@@ -84,8 +82,8 @@ pub(crate) fn arrive(node: &Node, transaction: ServerTransaction) -> Arrival {
     let trace = Trace::begin(&node.platform.telemetry, &contact_id, "");
     let withheld = withholds(&invite);
     let (caller_number, dialled, forwarded_by, found, shared, directory_revision) = {
-        let directory = node.directory.read().unwrap_or_else(PoisonError::into_inner);
-        let trunk = numbers::trunk_at(&directory, &lock(&node.trunks), source.address.ip(), at);
+        let directory = node.directory.read();
+        let trunk = numbers::trunk_at(&directory, &node.trunks.lock(), source.address.ip(), at);
         let plan = trunk.and_then(|trunk| trunk.number_plan.as_ref());
         let dialled = dialled(&invite, plan, &directory, at);
         let caller_number = calling(&invite, plan, dialled.as_ref());

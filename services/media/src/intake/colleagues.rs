@@ -4,7 +4,7 @@
 //! takes ports, and a node that stops waits for it.
 
 use std::ops::ControlFlow::{self, Break, Continue};
-use std::sync::{Arc, PoisonError};
+use std::sync::Arc;
 
 use tokio::sync::mpsc;
 use tracing::info;
@@ -21,7 +21,7 @@ use crate::leg::side_line::SideLine;
 use crate::node::Node;
 use crate::plane::{PlaneError, RINGING};
 use crate::sip::message::Message;
-use crate::sip::stack::{ServerSignal, ServerTransaction, lock};
+use crate::sip::stack::{ServerSignal, ServerTransaction};
 
 /// How long each of the two phones may ring.
 const RINGS_FOR: Millis = Millis(45_000);
@@ -51,7 +51,7 @@ pub(crate) async fn call(
         }
     }
     // One call an agent, so that a stolen password cannot take all ports.
-    let mut lines = lock(&node.agent_lines);
+    let mut lines = node.agent_lines.lock();
     if lines.call_of(agent_id).is_some() {
         return Err(NotPlaced::Busy(agent_id.clone()));
     }
@@ -84,7 +84,7 @@ fn ring(
     owner: &mpsc::Sender<CallMessage>,
 ) -> Result<SideLine, PlaneError> {
     let from = {
-        let directory = node.directory.read().unwrap_or_else(PoisonError::into_inner);
+        let directory = node.directory.read();
         let known = directory.agent(with, node.now());
         let (name, user) = known.map_or(("", "anonymous"), |it| (it.name.as_str(), it.sip_user.as_str()));
         format!("\"{}\" <sip:{user}@{}>", shown(name), node.stack.advertised())
@@ -119,7 +119,7 @@ impl Colleagues {
             };
         };
         let Self { node, invite, mut own, other, agent_id, colleague_id, .. } = self;
-        lock(&node.agent_lines).end(own.session.media.handle);
+        node.agent_lines.lock().end(own.session.media.handle);
         if let Some(invite) = invite {
             own.dialog = None;
             invite.refuse(&node, status);

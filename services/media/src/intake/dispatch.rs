@@ -15,7 +15,7 @@ use crate::node::Node;
 use crate::plane::PlaneEvent;
 use crate::sip::message::{Message, Method};
 use crate::sip::registrar;
-use crate::sip::stack::{ServerTransaction, lock};
+use crate::sip::stack::ServerTransaction;
 use crate::sip::validator::ALLOW;
 
 /// Takes SIP requests until the stack ends. Never waits: a request that takes time gets a task of its own.
@@ -106,7 +106,7 @@ pub(crate) async fn audio(node: Arc<Node>, mut events: mpsc::Receiver<PlaneEvent
                 }
             }
             PlaneEvent::Typed { leg, command } => {
-                if let Some((_, contact)) = lock(&node.agent_lines).on(leg) {
+                if let Some((_, contact)) = node.agent_lines.lock().on(leg) {
                     let _ = contact.try_send(CallMessage::Typed { line: leg, command });
                 }
             }

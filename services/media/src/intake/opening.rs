@@ -1,6 +1,6 @@
 //! Opens contacts that do not start with an inbound call: digital contacts, scheduled callbacks, and agents' outbound calls.
 
-use std::sync::{Arc, PoisonError};
+use std::sync::Arc;
 
 use tokio::sync::oneshot;
 use trunkline_directory_rules::Directory;
@@ -19,7 +19,6 @@ use crate::leg::dialled::Dialled;
 use crate::leg::legs::CallerLeg;
 use crate::node::Node;
 use crate::node::directory::service_without_flow;
-use crate::sip::stack::lock;
 
 /// Contacts without a caller on a line that one node may have. Each costs a task but no ports, so there may be more
 /// of them than callers.
@@ -94,7 +93,7 @@ impl Node {
         let (at, contact_id) = (self.now(), self.platform.mint.contact());
         let (begun, told) = oneshot::channel();
         let arrival = {
-            let directory = self.directory.read().unwrap_or_else(PoisonError::into_inner);
+            let directory = self.directory.read();
             let queue = directory.queue(&queue_id, at).filter(|queue| queue.company_id == company_id);
             let company = directory.company(&company_id, at);
             let (Some(queue), Some(company)) = (queue, company) else {
@@ -142,7 +141,7 @@ impl Node {
         }
         let known = {
             // The lock is held until the contact has begun, so a second order with the same reference finds it.
-            let mut references = lock(&self.references);
+            let mut references = self.references.lock();
             let known = references.name(&company_id, &about.reference, &contact_id);
             if known.is_none() {
                 call::start_away(self, &generation, arrival);

@@ -1,6 +1,6 @@
 //! An agent calls a customer, from a desktop or from its phone. The rules are checked before anything is sent to a carrier.
 
-use std::sync::{Arc, PoisonError};
+use std::sync::Arc;
 use std::time::Duration;
 
 use trunkline_media_rules::{CallFor, DialRefusal, placed_terms, queue_to_call_for};
@@ -86,7 +86,7 @@ pub(crate) async fn call_customer(
 ) -> Result<ContactId, NotPlaced> {
     let now = node.now();
     let (company_id, queue_id) = {
-        let directory = node.directory.read().unwrap_or_else(PoisonError::into_inner);
+        let directory = node.directory.read();
         let queue = queue_to_call_for(&directory, agent_id, &number, named, now)?;
         (queue.company_id.clone(), queue.queue_id.clone())
     };

@@ -3,7 +3,7 @@
 //! An INVITE comes from an agent's phone when From names the agent and the phone is registered at the INVITE's address.
 //! The phone has to give its password, so that no stranger calls at the operator's cost.
 
-use std::sync::{Arc, PoisonError};
+use std::sync::Arc;
 
 use tracing::info;
 use trunkline_media_rules::{CallFor, Target};
@@ -21,17 +21,17 @@ use crate::node::sites::{ANSWER_TIME_MAX, describe_node};
 use crate::sip::fields::{NameAddr, Uri};
 use crate::sip::message::Message;
 use crate::sip::registrar;
-use crate::sip::stack::{Peer, ServerTransaction, Transport, lock};
+use crate::sip::stack::{Peer, ServerTransaction, Transport};
 
 /// The agent whose phone sent a call. `None` for a caller's call through a trunk.
 pub(crate) fn caller(node: &Node, invite: &Message, source: &Peer, now: Timestamp) -> Option<Agent> {
     let user = Uri::parse(&invite.from()?.uri)?.user;
     let agent = {
-        let directory = node.directory.read().unwrap_or_else(PoisonError::into_inner);
+        let directory = node.directory.read();
         directory.agent_by_sip_user(&user, now).cloned()?
     };
     let contact = NameAddr::parse(invite.list("contact").first()?).and_then(|it| Uri::parse(&it.uri));
-    let phones = node.phones.read().unwrap_or_else(PoisonError::into_inner);
+    let phones = node.phones.read();
     let same = |uri: &str| {
         let Some(phone) = Uri::parse(uri) else { return false };
         if let Some(received) = phone.param("received") {
@@ -62,7 +62,7 @@ pub(crate) fn take(node: &Arc<Node>, transaction: ServerTransaction, agent: &Age
     };
     responder.respond(Message::response(request, 100, ""));
     let agent_id = agent.agent_id.clone();
-    if let Some(owner) = lock(&node.agent_lines).call_of(&agent_id) {
+    if let Some(owner) = node.agent_lines.lock().call_of(&agent_id) {
         // A full inbox drops the transaction, and the call is answered 500.
         return drop(owner.try_send(CallMessage::PhoneCalls { transaction, agent_id, target }));
     }
@@ -119,10 +119,10 @@ async fn to_callers_node(
     offer_id: &OfferId,
 ) -> Option<Message> {
     let holder = {
-        let phones = node.phones.read().unwrap_or_else(PoisonError::into_inner);
+        let phones = node.phones.read();
         phones.reservation(offer_id).map(|it| it.node_id.clone()).filter(|it| *it != node.platform.node_id)?
     };
-    let address = lock(&node.neighbours).address(&holder)?.to_owned();
+    let address = node.neighbours.lock().address(&holder)?.to_owned();
     let other = describe_node(&address, ANSWER_TIME_MAX).await?;
     let ServerTransaction { request, source, .. } = transaction;
     let at = if source.transport == Transport::Tls { other.sip_tls_address } else { other.sip_address };

@@ -1,7 +1,5 @@
 //! Resolves what an agent's phone dials, or names in a REFER, to a target.
 
-use std::sync::PoisonError;
-
 use trunkline_media_rules::Target;
 use trunkline_model::vocabulary::Timestamp;
 
@@ -18,7 +16,7 @@ pub(crate) fn target_of(node: &Node, uri: &str, at: Timestamp) -> Option<Target>
 
 /// Resolves a name or digits that an agent has typed.
 pub(crate) fn target_named(node: &Node, user: &str, at: Timestamp) -> Option<Target> {
-    let directory = node.directory.read().unwrap_or_else(PoisonError::into_inner);
+    let directory = node.directory.read();
     if let Some(agent) = directory.agent_by_sip_user(user, at) {
         return Some(Target::Agent(agent.agent_id.clone()));
     }

@@ -12,7 +12,7 @@ use crate::sip::dialog::Dialog;
 use crate::sip::message::{Message, Method};
 use crate::sip::refreshing::{self, Refreshing};
 use crate::sip::reliable::{self, Early};
-use crate::sip::stack::{Peer, RECEIVED, Transport, lock};
+use crate::sip::stack::{Peer, RECEIVED, Transport};
 use crate::sip::trunks::account::Account;
 
 /// An INVITE that begins a dialog, with its From tag and its Call-ID. `from` has no tag yet.
@@ -212,7 +212,7 @@ pub(crate) async fn next_hop(node: &Node, dialog: &Dialog) -> Peer {
         return peer.clone();
     }
     // A carrier closed the connection that it had opened. The node knows the name for a new one.
-    if let Some(trunk) = lock(&node.trunks).over_tls(peer) {
+    if let Some(trunk) = node.trunks.lock().over_tls(peer) {
         return trunk;
     }
     node.stack.resolve(&dialog.next_hop()).await.unwrap_or_else(|_| peer.clone())

@@ -1,7 +1,5 @@
 //! Lookups in this node's copy of the directory, for a contact that enters a queue or moves on.
 
-use std::sync::PoisonError;
-
 use trunkline_media_rules::{DestinationResolver, NextDestination, QueueTerms, Service, shown_as};
 use trunkline_model::facts::{Company, Queue};
 use trunkline_model::vocabulary::Destination;
@@ -14,7 +12,7 @@ impl Node {
     /// # Errors
     /// As of [`DestinationResolver::onward`].
     pub fn onward(&self, to: &Destination, caller: Option<&str>) -> Result<NextDestination, String> {
-        let directory = self.directory.read().unwrap_or_else(PoisonError::into_inner);
+        let directory = self.directory.read();
         DestinationResolver::new(&directory, self.now(), &|| self.platform.mint.leg()).onward(to, caller)
     }
 }

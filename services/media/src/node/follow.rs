@@ -1,7 +1,7 @@
 //! The logs that a media node follows: the directory, for what callers reach, and the agents log, for where agents
 //! are called. What cannot be followed or recorded is said in the node's health.
 
-use std::sync::{Arc, PoisonError};
+use std::sync::Arc;
 
 use tokio::sync::mpsc;
 use trunkline_model::facts::{AgentFact, DirectoryFact, Outcome, ReleaseOutcome};
@@ -17,7 +17,6 @@ use trunkline_runtime::spool::SpoolState;
 use crate::call::message::CallMessage;
 use crate::node::Node;
 use crate::node::followed_state::KnownAgents;
-use crate::sip::stack::lock;
 
 /// Reads both logs to their ends, and keeps following them. From then on, `gone` is told of each media node whose lease runs
 /// out.
@@ -33,15 +32,15 @@ pub(crate) async fn logs(
     let mut directory = FactReader::<DirectoryFact>::open(log, Cell(0), ReadFrom::Start).await?;
     directory
         .fold_to_end(|delivered| {
-            let mut fold = node.directory.write().unwrap_or_else(PoisonError::into_inner);
+            let mut fold = node.directory.write();
             delivered.outcome.facts.iter().for_each(|fact| fold.fold(fact));
         })
         .await?;
     let follower = follow_directory(Arc::clone(node), directory, followers.clone());
     followers.spawn("media directory fold", follower);
     let (known, marks) = snapshots::begin::<KnownAgents>(log, Cell(0)).await;
-    *node.phones.write().unwrap_or_else(PoisonError::into_inner) = known.phones;
-    *lock(&node.routing_owners) = known.owners;
+    *node.phones.write() = known.phones;
+    *node.routing_owners.lock() = known.owners;
     for cell in (0..log.cell_count()).map(Cell) {
         let mut agents = marks.reader::<AgentFact>(log, cell).await?;
         agents.fold_to_end(|delivered| drop(know_agents(node, &delivered.outcome))).await?;
@@ -64,7 +63,7 @@ async fn follow_directory(node: Arc<Node>, mut reader: FactReader<DirectoryFact>
         };
         match delivered {
             Ok(delivered) => {
-                let mut directory = node.directory.write().unwrap_or_else(PoisonError::into_inner);
+                let mut directory = node.directory.write();
                 delivered.outcome.facts.iter().for_each(|fact| directory.fold(fact));
             }
             Err(error) => return stop(&node, "directory", &error, &shutdown),
@@ -75,9 +74,9 @@ async fn follow_directory(node: Arc<Node>, mut reader: FactReader<DirectoryFact>
 /// Folds one record of the agents log: where agents are called, which routing owner media obeys, and which media nodes hold
 /// their leases. Returns the nodes whose leases have run out.
 fn know_agents(node: &Node, outcome: &Outcome<AgentFact>) -> Vec<NodeId> {
-    let mut phones = node.phones.write().unwrap_or_else(PoisonError::into_inner);
-    let mut owners = lock(&node.routing_owners);
-    let mut neighbours = lock(&node.neighbours);
+    let mut phones = node.phones.write();
+    let mut owners = node.routing_owners.lock();
+    let mut neighbours = node.neighbours.lock();
     let mut gone = Vec::new();
     for fact in &outcome.facts {
         gone.extend(neighbours.fold(&fact.fact));

@@ -15,10 +15,11 @@ pub(crate) mod writer;
 
 use std::collections::BTreeMap;
 use std::net::IpAddr;
+use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
-use std::sync::{Arc, Mutex, PoisonError, RwLock};
 use std::time::Duration;
 
+use parking_lot::{Mutex, RwLock};
 use tokio::sync::mpsc;
 use tonic::transport::Channel;
 use tracing::warn;
@@ -43,7 +44,7 @@ use crate::plane::{LegHandle, LegStats, MediaPlane};
 use crate::recording::store::RecordingStore;
 use crate::sip::dialog::Dialog;
 use crate::sip::digest::Guard;
-use crate::sip::stack::{Stack, lock};
+use crate::sip::stack::Stack;
 use crate::sip::trunks::Trunks;
 
 /// The node's addresses for audio of one kind, IPv4 or IPv6.
@@ -161,14 +162,14 @@ impl Node {
 
     /// The URIs of an agent's registered phones.
     pub fn phones_of(&self, agent_id: &AgentId) -> Vec<String> {
-        let phones = self.phones.read().unwrap_or_else(PoisonError::into_inner);
+        let phones = self.phones.read();
         let registered = phones.registered(agent_id, self.now());
         registered.into_iter().map(|(_, phone)| phone.contact_uri.clone()).collect()
     }
 
     /// The ownership under which new contacts begin. `None` without a lease.
     pub fn generation(&self) -> Option<Arc<LeasedWriter>> {
-        lock(&self.generation).clone().filter(|generation| !generation.ended.is_cancelled())
+        self.generation.lock().clone().filter(|generation| !generation.ended.is_cancelled())
     }
 
     /// The ownership under which a contact may begin now. Also `None` while the node drains, while its lease is in
@@ -181,50 +182,50 @@ impl Node {
 
     /// Begins an ownership. With `None`, the node takes no more contacts.
     pub fn own(&self, generation: Option<Arc<LeasedWriter>>) {
-        if let Some(before) = std::mem::replace(&mut *lock(&self.generation), generation) {
-            *lock(&self.before) = Some(before);
+        if let Some(before) = std::mem::replace(&mut *self.generation.lock(), generation) {
+            *self.before.lock() = Some(before);
         }
     }
 
     /// Takes out the ownership before this one, whose contacts may still be live.
     pub fn previous(&self) -> Option<Arc<LeasedWriter>> {
-        lock(&self.before).take()
+        self.before.lock().take()
     }
 
     pub fn contact_count(&self) -> usize {
-        lock(&self.contacts).len()
+        self.contacts.lock().len()
     }
 
     /// How many contacts have no caller on a line.
     pub fn away_count(&self) -> usize {
-        lock(&self.contacts).away_count()
+        self.contacts.lock().away_count()
     }
 
     /// Whether the node takes one more contact of a company. `shared` when the cluster serves other companies too.
     pub fn room_for(&self, company_id: &CompanyId, shared: bool) -> bool {
-        lock(&self.contacts).room_for(company_id, self.config.contact_count_max, shared)
+        self.contacts.lock().room_for(company_id, self.config.contact_count_max, shared)
     }
 
     pub fn contact(&self, contact_id: &ContactId) -> Option<mpsc::Sender<CallMessage>> {
-        lock(&self.contacts).get(contact_id).cloned()
+        self.contacts.lock().get(contact_id).cloned()
     }
 
     pub fn every_contact(&self) -> Vec<mpsc::Sender<CallMessage>> {
-        lock(&self.contacts).all().cloned().collect()
+        self.contacts.lock().all().cloned().collect()
     }
 
     /// The contact that a request inside a dialog is for.
     pub fn in_dialog(&self, call_id: &str, local_tag: &str) -> Option<mpsc::Sender<CallMessage>> {
-        lock(&self.dialogs).get(&(call_id.to_owned(), local_tag.to_owned())).cloned()
+        self.dialogs.lock().get(&(call_id.to_owned(), local_tag.to_owned())).cloned()
     }
 
     /// Requests inside this dialog go to `contact` from now on.
     pub fn expect(&self, call_id: &str, local_tag: &str, contact: mpsc::Sender<CallMessage>) {
-        lock(&self.dialogs).insert((call_id.to_owned(), local_tag.to_owned()), contact);
+        self.dialogs.lock().insert((call_id.to_owned(), local_tag.to_owned()), contact);
     }
 
     pub fn unexpect(&self, call_id: &str, local_tag: &str) {
-        lock(&self.dialogs).remove(&(call_id.to_owned(), local_tag.to_owned()));
+        self.dialogs.lock().remove(&(call_id.to_owned(), local_tag.to_owned()));
     }
 
     /// A contact begins.
@@ -234,20 +235,20 @@ impl Node {
         company_id: Option<CompanyId>,
         contact: mpsc::Sender<CallMessage>,
     ) {
-        if lock(&self.contacts).meet(contact_id, company_id, contact) {
+        if self.contacts.lock().meet(contact_id, company_id, contact) {
             self.platform.telemetry.gauge(names::CONTACTS_LIVE, &[]).add(1);
         }
     }
 
     /// The caller of a contact has hung up, and the contact goes on: media will call back.
     pub fn part(&self, contact_id: &ContactId) {
-        lock(&self.contacts).part(contact_id);
+        self.contacts.lock().part(contact_id);
     }
 
     /// A contact is over.
     pub fn forget(&self, contact_id: &ContactId, caller: Option<&Dialog>) {
-        lock(&self.references).forget(contact_id);
-        if lock(&self.contacts).forget(contact_id).is_some() {
+        self.references.lock().forget(contact_id);
+        if self.contacts.lock().forget(contact_id).is_some() {
             self.platform.telemetry.gauge(names::CONTACTS_LIVE, &[]).add(-1);
         }
         if let Some(caller) = caller {
@@ -257,12 +258,12 @@ impl Node {
 
     /// The contact that hears about the audio of a leg.
     pub fn listener(&self, leg: LegHandle) -> Option<mpsc::Sender<CallMessage>> {
-        lock(&self.listeners).get(&leg).cloned()
+        self.listeners.lock().get(&leg).cloned()
     }
 
     /// Tells a contact from now on what becomes of its caller's audio.
     pub fn listen(self: &Arc<Self>, leg: LegHandle, contact: &mpsc::Sender<CallMessage>) {
-        lock(&self.listeners).insert(leg, contact.clone());
+        self.listeners.lock().insert(leg, contact.clone());
         if self.config.media_timeout_ms > 0 {
             tokio::spawn(watch_audio(Arc::clone(self), leg, contact.clone()));
         }
@@ -270,8 +271,8 @@ impl Node {
 
     /// Closes a leg's ports.
     pub async fn free(&self, leg: LegHandle) {
-        lock(&self.listeners).remove(&leg);
-        lock(&self.agent_lines).end(leg);
+        self.listeners.lock().remove(&leg);
+        self.agent_lines.lock().end(leg);
         match self.plane.free(leg).await {
             Ok(stats) => self.meter_audio(&stats),
             Err(error) => warn!(%error, "could not free a leg"),

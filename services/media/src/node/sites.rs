@@ -5,7 +5,7 @@
 
 use std::collections::BTreeMap;
 use std::net::SocketAddr;
-use std::sync::{Arc, PoisonError};
+use std::sync::Arc;
 use std::time::Duration;
 
 use futures::future::join_all;
@@ -20,7 +20,6 @@ use trunkline_runtime::tls::Identity;
 use crate::node::Node;
 use crate::sip::fields::{NameAddr, Uri};
 use crate::sip::message::Message;
-use crate::sip::stack::lock;
 
 /// The pause between two rounds of questions.
 const ASKED_EVERY: Duration = Duration::from_secs(2);
@@ -82,7 +81,7 @@ impl Node {
     /// How this node is, for the others.
     pub fn described(&self) -> DescribeNodeResponse {
         let now = self.now();
-        let up = lock(&self.sites).own.map_or(Millis::ZERO, |(since, _)| now.since(since));
+        let up = self.sites.lock().own.map_or(Millis::ZERO, |(since, _)| now.since(since));
         let takes_calls = self.open().is_some();
         let sip = self.stack.advertised();
         let tls = self.stack.tls_port().map(|port| SocketAddr::new(sip.ip(), port).to_string());
@@ -100,9 +99,9 @@ impl Node {
     /// The site that takes what has this point, if it is another one.
     fn site_of(&self, point: u32, now: Timestamp) -> Option<String> {
         let own = self.config.site.as_str();
-        let directory = self.directory.read().unwrap_or_else(PoisonError::into_inner);
+        let directory = self.directory.read();
         let traffic = directory.traffic().filter(|_| !own.is_empty())?;
-        traffic.elsewhere(own, point, now, &lock(&self.sites).up(own, now))
+        traffic.elsewhere(own, point, now, &self.sites.lock().up(own, now))
     }
 
     /// The site that takes a new call, if it is another one. A caller without a number is taken where the call arrives.
@@ -118,10 +117,10 @@ impl Node {
     pub fn site_of_phone(&self, agent_id: &AgentId, now: Timestamp) -> Option<String> {
         let site = self.site_of(traffic_point(agent_id.as_str()), now)?;
         let registered_at = {
-            let phones = self.phones.read().unwrap_or_else(PoisonError::into_inner);
+            let phones = self.phones.read();
             phones.registered(agent_id, now).into_iter().map(|(_, phone)| phone.registered_at).max()
         };
-        let sent_away = &mut lock(&self.sites).sent_away;
+        let sent_away = &mut self.sites.lock().sent_away;
         if let Some(before) = sent_away.get(agent_id)
             && registered_at.is_none_or(|at| at <= *before)
         {
@@ -145,11 +144,11 @@ pub(crate) async fn watch(node: Arc<Node>) {
         return std::future::pending().await;
     }
     loop {
-        lock(&node.sites).note_own(node.open().is_some(), node.now());
-        let divided = node.directory.read().unwrap_or_else(PoisonError::into_inner).traffic().is_some();
+        node.sites.lock().note_own(node.open().is_some(), node.now());
+        let divided = node.directory.read().traffic().is_some();
         if divided {
             let told = ask_all(&node).await;
-            lock(&node.sites).note_others(own, &told, node.now());
+            node.sites.lock().note_others(own, &told, node.now());
         }
         tokio::time::sleep(ASKED_EVERY).await;
     }

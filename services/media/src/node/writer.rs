@@ -3,9 +3,10 @@
 //! over meanwhile.
 
 use std::collections::BTreeSet;
-use std::sync::{Arc, PoisonError, RwLock};
+use std::sync::Arc;
 use std::time::Duration;
 
+use parking_lot::RwLock;
 use tokio::sync::{Mutex, OwnedRwLockWriteGuard, watch};
 use tokio::time::Instant;
 use tokio_util::sync::CancellationToken;
@@ -58,8 +59,8 @@ impl PausedWriter {
     ) -> Arc<LeasedWriter> {
         let Self { generation, lanes, .. } = self;
         let moved = moved.iter().map(ToString::to_string);
-        generation.moved.write().unwrap_or_else(PoisonError::into_inner).extend(moved);
-        *generation.tenure.write().unwrap_or_else(PoisonError::into_inner) = lease.tenure();
+        generation.moved.write().extend(moved);
+        *generation.tenure.write() = lease.tenure();
         generation.epoch.send_replace(lease.epoch);
         lanes.into_iter().zip(writers).for_each(|(mut lane, writer)| *lane = writer);
         generation
@@ -82,7 +83,7 @@ impl LeasedWriter {
     /// Whether the lease is valid. While agent-state cannot be asked, the lease is in doubt: live contacts go on, and no
     /// contact begins.
     pub fn tenure(&self) -> Tenure {
-        self.tenure.read().unwrap_or_else(PoisonError::into_inner).clone()
+        self.tenure.read().clone()
     }
 
     /// The epoch of the lease, which fences older ownerships. It changes when another lease is granted.
@@ -163,7 +164,7 @@ impl Lane {
             let mut held = self.held.lock().await;
             held.extend(facts);
             {
-                let moved = moved.read().unwrap_or_else(PoisonError::into_inner);
+                let moved = moved.read();
                 held.retain(|fact| !moved.contains(&fact.meta.stream));
             }
             if held.is_empty() {

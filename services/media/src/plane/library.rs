@@ -2,8 +2,9 @@
 
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
-use std::sync::{Arc, Mutex, PoisonError};
+use std::sync::Arc;
 
+use parking_lot::Mutex;
 use tokio::sync::Mutex as Turns;
 use tokio::task::spawn_blocking;
 use trunkline_media_rules::{REFUSED, TONE_MS};
@@ -220,7 +221,7 @@ impl Library {
             _ => read("prompt", name, &path)?,
         };
         let clip = Arc::new(clip);
-        let mut prompts = self.prompts.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut prompts = self.prompts.lock();
         if prompts.len() < PROMPT_COUNT_MAX {
             prompts.insert(name.to_owned(), Arc::clone(&clip));
         }
@@ -248,7 +249,7 @@ impl Library {
         };
         if let Some(own) = own.filter(|_| !directory.is_dir() && !file.exists()) {
             let clips: Music = vec![Arc::new(own())].into();
-            self.music.lock().unwrap_or_else(PoisonError::into_inner).insert(class.to_owned(), clips.clone());
+            self.music.lock().insert(class.to_owned(), clips.clone());
             return Ok(clips);
         }
         let paths = if directory.is_dir() { wav_files(class, &directory)? } else { vec![file] };
@@ -263,14 +264,14 @@ impl Library {
             return Err(LibraryError::NoMusic(directory));
         }
         let clips: Music = clips.into();
-        let mut music = self.music.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut music = self.music.lock();
         music.insert(class.to_owned(), Arc::clone(&clips));
         Ok(clips)
     }
 }
 
 fn kept<T: Clone>(all: &Mutex<BTreeMap<String, T>>, name: &str) -> Option<T> {
-    all.lock().unwrap_or_else(PoisonError::into_inner).get(name).cloned()
+    all.lock().get(name).cloned()
 }
 
 /// 425 Hz for 1 s, then 4 s of silence (ITU-T E.180, ringing tone).

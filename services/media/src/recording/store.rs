@@ -4,10 +4,11 @@
 use std::collections::BTreeSet;
 use std::fmt;
 use std::path::{Path, PathBuf};
-use std::sync::{Arc, Mutex, PoisonError};
+use std::sync::Arc;
 use std::time::Duration;
 
 use bytes::Bytes;
+use parking_lot::Mutex;
 use serde::Deserialize;
 use tokio::sync::Notify;
 use tracing::{info, warn};
@@ -22,7 +23,6 @@ use trunkline_runtime::id_generator::time_of;
 use super::encryption::{Key, MasterKey, read};
 use crate::node::Node;
 use crate::recording::voicemail::on_disk;
-use crate::sip::stack::lock;
 
 /// How often what could not be moved is tried again.
 const AGAIN_AFTER: Duration = Duration::from_secs(30);
@@ -150,13 +150,13 @@ impl RecordingStore {
 
     /// A recording begins; gives the path of its file.
     pub fn begin(&self, name: &RecordingName) -> PathBuf {
-        lock(&self.0.live).insert(name.clone());
+        self.0.live.lock().insert(name.clone());
         self.path(name)
     }
 
     /// Nothing more is written to a recording.
     pub fn end(&self, name: &RecordingName) {
-        lock(&self.0.live).remove(name);
+        self.0.live.lock().remove(name);
         self.0.finished.notify_one();
     }
 
@@ -189,7 +189,7 @@ impl RecordingStore {
         let desk = self.0.desk.clone();
         let mut names = on_disk(move || names_in(&desk)).await.map_err(|error| error.to_string())?;
         // After the listing: a recording is live before its file exists, so a listed one that is not live now is finished.
-        names.retain(|name| !lock(&self.0.live).contains(name));
+        names.retain(|name| !self.0.live.lock().contains(name));
         let (mut count, mut conflict) = (0, None);
         for name in names {
             let path = self.path(&name);
@@ -281,8 +281,7 @@ fn first_kept_days(directory: &Directory, now: Timestamp) -> Vec<(CompanyId, Str
 }
 
 async fn tidy(node: &Node) {
-    let companies =
-        first_kept_days(&node.directory.read().unwrap_or_else(PoisonError::into_inner), node.now());
+    let companies = first_kept_days(&node.directory.read(), node.now());
     for (company_id, before) in companies {
         match node.recordings.tidy(&company_id, &before).await {
             Ok(0) => {}

@@ -7,13 +7,13 @@ use tracing::debug;
 use super::dialog::Dialog;
 use super::message::{Message, Method};
 use super::peer::Peer;
-use super::stack::{Shared, Stack, answered_key, lock};
+use super::stack::{Shared, Stack, answered_key};
 
 impl Shared {
     /// Whether another phone has answered this call before.
     pub fn forked(&self, answer: &Message) -> bool {
         let same = answered_key(answer);
-        let acks = lock(&self.acks);
+        let acks = self.acks.lock();
         acks.range(same.clone()..).next().is_some_and(|(key, _)| key.starts_with(&same))
     }
 

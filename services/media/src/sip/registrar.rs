@@ -1,8 +1,6 @@
 //! Registers agents' phones: REGISTER (RFC 3261 §10) with digest authentication. Agent-state stores the
 //! registrations.
 
-use std::sync::PoisonError;
-
 use tracing::{info, warn};
 use trunkline_model::facts::Agent;
 use trunkline_model::vocabulary::{AgentId, DeviceId, Millis, Phone, Timestamp, device_id};
@@ -13,7 +11,7 @@ use crate::node::Node;
 use crate::sip::digest::{Algorithm, Credentials, Verdict};
 use crate::sip::fields::{NameAddr, Uri};
 use crate::sip::message::{Message, Method};
-use crate::sip::stack::{Peer, RECEIVED, ServerTransaction, Transport, lock};
+use crate::sip::stack::{Peer, RECEIVED, ServerTransaction, Transport};
 
 /// How many phones one agent may have registered. One more takes the place of the oldest.
 const PHONE_COUNT_MAX: usize = 5;
@@ -73,7 +71,7 @@ pub(crate) fn authenticate(
         .values("authorization")
         .find_map(|value| Credentials::parse(value).filter(|c| c.username == user));
     let agent = {
-        let directory = node.directory.read().unwrap_or_else(PoisonError::into_inner);
+        let directory = node.directory.read();
         directory.agent_by_sip_user(user, now).cloned()
     };
     let verdict = match &credentials {
@@ -84,7 +82,7 @@ pub(crate) fn authenticate(
                 Algorithm::Md5 => agent.sip_ha1_md5.as_str(),
                 Algorithm::Sha256 => agent.sip_ha1_sha256.as_str(),
             });
-            let mut guard = lock(&node.passwords);
+            let mut guard = node.passwords.lock();
             guard.answered(&format!("{user} {}", request.call_id()));
             guard.check(now, method, credentials, ha1)
         }
@@ -95,7 +93,7 @@ pub(crate) fn authenticate(
             let stale =
                 credentials.as_ref().filter(|_| verdict == Verdict::Stale).map(Credentials::algorithm);
             let phone = format!("{user} {}", request.call_id());
-            let challenge = lock(&node.passwords).challenge(now, node.platform.mint.random(), &phone, stale);
+            let challenge = node.passwords.lock().challenge(now, node.platform.mint.random(), &phone, stale);
             Err(answer(401).with("WWW-Authenticate", challenge))
         }
         // The phone is not told whether the user or the password is wrong.
@@ -171,7 +169,7 @@ async fn bind(node: &Node, request: &Message, source: &Peer, agent: &Agent, now:
         Err(answer) => return answer,
     };
     let mut phones: Vec<(DeviceId, Phone)> = {
-        let known = node.phones.read().unwrap_or_else(PoisonError::into_inner);
+        let known = node.phones.read();
         known
             .registered(&agent.agent_id, now)
             .into_iter()
@@ -201,7 +199,7 @@ async fn bind(node: &Node, request: &Message, source: &Peer, agent: &Agent, now:
                     warn!(reason = status.message(), "could not make room for another phone");
                     return answer(503).with("Retry-After", "2");
                 }
-                let mut known = node.phones.write().unwrap_or_else(PoisonError::into_inner);
+                let mut known = node.phones.write();
                 known.know(&agent.agent_id, &oldest, None);
             }
             let expires_at = now + Millis::from_secs(i64::from(expires));
@@ -214,7 +212,7 @@ async fn bind(node: &Node, request: &Message, source: &Peer, agent: &Agent, now:
             return answer(503).with("Retry-After", "2");
         }
         // The next REGISTER may come before the agents log has this change.
-        let mut known = node.phones.write().unwrap_or_else(PoisonError::into_inner);
+        let mut known = node.phones.write();
         known.know(&agent.agent_id, &device_id, device);
     }
     let mut ok = answer(200);

@@ -7,9 +7,10 @@
 use std::collections::BTreeMap;
 use std::net::{IpAddr, Ipv6Addr, SocketAddr};
 use std::sync::atomic::{AtomicU64, Ordering};
-use std::sync::{Arc, Mutex, OnceLock, PoisonError};
+use std::sync::{Arc, OnceLock};
 use std::time::Duration;
 
+use parking_lot::Mutex;
 use tokio::net::{TcpListener, UdpSocket};
 use tokio::sync::mpsc;
 use tokio_util::sync::CancellationToken;
@@ -291,7 +292,7 @@ impl Stack {
     pub async fn acknowledge(&self, mut ack: Message, target: Peer) {
         self.stamp(&mut ack, &target);
         let key = ack_key(&ack);
-        lock(&self.0.acks).insert(key.clone(), (ack.clone(), target.clone()));
+        self.0.acks.lock().insert(key.clone(), (ack.clone(), target.clone()));
         self.0.send(&ack, &target).await;
         let shared = Arc::clone(&self.0);
         tokio::spawn(async move {
@@ -299,7 +300,7 @@ impl Stack {
                 () = shared.token.cancelled() => {}
                 () = tokio::time::sleep(ACK_KEPT_FOR) => {}
             }
-            lock(&shared.acks).remove(&key);
+            shared.acks.lock().remove(&key);
         });
     }
 
@@ -325,13 +326,13 @@ impl Shared {
     /// Takes in one message. Returns an answer that needs no transaction.
     pub async fn take(self: &Arc<Self>, raw: &[u8], source: &Peer) -> Option<Message> {
         let now = self.clock.now();
-        let verdict = lock(&self.door).admit(raw, source.address, now);
+        let verdict = self.door.lock().admit(raw, source.address, now);
         match verdict {
             Verdict::Pass(message) => {
                 let invite_2xx = message.status().is_some_and(|status| (200..300).contains(&status))
                     && message.cseq().is_some_and(|cseq| cseq.method == Method::Invite);
                 if invite_2xx {
-                    let known = lock(&self.acks).get(&ack_key(&message)).cloned();
+                    let known = self.acks.lock().get(&ack_key(&message)).cloned();
                     if let Some((ack, target)) = known {
                         self.acknowledge_again(&ack, &target).await;
                         return None;
@@ -459,9 +460,4 @@ async fn read_udp(shared: Arc<Shared>, udp: Arc<UdpSocket>) {
             }
         }
     }
-}
-
-pub(crate) fn lock<T>(mutex: &Mutex<T>) -> std::sync::MutexGuard<'_, T> {
-    // A panic cannot leave the data behind these locks half changed: each change is a single call.
-    mutex.lock().unwrap_or_else(PoisonError::into_inner)
 }

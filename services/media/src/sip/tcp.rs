@@ -2,10 +2,11 @@
 //! §18.3).
 
 use std::collections::BTreeMap;
-use std::sync::{Arc, Mutex};
+use std::sync::Arc;
 use std::time::Duration;
 
 use futures::future::BoxFuture;
+use parking_lot::Mutex;
 use rsipstack::transport::channel::ChannelConnection;
 use rsipstack::transport::{SipConnection, TransportEvent};
 use tokio::io::{AsyncRead, AsyncReadExt, AsyncWrite, AsyncWriteExt};
@@ -14,7 +15,7 @@ use tokio::sync::{Semaphore, mpsc};
 use tracing::debug;
 
 use super::message::{MESSAGE_LEN_MAX, find};
-use super::stack::{Peer, Shared, Transport, lock};
+use super::stack::{Peer, Shared, Transport};
 use super::transactions::sip_addr;
 
 /// How long a connection may be silent. A phone on one has to register more often.
@@ -52,7 +53,7 @@ impl Flow {
 impl Flows {
     /// The open connection to a peer. For a peer with a name, only one whose certificate was checked for that name.
     pub fn open(&self, peer: &Peer) -> Option<Flow> {
-        let flows = lock(&self.0);
+        let flows = self.0.lock();
         let (found, flow) = flows.range(peer.clone()..).next()?;
         let same = (found.address, found.transport) == (peer.address, peer.transport);
         (same && (peer.name.is_none() || found.name == peer.name)).then(|| flow.clone())
@@ -102,7 +103,7 @@ pub(super) async fn accept(shared: Arc<Shared>, listener: TcpListener, transport
             }
         };
         let peer = Peer::new(address, transport);
-        if lock(&shared.flows.0).len() >= shared.limits.connection_count_max {
+        if shared.flows.0.lock().len() >= shared.limits.connection_count_max {
             shared.count("too many connections");
         } else if transport == Transport::Tcp {
             if let Err(error) = run(&shared, stream, peer).await {
@@ -156,7 +157,7 @@ where
         .map_err(|error| std::io::Error::other(error.to_string()))?;
     let (outgoing, queue) = mpsc::channel(WAITING_COUNT_MAX);
     let flow = Flow { connection: SipConnection::Channel(channel), outgoing };
-    lock(&shared.flows.0).insert(peer.clone(), flow.clone());
+    shared.flows.0.lock().insert(peer.clone(), flow.clone());
     let shared = Arc::clone(shared);
     let served = flow.clone();
     tokio::spawn(async move {
@@ -166,7 +167,7 @@ where
             () = read_frames(&shared, read, &peer, &served) => {}
             () = write_frames(write, queue, layer_events) => {}
         }
-        let mut flows = lock(&shared.flows.0);
+        let mut flows = shared.flows.0.lock();
         // Another connection may have taken this one's place.
         if flows.get(&peer).is_some_and(|flow| flow.outgoing.same_channel(&served.outgoing)) {
             flows.remove(&peer);

@@ -3,9 +3,10 @@
 use std::io;
 use std::net::SocketAddr;
 use std::path::{Path, PathBuf};
-use std::sync::{Arc, Mutex};
+use std::sync::Arc;
 use std::time::{Duration, Instant};
 
+use parking_lot::Mutex;
 use serde::Deserialize;
 use tokio::net::TcpStream;
 use tokio_rustls::rustls::crypto::{CryptoProvider, ring};
@@ -15,8 +16,6 @@ use tokio_rustls::rustls::{ClientConfig, RootCertStore, ServerConfig};
 use tokio_rustls::{TlsAcceptor, TlsConnector, TlsStream};
 use trunkline_runtime::error_chain;
 use trunkline_runtime::tls::FilesError;
-
-use super::stack::lock;
 
 /// The files are looked at when a connection is made, and no more often than this.
 const LOOK_EVERY: Duration = Duration::from_secs(1);
@@ -91,7 +90,7 @@ impl Certificates {
 
     /// What the files say now. While they are wrong, what they said before.
     fn current(&self) -> Current {
-        let mut seen = lock(&self.seen);
+        let mut seen = self.seen.lock();
         if seen.looked_at.elapsed() >= LOOK_EVERY {
             seen.looked_at = Instant::now();
             match Contents::read(&self.config) {

@@ -5,8 +5,9 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::Arc;
 
+use parking_lot::{Mutex, MutexGuard};
 use prost::Message;
 use redb::{
     Database, Durability, ReadableDatabase, ReadableTable, TableDefinition, TableError, WriteTransaction,
@@ -165,11 +166,11 @@ impl Revisions {
 
     /// Which periods there are.
     pub(crate) fn published(&self) -> MutexGuard<'_, Published> {
-        self.0.published.lock().unwrap_or_else(PoisonError::into_inner)
+        self.0.published.lock()
     }
 
     fn unread(&self) -> MutexGuard<'_, BTreeSet<Cell>> {
-        self.0.unread.lock().unwrap_or_else(PoisonError::into_inner)
+        self.0.unread.lock()
     }
 
     /// The log of a cell is being read.

@@ -3,11 +3,12 @@
 //! All clients that watch a company see the same counts, made at most four times a second.
 
 use std::collections::BTreeMap;
-use std::sync::{Arc, Mutex, PoisonError};
+use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use futures::Stream;
 use futures::stream::unfold;
+use parking_lot::Mutex;
 use tonic::Status;
 use trunkline_directory_rules::Directory;
 use trunkline_model::contact::QueueEntry;
@@ -93,7 +94,7 @@ fn board_of(
 impl ReportingApi {
     /// The counts of a company as they are now, or were a moment ago.
     fn live(&self, company_id: &CompanyId) -> Result<CachedBoard, Status> {
-        let mut boards = self.boards.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut boards = self.boards.lock();
         if let Some(made) = boards.get(company_id).filter(|it| it.at.elapsed() < MADE_EVERY) {
             return Ok(made.clone());
         }

@@ -18,8 +18,9 @@ mod tests;
 mod write;
 
 use std::path::{Path, PathBuf};
-use std::sync::{Arc, PoisonError, RwLock};
+use std::sync::Arc;
 
+use parking_lot::RwLock;
 use redb::{Database, Durability};
 use tokio::sync::Notify;
 use trunkline_runtime::{error_chain, stores};
@@ -199,11 +200,11 @@ impl Store {
 
     /// Closes the file as soon as nothing reads it any more. Later questions are refused.
     pub fn close(&self) {
-        *self.db.write().unwrap_or_else(PoisonError::into_inner) = None;
+        *self.db.write() = None;
     }
 
     fn db(&self) -> Result<Arc<Database>, StoreError> {
-        self.db.read().unwrap_or_else(PoisonError::into_inner).clone().ok_or(StoreError::Closed)
+        self.db.read().clone().ok_or(StoreError::Closed)
     }
 
     /// Opens the database again after a failure. It holds the last checkpoint that was written whole. Blocks.
@@ -211,7 +212,7 @@ impl Store {
     /// # Errors
     /// When it cannot be opened.
     pub fn reopen(&self) -> Result<(), StoreError> {
-        let mut db = self.db.write().unwrap_or_else(PoisonError::into_inner);
+        let mut db = self.db.write();
         *db = None;
         *db = Some(Arc::new(open(&self.path)?));
         Ok(())

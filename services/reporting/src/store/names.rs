@@ -1,8 +1,8 @@
 //! Names as numbers: companies, queues, agents and the words of causes are stored once, and rows hold their numbers.
 
 use std::collections::BTreeMap;
-use std::sync::{PoisonError, RwLock};
 
+use parking_lot::RwLock;
 use redb::{Database, ReadableDatabase, ReadableTable, Table};
 
 use super::tables::NAMES;
@@ -43,7 +43,7 @@ impl Names {
         if let Some(number) = self.find(text) {
             return number;
         }
-        let mut known = self.0.write().unwrap_or_else(PoisonError::into_inner);
+        let mut known = self.0.write();
         known.texts.push(text.to_owned());
         let number = known.texts.len() as u32;
         known.numbers.insert(text.to_owned(), number);
@@ -52,19 +52,19 @@ impl Names {
 
     /// The number of a name that has one.
     pub fn find(&self, text: &str) -> Option<u32> {
-        self.0.read().unwrap_or_else(PoisonError::into_inner).numbers.get(text).copied()
+        self.0.read().numbers.get(text).copied()
     }
 
     /// The name of a number; empty for zero.
     pub fn text(&self, number: u32) -> String {
-        let known = self.0.read().unwrap_or_else(PoisonError::into_inner);
+        let known = self.0.read();
         let place = (number as usize).checked_sub(1);
         place.and_then(|place| known.texts.get(place)).cloned().unwrap_or_default()
     }
 
     /// Writes the names that are not on disk, and gives how many there are then, for [`Names::saved`].
     pub fn save(&self, table: &mut Table<'_, u32, &'static str>) -> Result<usize, StoreError> {
-        let known = self.0.read().unwrap_or_else(PoisonError::into_inner);
+        let known = self.0.read();
         for (place, text) in known.texts.iter().enumerate().skip(known.saved) {
             table.insert(place as u32 + 1, text.as_str()).map_err(failed("write"))?;
         }
@@ -73,6 +73,6 @@ impl Names {
 
     /// The transaction that saved so many names is on disk.
     pub fn saved(&self, count: usize) {
-        self.0.write().unwrap_or_else(PoisonError::into_inner).saved = count;
+        self.0.write().saved = count;
     }
 }

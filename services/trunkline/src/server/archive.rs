@@ -2,8 +2,8 @@
 //! takes the snapshots.
 
 use std::collections::BTreeSet;
-use std::sync::{Mutex, PoisonError};
 
+use parking_lot::Mutex;
 use trunkline_model::vocabulary::Millis;
 use trunkline_runtime::event_log::LogError;
 use trunkline_runtime::event_log::archive::Archiver;
@@ -39,7 +39,7 @@ pub(crate) async fn run(
                 component.ready_with(format!("{} logs are not archived: {first}", reasons.len()));
             }
         }
-        let mut told = told.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut told = told.lock();
         for reason in reasons.difference(&told) {
             tracing::warn!(reason, "a log is not archived, and keeps its records");
         }

@@ -6,9 +6,10 @@
 use std::collections::BTreeMap;
 use std::net::{SocketAddr, TcpListener};
 use std::path::Path;
-use std::sync::{Arc, Mutex};
+use std::sync::Arc;
 use std::time::Duration;
 
+use parking_lot::Mutex;
 use trunkline_media::Media;
 use trunkline_model::vocabulary::Millis;
 use trunkline_runtime::clock::Clock;
@@ -238,13 +239,11 @@ struct Failed(Arc<Mutex<Option<String>>>);
 
 impl Failed {
     fn note(&self, text: String) {
-        if let Ok(mut first) = self.0.lock() {
-            first.get_or_insert(text);
-        }
+        self.0.lock().get_or_insert(text);
     }
 
     fn take(&self) -> Option<Failure> {
-        self.0.lock().ok()?.take().map(Failure::world)
+        self.0.lock().take().map(Failure::world)
     }
 }
 

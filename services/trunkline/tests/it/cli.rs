@@ -4,8 +4,9 @@ use crate::support;
 use std::collections::BTreeSet;
 use std::io::{Read, Write};
 use std::process::{Child, Command, Stdio};
-use std::sync::{Arc, Mutex};
+use std::sync::Arc;
 
+use parking_lot::Mutex;
 use serde_json::Value;
 use support::cluster::{Cluster, TRUNKLINE, facts, list, text, told, trunkline, verify};
 use support::operator::{DOCUMENT, sign_in};
@@ -176,7 +177,7 @@ impl Terminal {
         std::thread::spawn(move || {
             let mut bytes = [0; 4096];
             while let Ok(count @ 1..) = out.read(&mut bytes) {
-                seen.lock().unwrap().push_str(&String::from_utf8_lossy(&bytes[..count]));
+                seen.lock().push_str(&String::from_utf8_lossy(&bytes[..count]));
             }
         });
         Self { child, drawn }
@@ -186,7 +187,7 @@ impl Terminal {
     #[track_caller]
     fn shows(&self, wanted: &str) {
         until("a line of the table", || {
-            let drawn = self.drawn.lock().unwrap();
+            let drawn = self.drawn.lock();
             let screen = drawn.rsplit("\x1b[H\x1b[J").next().unwrap_or_default();
             hold(screen.contains(wanted), screen)
         });
@@ -231,7 +232,7 @@ fn on_a_terminal_the_table_of_queues_follows_them() {
     terminal.shows("que_alpha is paused by ada for ");
     cluster.post("/v1/queues/que_alpha:resume", &signed).unwrap();
     until("the open queue", || {
-        let drawn = terminal.drawn.lock().unwrap();
+        let drawn = terminal.drawn.lock();
         let screen = drawn.rsplit("\x1b[H\x1b[J").next().unwrap_or_default();
         hold(screen.contains("0 wait in 3 queues") && !screen.contains("is paused"), screen)
     });

@@ -1,7 +1,9 @@
 //! Retention: records that the log deletes are in the archive, and readers see both as one log.
 
 use std::collections::BTreeMap;
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::Arc;
+
+use parking_lot::{Mutex, MutexGuard};
 
 use super::*;
 use crate::clock::Clock;
@@ -15,7 +17,7 @@ struct Memory(Arc<Mutex<BTreeMap<String, Bytes>>>);
 
 impl Memory {
     fn files(&self) -> MutexGuard<'_, BTreeMap<String, Bytes>> {
-        self.0.lock().unwrap_or_else(PoisonError::into_inner)
+        self.0.lock()
     }
 
     /// The pieces of the usual partition.

@@ -1,8 +1,9 @@
 //! A log that damages its content as broken transactions would: it repeats each record, and appends those of replaced
 //! owners again and again. The records that count must stay the same.
 
-use std::sync::{Arc, Mutex};
+use std::sync::Arc;
 
+use parking_lot::Mutex;
 use trunkline_model::facts::{Delivered, Outcome};
 use trunkline_model::vocabulary::InputPosition;
 
@@ -20,7 +21,7 @@ struct Sabotaged {
 #[async_trait]
 impl EventLog for Sabotaged {
     fn append(&self, log: LogName, cell: Cell, record: Record) -> Result<AppendTicket, LogError> {
-        let mut written = self.written.lock().unwrap();
+        let mut written = self.written.lock();
         let ticket = self.log.append(log, cell, record.clone())?;
         drop(self.log.append(log, cell, record.clone())?);
         for (log, cell, old) in written.iter().filter(|(.., old)| old.epoch < record.epoch) {

@@ -1,8 +1,8 @@
 //! Faults that tests inject into the disk.
 
 use std::io;
-use std::sync::{Condvar, Mutex, PoisonError};
 
+use parking_lot::{Condvar, Mutex};
 use rustix::io::Errno;
 
 #[derive(Debug, Default)]
@@ -23,7 +23,7 @@ pub struct Faults {
 
 impl Faults {
     fn change(&self, change: impl FnOnce(&mut Plan)) {
-        change(&mut self.plan.lock().unwrap_or_else(PoisonError::into_inner));
+        change(&mut self.plan.lock());
         self.changed.notify_all();
     }
 
@@ -49,22 +49,20 @@ impl Faults {
 
     /// Blocks until a stalled writer has taken a batch: what is appended from then on is queued behind it.
     pub fn wait_until_held(&self) {
-        let plan = self.plan.lock().unwrap_or_else(PoisonError::into_inner);
-        drop(self.changed.wait_while(plan, |plan| !plan.held).unwrap_or_else(PoisonError::into_inner));
+        self.changed.wait_while(&mut self.plan.lock(), |plan| !plan.held);
     }
 
     pub(super) fn wait_while_stalled(&self) {
         self.change(|plan| plan.held = plan.stalled);
-        let plan = self.plan.lock().unwrap_or_else(PoisonError::into_inner);
-        drop(self.changed.wait_while(plan, |plan| plan.stalled).unwrap_or_else(PoisonError::into_inner));
+        self.changed.wait_while(&mut self.plan.lock(), |plan| plan.stalled);
     }
 
     pub(super) fn write_fault(&self) -> Option<(usize, io::Error)> {
-        let fault = self.plan.lock().unwrap_or_else(PoisonError::into_inner).write.take();
+        let fault = self.plan.lock().write.take();
         fault.map(|(len, error)| (len, error.into()))
     }
 
     pub(super) fn sync_fault(&self) -> Option<io::Error> {
-        self.plan.lock().unwrap_or_else(PoisonError::into_inner).sync.take().map(Into::into)
+        self.plan.lock().sync.take().map(Into::into)
     }
 }

@@ -23,10 +23,11 @@ mod writer;
 
 use std::fs::File;
 use std::path::{Path, PathBuf};
-use std::sync::{Arc, Mutex, PoisonError};
+use std::sync::Arc;
 use std::thread::JoinHandle;
 
 use async_trait::async_trait;
+use parking_lot::Mutex;
 use trunkline_model::vocabulary::{Cell, LogName, Position};
 
 #[cfg(feature = "contract")]
@@ -180,7 +181,7 @@ impl EmbeddedLog {
     }
 
     fn start_writers(&self) -> Result<(), OpenError> {
-        let mut threads = self.threads.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut threads = self.threads.lock();
         for partition in self.partitions.iter().filter(|partition| partition.ended().is_none()) {
             let writer = Writer::open(partition.clone())
                 .map_err(io_error("open the last segment in", &partition.dir))?;
@@ -194,7 +195,7 @@ impl EmbeddedLog {
     }
 
     fn join(&self) {
-        let threads = std::mem::take(&mut *self.threads.lock().unwrap_or_else(PoisonError::into_inner));
+        let threads = std::mem::take(&mut *self.threads.lock());
         for thread in threads {
             // A writer that panicked has resolved its tickets by dropping them.
             let _ = thread.join();
@@ -202,7 +203,7 @@ impl EmbeddedLog {
         for partition in self.partitions.iter().filter(|partition| partition.ended().is_none()) {
             partition.end(LogError::Closed { log: partition.log, cell: partition.cell });
         }
-        if let Some(lock) = self.lock.lock().unwrap_or_else(PoisonError::into_inner).take() {
+        if let Some(lock) = self.lock.lock().take() {
             open::let_go(&lock);
         }
     }

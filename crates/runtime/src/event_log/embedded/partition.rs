@@ -2,9 +2,9 @@
 
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::path::PathBuf;
-use std::sync::{Condvar, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
+use parking_lot::{Condvar, Mutex};
 use tokio::sync::watch;
 use trunkline_model::vocabulary::{Cell, LogName, Position};
 
@@ -67,11 +67,6 @@ pub struct Partition {
     durable: watch::Sender<Durable>,
 }
 
-fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
-    // Nothing panics while it holds one of these locks and leaves it half changed.
-    mutex.lock().unwrap_or_else(PoisonError::into_inner)
-}
-
 impl Partition {
     /// A partition as found on disk; `ended` when it takes nothing from the start.
     pub fn new(
@@ -116,7 +111,7 @@ impl Partition {
         if size > size_max {
             return Err(LogError::TooLarge { log, size, size_max });
         }
-        let mut state = lock(&self.state);
+        let mut state = self.state.lock();
         match &state.phase {
             Phase::Open => {}
             Phase::Closing => return Err(LogError::Closed { log, cell }),
@@ -148,15 +143,12 @@ impl Partition {
     /// Then it lingers until `wanted` are there, but no longer than `linger`: writers that were just acknowledged are about to
     /// append again, and would otherwise stay split over two syncs for ever.
     pub fn take_batch(&self, wanted: usize, linger: Duration) -> Option<VecDeque<Pending>> {
-        let mut state = lock(&self.state);
-        state = self
-            .wake
-            .wait_while(state, |state| matches!(state.phase, Phase::Open) && state.queue.is_empty())
-            .unwrap_or_else(PoisonError::into_inner);
+        let mut state = self.state.lock();
+        self.wake
+            .wait_while(&mut state, |state| matches!(state.phase, Phase::Open) && state.queue.is_empty());
         state.wake_at = wanted;
         let too_few = |state: &mut State| matches!(state.phase, Phase::Open) && state.queue.len() < wanted;
-        (state, _) =
-            self.wake.wait_timeout_while(state, linger, too_few).unwrap_or_else(PoisonError::into_inner);
+        self.wake.wait_while_for(&mut state, too_few, linger);
         state.wake_at = 1;
         if matches!(state.phase, Phase::Ended(_)) || state.queue.is_empty() {
             return None;
@@ -170,7 +162,7 @@ impl Partition {
     pub fn acknowledge(&self, durable: Durable, records: Vec<Pending>) {
         self.durable.send_replace(durable);
         {
-            let mut state = lock(&self.state);
+            let mut state = self.state.lock();
             // A reader that found damage may have ended the partition, and emptied both, meanwhile.
             let bytes: usize = records.iter().map(|pending| pending.record.size()).sum();
             state.in_flight_count = state.in_flight_count.saturating_sub(records.len());
@@ -186,7 +178,7 @@ impl Partition {
     /// partition.
     pub fn fail(&self, records: impl IntoIterator<Item = Pending>, error: LogError, fatal: bool) {
         let failed: Vec<_> = {
-            let mut state = lock(&self.state);
+            let mut state = self.state.lock();
             let failed: Vec<_> = records.into_iter().chain(std::mem::take(&mut state.queue)).collect();
             state.in_flight_count = 0;
             state.pending_bytes = 0;
@@ -207,7 +199,7 @@ impl Partition {
 
     /// Takes nothing more; what is queued is still written.
     pub fn close(&self) {
-        let mut state = lock(&self.state);
+        let mut state = self.state.lock();
         if matches!(state.phase, Phase::Open) {
             state.phase = Phase::Closing;
         }
@@ -225,7 +217,7 @@ impl Partition {
 
     /// The reason why nothing more is taken, if there is one.
     pub fn ended(&self) -> Option<LogError> {
-        match &lock(&self.state).phase {
+        match &self.state.lock().phase {
             Phase::Ended(error) => Some(error.clone()),
             Phase::Open | Phase::Closing => None,
         }
@@ -252,28 +244,28 @@ impl Partition {
 
     /// How much of a segment is durable, in bytes.
     pub fn segment_end(&self, base: u64) -> Option<u64> {
-        lock(&self.segments).get(&base).map(|segment| segment.end)
+        self.segments.lock().get(&base).map(|segment| segment.end)
     }
 
     /// The position of the first record kept, or of the first one that will be.
     pub fn begin(&self) -> u64 {
-        lock(&self.segments).keys().next().copied().unwrap_or_default()
+        self.segments.lock().keys().next().copied().unwrap_or_default()
     }
 
     /// Deletes the segments that hold nothing behind `through`, but never the one that is written on. Blocks.
     pub fn forget(&self, through: u64) -> std::io::Result<()> {
-        let _alone = lock(&self.cutting);
+        let _alone = self.cutting.lock();
         // A segment ends where the next one begins.
-        let begins = lock(&self.segments).keys().copied().take_while(|base| *base <= through + 1).last();
+        let begins = self.segments.lock().keys().copied().take_while(|base| *base <= through + 1).last();
         let Some(begin) = begins.filter(|begin| *begin > self.begin()) else { return Ok(()) };
         retention::mark(&self.dir, begin)?;
-        lock(&self.segments).retain(|base, _| *base >= begin);
+        self.segments.lock().retain(|base, _| *base >= begin);
         retention::sweep(&self.dir, begin)
     }
 
     /// Where to begin looking for `position`: segment, a position at or before it, its offset.
     pub fn locate(&self, position: u64) -> Option<(u64, u64, u64)> {
-        let segments = lock(&self.segments);
+        let segments = self.segments.lock();
         let (_, segment) = segments.range(..=position).next_back()?;
         let (at, offset) = segment.before(position);
         Some((segment.base, at, offset))
@@ -281,7 +273,7 @@ impl Partition {
 
     /// Takes frames of the last segment into account: position, offset, end of each.
     pub fn extend(&self, base: u64, frames: &[(u64, u64, u64)]) {
-        let mut segments = lock(&self.segments);
+        let mut segments = self.segments.lock();
         let segment = segments.entry(base).or_insert_with(|| Segment::new(base));
         for (position, offset, end) in frames {
             segment.extend(*position, *offset, *end);

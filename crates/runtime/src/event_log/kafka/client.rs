@@ -1,8 +1,9 @@
 //! The parts that all Kafka clients here share: their log output, and their requests to the brokers.
 
-use std::sync::{Arc, Mutex, PoisonError};
+use std::sync::Arc;
 use std::time::{Duration, Instant};
 
+use parking_lot::Mutex;
 use rdkafka::ClientContext;
 use rdkafka::client::OAuthToken;
 use rdkafka::config::RDKafkaLogLevel;
@@ -57,18 +58,18 @@ impl ErrorRecorder {
 
     /// What was said last, as `: words`; empty when nothing was said.
     pub fn last(&self) -> String {
-        let said = self.said.lock().unwrap_or_else(PoisonError::into_inner);
+        let said = self.said.lock();
         said.as_ref().map_or_else(String::new, |complaint| format!(": {}", complaint.words))
     }
 
     /// All is well.
     fn forget(&self) {
-        *self.said.lock().unwrap_or_else(PoisonError::into_inner) = None;
+        *self.said.lock() = None;
     }
 
     /// Whether the last complaint was about a certificate, a password or a token.
     fn locked_out(&self) -> bool {
-        let said = self.said.lock().unwrap_or_else(PoisonError::into_inner);
+        let said = self.said.lock();
         said.as_ref().is_some_and(|complaint| complaint.locked_out)
     }
 }
@@ -81,7 +82,7 @@ impl ClientContext for ErrorRecorder {
     }
 
     fn error(&self, error: KafkaError, reason: &str) {
-        let mut said = self.said.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut said = self.said.lock();
         let words = if reason.is_empty() { error.to_string() } else { reason.to_owned() };
         // Not for the operator: there are many clients, and each reports several errors at every attempt to reconnect. The log's
         // monitor reports the outage once ([`super::KafkaLog::trouble`]).
@@ -216,20 +217,20 @@ impl MetadataClient {
     }
 
     fn client(&self) -> AskingClient {
-        self.client.lock().unwrap_or_else(PoisonError::into_inner).clone()
+        self.client.lock().clone()
     }
 
     /// A client reads its certificate when it is made: one that is not let in is replaced, in case the certificate was.
     fn sign_in_again(&self) {
-        let mut client = self.client.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut client = self.client.lock();
         if !client.voice.locked_out() || client.made_at.elapsed() < SIGN_IN_EVERY {
             return;
         }
         match AskingClient::new(&self.options) {
             Ok(next) => {
                 // Until it has something to say itself.
-                let said = client.voice.said.lock().unwrap_or_else(PoisonError::into_inner).clone();
-                *next.voice.said.lock().unwrap_or_else(PoisonError::into_inner) = said;
+                let said = client.voice.said.lock().clone();
+                *next.voice.said.lock() = said;
                 *client = next;
             }
             Err(error) => tracing::debug!(%error, "could not replace a kafka client"),

@@ -12,10 +12,11 @@
 //! `./dev chaos run pause-all-brokers` shows it in the processor time.
 
 use std::collections::{BTreeSet, VecDeque};
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use bytes::Bytes;
+use parking_lot::{Mutex, MutexGuard};
 use rdkafka::error::{KafkaError, RDKafkaErrorCode as Code};
 use rdkafka::message::OwnedHeaders;
 use rdkafka::producer::{BaseRecord, Producer};
@@ -114,7 +115,7 @@ impl Partition {
 
     fn state(&self) -> MutexGuard<'_, State> {
         // Nothing panics while it holds the lock and leaves the state half changed.
-        self.state.lock().unwrap_or_else(PoisonError::into_inner)
+        self.state.lock()
     }
 
     /// Hands a record to the producer.

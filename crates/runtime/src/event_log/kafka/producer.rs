@@ -1,8 +1,9 @@
 //! The producer of one partition, and a connected spare for the next partition that needs one.
 
-use std::sync::{Arc, Mutex, OnceLock, PoisonError, Weak};
+use std::sync::{Arc, OnceLock, Weak};
 use std::time::{Duration, Instant};
 
+use parking_lot::Mutex;
 use rdkafka::ClientContext;
 use rdkafka::client::OAuthToken;
 use rdkafka::config::RDKafkaLogLevel;
@@ -52,7 +53,7 @@ impl SpareProducer {
     /// The producer for a partition; another one takes its place.
     pub fn take(&self, partition: &Arc<Partition>) -> Result<ProducerHandle, KafkaError> {
         let next = line(&self.options)?;
-        let taken = self.line.lock().unwrap_or_else(PoisonError::into_inner).replace(next);
+        let taken = self.line.lock().replace(next);
         let line = taken.map_or_else(|| line(&self.options), Ok)?;
         // A producer is taken only once, so its partition is not set yet.
         let _ = line.client().context().partition.set(Arc::downgrade(partition));
@@ -62,7 +63,7 @@ impl SpareProducer {
 
 impl Drop for SpareProducer {
     fn drop(&mut self) {
-        if let Some(line) = self.line.lock().unwrap_or_else(PoisonError::into_inner).take() {
+        if let Some(line) = self.line.lock().take() {
             give_up(&line);
         }
     }

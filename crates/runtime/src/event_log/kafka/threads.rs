@@ -1,8 +1,9 @@
 //! The threads that end clients. A program must not end before them: the client encrypts with a library that is taken down at the end
 //! of a process, and would crash.
 
-use std::sync::{Condvar, Mutex, PoisonError};
 use std::time::Duration;
+
+use parking_lot::{Condvar, Mutex};
 
 /// How many there are.
 static ALIVE: Mutex<usize> = Mutex::new(0);
@@ -12,14 +13,14 @@ struct ThreadGuard;
 
 impl ThreadGuard {
     fn new() -> Self {
-        *ALIVE.lock().unwrap_or_else(PoisonError::into_inner) += 1;
+        *ALIVE.lock() += 1;
         Self
     }
 }
 
 impl Drop for ThreadGuard {
     fn drop(&mut self) {
-        *ALIVE.lock().unwrap_or_else(PoisonError::into_inner) -= 1;
+        *ALIVE.lock() -= 1;
         ENDED.notify_all();
     }
 }
@@ -38,6 +39,5 @@ pub(super) fn start(name: &str, work: impl FnOnce() + Send + 'static) -> std::io
 
 /// Waits until all clients that were given up have ended, no longer than this. Blocks.
 pub fn ended(within: Duration) {
-    let alive = ALIVE.lock().unwrap_or_else(PoisonError::into_inner);
-    drop(ENDED.wait_timeout_while(alive, within, |count| *count > 0));
+    ENDED.wait_while_for(&mut ALIVE.lock(), |count| *count > 0, within);
 }

@@ -6,10 +6,11 @@
 use std::collections::BTreeSet;
 use std::fs;
 use std::path::{Path, PathBuf};
-use std::sync::{Arc, Mutex};
+use std::sync::Arc;
 use std::time::Duration;
 
 use async_trait::async_trait;
+use parking_lot::Mutex;
 use tempfile::TempDir;
 use trunkline_model::vocabulary::{Cell, Epoch, LogName, Position};
 use trunkline_runtime::event_log::contract::note::{Note, note};
@@ -75,12 +76,12 @@ impl FlakyLog {
     }
 
     pub fn set(&self, mood: FlakyMode) {
-        self.state.lock().unwrap().mood = mood;
+        self.state.lock().mood = mood;
     }
 
     /// Everything under way fails, and its lanes take nothing but a fence record; so does what comes from now on.
     pub fn fail(&self) {
-        let mut state = self.state.lock().unwrap();
+        let mut state = self.state.lock();
         let failed = std::mem::take(&mut state.held);
         let (records, completions): (Vec<_>, Vec<_>) = failed.into_iter().unzip();
         state.interrupted.extend(records.iter().map(|record| record.lane.clone()));
@@ -98,14 +99,14 @@ impl FlakyLog {
 
     /// What waits is made durable; what comes meets that mood.
     pub fn recover(&self, mood: FlakyMode) {
-        let mut state = self.state.lock().unwrap();
+        let mut state = self.state.lock();
         state.mood = mood;
         self.pass_on(&mut state);
     }
 
     /// What waits is made durable; what comes may wait again.
     pub fn release(&self) {
-        self.pass_on(&mut self.state.lock().unwrap());
+        self.pass_on(&mut self.state.lock());
     }
 
     /// Under the lock, so that nothing comes in between.
@@ -124,7 +125,7 @@ impl FlakyLog {
 
     /// Copies of a producer that was given up arrive: the first `count` that have not come yet.
     pub fn deliver_late(&self, producer: usize, count: usize) {
-        let mut state = self.state.lock().unwrap();
+        let mut state = self.state.lock();
         if state.lost.is_empty() {
             return;
         }
@@ -138,7 +139,7 @@ impl FlakyLog {
 
     /// How many appends wait.
     pub fn held_count(&self) -> usize {
-        self.state.lock().unwrap().held.len()
+        self.state.lock().held.len()
     }
 
     /// Waits until so many appends wait.
@@ -164,7 +165,7 @@ fn gone() -> LogError {
 #[async_trait]
 impl EventLog for FlakyLog {
     fn append(&self, log: LogName, cell: Cell, record: Record) -> Result<AppendTicket, LogError> {
-        let mut state = self.state.lock().unwrap();
+        let mut state = self.state.lock();
         let fence = record.sequence == 0;
         state.asked += 1;
         if !fence && state.interrupted.contains(&record.lane) {

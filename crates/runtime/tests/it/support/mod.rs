@@ -10,8 +10,9 @@ use std::collections::{BTreeMap, VecDeque};
 use std::net::TcpListener;
 use std::path::Path;
 use std::process::Command;
-use std::sync::{Arc, Mutex, MutexGuard};
+use std::sync::Arc;
 
+use parking_lot::{Mutex, MutexGuard};
 use tonic::service::Routes;
 use tonic::{Request, Response, Status};
 use trunkline_proto::agent_state::v1::agent_state_service_server::{
@@ -81,7 +82,7 @@ pub fn held() -> Status {
 
 impl Fake {
     pub fn state(&self) -> MutexGuard<'_, State> {
-        self.0.lock().unwrap()
+        self.0.lock()
     }
 
     /// One more voter over the same state; its address.

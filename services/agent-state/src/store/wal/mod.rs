@@ -24,7 +24,9 @@ mod recover;
 mod writer;
 
 use std::path::{Path, PathBuf};
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError, mpsc};
+use std::sync::{Arc, mpsc};
+
+use parking_lot::{Mutex, MutexGuard};
 
 use self::frame::Record;
 use self::memory::Memory;
@@ -168,7 +170,7 @@ impl Wal {
 
     /// The log as readers see it.
     pub fn memory(&self) -> MutexGuard<'_, Memory> {
-        self.memory.lock().unwrap_or_else(PoisonError::into_inner)
+        self.memory.lock()
     }
 
     /// Notes how far is committed: a hint for the next start, which is written along with whatever is written next.
@@ -183,7 +185,7 @@ impl Wal {
     }
 
     fn unwritten(&self) -> MutexGuard<'_, Option<Record>> {
-        self.committed.lock().unwrap_or_else(PoisonError::into_inner)
+        self.committed.lock()
     }
 
     /// Writes records; readers see them at once, and `done` is told when they are durable. Order is kept.

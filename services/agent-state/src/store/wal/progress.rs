@@ -1,8 +1,10 @@
 //! Tracks how much of the log is durable on this replica. A majority decides what is committed, so this replica's disk
 //! may lag behind. Work that must not get ahead of the disk waits here.
 
+use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
-use std::sync::{Arc, Condvar, Mutex, MutexGuard, PoisonError};
+
+use parking_lot::{Condvar, Mutex, MutexGuard};
 
 use super::writer::WriteCallback;
 
@@ -52,13 +54,13 @@ impl Progress {
     pub fn wait(&self, taken: u64) -> bool {
         let mut durable = self.durable();
         while durable.through < taken && !durable.lost {
-            durable = self.0.changed.wait(durable).unwrap_or_else(PoisonError::into_inner);
+            self.0.changed.wait(&mut durable);
         }
         durable.through >= taken
     }
 
     fn durable(&self) -> MutexGuard<'_, Durable> {
-        self.0.durable.lock().unwrap_or_else(PoisonError::into_inner)
+        self.0.durable.lock()
     }
 }
 

@@ -3,8 +3,9 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::io;
 use std::path::{Path, PathBuf};
-use std::sync::{Arc, Condvar, Mutex, MutexGuard};
+use std::sync::Arc;
 
+use parking_lot::{Condvar, Mutex, MutexGuard};
 use trunkline_agent_state::raft::types::LogId;
 use trunkline_agent_state::store::disk::{Disk, DiskFile};
 
@@ -125,7 +126,7 @@ impl SimDisk {
     }
 
     fn now(&self) -> MutexGuard<'_, Now> {
-        self.0.0.lock().unwrap()
+        self.0.0.lock()
     }
 
     pub fn shared(&self) -> Arc<dyn Disk> {
@@ -170,7 +171,7 @@ impl SimDisk {
     pub fn wait_blocked(&self) {
         let mut now = self.now();
         while now.blocked == 0 {
-            now = self.0.1.wait(now).unwrap();
+            self.0.1.wait(&mut now);
         }
     }
 
@@ -185,7 +186,7 @@ impl SimDisk {
         while now.held {
             now.blocked += 1;
             self.0.1.notify_all();
-            now = self.0.1.wait(now).unwrap();
+            self.0.1.wait(&mut now);
             now.blocked -= 1;
         }
         match now.struck {

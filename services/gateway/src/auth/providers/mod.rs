@@ -5,7 +5,7 @@ mod config;
 mod https;
 
 use std::pin::Pin;
-use std::sync::{Arc, Mutex, PoisonError};
+use std::sync::Arc;
 
 use openidconnect::core::{
     CoreAuthDisplay, CoreAuthPrompt, CoreAuthenticationFlow, CoreErrorResponseType, CoreGenderClaim,
@@ -19,6 +19,7 @@ use openidconnect::{
     RedirectUrl, Scope, SignatureVerificationError, StandardErrorResponse, StandardTokenResponse,
     TokenResponse, UserInfoClaims,
 };
+use parking_lot::Mutex;
 use serde::{Deserialize, Serialize};
 use serde_json::{Map, Value};
 use trunkline_model::vocabulary::{Millis, Timestamp};
@@ -231,7 +232,7 @@ impl Provider {
     }
 
     async fn metadata(&self) -> Result<ProviderMetadataWithLogout, ProviderError> {
-        let known = self.metadata.lock().unwrap_or_else(PoisonError::into_inner).clone();
+        let known = self.metadata.lock().clone();
         match known {
             Some(known) => Ok(known),
             None => self.discover().await,
@@ -245,7 +246,7 @@ impl Provider {
         let send = self.sender();
         let found = ProviderMetadataWithLogout::discover_async(issuer, &send).await;
         let found = found.map_err(|error| ProviderError::Away(error_chain(&error)))?;
-        *self.metadata.lock().unwrap_or_else(PoisonError::into_inner) = Some(found.clone());
+        *self.metadata.lock() = Some(found.clone());
         Ok(found)
     }
 

@@ -23,7 +23,7 @@ use super::{AURORA, BOREAL, OPERATOR, PATIENCE};
 #[derive(Clone)]
 pub struct Directory {
     log: Arc<Mutex<(FactWriter<DirectoryFact>, FactRecorder)>>,
-    pub audited: Arc<std::sync::Mutex<Vec<AuditEntry>>>,
+    pub audited: Arc<parking_lot::Mutex<Vec<AuditEntry>>>,
     /// While it is set, the audit log takes nothing.
     pub away: Arc<AtomicBool>,
 }
@@ -47,7 +47,7 @@ impl Directory {
     pub async fn audited(&self, count: usize) -> Vec<String> {
         let told = async {
             loop {
-                let entries = self.audited.lock().unwrap().clone();
+                let entries = self.audited.lock().clone();
                 if entries.len() >= count {
                     let told = entries.iter().map(|it| format!("{} {} {}", it.actor, it.action, it.subject));
                     return told.map(|it| it.trim().to_owned()).collect();
@@ -155,7 +155,7 @@ impl AuditService for Directory {
         if self.away.load(Ordering::Relaxed) {
             return Err(Status::unavailable("the audit log is away"));
         }
-        self.audited.lock().unwrap().extend(request.into_inner().entries);
+        self.audited.lock().extend(request.into_inner().entries);
         Ok(Response::new(WriteAuditEntriesResponse {}))
     }
 }

@@ -5,10 +5,11 @@ pub mod directory;
 
 use std::collections::BTreeMap;
 use std::net::TcpListener;
-use std::sync::{Arc, Mutex};
+use std::sync::Arc;
 use std::time::Duration;
 
 use directory::Directory;
+use parking_lot::Mutex;
 use tempfile::TempDir;
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tonic::service::Routes;
@@ -53,15 +54,15 @@ pub struct RecordedCalls(pub Arc<Mutex<Vec<String>>>);
 
 impl RecordedCalls {
     fn note(&self, what: String) {
-        self.0.lock().unwrap().push(what);
+        self.0.lock().push(what);
     }
 
     pub fn count(&self) -> usize {
-        self.0.lock().unwrap().len()
+        self.0.lock().len()
     }
 
     pub fn last(&self) -> String {
-        self.0.lock().unwrap().last().cloned().unwrap_or_default()
+        self.0.lock().last().cloned().unwrap_or_default()
     }
 }
 

@@ -12,7 +12,7 @@ use crate::leg::legs::Cancel;
 use crate::leg::ringing::{Callee, call_phone, hang_up_late};
 use crate::node::Node;
 use crate::sip::message::{Message, Start};
-use crate::sip::stack::{Peer, lock};
+use crate::sip::stack::Peer;
 
 /// How long a trunk may take for its first response. Then the next one is tried.
 const PATIENCE: Millis = Millis(3_000);
@@ -78,7 +78,7 @@ impl CallThrough {
     /// The servers of a trunk, that which answered last first.
     async fn servers(&self, route: &Route) -> Vec<Option<Peer>> {
         let Ok(mut servers) = self.node.stack.ways(&route.uri).await else { return vec![None] };
-        let answered = lock(&self.node.trunks).peer(&route.trunk.trunk_id).cloned();
+        let answered = self.node.trunks.lock().peer(&route.trunk.trunk_id).cloned();
         servers.sort_by_key(|server| Some(server) != answered.as_ref());
         servers.into_iter().map(Some).collect()
     }
@@ -109,7 +109,7 @@ impl CallThrough {
                 letter = signals.recv() => letter,
                 () = node.platform.clock.sleep_until(patient_until) => {
                     if !other_server {
-                        lock(&node.trunks).heard(trunk_id, false);
+                        node.trunks.lock().heard(trunk_id, false);
                     }
                     // A late answer is hung up on.
                     own.cancel(None);
@@ -128,7 +128,7 @@ impl CallThrough {
             let (passes, over) = match &signal {
                 PhoneSignal::Trying => {
                     patient_until = None;
-                    lock(&node.trunks).heard(trunk_id, true);
+                    node.trunks.lock().heard(trunk_id, true);
                     continue;
                 }
                 PhoneSignal::Alerting | PhoneSignal::Early(_) => (false, false),

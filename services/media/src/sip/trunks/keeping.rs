@@ -1,8 +1,8 @@
 //! Monitors the trunks with OPTIONS pings, and registers the accounts whose carriers require it.
 
 use std::collections::BTreeMap;
+use std::sync::Arc;
 use std::sync::atomic::Ordering;
-use std::sync::{Arc, PoisonError};
 use std::time::Duration;
 
 use tracing::{info, warn};
@@ -13,7 +13,7 @@ use trunkline_runtime::health::Component;
 use crate::node::Node;
 use crate::sip::fields::{NameAddr, Uri};
 use crate::sip::message::{Message, Method};
-use crate::sip::stack::{Peer, lock};
+use crate::sip::stack::Peer;
 use crate::sip::trunks::uri_at;
 
 /// How often a trunk is asked. One that does not answer is asked three times as often.
@@ -44,14 +44,14 @@ pub(crate) async fn keep(node: Arc<Node>, component: Component) {
     loop {
         let now = node.now();
         let trunks = trunks_of(&node, now);
-        lock(&node.trunks).retain(&trunks);
+        node.trunks.lock().retain(&trunks);
         kept.retain(|_, it| trunks.contains(&it.trunk));
         for trunk in trunks {
             kept.entry(trunk.trunk_id.clone()).or_insert_with(|| MonitoredTrunk::new(&node, trunk, now));
         }
         let asked = kept.values_mut().map(|it| it.look_after(&node, now));
         futures::future::join_all(asked).await;
-        match lock(&node.trunks).remark() {
+        match node.trunks.lock().remark() {
             Some(remark) => component.ready_with(remark),
             None => component.ready(),
         }
@@ -60,7 +60,7 @@ pub(crate) async fn keep(node: Arc<Node>, component: Component) {
 }
 
 fn trunks_of(node: &Node, now: Timestamp) -> Vec<Trunk> {
-    let directory = node.directory.read().unwrap_or_else(PoisonError::into_inner);
+    let directory = node.directory.read();
     directory.operator(now).map(|operator| operator.trunks.clone()).unwrap_or_default()
 }
 
@@ -96,7 +96,7 @@ impl MonitoredTrunk {
         if self.asked_again_at <= now {
             let answers = self.answers(node).await;
             let trunk_id = &self.trunk.trunk_id;
-            if lock(&node.trunks).heard(trunk_id, answers) {
+            if node.trunks.lock().heard(trunk_id, answers) {
                 match answers {
                     true => info!(%trunk_id, "a trunk answers again"),
                     false => info!(%trunk_id, "a trunk does not answer: calls go through the others"),
@@ -118,9 +118,9 @@ impl MonitoredTrunk {
             }
         }
         if !reached.is_empty() {
-            lock(&node.trunks).found(trunk_id, reached.clone());
+            node.trunks.lock().found(trunk_id, reached.clone());
         } else if let Some(why) = why
-            && lock(&node.trunks).unreached(trunk_id, why.clone())
+            && node.trunks.lock().unreached(trunk_id, why.clone())
         {
             warn!(%trunk_id, why, "could not reach a trunk");
         }
@@ -136,7 +136,7 @@ impl MonitoredTrunk {
                 if nth > 0 {
                     // Calls go there first.
                     servers.swap(0, nth);
-                    lock(&node.trunks).found(&self.trunk.trunk_id, servers);
+                    node.trunks.lock().found(&self.trunk.trunk_id, servers);
                 }
                 return Some(answer);
             }
@@ -186,7 +186,7 @@ impl MonitoredTrunk {
 
     /// Where the carrier reaches this node.
     fn contact(&self, node: &Node) -> String {
-        let peer = lock(&node.trunks).peer(&self.trunk.trunk_id).cloned();
+        let peer = node.trunks.lock().peer(&self.trunk.trunk_id).cloned();
         let peer = peer.unwrap_or_else(|| node.stack.outlook(&uri_at("", &self.trunk.address)));
         node.stack.contact(&self.trunk.user, &peer, None)
     }
@@ -206,7 +206,7 @@ impl MonitoredTrunk {
             warn!(%trunk_id, reason, "could not register a trunk's account");
         }
         let accepted = refused.is_none();
-        lock(&node.trunks).registered(trunk_id, refused);
+        node.trunks.lock().registered(trunk_id, refused);
         if !accepted {
             return REFUSED_PAUSE;
         }

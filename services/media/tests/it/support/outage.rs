@@ -1,9 +1,10 @@
 //! The event log as a media node sees it. A test can take it away, as an outage of Apache Kafka does.
 
 use std::collections::BTreeSet;
-use std::sync::{Arc, Mutex};
+use std::sync::Arc;
 
 use async_trait::async_trait;
+use parking_lot::Mutex;
 use trunkline_model::vocabulary::{Cell, LogName, Position};
 use trunkline_runtime::event_log::{
     AppendTicket, Completion, EventLog, LogError, ReadFrom, Record, RecordStream, SharedLog,
@@ -31,13 +32,13 @@ impl Outage {
 
     /// From now on nothing becomes durable, and nothing fails.
     pub fn begin(&self) {
-        self.state.lock().unwrap().away = true;
+        self.state.lock().away = true;
     }
 
     /// The open appends fail, as at the deadline of an append.
     pub fn give_up(&self) {
         let held = {
-            let mut state = self.state.lock().unwrap();
+            let mut state = self.state.lock();
             let held = std::mem::take(&mut state.held);
             state.interrupted.extend(held.iter().map(|(_, _, record, _)| record.lane.clone()));
             held
@@ -50,7 +51,7 @@ impl Outage {
 
     /// The open appends become durable, and so do later ones.
     pub fn end(&self) {
-        let mut state = self.state.lock().unwrap();
+        let mut state = self.state.lock();
         state.away = false;
         for (log, cell, record, completion) in std::mem::take(&mut state.held) {
             let ticket = self.log.append(log, cell, record).unwrap();
@@ -62,7 +63,7 @@ impl Outage {
 #[async_trait]
 impl EventLog for Outage {
     fn append(&self, log: LogName, cell: Cell, record: Record) -> Result<AppendTicket, LogError> {
-        let mut state = self.state.lock().unwrap();
+        let mut state = self.state.lock();
         if record.sequence == 0 {
             state.interrupted.remove(&record.lane);
         } else if state.interrupted.contains(&record.lane) {

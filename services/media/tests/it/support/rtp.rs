@@ -1,9 +1,9 @@
 //! A caller's audio and key presses: RTP on a real socket.
 
 use std::net::{IpAddr, SocketAddr, UdpSocket};
-use std::sync::Mutex;
 use std::time::Duration;
 
+use parking_lot::Mutex;
 use trunkline_media::sip::message::Message;
 use trunkline_media::wire::rtp::{Header, Packet};
 use trunkline_media::wire::sdes::{self, Crypto, Suite};
@@ -72,7 +72,7 @@ impl Rtp {
         self.to = Some(audio.address);
         if let Some(Secret { crypto, opener, .. }) = &self.secret {
             let theirs = audio.crypto.iter().find(|theirs| theirs.key.suite == crypto.key.suite);
-            *opener.lock().unwrap() = Some(Opener::new(&theirs.expect("a key for the suite").key));
+            *opener.lock() = Some(Opener::new(&theirs.expect("a key for the suite").key));
         } else {
             assert_eq!(audio.crypto, [], "plain audio for a plain phone");
         }
@@ -82,7 +82,7 @@ impl Rtp {
     fn open(&self, datagram: &mut [u8]) -> Vec<u8> {
         let mut length = datagram.len();
         if let Some(secret) = &self.secret {
-            let mut opener = secret.opener.lock().unwrap();
+            let mut opener = secret.opener.lock();
             length = opener.as_mut().expect("the other side's key").open(datagram).expect("encrypted audio");
         }
         Packet::parse(&datagram[..length]).unwrap().payload.to_vec()

@@ -1,9 +1,10 @@
 //! A fake agent-state with reservations and the leases of routing.
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::sync::{Arc, Mutex, MutexGuard};
+use std::sync::Arc;
 use std::time::Duration;
 
+use parking_lot::{Mutex, MutexGuard};
 use tonic::{Request, Response, Status};
 use trunkline_model::facts::*;
 use trunkline_model::samples::{Call, registered, signed_in};
@@ -131,7 +132,7 @@ impl Fake {
     }
 
     pub fn state(&self) -> MutexGuard<'_, State> {
-        self.0.lock().unwrap()
+        self.0.lock()
     }
 
     pub async fn tell(&self, facts: Vec<AgentFact>) {

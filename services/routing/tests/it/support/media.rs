@@ -1,8 +1,9 @@
 //! A fake media node that records its requests.
 
 use std::collections::BTreeSet;
-use std::sync::{Arc, Mutex, MutexGuard};
+use std::sync::Arc;
 
+use parking_lot::{Mutex, MutexGuard};
 use tokio::sync::mpsc;
 use tonic::{Request, Response, Status};
 use trunkline_proto::common::v1::destination::Place;
@@ -40,7 +41,7 @@ impl FakeMedia {
     }
 
     pub fn state(&self) -> MutexGuard<'_, MediaState> {
-        self.state.lock().unwrap()
+        self.state.lock()
     }
 }
 

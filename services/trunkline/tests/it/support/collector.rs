@@ -1,7 +1,7 @@
 //! A collector of spans: OTLP over gRPC on its own port.
 
 use std::net::TcpListener;
-use std::sync::{Arc, Mutex};
+use std::sync::Arc;
 
 use opentelemetry_proto::tonic::collector::trace::v1::trace_service_server::{
     TraceService, TraceServiceServer,
@@ -9,6 +9,7 @@ use opentelemetry_proto::tonic::collector::trace::v1::trace_service_server::{
 use opentelemetry_proto::tonic::collector::trace::v1::{
     ExportTraceServiceRequest, ExportTraceServiceResponse,
 };
+use parking_lot::Mutex;
 use tonic::service::Routes;
 use tonic::{Request, Response, Status};
 use trunkline_runtime::grpc;
@@ -50,7 +51,7 @@ impl TraceService for Collector {
                     id: hex(&it.span_id),
                     parent: hex(&it.parent_span_id),
                 };
-                self.0.lock().unwrap().push(span);
+                self.0.lock().push(span);
             }
         }
         Ok(Response::new(ExportTraceServiceResponse::default()))
@@ -72,6 +73,6 @@ impl Collector {
 
     /// Everything that arrived so far.
     pub fn spans(&self) -> Vec<Span> {
-        self.0.lock().unwrap().clone()
+        self.0.lock().clone()
     }
 }
