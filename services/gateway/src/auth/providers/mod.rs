@@ -1,72 +1,29 @@
-//! Identity providers: the authorization code flow of OpenID Connect, with PKCE.
+//! Identity providers: the authorization code flow of OpenID Connect, with PKCE (RFC 7636).
 
 mod claims;
 mod config;
 mod https;
+mod id_token;
 
-use std::pin::Pin;
 use std::sync::Arc;
 
-use openidconnect::core::{
-    CoreAuthDisplay, CoreAuthPrompt, CoreAuthenticationFlow, CoreErrorResponseType, CoreGenderClaim,
-    CoreJsonWebKey, CoreJweContentEncryptionAlgorithm, CoreJwsSigningAlgorithm, CoreRevocableToken,
-    CoreRevocationErrorResponse, CoreTokenIntrospectionResponse, CoreTokenType,
-};
-use openidconnect::{
-    AdditionalClaims, AuthorizationCode, ClaimsVerificationError, Client, ClientId, ClientSecret, CsrfToken,
-    EmptyExtraTokenFields, EndpointMaybeSet, EndpointNotSet, EndpointSet, HttpRequest, IdTokenFields,
-    IssuerUrl, Nonce, OAuth2TokenResponse, PkceCodeChallenge, PkceCodeVerifier, ProviderMetadataWithLogout,
-    RedirectUrl, Scope, SignatureVerificationError, StandardErrorResponse, StandardTokenResponse,
-    TokenResponse, UserInfoClaims,
-};
+use base64::Engine;
+use base64::prelude::{BASE64_STANDARD, BASE64_URL_SAFE_NO_PAD};
+use http::header::{ACCEPT, AUTHORIZATION, CONTENT_TYPE};
+use http::{Request, Uri, request};
 use parking_lot::Mutex;
+use ring::rand::{SecureRandom, SystemRandom};
+use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
-use serde_json::{Map, Value};
-use trunkline_model::vocabulary::{Millis, Timestamp};
+use serde_json::Value;
+use sha2::{Digest, Sha256};
+use trunkline_model::vocabulary::Timestamp;
 use trunkline_runtime::error_chain;
 
 pub(crate) use self::claims::{Claims, email_unverified, groups_left_out, person, subject};
 pub use self::config::ProviderConfig;
 use self::https::Https;
-
-/// By so much the clocks of provider and gateway may differ.
-const CLOCKS_DIFFER_MAX: Millis = Millis(60_000);
-
-/// Claims beyond those of the standard, as they came.
-#[derive(Debug, Clone, Serialize, Deserialize)]
-struct ExtraClaims {
-    #[serde(flatten)]
-    all: Map<String, Value>,
-}
-
-impl AdditionalClaims for ExtraClaims {}
-
-type Fields = IdTokenFields<
-    ExtraClaims,
-    EmptyExtraTokenFields,
-    CoreGenderClaim,
-    CoreJweContentEncryptionAlgorithm,
-    CoreJwsSigningAlgorithm,
->;
-type Party = Client<
-    ExtraClaims,
-    CoreAuthDisplay,
-    CoreGenderClaim,
-    CoreJweContentEncryptionAlgorithm,
-    CoreJsonWebKey,
-    CoreAuthPrompt,
-    StandardErrorResponse<CoreErrorResponseType>,
-    StandardTokenResponse<Fields, CoreTokenType>,
-    CoreTokenIntrospectionResponse,
-    CoreRevocableToken,
-    CoreRevocationErrorResponse,
-    EndpointSet,
-    EndpointNotSet,
-    EndpointNotSet,
-    EndpointNotSet,
-    EndpointMaybeSet,
-    EndpointMaybeSet,
->;
+use self::id_token::{Expected, JsonWebKey, TokenError};
 
 /// Why an identity provider cannot sign users in at the moment.
 #[derive(Debug, thiserror::Error)]
@@ -89,17 +46,38 @@ pub(crate) struct PendingSignIn {
     pub(crate) expires_at_ms: i64,
 }
 
-/// An identity provider, and what it last said of itself.
+/// An identity provider, and its last discovery document.
 pub(crate) struct Provider {
     pub(crate) config: ProviderConfig,
-    /// Where it sends people back to.
-    redirect: RedirectUrl,
-    https: Arc<Https>,
-    metadata: Mutex<Option<ProviderMetadataWithLogout>>,
+    redirect_uri: String,
+    https: Https,
+    metadata: Mutex<Option<Arc<Metadata>>>,
 }
 
-/// The future of a provider's HTTP response.
-type Answer = Pin<Box<dyn Future<Output = Result<http::Response<Vec<u8>>, https::HttpsError>> + Send>>;
+/// A discovery document (OpenID Connect Discovery §3), with the keys at its `jwks_uri`.
+#[derive(Deserialize)]
+struct Metadata {
+    issuer: String,
+    authorization_endpoint: String,
+    token_endpoint: String,
+    userinfo_endpoint: Option<String>,
+    end_session_endpoint: Option<String>,
+    jwks_uri: String,
+    id_token_signing_alg_values_supported: Vec<String>,
+    #[serde(skip)]
+    keys: Vec<JsonWebKey>,
+}
+
+#[derive(Deserialize)]
+struct KeySet {
+    keys: Vec<Value>,
+}
+
+#[derive(Deserialize)]
+struct TokenResponse {
+    access_token: String,
+    id_token: Option<String>,
+}
 
 impl Provider {
     /// `address` is that of the portal, as people see it.
@@ -107,10 +85,10 @@ impl Provider {
     /// # Errors
     /// One sentence about what cannot be used.
     pub(crate) fn new(config: ProviderConfig, address: &str) -> Result<Self, String> {
-        let redirect = RedirectUrl::new(format!("{address}/session/callback"));
-        let redirect = redirect.map_err(|error| format!("address: {error}"))?;
-        let https = Arc::new(Https::new().map_err(|error| format!("providers: {error}"))?);
-        Ok(Self { config, redirect, https, metadata: Mutex::default() })
+        let redirect_uri = format!("{address}/session/callback");
+        redirect_uri.parse::<Uri>().map_err(|error| format!("address: {error}"))?;
+        let https = Https::new().map_err(|error| format!("providers: {error}"))?;
+        Ok(Self { config, redirect_uri, https, metadata: Mutex::default() })
     }
 
     /// Where to send a person who wants to sign in, and what to remember meanwhile.
@@ -122,116 +100,143 @@ impl Provider {
         to: &str,
         until: Timestamp,
     ) -> Result<(String, PendingSignIn), ProviderError> {
-        let party = self.party(self.metadata().await?);
-        let (challenge, verifier) = PkceCodeChallenge::new_random_sha256();
-        let flow = CoreAuthenticationFlow::AuthorizationCode;
-        let mut asked = party.authorize_url(flow, CsrfToken::new_random, Nonce::new_random);
-        for scope in &self.config.scopes {
-            asked = asked.add_scope(Scope::new(scope.clone()));
-        }
-        let (address, state, nonce) = asked.set_pkce_challenge(challenge).url();
-        let begun = PendingSignIn {
+        let metadata = self.metadata().await?;
+        let pending = PendingSignIn {
             provider: self.config.id.clone(),
-            state: state.secret().clone(),
-            nonce: nonce.secret().clone(),
-            verifier: verifier.secret().clone(),
+            state: random_token::<16>(),
+            nonce: random_token::<16>(),
+            verifier: random_token::<32>(),
             to: to.to_owned(),
             expires_at_ms: until.0,
         };
-        Ok((address.to_string(), begun))
+        let scopes: Vec<&str> =
+            ["openid"].into_iter().chain(self.config.scopes.iter().map(String::as_str)).collect();
+        let address = with_query(
+            &metadata.authorization_endpoint,
+            &[
+                ("response_type", "code"),
+                ("client_id", &self.config.client_id),
+                ("state", &pending.state),
+                ("code_challenge", &BASE64_URL_SAFE_NO_PAD.encode(Sha256::digest(&pending.verifier))),
+                ("code_challenge_method", "S256"),
+                ("redirect_uri", &self.redirect_uri),
+                ("scope", &scopes.join(" ")),
+                ("nonce", &pending.nonce),
+            ],
+        );
+        Ok((address, pending))
     }
 
-    /// What the provider says of the person who came back with a code, and the ID token.
+    /// The claims about the person who came back with a code, and the ID token.
     ///
     /// # Errors
-    /// When it does not answer, or says something that is not for this gateway and this person now.
+    /// When the provider does not answer, or its token is not for this gateway and this sign-in.
     pub(crate) async fn finish(
         &self,
-        begun: &PendingSignIn,
+        pending: &PendingSignIn,
         code: &str,
         now: Timestamp,
     ) -> Result<(Claims, String), ProviderError> {
-        let party = self.party(self.metadata().await?);
-        let refused = |error: &dyn std::error::Error| ProviderError::Refused(error_chain(error));
-        let asked = party.exchange_code(AuthorizationCode::new(code.to_owned()));
-        let asked = asked.map_err(|error| refused(&error))?;
-        let asked = asked.set_pkce_verifier(PkceCodeVerifier::new(begun.verifier.clone()));
-        let send = self.sender();
-        let told = asked.request_async(&send).await.map_err(|error| match error {
-            openidconnect::RequestTokenError::Request(error) => ProviderError::Away(error_chain(&error)),
-            error => refused(&error),
-        })?;
+        let metadata = self.metadata().await?;
+        let tokens = self.exchange(&metadata, pending, code).await?;
         let token =
-            told.id_token().ok_or_else(|| ProviderError::Refused("it sent no ID token".to_owned()))?;
-        let nonce = Nonce::new(begun.nonce.clone());
-        let read = |party: &Party| {
-            let verifier = party.id_token_verifier().set_time_fn(move || clock(now));
-            // Other audiences are checked below, together with `azp`.
-            let verifier = verifier.set_other_audience_verifier_fn(|_| true);
-            token.claims(&verifier, &nonce).cloned()
+            tokens.id_token.ok_or_else(|| ProviderError::Refused("it sent no ID token".to_owned()))?;
+        let validate = |metadata: &Metadata| {
+            let expected = Expected {
+                issuer: &metadata.issuer,
+                algorithms: &metadata.id_token_signing_alg_values_supported,
+                keys: &metadata.keys,
+                client_id: &self.config.client_id,
+                client_secret: self.config.client_secret.reveal(),
+                nonce: &pending.nonce,
+                now,
+            };
+            id_token::validate(&token, &expected)
         };
-        let claims = match read(&party) {
-            // It signs with a new key by now.
-            Err(ClaimsVerificationError::SignatureVerification(
-                SignatureVerificationError::NoMatchingKey,
-            )) => read(&self.party(self.discover().await?)),
-            read => read,
+        let claims = match validate(&metadata) {
+            // The provider may have rotated its keys.
+            Err(TokenError::UnknownKey) => validate(&*self.discover().await?),
+            claims => claims,
         };
-        let claims = claims.map_err(|error| refused(&error))?;
-        // OpenID Connect Core §3.1.3.7: a token with several audiences names the party that it was issued to.
-        let ours = |party: &str| party == self.config.client_id;
-        let issued_to_us = match claims.authorized_party() {
-            Some(party) => ours(party.as_str()),
-            None => claims.audiences().iter().all(|it| ours(it.as_str())),
-        };
-        if !issued_to_us {
-            return Err(ProviderError::Refused("the ID token was issued to another client".to_owned()));
-        }
-        let mut all = object(&claims);
+        let mut claims = claims.map_err(|error| ProviderError::Refused(error.to_string()))?;
         // Many providers have groups and addresses only in the user information, and some have no such endpoint.
-        if let Ok(asked) = party.user_info(told.access_token().clone(), Some(claims.subject().clone())) {
-            let asked: Result<UserInfoClaims<ExtraClaims, CoreGenderClaim>, _> =
-                asked.request_async(&send).await;
-            match asked {
-                Ok(user_info) => claims::merge(&mut all, object(&user_info)),
+        if let Some(endpoint) = &metadata.userinfo_endpoint {
+            match self.user_info(endpoint, &tokens.access_token, &claims).await {
+                Ok(user_info) => claims::merge(&mut claims, user_info),
                 Err(error) => {
-                    let (provider, error) = (&self.config.id, error_chain(&error));
-                    tracing::warn!(
-                        provider,
-                        error,
-                        "no user information; only the ID token's claims are used"
-                    );
+                    let provider = &self.config.id;
+                    tracing::warn!(provider, %error, "no user information; only the ID token's claims are used");
                 }
             }
         }
-        Ok((all, token.to_string()))
+        // Cognito writes booleans as strings.
+        if let Some(verified) = claims.get_mut("email_verified")
+            && let Some(text) = verified.as_str()
+        {
+            *verified = Value::Bool(text == "true");
+        }
+        Ok((claims, token))
     }
 
     /// Where a person ends the session at the provider too, if it says so; the person comes back to `address`.
     pub(crate) async fn sign_out_at(&self, address: &str, id_token: Option<&str>) -> Option<String> {
         // The sign-in may have gone through another gateway, so that this one has yet to ask.
-        let metadata = self
-            .metadata()
-            .await
-            .inspect_err(|error| tracing::warn!(%error, "no sign-out at the identity provider"));
-        let mut url = metadata.ok()?.additional_metadata().end_session_endpoint.as_ref()?.url().clone();
-        url.query_pairs_mut()
-            .append_pair("client_id", &self.config.client_id)
-            .append_pair(&self.config.logout_parameter, &format!("{address}/"))
-            .extend_pairs(id_token.map(|it| ("id_token_hint", it)));
-        Some(url.to_string())
+        let metadata = self.metadata().await;
+        let metadata = metadata
+            .inspect_err(|error| tracing::warn!(%error, "no sign-out at the identity provider"))
+            .ok()?;
+        let back = format!("{address}/");
+        let mut pairs =
+            vec![("client_id", self.config.client_id.as_str()), (&self.config.logout_parameter, &back)];
+        pairs.extend(id_token.map(|it| ("id_token_hint", it)));
+        Some(with_query(metadata.end_session_endpoint.as_ref()?, &pairs))
     }
 
-    /// Sends a request to the provider. It borrows nothing, so that the compiler can tell that a handler's future may change threads.
-    fn sender(&self) -> impl Fn(HttpRequest) -> Answer + Send + Sync + 'static {
-        let https = Arc::clone(&self.https);
-        move |request| {
-            let https = Arc::clone(&https);
-            Box::pin(async move { https.send(request).await })
+    /// Exchanges the authorization code for tokens (RFC 6749 §4.1.3).
+    async fn exchange(
+        &self,
+        metadata: &Metadata,
+        pending: &PendingSignIn,
+        code: &str,
+    ) -> Result<TokenResponse, ProviderError> {
+        let mut request =
+            Request::post(&metadata.token_endpoint).header(CONTENT_TYPE, "application/x-www-form-urlencoded");
+        let mut pairs = vec![
+            ("grant_type", "authorization_code"),
+            ("code", code),
+            ("code_verifier", &pending.verifier),
+            ("redirect_uri", &self.redirect_uri),
+        ];
+        match self.config.client_secret.reveal() {
+            "" => pairs.push(("client_id", &self.config.client_id)),
+            secret => {
+                // RFC 6749 §2.3.1: both are form-encoded before they are joined.
+                let encode =
+                    |text: &str| form_urlencoded::byte_serialize(text.as_bytes()).collect::<String>();
+                let credentials =
+                    BASE64_STANDARD.encode(format!("{}:{}", encode(&self.config.client_id), encode(secret)));
+                request = request.header(AUTHORIZATION, format!("Basic {credentials}"));
+            }
         }
+        self.json(request, form(&pairs).into_bytes()).await
     }
 
-    async fn metadata(&self) -> Result<ProviderMetadataWithLogout, ProviderError> {
+    async fn user_info(
+        &self,
+        endpoint: &str,
+        access_token: &str,
+        claims: &Claims,
+    ) -> Result<Claims, ProviderError> {
+        let request = Request::get(endpoint).header(AUTHORIZATION, format!("Bearer {access_token}"));
+        let user_info: Claims = self.json(request, Vec::new()).await?;
+        // OpenID Connect Core §5.3.2.
+        if user_info.get("sub") != claims.get("sub") {
+            return Err(ProviderError::Refused("the user information is about another subject".to_owned()));
+        }
+        Ok(user_info)
+    }
+
+    async fn metadata(&self) -> Result<Arc<Metadata>, ProviderError> {
         let known = self.metadata.lock().clone();
         match known {
             Some(known) => Ok(known),
@@ -240,33 +245,58 @@ impl Provider {
     }
 
     /// Asks the provider for its addresses and keys.
-    async fn discover(&self) -> Result<ProviderMetadataWithLogout, ProviderError> {
-        let issuer = IssuerUrl::new(self.config.issuer.clone());
-        let issuer = issuer.map_err(|error| ProviderError::Away(error_chain(&error)))?;
-        let send = self.sender();
-        let found = ProviderMetadataWithLogout::discover_async(issuer, &send).await;
-        let found = found.map_err(|error| ProviderError::Away(error_chain(&error)))?;
-        *self.metadata.lock() = Some(found.clone());
-        Ok(found)
+    async fn discover(&self) -> Result<Arc<Metadata>, ProviderError> {
+        // The person can do nothing about a wrong discovery document but try again later.
+        let away = |(ProviderError::Away(why) | ProviderError::Refused(why))| ProviderError::Away(why);
+        let address =
+            format!("{}/.well-known/openid-configuration", self.config.issuer.trim_end_matches('/'));
+        let mut metadata: Metadata = self.json(Request::get(address), Vec::new()).await.map_err(away)?;
+        if metadata.issuer != self.config.issuer {
+            return Err(ProviderError::Away(format!(
+                "its issuer is {}, not {}",
+                metadata.issuer, self.config.issuer
+            )));
+        }
+        let set: KeySet = self.json(Request::get(&metadata.jwks_uri), Vec::new()).await.map_err(away)?;
+        // RFC 7517 §5: keys that are not understood are ignored.
+        metadata.keys = set.keys.into_iter().filter_map(|key| serde_json::from_value(key).ok()).collect();
+        let metadata = Arc::new(metadata);
+        *self.metadata.lock() = Some(Arc::clone(&metadata));
+        Ok(metadata)
     }
 
-    fn party(&self, metadata: ProviderMetadataWithLogout) -> Party {
-        let secret = Some(self.config.client_secret.reveal()).filter(|it| !it.is_empty());
-        let secret = secret.map(|it| ClientSecret::new(it.to_owned()));
-        let party =
-            Client::from_provider_metadata(metadata, ClientId::new(self.config.client_id.clone()), secret);
-        party.set_redirect_uri(self.redirect.clone())
+    async fn json<T: DeserializeOwned>(
+        &self,
+        request: request::Builder,
+        body: Vec<u8>,
+    ) -> Result<T, ProviderError> {
+        let request = request.header(ACCEPT, "application/json").body(body);
+        let request = request.map_err(|error| ProviderError::Refused(error.to_string()))?;
+        let response =
+            self.https.send(request).await.map_err(|error| ProviderError::Away(error_chain(&error)))?;
+        if !response.status().is_success() {
+            // RFC 6749 §5.2 names the cause in `error`.
+            let problem: Value = serde_json::from_slice(response.body()).unwrap_or_default();
+            let cause = problem["error"].as_str().unwrap_or("no cause");
+            return Err(ProviderError::Refused(format!("status {}, {cause}", response.status().as_u16())));
+        }
+        serde_json::from_slice(response.body()).map_err(|error| ProviderError::Refused(error.to_string()))
     }
 }
 
-fn object(claims: &impl Serialize) -> Claims {
-    match serde_json::to_value(claims) {
-        Ok(Value::Object(claims)) => claims,
-        _ => Map::new(),
-    }
+fn random_token<const BYTES: usize>() -> String {
+    let mut bytes = [0; BYTES];
+    SystemRandom::new()
+        .fill(&mut bytes)
+        .expect("the operating system gave random bytes for the ids of this process");
+    BASE64_URL_SAFE_NO_PAD.encode(bytes)
 }
 
-/// The time by which a token may have expired, for a provider whose clock is behind.
-fn clock(now: Timestamp) -> chrono::DateTime<chrono::Utc> {
-    chrono::DateTime::from_timestamp_millis((now - CLOCKS_DIFFER_MAX).0).unwrap_or_default()
+fn form(pairs: &[(&str, &str)]) -> String {
+    form_urlencoded::Serializer::new(String::new()).extend_pairs(pairs).finish()
+}
+
+/// An endpoint may have a query of its own (RFC 6749 §3.1), as those of Azure AD B2C do.
+fn with_query(endpoint: &str, pairs: &[(&str, &str)]) -> String {
+    format!("{endpoint}{}{}", if endpoint.contains('?') { '&' } else { '?' }, form(pairs))
 }
