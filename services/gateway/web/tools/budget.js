@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import { gzipSync } from 'node:zlib';
 
 const DIST = new URL('../dist/', import.meta.url);
-const FIRST = 'src/pages/client/Overview.tsx';
+const FIRST = 'src/pages/client/overview/Overview.tsx';
 const BUDGET = { 'first script': 180, 'first style': 15, fonts: 60, 'further page': 60 };
 
 const manifest = JSON.parse(readFileSync(new URL('.vite/manifest.json', DIST), 'utf8'));

@@ -1,7 +1,7 @@
 /** Files of the gateway. A plain link could not send the key. */
 
 import { fetchSigned } from './client';
-import type { Export } from './exports';
+import type { Export } from './reports/exports';
 import { Problem } from './problem';
 
 /** What the gateway calls the file (RFC 6266); `otherwise` when it gives no name. */

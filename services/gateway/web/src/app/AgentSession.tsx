@@ -2,8 +2,8 @@ import { useQuery } from '@tanstack/react-query';
 import { Link, useMatches } from '@tanstack/react-router';
 import { useEffect, type ReactNode } from 'react';
 
-import { desk, drafts, KEEP_MS, useAgent } from '../api/desk';
-import { RETRY_MS } from '../api/wrapUpDrafts';
+import { desk, drafts, KEEP_MS, useAgent } from '../api/desk/desk';
+import { RETRY_MS } from '../api/desk/wrapUpDrafts';
 import { useText } from '../i18n/text';
 import { liveCall } from '../pages/staff/activity';
 import { CallBar } from '../pages/staff/CallBar';

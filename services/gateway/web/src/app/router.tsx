@@ -108,18 +108,18 @@ const overview = createRoute({
   getParentRoute: () => company,
   path: '/',
   validateSearch: values('month'),
-  component: lazyRouteComponent(() => import('../pages/client/Overview'), 'Overview'),
+  component: lazyRouteComponent(() => import('../pages/client/overview/Overview'), 'Overview'),
 });
 const live = createRoute({
   getParentRoute: () => company,
   path: '/live',
-  component: lazyRouteComponent(() => import('../pages/client/Live'), 'Live'),
+  component: lazyRouteComponent(() => import('../pages/client/live/Live'), 'Live'),
 });
 const reports = createRoute({
   getParentRoute: () => company,
   path: '/reports',
   validateSearch: values('from', 'to', 'step', 'queue', 'agent', 'asof'),
-  component: lazyRouteComponent(() => import('../pages/client/Reports'), 'Reports'),
+  component: lazyRouteComponent(() => import('../pages/client/reports/Reports'), 'Reports'),
 });
 const calls = createRoute({
   getParentRoute: () => company,
@@ -139,23 +139,23 @@ const calls = createRoute({
     'longer',
     'within',
   ),
-  component: lazyRouteComponent(() => import('../pages/client/Calls'), 'Calls'),
+  component: lazyRouteComponent(() => import('../pages/client/calls/Calls'), 'Calls'),
 });
 const call = createRoute({
   getParentRoute: () => company,
   path: '/calls/$contact',
-  component: lazyRouteComponent(() => import('../pages/client/Call'), 'Call'),
+  component: lazyRouteComponent(() => import('../pages/client/calls/Call'), 'Call'),
 });
 const wall = createRoute({
   getParentRoute: () => company,
   path: '/wall',
-  component: lazyRouteComponent(() => import('../pages/client/Wall'), 'Wall'),
+  component: lazyRouteComponent(() => import('../pages/client/live/Wall'), 'Wall'),
 });
 const exports = createRoute({
   getParentRoute: () => company,
   path: '/exports',
   validateSearch: values('from', 'to'),
-  component: lazyRouteComponent(() => import('../pages/client/Exports'), 'Exports'),
+  component: lazyRouteComponent(() => import('../pages/client/exports/Exports'), 'Exports'),
 });
 const agreement = createRoute({
   getParentRoute: () => company,
@@ -166,23 +166,23 @@ const agreement = createRoute({
 const invoices = createRoute({
   getParentRoute: () => company,
   path: '/invoices',
-  component: lazyRouteComponent(() => import('../pages/client/Invoices'), 'Invoices'),
+  component: lazyRouteComponent(() => import('../pages/client/invoices/Invoices'), 'Invoices'),
 });
 const invoice = createRoute({
   getParentRoute: () => company,
   path: '/invoices/$month',
   validateSearch: values('line', 'item'),
-  component: lazyRouteComponent(() => import('../pages/client/InvoicePage'), 'InvoicePage'),
+  component: lazyRouteComponent(() => import('../pages/client/invoices/InvoicePage'), 'InvoicePage'),
 });
 const disputes = createRoute({
   getParentRoute: () => company,
   path: '/disputes',
-  component: lazyRouteComponent(() => import('../pages/client/Disputes'), 'Disputes'),
+  component: lazyRouteComponent(() => import('../pages/client/invoices/Disputes'), 'Disputes'),
 });
 const dispute = createRoute({
   getParentRoute: () => company,
   path: '/disputes/$dispute',
-  component: lazyRouteComponent(() => import('../pages/client/DisputePage'), 'DisputePage'),
+  component: lazyRouteComponent(() => import('../pages/client/invoices/DisputePage'), 'DisputePage'),
 });
 
 const ofClient = [overview, live, wall, reports, exports, agreement, calls, call, invoices, invoice, disputes, dispute];

@@ -2,7 +2,7 @@ import type { ReactNode } from 'react';
 
 import { duration } from '../format/duration';
 import { useText } from '../i18n/text';
-import type { Kind, Phase, Span } from '../report/seconds';
+import type { Kind, Phase, Span } from '../report/contacts/seconds';
 import { useWidth } from './width';
 
 type Tone = 'charged' | 'added' | Kind;

@@ -4,7 +4,7 @@ import { useMutation } from '@tanstack/react-query';
 import { useState, type FormEvent, type ReactNode } from 'react';
 import { Button, Dialog, DialogTrigger, Heading, Modal, ModalOverlay } from 'react-aria-components';
 
-import type { Why } from '../api/commands';
+import type { Why } from '../api/desk/commands';
 import { useSession } from '../app/session';
 import { useText } from '../i18n/text';
 import { Failed } from './Why';

@@ -1,10 +1,10 @@
 import { expect, test } from 'vitest';
 
 import { asSheet } from './copy';
-import { servedSince } from './outcome';
-import { billingMonths, counted, phases } from './seconds';
-import { story } from './story';
-import { tallyOf } from './tally';
+import { servedSince } from './contacts/outcome';
+import { billingMonths, counted, phases } from './contacts/seconds';
+import { story } from './contacts/story';
+import { tallyOf } from './figures/tally';
 
 test('figures of a report are a tally too, and every call has one outcome', () => {
   const of = tallyOf({

@@ -1,6 +1,6 @@
 import type { ReactNode } from 'react';
 
-import { applyDirectory, type Change, type Plan } from '../../api/commands';
+import { applyDirectory, type Change, type Plan } from '../../api/desk/commands';
 import { useNames } from '../../api/names';
 import { useText } from '../../i18n/text';
 import { Action } from '../../parts/Action';

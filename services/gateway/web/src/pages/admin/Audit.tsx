@@ -1,17 +1,17 @@
-import '../client/reports.css';
+import '../client/reports/reports.css';
 
 import { useInfiniteQuery, useQuery } from '@tanstack/react-query';
 import { useNavigate, useSearch } from '@tanstack/react-router';
 import { useCallback, useMemo, type ReactNode } from 'react';
 
-import { auditQuery, auditStateQuery } from '../../api/audit';
+import { auditQuery, auditStateQuery } from '../../api/admin/audit';
 import { absent } from '../../api/problem';
 import { Missing } from '../../app/Missing';
 import { useTitle } from '../../app/title';
 import { useFormats, useText } from '../../i18n/text';
 import { DataTable } from '../../parts/DataTable';
 import { Late } from '../../parts/Late';
-import { boundsOf } from '../../report/calls';
+import { boundsOf } from '../../report/contacts/calls';
 import { AuditFilters } from './AuditFilters';
 import { useAuditColumns } from './auditColumns';
 

@@ -4,8 +4,8 @@ import { useQueries } from '@tanstack/react-query';
 import { Link, useNavigate, useSearch } from '@tanstack/react-router';
 import { useMemo, type ReactNode } from 'react';
 
-import { disputesQuery, type Dispute } from '../../api/disputes';
-import { documentsQuery, type Issued } from '../../api/invoices';
+import { disputesQuery, type Dispute } from '../../api/billing/disputes';
+import { documentsQuery, type Issued } from '../../api/billing/invoices';
 import { useNames } from '../../api/names';
 import { useNow } from '../../app/now';
 import { useSession } from '../../app/session';
@@ -14,8 +14,8 @@ import { dayOf } from '../../format/time';
 import { useFormats, useText } from '../../i18n/text';
 import { DataTable, type Column } from '../../parts/DataTable';
 import { Late, type Read } from '../../parts/Late';
-import { isCredit } from '../../report/bill';
-import { useDocumentText } from '../../report/useDocumentText';
+import { isCredit } from '../../report/billing/bill';
+import { useDocumentText } from '../../report/billing/useDocumentText';
 import { CancelInvoice, CreditInvoice, IssueInvoice } from './InvoiceActions';
 
 const stands = (it: Issued) => !isCredit(it) && it.state !== 'INVOICE_STATE_CANCELLED';

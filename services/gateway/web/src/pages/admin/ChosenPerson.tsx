@@ -2,7 +2,7 @@ import { useQueryClient } from '@tanstack/react-query';
 import { Link } from '@tanstack/react-router';
 import type { ReactNode } from 'react';
 
-import { changePerson, invite, peopleQuery, removePerson, signPersonOut, type Person } from '../../api/access';
+import { changePerson, invite, peopleQuery, removePerson, signPersonOut, type Person } from '../../api/admin/access';
 import { useText } from '../../i18n/text';
 import { Action } from '../../parts/Action';
 import type { Secret } from './Once';

@@ -3,7 +3,7 @@ import './configuration.css';
 import { useMutation, useQueryClient } from '@tanstack/react-query';
 import { useRef, useState, type ReactNode } from 'react';
 
-import { plannedQuery, planDirectory } from '../../api/commands';
+import { plannedQuery, planDirectory } from '../../api/desk/commands';
 import { useTitle } from '../../app/title';
 import { useText } from '../../i18n/text';
 import { Failed } from '../../parts/Why';

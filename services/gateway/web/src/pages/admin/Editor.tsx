@@ -1,6 +1,6 @@
 import { useImperativeHandle, useRef, type ReactNode, type Ref } from 'react';
 
-import type { Fault } from '../../api/commands';
+import type { Fault } from '../../api/desk/commands';
 import { useText } from '../../i18n/text';
 
 const LINE_PX = 20;

@@ -1,6 +1,6 @@
 import type { ReactNode } from 'react';
 
-import type { Fault } from '../../api/commands';
+import type { Fault } from '../../api/desk/commands';
 import { useText } from '../../i18n/text';
 
 /** What is wrong with a document, each with the way to its line. */

@@ -1,8 +1,8 @@
 import { useQuery, useQueryClient } from '@tanstack/react-query';
 import { Fragment, useState, type ReactNode } from 'react';
 
-import { cancelInvoice, creditInvoice, issueInvoice } from '../../api/billing';
-import { documentQuery, documentsQuery, previewQuery, type Issued } from '../../api/invoices';
+import { cancelInvoice, creditInvoice, issueInvoice } from '../../api/billing/billing';
+import { documentQuery, documentsQuery, previewQuery, type Issued } from '../../api/billing/invoices';
 import { useLanguage } from '../../app/Language';
 import { useFormats, useText } from '../../i18n/text';
 import { Action } from '../../parts/Action';

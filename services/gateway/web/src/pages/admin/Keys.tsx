@@ -1,7 +1,7 @@
 import { useQuery, useQueryClient } from '@tanstack/react-query';
 import { useMemo, type ReactNode } from 'react';
 
-import { addKey, keysQuery, revokeKey, rotateKey, type Key } from '../../api/access';
+import { addKey, keysQuery, revokeKey, rotateKey, type Key } from '../../api/admin/access';
 import { useNames } from '../../api/names';
 import { useSession } from '../../app/session';
 import { dateOf, startOfDay } from '../../format/time';

@@ -1,10 +1,10 @@
-import '../client/reports.css';
+import '../client/reports/reports.css';
 
 import { useQuery } from '@tanstack/react-query';
 import { useNavigate, useSearch } from '@tanstack/react-router';
 import type { ReactNode } from 'react';
 
-import { marginQuery, type Margin as Read } from '../../api/margin';
+import { marginQuery, type Margin as Read } from '../../api/billing/margin';
 import { absent } from '../../api/problem';
 import { Missing } from '../../app/Missing';
 import { useNow } from '../../app/now';

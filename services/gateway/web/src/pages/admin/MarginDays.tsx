@@ -1,6 +1,6 @@
 import { useMemo, type ReactNode } from 'react';
 
-import type { Margin } from '../../api/margin';
+import type { Margin } from '../../api/billing/margin';
 import { duration } from '../../format/duration';
 import { startOfStep } from '../../format/time';
 import { useFormats, useText } from '../../i18n/text';

@@ -2,7 +2,7 @@ import { useQueryClient } from '@tanstack/react-query';
 import { Link, useNavigate } from '@tanstack/react-router';
 import { useMemo, type ReactNode } from 'react';
 
-import { addPerson, invite, peopleQuery, type Person } from '../../api/access';
+import { addPerson, invite, peopleQuery, type Person } from '../../api/admin/access';
 import { useNames } from '../../api/names';
 import { useFormats, useText } from '../../i18n/text';
 import { Action } from '../../parts/Action';

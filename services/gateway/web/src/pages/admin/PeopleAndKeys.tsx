@@ -4,7 +4,7 @@ import { useQuery } from '@tanstack/react-query';
 import { useSearch } from '@tanstack/react-router';
 import { useState, type ReactNode } from 'react';
 
-import { peopleQuery } from '../../api/access';
+import { peopleQuery } from '../../api/admin/access';
 import { absent } from '../../api/problem';
 import { Missing } from '../../app/Missing';
 import { useTitle } from '../../app/title';

@@ -1,6 +1,6 @@
 import { useState, type ReactNode } from 'react';
 
-import type { Particulars, Person, Role } from '../../api/access';
+import type { Particulars, Person, Role } from '../../api/admin/access';
 import { useNames } from '../../api/names';
 import { useAgents } from '../../api/operator';
 import { useSession } from '../../app/session';

@@ -1,6 +1,6 @@
 import type { ReactNode } from 'react';
 
-import type { Change, Plan } from '../../api/commands';
+import type { Change, Plan } from '../../api/desk/commands';
 import { useNames } from '../../api/names';
 import { useText } from '../../i18n/text';
 

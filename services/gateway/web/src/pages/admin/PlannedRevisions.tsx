@@ -2,7 +2,7 @@ import { useQuery, useQueryClient } from '@tanstack/react-query';
 import { Link } from '@tanstack/react-router';
 import type { ReactNode } from 'react';
 
-import { plannedQuery, withdrawRevision, type Planned } from '../../api/commands';
+import { plannedQuery, withdrawRevision, type Planned } from '../../api/desk/commands';
 import { useFormats, useText } from '../../i18n/text';
 import { Action } from '../../parts/Action';
 import { Late } from '../../parts/Late';

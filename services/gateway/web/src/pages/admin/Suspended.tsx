@@ -2,7 +2,7 @@ import { useQuery, useQueryClient } from '@tanstack/react-query';
 import { Link } from '@tanstack/react-router';
 import { useMemo, useState, type ReactNode } from 'react';
 
-import { releaseWork, suspendedQuery, type Suspended as Work } from '../../api/margin';
+import { releaseWork, suspendedQuery, type Suspended as Work } from '../../api/billing/margin';
 import { useNames } from '../../api/names';
 import { absent } from '../../api/problem';
 import { duration } from '../../format/duration';

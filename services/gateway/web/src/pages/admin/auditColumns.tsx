@@ -1,7 +1,7 @@
 import { Link } from '@tanstack/react-router';
 import { useMemo, type ReactNode } from 'react';
 
-import type { Audited } from '../../api/audit';
+import type { Audited } from '../../api/admin/audit';
 import { useNames } from '../../api/names';
 import { useFormats, useText } from '../../i18n/text';
 import type { Column } from '../../parts/DataTable';

@@ -1,7 +1,7 @@
 import { useQuery } from '@tanstack/react-query';
 import { useState, type ReactNode } from 'react';
 
-import { callQueuesQuery, desk } from '../../api/desk';
+import { callQueuesQuery, desk } from '../../api/desk/desk';
 import { useNames } from '../../api/names';
 import { useText } from '../../i18n/text';
 import { Action } from '../../parts/Action';

@@ -1,6 +1,6 @@
 import type { ReactNode } from 'react';
 
-import { desk, draftOwner, drafts, type AtDesk, type Slot } from '../../api/desk';
+import { desk, draftOwner, drafts, type AtDesk, type Slot } from '../../api/desk/desk';
 import { useNames } from '../../api/names';
 import { useText } from '../../i18n/text';
 import { Command } from './Command';

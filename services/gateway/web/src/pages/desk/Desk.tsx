@@ -3,7 +3,7 @@ import './desk.css';
 import { useNavigate, useSearch } from '@tanstack/react-router';
 import { useState, type ReactNode } from 'react';
 
-import { useAgent, type Slot } from '../../api/desk';
+import { useAgent, type Slot } from '../../api/desk/desk';
 import { useNames } from '../../api/names';
 import { useAgents, type Agent } from '../../api/operator';
 import { Missing } from '../../app/Missing';

@@ -1,7 +1,7 @@
 import { useMutation, useQuery } from '@tanstack/react-query';
 import { useEffect, useMemo, useRef, useState, type KeyboardEvent, type ReactNode } from 'react';
 
-import { desk, draftOwner, drafts, type Slot, type TransferTarget } from '../../api/desk';
+import { desk, draftOwner, drafts, type Slot, type TransferTarget } from '../../api/desk/desk';
 import { namesQuery } from '../../api/names';
 import { useAgents } from '../../api/operator';
 import { useMay } from '../../app/session';

@@ -1,10 +1,10 @@
 import type { ReactNode } from 'react';
 
-import type { AtDesk, Past } from '../../api/desk';
+import type { AtDesk, Past } from '../../api/desk/desk';
 import { useNames } from '../../api/names';
 import { duration } from '../../format/duration';
 import { useFormats, useText } from '../../i18n/text';
-import { outcomeId } from '../../report/outcome';
+import { outcomeId } from '../../report/contacts/outcome';
 import { Notes } from './Notes';
 
 /** The last contacts of the same customer with this client, with what was written down. */

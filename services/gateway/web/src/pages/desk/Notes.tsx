@@ -1,6 +1,6 @@
 import type { ReactNode } from 'react';
 
-import type { Note } from '../../api/desk';
+import type { Note } from '../../api/desk/desk';
 import { useNames } from '../../api/names';
 import { useFormats } from '../../i18n/text';
 

@@ -1,8 +1,8 @@
 import { useMutation } from '@tanstack/react-query';
 import { useRef, type ReactNode } from 'react';
 
-import { desk, draftOwner, drafts } from '../../api/desk';
-import { useBreakReasons } from '../../api/directory';
+import { desk, draftOwner, drafts } from '../../api/desk/desk';
+import { useBreakReasons } from '../../api/desk/directory';
 import type { Agent } from '../../api/operator';
 import { passing } from '../../api/problem';
 import { takeSeat } from '../../app/seat';

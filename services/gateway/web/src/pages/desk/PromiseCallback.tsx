@@ -1,7 +1,7 @@
 import { CalendarDateTime, fromAbsolute, toCalendarDateTime } from '@internationalized/date';
 import { useState, type ReactNode } from 'react';
 
-import { desk } from '../../api/desk';
+import { desk } from '../../api/desk/desk';
 import { useFormats, useText } from '../../i18n/text';
 import { Action } from '../../parts/Action';
 

@@ -1,6 +1,6 @@
 import { useState, type ReactNode } from 'react';
 
-import { desk, type AtDesk, type Recording, type Slot } from '../../api/desk';
+import { desk, type AtDesk, type Recording, type Slot } from '../../api/desk/desk';
 import type { MessageId } from '../../i18n/languages';
 import { useText } from '../../i18n/text';
 import type { Read } from '../../parts/Late';

@@ -1,7 +1,7 @@
 import { useEffect, useMemo, type ReactNode } from 'react';
 
-import { draftOwner, useDrafts, type AtDesk, type Slot } from '../../api/desk';
-import { RETRY_MS, type DraftView } from '../../api/wrapUpDrafts';
+import { draftOwner, useDrafts, type AtDesk, type Slot } from '../../api/desk/desk';
+import { RETRY_MS, type DraftView } from '../../api/desk/wrapUpDrafts';
 import { Text, useFormats, useText } from '../../i18n/text';
 import { Why } from '../../parts/Why';
 import { shortcutProps } from './Command';

@@ -1,7 +1,7 @@
 import { useQuery } from '@tanstack/react-query';
 import type { ReactNode } from 'react';
 
-import { useDrafts } from '../../api/desk';
+import { useDrafts } from '../../api/desk/desk';
 import { namesQuery, useNames } from '../../api/names';
 import type { Agent } from '../../api/operator';
 import { useFormats, useText } from '../../i18n/text';

@@ -1,13 +1,13 @@
 import { useRef, useState, type ReactNode } from 'react';
 
-import { desk, draftOwner, drafts, type AtDesk, type Slot } from '../../api/desk';
+import { desk, draftOwner, drafts, type AtDesk, type Slot } from '../../api/desk/desk';
 import { useNames } from '../../api/names';
 import { duration } from '../../format/duration';
 import { phone } from '../../format/names';
 import { useText } from '../../i18n/text';
 import { Late } from '../../parts/Late';
 import { Since } from '../../parts/Since';
-import { useCaller } from '../../report/caller';
+import { useCaller } from '../../report/contacts/caller';
 import { isConnected, isVoice, slotState } from '../staff/activity';
 import { useSlotStatus } from '../staff/AgentState';
 import { Command, Hint, shortcutProps } from './Command';

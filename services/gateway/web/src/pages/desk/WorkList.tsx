@@ -1,7 +1,7 @@
 import { useQuery } from '@tanstack/react-query';
 import type { ReactNode } from 'react';
 
-import { atDeskQuery, type Slot } from '../../api/desk';
+import { atDeskQuery, type Slot } from '../../api/desk/desk';
 import { useNames } from '../../api/names';
 import type { Agent } from '../../api/operator';
 import { phone } from '../../format/names';

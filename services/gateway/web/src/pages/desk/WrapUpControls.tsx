@@ -1,6 +1,6 @@
 import type { ReactNode } from 'react';
 
-import { desk, draftOwner, useDrafts, type Slot } from '../../api/desk';
+import { desk, draftOwner, useDrafts, type Slot } from '../../api/desk/desk';
 import { useNow } from '../../app/now';
 import { duration } from '../../format/duration';
 import { useText } from '../../i18n/text';

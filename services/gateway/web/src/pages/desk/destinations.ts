@@ -1,7 +1,7 @@
 /** Where a caller can be transferred to. */
 
-import type { TransferTarget } from '../../api/desk';
-import type { DisplayName } from '../../api/directory';
+import type { TransferTarget } from '../../api/desk/desk';
+import type { DisplayName } from '../../api/desk/directory';
 import { phone } from '../../format/names';
 import { isVoice } from '../staff/activity';
 

@@ -1,8 +1,8 @@
 import { useQuery } from '@tanstack/react-query';
 import { useEffect, useState } from 'react';
 
-import { atDeskQuery, type Slot } from '../../api/desk';
-import { RETRY_MS } from '../../api/wrapUpDrafts';
+import { atDeskQuery, type Slot } from '../../api/desk/desk';
+import { RETRY_MS } from '../../api/desk/wrapUpDrafts';
 import { isConnected, isVoice } from '../staff/activity';
 
 /** Reporting hears of a change a moment after the desk. For this long after one, the desk asks often. */

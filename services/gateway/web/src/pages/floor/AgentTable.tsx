@@ -3,7 +3,7 @@ import { useVirtualizer } from '@tanstack/react-virtual';
 import { useEffect, useEffectEvent, useRef, type ReactNode } from 'react';
 
 import { useNames } from '../../api/names';
-import type { Figures } from '../../api/reporting';
+import type { Figures } from '../../api/reports/reporting';
 import { duration } from '../../format/duration';
 import { useFormats, useText } from '../../i18n/text';
 import { AgentState } from '../staff/AgentState';

@@ -1,7 +1,7 @@
 import { useNavigate, useSearch } from '@tanstack/react-router';
 import { useEffect, useMemo, useRef, useState, type ReactNode } from 'react';
 
-import type { Figures } from '../../api/reporting';
+import type { Figures } from '../../api/reports/reporting';
 import { useFormats, useText } from '../../i18n/text';
 import { STATE_NAMES, STATES, type State } from '../staff/activity';
 import { StateMark } from '../staff/AgentState';

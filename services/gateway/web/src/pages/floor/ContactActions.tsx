@@ -1,6 +1,6 @@
 import type { ReactNode } from 'react';
 
-import { moveContact, pushContact, reprioritise } from '../../api/commands';
+import { moveContact, pushContact, reprioritise } from '../../api/desk/commands';
 import { useNames } from '../../api/names';
 import { useAgents, useQueues } from '../../api/operator';
 import { useText } from '../../i18n/text';

@@ -5,7 +5,7 @@ import { useQuery } from '@tanstack/react-query';
 import { useNavigate, useSearch } from '@tanstack/react-router';
 import { useMemo, type ReactNode } from 'react';
 
-import { useBreakReasons } from '../../api/directory';
+import { useBreakReasons } from '../../api/desk/directory';
 import { namesQuery, useNames } from '../../api/names';
 import { useAgents, useQueues, type Agent, type Queue } from '../../api/operator';
 import { useNow } from '../../app/now';

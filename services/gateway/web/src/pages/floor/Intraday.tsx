@@ -2,9 +2,9 @@ import { useQueries, useQuery } from '@tanstack/react-query';
 import { useNavigate, useSearch } from '@tanstack/react-router';
 import { useMemo, type ReactNode } from 'react';
 
-import { useLive } from '../../api/live';
+import { useLive } from '../../api/reports/live';
 import { intervalsQuery } from '../../api/queries';
-import { termsQuery } from '../../api/reporting';
+import { termsQuery } from '../../api/reports/reporting';
 import { useNow } from '../../app/now';
 import { useSession } from '../../app/session';
 import { useTitle } from '../../app/title';
@@ -13,9 +13,9 @@ import { dayOf, QUARTER_MS, startOfDay } from '../../format/time';
 import { useFormats, useText } from '../../i18n/text';
 import { DataTable, type Column } from '../../parts/DataTable';
 import { Late } from '../../parts/Late';
-import { agentsNeeded, type Agreed } from '../../report/forecast';
-import { slotsOf, type Slot } from '../../report/slots';
-import { pastDayQueries, useForecast } from '../../report/useForecast';
+import { agentsNeeded, type Agreed } from '../../report/figures/forecast';
+import { slotsOf, type Slot } from '../../report/figures/slots';
+import { pastDayQueries, useForecast } from '../../report/figures/useForecast';
 
 /** What is asked for where no term says anything. */
 const USUAL: Agreed = { share: 0.8, withinMs: 20_000 };

@@ -1,6 +1,6 @@
 import type { ReactNode } from 'react';
 
-import { drainQueue, pauseQueue, resumeQueue } from '../../api/commands';
+import { drainQueue, pauseQueue, resumeQueue } from '../../api/desk/commands';
 import type { Queue } from '../../api/operator';
 import { useText } from '../../i18n/text';
 import { Action } from '../../parts/Action';

@@ -2,10 +2,10 @@ import { Link } from '@tanstack/react-router';
 import type { ReactNode } from 'react';
 
 import { useNames } from '../../api/names';
-import type { Figures } from '../../api/reporting';
+import type { Figures } from '../../api/reports/reporting';
 import { duration } from '../../format/duration';
 import { useFormats, useText } from '../../i18n/text';
-import { USUAL } from '../../report/tally';
+import { USUAL } from '../../report/figures/tally';
 import { metricOf, type Today } from './figures';
 import { isHealthy, type QueueRow } from './rows';
 

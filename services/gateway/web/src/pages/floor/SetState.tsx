@@ -1,7 +1,7 @@
 import { useMutation } from '@tanstack/react-query';
 import { useState, type ReactNode } from 'react';
 
-import { forceAgent, type Presence, type Why as Signature } from '../../api/commands';
+import { forceAgent, type Presence, type Why as Signature } from '../../api/desk/commands';
 import { useNames } from '../../api/names';
 import type { Agent } from '../../api/operator';
 import { useText } from '../../i18n/text';

@@ -3,12 +3,12 @@
 import { useQueries, type UseQueryResult } from '@tanstack/react-query';
 import { useMemo } from 'react';
 
-import { reportQuery, termsQuery, type Figures, type Report, type Term, type Terms } from '../../api/reporting';
+import { reportQuery, termsQuery, type Figures, type Report, type Term, type Terms } from '../../api/reports/reporting';
 import { useNow } from '../../app/now';
 import { dayOf } from '../../format/time';
 import { useFormats } from '../../i18n/text';
 import type { Read } from '../../parts/Late';
-import { USUAL } from '../../report/tally';
+import { USUAL } from '../../report/figures/tally';
 
 const REFRESH_MS = { queue: 15_000, agent: 60_000, terms: 60_000 };
 

@@ -1,7 +1,7 @@
 /** The rows of the floor's two tables, with their order and filters. */
 
 import type { Agent, Queue } from '../../api/operator';
-import type { Figures } from '../../api/reporting';
+import type { Figures } from '../../api/reports/reporting';
 import { stateOf, STATES, type State } from '../staff/activity';
 import type { ServiceLevel } from './figures';
 

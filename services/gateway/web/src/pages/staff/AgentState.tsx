@@ -2,7 +2,7 @@ import './staff.css';
 
 import type { ReactNode } from 'react';
 
-import type { Slot } from '../../api/desk';
+import type { Slot } from '../../api/desk/desk';
 import type { Agent } from '../../api/operator';
 import { useText } from '../../i18n/text';
 import { liveCall, slotState, STATE_NAMES, stateOf, type State } from './activity';

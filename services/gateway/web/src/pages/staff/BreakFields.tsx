@@ -1,6 +1,6 @@
 import type { ReactNode } from 'react';
 
-import { useBreakReasons } from '../../api/directory';
+import { useBreakReasons } from '../../api/desk/directory';
 import { useText } from '../../i18n/text';
 
 const MINUTE_MS = 60_000;

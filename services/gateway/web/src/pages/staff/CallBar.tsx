@@ -1,6 +1,6 @@
 import type { ReactNode } from 'react';
 
-import type { Slot } from '../../api/desk';
+import type { Slot } from '../../api/desk/desk';
 import { useNames } from '../../api/names';
 import { useText } from '../../i18n/text';
 import { slotState } from './activity';

@@ -1,6 +1,6 @@
 /** Agent states as the desk and the floor show them. Each has a colour and a shape of its own. */
 
-import type { Slot } from '../../api/desk';
+import type { Slot } from '../../api/desk/desk';
 import type { Agent } from '../../api/operator';
 import type { MessageId } from '../../i18n/languages';
 

@@ -1,19 +1,19 @@
-import '../reports.css';
+import '../reports/reports.css';
 import './agreement.css';
 
 import { useQuery } from '@tanstack/react-query';
 import { Link, useNavigate, useParams, useSearch } from '@tanstack/react-router';
 import type { ReactNode } from 'react';
 
-import { contractsQuery, type Contracts } from '../../../api/contracts';
-import { termsQuery, type Terms } from '../../../api/reporting';
+import { contractsQuery, type Contracts } from '../../../api/billing/contracts';
+import { termsQuery, type Terms } from '../../../api/reports/reporting';
 import { useNow } from '../../../app/now';
 import { useTitle } from '../../../app/title';
 import { dayOf } from '../../../format/time';
 import { useFormats, useText } from '../../../i18n/text';
 import { Late } from '../../../parts/Late';
-import { useTermText } from '../../../report/useTermText';
-import { asOfMs } from '../period';
+import { useTermText } from '../../../report/figures/useTermText';
+import { asOfMs } from '../reports/period';
 import { Contract } from './Contract';
 
 /** The whole contract as it stood on a day: the service terms, and everything that is charged. */

@@ -1,6 +1,6 @@
 import type { ReactNode } from 'react';
 
-import type { Contracts, ContractVersion, Surcharge, Tariff } from '../../../api/contracts';
+import type { Contracts, ContractVersion, Surcharge, Tariff } from '../../../api/billing/contracts';
 import { useFormats, useText } from '../../../i18n/text';
 import { Clauses, type Clause } from './Clauses';
 import { weeklyHours } from './hours';

@@ -1,11 +1,11 @@
 import type { ReactNode } from 'react';
 
-import type { Price } from '../../../api/contracts';
+import type { Price } from '../../../api/billing/contracts';
 import { useNames, useResultNames } from '../../../api/names';
 import type { MessageId } from '../../../i18n/languages';
 import { useFormats, useText } from '../../../i18n/text';
-import { useActivityText } from '../../../report/activities';
-import { useLineText } from '../../../report/lineText';
+import { useActivityText } from '../../../report/billing/activities';
+import { useLineText } from '../../../report/billing/lineText';
 import { Clauses } from './Clauses';
 
 /** A contract with one price does not name it: the server gives it the name of its unit. */

@@ -1,6 +1,6 @@
 /** The weekly hours of a surcharge, as short as a contract would write them. */
 
-import type { Surcharge } from '../../../api/contracts';
+import type { Surcharge } from '../../../api/billing/contracts';
 
 export interface WeeklyHours {
   /** ISO weekdays, 1 for Monday; both inclusive. */

@@ -1,0 +1,35 @@
+/** What the operator does with invoices. */
+
+import { api, body } from '../client';
+import type { components } from '../schema';
+
+export type LineCredit = components['schemas']['trunkline.billing.v1.LineCredit'];
+
+const invoice = (company: string, id: string) => ({ path: { company_id: company, invoice_id: id } });
+
+/** Asked again, it answers with the invoice that the month already has. */
+export const issueInvoice = (company: string, month: string, withoutFigures: boolean) =>
+  body(
+    api.POST('/v1/billing/{company_id}/invoices', {
+      params: { path: { company_id: company } },
+      body: { month, withoutFigures },
+    }),
+  );
+
+export const cancelInvoice = (company: string, id: string, reason: string) =>
+  body(
+    api.POST('/v1/billing/{company_id}/invoices/{invoice_id}:cancel', {
+      params: invoice(company, id),
+      body: { reason },
+    }),
+  );
+
+/** A request that is repeated with the same key makes one credit note. */
+export const creditInvoice = (
+  company: string,
+  id: string,
+  credit: { credits: LineCredit[]; reason: string; requestKey: string },
+) =>
+  body(
+    api.POST('/v1/billing/{company_id}/invoices/{invoice_id}:credit', { params: invoice(company, id), body: credit }),
+  );

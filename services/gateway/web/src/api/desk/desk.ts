@@ -1,0 +1,149 @@
+/** What an agent sees and does of its own work. */
+
+import { queryOptions } from '@tanstack/react-query';
+import { useSyncExternalStore } from 'react';
+
+import { api, body } from '../client';
+import { allAgents, type Agent } from '../operator';
+import { Problem } from '../problem';
+import type { components } from '../schema';
+import { Watched, type Snapshot } from '../watched';
+import { WrapUpDrafts, type DraftOwner } from './wrapUpDrafts';
+
+type Schemas = components['schemas'];
+export type Slot = Schemas['trunkline.agent_state.v1.AgentSlot'];
+type Message = Schemas['trunkline.agent_state.v1.WatchAgentsResponse'];
+export type Recording = NonNullable<Schemas['trunkline.media.v1.RecordCallRequest']['action']>;
+type Promised = Schemas['trunkline.media.v1.PromiseCallbackRequest'];
+type Placed = Schemas['trunkline.media.v1.PlaceCallRequest'];
+export type TransferTarget = { toAgentId: string } | { toQueueId: string } | { toNumber: string };
+export type AtDesk = Schemas['trunkline.reporting.v1.GetDeskContactResponse'];
+export type Past = Schemas['trunkline.reporting.v1.PastContact'];
+export type Note = Schemas['trunkline.reporting.v1.Note'];
+
+/** A desktop that is silent for so long gets no more contacts. Browsers let a page in the background act once a minute. */
+const LEASE_MS = 180_000;
+export const KEEP_MS = 45_000;
+
+const streams = new Map<string, Watched<Message, Agent>>();
+
+function streamOf(agent: string): Watched<Message, Agent> {
+  const known = streams.get(agent);
+  if (known) return known;
+  const stream = new Watched<Message, Agent>({
+    path: (staleOk) => `/v1/agents:watch?${new URLSearchParams({ agentIds: agent, staleOk: String(staleOk) })}`,
+    othersKnow: true,
+    whole: (message) => message.whole,
+    changed: (message) => message.agents,
+    gone: () => [],
+    id: (it) => it.agentId,
+    stale: (message) => message.stale,
+  });
+  streams.set(agent, stream);
+  return stream;
+}
+
+/**
+ * One agent, live. A supervisor reads it from the floor's stream: over HTTP/1.1 all tabs share six connections, and each
+ * stream holds one.
+ */
+export function useAgent(agentId: string, supervises: boolean): Snapshot<Agent> & { agent: Agent | undefined } {
+  const stream = supervises ? allAgents : streamOf(agentId);
+  const snapshot = useSyncExternalStore(stream.listen, stream.now);
+  return { ...snapshot, agent: snapshot.all?.find((it) => it.agentId === agentId) };
+}
+
+/** Reports hear of a new contact a moment after the desk does. */
+const LATE_COUNT_MAX = 10;
+const LATE_MS = 250;
+
+/** Who the customer is, what to say, and what was before. */
+export const atDeskQuery = (agent: string, id: string) =>
+  queryOptions({
+    queryKey: ['at desk', agent, id],
+    queryFn: ({ signal }) => {
+      const params = { path: { agent_id: agent, contact_id: id } };
+      return body(api.GET('/v1/agents/{agent_id}/contacts/{contact_id}', { params, signal }));
+    },
+    // An outage shows at once, because the recording's state may no longer be true.
+    retry: (count, error) => count < LATE_COUNT_MAX && error instanceof Problem && error.status === 404,
+    retryDelay: LATE_MS,
+    refetchInterval: ({ state }) => (state.error ? KEEP_MS / 10 : false),
+  });
+
+const of = (agent: string) => ({ path: { agent_id: agent } });
+const contact = (id: string) => ({ path: { contact_id: id } });
+
+/** The queues for which an agent can call customers. */
+export const callQueuesQuery = (agent: string) =>
+  queryOptions({
+    queryKey: ['call queues', agent],
+    queryFn: ({ signal }) => body(api.GET('/v1/agents/{agent_id}/callQueues', { params: of(agent), signal })),
+  });
+
+export const desk = {
+  signIn: (agent: string) =>
+    body(api.POST('/v1/agents/{agent_id}:signIn', { params: of(agent), body: { leaseMs: String(LEASE_MS) } })),
+  keep: (agent: string, sessionId: string) =>
+    body(api.POST('/v1/agents/{agent_id}:keepSession', { params: of(agent), body: { sessionId } })),
+  signOut: (agent: string) =>
+    body(api.POST('/v1/agents/{agent_id}:signOut', { params: of(agent), body: { reason: 'desk' } })),
+  ready: (agent: string) => body(api.POST('/v1/agents/{agent_id}:goReady', { params: of(agent), body: {} })),
+  pause: (agent: string, reason: string, durationMs: string) =>
+    body(api.POST('/v1/agents/{agent_id}:goNotReady', { params: of(agent), body: { reason, durationMs } })),
+  finish: (agent: string, offerId: string, wrapUpCode: string) =>
+    body(api.POST('/v1/agents/{agent_id}:finishWrapUp', { params: of(agent), body: { offerId, wrapUpCode } })),
+  extend: (agent: string, offerId: string, byMs: number) =>
+    body(api.POST('/v1/agents/{agent_id}:extendWrapUp', { params: of(agent), body: { offerId, byMs: String(byMs) } })),
+  transfer: (agentId: string, id: string, to: TransferTarget) =>
+    body(api.POST('/v1/contacts/{contact_id}:transfer', { params: contact(id), body: { agentId, ...to } })),
+  consult: (agentId: string, id: string, to: TransferTarget) =>
+    body(api.POST('/v1/contacts/{contact_id}:consult', { params: contact(id), body: { agentId, ...to } })),
+  join: (agentId: string, id: string) =>
+    body(api.POST('/v1/contacts/{contact_id}:join', { params: contact(id), body: { agentId } })),
+  handOver: (agentId: string, id: string) =>
+    body(api.POST('/v1/contacts/{contact_id}:handOver', { params: contact(id), body: { agentId } })),
+  resume: (agentId: string, id: string) =>
+    body(api.POST('/v1/contacts/{contact_id}:resume', { params: contact(id), body: { agentId } })),
+  take: (agentId: string, id: string) =>
+    body(api.POST('/v1/contacts/{contact_id}:take', { params: contact(id), body: { agentId } })),
+  decline: (agentId: string, id: string) =>
+    body(api.POST('/v1/contacts/{contact_id}:decline', { params: contact(id), body: { agentId } })),
+  complete: (agentId: string, id: string) =>
+    body(api.POST('/v1/contacts/{contact_id}:complete', { params: contact(id), body: { agentId } })),
+  record: (agentId: string, id: string, action: Recording) =>
+    body(api.POST('/v1/contacts/{contact_id}:record', { params: contact(id), body: { agentId, action } })),
+  call: (agent: string, wanted: Placed) =>
+    body(api.POST('/v1/agents/{agent_id}:call', { params: of(agent), body: wanted })),
+  promise: (agent: string, wanted: Promised) =>
+    body(api.POST('/v1/agents/{agent_id}/callbacks', { params: of(agent), body: wanted })),
+};
+
+export const drafts = new WrapUpDrafts(
+  {
+    read: ({ agentId, offerId }) =>
+      body(api.GET('/v1/agents/{agent_id}/wrapUpDraft', { params: { ...of(agentId), query: { offerId } } })),
+    write: ({ agentId, offerId }, draft) =>
+      body(api.POST('/v1/agents/{agent_id}:saveWrapUpDraft', { params: of(agentId), body: { offerId, ...draft } })),
+    addNote: ({ agentId, offerId }, note) =>
+      body(api.POST('/v1/agents/{agent_id}:noteContact', { params: of(agentId), body: { offerId, note } })),
+  },
+  localStorage,
+);
+window.addEventListener('storage', (event) => drafts.storageChanged(event));
+
+export const draftOwner = (
+  agentId: string,
+  { offerId, contactId, companyId }: Omit<DraftOwner, 'agentId'>,
+): DraftOwner => ({
+  agentId,
+  offerId,
+  contactId,
+  companyId,
+});
+
+/** Renders the component again whenever a draft changes. */
+export function useDrafts(): WrapUpDrafts {
+  useSyncExternalStore(drafts.listen, drafts.version);
+  return drafts;
+}

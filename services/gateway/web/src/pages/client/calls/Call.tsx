@@ -1,0 +1,123 @@
+import './call.css';
+
+import { useQuery } from '@tanstack/react-query';
+import { useParams } from '@tanstack/react-router';
+import type { ReactNode } from 'react';
+
+import { useNames, useResultNames } from '../../../api/names';
+import { Problem } from '../../../api/problem';
+import { contactQuery, type Contact } from '../../../api/queries';
+import { Missing } from '../../../app/Missing';
+import { useTitle } from '../../../app/title';
+import { Seconds } from '../../../charts/Seconds';
+import { duration } from '../../../format/duration';
+import { phone } from '../../../format/names';
+import { useFormats, useText } from '../../../i18n/text';
+import { Late } from '../../../parts/Late';
+import { useCaller } from '../../../report/contacts/caller';
+import { CHANNELS, ORIGINS, translated } from '../../../report/contacts/contactWords';
+import { outcomeId } from '../../../report/contacts/outcome';
+import { Recordings } from '../../../report/recordings/Recordings';
+import { counted, merged, phases } from '../../../report/contacts/seconds';
+import { Story } from '../../../report/contacts/Story';
+import { CallCost, useCharges } from './CallCost';
+import { Segments } from './Segments';
+
+/** One contact: a sentence, its seconds, its segments and notes, its story and its cost. */
+export function Call(): ReactNode {
+  const t = useText();
+  const { company, contact: id } = useParams({ from: '/$company/calls/$contact' });
+  const read = useQuery(contactQuery(company, id));
+  const { contact, facts = [] } = read.data ?? {};
+  const charges = useCharges(company, contact, facts);
+  useTitle(t('call.title'));
+  if (read.error instanceof Problem && read.error.status === 404) return <Missing />;
+  const items = charges.months?.flatMap((it) => it.items) ?? [];
+  const spans = merged(items.filter((it) => it.billedMs !== '0' || it.breakdown).flatMap((it) => counted(it, facts)));
+  return (
+    <main id="main" className="page call">
+      <h1>{contact ? <Summary company={company} of={contact} /> : t('call.title')}</h1>
+      {contact && <Particulars company={company} of={contact} />}
+      <Late of={read} />
+      <Seconds phases={phases(facts, read.dataUpdatedAt)} counted={spans} addedMs={0} />
+      <Recordings company={company} contact={id} facts={facts} />
+      {contact && (
+        <>
+          <Notes company={company} of={contact} />
+          <Segments company={company} of={contact} />
+          <div className="columns-2">
+            <section>
+              <h2>{t('call.story')}</h2>
+              <Story company={company} contact={contact} facts={facts} counted={spans} />
+            </section>
+            <CallCost company={company} of={charges} ended={contact.endedAtMs !== '0'} />
+          </div>
+        </>
+      )}
+    </main>
+  );
+}
+
+function Summary({ company, of }: { company: string; of: Contact }): ReactNode {
+  const t = useText();
+  const { list } = useFormats();
+  const name = useNames(company);
+  const waited = duration(Number(of.waitedMs));
+  const handlers = of.agentSegments.filter((it) => it.role !== 'consulted' && it.role !== 'conference');
+  if (handlers.length === 0) return t(outcomeId(of), { waited });
+  if (of.endedAtMs === '0') return t('call.talks', { agent: name(of.agentId) });
+  const agent = list([...new Set(handlers.map((it) => name(it.agentId)))]);
+  const talked = duration(Number(of.talkedMs));
+  return of.origin === 'inbound' ? t('call.served', { agent, talked, waited }) : t('call.called', { agent, talked });
+}
+
+function Particulars({ company, of }: { company: string; of: Contact }): ReactNode {
+  const t = useText();
+  const { weekday, clock } = useFormats();
+  const caller = useCaller(phone);
+  const [name, result] = [useNames(company), useResultNames(company)];
+  const facts: [string, string][] = [
+    [t('column.arrived'), `${weekday(of.arrivedAtMs)}, ${clock(of.arrivedAtMs)}`],
+    [t('column.channel'), translated(t, CHANNELS, of.channel)],
+    [t('column.origin'), translated(t, ORIGINS, of.origin)],
+    [t('column.caller'), of.channel === 'voice' ? caller(of) : phone(of.caller)],
+    [t('column.dialled'), phone(of.dialled)],
+    [t('column.subject'), of.about?.subject ?? ''],
+    [t('column.queue'), name(of.queueId)],
+    [t('column.result'), result(of.wrapUpCode)],
+  ];
+  return (
+    <dl className="particulars">
+      {facts
+        .filter(([, value]) => value)
+        .map(([word, value]) => (
+          <div key={word}>
+            <dt>{word}</dt>
+            <dd className="token">{value}</dd>
+          </div>
+        ))}
+    </dl>
+  );
+}
+
+function Notes({ company, of: { notes } }: { company: string; of: Contact }): ReactNode {
+  const t = useText();
+  const { dayTime } = useFormats();
+  const name = useNames(company);
+  if (notes.length === 0) return null;
+  return (
+    <section>
+      <h2>{t('column.notes')}</h2>
+      <ul className="notes">
+        {notes.map((it) => (
+          <li key={`${it.notedAtMs} ${it.agentId}`}>
+            <p className="said">{it.text}</p>
+            <span className="small quiet">
+              {name(it.agentId)}, {dayTime(it.notedAtMs)}
+            </span>
+          </li>
+        ))}
+      </ul>
+    </section>
+  );
+}

@@ -1,0 +1,29 @@
+import { useMutation } from '@tanstack/react-query';
+import type { ReactNode } from 'react';
+
+import { FORMS, saveDocument, type Form, type Issued } from '../../../api/billing/invoices';
+import { useLanguage } from '../../../app/Language';
+import { useText } from '../../../i18n/text';
+import { Why } from '../../../parts/Why';
+
+const WORDS = { PDF: 'document.pdf', UBL: 'document.xml', CSV: 'document.lines', ITEMS: 'document.items' } as const;
+
+/** A document as files; a credit note has no items. */
+export function Downloads({ company, of }: { company: string; of: Issued }): ReactNode {
+  const t = useText();
+  const { language } = useLanguage();
+  const saving = useMutation({ mutationFn: (form: Form) => saveDocument(company, of, form, language) });
+  const forms = (Object.keys(FORMS) as Form[]).filter((form) => form !== 'ITEMS' || !of.correctsInvoiceId);
+  return (
+    <div className="acts downloads" role="group" aria-label={t('document.download', { number: of.number })}>
+      {forms.map((form) => (
+        <button key={form} type="button" disabled={saving.isPending} onClick={() => saving.mutate(form)}>
+          {t(WORDS[form])}
+        </button>
+      ))}
+      <span role="alert" className="missed small">
+        <Why of={saving.error} />
+      </span>
+    </div>
+  );
+}

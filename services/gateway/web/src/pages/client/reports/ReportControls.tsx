@@ -1,0 +1,96 @@
+import { Link } from '@tanstack/react-router';
+import type { ReactNode } from 'react';
+
+import { useNamed, useNames } from '../../../api/names';
+import { dayOf } from '../../../format/time';
+import { useFormats, useText } from '../../../i18n/text';
+import { DateRange } from '../../../parts/DateRange';
+import { presets, type Period, type ReportSearch } from './period';
+
+interface Props {
+  company: string;
+  search: ReportSearch;
+  period: Period;
+  by: string | undefined;
+  /** Whether the report has earlier published states. */
+  states: boolean;
+  now: number;
+  change: (next: Partial<ReportSearch>) => void;
+}
+
+/** Period, step, queue and state of a report. All of it stands in the address. */
+export function ReportControls(props: Props): ReactNode {
+  const { company, search, period, by, states, now, change } = props;
+  const t = useText();
+  const { zone } = useFormats();
+  const { from, to } = period;
+  const queues = useNamed(company, 'que');
+  const name = useNames(company);
+  // A queue that was given up may still be in an address.
+  const known = queues.some((it) => it.id === search.queue);
+  return (
+    <div className="controls">
+      <div role="group" aria-label={t('reports.presets')} className="presets">
+        {presets(zone, now).map((it) => (
+          <button
+            key={it.id}
+            type="button"
+            aria-pressed={it.from === from.toString() && it.to === to.toString()}
+            onClick={() => change({ from: it.from, to: it.to, step: by })}
+          >
+            {t(`reports.${it.id}`)}
+          </button>
+        ))}
+      </div>
+      <DateRange
+        from={from}
+        to={to}
+        max={dayOf(now, zone)}
+        onChange={(first, last) => change({ from: first.toString(), to: last.toString(), step: by })}
+      />
+      <label>
+        {t('reports.step')}
+        <select value={by ?? period.step} onChange={(event) => change({ step: event.target.value })}>
+          {period.steps.map((it) => (
+            <option key={it} value={it}>
+              {t(`step.${it}`)}
+            </option>
+          ))}
+          <option value="queue">{t('column.queue')}</option>
+          <option value="agent">{t('column.agent')}</option>
+        </select>
+      </label>
+      <label>
+        {t('column.queue')}
+        <select value={search.queue ?? ''} onChange={(event) => change({ queue: event.target.value || undefined })}>
+          <option value="">{t('reports.allQueues')}</option>
+          {search.queue && !known && <option value={search.queue}>{name(search.queue)}</option>}
+          {queues.map((it) => (
+            <option key={it.id} value={it.id}>
+              {it.name}
+            </option>
+          ))}
+        </select>
+      </label>
+      {search.agent && (
+        <button type="button" onClick={() => change({ agent: undefined })}>
+          {name(search.agent)} ×
+        </button>
+      )}
+      {states && (
+        <label>
+          {t('reports.asOf')}
+          <input
+            type="date"
+            value={search.asof ?? ''}
+            max={dayOf(now, zone).toString()}
+            onChange={(event) => change({ asof: event.target.value || undefined })}
+          />
+        </label>
+      )}
+      <Link to="/$company/exports" params={{ company }} search={{ from: String(from), to: String(to) }}>
+        {t('exports.link')}
+      </Link>
+    </div>
+  );
+}

@@ -1,0 +1,83 @@
+import './reports.css';
+
+import { useQuery } from '@tanstack/react-query';
+import { useNavigate, useParams, useSearch } from '@tanstack/react-router';
+import { lazy, Suspense, useMemo, type ReactNode } from 'react';
+
+import { judgedQuery } from '../../../api/reports/reporting';
+import { useNow } from '../../../app/now';
+import { useTitle } from '../../../app/title';
+import { useFormats, useText } from '../../../i18n/text';
+import { Late } from '../../../parts/Late';
+import { asOfMs, periodOf } from './period';
+import { ReportControls } from './ReportControls';
+import { ReportFigures } from './ReportFigures';
+import { periodText, useReport, type Asked } from './reported';
+
+const ReportDetails = lazy(() => import('./ReportDetails'));
+const EarlierState = lazy(() => import('./Corrections').then((it) => ({ default: it.EarlierState })));
+
+/** How any period was, by the steps of the zone's calendar, by queue or by agent. */
+export function Reports(): ReactNode {
+  const t = useText();
+  const { zone } = useFormats();
+  const { company } = useParams({ from: '/$company/reports' });
+  const search = useSearch({ from: '/$company/reports' });
+  const navigate = useNavigate({ from: '/$company/reports' });
+  useTitle(t('nav.reports'));
+  const now = useNow(60_000);
+  const period = useMemo(() => periodOf(search, zone, now), [search, zone, now]);
+  const asked: Asked = {
+    queue: search.queue,
+    agent: search.agent,
+    by: search.step === 'queue' || search.step === 'agent' ? search.step : undefined,
+    asOfMs: asOfMs(search.asof, zone),
+  };
+  const read = useReport(company, period, asked);
+  const report = read.data;
+  // Terms are about the whole company, as it is known now.
+  const judged = !asked.queue && !asked.agent && !asked.asOfMs;
+  const terms = useQuery({ ...judgedQuery(company, periodText(period), period.toMs < now), enabled: judged });
+  return (
+    <main id="main" className="page">
+      <h1>{t('nav.reports')}</h1>
+      <ReportControls
+        company={company}
+        search={search}
+        period={period}
+        by={asked.by}
+        states={Boolean(asked.asOfMs || report?.published)}
+        now={now}
+        change={(next) => void navigate({ search: (old) => ({ ...old, ...next }), replace: true })}
+      />
+      <Late of={read} />
+      {report && asked.asOfMs && (
+        <Suspense>
+          <EarlierState company={company} then={report} period={period} asked={asked} />
+        </Suspense>
+      )}
+      {report?.rows.length === 0 && !asked.asOfMs && <p className="lead quiet">{t('reports.none')}</p>}
+      {report && report.rows.length > 0 && (
+        <>
+          <ReportFigures
+            company={company}
+            report={report}
+            period={period}
+            asked={asked}
+            until={now}
+            terms={terms.data}
+          />
+          <Suspense>
+            <ReportDetails
+              company={company}
+              report={report}
+              period={period}
+              asked={asked}
+              terms={judged ? terms : null}
+            />
+          </Suspense>
+        </>
+      )}
+    </main>
+  );
+}

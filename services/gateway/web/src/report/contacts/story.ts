@@ -1,0 +1,95 @@
+/** The facts of a contact that a client wants to read, as sentences in the reader's language. */
+
+import type { Fact } from '../../api/queries';
+import type { MessageId } from '../../i18n/languages';
+import { CLOCK_SKEW_MS, type Span } from './seconds';
+
+const SENTENCES: Record<string, MessageId> = {
+  PromptStarted: 'story.prompt',
+  ContactQueued: 'story.queued',
+  OfferMade: 'story.offered',
+  OfferDeclined: 'story.declined',
+  OfferUnanswered: 'story.unanswered',
+  ContactConnected: 'story.connected',
+  LegHeld: 'story.held',
+  LegRetrieved: 'story.retrieved',
+  ContactDisconnected: 'story.disconnected',
+  ContactAbandoned: 'story.abandoned',
+  ContactFlowedOut: 'story.flowedOut',
+  OutsideConnected: 'story.outside',
+  CallbackPromised: 'story.promised',
+  CallPlaced: 'story.placed',
+  CallbackBegun: 'story.calledBack',
+  CallbackFailed: 'story.callbackFailed',
+  ConsultationBegan: 'story.consulted',
+  ConsultationEnded: 'story.consultationEnded',
+  VoicemailLeft: 'story.voicemail',
+  RecordingStarted: 'story.recordingStarted',
+  RecordingPaused: 'story.recordingPaused',
+  RecordingResumed: 'story.recordingResumed',
+  RecordingEnded: 'story.recordingEnded',
+  ListeningBegan: 'story.listeningBegan',
+  ListeningEnded: 'story.listeningEnded',
+  WrapUpStarted: 'story.wrapUp',
+  WrapUpEnded: 'story.wrapUpEnded',
+  ContactEnded: 'story.ended',
+};
+
+/** An outbound call and a takeover reuse the facts of callbacks and consultations, which would mislead as sentences. */
+const NOT_OF_OUTBOUND = new Set(['ContactArrived', 'ContactQueued', 'CallbackPromised', 'CallbackBegun']);
+const NOT_OF_TAKEOVER = new Set(['ConsultationBegan', 'ConsultationEnded', 'ContactTransferred']);
+
+interface Kind {
+  channel: string;
+  origin: string;
+}
+
+function sentenceOf(fact: Fact, { channel, origin }: Kind): MessageId | undefined {
+  if (origin === 'manual_outbound' && NOT_OF_OUTBOUND.has(fact.name)) return undefined;
+  if (fact.takenOver && NOT_OF_TAKEOVER.has(fact.name)) return undefined;
+  switch (fact.name) {
+    case 'ContactArrived':
+      return channel === 'voice' && origin === 'inbound' ? 'story.arrived' : 'story.opened';
+    case 'ConsultationRequested':
+      return fact.takenOver ? 'story.takesOver' : 'story.consults';
+    case 'ContactJoined':
+      return fact.agentId ? 'story.joined' : 'story.joinedExternal';
+    case 'ContactTransferred':
+      if (fact.otherAgentId) return 'story.transferred';
+      return fact.queueId ? 'story.transferredToQueue' : 'story.transferredExternal';
+    default:
+      return SENTENCES[fact.name];
+  }
+}
+
+export interface Sentence {
+  fact: Fact;
+  id: MessageId;
+  /** What happens to the charge at this moment. */
+  charge?: MessageId;
+}
+
+/** The facts at which counted time can begin or end. */
+const BOUNDS = /^(Contact(Connected|Joined|Disconnected|Ended)|Leg|WrapUp|Consultation[BE]|OutsideC|Prompt)/;
+
+/** `counted` are the seconds that a price counts, in order. */
+export function story(facts: Fact[], contact: Kind, counted: Span[]): Sentence[] {
+  // Routing never queued an imported call, so its request for the queue stands in.
+  const routed = facts.some((fact) => fact.name === 'ContactQueued');
+  const sentences = facts.flatMap((fact): Sentence[] => {
+    const standsIn = !routed && fact.name === 'ContactQueueRequested';
+    const id = sentenceOf(standsIn ? { ...fact, name: 'ContactQueued' } : fact, contact);
+    return id ? [{ fact, id }] : [];
+  });
+  const mark = (at: number, charge: MessageId) => {
+    const distance = (it: Sentence) => Math.abs(Number(it.fact.occurredAtMs) - at);
+    const near = sentences.filter((it) => !it.charge && BOUNDS.test(it.fact.name) && distance(it) < CLOCK_SKEW_MS);
+    const [nearest] = near.toSorted((one, other) => distance(one) - distance(other));
+    if (nearest) nearest.charge = charge;
+  };
+  counted.forEach(({ from, to }, index) => {
+    mark(from, index === 0 ? 'story.chargeBegins' : 'story.chargeResumes');
+    mark(to, index === counted.length - 1 ? 'story.chargeEnds' : 'story.chargePauses');
+  });
+  return sentences;
+}

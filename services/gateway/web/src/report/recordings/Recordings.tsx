@@ -1,0 +1,122 @@
+import './recordings.css';
+
+import { useMutation } from '@tanstack/react-query';
+import { useEffect, useRef, useState, type PointerEvent, type ReactNode } from 'react';
+
+import { recordingOf } from '../../api/files';
+import type { Fact } from '../../api/queries';
+import { useMay } from '../../app/session';
+import { duration } from '../../format/duration';
+import { useText } from '../../i18n/text';
+import { Failed } from '../../parts/Why';
+import { marksOf, waveformOf, type Waveform } from './waveform';
+
+const BAR_COUNT = 160;
+const HEIGHT = 56;
+
+interface Props {
+  company: string;
+  contact: string;
+  facts: Fact[];
+}
+
+/** The recordings of a call. Each is fetched only when it is played, because the audit log notes that. */
+export function Recordings(props: Props): ReactNode {
+  if (!useMay('listen')) return null;
+  return props.facts
+    .filter((fact) => fact.name === 'RecordingStarted')
+    .map((start, index) => <Recording key={start.eventId} {...props} start={start} number={index + 1} />);
+}
+
+function Recording({ company, contact, facts, start, number }: Props & { start: Fact; number: number }): ReactNode {
+  const t = useText();
+  const read = useMutation({
+    mutationFn: async () => {
+      const file = await recordingOf(company, contact, number);
+      return { waveform: waveformOf(await file.arrayBuffer(), BAR_COUNT), address: URL.createObjectURL(file) };
+    },
+  });
+  const { address, waveform } = read.data ?? {};
+  useEffect(() => {
+    if (!address) return undefined;
+    return () => URL.revokeObjectURL(address);
+  }, [address]);
+  const audio = useRef<HTMLAudioElement>(null);
+  const [playedMs, setPlayedMs] = useState(0);
+  const seek = (ms: number) => {
+    if (audio.current) audio.current.currentTime = ms / 1000;
+  };
+  const name = t('call.recording', { number });
+  const marks = waveform ? marksOf(facts, start, waveform.durationMs) : [];
+  return (
+    <div className="recording">
+      <span>{name}</span>
+      {address ? (
+        // There is no transcript to use as a caption.
+        // oxlint-disable-next-line jsx-a11y/media-has-caption
+        <audio
+          ref={audio}
+          src={address}
+          aria-label={name}
+          controls
+          autoPlay
+          onTimeUpdate={(event) => setPlayedMs(event.currentTarget.currentTime * 1000)}
+        />
+      ) : (
+        <button type="button" disabled={read.isPending} onClick={() => read.mutate()}>
+          {t('call.listen')}
+        </button>
+      )}
+      {waveform && <Channels of={waveform} playedMs={playedMs} marks={marks} seek={seek} />}
+      {marks.map(({ key, atMs, id }) => (
+        <button key={key} type="button" className="link small" onClick={() => seek(atMs)}>
+          {duration(atMs)} {t(id)}
+        </button>
+      ))}
+      <Failed of={read} />
+    </div>
+  );
+}
+
+interface Drawn {
+  of: Waveform;
+  playedMs: number;
+  marks: { key: string; atMs: number }[];
+  seek: (ms: number) => void;
+}
+
+/** The customer above the middle line, the other parties below it. The keyboard seeks with the audio element. */
+function Channels({ of: { channels, durationMs }, playedMs, marks, seek }: Drawn): ReactNode {
+  const t = useText();
+  const x = (ms: number) => (ms / durationMs) * BAR_COUNT;
+  const bars = (peaks: number[], direction: number) =>
+    peaks
+      .map(
+        (peak, index) =>
+          `M${index} ${HEIGHT / 2}h0.7v${(direction * (0.5 + peak * (HEIGHT / 2 - 1))).toFixed(1)}h-0.7z`,
+      )
+      .join('');
+  const point = (event: PointerEvent<SVGSVGElement>) => {
+    const { left, width } = event.currentTarget.getBoundingClientRect();
+    seek(((event.clientX - left) / width) * durationMs);
+  };
+  return (
+    <figure className="waveform">
+      <svg
+        viewBox={`0 0 ${BAR_COUNT} ${HEIGHT}`}
+        height={HEIGHT}
+        preserveAspectRatio="none"
+        aria-hidden="true"
+        onPointerDown={point}
+      >
+        <path d={bars(channels[0], -1)} className="fill-kept" />
+        <path d={bars(channels[1], 1)} className="fill-wait" />
+        {marks.map(({ key, atMs }) => (
+          <path key={key} d={`M${x(atMs)} 0v${HEIGHT}`} className="mark" />
+        ))}
+        <path d={`M${x(playedMs)} 0v${HEIGHT}`} className="played" />
+      </svg>
+      <figcaption className="small quiet">{t('player.channels')}</figcaption>
+    </figure>
+  );
+}
