@@ -1,5 +1,6 @@
 //! Converts the facts of the directory log and their definitions.
 
+use trunkline_model::facts::CallButton;
 use trunkline_model::facts::{
     Agent, ApiKey, BlocklistEntry, Calendar, CallRule, Company, Contract, DefinitionKind, DirectoryFact,
     Flow, NotReadyReason, Number, NumberPlan, NumberZone, OpenDate, OpeningSpan, Operator, Person, PricedPer,
@@ -16,7 +17,7 @@ use super::{DecodeError, Field};
 use crate::directory::v1 as wire;
 
 facts! {
-    DirectoryFact as directory_fact, body Directory, schema version 15 by version_of;
+    DirectoryFact as directory_fact, body Directory, schema version 16 by version_of;
     RevisionApplied { revision, author, source_sha256 | effective_at as effective_at_ms }
     DefinitionRetired { kind, key }
     RevisionWithdrawn { | effective_at as effective_at_ms }
@@ -74,6 +75,7 @@ fn version_of(fact: &DirectoryFact) -> u32 {
         {
             15
         }
+        DirectoryFact::FlowDefined(it) if it.call_button.is_some() => 16,
         DirectoryFact::FlowDefined(it) if !it.steps.is_empty() || it.survey_flow_id.is_some() => 14,
         DirectoryFact::TrafficMoved { .. } => 13,
         DirectoryFact::QueueDefined(it) if it.recording != RecordingRule::Never => 12,
@@ -238,8 +240,23 @@ message!(Flow {
     music,
     queue_id,
     steps,
+    call_button,
     survey_flow_id
 });
+message!(CallButton { origins, call_count_max, external });
+
+impl Field for Option<CallButton> {
+    type Wire = Option<wire::CallButton>;
+
+    fn to_wire(&self) -> Self::Wire {
+        self.as_ref().and_then(Field::to_wire)
+    }
+
+    fn from_wire(wire: Self::Wire, field: &'static str) -> Result<Self, DecodeError> {
+        wire.map(|it| Field::from_wire(Some(it), field)).transpose()
+    }
+}
+
 message!(Number { number, company_id, flow_id });
 message!(Agent {
     agent_id,

@@ -403,6 +403,8 @@ pub struct Flow {
     pub steps: Vec<FlowStep>,
     /// The flow for a caller whose agent has hung up.
     pub survey_flow_id: Option<FlowId>,
+    /// Lets the visitors of a web site call the flow from their browsers.
+    pub call_button: Option<super::CallButton>,
 }
 
 impl Flow {
@@ -419,6 +421,7 @@ impl Flow {
             queue_id,
             steps: Vec::new(),
             survey_flow_id: None,
+            call_button: None,
         }
     }
 }

@@ -79,3 +79,24 @@ pub struct NumberZone {
     /// IANA.
     pub time_zone: String,
 }
+
+/// Lets anonymous visitors call a flow from their browsers.
+#[derive(Debug, Clone, PartialEq, Eq, Default)]
+pub struct CallButton {
+    /// The sites that may show the button in a frame, as `https://shop.example`. Any site may link to it.
+    pub origins: Vec<String>,
+    /// How many visitors may call at the same time; zero for [`CallButton::CALL_COUNT_DEFAULT`].
+    pub call_count_max: u32,
+    /// Whether the flow may lead visitors to an external number, which costs the operator money.
+    pub external: bool,
+}
+
+impl CallButton {
+    /// The limit of a button that states none.
+    pub const CALL_COUNT_DEFAULT: u32 = 20;
+
+    /// How many visitors may call at the same time.
+    pub fn call_limit(&self) -> u32 {
+        if self.call_count_max == 0 { Self::CALL_COUNT_DEFAULT } else { self.call_count_max }
+    }
+}

@@ -149,6 +149,13 @@ pub(super) fn fields(fact: &DirectoryFact) -> Vec<Field> {
             field("music", &it.music),
             list("steps", &it.steps),
             optional("survey", it.survey_flow_id.as_ref()),
+            optional(
+                "call_button",
+                it.call_button.as_ref().map(|it| {
+                    let external = if it.external { ", external numbers" } else { "" };
+                    format!("{} calls{external}, [{}]", it.call_limit(), it.origins.join(", "))
+                }),
+            ),
         ],
         DirectoryFact::NumberDefined(it) => {
             vec![field("flow", &it.flow_id), field("company", &it.company_id)]

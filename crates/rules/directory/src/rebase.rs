@@ -91,6 +91,7 @@ carry! {
     Flow {
         flow_id, company_id, calendar_id, closed_prompt, closed_to, greeting_prompt, music, queue_id, survey_flow_id,
         steps(each, |it| it.name.clone()),
+        call_button,
     }
     Number { number, company_id, flow_id }
     ApiKey { name, key_sha256, company_id, expires_at, previous_sha256, previous_until, kept }

@@ -43,7 +43,10 @@ pub fn start_logs(config: &TelemetryConfig) -> Result<(), LogsError> {
         EnvFilter::try_new(&config.log_filter).map_err(|error| LogsError::Filter(error.to_string()))?;
     // The SIP transaction layer writes whole messages, telephone numbers included, at every level below `error`.
     let quiet = "rsipstack=error".parse().expect("a target and a level are a directive");
-    let registry = tracing_subscriber::registry().with(filter.add_directive(quiet));
+    // The WebRTC libraries warn of malformed packets, which any stranger can send.
+    let webrtc = ["str0m=error", "is::=error"].into_iter().filter_map(|it| it.parse().ok());
+    let filter = webrtc.fold(filter.add_directive(quiet), EnvFilter::add_directive);
+    let registry = tracing_subscriber::registry().with(filter);
     let started = match config.log_format {
         LogFormat::Text => {
             let lines = tracing_subscriber::fmt::layer().with_writer(std::io::stderr).with_ansi(false);

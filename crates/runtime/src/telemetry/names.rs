@@ -31,6 +31,9 @@ metrics! {
     RTP_PACKETS_SENT "trunkline.media.rtp.packets.sent" "RTP packets sent by legs that are over.";
     RTP_PACKETS_LOST "trunkline.media.rtp.packets.lost" "RTP packets that legs that are over expected and never got.";
     RTP_PACKETS_DROPPED "trunkline.media.rtp.packets.dropped" "RTP packets dropped by legs that are over, by reason.";
+    WEBRTC_CONNECTIONS "trunkline.media.webrtc.connections" "WebRTC connections of browsers, set up or being set up.";
+    WEBRTC_OFFERS_REFUSED "trunkline.media.webrtc.offers.refused" "Offers of browsers that were refused, by reason.";
+    WEBRTC_PACKETS_DROPPED "trunkline.media.webrtc.packets.dropped" "Packets and TCP connections dropped at the WebRTC port, by reason.";
     // routing
     QUEUE_WAITING "trunkline.routing.contacts.waiting" "Contacts waiting now.";
     CONTACTS_TURNED_AWAY "trunkline.routing.contacts.turned_away" "Contacts that found their queue full.";

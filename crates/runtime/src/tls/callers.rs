@@ -78,6 +78,9 @@ const TABLE: &[(&str, &[Row])] = &[
         (&[Routing], &["OfferContact", "CancelOffer", "TurnAwayContact"]),
         (&[Gateway, Directory, Media], &["DescribeNode"]),
     ]),
+    ("trunkline.media.v1.PhoneService", &[
+        (&[Gateway], &["ConnectPhone", "ConnectVisitor"]),
+    ]),
     ("trunkline.media.v1.RecordingService", &[
         (&[Gateway], &["GetRecording"]),
     ]),

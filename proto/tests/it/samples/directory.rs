@@ -358,6 +358,18 @@ pub fn directory() -> Vec<Sample<DirectoryFact>> {
             "flow flw_aurora of cmp_aurora defined: to que_aurora",
         ),
         (
+            "call-button",
+            DirectoryFact::FlowDefined(Flow {
+                call_button: Some(trunkline_model::facts::CallButton {
+                    origins: vec!["https://shop.example".to_owned()],
+                    call_count_max: 5,
+                    external: true,
+                }),
+                ..samples::flow("aurora")
+            }),
+            "flow flw_aurora of cmp_aurora defined: to que_aurora",
+        ),
+        (
             "steps",
             DirectoryFact::FlowDefined(Flow {
                 steps: flow_steps(),

@@ -1,6 +1,6 @@
 //! Outbound calling in a configuration document.
 
-use trunkline_model::facts::{CallRule, NumberPlan, NumberZone, Rewrite, Trunk};
+use trunkline_model::facts::{CallButton, CallRule, NumberPlan, NumberZone, Rewrite, Trunk};
 use trunkline_model::vocabulary::{
     CallbackTerms, CalledFirst, CallingHours, Destination, Millis, OutsideNumber,
 };
@@ -33,6 +33,17 @@ impl Lower {
                 })
                 .unwrap_or_default(),
             weight: self.whole(at, "weight", node.weight.as_ref(), "a weight: 0, 1, 2, …"),
+        }
+    }
+
+    pub(super) fn call_button(&mut self, at: &str, node: &schema::CallButton) -> CallButton {
+        let word = |it| if it { "yes" } else { "no" };
+        CallButton {
+            origins: self.texts(&format!("{at}.origins"), &node.origins),
+            call_count_max: self.whole(at, "calls_max", node.calls_max.as_ref(), "a count: 1, 2, …"),
+            external: self
+                .one_of(at, "external", node.external.as_ref(), &[false, true], word)
+                .unwrap_or_default(),
         }
     }
 

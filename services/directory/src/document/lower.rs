@@ -412,6 +412,10 @@ impl Lower {
         Flow {
             steps: self.flow_steps(&format!("{at}.steps"), &node.steps, &queue_id),
             survey_flow_id: node.survey.as_ref().map(|node| self.id(at, "survey", node)),
+            call_button: node
+                .call_button
+                .as_ref()
+                .map(|node| self.one(format!("{at}.call_button"), node, Self::call_button).wanted),
             flow_id: self.id(at, "id", &node.id),
             company_id: company_id.clone(),
             calendar_id: node.calendar.as_ref().map(|node| self.id(at, "calendar", node)),

@@ -249,6 +249,18 @@ parts! {
         steps: Vec<Spanned<FlowStep>> = NOTHING, "list, at most 50";
         /// The flow for a caller whose agent has hung up.
         survey: Option<Text> = NOTHING, "`flw_…`";
+        /// Lets the visitors of a web site call this flow, at `/call/` and the flow's id.
+        call_button: Option<Spanned<CallButton>> = NOTHING, "keys";
+    }
+
+    /// A "call us" button.
+    CallButton at "companies[].flows[].call_button" {
+        /// The sites that may show the button in a frame. Any site may link to it.
+        origins: Vec<Text> = NOTHING, "list of `https://shop.example`";
+        /// How many visitors may call at the same time.
+        calls_max: Option<DocumentSchema> = "20", "count";
+        /// Whether the flow may lead visitors to an external number.
+        external: Option<Text> = "no", "`yes` or `no`";
     }
 
     /// A number that callers dial.

@@ -13,6 +13,8 @@ const DAY: Millis = Millis(86_400_000);
 const VOICEMAIL_MS_MAX_MIN: Millis = Millis(5_000);
 const VOICEMAIL_MS_MAX_MAX: Millis = Millis(600_000);
 
+const ORIGINS_MAX: usize = 20;
+
 /// A contact that takes an exit, as far as the checks need to know it.
 #[derive(Clone, Copy)]
 struct ExitingContact<'a> {
@@ -69,6 +71,45 @@ impl Check<'_> {
         }
     }
 
+    /// A call button names its sites exactly, and leads anonymous visitors to an external number only if it says so.
+    fn call_buttons(&mut self, ways: &RouteGraph<'_>) {
+        let wanted = self.wanted;
+        let external = |to: &Destination| matches!(to, Destination::Number(_));
+        let queues =
+            wanted.queues.iter().filter(|it| ways_of("", &it.wanted).iter().any(|it| external(it.2)));
+        let flows =
+            wanted.flows.iter().filter(|it| ways_of_flow("", &it.wanted).iter().any(|it| external(it.2)));
+        let forwarding: Vec<&str> = queues
+            .map(|it| it.wanted.queue_id.as_str())
+            .chain(flows.map(|it| it.wanted.flow_id.as_str()))
+            .collect();
+        for placed in &wanted.flows {
+            let flow = &placed.wanted;
+            let Some(button) = &flow.call_button else { continue };
+            let path = format!("{}.call_button", placed.path);
+            for (index, origin) in button.origins.iter().enumerate().filter(|(_, it)| !is_origin(it)) {
+                let why = format!("`{origin}` is not an origin such as https://shop.example");
+                self.problem(format!("{path}.origins[{index}]"), why);
+            }
+            if button.origins.len() > ORIGINS_MAX {
+                let why =
+                    format!("{} origins are listed, at most {ORIGINS_MAX} can be", button.origins.len());
+                self.problem(format!("{path}.origins"), why);
+            }
+            let starts = std::iter::once(&flow.flow_id).chain(&flow.survey_flow_id);
+            let mut pairs = starts.flat_map(|from| forwarding.iter().map(move |to| (from.as_str(), *to)));
+            if !button.external
+                && let Some(way) = pairs.find_map(|(from, to)| way_between(ways, from, to))
+            {
+                let why = format!(
+                    "visitors would reach an external number through {}: say `external: yes` to allow it",
+                    way.join(" → ")
+                );
+                self.problem(path, why);
+            }
+        }
+    }
+
     /// Ways out lead to what is there, and not in a circle: who waits would go round for ever.
     pub(super) fn ways_out(&mut self) {
         let wanted = self.wanted;
@@ -82,6 +123,7 @@ impl Check<'_> {
             let out = ways_of_flow(&placed.path, flow).into_iter().filter_map(|(.., to)| place_of(to));
             ways.entry(flow.flow_id.as_str()).or_default().extend(out.chain([flow.queue_id.as_str()]));
         }
+        self.call_buttons(&ways);
         let endless = endless(&ways);
         for placed in &wanted.queues {
             let queue = &placed.wanted;
@@ -246,4 +288,11 @@ fn way_between<'a>(ways: &RouteGraph<'a>, from: &'a str, to: &'a str) -> Option<
         }
     }
     None
+}
+
+/// Whether a text is a scheme, a host and perhaps a port. It goes into a Content-Security-Policy as it is.
+fn is_origin(text: &str) -> bool {
+    let host = text.strip_prefix("https://").or_else(|| text.strip_prefix("http://")).unwrap_or_default();
+    (1..=260).contains(&host.len())
+        && host.bytes().all(|it| it.is_ascii_alphanumeric() || b".-:".contains(&it))
 }

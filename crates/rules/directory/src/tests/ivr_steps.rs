@@ -128,3 +128,29 @@ fn a_step_waits_for_what_can_come_out_of_it() {
         "#]],
     );
 }
+
+#[test]
+fn a_call_button_names_exact_origins_and_reaches_no_external_number_unasked() {
+    use trunkline_model::facts::CallButton;
+
+    check(
+        |it| {
+            let origins = ["https://shop.example", "https://a.example; script-src *", "shop.example"];
+            let flow = &mut it.flows[0].wanted;
+            flow.call_button =
+                Some(CallButton { origins: origins.map(String::from).into(), ..CallButton::default() });
+            flow.closed_to = Some(Destination::Number(Box::new(OutsideNumber {
+                number: trunkline_model::samples::phone("+4930555777"),
+                trunk_id: None,
+                ring_ms: Millis(20_000),
+                otherwise: Destination::End { prompt: String::new() },
+            })));
+        },
+        expect![[r#"
+            companies[0].flows[0].call_button.origins[1]: `https://a.example; script-src *` is not an origin such as https://shop.example
+            companies[0].flows[0].call_button.origins[2]: `shop.example` is not an origin such as https://shop.example
+            companies[0].flows[0].call_button: visitors would reach an external number through flw_aurora: say `external: yes` to allow it
+            companies[0].flows[0].closed_to: a number outside is called through a trunk, and the operator has none: add one under operator.trunks
+        "#]],
+    );
+}
