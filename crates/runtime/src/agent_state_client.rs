@@ -88,6 +88,7 @@ commands!(
     ReserveAgentsRequest,
     AcceptReservationRequest,
     HoldReservationRequest,
+    ReportInternalCallRequest,
     TakeOverReservationRequest,
     ReleaseReservationRequest,
     AcquireLeaseRequest,
@@ -160,6 +161,8 @@ calls! {
     accept_reservation(AcceptReservationRequest) -> AcceptReservationResponse;
     /// The contact went on hold, or was retrieved.
     hold_reservation(HoldReservationRequest) -> HoldReservationResponse;
+    /// A call between colleagues goes on, or has ended.
+    report_internal_call(ReportInternalCallRequest) -> ReportInternalCallResponse;
     /// A media node carries the contact from now on.
     take_over_reservation(TakeOverReservationRequest) -> TakeOverReservationResponse;
     /// The reservation is over.

@@ -8,7 +8,7 @@ use crate::agent_state::v1::ReservationOutcome;
 use crate::agents::v1 as wire;
 
 facts! {
-    AgentFact as agent_fact, body Agents, schema version 4 by version_of;
+    AgentFact as agent_fact, body Agents, schema version 5 by version_of;
     AgentSignedIn { agent_id, session_id, site_id }
     AgentSignedOut { agent_id, session_id, reason }
     AgentBecameReady { agent_id }
@@ -33,6 +33,7 @@ facts! {
     WrapUpExtended { agent_id, offer_id, contact_id | ends_at as ends_at_ms }
     WrapUpEnded { agent_id, offer_id, contact_id, finished_by_agent, wrap_up_code }
     ContactNoted { agent_id, offer_id, contact_id, note }
+    InternalCallEnded { agent_id, colleague_id, outgoing, talked_ms }
     LeaseGranted { resource, holder, epoch, address | expires_at as expires_at_ms }
     LeaseLapsed { resource, holder, epoch }
     LeaseReleased { resource, holder, epoch }
@@ -41,8 +42,10 @@ facts! {
 /// Version 2: wrap-up may have no end. A reader before it would take the missing one for the beginning of Unix time.
 /// Version 3: there are channels. A reader before it would take everything for a call.
 /// Version 4: agents write notes, and consult others while the caller waits. A reader before it would charge for a hold.
+/// Version 5: calls between colleagues leave a fact.
 fn version_of(fact: &AgentFact) -> u32 {
     match fact {
+        AgentFact::InternalCallEnded { .. } => 5,
         AgentFact::ContactNoted { .. } => 4,
         AgentFact::AgentReserved { channel, .. } | AgentFact::WrapUpStarted { channel, .. }
             if *channel != Channel::Voice =>

@@ -85,6 +85,15 @@ pub(super) fn agent(fact: &Fact) -> String {
             true => format!("{} finished wrap-up: {wrap_up_code}", short(agent_id)),
             false => format!("wrap-up of {} ran out", short(agent_id)),
         },
+        Fact::InternalCallEnded { agent_id, colleague_id, outgoing, talked_ms } => {
+            let verb = if *outgoing { "called" } else { "was called by" };
+            format!(
+                "{} {verb} {} and talked for {}",
+                short(agent_id),
+                short(colleague_id),
+                seconds(*talked_ms)
+            )
+        }
         Fact::ContactNoted { agent_id, note, .. } => {
             format!("{} wrote a note of {} characters", short(agent_id), note.chars().count())
         }

@@ -203,6 +203,16 @@ fn read(action: Logged) -> Result<(String, Action), DoorError> {
             };
             (it.command_id, action)
         }
+        Logged::ReportInternalCall(it) => {
+            let action = Action::ReportInternalCall {
+                agent_id: id(&it.agent_id, "agent_id")?,
+                colleague_id: id(&it.colleague_id, "colleague_id")?,
+                outgoing: it.outgoing,
+                busy_for: span(it.busy_for_ms, "busy_for_ms")?,
+                talked: span(it.talked_ms, "talked_ms")?,
+            };
+            (it.command_id, action)
+        }
         Logged::HoldReservation(it) => {
             let action = Action::HoldReservation {
                 agent_id: id(&it.agent_id, "agent_id")?,

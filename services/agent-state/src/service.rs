@@ -256,6 +256,14 @@ impl AgentStateService for Service {
         command!(self, request, NoteContact, "note_contact", CommandResult::ContactNoted => api::NoteContactResponse {})
     }
 
+    async fn report_internal_call(
+        &self,
+        request: Request<api::ReportInternalCallRequest>,
+    ) -> Result<Response<api::ReportInternalCallResponse>, Status> {
+        command!(self, request, ReportInternalCall, "report_internal_call", CommandResult::InternalCallReported =>
+            api::ReportInternalCallResponse {})
+    }
+
     async fn save_wrap_up_draft(
         &self,
         request: Request<api::SaveWrapUpDraftRequest>,

@@ -489,6 +489,7 @@ mod tests {
             "ReserveAgents",
             "AcceptReservation",
             "HoldReservation",
+            "ReportInternalCall",
             "TakeOverReservation",
             "ReleaseReservation",
             "AcquireLease",

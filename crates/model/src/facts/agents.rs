@@ -121,6 +121,8 @@ facts! {
         },
         /// The agent wrote a note on a contact that it serves, or whose after-contact work it does.
         ContactNoted { agent_id: AgentId, offer_id: OfferId, contact_id: ContactId, note: String },
+        /// A call between the agent and a colleague ended. Each of the two has this fact.
+        InternalCallEnded { agent_id: AgentId, colleague_id: AgentId, outgoing: bool, talked_ms: Millis },
         /// A resource has an owner; `epoch` is the Raft index of the grant.
         /// `address` is where the holder answers gRPC; empty when it serves nothing.
         LeaseGranted {

@@ -126,6 +126,19 @@ pub enum Action {
         /// Replaces the saved draft.
         draft: WrapUpDraft,
     },
+    /// Media reports an agent's call with a colleague.
+    ReportInternalCall {
+        /// The agent.
+        agent_id: AgentId,
+        /// The other party.
+        colleague_id: AgentId,
+        /// Whether the agent placed the call.
+        outgoing: bool,
+        /// How long the agent stays busy without another report; zero when the call has ended.
+        busy_for: Millis,
+        /// How long the two talked, when the call has ended.
+        talked: Millis,
+    },
     /// A device can be called.
     RegisterDevice {
         /// Whose.
@@ -292,6 +305,7 @@ impl Action {
             Self::TakeOverReservation { .. } => 23,
             Self::NoteContact { .. } => 24,
             Self::SaveWrapUpDraft { .. } => 25,
+            Self::ReportInternalCall { .. } => 30,
         }
     }
 
@@ -312,6 +326,7 @@ impl Action {
             Self::HoldReservation { .. } => FEATURE_LEVEL_HOLD,
             Self::NoteContact { .. } => FEATURE_LEVEL_NOTES,
             Self::SaveWrapUpDraft { .. } => FEATURE_LEVEL_DRAFTS,
+            Self::ReportInternalCall { .. } => super::FEATURE_LEVEL_INTERNAL_CALLS,
             Self::TakeOverReservation { .. } => FEATURE_LEVEL_TAKE_OVER,
             Self::ReleaseReservation { outcome: ReleaseOutcome::SessionLost, .. } => FEATURE_LEVEL_GIVE_BACK,
             Self::DefineRoster(roster) => roster.feature_level(),

@@ -34,7 +34,7 @@ use trunkline_model::vocabulary::{Millis, RINGS_MAX};
 /// The highest level of rules this program knows. A rule that would decide an old command otherwise than before holds from
 /// a level on, which a command in the log raises: so a log is replayed by the rules it was decided by, and replicas of
 /// two versions never part. Level 0 has the rules of the first version.
-pub const FEATURE_LEVEL: u32 = 6;
+pub const FEATURE_LEVEL: u32 = 7;
 
 /// From this level on an agent without a device that can be called is not reserved.
 pub const FEATURE_LEVEL_REACHABILITY: u32 = 1;
@@ -68,6 +68,9 @@ pub const FEATURE_LEVEL_NOTES: u32 = 5;
 
 /// From this level on a wrap-up code and a note can be saved as a draft.
 pub const FEATURE_LEVEL_DRAFTS: u32 = 6;
+
+/// From this level on a call between colleagues makes both not ready.
+pub const FEATURE_LEVEL_INTERNAL_CALLS: u32 = 7;
 
 /// An agent that changed its presence no more for as long is steady.
 pub const STEADY_AFTER: Millis = Millis::from_secs(60);
@@ -118,6 +121,9 @@ pub const OUTBOX_COUNT_MAX: usize = 100_000;
 
 /// Why an agent is not ready after missing too many offers in a row.
 pub const REASON_MISSED: &str = "missed offers";
+
+/// The not-ready reason of an agent in a call with a colleague.
+pub const REASON_INTERNAL_CALL: &str = "internal_call";
 
 /// Why an agent is not ready right after signing in.
 pub const REASON_SIGNED_IN: &str = "signed in";

@@ -45,6 +45,8 @@ pub enum CommandResult {
     ContactNoted,
     /// The draft is saved.
     DraftSaved,
+    /// The report of a call between colleagues is applied.
+    InternalCallReported,
     /// The device is known.
     DeviceKnown,
     /// The device is forgotten.

@@ -23,6 +23,7 @@ const TABLE: &[(&str, &[Row])] = &[
         // Media nodes ask which others there are. So does `trunkline sites`, beside directory.
         (&[Gateway, Directory, Media], &["ListLeases"]),
         (&[Media], &["RegisterDevice", "UnregisterDevice", "AcceptReservation", "HoldReservation", "TakeOverReservation"]),
+        (&[Media], &["ReportInternalCall"]),
         (&[Routing], &["ReserveAgents"]),
         (&[Media, Routing], &["ReleaseReservation"]),
         (&[Billing, Directory, Media, Reporting, Routing], &["AcquireLease", "RenewLease", "ReleaseLease"]),

@@ -317,6 +317,16 @@ pub fn agents() -> Vec<Sample<AgentFact>> {
         ),
         (
             "",
+            AgentFact::InternalCallEnded {
+                agent_id: agent(),
+                colleague_id: id("agt_ben"),
+                outgoing: true,
+                talked_ms: Millis(30_000),
+            },
+            "agt_anna called agt_ben and talked for 30 s",
+        ),
+        (
+            "",
             AgentFact::LeaseGranted {
                 resource: "routing/0".to_owned(),
                 holder: id("nod_r1"),

@@ -532,6 +532,7 @@ choices! {
         23 TakenOver {}
         24 ContactNoted {}
         25 DraftSaved {}
+        26 InternalCallReported {}
     }
     Rejection {
         1 UnknownAgent { agent_id }

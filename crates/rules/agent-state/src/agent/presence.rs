@@ -3,9 +3,9 @@
 use super::{Agent, DecisionContext, choice};
 use crate::command::{CommandSequence, ForcedState};
 use crate::reply::Rejection;
-use crate::{FEATURE_LEVEL_STEADINESS, REASON_LOST};
+use crate::{FEATURE_LEVEL_STEADINESS, REASON_INTERNAL_CALL, REASON_LOST};
 use trunkline_model::facts::AgentFact;
-use trunkline_model::vocabulary::{Millis, Timestamp};
+use trunkline_model::vocabulary::{AgentId, Millis, Timestamp};
 
 /// Whether an agent takes contacts.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -191,6 +191,40 @@ impl Agent {
             ForcedState::SignedOut => drop(self.sign_out(reason, false, moment)?),
         }
         Ok(())
+    }
+
+    /// Makes a ready agent not ready while it talks to a colleague, or extends that. A break that the agent chose stays. The
+    /// deadline frees the agent when the call's media node dies.
+    pub(crate) fn begin_internal_call(&mut self, busy_for: Millis, moment: &mut DecisionContext<'_>) {
+        let ready = self.presence == Presence::Ready && self.next.is_none();
+        if self.session.is_some() && (ready || self.in_internal_call()) {
+            self.choose_not_ready(REASON_INTERNAL_CALL.to_owned(), busy_for, moment);
+        }
+    }
+
+    /// Makes the agent ready again, unless it has chosen another state during the call.
+    pub(crate) fn end_internal_call(
+        &mut self,
+        colleague_id: AgentId,
+        outgoing: bool,
+        talked_ms: Millis,
+        moment: &mut DecisionContext<'_>,
+    ) {
+        let agent_id = self.agent_id.clone();
+        moment.tell(AgentFact::InternalCallEnded { agent_id, colleague_id, outgoing, talked_ms });
+        if self.session.is_some() && self.in_internal_call() && !self.lost() {
+            self.next = None;
+            self.become_ready(moment);
+        }
+    }
+
+    fn in_internal_call(&self) -> bool {
+        match (&self.next, &self.presence) {
+            (Some(NextPresence::NotReady { reason, .. }), _) | (None, Presence::NotReady { reason, .. }) => {
+                reason == REASON_INTERNAL_CALL
+            }
+            _ => false,
+        }
     }
 
     fn choose_ready(&mut self, moment: &mut DecisionContext<'_>) -> Result<(), Rejection> {

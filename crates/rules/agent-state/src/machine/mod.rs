@@ -194,6 +194,14 @@ impl Machine {
                 self.change(turn, &agent_id, now, |it, moment| it.note_contact(offer_id, note, moment))?;
                 Ok(CommandResult::ContactNoted)
             }
+            Action::ReportInternalCall { agent_id, colleague_id, outgoing, busy_for, talked } => {
+                self.known(&agent_id)?;
+                self.change(turn, &agent_id, now, |it, moment| match busy_for {
+                    Millis::ZERO => it.end_internal_call(colleague_id, outgoing, talked, moment),
+                    _ => it.begin_internal_call(busy_for, moment),
+                });
+                Ok(CommandResult::InternalCallReported)
+            }
             Action::SaveWrapUpDraft { agent_id, offer_id, draft } => {
                 self.known(&agent_id)?;
                 self.change(turn, &agent_id, now, |it, moment| it.save_draft(offer_id, draft, moment))?;

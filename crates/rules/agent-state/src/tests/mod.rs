@@ -7,6 +7,7 @@ mod properties;
 mod table_channels;
 mod table_drafts;
 mod table_hold;
+mod table_internal_calls;
 mod table_leases;
 mod table_log;
 mod table_presence;

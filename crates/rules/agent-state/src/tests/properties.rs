@@ -376,6 +376,7 @@ fn well_formed(machine: &Machine) {
             AgentFact::ContactNoted { offer_id, .. } => {
                 assert!(it.slots.contains_key(offer_id), "notes are about contacts in hand");
             }
+            AgentFact::InternalCallEnded { .. } => {}
             AgentFact::LeaseLapsed { .. } | AgentFact::LeaseReleased { .. } => {}
         }
     }

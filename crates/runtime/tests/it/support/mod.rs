@@ -223,6 +223,7 @@ fake! {
     reserve_agents ReserveAgentsRequest ReserveAgentsResponse;
     accept_reservation AcceptReservationRequest AcceptReservationResponse;
     hold_reservation HoldReservationRequest HoldReservationResponse;
+    report_internal_call ReportInternalCallRequest ReportInternalCallResponse;
     take_over_reservation TakeOverReservationRequest TakeOverReservationResponse;
     release_reservation ReleaseReservationRequest ReleaseReservationResponse;
 }

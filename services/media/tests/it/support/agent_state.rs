@@ -170,6 +170,18 @@ impl AgentStateService for Service {
         Ok(Response::new(HoldReservationResponse {}))
     }
 
+    async fn report_internal_call(
+        &self,
+        request: Request<ReportInternalCallRequest>,
+    ) -> Result<Response<ReportInternalCallResponse>, Status> {
+        self.0.hears(if request.get_ref().busy_for_ms > 0 {
+            "internal call"
+        } else {
+            "internal call ended"
+        })?;
+        Ok(Response::new(ReportInternalCallResponse {}))
+    }
+
     async fn take_over_reservation(
         &self,
         _: Request<TakeOverReservationRequest>,

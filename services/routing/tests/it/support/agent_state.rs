@@ -325,5 +325,6 @@ unknown! {
     define_roster DefineRosterRequest DefineRosterResponse;
     accept_reservation AcceptReservationRequest AcceptReservationResponse;
     hold_reservation HoldReservationRequest HoldReservationResponse;
+    report_internal_call ReportInternalCallRequest ReportInternalCallResponse;
     take_over_reservation TakeOverReservationRequest TakeOverReservationResponse;
 }
