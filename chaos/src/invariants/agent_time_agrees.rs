@@ -301,7 +301,7 @@ fn conversations(history: &History) -> BTreeMap<Key, Vec<Conversation<'_>>> {
                 continue;
             }
             ContactFact::ContactDisconnected { agent_id, .. }
-            | ContactFact::ConsultationEnded { agent_id, .. } => Some(agent_id),
+            | ContactFact::ConsultationEnded { agent_id: Some(agent_id), .. } => Some(agent_id),
             ContactFact::ContactEnded { .. } => None,
             _ => continue,
         };

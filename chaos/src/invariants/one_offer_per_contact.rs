@@ -96,11 +96,11 @@ fn offers(history: &History) -> Vec<Violation> {
 }
 
 fn accepted(history: &History) -> Vec<Violation> {
-    let consulted: BTreeSet<(&ContactId, &AgentId)> = history
+    let consulted: BTreeSet<(&ContactId, Option<&AgentId>)> = history
         .contact_facts()
         .filter_map(|seen| match seen.fact {
             ContactFact::ConsultationRequested { contact_id, colleague_id, .. } => {
-                Some((contact_id, colleague_id))
+                Some((contact_id, colleague_id.as_ref()))
             }
             _ => None,
         })
@@ -110,7 +110,8 @@ fn accepted(history: &History) -> Vec<Violation> {
     for seen in history.agent_facts() {
         match seen.fact {
             AgentFact::ReservationAccepted { contact_id, offer_id, agent_id, .. }
-                if !consulted.contains(&(contact_id, agent_id)) =>
+                if !consulted.contains(&(contact_id, Some(agent_id)))
+                    && !consulted.contains(&(contact_id, None)) =>
             {
                 if let Some((other, _)) = accepted.insert(contact_id, (agent_id, offer_id)) {
                     let message = format!("accepted by {agent_id} while {other} has it");

@@ -8,7 +8,7 @@ use super::{DecodeError, Field};
 use crate::contacts::v1 as wire;
 
 facts! {
-    ContactFact as contact_fact, body Contacts, schema version 8 by version_of;
+    ContactFact as contact_fact, body Contacts, schema version 9 by version_of;
     ContactArrived { contact_id, company_id, caller, dialled, node_id, sip_call_id, flow_id, directory_revision, forwarded_by }
     ContactDescribed { contact_id, about }
     BusinessHoursChecked { contact_id, calendar_id, open }
@@ -69,8 +69,11 @@ facts! {
 /// where two work. Numbers are as trunks sent them when their country is not known. Version 7: conversations are recorded. A reader before it would let a recording go
 /// on for ever. Version 8: callers take the steps of flows, agents call customers, and it is told when a message begins.
 /// A reader before it does not know those facts.
+/// Version 9: agents consult queues. A reader before it would refuse a consultation without a colleague.
 fn version_of(fact: &ContactFact) -> u32 {
     match fact {
+        ContactFact::ConsultationRequested { colleague_id: None, .. }
+        | ContactFact::ConsultationEnded { agent_id: None, .. } => 9,
         ContactFact::FlowStepTaken { .. }
         | ContactFact::VoicemailBegun { .. }
         | ContactFact::CallPlaced { .. } => 8,

@@ -13,7 +13,7 @@ use super::{DecodeError, Field};
 use crate::routing::v1 as wire;
 
 facts! {
-    RoutingFact as routing_fact, body Routing, schema version 6 by version_of;
+    RoutingFact as routing_fact, body Routing, schema version 7 by version_of;
     ContactQueued {
         contact_id, company_id, queue_id, visit, priority, required_skills, node_id, place, plan,
         caller_digest, wanted
@@ -44,9 +44,14 @@ facts! {
 /// guarantee for who waited longest, and a full cell for a full queue. Version 4: contacts are written, and have owners. A reader before it
 /// would call a telephone for a letter. Version 5: callbacks that were arranged are remembered; a reader before it would make them
 /// although the caller was served. Version 6: agents consult colleagues; a reader before it would give their callers to others.
+/// Version 7: agents consult queues, and a transfer to a colleague is a cause of its own.
 fn version_of(fact: &RoutingFact) -> u32 {
     let promised = |wanted: &WantedAgent| wanted.because == WantedBecause::Promised;
     match fact {
+        RoutingFact::ContactQueued {
+            priority: trunkline_model::vocabulary::CONSULTATION_PRIORITY, ..
+        } => 7,
+        RoutingFact::ContactQueued { wanted: Some(it), .. } if it.because == WantedBecause::Transferred => 7,
         RoutingFact::ContactQueued { wanted: Some(it), .. } if it.because == WantedBecause::Consulted => 6,
         RoutingFact::CallbackArranged { .. } => 5,
         RoutingFact::ContactQueued { plan, .. } | RoutingFact::ContactReplanned { plan, .. }
@@ -107,7 +112,7 @@ values!(PassedOverReason as wire::PassedOverReason [
 values!(OpenedReason as wire::OpenedReason [
     TimeOver, SignedOut, NotReady, NoDevice, Busy, LacksSkill, Missed
 ]);
-values!(WantedBecause as wire::WantedBecause [LastAgent, Owner, Pushed, Pulled, Promised, Consulted]);
+values!(WantedBecause as wire::WantedBecause [LastAgent, Owner, Pushed, Pulled, Promised, Consulted, Transferred]);
 values!(QueueMode as wire::QueueMode [Open, Paused, Drained]);
 values!(DequeueReason as wire::DequeueReason [Answered, Abandoned, FlowedOut, Ended, Promised]);
 since_ever!(Claim as wire::Claim: InOrder, BelowGuarantee, AboveQuota);

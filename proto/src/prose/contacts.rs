@@ -107,16 +107,24 @@ pub(super) fn contact(fact: &Fact) -> String {
                 owner.as_ref().map(|it| format!(", {} first", short(&it.agent_id))).unwrap_or_default();
             format!("is called back at {number} by {}{from}{whose}, {first}", short(queue_id))
         }
-        Fact::ConsultationRequested { agent_id, colleague_id, taken_over: true, .. } => {
+        Fact::ConsultationRequested {
+            agent_id, colleague_id: Some(colleague_id), taken_over: true, ..
+        } => {
             format!("{} takes the caller over from {}", short(colleague_id), short(agent_id))
         }
-        Fact::ConsultationRequested { agent_id, colleague_id, .. } => {
+        Fact::ConsultationRequested { agent_id, colleague_id: None, queue_id, .. } => {
+            format!("{} consults {}", short(agent_id), short(queue_id))
+        }
+        Fact::ConsultationRequested { agent_id, colleague_id: Some(colleague_id), .. } => {
             format!("{} consults {}", short(agent_id), short(colleague_id))
         }
         Fact::ConsultationBegan { agent_id, rang_ms, .. } => {
             format!("{} is consulted after {}", short(agent_id), seconds(*rang_ms))
         }
-        Fact::ConsultationEnded { agent_id, talked_ms, by, .. } => {
+        Fact::ConsultationEnded { agent_id: None, by, .. } => {
+            format!("no agent of the consulted queue answered, ended by {}", side(*by))
+        }
+        Fact::ConsultationEnded { agent_id: Some(agent_id), talked_ms, by, .. } => {
             format!("{} was consulted for {}, ended by {}", short(agent_id), seconds(*talked_ms), side(*by))
         }
         Fact::ContactJoined { agent_id, .. } => match agent_id {

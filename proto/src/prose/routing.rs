@@ -109,6 +109,7 @@ fn wanted(it: &WantedAgent) -> String {
         WantedBecause::Pulled => "was taken by it",
         WantedBecause::Promised => "was promised it",
         WantedBecause::Consulted => "is to be consulted",
+        WantedBecause::Transferred => "is the target of a transfer",
     };
     format!("wants {} until {}: {why}", short(&it.agent_id), clock(it.until))
 }

@@ -28,8 +28,7 @@ impl CallState {
             ContactFact::RecordingEnded { .. } => self.recording = RecordingState::Unspecified,
             ContactFact::ContactConnected { .. } => self.agent_count = 1,
             ContactFact::ConsultationRequested { colleague_id, taken_over: false, .. } => {
-                (self.consultation, self.consulted) =
-                    (ConsultationState::Ringing, Some(colleague_id.clone()));
+                (self.consultation, self.consulted) = (ConsultationState::Ringing, colleague_id.clone());
             }
             ContactFact::OutsideCalled { .. } if self.agent_count > 0 => {
                 (self.consultation, self.consulted) = (ConsultationState::Ringing, None);

@@ -12,10 +12,14 @@ const ROUTING_LAG_MS_MAX: i64 = 60_000;
 pub fn name_parties(line: &mut FactLine, fact: &AnyFact) {
     let (agent_id, other_agent_id, queue_id) = match fact {
         AnyFact::Contacts(ContactFact::ConsultationRequested {
-            agent_id, colleague_id, taken_over, ..
+            agent_id,
+            colleague_id,
+            queue_id,
+            taken_over,
+            ..
         }) => {
             line.taken_over = *taken_over;
-            (Some(agent_id), Some(colleague_id), None)
+            (Some(agent_id), colleague_id.as_ref(), colleague_id.is_none().then_some(queue_id))
         }
         AnyFact::Contacts(ContactFact::ContactTransferred { agent_id, to_agent_id, to_queue_id, .. }) => {
             (Some(agent_id), to_agent_id.as_ref(), to_queue_id.as_ref())
@@ -43,7 +47,7 @@ pub fn name_parties(line: &mut FactLine, fact: &AnyFact) {
             | ContactFact::OfferWithdrawn { agent_id, .. }
             | ContactFact::ContactDisconnected { agent_id, .. }
             | ContactFact::ConsultationBegan { agent_id, .. }
-            | ContactFact::ConsultationEnded { agent_id, .. }
+            | ContactFact::ConsultationEnded { agent_id: Some(agent_id), .. }
             | ContactFact::ContactJoined { agent_id: Some(agent_id), .. }
             | ContactFact::ListeningBegan { agent_id, .. }
             | ContactFact::ListeningEnded { agent_id, .. },

@@ -119,6 +119,7 @@ fn because(because: WantedBecause) -> pb::WantedBecause {
         WantedBecause::Pulled => pb::WantedBecause::Pulled,
         WantedBecause::Promised => pb::WantedBecause::Promised,
         WantedBecause::Consulted => pb::WantedBecause::Consulted,
+        WantedBecause::Transferred => pb::WantedBecause::Transferred,
     }
 }
 

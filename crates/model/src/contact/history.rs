@@ -89,7 +89,7 @@ impl ContactHistory {
             }
             ContactFact::ConsultationEnded { agent_id, .. } => {
                 self.takeover_requested = false;
-                self.end_agents(at, |segment| segment.agent_id == *agent_id && segment.joined_at.is_none());
+                self.end_agents(at, |it| Some(&it.agent_id) == agent_id.as_ref() && it.joined_at.is_none());
             }
             ContactFact::ContactJoined { offer_id: Some(offer_id), agent_id: Some(agent_id), .. } => {
                 let segment = self.begin(offer_id, agent_id, AgentRole::Consulted, at);

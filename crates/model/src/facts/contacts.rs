@@ -111,7 +111,8 @@ facts! {
             visit: u32,
             /// The agent that asks.
             agent_id: AgentId,
-            colleague_id: AgentId,
+            /// `None` asks for any agent of `queue_id`.
+            colleague_id: Option<AgentId>,
             /// As of the contact's last visit.
             enqueued_at: Timestamp,
             node_id: NodeId,
@@ -135,7 +136,7 @@ facts! {
             contact_id: ContactId,
             visit: u32,
             /// The colleague.
-            agent_id: AgentId,
+            agent_id: Option<AgentId>,
             /// Zero when the colleague did not answer.
             talked_ms: Millis,
             by: Party,

@@ -216,7 +216,7 @@ impl Call {
             queue_id: self.queue_id.clone(),
             visit: colleague.visit,
             agent_id: self.agent_id.clone(),
-            colleague_id: colleague.agent_id.clone(),
+            colleague_id: Some(colleague.agent_id.clone()),
             enqueued_at: self.enqueued_at,
             node_id: self.node_id.clone(),
             taken_over,
@@ -242,7 +242,7 @@ impl Call {
         ContactFact::ConsultationEnded {
             contact_id: self.contact_id.clone(),
             visit: self.visit,
-            agent_id: self.agent_id.clone(),
+            agent_id: Some(self.agent_id.clone()),
             talked_ms: Millis::ZERO,
             by: Party::Agent,
         }

@@ -42,7 +42,8 @@ pub use money::{Currency, Exact, Money, MoneyError};
 pub use percent::percent;
 pub use phone::{PhoneNumber, PhoneNumberError};
 pub use plan::{
-    Ageing, IdleBasis, PRIORITIES, PlanState, QueuePlan, STEPS_MAX, Selection, SelectionStrategy, Step,
+    Ageing, CONSULTATION_PRIORITY, IdleBasis, PRIORITIES, PlanState, QueuePlan, STEPS_MAX, Selection,
+    SelectionStrategy, Step,
 };
 pub use preset::Preset;
 pub use recording::{MonitorMode, RecordingEnd, RecordingRule};

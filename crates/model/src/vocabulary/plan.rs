@@ -9,6 +9,9 @@ pub const STEPS_MAX: usize = 20;
 /// The priorities that can be given; ageing may lead beyond.
 pub const PRIORITIES: std::ops::RangeInclusive<i32> = -1000..=1000;
 
+/// The priority of an agent that consults a queue. It is ahead of every caller's, and marks the request as a consultation.
+pub const CONSULTATION_PRIORITY: i32 = -1001;
+
 /// The routing plan that a contact gets when it enters a queue. The queue's definition may change afterwards; the contact keeps
 /// its plan until it is planned anew.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Default)]

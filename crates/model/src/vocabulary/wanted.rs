@@ -55,7 +55,13 @@ impl WantedAgent {
 
     /// Whether it gets that agent whatever it needs.
     pub fn whatever_it_needs(&self) -> bool {
-        matches!(self.because, WantedBecause::Pushed | WantedBecause::Promised | WantedBecause::Consulted)
+        matches!(
+            self.because,
+            WantedBecause::Pushed
+                | WantedBecause::Promised
+                | WantedBecause::Consulted
+                | WantedBecause::Transferred
+        )
     }
 }
 
@@ -74,12 +80,21 @@ pub enum WantedBecause {
     Promised,
     /// The agent that has the contact wants to consult this one. The contact's caller does not wait in the queue.
     Consulted,
+    /// An agent transferred the contact to this one. It waits while this agent is busy, but not for one that is away or missed it.
+    Transferred,
 }
 
 impl WantedBecause {
     /// Every cause, in declaration order.
-    pub const ALL: [WantedBecause; 6] =
-        [Self::LastAgent, Self::Owner, Self::Pushed, Self::Pulled, Self::Promised, Self::Consulted];
+    pub const ALL: [WantedBecause; 7] = [
+        Self::LastAgent,
+        Self::Owner,
+        Self::Pushed,
+        Self::Pulled,
+        Self::Promised,
+        Self::Consulted,
+        Self::Transferred,
+    ];
 
     /// The word for programs.
     pub const fn as_str(self) -> &'static str {
@@ -90,6 +105,7 @@ impl WantedBecause {
             Self::Pulled => "pulled",
             Self::Promised => "promised",
             Self::Consulted => "consulted",
+            Self::Transferred => "transferred",
         }
     }
 }

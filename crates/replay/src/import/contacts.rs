@@ -147,7 +147,7 @@ impl Timeline<'_> {
             queue_id: queue_id.clone(),
             visit,
             agent_id: self.agent_id(handler),
-            colleague_id: agent_id.clone(),
+            colleague_id: Some(agent_id.clone()),
             enqueued_at: self.call.segments[0].queued_at,
             node_id: self.import.node_id(),
             taken_over: false,
@@ -165,8 +165,13 @@ impl Timeline<'_> {
         self.facts.extend([(self.requested_at, requested), (segment.dequeued_at(), began)]);
         if segment.ended_at() <= handler_left_at {
             let talked_ms = segment.ended_at().since(segment.dequeued_at());
-            let ended =
-                ContactFact::ConsultationEnded { contact_id, visit, agent_id, talked_ms, by: Party::Agent };
+            let ended = ContactFact::ConsultationEnded {
+                contact_id,
+                visit,
+                agent_id: Some(agent_id),
+                talked_ms,
+                by: Party::Agent,
+            };
             self.facts.push((segment.ended_at(), ended));
             return;
         }

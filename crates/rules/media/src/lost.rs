@@ -45,7 +45,7 @@ pub struct LiveContact {
     pub(super) enqueued_at: Option<Timestamp>,
     /// The agents that hear the caller.
     pub(super) talks: Vec<Talk>,
-    /// The colleague that an agent has called, and since when the two talk.
+    /// The colleague that an agent has called, and since when the two talk. The agent itself while it waits for a queue.
     pub(super) consulting: Option<(AgentId, u32, Option<Timestamp>)>,
     /// The callback call that is under way, and when it began.
     pub(super) calling: Option<(LegId, Timestamp)>,
@@ -196,7 +196,8 @@ impl LiveContact {
             facts.push(ContactFact::ConsultationEnded {
                 contact_id: contact_id.clone(),
                 visit: *visit,
-                agent_id: agent_id.clone(),
+                agent_id: Some(agent_id.clone())
+                    .filter(|it| self.talks.iter().all(|talk| talk.agent_id != *it)),
                 talked_ms: since.map_or(Millis::ZERO, |since| at.since(since)),
                 by: Party::System,
             });
@@ -432,8 +433,8 @@ impl Projection for LiveContacts {
             ContactFact::ContactDisconnected { offer_id, .. } => {
                 live.talks.retain(|talk| talk.offer_id != *offer_id);
             }
-            ContactFact::ConsultationRequested { colleague_id, visit, .. } => {
-                live.consulting = Some((colleague_id.clone(), *visit, None));
+            ContactFact::ConsultationRequested { agent_id, colleague_id, visit, .. } => {
+                live.consulting = Some((colleague_id.as_ref().unwrap_or(agent_id).clone(), *visit, None));
             }
             ContactFact::ConsultationBegan { agent_id, visit, .. } => {
                 live.consulting = Some((agent_id.clone(), *visit, Some(meta.occurred_at)));

@@ -4,10 +4,13 @@ use super::engine::{Cause, Router, Timer};
 use super::queue::promised::called_off;
 use super::queue::waiting::rank_of;
 use trunkline_model::facts::{ContactFact, DequeueReason, FlowOutReason, OfferEnd, Recorded, RoutingFact};
-use trunkline_model::vocabulary::{CallerDigest, CapacityLimit, ContactId, OfferId, QueuePlan};
+use trunkline_model::vocabulary::{
+    CONSULTATION_PRIORITY, CallerDigest, CapacityLimit, ContactId, OfferId, QueuePlan,
+};
 
 impl Router {
-    pub(crate) fn contact_fact(&mut self, recorded: &Recorded<ContactFact>) {
+    /// `transferred` when the fact's outcome transfers its contact.
+    pub(crate) fn contact_fact(&mut self, recorded: &Recorded<ContactFact>, transferred: bool) {
         let contact_id = recorded.fact.contact_id();
         let cause = || Cause {
             event_id: Some(recorded.meta.event_id.clone()),
@@ -23,9 +26,9 @@ impl Router {
                     Some(known) if known >= *visit => {}
                     Some(_) => {
                         self.leave(contact_id, DequeueReason::FlowedOut, cause());
-                        self.queue(recorded, cause());
+                        self.queue(recorded, transferred, cause());
                     }
-                    None => self.queue(recorded, cause()),
+                    None => self.queue(recorded, transferred, cause()),
                 }
             }
             ContactFact::ConsultationRequested { .. } => self.consult(recorded, cause()),
@@ -69,7 +72,7 @@ impl Router {
         }
     }
 
-    fn queue(&mut self, recorded: &Recorded<ContactFact>, cause: Cause) {
+    fn queue(&mut self, recorded: &Recorded<ContactFact>, transferred: bool, cause: Cause) {
         let ContactFact::ContactQueueRequested {
             contact_id,
             company_id,
@@ -113,15 +116,17 @@ impl Router {
             required_skills,
             node_id: node_id.clone(),
             place: self.book.place(queue_id, &rank),
-            wanted: self.owner(owner.as_ref()).or_else(|| self.last_agent(&plan, caller_digest, *visit)),
+            wanted: self
+                .owner(owner.as_ref(), transferred)
+                .or_else(|| self.last_agent(&plan, caller_digest, *visit)),
             caller_digest,
             plan,
         };
         self.record(fact, cause);
     }
 
-    /// Seeks the colleague that an agent wants to consult, and no other agent. The contact takes no place in the queue
-    /// from callers: only that colleague can get it.
+    /// Seeks the colleague that an agent wants to consult, and no other agent. Without a colleague it seeks any agent of the
+    /// queue, ahead of waiting callers: an agent and a caller wait for that one.
     fn consult(&mut self, recorded: &Recorded<ContactFact>, cause: Cause) {
         let ContactFact::ConsultationRequested {
             contact_id,
@@ -141,7 +146,8 @@ impl Router {
         }
         let required_skills = self.directory.last_queue(queue_id, self.now);
         let required_skills = required_skills.map(|it| it.required_skills.clone()).unwrap_or_default();
-        let (plan, priority) = (QueuePlan::default(), 0);
+        let (plan, priority) =
+            (QueuePlan::default(), if colleague_id.is_some() { 0 } else { CONSULTATION_PRIORITY });
         let rank = rank_of(&plan, priority, *enqueued_at, contact_id);
         let fact = RoutingFact::ContactQueued {
             contact_id: contact_id.clone(),
@@ -153,7 +159,7 @@ impl Router {
             required_skills,
             node_id: node_id.clone(),
             place: self.book.place(queue_id, &rank),
-            wanted: Some(self.colleague(colleague_id)),
+            wanted: colleague_id.as_ref().map(|it| self.colleague(it)),
             caller_digest: None,
             plan,
         };

@@ -344,7 +344,14 @@ impl Router {
     }
 
     fn contacts_record(&mut self, outcome: &Outcome<ContactFact>) {
-        outcome.facts.iter().for_each(|fact| self.contact_fact(fact));
+        // A transfer and the queue request that follows from it are in one outcome.
+        let transferred = outcome.facts.iter().find_map(|it| match &it.fact {
+            ContactFact::ContactTransferred { contact_id, .. } => Some(contact_id),
+            _ => None,
+        });
+        for fact in &outcome.facts {
+            self.contact_fact(fact, transferred == Some(fact.fact.contact_id()));
+        }
     }
 
     fn directory_record(&mut self, outcome: &Outcome<DirectoryFact>) {

@@ -122,7 +122,7 @@ async fn a_reloaded_desk_learns_that_the_recording_is_paused_and_a_colleague_rin
         queue_id: paused.queue_id.clone(),
         visit: 2,
         agent_id: paused.agent_id.clone(),
-        colleague_id: id("agt_expert"),
+        colleague_id: Some(id("agt_expert")),
         enqueued_at: Timestamp(START),
         node_id: paused.node_id.clone(),
         taken_over: false,

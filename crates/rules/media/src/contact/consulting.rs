@@ -373,7 +373,7 @@ impl Contact {
                         facts.push(ContactFact::ConsultationEnded {
                             contact_id,
                             visit,
-                            agent_id,
+                            agent_id: Some(agent_id),
                             talked_ms,
                             by,
                         });
@@ -502,7 +502,7 @@ impl Call {
             queue_id: place.service.queue.queue_id.clone(),
             visit: place.visit,
             agent_id: offer.agent_id.clone(),
-            colleague_id: colleague_id.clone(),
+            colleague_id: Some(colleague_id.clone()),
             enqueued_at: place.enqueued_at,
             node_id: self.node_id.clone(),
             taken_over,

@@ -55,9 +55,10 @@ impl Router {
     }
 
     /// The agent whom a contact wants because it belongs to that agent; `None` when the agent's time is over.
-    pub(crate) fn owner(&self, owner: Option<&Owner>) -> Option<WantedAgent> {
+    pub(crate) fn owner(&self, owner: Option<&Owner>, transferred: bool) -> Option<WantedAgent> {
         let Owner { agent_id, until } = owner.filter(|owner| owner.until > self.now)?.clone();
-        Some(WantedAgent { agent_id, because: WantedBecause::Promised, until, wait_if_busy: true })
+        let because = if transferred { WantedBecause::Transferred } else { WantedBecause::Promised };
+        Some(WantedAgent { agent_id, because, until, wait_if_busy: true })
     }
 
     /// The colleague whom the agent that has a contact wants to consult. Media ends the consultation long before this
@@ -144,6 +145,9 @@ impl Router {
         let channels = defined.and_then(|agent| served(&agent.channels));
         match self.standing(agent_id, view, channels.as_ref())?.near(waiting.want.channel) {
             Availability::Available => None,
+            Availability::NotReady if wanted.because == WantedBecause::Transferred => {
+                Some(OpenedReason::NotReady)
+            }
             Availability::Busy | Availability::NotReady if wanted.comes_next() => None,
             Availability::Busy if !view.ready => Some(OpenedReason::NotReady),
             Availability::Busy => (!wait_if_busy).then_some(OpenedReason::Busy),

@@ -121,7 +121,8 @@ impl Router {
             expires_at: self.now + timeout,
             ring_many: waiting.plan.ring.many() && waiting.wanted.is_none(),
             channel: waiting.plan.channel,
-            beside: waiting.wanted.as_ref().is_some_and(|it| it.because == WantedBecause::Consulted),
+            beside: waiting.wanted.as_ref().is_some_and(|it| it.because == WantedBecause::Consulted)
+                || waiting.came_with.1 == trunkline_model::vocabulary::CONSULTATION_PRIORITY,
         };
         let visit = waiting.visit;
         self.offer_count += 1;
