@@ -121,7 +121,7 @@ impl Folded for AgentFact {
             // It ends all work of the agent, and names no contact.
             book.changed.contacts.extend(book.reporting.agents.handlings.open_of(agent_id).cloned());
         }
-        book.desks.fold(&event.fact);
+        book.desks.fold(&event.fact, event.meta.occurred_at);
         book.reporting.agents.fold(event);
         if let Some(agent_id) = event.fact.agent_id() {
             book.changed.agents.insert(agent_id.clone());

@@ -98,6 +98,7 @@ const TABLE: &[(&str, &[Row])] = &[
             "ListIntervals", "GetReport", "ListTerms", "WatchLive", "ListContacts", "GetContact", "ListCallbacks", "ListVoicemails",
             "GetLiveBoard", "GetStaffing", "GetReportingState", "GetDeskContact",
         ]),
+        (&[Gateway], &["ListTransferTargets", "ListAgentQueues", "GetAgentDay", "ListAgentCallbacks"]),
         // A margin compares charges with the agents' time.
         (&[Gateway, Billing], &["ListTimesheets"]),
     ]),

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use tonic::{Response, Status};
 use trunkline_model::facts::AgentFact;
-use trunkline_model::vocabulary::{AgentId, CompanyId, ContactId, LogName, PhoneNumber, QueueId};
+use trunkline_model::vocabulary::{AgentId, CompanyId, ContactId, LogName, PhoneNumber, QueueId, Timestamp};
 use trunkline_proto::convert::{recording_rule, wrap_up_code};
 use trunkline_proto::reporting::v1::{
     DeskScript, GetDeskContactRequest, GetDeskContactResponse, ListContactsRequest, PastContact,
@@ -22,38 +22,65 @@ use crate::story::{self, ContactStory};
 /// Earlier contacts of the same customer that are shown, at most.
 const PAST_MAX: u32 = 10;
 
-/// The contacts that agents are offered, serve or wrap up.
+/// The contacts that agents are offered, serve or wrap up, and since when each agent is in its state. Not stored.
 #[derive(Debug, Default)]
-pub struct Desks(BTreeMap<(AgentId, ContactId), (CompanyId, QueueId)>);
+pub struct Desks {
+    contacts: BTreeMap<(AgentId, ContactId), (CompanyId, QueueId)>,
+    since: BTreeMap<AgentId, Timestamp>,
+}
 
 impl Desks {
+    /// When the agent's state began; `None` if that was before this process started.
+    pub(super) fn state_since(&self, agent_id: &AgentId) -> Option<Timestamp> {
+        self.since.get(agent_id).copied()
+    }
+
     /// Takes a fact of an agent into account.
-    pub fn fold(&mut self, fact: &AgentFact) {
+    pub fn fold(&mut self, fact: &AgentFact, at: Timestamp) {
+        if let AgentFact::AgentSignedIn { agent_id, .. }
+        | AgentFact::AgentSignedOut { agent_id, .. }
+        | AgentFact::AgentBecameReady { agent_id, .. }
+        | AgentFact::AgentBecameNotReady { agent_id, .. }
+        | AgentFact::AgentReserved { agent_id, .. }
+        | AgentFact::ReservationReleased { agent_id, .. }
+        | AgentFact::WrapUpEnded { agent_id, .. } = fact
+        {
+            self.since.insert(agent_id.clone(), at);
+        }
         match fact {
             AgentFact::AgentReserved { agent_id, contact_id, company_id, queue_id, .. }
             | AgentFact::WrapUpStarted { agent_id, contact_id, company_id, queue_id, .. } => {
                 let at = (agent_id.clone(), contact_id.clone());
-                self.0.insert(at, (company_id.clone(), queue_id.clone()));
+                self.contacts.insert(at, (company_id.clone(), queue_id.clone()));
             }
             // Wrap-up begins behind the release, in the same record.
             AgentFact::ReservationReleased { agent_id, contact_id, .. }
             | AgentFact::WrapUpEnded { agent_id, contact_id, .. } => {
-                self.0.remove(&(agent_id.clone(), contact_id.clone()));
+                self.contacts.remove(&(agent_id.clone(), contact_id.clone()));
             }
-            AgentFact::AgentSignedOut { agent_id, .. } => self.0.retain(|(it, _), _| it != agent_id),
+            AgentFact::AgentSignedOut { agent_id, .. } => self.contacts.retain(|(it, _), _| it != agent_id),
             _ => {}
         }
     }
 }
 
 /// Where a contact is at a desk. After a restart those that were answered before are known by the work for them.
-fn place(book: &ReportState, agent_id: &AgentId, contact_id: &ContactId) -> Option<(CompanyId, QueueId)> {
-    if let Some(place) = book.desks.0.get(&(agent_id.clone(), contact_id.clone())) {
+pub(super) fn place(
+    book: &ReportState,
+    agent_id: &AgentId,
+    contact_id: &ContactId,
+) -> Option<(CompanyId, QueueId)> {
+    if let Some(place) = book.desks.contacts.get(&(agent_id.clone(), contact_id.clone())) {
         return Some(place.clone());
     }
     let mut open = book.reporting.agents.handlings.open_of(agent_id);
     let record = open.find(|it| *it == contact_id).and_then(|it| book.reporting.contacts.get(it))?;
     Some((record.company_id.clone()?, record.history.queues.last()?.queue_id.clone()))
+}
+
+pub(super) fn not_at_desk() -> Status {
+    let reason = "the agent is not offered this contact, and neither serves nor wraps it up";
+    status_of(RejectionKind::NotFound, "NOT_AT_DESK", reason)
 }
 
 /// Nothing when the log cannot be read now, so that the agent sees the rest.
@@ -105,15 +132,11 @@ impl ReportingApi {
     }
 
     fn desk(&self, agent_id: &AgentId, contact_id: &ContactId) -> Result<Desk, Status> {
-        let missing = || {
-            let reason = "the agent is not offered this contact, and neither serves nor wraps it up";
-            status_of(RejectionKind::NotFound, "NOT_AT_DESK", reason)
-        };
         let (record, story, mut answer, company_id) = {
             let book = self.book.lock();
-            let (company_id, queue_id) = place(&book, agent_id, contact_id).ok_or_else(missing)?;
+            let (company_id, queue_id) = place(&book, agent_id, contact_id).ok_or_else(not_at_desk)?;
             self.known_company(&book, company_id.as_str())?;
-            let record = book.reporting.contacts.get(contact_id).cloned().ok_or_else(missing)?;
+            let record = book.reporting.contacts.get(contact_id).cloned().ok_or_else(not_at_desk)?;
             let story = book.stories.get(contact_id).cloned().unwrap_or_default();
             let (directory, now) = (&book.directory, self.clock.now());
             let company = directory.last_company(&company_id, now);

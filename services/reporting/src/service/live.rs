@@ -40,7 +40,7 @@ pub(super) struct CachedBoard {
 }
 
 /// Whether an agent can serve a queue when the caller has just come.
-fn serves(agent: &Agent, queue: &Queue, directory: &Directory, at: Timestamp) -> bool {
+pub(super) fn serves(agent: &Agent, queue: &Queue, directory: &Directory, at: Timestamp) -> bool {
     let channel = queue.plan.channel;
     let on_channel = match agent.channels.as_slice() {
         [] => channel == trunkline_model::vocabulary::Channel::Voice,

@@ -1,5 +1,6 @@
 //! Answers requests for reports.
 
+mod agent_desk;
 mod answers;
 mod contacts;
 mod desk;
@@ -54,6 +55,7 @@ pub struct ReportingApi {
     log: SharedLog,
     clock: Clock,
     boards: live::Boards,
+    backlogs: agent_desk::BacklogCache,
     config: ReportingConfig,
     published: Revisions,
     /// Set when the book began with nothing: it tells nothing until it has everything.
@@ -106,7 +108,8 @@ impl ReportingApi {
         published: Revisions,
         awaited: Option<CatchUp>,
     ) -> Self {
-        Self { book, log, clock, boards: live::Boards::default(), config, published, awaited }
+        let backlogs = agent_desk::BacklogCache::default();
+        Self { book, log, clock, boards: live::Boards::default(), backlogs, config, published, awaited }
     }
 
     /// Runs what reads the disk or waits for the book beside the tasks that must not wait.
@@ -213,6 +216,34 @@ impl ReportingService for ReportingApi {
             interval_from_ms: interval,
             notes,
         }))
+    }
+
+    async fn list_transfer_targets(
+        &self,
+        request: Request<api::ListTransferTargetsRequest>,
+    ) -> Result<Response<api::ListTransferTargetsResponse>, Status> {
+        self.blocking(move |it| it.transfer_targets(request.get_ref())).await
+    }
+
+    async fn list_agent_queues(
+        &self,
+        request: Request<api::ListAgentQueuesRequest>,
+    ) -> Result<Response<api::ListAgentQueuesResponse>, Status> {
+        self.blocking(move |it| it.agent_queues(&request.get_ref().agent_id)).await
+    }
+
+    async fn get_agent_day(
+        &self,
+        request: Request<api::GetAgentDayRequest>,
+    ) -> Result<Response<api::GetAgentDayResponse>, Status> {
+        self.blocking(move |it| it.agent_day(&request.get_ref().agent_id)).await
+    }
+
+    async fn list_agent_callbacks(
+        &self,
+        request: Request<api::ListAgentCallbacksRequest>,
+    ) -> Result<Response<api::ListAgentCallbacksResponse>, Status> {
+        self.blocking(move |it| it.agent_callbacks(&request.get_ref().agent_id)).await
     }
 
     async fn get_desk_contact(

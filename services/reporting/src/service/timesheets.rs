@@ -105,7 +105,7 @@ impl ReportingApi {
     }
 }
 
-fn lines(agent_id: &AgentId, sum: Quarter) -> Vec<TimesheetLine> {
+pub(super) fn lines(agent_id: &AgentId, sum: Quarter) -> Vec<TimesheetLine> {
     let Quarter { mut booked, contact_time } = sum;
     // A contact that never came first has contact time alone.
     for account in contact_time.keys() {

@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use redb::{ReadTransaction, ReadableDatabase, ReadableTable};
 use trunkline_model::vocabulary::{AgentId, Cell, CompanyId, ContactId, LogName, Position, Timestamp};
-use trunkline_reporting_rules::{ContactRecord, CountedVisit, Quarter, Timesheet};
+use trunkline_reporting_rules::{ContactRecord, CountedVisit, INTERVAL, Quarter, Timesheet};
 
 use super::chunks::{DAY_MS, HeadRow, day_of, intact};
 use super::names::Names;
@@ -233,6 +233,31 @@ impl StoreSnapshot {
     /// When the database refuses or a row cannot be read.
     pub fn quarters(&self, from: Timestamp, to: Timestamp) -> Result<BTreeMap<AgentId, Quarter>, StoreError> {
         self.noted(self.read_quarters(from, to))
+    }
+
+    /// The time that one agent booked in the quarter-hours that begin in `from..=to`.
+    ///
+    /// # Errors
+    /// When the database refuses or a row cannot be read.
+    pub fn agent_quarters(
+        &self,
+        agent_id: &AgentId,
+        from: Timestamp,
+        to: Timestamp,
+    ) -> Result<Quarter, StoreError> {
+        let read = || -> Result<Quarter, StoreError> {
+            let table = self.read.open_table(QUARTERS).map_err(failed("read"))?;
+            let (mut sum, mut at) = (Quarter::default(), from.floor_to(INTERVAL));
+            while at <= to {
+                if let Some(row) = table.get((at.0, agent_id.as_str())).map_err(failed("read"))? {
+                    let quarter = unseal::<QuarterRow>(row.value()).and_then(Quarter::try_from);
+                    sum.merge(&quarter.map_err(bad_row("a timesheet"))?);
+                }
+                at = at + INTERVAL;
+            }
+            Ok(sum)
+        };
+        self.noted(read())
     }
 
     fn read_quarters(

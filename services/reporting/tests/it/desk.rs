@@ -1,12 +1,20 @@
 //! What an agent sees of the contact in hand, and what agents wrote about contacts.
 
+use std::path::Path;
+
 use crate::support;
 
 use support::*;
 use tonic::{Code, Status};
 use trunkline_model::facts::{AgentFact, Company, DirectoryFact, ReleaseOutcome, Script, WrapUpCode};
 use trunkline_model::samples::{self, Call, id};
-use trunkline_proto::reporting::v1::{GetContactRequest, GetDeskContactRequest, GetDeskContactResponse};
+use trunkline_model::vocabulary::{AgentId, Owner, Timestamp};
+use trunkline_proto::reporting::v1::{
+    self as api, GetContactRequest, GetDeskContactRequest, GetDeskContactResponse,
+};
+use trunkline_reporting::ReportingConfig;
+use trunkline_runtime::clock::Clock;
+use trunkline_runtime::event_log::SharedLog;
 use trunkline_runtime::grpc;
 
 fn noted(call: &Call, note: &str) -> AgentFact {
@@ -96,7 +104,7 @@ async fn a_desk_shows_the_contact_in_hand_with_scripts_codes_and_earlier_notes()
 #[tokio::test(flavor = "multi_thread")]
 async fn a_reloaded_desk_learns_that_the_recording_is_paused_and_a_colleague_rings() {
     use trunkline_model::facts::ContactFact;
-    use trunkline_model::vocabulary::{Party, Timestamp};
+    use trunkline_model::vocabulary::Party;
     use trunkline_proto::reporting::v1::{ConsultationState, RecordingState};
 
     let dir = tempfile::tempdir().unwrap();
@@ -143,4 +151,86 @@ async fn a_reloaded_desk_learns_that_the_recording_is_paused_and_a_colleague_rin
         (RecordingState::Recording, ConsultationState::Unspecified, String::new())
     );
     running.stop().await;
+}
+
+/// The service at a minute after the start of the logs, which is on the morning of a day.
+async fn a_minute_later(log: &SharedLog, dir: &Path) -> Running {
+    let config = ReportingConfig { checkpoint_every_ms: 50, ..ReportingConfig::default() };
+    Running::with(log, dir, config, Clock::manual(Timestamp(START + 60_000)).0).await
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn an_agent_finds_available_colleagues_first_and_only_the_queues_of_its_contact() {
+    let dir = tempfile::tempdir().unwrap();
+    let log = open_log(dir.path());
+    let mut writers = LogWriters::open(&log).await;
+    let mut directory = LogWriter::open(&log, "directory/0", 2).await;
+    let names = ["bea", "carl", "dora", "zoe"];
+    directory.write(0, names.map(|it| DirectoryFact::AgentDefined(samples::agent(it)))).await;
+    let (served, waiting) = (call(1), call(2));
+    let [_, carl, dora, zoe] = names.map(|it| id::<AgentId>(&format!("agt_{it}")));
+    for agent_id in [&carl, &dora, &zoe] {
+        let ready = AgentFact::AgentBecameReady { agent_id: agent_id.clone() };
+        writers.agents.write(2_000, [samples::signed_in(agent_id), ready]).await;
+    }
+    let lunch = AgentFact::AgentBecameNotReady { agent_id: dora, reason: "lunch".to_owned(), until: None };
+    writers.agents.write(3_000, [lunch]).await;
+    writers.agents.write(3_000, [samples::registered(&zoe, &served.node_id)]).await;
+    writers.contacts.write(4_000, [served.arrived(), served.requested(), served.connected()]).await;
+    writers.agents.write(4_000, [served.reserved(), served.accepted()]).await;
+    writers.contacts.write(5_000, [waiting.arrived(), waiting.requested()]).await;
+
+    let running = a_minute_later(&log, dir.path()).await;
+    let search = async |contact: &Call, search: &str| {
+        let (agent_id, contact_id) = (contact.agent_id.to_string(), contact.contact_id.to_string());
+        let request = api::ListTransferTargetsRequest { agent_id, contact_id, search: search.to_owned() };
+        running.client.clone().list_transfer_targets(request).await.map(tonic::Response::into_inner)
+    };
+    let all = search(&served, "").await.unwrap();
+    let line = |it: &api::Colleague| format!("{} {:?} {}", it.colleague_id, it.presence(), it.reason);
+    assert_eq!(
+        all.colleagues.iter().map(line).collect::<Vec<_>>(),
+        ["agt_zoe Available ", "agt_dora Break lunch", "agt_carl Unreachable ", "agt_bea SignedOut "]
+    );
+    assert_eq!(all.colleagues[1].since_ms, START + 3_000);
+    let [queue] = &all.queues[..] else { panic!("{:?}", all.queues) };
+    let waiting_count = queue.backlog.as_ref().unwrap().waiting_count;
+    assert_eq!((waiting_count, queue.available_agent_count, queue.signed_in_agent_count), (1, 1, 3));
+    let found = search(&served, " DOR ").await.unwrap();
+    assert_eq!((found.colleague_count, found.queues.len()), (1, 0));
+    assert_eq!(search(&waiting, "").await.unwrap_err().code(), Code::NotFound);
+    assert_eq!(search(&served, &"x".repeat(201)).await.unwrap_err().code(), Code::InvalidArgument);
+
+    let request = api::ListAgentQueuesRequest { agent_id: served.agent_id.to_string() };
+    let queues = running.client.clone().list_agent_queues(request).await.unwrap().into_inner().queues;
+    assert_eq!(queues, Vec::from_iter(queue.backlog.clone()));
+    running.stop().await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn an_agents_day_and_callbacks_are_its_own_and_survive_a_restart() {
+    let dir = tempfile::tempdir().unwrap();
+    let log = open_log(dir.path());
+    let mut writers = LogWriters::open(&log).await;
+    writers.call(1, 2_000).await;
+    for (n, owner) in [(2, "agt_anna"), (3, "agt_bea")] {
+        let owner = Some(Owner { agent_id: id(owner), until: Timestamp(START + 900_000) });
+        let call = Call { owner, ..call(n) };
+        writers.contacts.write(50_000, [call.arrived(), call.promised()]).await;
+    }
+    for _ in 0..2 {
+        let running = a_minute_later(&log, dir.path()).await;
+        let (mut client, agent_id) = (running.client.clone(), "agt_anna".to_owned());
+        let request = api::GetAgentDayRequest { agent_id: agent_id.clone() };
+        let day = client.get_agent_day(request).await.unwrap().into_inner();
+        assert_eq!((day.handled_count, day.handling_ms, day.contacts.len()), (1, 40_000, 1));
+        assert_eq!(day.lines.iter().map(|it| it.duration_ms).sum::<i64>(), 60_000);
+        let callbacks = client.list_agent_callbacks(api::ListAgentCallbacksRequest { agent_id }).await;
+        let callbacks = callbacks.unwrap().into_inner().callbacks;
+        let ids: Vec<String> = callbacks.into_iter().map(|it| it.contact.unwrap().contact_id).collect();
+        assert_eq!(ids, ["ctc_c2"]);
+        let unknown = client.get_agent_day(api::GetAgentDayRequest { agent_id: "agt_none".to_owned() }).await;
+        assert_eq!(unknown.unwrap_err().code(), Code::NotFound);
+        running.stop().await;
+    }
 }

@@ -156,6 +156,34 @@ impl ReportingService for Reporting {
         Ok(Response::new(GetContactResponse { contact: Some(contact), ..Default::default() }))
     }
 
+    async fn list_transfer_targets(
+        &self,
+        _: Request<ListTransferTargetsRequest>,
+    ) -> Result<Response<ListTransferTargetsResponse>, Status> {
+        Ok(Response::new(ListTransferTargetsResponse::default()))
+    }
+
+    async fn list_agent_queues(
+        &self,
+        _: Request<ListAgentQueuesRequest>,
+    ) -> Result<Response<ListAgentQueuesResponse>, Status> {
+        Ok(Response::new(ListAgentQueuesResponse::default()))
+    }
+
+    async fn get_agent_day(
+        &self,
+        _: Request<GetAgentDayRequest>,
+    ) -> Result<Response<GetAgentDayResponse>, Status> {
+        Ok(Response::new(GetAgentDayResponse::default()))
+    }
+
+    async fn list_agent_callbacks(
+        &self,
+        _: Request<ListAgentCallbacksRequest>,
+    ) -> Result<Response<ListAgentCallbacksResponse>, Status> {
+        Ok(Response::new(ListAgentCallbacksResponse::default()))
+    }
+
     async fn get_desk_contact(
         &self,
         request: Request<GetDeskContactRequest>,

@@ -1,0 +1,242 @@
+//! What an agent reads beside the contact in hand: colleagues and queues, the agent's own day, and callbacks.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
+
+use parking_lot::Mutex;
+use tonic::Status;
+use trunkline_directory_rules::Directory;
+use trunkline_model::contact::QueueEntry;
+use trunkline_model::facts::{Agent, Queue};
+use trunkline_model::vocabulary::{AgentId, Channel, ContactId, Millis, QueueId, TermPeriod, Timestamp};
+use trunkline_proto::reporting::v1::{self as api, ColleaguePresence};
+use trunkline_reporting_rules::{Activity, Period, Quarter};
+use trunkline_runtime::grpc::{RejectionKind, status_of};
+
+use super::answers::record_answer;
+use super::desk::{not_at_desk, place};
+use super::live::serves;
+use super::report::{bad_period, optional};
+use super::timesheets::lines;
+use super::{PAGE_SIZE_MAX, ReportingApi, bad_id, unreadable};
+use crate::book::ReportState;
+use crate::store::ContactFilter;
+
+const COLLEAGUE_COUNT_MAX: usize = 50;
+const SEARCH_BYTES_MAX: usize = 200;
+/// Every desk polls its queues, so all of them share one count of the waiting contacts for this long.
+const BACKLOGS_CACHED_FOR: Millis = Millis(1_000);
+
+/// The number of waiting contacts of each queue that has some, and the start of the longest wait.
+type Backlogs = BTreeMap<QueueId, (u32, Timestamp)>;
+
+/// The last [`Backlogs`], and when they were counted.
+pub(super) type BacklogCache = Arc<Mutex<Option<(Timestamp, Arc<Backlogs>)>>>;
+
+impl ReportingApi {
+    pub(super) fn transfer_targets(
+        &self,
+        request: &api::ListTransferTargetsRequest,
+    ) -> Result<api::ListTransferTargetsResponse, Status> {
+        if request.search.len() > SEARCH_BYTES_MAX {
+            let message = format!("search is longer than {SEARCH_BYTES_MAX} bytes");
+            return Err(status_of(RejectionKind::InvalidArgument, "MALFORMED_FILTER", message));
+        }
+        let search = request.search.to_lowercase();
+        let matches = |text: &str| search.split_whitespace().all(|word| text.contains(word));
+        let contact_id: Option<ContactId> = optional(&request.contact_id)?;
+        let (book, now) = (self.book.lock(), self.clock.now());
+        let (asker, directory) = (self.known_agent(&book, &request.agent_id)?, &book.directory);
+        let others =
+            directory.agents(now).filter(|it| it.cell == asker.cell && it.agent_id != asker.agent_id);
+        let mut others: Vec<_> = others.map(|it| (presence(&book, &it.agent_id), it)).collect();
+
+        let mut queues = Vec::new();
+        if let Some(contact_id) = contact_id {
+            let (company_id, _) = place(&book, &asker.agent_id, &contact_id).ok_or_else(not_at_desk)?;
+            let mut found: Vec<&Queue> = directory
+                .queues(now)
+                .filter(|it| it.company_id == company_id && it.plan.channel == Channel::Voice)
+                .filter(|it| matches(&it.name.to_lowercase()))
+                .collect();
+            found.sort_by(|left, right| left.name.cmp(&right.name));
+            let backlogs = self.backlogs(&book, now);
+            for queue in found {
+                let backlog = Some(backlog(&backlogs, &queue.queue_id));
+                let mut target = api::TransferQueue { backlog, ..api::TransferQueue::default() };
+                for (presence, agent) in &others {
+                    if *presence != ColleaguePresence::SignedOut && serves(agent, queue, directory, now) {
+                        target.signed_in_agent_count += 1;
+                        target.available_agent_count += u32::from(*presence == ColleaguePresence::Available);
+                    }
+                }
+                queues.push(target);
+            }
+        }
+
+        others.retain(|(_, agent)| search.is_empty() || matches(&searchable(agent, directory, now)));
+        others.sort_by(|left, right| (left.0, &left.1.name).cmp(&(right.0, &right.1.name)));
+        let first = others.iter().take(COLLEAGUE_COUNT_MAX);
+        Ok(api::ListTransferTargetsResponse {
+            colleagues: first.map(|(presence, agent)| colleague(&book, agent, *presence)).collect(),
+            colleague_count: u32::try_from(others.len()).unwrap_or(u32::MAX),
+            queues,
+        })
+    }
+
+    pub(super) fn agent_queues(&self, agent_id: &str) -> Result<api::ListAgentQueuesResponse, Status> {
+        let (book, now) = (self.book.lock(), self.clock.now());
+        let agent = self.known_agent(&book, agent_id)?;
+        let backlogs = self.backlogs(&book, now);
+        let served = book.directory.queues(now).filter(|it| serves(agent, it, &book.directory, now));
+        Ok(api::ListAgentQueuesResponse {
+            queues: served.map(|it| backlog(&backlogs, &it.queue_id)).collect(),
+        })
+    }
+
+    pub(super) fn agent_callbacks(&self, agent_id: &str) -> Result<api::ListAgentCallbacksResponse, Status> {
+        let book = self.book.lock();
+        let agent_id = &self.known_agent(&book, agent_id)?.agent_id;
+        let promised = book.reporting.contacts.live().filter_map(|it| Some((it, it.promised.as_ref()?)));
+        let mut callbacks: Vec<api::Callback> = promised
+            .filter(|(_, it)| it.agent_id.as_ref() == Some(agent_id))
+            .map(|(record, it)| api::Callback {
+                contact: Some(record_answer(record, book.work_of(&record.contact_id))),
+                due_at_ms: it.due_at.0,
+                agent_id: agent_id.to_string(),
+                attempt_count: it.attempt_count,
+            })
+            .collect();
+        callbacks.sort_by_key(|it| it.due_at_ms);
+        callbacks.truncate(PAGE_SIZE_MAX);
+        Ok(api::ListAgentCallbacksResponse { callbacks })
+    }
+
+    pub(super) fn agent_day(&self, agent_id: &str) -> Result<api::GetAgentDayResponse, Status> {
+        let agent_id = self.known_agent(&self.book.lock(), agent_id)?.agent_id.clone();
+        let now = self.clock.now();
+        let day = Period::holding(TermPeriod::Day, now, &self.time_zone()).map_err(|it| bad_period(&it))?;
+        let time = self.booked_since(&agent_id, day.from, now)?;
+        // The timesheet names every company that the agent worked for, also after a transfer from outside its queues.
+        let accounts = time.booked.keys().chain(time.contact_time.keys());
+        let companies: BTreeSet<_> = accounts.filter_map(|it| it.company_id.as_ref()).collect();
+        let wanted = ContactFilter {
+            from: Some(day.from),
+            agent_id: Some(agent_id.clone()),
+            ..ContactFilter::default()
+        };
+        let mut contacts = Vec::new();
+        for company_id in companies {
+            let (company_id, page_size) = (company_id.to_string(), u32::MAX);
+            let request = api::ListContactsRequest { company_id, page_size, ..Default::default() };
+            contacts.extend(self.contacts_of(&request, &wanted)?.contacts);
+        }
+        contacts.sort_by_key(|it| std::cmp::Reverse(it.arrived_at_ms));
+        let mut answer = api::GetAgentDayResponse { from_ms: day.from.0, ..Default::default() };
+        for segment in contacts.iter().flat_map(|it| &it.agent_segments) {
+            let in_charge = !matches!(segment.role.as_str(), "consulted" | "conference");
+            if segment.agent_id == agent_id.as_str() && segment.ended_at_ms != 0 && in_charge {
+                answer.handled_count += 1;
+                answer.handling_ms += segment.talk_ms + segment.hold_ms + segment.wrap_up_ms;
+            }
+        }
+        Ok(api::GetAgentDayResponse { lines: lines(&agent_id, time), contacts, ..answer })
+    }
+
+    /// One agent's time since the start of a quarter-hour.
+    fn booked_since(&self, agent_id: &AgentId, from: Timestamp, now: Timestamp) -> Result<Quarter, Status> {
+        let mut sum = Quarter::default();
+        let book = self.book.lock();
+        let (past, _) = book.whole().map_err(|error| unreadable(&error))?;
+        for ((at, id), quarter) in book.unstored(past.as_ref()) {
+            if from <= *at && id == agent_id {
+                sum.merge(quarter);
+            }
+        }
+        if let Some(sheet) = book.reporting.agents.sheets().get(agent_id) {
+            for (_, quarter) in sheet.unbooked(now).range(from..) {
+                sum.merge(quarter);
+            }
+        }
+        drop(book);
+        if let Some(past) = past {
+            sum.merge(&past.agent_quarters(agent_id, from, now).map_err(|error| unreadable(&error))?);
+        }
+        Ok(sum)
+    }
+
+    /// The agent of a request. One that another process reports makes the gateway ask that one.
+    fn known_agent<'a>(&self, book: &'a ReportState, text: &str) -> Result<&'a Agent, Status> {
+        let agent_id = AgentId::parse(text).map_err(|error| bad_id(&error))?;
+        self.complete()?;
+        let agent = book.directory.last_agent(&agent_id, self.clock.now());
+        let agent =
+            agent.ok_or_else(|| status_of(RejectionKind::NotFound, "UNKNOWN_AGENT", "no such agent"))?;
+        if !self.config.serves(agent.cell) {
+            let message = "another process reports this agent";
+            return Err(status_of(RejectionKind::Unavailable, "REPORTED_ELSEWHERE", message));
+        }
+        Ok(agent)
+    }
+
+    fn backlogs(&self, book: &ReportState, now: Timestamp) -> Arc<Backlogs> {
+        let mut cache = self.backlogs.lock();
+        if let Some((_, cached)) =
+            cache.as_ref().filter(|(at, _)| *at <= now && now < *at + BACKLOGS_CACHED_FOR)
+        {
+            return cached.clone();
+        }
+        let mut backlogs = Backlogs::new();
+        for visit in book.reporting.contacts.live().filter_map(|it| it.history.waiting()) {
+            if !matches!(visit.entry, QueueEntry::Callback | QueueEntry::Outbound) {
+                let (count, since) = backlogs.entry(visit.queue_id.clone()).or_insert((0, visit.entered_at));
+                (*count, *since) = (*count + 1, visit.entered_at.min(*since));
+            }
+        }
+        cache.insert((now, Arc::new(backlogs))).1.clone()
+    }
+}
+
+fn backlog(backlogs: &Backlogs, queue_id: &QueueId) -> api::QueueBacklog {
+    let (waiting_count, since) = backlogs.get(queue_id).copied().unwrap_or_default();
+    api::QueueBacklog { queue_id: queue_id.to_string(), waiting_count, longest_waiting_since_ms: since.0 }
+}
+
+fn presence(book: &ReportState, agent_id: &AgentId) -> ColleaguePresence {
+    let sheet = book.reporting.agents.sheets().get(agent_id);
+    let Some((sheet, session)) = sheet.and_then(|it| Some((it, it.session.as_ref()?))) else {
+        return ColleaguePresence::SignedOut;
+    };
+    let account = session.account();
+    match account.activity {
+        Activity::Idle if sheet.devices.is_empty() => ColleaguePresence::Unreachable,
+        Activity::Idle => ColleaguePresence::Available,
+        Activity::Paused => ColleaguePresence::Break,
+        Activity::WrapUp => ColleaguePresence::WrapUp,
+        _ if account.channel == Some(Channel::Voice) => ColleaguePresence::OnCall,
+        _ => ColleaguePresence::Busy,
+    }
+}
+
+fn colleague(book: &ReportState, agent: &Agent, presence: ColleaguePresence) -> api::Colleague {
+    let session = book.reporting.agents.sheets().get(&agent.agent_id).and_then(|it| it.session.as_ref());
+    api::Colleague {
+        colleague_id: agent.agent_id.to_string(),
+        presence: presence.into(),
+        since_ms: book.desks.state_since(&agent.agent_id).map_or(0, |at| at.0),
+        reason: session.map(|it| it.account().reason).unwrap_or_default(),
+        skills: agent.skills.iter().map(|it| it.skill_id.to_string()).collect(),
+        site_id: agent.site_id.as_ref().map(ToString::to_string).unwrap_or_default(),
+        team_id: agent.team_id.as_ref().map(ToString::to_string).unwrap_or_default(),
+    }
+}
+
+/// The words by which a colleague is found, in lower case.
+fn searchable(agent: &Agent, directory: &Directory, now: Timestamp) -> String {
+    let mut words = vec![agent.name.as_str()];
+    let skills = agent.skills.iter().filter_map(|it| directory.skill(&it.skill_id, now));
+    words.extend(skills.map(|it| it.name.as_str()));
+    words.extend(agent.team_id.as_ref().and_then(|it| directory.team(it, now)).map(|it| it.name.as_str()));
+    words.extend(agent.site_id.as_ref().map(|it| it.as_str().trim_start_matches("sit_")));
+    words.join(" ").to_lowercase()
+}
