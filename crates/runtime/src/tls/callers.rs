@@ -85,6 +85,9 @@ const TABLE: &[(&str, &[Row])] = &[
     ("trunkline.media.v1.RecordingService", &[
         (&[Gateway], &["GetRecording"]),
     ]),
+    ("trunkline.media.v1.SipRelayService", &[
+        (&[Media], &["SendSipRequest", "ForwardSipRequest"]),
+    ]),
     ("trunkline.media.v1.VoicemailService", &[
         (&[Gateway], &["GetVoicemail"]),
     ]),
