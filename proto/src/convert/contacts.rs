@@ -39,7 +39,7 @@ facts! {
     ContactTransferred { contact_id, company_id, queue_id, agent_id, to_queue_id, to_agent_id, to_number }
     KeyPressed { contact_id, queue_id, visit, key }
     FlowEntered { contact_id, company_id, flow_id }
-    FlowStepTaken { contact_id, company_id, flow_id, step, outcome, digits, language }
+    FlowStepTaken { contact_id, company_id, flow_id, step, outcome, digits, language, failure }
     OutsideCalled { contact_id, company_id, leg_id, number }
     OutsideConnected { contact_id, company_id, queue_id, visit, leg_id, rang_ms, dialog }
     OutsideFailed { contact_id, leg_id, reason, rang_ms }

@@ -80,12 +80,13 @@ pub(super) fn contact(fact: &Fact) -> String {
             format!("pressed {key} in {}, visit {visit}", short(queue_id))
         }
         Fact::FlowEntered { flow_id, .. } => format!("goes through {}", short(flow_id)),
-        Fact::FlowStepTaken { flow_id, step, outcome, digits, language, .. } => {
+        Fact::FlowStepTaken { flow_id, step, outcome, digits, language, failure, .. } => {
             let outcome = if outcome.is_empty() { String::new() } else { format!(": {outcome}") };
             let typed =
                 if digits.is_empty() { String::new() } else { format!(", typed {} digits", digits.len()) };
             let heard = if language.is_empty() { String::new() } else { format!(", prompts in {language}") };
-            format!("took step {step} of {}{outcome}{typed}{heard}", short(flow_id))
+            let failure = if failure.is_empty() { String::new() } else { format!(" ({failure})") };
+            format!("took step {step} of {}{outcome}{failure}{typed}{heard}", short(flow_id))
         }
         Fact::OutsideCalled { number, .. } => format!("{number} is called"),
         Fact::OutsideConnected { queue_id, rang_ms, .. } => {

@@ -187,6 +187,8 @@ facts! {
             digits: String,
             /// The language in which the caller hears prompts from here on. Empty when it stays.
             language: String,
+            /// Why a CRM lookup failed. Empty for every other outcome.
+            failure: String,
         },
         /// An external number is called for the contact, which has left its queue.
         OutsideCalled { contact_id: ContactId, company_id: CompanyId, leg_id: LegId, number: PhoneNumber },

@@ -31,8 +31,8 @@ pub enum Answer {
         /// Whether it is.
         open: bool,
     },
-    /// What the program says. `None` when it did not answer, or not in time.
-    Customer(Option<Customer>),
+    /// The result of the CRM lookup, or why it failed. The reason goes into a fact, so it quotes no personal data.
+    Customer(Result<Customer, String>),
 }
 
 /// The result of a CRM lookup for a caller.

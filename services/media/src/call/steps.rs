@@ -40,9 +40,9 @@ impl ContactTask {
                 tokio::spawn(async move {
                     let answer = node.customers.ask(&url, wait_ms, &asked).await;
                     let told = |reason: &String| {
-                        warn!(contact_id = asked.contact_id, reason, "a program did not say who calls");
+                        warn!(contact_id = asked.contact_id, reason, "a CRM lookup failed");
                     };
-                    let answer = Answer::Customer(answer.inspect_err(told).ok());
+                    let answer = Answer::Customer(answer.inspect_err(told));
                     let _ = contact.send(CallMessage::Answered { number, answer }).await;
                 });
                 return;

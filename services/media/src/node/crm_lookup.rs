@@ -9,14 +9,15 @@ use std::time::Duration;
 
 use bytes::Bytes;
 use http::header::{AUTHORIZATION, CONTENT_TYPE, HeaderValue};
-use http::{Request, StatusCode, Uri};
+use http::{Request, Uri};
 use http_body_util::{BodyExt, Full, Limited};
 use hyper_rustls::HttpsConnector;
 use hyper_util::client::legacy::Client;
 use hyper_util::client::legacy::connect::HttpConnector;
 use hyper_util::client::legacy::connect::dns::Name;
 use hyper_util::rt::TokioExecutor;
-use serde::{Deserialize, Serialize};
+use serde::Serialize;
+use serde_json::{Map, Value};
 use tower::util::BoxCloneSyncService;
 use trunkline_https::over_tls;
 use trunkline_media_rules::Customer;
@@ -44,16 +45,6 @@ pub(crate) struct LookupRequest {
     pub digits: Option<String>,
 }
 
-/// The response of a CRM lookup. Other keys are ignored.
-#[derive(Debug, Default, Deserialize)]
-#[serde(default)]
-struct LookupResponse {
-    answer: String,
-    note: String,
-    language: String,
-    priority: i32,
-}
-
 /// The HTTP client for CRM lookups in companies' systems.
 pub(crate) struct CrmLookup {
     client: OnceLock<Result<Https, String>>,
@@ -67,10 +58,10 @@ impl CrmLookup {
         Self { client: OnceLock::new(), allowed: allowed.into(), token_dir }
     }
 
-    /// Asks the program at `url`.
+    /// Looks the caller up at `url`.
     ///
     /// # Errors
-    /// Why nothing is known about the caller, as a sentence.
+    /// Why the lookup failed, for the contact's story. It never quotes the response, which may hold personal data.
     pub async fn ask(&self, url: &str, wait_ms: Millis, asked: &LookupRequest) -> Result<Customer, String> {
         let wait = Duration::from_millis(u64::try_from(wait_ms.0).unwrap_or(0));
         match tokio::time::timeout(wait, self.send(url, asked)).await {
@@ -96,8 +87,8 @@ impl CrmLookup {
             request.headers_mut().insert(AUTHORIZATION, token);
         }
         let answer = client.request(request).await.map_err(|error| error_chain(&error))?;
-        if answer.status() != StatusCode::OK {
-            return Err(format!("the program answered {}", answer.status()));
+        if !answer.status().is_success() {
+            return Err(format!("the CRM answered {}", answer.status()));
         }
         let body = Limited::new(answer.into_body(), ANSWER_BYTES_MAX).collect().await;
         let body = body.map_err(|error| format!("the answer broke off or is too large: {error}"))?.to_bytes();
@@ -113,26 +104,61 @@ impl CrmLookup {
         match tokio::fs::read_to_string(&path).await {
             Ok(token) => {
                 let mut value = HeaderValue::try_from(format!("Bearer {}", token.trim()))
-                    .map_err(|_| format!("{} holds no token", path.display()))?;
+                    .map_err(|_| format!("the token file of {host} holds no valid token"))?;
                 value.set_sensitive(true);
                 Ok(Some(value))
             }
             Err(error) if error.kind() == io::ErrorKind::NotFound => Ok(None),
-            Err(error) => Err(format!("could not read {}: {error}", path.display())),
+            Err(error) => Err(format!("could not read the token file of {host}: {error}")),
         }
     }
 }
 
+/// Reads a response. A key that is `null` counts as absent, other keys are ignored, and an empty body has no keys.
 fn read(body: &[u8]) -> Result<Customer, String> {
-    let LookupResponse { answer, note, language, priority } =
-        serde_json::from_slice(body).map_err(|error| format!("the answer cannot be read: {error}"))?;
-    let word = |text: &str, len_max: usize| {
-        text.len() <= len_max && text.bytes().all(|b| b.is_ascii_alphanumeric() || b == b'-' || b == b'_')
+    let body = body.strip_prefix("\u{feff}".as_bytes()).unwrap_or(body).trim_ascii();
+    let keys = match serde_json::from_slice(body) {
+        _ if body.is_empty() => Map::new(),
+        Ok(Value::Null) => Map::new(),
+        Ok(Value::Object(keys)) => keys,
+        Ok(_) => return Err("the response is not a JSON object".to_owned()),
+        Err(error) => return Err(format!("the response is not JSON: {error}")),
     };
-    if !word(&answer, WORD_LEN_MAX) || !word(&language, 8) {
-        return Err("`answer` and `language` are words of a-z, A-Z, 0-9, `-`, `_`".to_owned());
-    }
-    Ok(Customer { answer, note, language, priority })
+    let text = |key: &str| match keys.get(key) {
+        None | Some(Value::Null) => Ok(String::new()),
+        Some(Value::String(text)) => Ok(text.clone()),
+        Some(Value::Bool(flag)) => Ok(flag.to_string()),
+        // Many serializers write the number 2 as 2.0.
+        Some(Value::Number(number)) => {
+            let text = number.to_string();
+            Ok(text.strip_suffix(".0").unwrap_or(&text).to_owned())
+        }
+        Some(_) => Err(format!("`{key}` is a list or an object: expected text or a number")),
+    };
+    let word = |key: &str, len_max: usize| {
+        let word = text(key)?.trim().to_owned();
+        if word.len() > len_max || !word.bytes().all(|b| b.is_ascii_alphanumeric() || b == b'-' || b == b'_')
+        {
+            return Err(format!(
+                "`{key}` is not a word: expected at most {len_max} of a-z, A-Z, 0-9, `-`, `_`"
+            ));
+        }
+        Ok(word)
+    };
+    let priority = match text("priority")?.trim() {
+        "" => 0,
+        number => {
+            let number = number.parse::<f64>().ok().filter(|it| it.is_finite());
+            // The cast saturates.
+            number.ok_or("`priority` is not a number")?.round() as i32
+        }
+    };
+    Ok(Customer {
+        answer: word("answer", WORD_LEN_MAX)?,
+        note: text("note")?,
+        language: word("language", 8)?,
+        priority,
+    })
 }
 
 fn may_be_asked(allowed: &[Network], ip: IpAddr) -> io::Result<()> {
@@ -207,7 +233,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn a_program_says_who_calls() {
+    async fn a_lookup_sends_the_call_and_the_host_s_token() {
         let dir = tempfile::tempdir().unwrap();
         std::fs::write(dir.path().join("127.0.0.1"), "secret\n").unwrap();
         let (url, mut requests) =
@@ -233,18 +259,47 @@ mod tests {
         assert!(requests.try_recv().is_err());
     }
 
-    #[tokio::test]
-    async fn a_wrong_answer_is_none() {
-        let customers = customers(&["127.0.0.0/8"], PathBuf::new());
-        for (body, reason) in [
-            ("gold", "the answer cannot be read"),
-            (r#"{"answer": "a b"}"#, "`answer` and `language` are words"),
-            (r#"{"answer": 5}"#, "the answer cannot be read"),
+    #[test]
+    fn ordinary_json_is_read_and_a_failure_names_the_key() {
+        let customer = |answer: &str, note: &str, priority| {
+            Ok(Customer {
+                answer: answer.to_owned(),
+                note: note.to_owned(),
+                language: String::new(),
+                priority,
+            })
+        };
+        let failed = |reason: &str| Err(reason.to_owned());
+        for (body, expected) in [
+            (
+                r#"{"answer": "gold", "note": null, "language": null, "priority": null}"#,
+                customer("gold", "", 0),
+            ),
+            (r#"{"answer": 5, "note": 4711, "priority": "-3"}"#, customer("5", "4711", -3)),
+            (r#"{"answer": 2.0, "note": 1.5, "priority": 2.6}"#, customer("2", "1.5", 3)),
+            (r#"{"answer": true, "priority": 1e20, "more": {"a": []}}"#, customer("true", "", i32::MAX)),
+            ("\u{feff}{\"answer\": null}", customer("", "", 0)),
+            ("null", customer("", "", 0)),
+            ("", customer("", "", 0)),
+            ("Anna Berg", failed("the response is not JSON: expected value at line 1 column 1")),
+            (r#"["Anna Berg"]"#, failed("the response is not a JSON object")),
+            (
+                r#"{"note": ["Anna Berg"]}"#,
+                failed("`note` is a list or an object: expected text or a number"),
+            ),
+            (r#"{"priority": "high"}"#, failed("`priority` is not a number")),
+            (
+                r#"{"answer": "Anna Berg"}"#,
+                failed("`answer` is not a word: expected at most 40 of a-z, A-Z, 0-9, `-`, `_`"),
+            ),
         ] {
-            let (url, _requests) = program(body).await;
-            let error = customers.ask(&url, Millis(5_000), &asked()).await.unwrap_err();
-            assert!(error.starts_with(reason), "{error}");
+            assert_eq!(read(body.as_bytes()), expected, "{body}");
         }
+    }
+
+    #[tokio::test]
+    async fn a_silent_crm_fails_the_lookup_at_its_deadline() {
+        let customers = customers(&["127.0.0.0/8"], PathBuf::new());
         let silent = TcpListener::bind("127.0.0.1:0").await.unwrap();
         let url = format!("http://{}/", silent.local_addr().unwrap());
         assert_eq!(customers.ask(&url, Millis(50), &asked()).await, Err("no answer within 50 ms".to_owned()));

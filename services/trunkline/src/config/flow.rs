@@ -221,7 +221,9 @@ impl Player<'_> {
             Question::Customer { url, .. } => {
                 let answer = asked(&format!("{url} answers (nothing for no answer)"))?;
                 let customer = Customer { answer: answer.trim().to_owned(), ..Customer::default() };
-                Answer::Customer((!customer.answer.is_empty()).then_some(customer))
+                Answer::Customer(
+                    (!customer.answer.is_empty()).then_some(customer).ok_or_else(|| "no answer".to_owned()),
+                )
             }
         })
     }

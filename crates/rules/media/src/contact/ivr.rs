@@ -59,6 +59,8 @@ pub(super) struct IvrResult {
     notes: Vec<String>,
     /// The language that the present step has chosen, until a fact says so. Empty for none.
     language: String,
+    /// Why the present step's CRM lookup failed, until a fact says so.
+    failure: String,
     caller: Option<PhoneNumber>,
     dialled: Option<PhoneNumber>,
     /// Whether the caller's agent has hung up, and a survey follows.
@@ -273,8 +275,9 @@ impl Contact {
                 let tries = *tries;
                 self.ask_again(now, walk, tries, Vec::new());
             }
-            (IvrActivity::Asking { .. }, Some(StepAction::Lookup { .. })) => {
-                self.step_taken(now, walk, StepAction::FAILED, "", Vec::new());
+            (IvrActivity::Asking { .. }, Some(StepAction::Lookup { wait_ms, .. })) => {
+                let reason = format!("no answer within {} ms", wait_ms.0);
+                self.lookup_failed(now, walk, reason);
             }
             _ => self.own_queue(now, walk, Vec::new()),
         }
@@ -353,8 +356,8 @@ impl Contact {
                     Vec::new(),
                 );
             }
-            Answer::Customer(None) => self.step_taken(now, walk, StepAction::FAILED, "", Vec::new()),
-            Answer::Customer(Some(Customer { answer, note, language, priority })) => {
+            Answer::Customer(Err(reason)) => self.lookup_failed(now, walk, reason),
+            Answer::Customer(Ok(Customer { answer, note, language, priority })) => {
                 let Some(call) = &mut self.call else { return };
                 call.walked.priority = call.walked.priority.saturating_add(priority);
                 if !note.is_empty() {
@@ -367,6 +370,13 @@ impl Contact {
                 self.step_taken(now, walk, &answer, "", Vec::new());
             }
         }
+    }
+
+    fn lookup_failed(&mut self, now: Timestamp, walk: IvrSession, reason: String) {
+        if let Some(call) = &mut self.call {
+            call.walked.failure = reason;
+        }
+        self.step_taken(now, walk, StepAction::FAILED, "", Vec::new());
     }
 
     /// Something came out of a step: the contact goes on where that leads.
@@ -382,6 +392,7 @@ impl Contact {
         // Whose number it is stands with the contact's arrival already.
         let told = if matches!(step.act, StepAction::Number { .. }) { "" } else { outcome };
         let language = std::mem::take(&mut call.walked.language);
+        let failure = std::mem::take(&mut call.walked.failure);
         facts.extend(walk.service.flow_id.clone().map(|flow_id| ContactFact::FlowStepTaken {
             contact_id: call.contact_id.clone(),
             company_id: walk.service.company_id.clone(),
@@ -390,6 +401,7 @@ impl Contact {
             outcome: told.to_owned(),
             digits: digits.to_owned(),
             language,
+            failure,
         }));
         match step.way(outcome) {
             StepTarget::Step(name) => {

@@ -155,7 +155,7 @@ fn a_program_says_who_calls_or_does_not_answer_in_time() {
         language: String::new(),
         priority: -2_000,
     };
-    let answer = Answer::Customer(Some(customer));
+    let answer = Answer::Customer(Ok(customer));
     check(
         service(),
         &[(200, Input::Answered { number: 1, answer })],
@@ -178,7 +178,7 @@ fn a_program_says_who_calls_or_does_not_answer_in_time() {
               > AnswerCaller
               > Music {class: "silence"}
               > Ask {number: 1, question: Customer {url: "https://crm.example/callers", wait_ms: 1000ms, digits: ""}}
-            @3000 FlowStepTaken {flow_id: flw_main, step: "who", outcome: "failed", digits: ""} + ContactQueueRequested {visit: 1, priority: 1, enqueued_at: @3000, required_skills: [skl_sales]}
+            @3000 FlowStepTaken {flow_id: flw_main, step: "who", outcome: "failed", digits: "", failure: "no answer within 1000 ms"} + ContactQueueRequested {visit: 1, priority: 1, enqueued_at: @3000, required_skills: [skl_sales]}
               > Music {class: "default"}
         "#]],
     );

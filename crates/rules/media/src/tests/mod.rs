@@ -103,6 +103,7 @@ fn short(text: &str) -> String {
         ", owner: None",
         ", taken_over: false",
         ", language: \"\"",
+        ", failure: \"\"",
         "node_id: nod_1",
         ", rtp_received_count: 0, rtp_sent_count: 0",
         "company_id: None, ",

@@ -99,7 +99,7 @@ pub(crate) fn answered_at_once(output: &Output) -> Option<Input> {
         let answer = match question {
             Question::Way(to) => Answer::Way(Some(Box::new(way_to(to)))),
             Question::Hours(_) => Answer::Hours { open: true },
-            Question::Customer { .. } => Answer::Customer(None),
+            Question::Customer { .. } => Answer::Customer(Err(String::new())),
         };
         return Some(Input::Answered { number: *number, answer });
     }
