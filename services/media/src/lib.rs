@@ -41,6 +41,7 @@ mod leg;
 mod node;
 pub mod plane;
 mod recording;
+mod registrar;
 mod service;
 pub mod sip;
 pub mod wire;

@@ -37,6 +37,7 @@ use crate::intake::dispatch;
 use crate::intake::phone_calls;
 use crate::node::follow;
 use crate::node::sites;
+use crate::node::trunk_monitor;
 use crate::node::writer::PausedWriter;
 use crate::node::{AudioHome, Node};
 use crate::plane::{DEFAULT_MUSIC, MediaPlane};
@@ -47,7 +48,6 @@ use crate::sip::addresses::Unusable;
 use crate::sip::digest::Guard;
 use crate::sip::stack::{Stack, StackConfig};
 use crate::sip::tls::Certificates;
-use crate::sip::trunks;
 
 /// How long contacts have to end after the grace period.
 const LAST_WORDS: Duration = Duration::from_secs(2);
@@ -181,7 +181,7 @@ impl Media {
         followers.spawn("media spool", follow::spool(Arc::clone(&node), component, followers.clone()));
         let trunks = node.platform.health.component("media/trunks");
         followers.spawn("media trunks", {
-            let (kept, ended) = (trunks::keep(Arc::clone(&node), trunks), followers.clone());
+            let (kept, ended) = (trunk_monitor::run(Arc::clone(&node), trunks), followers.clone());
             async move {
                 tokio::select! {
                     biased;
@@ -369,7 +369,7 @@ async fn drain(node: &Arc<Node>) {
     for contact in node.every_contact() {
         let _ = contact.try_send(CallMessage::NodeStops);
     }
-    tokio::join!(gone(node, Duration::from_millis(node.config.drain_ms)), trunks::leave(node));
+    tokio::join!(gone(node, Duration::from_millis(node.config.drain_ms)), trunk_monitor::unregister(node));
     for contact in node.every_contact() {
         let _ = contact.try_send(CallMessage::Drain);
     }

@@ -12,11 +12,12 @@ use super::{ContactTask, Fenced};
 use crate::call::message::{CalledPhone, PhoneSignal};
 use crate::leg::legs::{CallOutside, CallerLeg, Cancel, ExternalParty, HOPS_MAX, OutsideLeg, Session};
 use crate::leg::ringing::{invitation, next_hop};
+use crate::leg::trunk_call::{CallThrough, Route};
 use crate::node::numbers;
 use crate::plane::RINGING;
 use crate::sip::message::Method;
 use crate::sip::stack::Peer;
-use crate::sip::trunks::{CallThrough, Route, uri_at};
+use crate::sip::trunks::uri_at;
 
 /// Callbacks.
 impl ContactTask {

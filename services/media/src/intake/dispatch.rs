@@ -13,8 +13,8 @@ use crate::intake::phone_calls;
 use crate::leg::dialled::forward;
 use crate::node::Node;
 use crate::plane::PlaneEvent;
+use crate::registrar;
 use crate::sip::message::{Message, Method};
-use crate::sip::registrar;
 use crate::sip::stack::ServerTransaction;
 use crate::sip::validator::ALLOW;
 

@@ -18,9 +18,9 @@ use crate::intake::targets::target_named;
 use crate::leg::dialled::Dialled;
 use crate::node::Node;
 use crate::node::sites::{ANSWER_TIME_MAX, describe_node};
+use crate::registrar;
 use crate::sip::fields::{NameAddr, Uri};
 use crate::sip::message::Message;
-use crate::sip::registrar;
 use crate::sip::stack::{Peer, ServerTransaction, Transport};
 
 /// The agent whose phone sent a call. `None` for a caller's call through a trunk.

@@ -5,3 +5,4 @@ pub(crate) mod forking;
 pub(crate) mod legs;
 pub(crate) mod ringing;
 pub(crate) mod side_line;
+pub(crate) mod trunk_call;

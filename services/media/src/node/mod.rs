@@ -11,6 +11,7 @@ pub(crate) mod queue_position;
 pub(crate) mod references;
 pub(crate) mod registry;
 pub(crate) mod sites;
+pub(crate) mod trunk_monitor;
 pub(crate) mod writer;
 
 use std::collections::BTreeMap;

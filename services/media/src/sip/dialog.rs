@@ -1,6 +1,6 @@
 //! One side of a SIP dialog (RFC 3261 §12): makes requests inside the dialog, and checks those that come.
 
-mod kept;
+mod stored;
 
 use super::fields::{NameAddr, Uri};
 use super::message::{Message, Method};

@@ -24,7 +24,7 @@ use trunkline_runtime::telemetry::{Counter, Telemetry, names};
 use super::addresses::{self, LocalAddresses, Unusable};
 use super::message::{Message, Method};
 pub use super::peer::{Peer, Transport};
-use super::servers::Servers;
+use super::srv::Servers;
 use super::tcp;
 use super::tls::Certificates;
 use super::transactions::Transactions;

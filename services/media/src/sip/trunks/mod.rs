@@ -1,8 +1,6 @@
 //! The trunks as this media node sees them: which are reachable, which one takes the next call, and the route to it.
 
 pub(crate) mod account;
-mod calling;
-mod keeping;
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -10,9 +8,6 @@ use trunkline_model::facts::Trunk;
 use trunkline_model::vocabulary::TrunkId;
 
 use crate::sip::stack::{Peer, Transport};
-
-pub(crate) use calling::{CallThrough, Route};
-pub(crate) use keeping::{keep, leave};
 
 /// The URI of a trunk, or of a number there. `sips:` in front of the address means TLS, as `;transport=tls` behind it does.
 /// The URI is `sip:` all the same, because many carriers take no other.

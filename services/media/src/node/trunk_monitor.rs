@@ -38,7 +38,7 @@ struct MonitoredTrunk {
 }
 
 /// Looks after the trunks until the node ends. `component` says which of them do not answer.
-pub(crate) async fn keep(node: Arc<Node>, component: Component) {
+pub(crate) async fn run(node: Arc<Node>, component: Component) {
     component.ready();
     let mut kept: BTreeMap<TrunkId, MonitoredTrunk> = BTreeMap::new();
     loop {
@@ -65,7 +65,7 @@ fn trunks_of(node: &Node, now: Timestamp) -> Vec<Trunk> {
 }
 
 /// Takes this node's registrations back, so that carriers send no calls to a node that stops.
-pub(crate) async fn leave(node: &Node) {
+pub(crate) async fn unregister(node: &Node) {
     let now = node.now();
     let registered = trunks_of(node, now).into_iter().filter(|trunk| trunk.registers);
     let left = registered.map(|trunk| async {
