@@ -15,7 +15,7 @@ const SHARED =
   /\/src\/(parts\/(?!Action|Amount|DateRange)|charts|report\/(?!billing\/(bill|useDocumentText)|contacts\/(caller|contactColumns|outcome))|format)|node_modules\/(@tanstack|@internationalized\/date)/;
 /** What the frame and the sign-in have in common. */
 const FRAME =
-  /\/src\/(app\/(?!SignIn|AgentSession|KeyInLink|Find|Welcome)|session|i18n\/\w+\.tsx?|api\/(client|problem|session)\.)/;
+  /\/src\/(app\/(?!signIn|agent\/AgentSession|shell\/Find)|session|i18n\/\w+\.tsx?|api\/(client|problem|session)\.)/;
 
 export default defineConfig({
   plugins: [

@@ -7,7 +7,7 @@ import { createRoot } from 'react-dom/client';
 
 import { passing } from './api/problem';
 import { enterByAddress } from './api/session';
-import { LanguageProvider } from './app/Language';
+import { LanguageProvider } from './app/shell/Language';
 import { router } from './app/router';
 import { applyTheme, chosenTheme } from './app/theme';
 import { firstMessagesOf, preferredLanguage } from './i18n/languages';

@@ -10,12 +10,12 @@ import {
 } from '@tanstack/react-router';
 
 import { knownZone } from '../format/time';
-import { Company } from './Company';
-import { Home } from './Home';
-import { Missing } from './Missing';
-import { Administrator, Operator } from './Operator';
-import { PageFailed } from './PageFailed';
-import { Shell } from './Shell';
+import { Company } from './routes/Company';
+import { Home } from './routes/Home';
+import { Missing } from './routes/Missing';
+import { Administrator, Operator } from './routes/Operator';
+import { PageFailed } from './routes/PageFailed';
+import { Shell } from './shell/Shell';
 
 type Search = Record<string, unknown>;
 
@@ -43,7 +43,7 @@ const home = createRoute({ getParentRoute: () => root, path: '/', component: Hom
 const welcome = createRoute({
   getParentRoute: () => root,
   path: '/welcome',
-  component: lazyRouteComponent(() => import('./Welcome'), 'Welcome'),
+  component: lazyRouteComponent(() => import('./signIn/Welcome'), 'Welcome'),
 });
 
 const operator = createRoute({ getParentRoute: () => root, id: 'operator', component: Operator });

@@ -6,7 +6,7 @@ import { useCallback, useMemo, type ReactNode } from 'react';
 
 import { auditQuery, auditStateQuery } from '../../api/admin/audit';
 import { absent } from '../../api/problem';
-import { Missing } from '../../app/Missing';
+import { Missing } from '../../app/routes/Missing';
 import { useTitle } from '../../app/title';
 import { useFormats, useText } from '../../i18n/text';
 import { DataTable } from '../../parts/DataTable';

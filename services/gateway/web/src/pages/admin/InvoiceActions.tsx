@@ -3,7 +3,7 @@ import { Fragment, useState, type ReactNode } from 'react';
 
 import { cancelInvoice, creditInvoice, issueInvoice } from '../../api/billing/billing';
 import { documentQuery, documentsQuery, previewQuery, type Issued } from '../../api/billing/invoices';
-import { useLanguage } from '../../app/Language';
+import { useLanguage } from '../../app/shell/Language';
 import { useFormats, useText } from '../../i18n/text';
 import { Action } from '../../parts/Action';
 import { Amount, amountIn } from '../../parts/Amount';

@@ -6,7 +6,7 @@ import type { ReactNode } from 'react';
 
 import { marginQuery, type Margin as Read } from '../../api/billing/margin';
 import { absent } from '../../api/problem';
-import { Missing } from '../../app/Missing';
+import { Missing } from '../../app/routes/Missing';
 import { useNow } from '../../app/now';
 import { useSession } from '../../app/session';
 import { useTitle } from '../../app/title';

@@ -6,7 +6,7 @@ import { useState, type ReactNode } from 'react';
 
 import { peopleQuery } from '../../api/admin/access';
 import { absent } from '../../api/problem';
-import { Missing } from '../../app/Missing';
+import { Missing } from '../../app/routes/Missing';
 import { useTitle } from '../../app/title';
 import { useText } from '../../i18n/text';
 import { Late } from '../../parts/Late';

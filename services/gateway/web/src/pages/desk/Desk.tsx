@@ -6,7 +6,7 @@ import { useState, type ReactNode } from 'react';
 import { useAgent, type Slot } from '../../api/desk/desk';
 import { useNames } from '../../api/names';
 import { useAgents, type Agent } from '../../api/operator';
-import { Missing } from '../../app/Missing';
+import { Missing } from '../../app/routes/Missing';
 import { may, useMay, useSession } from '../../app/session';
 import { useTitle } from '../../app/title';
 import { useFormats, useText } from '../../i18n/text';

@@ -5,7 +5,7 @@ import { desk, draftOwner, drafts } from '../../api/desk/desk';
 import { useBreakReasons } from '../../api/desk/directory';
 import type { Agent } from '../../api/operator';
 import { passing } from '../../api/problem';
-import { takeSeat } from '../../app/seat';
+import { takeSeat } from '../../app/agent/seat';
 import { Text, useFormats, useText } from '../../i18n/text';
 import { Action } from '../../parts/Action';
 import { Since } from '../../parts/Since';

@@ -7,7 +7,7 @@ import type { ReactNode } from 'react';
 import { useNames } from '../../api/names';
 import { useQueues, type Queue } from '../../api/operator';
 import { queuesQuery } from '../../api/queries';
-import { Missing } from '../../app/Missing';
+import { Missing } from '../../app/routes/Missing';
 import { useTitle } from '../../app/title';
 import { useText } from '../../i18n/text';
 import { Figures } from '../../parts/Figures';

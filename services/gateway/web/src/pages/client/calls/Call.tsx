@@ -7,7 +7,7 @@ import type { ReactNode } from 'react';
 import { useNames, useResultNames } from '../../../api/names';
 import { Problem } from '../../../api/problem';
 import { contactQuery, type Contact } from '../../../api/queries';
-import { Missing } from '../../../app/Missing';
+import { Missing } from '../../../app/routes/Missing';
 import { useTitle } from '../../../app/title';
 import { Seconds } from '../../../charts/Seconds';
 import { duration } from '../../../format/duration';

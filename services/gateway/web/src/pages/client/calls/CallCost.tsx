@@ -3,7 +3,7 @@ import { Link } from '@tanstack/react-router';
 import type { ReactNode } from 'react';
 
 import { invoiceQuery, itemsQuery, type Contact, type Fact, type Item } from '../../../api/queries';
-import { useLanguage } from '../../../app/Language';
+import { useLanguage } from '../../../app/shell/Language';
 import { Text, useText } from '../../../i18n/text';
 import { Late } from '../../../parts/Late';
 import { Why } from '../../../parts/Why';

@@ -6,7 +6,7 @@ import type { ReactNode } from 'react';
 
 import { exportsQuery, schedulesQuery } from '../../../api/reports/exports';
 import { absent } from '../../../api/problem';
-import { Missing } from '../../../app/Missing';
+import { Missing } from '../../../app/routes/Missing';
 import { useMay } from '../../../app/session';
 import { useTitle } from '../../../app/title';
 import { useText } from '../../../i18n/text';

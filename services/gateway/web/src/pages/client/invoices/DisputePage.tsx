@@ -14,8 +14,8 @@ import {
 import { documentQuery, type Issued } from '../../../api/billing/invoices';
 import { useNames } from '../../../api/names';
 import { absent } from '../../../api/problem';
-import { useLanguage } from '../../../app/Language';
-import { Missing } from '../../../app/Missing';
+import { useLanguage } from '../../../app/shell/Language';
+import { Missing } from '../../../app/routes/Missing';
 import { useMay } from '../../../app/session';
 import { useTitle } from '../../../app/title';
 import { duration } from '../../../format/duration';

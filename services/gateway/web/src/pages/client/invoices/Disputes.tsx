@@ -5,7 +5,7 @@ import { useMemo, type ReactNode } from 'react';
 import { disputesQuery, type Dispute } from '../../../api/billing/disputes';
 import { documentsQuery, type Issued } from '../../../api/billing/invoices';
 import { absent } from '../../../api/problem';
-import { Missing } from '../../../app/Missing';
+import { Missing } from '../../../app/routes/Missing';
 import { useTitle } from '../../../app/title';
 import { Text, useFormats, useText } from '../../../i18n/text';
 import { DataTable, type Column } from '../../../parts/DataTable';

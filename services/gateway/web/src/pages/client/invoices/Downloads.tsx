@@ -2,7 +2,7 @@ import { useMutation } from '@tanstack/react-query';
 import type { ReactNode } from 'react';
 
 import { FORMS, saveDocument, type Form, type Issued } from '../../../api/billing/invoices';
-import { useLanguage } from '../../../app/Language';
+import { useLanguage } from '../../../app/shell/Language';
 import { useText } from '../../../i18n/text';
 import { Why } from '../../../parts/Why';
 

@@ -3,7 +3,7 @@ import { Link } from '@tanstack/react-router';
 import type { ReactNode } from 'react';
 
 import { invoiceQuery } from '../../../api/queries';
-import { useLanguage } from '../../../app/Language';
+import { useLanguage } from '../../../app/shell/Language';
 import { useFormats, useText } from '../../../i18n/text';
 import { Late } from '../../../parts/Late';
 import { undecided } from '../../../report/billing/bill';

@@ -5,7 +5,7 @@ import { Link, useParams, useSearch } from '@tanstack/react-router';
 import { lazy, Suspense, type ReactNode } from 'react';
 
 import { judgedQuery } from '../../../api/reports/reporting';
-import { useLanguage } from '../../../app/Language';
+import { useLanguage } from '../../../app/shell/Language';
 import { useNow } from '../../../app/now';
 import { useSession } from '../../../app/session';
 import { useTitle } from '../../../app/title';

@@ -2,7 +2,7 @@ import { Navigate } from '@tanstack/react-router';
 import type { ReactNode } from 'react';
 
 import { Missing } from './Missing';
-import { roleOf, useSession } from './session';
+import { roleOf, useSession } from '../session';
 
 /** Leads to the first page of one's role. */
 export function Home(): ReactNode {

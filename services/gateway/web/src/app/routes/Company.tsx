@@ -2,7 +2,7 @@ import { Outlet, useParams } from '@tanstack/react-router';
 import type { ReactNode } from 'react';
 
 import { Missing } from './Missing';
-import { useSession } from './session';
+import { useSession } from '../session';
 
 /** The pages of one client. Another client's address is not found, whether there is such a client or not. */
 export function Company(): ReactNode {

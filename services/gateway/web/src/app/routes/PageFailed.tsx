@@ -1,7 +1,7 @@
 import type { ErrorComponentProps } from '@tanstack/react-router';
 import type { ReactNode } from 'react';
 
-import { useText } from '../i18n/text';
+import { useText } from '../../i18n/text';
 
 /** A page that could not be drawn. The rest of the portal goes on. */
 export function PageFailed({ error, reset }: ErrorComponentProps): ReactNode {

@@ -1,12 +1,12 @@
 import { Link, useNavigate, useParams } from '@tanstack/react-router';
 import { lazy, Suspense, type ReactNode } from 'react';
 
-import type { Session } from '../api/session';
-import { useText } from '../i18n/text';
+import type { Session } from '../../api/session';
+import { useText } from '../../i18n/text';
 import { Account } from './Account';
 import { Clock } from './Clock';
 import { Languages } from './Preferences';
-import { may, roleOf } from './session';
+import { may, roleOf } from '../session';
 
 // The first view does not wait for it.
 const Find = lazy(() => import('./Find').then((it) => ({ default: it.Find })));

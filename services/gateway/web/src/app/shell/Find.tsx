@@ -1,9 +1,9 @@
 import { useNavigate } from '@tanstack/react-router';
 import { useLayoutEffect, useRef, type FormEvent, type ReactNode } from 'react';
 
-import { useText } from '../i18n/text';
-import { typing } from '../parts/rowKeys';
-import { useSession } from './session';
+import { useText } from '../../i18n/text';
+import { typing } from '../../parts/rowKeys';
+import { useSession } from '../session';
 
 const CALL = /^ctc_\w+$/;
 

@@ -2,12 +2,12 @@ import { useQuery } from '@tanstack/react-query';
 import { Link, useMatches } from '@tanstack/react-router';
 import { useEffect, type ReactNode } from 'react';
 
-import { desk, drafts, KEEP_MS, useAgent } from '../api/desk/desk';
-import { RETRY_MS } from '../api/desk/wrapUpDrafts';
-import { useText } from '../i18n/text';
-import { liveCall } from '../pages/staff/activity';
-import { CallBar } from '../pages/staff/CallBar';
-import { useMay } from './session';
+import { desk, drafts, KEEP_MS, useAgent } from '../../api/desk/desk';
+import { RETRY_MS } from '../../api/desk/wrapUpDrafts';
+import { useText } from '../../i18n/text';
+import { liveCall } from '../../pages/staff/activity';
+import { CallBar } from '../../pages/staff/CallBar';
+import { useMay } from '../session';
 
 /** The agent's session, whatever page is open: it keeps the lease, saves unsaved notes, and shows the present contact. */
 export function AgentSession({ agentId }: { agentId: string }): ReactNode {

@@ -2,21 +2,21 @@ import { useQuery } from '@tanstack/react-query';
 import { Outlet, useMatches } from '@tanstack/react-router';
 import { lazy, Suspense, useEffect, useState, useSyncExternalStore, type ReactNode } from 'react';
 
-import { sessionQuery, unconfirmedKey } from '../api/session';
-import { knownZone, ownZone } from '../format/time';
-import { chosenLanguage, languageOf } from '../i18n/languages';
-import { useText } from '../i18n/text';
-import { Late } from '../parts/Late';
-import { session, type Signed as By } from '../session/key';
+import { sessionQuery, unconfirmedKey } from '../../api/session';
+import { knownZone, ownZone } from '../../format/time';
+import { chosenLanguage, languageOf } from '../../i18n/languages';
+import { useText } from '../../i18n/text';
+import { Late } from '../../parts/Late';
+import { session, type Signed as By } from '../../session/key';
 import { Header } from './Header';
 import { useLanguage } from './Language';
-import { useSeatedAgents } from './seat';
-import { UsualZone } from './zone';
+import { useSeatedAgents } from '../agent/seat';
+import { UsualZone } from '../zone';
 
 // Readers who are signed in do without it.
-const SignIn = lazy(() => import('./SignIn').then((it) => ({ default: it.SignIn })));
-const KeyInLink = lazy(() => import('./KeyInLink').then((it) => ({ default: it.KeyInLink })));
-const AgentSession = lazy(() => import('./AgentSession').then((it) => ({ default: it.AgentSession })));
+const SignIn = lazy(() => import('../signIn/SignIn').then((it) => ({ default: it.SignIn })));
+const KeyInLink = lazy(() => import('../signIn/KeyInLink').then((it) => ({ default: it.KeyInLink })));
+const AgentSession = lazy(() => import('../agent/AgentSession').then((it) => ({ default: it.AgentSession })));
 
 /** The frame of every page. Without a session it shows the sign-in instead, under the same address. */
 export function Shell(): ReactNode {

@@ -2,8 +2,8 @@
 
 import { useSyncExternalStore } from 'react';
 
-import type { Session } from '../api/session';
-import { may } from './session';
+import type { Session } from '../../api/session';
+import { may } from '../session';
 
 const PLACE = 'trunkline-seat';
 const listeners = new Set<() => void>();

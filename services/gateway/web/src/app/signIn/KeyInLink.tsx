@@ -1,9 +1,9 @@
 import type { ReactNode } from 'react';
 
-import { useText } from '../i18n/text';
-import { session } from '../session/key';
-import { Preferences } from './Preferences';
-import { useTitle } from './title';
+import { useText } from '../../i18n/text';
+import { session } from '../../session/key';
+import { Preferences } from '../shell/Preferences';
+import { useTitle } from '../title';
 
 /** Asks before a key from a link is used. Declining leaves the present session as it is. */
 export function KeyInLink({ apiKey, done }: { apiKey: string; done: () => void }): ReactNode {

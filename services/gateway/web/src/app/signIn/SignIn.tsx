@@ -1,15 +1,15 @@
 import { useMutation, useQuery } from '@tanstack/react-query';
 import type { FormEvent, ReactNode } from 'react';
 
-import { providerFailure } from '../api/session';
-import { signIn, waysQuery } from '../api/signIn';
-import type { MessageId } from '../i18n/languages';
-import { useText } from '../i18n/text';
-import { Late } from '../parts/Late';
-import { Failed } from '../parts/Why';
-import { session, type Signed } from '../session/key';
-import { Preferences } from './Preferences';
-import { useTitle } from './title';
+import { providerFailure } from '../../api/session';
+import { signIn, waysQuery } from '../../api/signIn';
+import type { MessageId } from '../../i18n/languages';
+import { useText } from '../../i18n/text';
+import { Late } from '../../parts/Late';
+import { Failed } from '../../parts/Why';
+import { session, type Signed } from '../../session/key';
+import { Preferences } from '../shell/Preferences';
+import { useTitle } from '../title';
 
 /** The ways to sign in that the gateway offers; keys are always one. */
 export function SignIn({ refused }: Pick<Signed, 'refused'>): ReactNode {

@@ -1,8 +1,8 @@
 import { Link } from '@tanstack/react-router';
 import type { ReactNode } from 'react';
 
-import { Text, useText } from '../i18n/text';
-import { useTitle } from './title';
+import { Text, useText } from '../../i18n/text';
+import { useTitle } from '../title';
 
 export function Missing(): ReactNode {
   const t = useText();

@@ -1,7 +1,7 @@
 import { createContext, useCallback, useContext, useEffect, useMemo, useState, type ReactNode } from 'react';
 import { IntlProvider } from 'react-intl';
 
-import { localeOf, messagesOf, rememberLanguage, type Language, type Messages } from '../i18n/languages';
+import { localeOf, messagesOf, rememberLanguage, type Language, type Messages } from '../../i18n/languages';
 
 interface Choice {
   language: Language;

@@ -1,9 +1,9 @@
 import { useState, type ReactNode } from 'react';
 
-import { LANGUAGES } from '../i18n/languages';
-import { useText } from '../i18n/text';
+import { LANGUAGES } from '../../i18n/languages';
+import { useText } from '../../i18n/text';
 import { useLanguage } from './Language';
-import { applyTheme, chosenTheme, THEMES, type Theme as Chosen } from './theme';
+import { applyTheme, chosenTheme, THEMES, type Theme as Chosen } from '../theme';
 
 /** Language and theme, where there is room for both. */
 export function Preferences(): ReactNode {

@@ -1,9 +1,9 @@
 import { useMutation } from '@tanstack/react-query';
 import type { ReactNode } from 'react';
 
-import { signOut, type Session } from '../api/session';
-import { useText } from '../i18n/text';
-import { Failed } from '../parts/Why';
+import { signOut, type Session } from '../../api/session';
+import { useText } from '../../i18n/text';
+import { Failed } from '../../parts/Why';
 import { Theme } from './Preferences';
 
 /** Who reads, and what one does seldom: the theme, and the way out. The browser itself opens and closes it. */

@@ -1,10 +1,10 @@
 import { useNavigate } from '@tanstack/react-router';
 import { useContext, useMemo, type ReactNode } from 'react';
 
-import { cityOf, ownZone } from '../format/time';
-import { useFormats, useText } from '../i18n/text';
-import { useNow } from './now';
-import { UsualZone } from './zone';
+import { cityOf, ownZone } from '../../format/time';
+import { useFormats, useText } from '../../i18n/text';
+import { useNow } from '../now';
+import { UsualZone } from '../zone';
 
 /** The time in the view's zone, and which zone that is. */
 export function Clock(): ReactNode {

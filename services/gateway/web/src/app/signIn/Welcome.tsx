@@ -2,11 +2,11 @@ import { useMutation } from '@tanstack/react-query';
 import { useNavigate } from '@tanstack/react-router';
 import { useEffect, useState, type FormEvent, type ReactNode } from 'react';
 
-import { choosePassword } from '../api/signIn';
-import { useText } from '../i18n/text';
-import { Failed, Refusal } from '../parts/Why';
-import { Preferences } from './Preferences';
-import { useTitle } from './title';
+import { choosePassword } from '../../api/signIn';
+import { useText } from '../../i18n/text';
+import { Failed, Refusal } from '../../parts/Why';
+import { Preferences } from '../shell/Preferences';
+import { useTitle } from '../title';
 
 const LETTERS_MIN = 8;
 

@@ -2,7 +2,7 @@ import { Outlet } from '@tanstack/react-router';
 import type { ReactNode } from 'react';
 
 import { Missing } from './Missing';
-import { useMay } from './session';
+import { useMay } from '../session';
 
 /** The supervisors' pages. For others they are not there. */
 export function Operator(): ReactNode {
