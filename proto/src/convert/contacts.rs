@@ -1,6 +1,8 @@
 //! Converts the facts of the contacts log.
 
-use trunkline_model::facts::{About, CallFailure, ContactFact, FlowOutReason, OfferFailure, SipDialog};
+use trunkline_model::facts::{
+    About, CallFailure, ContactFact, FlowOutReason, LegQuality, OfferFailure, SipDialog,
+};
 use trunkline_model::vocabulary::{ContactEndCause, MonitorMode, Owner, Party, RecordingEnd};
 
 use super::plan::plain;
@@ -59,6 +61,7 @@ facts! {
     RecordingEnded { contact_id, recording, recorded_ms, reason }
     ListeningBegan { contact_id, company_id, agent_id, heard_by }
     ListeningEnded { contact_id, agent_id }
+    LegMeasured { contact_id, company_id, leg_id, party, agent_id, trunk_id, quality }
     ContactEnded { contact_id, company_id, cause, by, sip_status, rtp_received_count, rtp_sent_count }
 }
 
@@ -69,9 +72,10 @@ facts! {
 /// where two work. Numbers are as trunks sent them when their country is not known. Version 7: conversations are recorded. A reader before it would let a recording go
 /// on for ever. Version 8: callers take the steps of flows, agents call customers, and it is told when a message begins.
 /// A reader before it does not know those facts.
-/// Version 9: agents consult queues. A reader before it would refuse a consultation without a colleague.
+/// Version 9: the audio quality of legs is measured, and agents consult queues. A reader before it would refuse a consultation without a colleague.
 fn version_of(fact: &ContactFact) -> u32 {
     match fact {
+        ContactFact::LegMeasured { .. } => 9,
         ContactFact::ConsultationRequested { colleague_id: None, .. }
         | ContactFact::ConsultationEnded { agent_id: None, .. } => 9,
         ContactFact::FlowStepTaken { .. }
@@ -129,6 +133,19 @@ fn version_of(fact: &ContactFact) -> u32 {
 }
 
 message!(About { channel, reference, subject, link, author });
+message!(LegQuality {
+    codec,
+    encrypted,
+    duration_ms,
+    inbound_expected_count,
+    inbound_lost_count,
+    inbound_jitter_ms,
+    inbound_peak_loss_basis_points,
+    outbound_expected_count,
+    outbound_lost_count,
+    outbound_jitter_ms,
+    round_trip_ms
+});
 message!(Owner { agent_id | until as until_ms });
 
 impl Field for Option<Owner> {

@@ -44,10 +44,10 @@ fn a_future_schema_is_refused_before_anything_is_read() {
     // Field 9 of the future: a length-delimited text this program has never heard of.
     bytes.extend([0x4a, 0x02, b'h', b'i']);
     let refused = ContactFact::decode_outcome(&bytes).unwrap_err();
-    assert_eq!(refused, DecodeError::FutureSchema { log: LogName::Contacts, found: 9, known: 8 });
+    assert_eq!(refused, DecodeError::FutureSchema { log: LogName::Contacts, found: 10, known: 9 });
     assert_eq!(
         refused.to_string(),
-        "record of log contacts has schema version 9, this program knows up to 8"
+        "record of log contacts has schema version 10, this program knows up to 9"
     );
 }
 

@@ -16,6 +16,7 @@ const PLAIN_NUMBERS: &[(&str, &str)] = &[
     ("day", "of a week or month: an ordinal"),
     ("digest", "says what is the same"),
     ("epoch", "a fence: a Raft index"),
+    ("hundredths", "of a score"),
     ("index", "a Raft index"),
     ("level", "of rules: an ordinal"),
     ("minute", "minutes after local midnight"),

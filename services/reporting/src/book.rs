@@ -12,13 +12,17 @@ use trunkline_model::vocabulary::{
     AgentId, Cell, CompanyId, ContactId, LogName, Millis, Position, Timestamp,
 };
 use trunkline_proto::convert::WireFact;
-use trunkline_reporting_rules::{ContactHandlings, ContactRecord, Quarter, Reporting};
+use trunkline_reporting_rules::{
+    AudioPeer, AudioTotals, ContactHandlings, ContactRecord, INTERVAL, Quarter, Reporting,
+};
 use trunkline_runtime::error_chain;
 use trunkline_runtime::event_log::FenceState;
 
 use crate::rows::{SheetRow, StoredContact, Story, WatermarkRow};
 use crate::service::Desks;
-use crate::store::{Applied, Checkpoint, Recalled, RetentionDays, Store, StoreError, StoreSnapshot, day_of};
+use crate::store::{
+    Applied, AudioQuarters, Checkpoint, Recalled, RetentionDays, Store, StoreError, StoreSnapshot, day_of,
+};
 
 /// A partition of a log.
 pub type Partition = (LogName, Cell);
@@ -76,6 +80,10 @@ pub struct ReportState {
     behind: BTreeSet<Partition>,
     /// Booked time that a checkpoint is writing.
     writing: BTreeMap<(Timestamp, AgentId), Quarter>,
+    /// The audio quality of the legs since the last checkpoint.
+    audio: AudioQuarters,
+    /// The audio quality that a checkpoint is writing.
+    writing_audio: AudioQuarters,
     /// The number of the last checkpoint.
     checkpoint_number: u64,
     /// Whether the last checkpoint took as many contacts out of memory as one can, so that the next one has work at once.
@@ -106,6 +114,16 @@ impl Folded for ContactFact {
     const RECALLS: bool = true;
 
     fn fold(book: &mut ReportState, event: &Recorded<Self>) {
+        if let Some((peer, totals)) = AudioTotals::of_fact(&event.fact) {
+            let record = book.reporting.contacts.get(event.fact.contact_id());
+            // A repeated fact counts once, as in the contact's record.
+            if record.is_none_or(|it| it.sequence < event.meta.sequence) {
+                book.audio
+                    .entry((event.meta.occurred_at.floor_to(INTERVAL), peer))
+                    .or_default()
+                    .merge(&totals);
+            }
+        }
         book.reporting.contacts.fold(event);
         if let ContactFact::ContactEnded { contact_id, .. } = &event.fact {
             book.ended.insert((event.meta.occurred_at, contact_id.clone()));
@@ -364,6 +382,8 @@ impl ReportState {
         checkpoint.sheets = changed.collect::<Vec<(AgentId, SheetRow)>>();
         checkpoint.quarters = self.reporting.agents.take_quarters();
         self.writing.clone_from(&checkpoint.quarters);
+        checkpoint.audio = std::mem::take(&mut self.audio);
+        self.writing_audio.clone_from(&checkpoint.audio);
         for partition in partitions {
             // The directory is folded again at each start.
             if let Some(it) = self.watermarks.get(&partition).filter(|_| partition.0 != LogName::Directory) {
@@ -386,6 +406,15 @@ impl ReportState {
         let stored = past.is_some_and(|it| it.checkpoint_number() >= self.checkpoint_number);
         let writing = self.writing.iter().filter(move |_| !stored);
         self.reporting.agents.quarters().iter().chain(writing)
+    }
+
+    /// The audio quality that is not in `past`.
+    pub fn unstored_audio<'a>(
+        &'a self,
+        past: Option<&StoreSnapshot>,
+    ) -> impl Iterator<Item = (&'a (Timestamp, AudioPeer), &'a AudioTotals)> + use<'a> {
+        let stored = past.is_some_and(|it| it.checkpoint_number() >= self.checkpoint_number);
+        self.audio.iter().chain(self.writing_audio.iter().filter(move |_| !stored))
     }
 
     /// Whether a checkpoint should take booked time out of memory before there is more of it. While the store refuses, memory has to
@@ -427,6 +456,7 @@ impl ReportState {
         self.strangers.clear();
         self.reopening.clear();
         self.writing.clear();
+        self.writing_audio.clear();
         for ((contact_id, folder), digest) in checkpoint.closed.iter().zip(&applied.closed) {
             if self.changed.contacts.contains(contact_id) {
                 // There was more to say while it was written: it counts here, and no longer there.
@@ -465,6 +495,9 @@ impl ReportState {
         self.closing.clear();
         self.reopening.clear();
         self.writing.clear();
+        for (key, totals) in std::mem::take(&mut self.writing_audio) {
+            self.audio.entry(key).or_default().merge(&totals);
+        }
         let Checkpoint { open, closed, recalled, sheets, quarters, marks, .. } = checkpoint;
         // One that is recalled now was read behind the last checkpoint that was stored.
         self.recalled.extend(recalled);

@@ -49,6 +49,7 @@ pub fn name_parties(line: &mut FactLine, fact: &AnyFact) {
             | ContactFact::ConsultationBegan { agent_id, .. }
             | ContactFact::ConsultationEnded { agent_id: Some(agent_id), .. }
             | ContactFact::ContactJoined { agent_id: Some(agent_id), .. }
+            | ContactFact::LegMeasured { agent_id: Some(agent_id), .. }
             | ContactFact::ListeningBegan { agent_id, .. }
             | ContactFact::ListeningEnded { agent_id, .. },
         ) => (Some(agent_id), None, None),

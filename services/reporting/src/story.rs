@@ -5,13 +5,14 @@ use trunkline_model::facts::{AgentFact, AnyFact, LogFact, Recorded};
 use trunkline_model::vocabulary::{ContactId, LogName, Position};
 use trunkline_proto::convert::decode_any;
 use trunkline_proto::prose::prose;
-use trunkline_proto::reporting::v1::{FactLine, Note};
+use trunkline_proto::reporting::v1::{FactLine, MeasuredLeg, Note};
 use trunkline_runtime::error_chain;
 use trunkline_runtime::event_log::{LogError, ReadFrom, RecordStream, SharedLog};
 
 use crate::call_state::CallState;
 use crate::fact_lines::{arrange, name_parties};
 use crate::rows::{RecordRef, Story};
+use crate::service::measured_leg;
 
 /// Records read for one story, at most; a longer story is cut at the end.
 pub const CHAPTER_COUNT_MAX: usize = 2_000;
@@ -29,6 +30,8 @@ pub struct ContactStory {
     pub wrap_up_code: String,
     /// Its recording and consultation after the last fact.
     pub call: CallState,
+    /// The audio quality of its legs that have ended.
+    pub legs: Vec<MeasuredLeg>,
 }
 
 /// Reads the facts of a contact in the records `chapters`.
@@ -70,7 +73,10 @@ pub async fn notes(log: &SharedLog, contact_id: &ContactId, story: Story) -> Res
 impl ContactStory {
     fn learn(&mut self, event: &Recorded<AnyFact>) {
         match &event.fact {
-            AnyFact::Contacts(fact) => self.call.fold(fact),
+            AnyFact::Contacts(fact) => {
+                self.call.fold(fact);
+                self.legs.extend(measured_leg(fact));
+            }
             AnyFact::Agents(AgentFact::ContactNoted { agent_id, note, .. }) => self.notes.push(Note {
                 noted_at_ms: event.meta.occurred_at.0,
                 agent_id: agent_id.to_string(),

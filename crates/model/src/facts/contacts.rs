@@ -4,7 +4,7 @@ use super::{LogFact, SipDialog};
 use crate::vocabulary::{
     AgentId, CalendarId, CallbackTerms, CallerDigest, Channel, Clause, CompanyId, ContactEndCause, ContactId,
     Destination, FlowId, Key, LegId, LogName, Millis, MonitorMode, NodeId, OfferId, Owner, Party,
-    PhoneNumber, QueueId, RecordingEnd, Timestamp, Unserved,
+    PhoneNumber, QueueId, RecordingEnd, Timestamp, TrunkId, Unserved,
 };
 
 facts! {
@@ -292,6 +292,16 @@ facts! {
         },
         /// The supervisor hung up before the conversation was over.
         ListeningEnded { contact_id: ContactId, agent_id: AgentId },
+        /// The audio quality of a leg that has ended.
+        LegMeasured {
+            contact_id: ContactId,
+            company_id: Option<CompanyId>,
+            leg_id: LegId,
+            party: Party,
+            agent_id: Option<AgentId>,
+            trunk_id: Option<TrunkId>,
+            quality: LegQuality,
+        },
         /// The contact left the queue without an agent and without the caller's will; closes the queue visit.
         ContactFlowedOut {
             contact_id: ContactId,
@@ -332,6 +342,24 @@ pub struct About {
     pub link: String,
     /// The person or program that opened it.
     pub author: String,
+}
+
+/// What RTP and RTCP say about a leg. Inbound is from the party to the media node.
+#[derive(Debug, Clone, PartialEq, Eq, Default)]
+#[allow(missing_docs, reason = "field meanings stand once, in proto/trunkline/contacts/v1/quality.proto")]
+pub struct LegQuality {
+    pub codec: String,
+    pub encrypted: bool,
+    pub duration_ms: Millis,
+    pub inbound_expected_count: u64,
+    pub inbound_lost_count: u64,
+    pub inbound_jitter_ms: Millis,
+    pub inbound_peak_loss_basis_points: u32,
+    pub outbound_expected_count: u64,
+    pub outbound_lost_count: u64,
+    pub outbound_jitter_ms: Millis,
+    /// Zero when it is not known.
+    pub round_trip_ms: Millis,
 }
 
 /// Why an offer could not be carried out.
@@ -517,6 +545,7 @@ impl ContactFact {
                 | Self::FlowStepTaken { .. }
                 | Self::OfferAlerting { .. }
                 | Self::LegAnswered { .. }
+                | Self::LegMeasured { .. }
                 | Self::ContactConnected { .. }
                 | Self::LegHeld { .. }
                 | Self::LegRetrieved { .. }

@@ -5,6 +5,7 @@
 //! when a report asks for them.
 
 mod agreements;
+mod audio_quality;
 mod contacts;
 mod definition;
 mod definitions;
@@ -27,6 +28,7 @@ mod visits;
 mod work;
 
 pub use agreements::{Agreements, TermVersion};
+pub use audio_quality::{AudioPeer, AudioRating, AudioTotals, Mos, Quotient, WorstLeg};
 pub use contacts::{ContactEnd, ContactRecord, Contacts, LeftVoicemail, PromisedCallback};
 pub use definition::{served_in_time, short};
 pub use definitions::{Definitions, Threshold};

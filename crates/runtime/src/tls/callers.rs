@@ -102,6 +102,7 @@ const TABLE: &[(&str, &[Row])] = &[
             "GetLiveBoard", "GetStaffing", "GetReportingState", "GetDeskContact",
         ]),
         (&[Gateway], &["ListTransferTargets", "ListAgentQueues", "GetAgentDay", "ListAgentCallbacks"]),
+        (&[Gateway], &["GetAudioQuality"]),
         // A margin compares charges with the agents' time.
         (&[Gateway, Billing], &["ListTimesheets"]),
     ]),

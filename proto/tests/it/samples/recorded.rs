@@ -1,6 +1,6 @@
 //! Conversations that are recorded, and supervisors who listen to them.
 
-use trunkline_model::facts::ContactFact;
+use trunkline_model::facts::{ContactFact, LegQuality};
 use trunkline_model::vocabulary::{ContactId, Millis, MonitorMode, Party, RecordingEnd};
 
 use super::{Sample, id};
@@ -45,6 +45,31 @@ pub fn recorded() -> Vec<Sample<ContactFact>> {
             "",
             ContactFact::ListeningEnded { contact_id: contact(), agent_id: id("agt_vera") },
             "agt_vera listens no more",
+        ),
+        (
+            "",
+            ContactFact::LegMeasured {
+                contact_id: contact(),
+                company_id: Some(id("cmp_aurora")),
+                leg_id: id("leg_1"),
+                party: Party::Caller,
+                agent_id: None,
+                trunk_id: Some(id("trk_main")),
+                quality: LegQuality {
+                    codec: "PCMA".to_owned(),
+                    encrypted: true,
+                    duration_ms: Millis(61_000),
+                    inbound_expected_count: 3_050,
+                    inbound_lost_count: 12,
+                    inbound_jitter_ms: Millis(4),
+                    inbound_peak_loss_basis_points: 240,
+                    outbound_expected_count: 3_000,
+                    outbound_lost_count: 3,
+                    outbound_jitter_ms: Millis(2),
+                    round_trip_ms: Millis(38),
+                },
+            },
+            "audio of the caller: PCMA, 12 of 3050 packets lost, jitter 4 ms",
         ),
     ]
 }

@@ -2,6 +2,7 @@
 
 mod agent_desk;
 mod answers;
+mod audio_quality;
 mod contacts;
 mod desk;
 mod filters;
@@ -34,6 +35,7 @@ use trunkline_runtime::event_log::SharedLog;
 use trunkline_runtime::grpc::{RejectionKind, status_of};
 
 pub use self::answers::record_answer;
+pub use self::audio_quality::measured_leg;
 pub use self::desk::Desks;
 use crate::ReportingConfig;
 use crate::book::ReportState;
@@ -207,13 +209,14 @@ impl ReportingService for ReportingApi {
             tracing::error!(%contact_id, error = error_chain(&error), "story cannot be read");
             status_of(RejectionKind::Unavailable, "LOG_UNREADABLE", "the facts cannot be read now")
         })?;
-        let ContactStory { lines: facts, notes, wrap_up_code, .. } = told;
+        let ContactStory { lines: facts, notes, wrap_up_code, legs, .. } = told;
         let contact = record_answer(&record, &found.work);
         Ok(Response::new(GetContactResponse {
             wrap_up_code: final_result(&contact, wrap_up_code),
             contact: Some(contact),
             facts,
             interval_from_ms: interval,
+            legs,
             notes,
         }))
     }
@@ -258,6 +261,13 @@ impl ReportingService for ReportingApi {
         request: Request<ListTimesheetsRequest>,
     ) -> Result<Response<ListTimesheetsResponse>, Status> {
         self.blocking(|it| it.timesheets(&request.into_inner())).await
+    }
+
+    async fn get_audio_quality(
+        &self,
+        request: Request<api::GetAudioQualityRequest>,
+    ) -> Result<Response<api::GetAudioQualityResponse>, Status> {
+        self.blocking(move |it| it.audio_quality(request.get_ref())).await
     }
 
     async fn get_live_board(

@@ -5,6 +5,7 @@
 //! holds the fold of exactly the records that its watermarks name. Contacts that are over leave memory and are kept in
 //! [`columns`]; ADR 0015 says why in redb, and what was measured.
 
+mod audio_quality;
 mod chunks;
 pub mod columns;
 mod names;
@@ -25,6 +26,7 @@ use redb::{Database, Durability};
 use tokio::sync::Notify;
 use trunkline_runtime::{error_chain, stores};
 
+pub use self::audio_quality::AudioQuarters;
 pub use self::chunks::day_of;
 use self::names::Names;
 pub use self::pages::ContactFilter;

@@ -8,6 +8,7 @@ use trunkline_model::kernel::SetHash;
 use trunkline_model::vocabulary::{AgentId, ContactId, Timestamp};
 use trunkline_reporting_rules::{HandlingIndex, Quarter};
 
+use super::audio_quality::{self, AudioQuarters};
 use super::chunks::{Chunks, forget_lines};
 use super::tables::{
     CLOSED, ChunkKey, MARKS, META, NAMES, NUMBER_KEY, OPEN, QUARTERS, SHEETS, TAKEN_OUT_KEY, VOICEMAILS,
@@ -37,6 +38,8 @@ pub struct Checkpoint {
     pub sheets: Vec<(AgentId, SheetRow)>,
     /// Booked time.
     pub quarters: BTreeMap<(Timestamp, AgentId), Quarter>,
+    /// The audio quality of legs.
+    pub audio: AudioQuarters,
     /// How far each log was read.
     pub marks: Vec<(Partition, WatermarkRow)>,
 }
@@ -109,6 +112,7 @@ impl Store {
         reopen(&write, checkpoint)?;
         self.close_and_open(&write, checkpoint, &mut applied)?;
         add_taken_out(&write, checkpoint, &applied)?;
+        audio_quality::add(&write, &checkpoint.audio)?;
         let names = self.note(&write, checkpoint)?;
         write.commit().map_err(failed("write"))?;
         self.names.saved(names);

@@ -5,6 +5,7 @@
 mod peer;
 mod support;
 
+mod audio_quality;
 mod deliveries;
 mod desk;
 mod exports;

@@ -219,6 +219,13 @@ impl ReportingService for Reporting {
         Ok(Response::new(board))
     }
 
+    async fn get_audio_quality(
+        &self,
+        _: Request<GetAudioQualityRequest>,
+    ) -> Result<Response<GetAudioQualityResponse>, Status> {
+        Ok(Response::new(GetAudioQualityResponse::default()))
+    }
+
     async fn get_staffing(
         &self,
         _: Request<GetStaffingRequest>,
