@@ -11,6 +11,7 @@ pub mod config;
 mod error_chain;
 pub mod event_log;
 pub mod facts;
+pub mod files;
 pub mod grpc;
 pub mod guard;
 pub mod health;
@@ -25,7 +26,7 @@ pub mod session_token;
 pub mod shutdown;
 pub mod snapshots;
 pub mod spool;
-pub mod stores;
+pub mod store;
 pub mod telemetry;
 pub mod tls;
 

@@ -37,7 +37,7 @@ pub async fn price_all(platform: &Platform, path: &Path, epoch: Epoch) -> Result
                 break;
             }
             () = tokio::time::sleep(Duration::from_millis(100)) => {
-                store.run(Store::sync).await?;
+                store.run(|store| store.sync()).await?;
                 if view.lock().behind().is_none() {
                     break;
                 }

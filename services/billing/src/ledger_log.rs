@@ -51,7 +51,7 @@ impl LedgerLog {
             && !same_log(log, cell, known).await?
         {
             tracing::warn!(%cell, "the ledger's store is of other logs, rebuilding");
-            store.run(Store::begin_anew).await?;
+            store.run(|store| store.reset()).await?;
             return Err(StoreError::Replaced.into());
         }
         let (mark, proof) = known.map_or((None, None), |it| (Some(it.mark), it.proof));

@@ -6,12 +6,11 @@
 pub mod alone;
 mod at_work;
 mod config;
-mod copies;
 mod figures;
+mod hosting;
 mod inputs;
 mod issued;
 mod issuer;
-mod keeper;
 mod ledger_log;
 mod owner;
 mod price;
@@ -35,6 +34,7 @@ use trunkline_runtime::platform::Platform;
 use trunkline_runtime::shutdown::Shutdown;
 
 pub use crate::config::BillingConfig;
+use crate::hosting::HostedLedger;
 use crate::service::BillingApi;
 use crate::store::{Store, StoreError};
 use crate::view::SharedView;
@@ -76,25 +76,11 @@ pub async fn run(
     let address = listener.local_addr().map_err(ServeError::Listen)?.to_string();
     let cell_count = platform.log.cell_count();
     let path = platform.data_dir.join("billing").join("ledger.redb");
-    let coming = copies::fetch(&platform, &path).await;
+    let component = platform.health.component("billing");
+    let host = hosting::host(&platform, &shutdown, path.clone()).await;
     let store = tokio::task::spawn_blocking(move || Store::open_or_quarantine(&path)).await??;
-    if let Some(coming) = coming {
-        let (store, group) = (store.clone(), shutdown.clone());
-        shutdown.spawn("billing/copy", async move {
-            tokio::select! {
-                () = group.begun() => {}
-                () = coming.damaged() => store.flaw_found(),
-            }
-        });
-    }
-    let view = SharedView::new(store, platform.health.component("billing"), cell_count);
-    copies::begin(&platform, &shutdown, &view);
-    let (keeper, component) = ((platform.clone(), view.clone(), shutdown.clone()), "billing/store");
-    let component = platform.health.component(component);
-    shutdown.spawn("billing/store", async move {
-        let (platform, view, group) = keeper;
-        keeper::run(&platform, &view, &component, &group).await;
-    });
+    let view = SharedView::new(store, component, cell_count);
+    let ledger = HostedLedger { platform: platform.clone(), view: view.clone() };
     for cell in (0..cell_count).map(Cell) {
         let (platform, view, group) = (platform.clone(), view.clone(), shutdown.clone());
         let (ttl, address) = (config.lease_ttl(), address.clone());
@@ -112,6 +98,6 @@ pub async fn run(
     let routes = Routes::new(BillingServiceServer::from_arc(bills.clone()))
         .add_service(AgreementServiceServer::from_arc(bills));
     let routes = platform.audit_direct_calls("billing", routes, &shutdown);
-    platform.serve(listener, routes, &shutdown).await?;
+    host.run(ledger, platform.serve(listener, routes, &shutdown)).await??;
     Ok(())
 }

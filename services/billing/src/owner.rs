@@ -60,7 +60,7 @@ pub(crate) async fn run(
             && !matches!(error, StoreError::Replaced)
         {
             // The database does not go on after a failure. What this says is said again at the next attempt.
-            let _ = store.run(Store::reopen).await;
+            let _ = store.run(|store| store.reopen()).await;
         }
         ended
     };

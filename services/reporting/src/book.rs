@@ -169,11 +169,6 @@ impl ReportState {
         Self { store, ..Self::default() }
     }
 
-    /// Where its past is.
-    pub fn store(&self) -> Option<Store> {
-        self.store.clone()
-    }
-
     /// How many records were read, over all logs.
     pub fn record_count(&self) -> u64 {
         self.watermarks.values().map(|mark| mark.position.0 + 1).sum()
@@ -326,7 +321,7 @@ impl ReportState {
 
     /// Whether its past is in a store of an earlier version.
     pub fn outdated(&self) -> bool {
-        self.store.as_ref().is_some_and(Store::outdated)
+        self.store.as_ref().is_some_and(|store| store.file.outdated())
     }
 
     /// Everything that is in memory of a contact.

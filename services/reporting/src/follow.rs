@@ -177,7 +177,7 @@ mod tests {
     use trunkline_runtime::health::Health;
 
     use super::*;
-    use crate::keeper::store_now;
+    use crate::hosting::store_now;
     use crate::store::Store;
 
     /// Agents of a year ago have booked 90,000 quarter-hours, which are read within a moment.

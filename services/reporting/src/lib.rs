@@ -8,14 +8,12 @@ mod book;
 mod call_state;
 mod catch_up;
 mod config;
-mod copies;
-mod edition;
 mod exports;
 mod fact_lines;
 mod folds;
 mod follow;
 pub mod history;
-mod keeper;
+mod hosting;
 mod publisher;
 mod rebuild;
 mod rows;
@@ -26,21 +24,22 @@ mod story;
 use std::net::TcpListener;
 use std::sync::Arc;
 
+use parking_lot::Mutex;
 use tonic::service::Routes;
 use trunkline_proto::reporting::v1::reporting_service_server::ReportingServiceServer;
 use trunkline_runtime::event_log::{LogError, SharedLog};
 use trunkline_runtime::grpc::ServeError;
 use trunkline_runtime::platform::Platform;
 use trunkline_runtime::shutdown::Shutdown;
+use trunkline_runtime::store::rebuild_path;
 
 use crate::book::ReportState;
 use crate::catch_up::CatchUp;
 pub use crate::config::ReportingConfig;
-use crate::edition::Edition;
 pub use crate::exports::ExportsConfig;
 use crate::folds::{Folds, partitions};
 use crate::follow::SharedBook;
-use crate::keeper::Checkpointer;
+use crate::hosting::{ActiveStore, HostedReports};
 use crate::publisher::Revisions;
 use crate::service::ReportingApi;
 use crate::store::{Store, StoreError};
@@ -79,11 +78,9 @@ pub async fn run(
 ) -> Result<(), ReportingError> {
     let platform = platform.for_service("reporting");
     let component = platform.health.component("reporting");
-    let beside = platform.health.component("reporting/rebuild");
-    beside.ready();
     let dir = platform.data_dir.join("reporting");
     let path = dir.join("store.redb");
-    let coming = copies::fetch(&platform, &config, &path).await;
+    let host = hosting::host(&platform, &config, &shutdown, path.clone()).await;
     let opened = path.clone();
     let (published, (store, book)) = tokio::task::spawn_blocking(move || {
         // The store of releases before redb; the logs have everything that was in it.
@@ -96,30 +93,18 @@ pub async fn run(
     let (store, mut book) = up_to_date(&platform.log, store, book).await?;
     // A book that begins with nothing tells nothing until it has everything.
     let anew = book.watermarks.is_empty();
-    let beside_path = rebuild::path_beside(&path);
+    let rebuilt = rebuild_path(&path);
     if anew {
-        let _ = std::fs::remove_file(beside_path);
-    } else if beside_path.exists() {
+        let _ = std::fs::remove_file(rebuilt);
+    } else if rebuilt.exists() {
         // An earlier process has begun to build it anew.
-        store.flaw().tell();
-    }
-    if let Some(coming) = coming {
-        let (flaw, group) = (store.flaw(), shutdown.clone());
-        shutdown.spawn("reporting/copy", async move {
-            tokio::select! {
-                () = group.begun() => {}
-                () = coming.damaged() => flaw.tell(),
-            }
-        });
+        store.file.rebuild().request();
     }
     let partitions = partitions(&platform.log, &config);
     book.follow(partitions.iter().copied());
     let book = SharedBook::new(book);
     let catch_up = CatchUp::new(component.clone(), partitions);
     let folds = Folds::begin(&platform, &config, &shutdown, &book, &catch_up);
-    copies::begin(&platform, &config, &shutdown, &book, &catch_up);
-    let keeper =
-        Checkpointer::new(store, platform.health.component("reporting/store"), platform.clock.clone());
 
     let address = listener.local_addr().map_err(ServeError::Listen)?.to_string();
     let figures = Arc::new(book.clone());
@@ -130,25 +115,16 @@ pub async fn run(
     let source = Arc::new(exports::ReportSource::new(reports.clone(), book.clone(), platform.clock.clone()));
     let exports = exports::start(&config.exports, source, &platform, component.clone(), &shutdown).await?;
     let routes = Routes::new(ReportingServiceServer::new(reports)).add_service(exports);
-    let (process, folds) = (shutdown.clone(), Some(folds));
-    let mut edition = Edition {
+    let active = Mutex::new(ActiveStore::new(store, catch_up, folds));
+    let hosted = HostedReports {
         platform: platform.clone(),
         config,
-        process,
-        path,
+        shutdown: shutdown.clone(),
         component,
-        beside,
         book,
-        catch_up,
-        keeper,
-        folds,
+        active,
     };
-    tokio::select! {
-        biased;
-        served = platform.serve(listener, routes, &shutdown) => served?,
-        kept = edition.keep() => match kept? {},
-    }
-    edition.close().await;
+    host.run(hosted, platform.serve(listener, routes, &shutdown)).await??;
     Ok(())
 }
 

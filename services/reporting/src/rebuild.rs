@@ -6,7 +6,7 @@
 //! differ, the difference is told and the new store counts. A published figure that differs is published again, with its cause.
 
 use std::collections::BTreeMap;
-use std::path::{Path, PathBuf};
+use std::path::Path;
 use std::time::Duration;
 
 use trunkline_model::vocabulary::{CompanyId, Millis, Timestamp};
@@ -18,7 +18,7 @@ use trunkline_runtime::shutdown::Shutdown;
 use crate::catch_up::CatchUp;
 use crate::folds::{Folds, partitions};
 use crate::follow::SharedBook;
-use crate::keeper::store_now;
+use crate::hosting::store_now;
 use crate::store::{Store, StoreError};
 use crate::{ReportingConfig, ReportingError, up_to_date};
 
@@ -29,12 +29,7 @@ const COMPARED_COUNT: usize = 5;
 /// Visits of the last hour are not compared: there is more to come about them.
 const SETTLED_AFTER: Millis = Millis::from_secs(3_600);
 
-/// Where the new store is built.
-pub(crate) fn path_beside(path: &Path) -> PathBuf {
-    path.with_extension("new.redb")
-}
-
-/// Builds the new store of `path` up to the end of the logs, and closes it. `old` answers meanwhile.
+/// Builds a new store at `path` up to the end of the logs, and closes it. `old` answers meanwhile.
 ///
 /// # Errors
 /// When the new store cannot be made or written. What it has is kept for the next attempt.
@@ -46,10 +41,9 @@ pub(crate) async fn build(
     old: &SharedBook,
     component: &Component,
 ) -> Result<(), ReportingError> {
-    let beside = path_beside(path);
-    let (store, book) = tokio::task::spawn_blocking(move || Store::open_or_quarantine(&beside)).await??;
+    let path = path.to_owned();
+    let (store, book) = tokio::task::spawn_blocking(move || Store::open_or_quarantine(&path)).await??;
     let (store, mut book) = up_to_date(&platform.log, store, book).await?;
-    tracing::info!("report store is built anew; the old one answers until then");
     let partitions = partitions(&platform.log, config);
     book.follow(partitions.iter().copied());
     let book = SharedBook::new(book);
@@ -71,7 +65,7 @@ pub(crate) async fn build(
     let built = built.await;
     folds.stop().await;
     let stored = store_now(&store, &book).await;
-    store.close();
+    store.file.close();
     Ok(built.and(stored)?)
 }
 

@@ -6,8 +6,8 @@ use std::time::Instant;
 use async_trait::async_trait;
 use trunkline_model::vocabulary::{Cell, LogName, Position};
 
+use super::archive::Snapshots;
 use super::{AppendTicket, EventLog, LogError, ReadFrom, Record, RecordStream, SharedLog};
-use crate::snapshots::Snapshots;
 use crate::telemetry::{Counter, Histogram, Telemetry, names};
 
 /// Wraps a log with metrics. An append is counted when the writer receives its result; reads are passed through unchanged.

@@ -37,7 +37,7 @@ use async_trait::async_trait;
 use bytes::Bytes;
 use trunkline_model::vocabulary::{Cell, Epoch, LogName, Position};
 
-use crate::snapshots::Snapshots;
+use self::archive::Snapshots;
 
 /// A record to append.
 #[derive(Debug, Clone, PartialEq, Eq)]

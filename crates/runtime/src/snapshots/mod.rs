@@ -2,29 +2,20 @@
 //! since.
 //!
 //! A snapshot makes a start fast and never makes it correct: one that is missing, damaged, of another version or of
-//! another log is passed over, and the process folds the whole history. One process takes them ([`Fold::take`]); no
-//! owner at work is disturbed.
+//! another log is passed over, and the process folds the whole history. One process takes them ([`extend`]); no
+//! lease holder is disturbed.
 //!
 //! ```text
-//! <place>/<cluster>/snapshots/<fold>-<cell>.v<version>     a state (`state.rs`)
-//! <place>/<cluster>/snapshots/<name>/…                     a store file, in parts (`file.rs`)
+//! <place>/<cluster>/snapshots/<fold>-<cell>.v<version>
 //! ```
 
-mod file;
 mod state;
-mod store;
 
-use std::sync::Arc;
-
-use bytes::Bytes;
 use trunkline_model::kernel::Saved;
 use trunkline_model::vocabulary::{Cell, LogName, Position};
 
-pub use self::file::{FileCopies, KeptFile};
 pub use self::state::{begin, extend};
-pub use self::store::{CopiedStore, fetch_store};
 use crate::event_log::SharedLog;
-use crate::event_log::archive::{ArchiveStore, PlaceError, patiently};
 use crate::host::sources::Input;
 
 /// A state that is folded from logs and nothing else.
@@ -58,27 +49,4 @@ pub enum ReadLimit {
     Record(Position),
     /// Not at all.
     Nothing,
-}
-
-/// Where the snapshots of a cluster are. Cheap to clone.
-#[derive(Clone)]
-pub struct Snapshots {
-    place: Arc<dyn ArchiveStore>,
-    folder: Arc<str>,
-    cluster: Arc<str>,
-}
-
-impl Snapshots {
-    pub(crate) fn new(place: Arc<dyn ArchiveStore>, folder: String, cluster: Arc<str>) -> Self {
-        Self { place, folder: folder.into(), cluster }
-    }
-
-    async fn get(&self, name: &str) -> Result<Bytes, PlaceError> {
-        let path = format!("{}/{name}", self.folder);
-        patiently(|| self.place.get(&path)).await
-    }
-
-    async fn put(&self, name: &str, content: Bytes) -> Result<(), PlaceError> {
-        self.place.replace(&format!("{}/{name}", self.folder), content).await
-    }
 }

@@ -12,8 +12,8 @@ use trunkline_model::kernel::{Saved, restored, saved};
 use trunkline_model::saved_records;
 use trunkline_model::vocabulary::{Cell, LogName, Position};
 
-use super::{Fold, ReadLimit, Snapshots};
-use crate::event_log::archive::PlaceError;
+use super::{Fold, ReadLimit};
+use crate::event_log::archive::{PlaceError, Snapshots};
 use crate::event_log::{LogError, ReadFrom, SharedLog};
 use crate::host::sources::{Marks, Sources};
 
@@ -69,7 +69,7 @@ async fn read<F: Fold>(
         Err(PlaceError::Missing) => return Ok(None),
         file => file.map_err(|error| error.to_string())?,
     };
-    let cluster = snapshots.cluster.clone();
+    let cluster = snapshots.cluster().clone();
     let unpacked = tokio::task::spawn_blocking(move || unpack::<F>(&file, &cluster));
     let (head, state, marks) = unpacked.await.map_err(|error| error.to_string())??;
     for (log_name, cell, seal) in &head.seals {
@@ -179,7 +179,7 @@ pub async fn extend<F: Fold>(
         seals.push((*name, *cell, seal.ok_or("a log has lost its end")?));
     }
     let head = Head {
-        cluster: snapshots.cluster.to_string(),
+        cluster: snapshots.cluster().to_string(),
         fold: F::NAME.to_owned(),
         version: F::VERSION,
         marks: String::from_utf8(marks.to_bytes()).expect("JSON is text"),

@@ -1,14 +1,10 @@
 //! The tables of the store.
 
-use redb::{Database, Durability, ReadableDatabase, ReadableTable, TableDefinition};
+use redb::{TableDefinition, TableError, WriteTransaction};
 use trunkline_billing_rules::EntryKind;
+pub use trunkline_runtime::store::META;
+use trunkline_runtime::store::Schema;
 
-use super::{StoreError, VERSION, VERSION_READ_MIN, failed};
-
-/// Single values by name.
-pub const META: TableDefinition<&str, &[u8]> = TableDefinition::new("meta");
-/// The version of the rows.
-pub const VERSION_KEY: &str = "version";
 /// The digest of all entries, and how many there are.
 pub const TOTALS_KEY: &str = "totals";
 /// How many months were settled: names them apart.
@@ -71,55 +67,34 @@ pub const fn number_of(kind: EntryKind) -> u8 {
     }
 }
 
-/// Makes the tables of a new store; gives the version of the rows.
-pub fn make(db: &Database) -> Result<u8, StoreError> {
-    let known = {
-        let read = db.begin_read().map_err(failed("read"))?;
-        match read.open_table(META) {
-            Ok(meta) => meta.get(VERSION_KEY).map_err(failed("read"))?.map(|it| it.value().to_vec()),
-            Err(redb::TableError::TableDoesNotExist(_)) => None,
-            Err(error) => return Err(failed("read")(error)),
-        }
-    };
-    match known.as_deref() {
-        Some([VERSION]) => return Ok(VERSION),
-        Some([version]) if (VERSION_READ_MIN..VERSION).contains(version) => {
-            return forget_settled(db).map(|()| *version);
-        }
-        Some(_) => return Err(StoreError::Version),
-        None => {}
-    }
-    let mut write = db.begin_write().map_err(failed("write"))?;
-    write.set_durability(Durability::Immediate).map_err(failed("write"))?;
-    write.set_quick_repair(true);
-    {
-        let made = failed::<redb::TableError>;
-        write.open_table(MARKS).map_err(made("make"))?;
-        write.open_table(HAND).map_err(made("make"))?;
-        write.open_table(COMPANIES).map_err(made("make"))?;
-        for kind in KINDS {
-            write.open_table(shelf(kind)).map_err(made("make"))?;
-        }
-        write.open_table(ITEMS).map_err(made("make"))?;
-        write.open_table(SUSPENDED).map_err(made("make"))?;
-        write.open_table(UNCHARGED).map_err(made("make"))?;
-        write.open_table(UNPRICED).map_err(made("make"))?;
-        write.open_table(FIGURES).map_err(made("make"))?;
-        write.open_table(DOCUMENTS).map_err(made("make"))?;
-        write.open_table(SERIES).map_err(made("make"))?;
-        write.open_table(SETTLED).map_err(made("make"))?;
-        let mut meta = write.open_table(META).map_err(made("make"))?;
-        meta.insert(VERSION_KEY, [VERSION].as_slice()).map_err(failed("write"))?;
-    }
-    write.commit().map_err(failed("write"))?;
-    Ok(VERSION)
-}
+/// The schema of the ledger's store.
+#[derive(Debug)]
+pub struct LedgerSchema;
 
-/// Empties the cache of settled months: an older program computed them by its own rules, and saved their lines in another form.
-fn forget_settled(db: &Database) -> Result<(), StoreError> {
-    let mut write = db.begin_write().map_err(failed("write"))?;
-    write.set_quick_repair(true);
-    write.delete_table(SETTLED).map_err(failed("write"))?;
-    write.open_table(SETTLED).map_err(failed("make"))?;
-    write.commit().map_err(failed("write"))
+impl Schema for LedgerSchema {
+    const NAME: &'static str = "ledger's store";
+    /// Version 2: the lines of settled months have their details.
+    const VERSION: u8 = 2;
+    const VERSION_READ_MIN: u8 = 1;
+
+    fn create_tables(write: &WriteTransaction) -> Result<(), TableError> {
+        write.open_table(MARKS)?;
+        write.open_table(HAND)?;
+        write.open_table(COMPANIES)?;
+        for table in KINDS.map(shelf).into_iter().chain([SUSPENDED, UNCHARGED]) {
+            write.open_table(table)?;
+        }
+        write.open_table(ITEMS)?;
+        write.open_table(UNPRICED)?;
+        write.open_table(FIGURES)?;
+        write.open_table(DOCUMENTS)?;
+        write.open_table(SERIES)?;
+        write.open_table(SETTLED).map(drop)
+    }
+
+    /// Empties the cache of settled months: an older program computed them by its own rules, and saved their lines in another form.
+    fn adapt_outdated(write: &WriteTransaction) -> Result<(), TableError> {
+        write.delete_table(SETTLED)?;
+        write.open_table(SETTLED).map(drop)
+    }
 }

@@ -165,7 +165,11 @@ fn a_store_of_version_1_keeps_its_items_and_forgets_its_settled_months() {
         store.begin_settling(&company(0), "2026-03", (Timestamp(0), Timestamp(at)), &definitions).unwrap();
     store.settle(&settling, Vec::new()).unwrap();
     let as_version_1 = store.write(|write| {
-        write.open_table(tables::META).unwrap().insert(tables::VERSION_KEY, [1].as_slice()).unwrap();
+        write
+            .open_table(tables::META)
+            .unwrap()
+            .insert(trunkline_runtime::store::VERSION_KEY, [1].as_slice())
+            .unwrap();
         Ok(())
     });
     as_version_1.and_then(|()| store.sync()).unwrap();

@@ -6,7 +6,7 @@ use trunkline_model::vocabulary::Position;
 use trunkline_runtime::shutdown::Shutdown;
 
 use super::*;
-use crate::keeper;
+use crate::hosting::{self, HostedLedger};
 use crate::store::StoreError;
 
 impl World {
@@ -139,10 +139,12 @@ async fn a_store_with_a_flaw_answers_until_a_new_one_is_there() {
     };
     let before = suspended();
 
-    let (shutdown, component) = (Shutdown::new(), world.platform.health.component("billing/store"));
-    let (platform, view, group) = (world.platform.clone(), owned.view.clone(), shutdown.clone());
-    let keeper = tokio::spawn(async move { keeper::run(&platform, &view, &component, &group).await });
-    store.flaw_found();
+    let shutdown = Shutdown::new();
+    let host = hosting::host(&world.platform, &shutdown, store.path().to_owned()).await;
+    let ledger = HostedLedger { platform: world.platform.clone(), view: owned.view.clone() };
+    let stop = shutdown.clone();
+    let hosted = tokio::spawn(async move { host.run(ledger, stop.begun()).await });
+    store.rebuild().request();
     // It answers and prices all the time. The owner ends when its store was replaced.
     let mut call_count = 1;
     let bills = BillingApi::new(owned.view.clone(), world.platform.clock.clone());
@@ -161,7 +163,7 @@ async fn a_store_with_a_flaw_answers_until_a_new_one_is_there() {
     again.kill().await;
     assert_eq!(world.hash_from_the_beginning(3, call_count as usize).await, hash);
     shutdown.begin();
-    keeper.await.unwrap();
+    hosted.await.unwrap().unwrap();
 }
 
 #[tokio::test]

@@ -20,9 +20,10 @@ use trunkline_proto::reports::v1 as wire;
 use trunkline_reporting_rules::{Outline, Published};
 use trunkline_runtime::error_chain;
 use trunkline_runtime::event_log::FenceState;
+use trunkline_runtime::store::{open_database, quarantine};
 
 use crate::rows::{RowError, WatermarkRow, seal, unseal};
-use crate::store::{StoreError, bad_row, failed, open_database, quarantine};
+use crate::store::{StoreError, bad_row, failed};
 
 /// Revisions, by company, period and number.
 const REVISIONS: TableDefinition<(&str, &str, u32), &[u8]> = TableDefinition::new("revisions");
@@ -116,12 +117,12 @@ impl Revisions {
                 tracing::warn!(path = %path.display(), reason = "panic", "published figures put aside, reading their log again");
             }
         }
-        quarantine(path)?;
+        quarantine(path).map_err(|error| StoreError::file(path, error))?;
         Self::read(path)
     }
 
     fn read(path: &Path) -> Result<Self, StoreError> {
-        let db = open_database(path, CACHE_BYTES)?;
+        let db = open_database(path, CACHE_BYTES).map_err(failed("open"))?;
         let write = begin(&db, Durability::Immediate)?;
         write.open_table(REVISIONS).map_err(failed::<TableError>("make"))?;
         write.open_table(MARKS).map_err(failed::<TableError>("make"))?;

@@ -3,9 +3,10 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-use redb::{ReadTransaction, ReadableDatabase, ReadableTable};
+use redb::{ReadTransaction, ReadableTable};
 use trunkline_model::vocabulary::{AgentId, Cell, CompanyId, ContactId, LogName, Position, Timestamp};
 use trunkline_reporting_rules::{ContactRecord, CountedVisit, INTERVAL, Quarter, Timesheet};
+use trunkline_runtime::store::RebuildSignal;
 
 use super::chunks::{DAY_MS, HeadRow, day_of, intact};
 use super::names::Names;
@@ -15,7 +16,7 @@ use super::tables::{
     VOICEMAILS,
 };
 use super::write::{Recalled, TakenOutRow, set_hash};
-use super::{Flaw, Store, StoreError, bad_row, failed};
+use super::{Store, StoreError, bad_row, failed};
 use crate::book::{ReportState, Watermark};
 use crate::rows::{FolderRow, QuarterRow, RowError, SheetRow, StoredContact, WatermarkRow, unseal};
 
@@ -27,7 +28,7 @@ pub struct StoreSnapshot {
     recalled: BTreeSet<ContactId>,
     /// Their lines.
     pub(super) hidden: BTreeMap<ChunkKey, BTreeSet<u32>>,
-    flaw: Flaw,
+    rebuild: RebuildSignal,
 }
 
 impl Store {
@@ -36,7 +37,7 @@ impl Store {
     /// # Errors
     /// When the database refuses.
     pub fn past(&self) -> Result<StoreSnapshot, StoreError> {
-        let read = self.db()?.begin_read().map_err(failed("read"))?;
+        let read = self.file.reading()?;
         let meta = read.open_table(META).map_err(failed("read"))?;
         let number = meta.get(NUMBER_KEY).map_err(failed("read"))?;
         let number = number.and_then(|it| it.value().try_into().ok()).map_or(0, u64::from_le_bytes);
@@ -46,7 +47,7 @@ impl Store {
             checkpoint_number: number,
             recalled: BTreeSet::new(),
             hidden: BTreeMap::new(),
-            flaw: self.flaw.clone(),
+            rebuild: self.file.rebuild().clone(),
         })
     }
 
@@ -55,8 +56,8 @@ impl Store {
     /// # Errors
     /// When the database refuses or the row cannot be read.
     pub fn closed(&self, contact_id: &ContactId) -> Result<Option<Recalled>, StoreError> {
-        let read = self.db()?.begin_read().map_err(failed("read"))?;
-        noted(&self.flaw, closed(&read, contact_id))
+        let read = self.file.reading()?;
+        self.file.rebuild().watch(closed(&read, contact_id))
     }
 
     /// What belongs into memory.
@@ -101,14 +102,6 @@ impl Store {
     }
 }
 
-/// Passes on what was read; a store that cannot be read is built anew.
-fn noted<T>(flaw: &Flaw, read: Result<T, StoreError>) -> Result<T, StoreError> {
-    if read.as_ref().is_err_and(StoreError::damage) {
-        flaw.tell();
-    }
-    read
-}
-
 /// A contact that left memory, as long as there is more to say about it.
 fn closed(read: &ReadTransaction, contact_id: &ContactId) -> Result<Option<Recalled>, StoreError> {
     let closed = read.open_table(CLOSED).map_err(failed("read"))?;
@@ -126,7 +119,7 @@ impl StoreSnapshot {
     }
 
     pub(super) fn noted<T>(&self, read: Result<T, StoreError>) -> Result<T, StoreError> {
-        noted(&self.flaw, read)
+        self.rebuild.watch(read)
     }
 
     /// The same without contacts that are in memory again.

@@ -25,7 +25,7 @@ impl Store {
     /// When the database refuses or a row cannot be read; nothing is forgotten then.
     pub fn forget(&self, company_id: &CompanyId, kept: RetentionDays) -> Result<bool, StoreError> {
         let Some(company) = self.names.find(company_id.as_str()) else { return Ok(false) };
-        let mut write = self.db()?.begin_write().map_err(failed("write"))?;
+        let mut write = self.file.db()?.begin_write().map_err(failed("write"))?;
         write.set_quick_repair(true);
         let old = |since: Option<i32>, head: &HeadRow| since.is_some_and(|since| head.ended_day_max < since);
         let found = {

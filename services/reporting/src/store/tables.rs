@@ -1,13 +1,11 @@
 //! The tables of the store.
 
-use redb::{Database, ReadableDatabase, ReadableTable, TableDefinition};
+use redb::{TableDefinition, TableError, WriteTransaction};
+pub use trunkline_runtime::store::META;
+use trunkline_runtime::store::Schema;
 
-use super::{Durability, StoreError, VERSION, VERSION_READ_MIN, failed};
+pub use crate::rows::ReportSchema;
 
-/// Single values by name.
-pub const META: TableDefinition<&str, &[u8]> = TableDefinition::new("meta");
-/// The version of the rows.
-pub const VERSION_KEY: &str = "version";
 /// The number of the last checkpoint.
 pub const NUMBER_KEY: &str = "checkpoint";
 /// The digests of the contacts and of the work that left memory.
@@ -41,41 +39,21 @@ pub const IDS: TableDefinition<ChunkKey, &[u8]> = TableDefinition::new("ids");
 /// [`super::columns::StayLine`]
 pub const STAYS: TableDefinition<ChunkKey, &[u8]> = TableDefinition::new("stays");
 
-/// Makes the tables of a new store; gives the version of the rows.
-pub fn make(db: &Database) -> Result<u8, StoreError> {
-    let known = {
-        let read = db.begin_read().map_err(failed("read"))?;
-        match read.open_table(META) {
-            Ok(meta) => meta.get(VERSION_KEY).map_err(failed("read"))?.map(|it| it.value().to_vec()),
-            Err(redb::TableError::TableDoesNotExist(_)) => None,
-            Err(error) => return Err(failed("read")(error)),
+impl Schema for ReportSchema {
+    const NAME: &'static str = "report store";
+    const VERSION: u8 = 7;
+    /// Version 5 has no checksums of columns, and version 6 no segments, results or notes: their figures are approximate.
+    const VERSION_READ_MIN: u8 = 5;
+
+    fn create_tables(write: &WriteTransaction) -> Result<(), TableError> {
+        for table in [MARKS, OPEN, CLOSED, SHEETS] {
+            write.open_table(table)?;
         }
-    };
-    match known.as_deref() {
-        Some([version]) if (VERSION_READ_MIN..=VERSION).contains(version) => return Ok(*version),
-        Some(_) => return Err(StoreError::Version),
-        None => {}
+        for table in [HEADS, LINES, NUMBERS, IDS, STAYS] {
+            write.open_table(table)?;
+        }
+        write.open_table(QUARTERS)?;
+        write.open_table(NAMES)?;
+        write.open_table(VOICEMAILS).map(drop)
     }
-    let mut write = db.begin_write().map_err(failed("write"))?;
-    write.set_durability(Durability::Immediate).map_err(failed("write"))?;
-    write.set_quick_repair(true);
-    {
-        let made = failed::<redb::TableError>;
-        write.open_table(MARKS).map_err(made("make"))?;
-        write.open_table(OPEN).map_err(made("make"))?;
-        write.open_table(CLOSED).map_err(made("make"))?;
-        write.open_table(SHEETS).map_err(made("make"))?;
-        write.open_table(QUARTERS).map_err(made("make"))?;
-        write.open_table(NAMES).map_err(made("make"))?;
-        write.open_table(VOICEMAILS).map_err(made("make"))?;
-        write.open_table(HEADS).map_err(made("make"))?;
-        write.open_table(LINES).map_err(made("make"))?;
-        write.open_table(NUMBERS).map_err(made("make"))?;
-        write.open_table(IDS).map_err(made("make"))?;
-        write.open_table(STAYS).map_err(made("make"))?;
-        let mut meta = write.open_table(META).map_err(made("make"))?;
-        meta.insert(VERSION_KEY, [VERSION].as_slice()).map_err(failed("write"))?;
-    }
-    write.commit().map_err(failed("write"))?;
-    Ok(VERSION)
 }

@@ -105,7 +105,7 @@ impl Store {
         };
         let (closed, orphans) = (digests(&checkpoint.closed), digests(&checkpoint.orphans));
         let mut applied = Applied { late: Vec::new(), closed, orphans };
-        let mut write = self.db()?.begin_write().map_err(failed("write"))?;
+        let mut write = self.file.db()?.begin_write().map_err(failed("write"))?;
         write.set_durability(Durability::Immediate).map_err(failed("write"))?;
         // Else a process that was killed reads the whole file at its next start.
         write.set_quick_repair(true);

@@ -4,7 +4,7 @@
 //! <place>/<cluster>/<log>/<cell>/<position of the first record, 20 digits>.piece
 //! ```
 //! [`Archiver`] copies records into pieces, and lets the log delete them later. [`WholeLog`] reads archive and log as one.
-//! Beside the pieces are [`crate::snapshots`], in `<place>/<cluster>/snapshots`.
+//! Beside the pieces are the [`Snapshots`], in `<place>/<cluster>/snapshots`.
 //!
 //! Each piece names the digest of the piece before it, so that a missing, damaged or replaced one is found.
 //!
@@ -15,6 +15,7 @@ mod archiver;
 mod bucket;
 mod folder;
 mod piece;
+mod snapshots;
 mod whole;
 
 use std::ops::Range;
@@ -28,11 +29,11 @@ use trunkline_model::vocabulary::{Cell, LogName, Timestamp};
 pub use archiver::Archiver;
 pub use bucket::Bucket;
 pub use folder::Folder;
+pub use snapshots::Snapshots;
 pub use whole::WholeLog;
 
 use self::piece::{Draft, Finished, Piece};
 use super::LogError;
-use crate::snapshots::Snapshots;
 
 /// How often a place that does not answer is asked, and how long the first pause is; it doubles.
 const TRIES: u32 = 6;
@@ -116,7 +117,7 @@ impl Archive {
 
     /// The snapshots beside it.
     pub fn snapshots(&self) -> Snapshots {
-        Snapshots::new(self.place.clone(), format!("{}/snapshots", self.root()), self.cluster.clone())
+        Snapshots(self.clone())
     }
 
     /// The folder of the cluster. Any text may name a cluster; the files themselves have it in full.
@@ -176,7 +177,7 @@ fn archive_error(log: LogName, cell: Cell, piece: String, error: &PlaceError) ->
 }
 
 /// Asks again for a while: readers of the log do not end because a network was away for a moment.
-pub(crate) async fn patiently<T, R>(ask: impl Fn() -> R) -> Result<T, PlaceError>
+async fn patiently<T, R>(ask: impl Fn() -> R) -> Result<T, PlaceError>
 where
     R: Future<Output = Result<T, PlaceError>>,
 {

@@ -9,10 +9,10 @@ use trunkline_model::vocabulary::{Cell, LogName, Position};
 
 use super::Archive;
 use super::piece::Piece;
+use crate::event_log::archive::Snapshots;
 use crate::event_log::{
     AppendTicket, EventLog, LogError, Pace, ReadFrom, Record, RecordStream, SharedLog, Stored,
 };
-use crate::snapshots::Snapshots;
 
 /// A log that has everything since its beginning, although it deletes what the archive has.
 pub struct WholeLog {

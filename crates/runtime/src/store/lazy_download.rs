@@ -38,12 +38,12 @@ pub(crate) trait Source: Send + 'static {
 }
 
 /// A file that is still being downloaded.
-pub struct LazyDownload {
+pub(crate) struct LazyDownload {
     path: PathBuf,
     file: File,
     part_bytes: u64,
     parts: Mutex<Parts>,
-    came: Condvar,
+    arrived: Condvar,
     whole: AtomicBool,
     damaged: Notify,
 }
@@ -54,8 +54,8 @@ struct Parts {
     wanted: VecDeque<u64>,
 }
 
-/// The files that are on their way to this process.
-static COMING: Mutex<Vec<Arc<LazyDownload>>> = Mutex::new(Vec::new());
+/// The unfinished downloads of this process.
+static DOWNLOADS: Mutex<Vec<Arc<LazyDownload>>> = Mutex::new(Vec::new());
 
 fn marker(path: &Path) -> PathBuf {
     path.with_extension("coming")
@@ -78,12 +78,12 @@ pub(crate) fn discard_unfinished(path: &Path) -> io::Result<()> {
 
 /// The file that is on its way to `path`. `None` when it is whole, or another file has taken its place.
 pub(super) fn at(path: &Path) -> Option<Arc<LazyDownload>> {
-    let mut coming = COMING.lock();
-    let place = coming.iter().position(|it| it.path == path)?;
-    if coming[place].is_in_place() {
-        return Some(Arc::clone(&coming[place]));
+    let mut download = DOWNLOADS.lock();
+    let place = download.iter().position(|it| it.path == path)?;
+    if download[place].is_in_place() {
+        return Some(Arc::clone(&download[place]));
     }
-    coming.remove(place);
+    download.remove(place);
     // The new file is no copy.
     let _ = fs::remove_file(marker(path));
     None
@@ -117,24 +117,24 @@ impl LazyDownload {
         let file = make(path, source.byte_count()).inspect_err(|_| give_up(path))?;
         let part_bytes = source.part_bytes();
         let missing = (0..source.byte_count().div_ceil(part_bytes)).collect();
-        let coming = Arc::new(Self {
+        let download = Arc::new(Self {
             path: path.to_owned(),
             file,
             part_bytes,
             parts: Mutex::new(Parts { missing, wanted: VecDeque::new() }),
-            came: Condvar::new(),
+            arrived: Condvar::new(),
             whole: AtomicBool::new(false),
             damaged: Notify::new(),
         });
-        COMING.lock().push(Arc::clone(&coming));
+        DOWNLOADS.lock().push(Arc::clone(&download));
         let (filled, thread) =
-            (Arc::clone(&coming), std::thread::Builder::new().name("store-copy".to_owned()));
+            (Arc::clone(&download), std::thread::Builder::new().name("store-copy".to_owned()));
         if let Err(error) = thread.spawn(move || filled.fill(&source)) {
-            COMING.lock().retain(|it| !Arc::ptr_eq(it, &coming));
+            DOWNLOADS.lock().retain(|it| !Arc::ptr_eq(it, &download));
             give_up(path);
             return Err(error);
         }
-        Ok(coming)
+        Ok(download)
     }
 
     /// Resolves when a part turned out to be damaged: the store has to be built anew. Never when another file has taken the place
@@ -153,10 +153,11 @@ impl LazyDownload {
     }
 
     /// Waits until the file is whole on this disk. Blocks.
+    #[cfg(test)]
     pub fn wait(&self) {
         let mut parts = self.parts.lock();
         while !self.whole.load(Ordering::Acquire) {
-            self.came.wait(&mut parts);
+            self.arrived.wait(&mut parts);
         }
     }
 
@@ -178,16 +179,16 @@ impl LazyDownload {
             tracing::warn!(path = %self.path.display(), %error, "could not finish a copy of a store");
             std::thread::sleep(PAUSE);
         }
-        let mut coming = COMING.lock();
-        if let Some(place) = coming.iter().position(|it| std::ptr::eq(it.as_ref(), self)) {
-            coming.remove(place);
+        let mut download = DOWNLOADS.lock();
+        if let Some(place) = download.iter().position(|it| std::ptr::eq(it.as_ref(), self)) {
+            download.remove(place);
             let _ = fs::remove_file(marker(&self.path));
         }
-        drop(coming);
+        drop(download);
         let parts = self.parts.lock();
         self.whole.store(true, Ordering::Release);
         drop(parts);
-        self.came.notify_all();
+        self.arrived.notify_all();
         let took_ms = u64::try_from(began.elapsed().as_millis()).unwrap_or(u64::MAX);
         tracing::info!(path = %self.path.display(), took_ms, "copy of a store is whole");
     }
@@ -216,7 +217,7 @@ impl LazyDownload {
         parts.missing.remove(&nth);
         parts.wanted.retain(|wanted| *wanted != nth);
         drop(parts);
-        self.came.notify_all();
+        self.arrived.notify_all();
         Ok(())
     }
 
@@ -239,79 +240,79 @@ impl LazyDownload {
         let missing: Vec<u64> = parts.missing.range(needed.clone()).copied().collect();
         parts.wanted.extend(missing);
         while parts.missing.range(needed.clone()).next().is_some() {
-            self.came.wait(&mut parts);
+            self.arrived.wait(&mut parts);
         }
     }
 
     /// The file for a database.
     pub(super) fn backend(self: &Arc<Self>) -> Result<impl StorageBackend + use<>, redb::StorageError> {
         let file = File::options().read(true).write(true).open(&self.path)?;
-        Ok(Backend { file: FileBackend::new(file), coming: Arc::clone(self) })
+        Ok(Backend { file: FileBackend::new(file), download: Arc::clone(self) })
     }
 }
 
 /// A file whose reader waits for the parts that it needs.
 struct Backend {
     file: FileBackend,
-    coming: Arc<LazyDownload>,
+    download: Arc<LazyDownload>,
 }
 
 impl fmt::Debug for Backend {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "Backend({})", self.coming.path.display())
+        write!(f, "Backend({})", self.download.path.display())
     }
 }
 
-type DownloadGuard<T = ()> = Result<T, BackendError>;
+type BackendResult<T = ()> = Result<T, BackendError>;
 
 impl StorageBackend for Backend {
-    fn len(&self) -> DownloadGuard<u64> {
+    fn len(&self) -> BackendResult<u64> {
         self.file.len()
     }
 
-    fn read(&self, offset: u64, out: &mut [u8]) -> DownloadGuard {
-        self.coming.need(offset..offset + out.len() as u64);
+    fn read(&self, offset: u64, out: &mut [u8]) -> BackendResult {
+        self.download.need(offset..offset + out.len() as u64);
         self.file.read(offset, out)
     }
 
-    fn set_len(&self, len: u64) -> DownloadGuard {
-        if len < self.file.len()? { self.coming.shorten(len, &self.file) } else { self.file.set_len(len) }
+    fn set_len(&self, len: u64) -> BackendResult {
+        if len < self.file.len()? { self.download.shorten(len, &self.file) } else { self.file.set_len(len) }
     }
 
-    fn sync_data(&self) -> DownloadGuard {
+    fn sync_data(&self) -> BackendResult {
         self.file.sync_data()
     }
 
-    fn write(&self, offset: u64, data: &[u8]) -> DownloadGuard {
-        self.coming.need(offset..offset + data.len() as u64);
+    fn write(&self, offset: u64, data: &[u8]) -> BackendResult {
+        self.download.need(offset..offset + data.len() as u64);
         self.file.write(offset, data)
     }
 
-    fn close(&self) -> DownloadGuard {
+    fn close(&self) -> BackendResult {
         self.file.close()
     }
 
-    fn try_lock_range(&self, start: Bound<u64>, end: Bound<u64>) -> DownloadGuard<bool> {
+    fn try_lock_range(&self, start: Bound<u64>, end: Bound<u64>) -> BackendResult<bool> {
         self.file.try_lock_range(start, end)
     }
 
-    fn try_lock_shared_range(&self, start: Bound<u64>, end: Bound<u64>) -> DownloadGuard<bool> {
+    fn try_lock_shared_range(&self, start: Bound<u64>, end: Bound<u64>) -> BackendResult<bool> {
         self.file.try_lock_shared_range(start, end)
     }
 
-    fn lock_range(&self, start: Bound<u64>, end: Bound<u64>) -> DownloadGuard {
+    fn lock_range(&self, start: Bound<u64>, end: Bound<u64>) -> BackendResult {
         self.file.lock_range(start, end)
     }
 
-    fn lock_shared_range(&self, start: Bound<u64>, end: Bound<u64>) -> DownloadGuard {
+    fn lock_shared_range(&self, start: Bound<u64>, end: Bound<u64>) -> BackendResult {
         self.file.lock_shared_range(start, end)
     }
 
-    fn unlock_range(&self, start: Bound<u64>, end: Bound<u64>) -> DownloadGuard {
+    fn unlock_range(&self, start: Bound<u64>, end: Bound<u64>) -> BackendResult {
         self.file.unlock_range(start, end)
     }
 
-    fn query_lock_range(&self, start: Bound<u64>, end: Bound<u64>) -> DownloadGuard<bool> {
+    fn query_lock_range(&self, start: Bound<u64>, end: Bound<u64>) -> BackendResult<bool> {
         self.file.query_lock_range(start, end)
     }
 }
@@ -324,7 +325,7 @@ mod tests {
     use redb::{ReadableDatabase, ReadableTable, TableDefinition};
 
     use super::*;
-    use crate::stores::{is_coming, open};
+    use crate::store::{is_downloading, open_database};
 
     const PART: u64 = 64 << 10;
     const ROWS: TableDefinition<'_, u64, &[u8]> = TableDefinition::new("rows");
@@ -366,15 +367,15 @@ mod tests {
         let path = dir.path().join("store.redb");
         let bytes: Vec<u8> = (0..PART * 6).map(|nth| (nth / PART) as u8 + 1).collect();
         let (source, asked, go) = gated(bytes.clone());
-        let coming = LazyDownload::begin(&path, source).unwrap();
+        let download = LazyDownload::begin(&path, source).unwrap();
         assert_eq!(asked.recv(), Ok(0));
-        let (reader, backend) = (Arc::clone(&coming), coming.backend().unwrap());
+        let (reader, backend) = (Arc::clone(&download), download.backend().unwrap());
         let read = std::thread::spawn(move || {
             let mut out = [0; 2];
             backend.read(PART * 5 - 1, &mut out).unwrap();
             (out, reader.parts.lock().missing.iter().copied().collect::<Vec<_>>())
         });
-        while coming.parts.lock().wanted.is_empty() {
+        while download.parts.lock().wanted.is_empty() {
             std::thread::yield_now();
         }
         let mut order = Vec::new();
@@ -384,10 +385,10 @@ mod tests {
         }
         assert_eq!(order, [4, 5, 1]);
         assert_eq!(read.join().unwrap(), ([5, 6], vec![1, 2, 3]));
-        assert!(is_coming(&path) && marker(&path).exists());
+        assert!(is_downloading(&path) && marker(&path).exists());
         drop(go);
-        coming.wait();
-        assert!(fs::read(&path).unwrap() == bytes && !is_coming(&path) && !marker(&path).exists());
+        download.wait();
+        assert!(fs::read(&path).unwrap() == bytes && !is_downloading(&path) && !marker(&path).exists());
     }
 
     #[test]
@@ -403,13 +404,13 @@ mod tests {
             drop(rows);
             write.commit().unwrap();
         };
-        written(&open(&whole, 1 << 20).unwrap(), 0..3_000);
+        written(&open_database(&whole, 1 << 20).unwrap(), 0..3_000);
         let (source, asked, go) = gated(fs::read(&whole).unwrap());
         let part_count = source.byte_count().div_ceil(PART);
-        let coming = LazyDownload::begin(&path, source).unwrap();
+        let download = LazyDownload::begin(&path, source).unwrap();
         let opened = path.clone();
         let work = std::thread::spawn(move || {
-            let db = open(&opened, 1 << 20).unwrap();
+            let db = open_database(&opened, 1 << 20).unwrap();
             written(&db, 3_000..3_001);
             let row = |key: u64| {
                 let rows = db.begin_read().unwrap().open_table(ROWS).unwrap();
@@ -420,7 +421,7 @@ mod tests {
         let mut came = 0;
         while !work.is_finished() {
             // A part comes only when one is waited for.
-            if coming.parts.lock().wanted.is_empty() {
+            if download.parts.lock().wanted.is_empty() {
                 std::thread::yield_now();
             } else if asked.try_recv().is_ok() {
                 go.send(()).unwrap();
@@ -430,8 +431,8 @@ mod tests {
         assert_eq!(work.join().unwrap(), (Some(vec![7; 1_000]), Some(vec![(3_000_u64 & 255) as u8; 1_000])));
         assert!(came < part_count, "all {part_count} parts had to come");
         drop(go);
-        coming.wait();
-        let db = open(&path, 1 << 20).unwrap();
+        download.wait();
+        let db = open_database(&path, 1 << 20).unwrap();
         assert_eq!(db.begin_read().unwrap().open_table(ROWS).unwrap().iter().unwrap().count(), 3_001);
     }
 
@@ -442,12 +443,12 @@ mod tests {
         let (mut source, _asked, go) = gated(vec![1; 3 * PART as usize]);
         source.lost = Some(1);
         drop(go);
-        let coming = LazyDownload::begin(&path, source).unwrap();
-        coming.damaged().await;
-        coming.damaged.notify_one();
+        let download = LazyDownload::begin(&path, source).unwrap();
+        download.damaged().await;
+        download.damaged.notify_one();
         fs::rename(&path, dir.path().join("aside")).unwrap();
         fs::write(&path, b"new").unwrap();
-        assert!(coming.damaged().now_or_never().is_none(), "the new store is built already");
+        assert!(download.damaged().now_or_never().is_none(), "the new store is built already");
     }
 
     #[test]
@@ -458,7 +459,7 @@ mod tests {
         LazyDownload::begin(&path, source).unwrap();
         fs::rename(&path, dir.path().join("aside")).unwrap();
         fs::write(&path, b"new").unwrap();
-        assert!(!is_coming(&path) && !marker(&path).exists());
+        assert!(!is_downloading(&path) && !marker(&path).exists());
         discard_unfinished(&path).unwrap();
         assert!(path.exists());
         File::create(marker(&path)).unwrap();

@@ -20,27 +20,26 @@ use tokio::runtime::Runtime;
 use trunkline_model::kernel::{restored, saved};
 use trunkline_model::saved_records;
 
-use super::Snapshots;
-use crate::event_log::archive::PlaceError;
-use crate::stores::{LazyDownload, Source};
+use super::lazy_download::{LazyDownload, Source};
+use crate::event_log::archive::{PlaceError, Snapshots};
 
 /// Of a part, before compression.
 const PART_BYTES: u64 = 4 << 20;
 
 /// The manifest of one copy.
 #[derive(Default)]
-struct List {
+struct Manifest {
     cluster: String,
     /// Copies are numbered, so that the newer one is known.
     number: u64,
     byte_count: u64,
     digests: Vec<String>,
 }
-saved_records!(List { cluster, number, byte_count, digests });
+saved_records!(Manifest { cluster, number, byte_count, digests });
 
 /// The size and part counts of a stored file.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub struct KeptFile {
+pub(crate) struct UploadedCopy {
     /// Its size.
     pub byte_count: u64,
     /// The parts that it has.
@@ -49,8 +48,8 @@ pub struct KeptFile {
     pub written_count: usize,
 }
 
-/// Keeps copies of one file.
-pub struct FileCopies {
+/// Uploads copies of one file.
+pub(crate) struct FileCopies {
     snapshots: Snapshots,
     name: String,
     /// The number of the last copy that was made here, and the parts of both copies. What another process wrote is not trusted.
@@ -64,11 +63,11 @@ impl FileCopies {
         Self { snapshots, name: name.to_owned(), number: 0, written: Default::default() }
     }
 
-    /// Keeps a file that nothing writes meanwhile.
+    /// Uploads a file. Nothing may write to it meanwhile.
     ///
     /// # Errors
     /// In words, when the file cannot be read or the place takes nothing. The copy before this one is still there.
-    pub async fn keep(&mut self, path: &Path) -> Result<KeptFile, String> {
+    pub async fn upload(&mut self, path: &Path) -> Result<UploadedCopy, String> {
         let (snapshots, name) = (self.snapshots.clone(), self.name.clone());
         let lists = snapshots.lists(&name).await?;
         let newest = lists.iter().map(|list| list.number).max().unwrap_or_default();
@@ -92,21 +91,25 @@ impl FileCopies {
             digests.push(digest);
         }
         let (number, part_count) = (newest + 1, digests.len());
-        let cluster = snapshots.cluster.to_string();
-        let list = List { cluster, number, byte_count, digests };
+        let cluster = snapshots.cluster().to_string();
+        let list = Manifest { cluster, number, byte_count, digests };
         let path = format!("{name}/{copy}.list");
         snapshots.put(&path, saved(&list).into()).await.map_err(|error| format!("{path}: {error}"))?;
         (self.number, self.written[copy]) = (number, list.digests);
-        Ok(KeptFile { byte_count, part_count, written_count })
+        Ok(UploadedCopy { byte_count, part_count, written_count })
     }
 }
 
 impl Snapshots {
-    /// Lets the newest copy of a file come to `path`, where there must be none. `None` when none is kept.
+    /// Starts the download of the newest copy to `path`, which must not exist. `None` when the archive has no copy.
     ///
     /// # Errors
     /// In words, when the copies cannot be looked at, or the file cannot be made.
-    pub async fn fetch_file(&self, name: &str, path: &Path) -> Result<Option<Arc<LazyDownload>>, String> {
+    pub(crate) async fn fetch_file(
+        &self,
+        name: &str,
+        path: &Path,
+    ) -> Result<Option<Arc<LazyDownload>>, String> {
         let lists = self.lists(name).await?;
         let copy = usize::from(lists[1].number > lists[0].number);
         let [first, second] = lists;
@@ -122,13 +125,13 @@ impl Snapshots {
     }
 
     /// The lists of both copies. One that is missing, damaged or of another cluster counts as empty.
-    async fn lists(&self, name: &str) -> Result<[List; 2], String> {
-        let mut lists = [List::default(), List::default()];
+    async fn lists(&self, name: &str) -> Result<[Manifest; 2], String> {
+        let mut lists = [Manifest::default(), Manifest::default()];
         for (copy, list) in lists.iter_mut().enumerate() {
             let path = format!("{name}/{copy}.list");
             match self.get(&path).await {
                 Ok(file) => {
-                    let read = restored::<List>(&file).filter(|it| it.cluster == *self.cluster);
+                    let read = restored::<Manifest>(&file).filter(|it| it.cluster == **self.cluster());
                     *list = read.unwrap_or_default();
                 }
                 Err(PlaceError::Missing) => {}
@@ -158,7 +161,7 @@ fn read_part(path: &Path, part: u64, known: Option<&str>) -> std::io::Result<(St
 struct Copy {
     snapshots: Snapshots,
     name: String,
-    list: List,
+    list: Manifest,
     /// Parts come in a runtime of their own: that of the process may wait for one of them.
     runtime: OnceLock<Result<Runtime, String>>,
 }
@@ -207,7 +210,7 @@ mod tests {
         for nth in 1..=4 {
             content[usize::try_from(PART_BYTES).unwrap()] = nth;
             fs::write(&store, &content).unwrap();
-            written.push(copies.keep(&store).await.unwrap().written_count);
+            written.push(copies.upload(&store).await.unwrap().written_count);
             snapshots.fetch_file("s.v1", &back).await.unwrap().unwrap().wait();
             assert!(fs::read(&back).unwrap() == content);
             fs::remove_file(&back).unwrap();

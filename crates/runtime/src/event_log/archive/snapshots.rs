@@ -1,0 +1,30 @@
+//! The folder of the archive that holds snapshots of states and copies of stores.
+
+use std::sync::Arc;
+
+use bytes::Bytes;
+
+use super::{Archive, PlaceError, patiently};
+
+/// The snapshots of a cluster, in `<place>/<cluster>/snapshots`. Cheap to clone.
+#[derive(Clone)]
+pub struct Snapshots(pub(super) Archive);
+
+impl Snapshots {
+    pub(crate) fn cluster(&self) -> &Arc<str> {
+        &self.0.cluster
+    }
+
+    pub(crate) async fn get(&self, name: &str) -> Result<Bytes, PlaceError> {
+        let path = self.path(name);
+        patiently(|| self.0.place.get(&path)).await
+    }
+
+    pub(crate) async fn put(&self, name: &str, content: Bytes) -> Result<(), PlaceError> {
+        self.0.place.replace(&self.path(name), content).await
+    }
+
+    fn path(&self, name: &str) -> String {
+        format!("{}/snapshots/{name}", self.0.root())
+    }
+}

@@ -1,0 +1,287 @@
+//! The life of a store on disk.
+//!
+//! ```text
+//! no file: download the newest copy ─► open ─► checkpoint, and copy to the archive under a lease ─► last checkpoint, close
+//!                                               ▲                      │ damaged or outdated
+//!                                               └── switch ◄── rebuild beside it, from the logs
+//! ```
+//! The old store answers during a rebuild. A copy only makes a start fast: without one, the service folds the logs.
+
+use std::convert::Infallible;
+use std::error::Error;
+use std::path::{Path, PathBuf};
+use std::sync::Arc;
+use std::time::{Duration, Instant};
+
+use trunkline_model::vocabulary::Millis;
+
+use super::owner::{ColdStandby, OwnerSpec, hold};
+use crate::error_chain;
+use crate::event_log::archive::Snapshots;
+use crate::health::Component;
+use crate::platform::Platform;
+use crate::shutdown::Shutdown;
+use crate::store::{
+    FileCopies, LazyDownload, Schema, StoreError, StoreFile, discard_unfinished, is_downloading, rebuild_path,
+};
+
+/// The pause after a failed checkpoint.
+const CHECKPOINT_RETRY: Duration = Duration::from_secs(2);
+/// The pause after a failed rebuild. It doubles up to the maximum.
+const REBUILD_RETRY_MIN: Duration = Duration::from_secs(5);
+const REBUILD_RETRY_MAX: Duration = Duration::from_secs(60);
+/// How often the lease holder checks whether a copy is due.
+const COPY_CHECK_EVERY: Duration = Duration::from_secs(5);
+/// The pause after a copy is so many times as long as the copy took.
+const COPY_PAUSE_FACTOR: u32 = 20;
+/// The TTL of the lease on copying. No request depends on copies.
+const COPY_LEASE_TTL: Millis = Millis::from_secs(10);
+
+/// The part of hosting that depends on what a service stores.
+pub trait StoreService: Send + Sync + 'static {
+    /// The schema of its store.
+    type Schema: Schema;
+    /// Why a rebuild failed.
+    type RebuildError: Error + Send;
+    /// What the service does while its store cannot be written, for the log: `billing waits`.
+    const WHILE_UNWRITABLE: &'static str;
+
+    /// The store that answers now.
+    fn file(&self) -> StoreFile<Self::Schema>;
+
+    /// How many records the store has folded; `None` while it is catching up, when an older copy is as good.
+    fn record_count(&self) -> Option<u64>;
+
+    /// Makes everything durable that was folded. After a failure it leaves the store ready for another attempt.
+    fn checkpoint(&self) -> impl Future<Output = Result<(), StoreError<Self::Schema>>> + Send;
+
+    /// Resolves when a checkpoint is needed before its time. Cancel-safe.
+    fn checkpoint_wanted(&self) -> impl Future<Output = ()> + Send {
+        std::future::pending()
+    }
+
+    /// Housekeeping before a checkpoint, such as retention. It is skipped while the store cannot be written.
+    fn maintain(&self) -> impl Future<Output = ()> + Send {
+        std::future::ready(())
+    }
+
+    /// Folds the logs into a new store at `path`, while checkpoints of the old one go on. `progress` takes remarks for the operator.
+    fn rebuild(
+        &self,
+        path: &Path,
+        progress: &Component,
+    ) -> impl Future<Output = Result<(), Self::RebuildError>> + Send;
+
+    /// Makes the store at `rebuilt` the one that answers. No checkpoint starts meanwhile. A failure ends the service.
+    fn switch(&self, rebuilt: &Path) -> impl Future<Output = Result<(), StoreError<Self::Schema>>> + Send;
+}
+
+/// Where a store is, and how often it is written and copied.
+pub struct StoreSpec {
+    /// The store's file.
+    pub path: PathBuf,
+    /// Names the copies in the archive; the host appends `.v<version>`.
+    pub copy_name: String,
+    /// A copy is made after so many new records.
+    pub copy_every_count: u64,
+    /// The time between checkpoints. A killed process folds at most so much again.
+    pub checkpoint_every: Duration,
+    /// Not ready while the store cannot be written.
+    pub health: Component,
+    /// Has a remark during a rebuild.
+    pub rebuild_health: Component,
+}
+
+/// Hosts the store of one service.
+pub struct StoreHost {
+    platform: Platform,
+    shutdown: Shutdown,
+    spec: StoreSpec,
+    download: Option<Arc<LazyDownload>>,
+}
+
+impl StoreHost {
+    /// Starts the download of the newest readable copy if there is no file. The service then opens the store, without waiting.
+    pub async fn prepare<S: Schema>(platform: &Platform, shutdown: &Shutdown, spec: StoreSpec) -> Self {
+        spec.health.ready();
+        spec.rebuild_health.ready();
+        let download = download::<S>(platform, &spec).await;
+        Self { platform: platform.clone(), shutdown: shutdown.clone(), spec, download }
+    }
+
+    /// Checkpoints, copies and rebuilds the store until `serving` ends, then closes it and returns the output of `serving`.
+    ///
+    /// # Errors
+    /// When a rebuilt store cannot replace the old one.
+    pub async fn run<T: StoreService, O>(
+        self,
+        service: T,
+        serving: impl Future<Output = O>,
+    ) -> Result<O, StoreError<T::Schema>> {
+        let service = Arc::new(service);
+        self.spawn_copies(&service);
+        if let Some(download) = self.download.clone() {
+            let (rebuild, shutdown) = (service.file().rebuild().clone(), self.shutdown.clone());
+            self.shutdown.spawn("store/download", async move {
+                tokio::select! {
+                    () = shutdown.begun() => {}
+                    () = download.damaged() => rebuild.request(),
+                }
+            });
+        }
+        let output = tokio::select! {
+            biased;
+            output = serving => output,
+            error = Box::pin(self.host(&*service)) => return Err(error),
+        };
+        // The next start folds again what is not stored.
+        if let Err(error) = service.checkpoint().await {
+            tracing::warn!(reason = error_chain(&error), "{} is behind at the end", T::Schema::NAME);
+        }
+        service.file().close();
+        Ok(output)
+    }
+
+    async fn host<T: StoreService>(&self, service: &T) -> StoreError<T::Schema> {
+        let rebuilt = rebuild_path(&self.spec.path);
+        loop {
+            tokio::select! {
+                never = self.checkpoints(service) => match never {},
+                () = self.rebuild(service, &rebuilt) => {}
+            }
+            if let Err(error) = service.switch(&rebuilt).await {
+                return error;
+            }
+            self.spec.health.ready();
+            self.spec.rebuild_health.ready();
+            tracing::info!("the new {} answers", T::Schema::NAME);
+        }
+    }
+
+    async fn checkpoints<T: StoreService>(&self, service: &T) -> Infallible {
+        let (name, mut failing) = (T::Schema::NAME, false);
+        loop {
+            if !failing {
+                service.maintain().await;
+            }
+            match service.checkpoint().await {
+                Ok(()) if failing => {
+                    tracing::info!("{name} is written again");
+                    self.spec.health.ready();
+                    failing = false;
+                }
+                Ok(()) => {}
+                Err(error) => {
+                    let reason = error_chain(&error);
+                    if !std::mem::replace(&mut failing, true) {
+                        tracing::warn!(reason, "{name} cannot be written; {}", T::WHILE_UNWRITABLE);
+                    }
+                    self.spec.health.not_ready(reason);
+                }
+            }
+            let pause = if failing { CHECKPOINT_RETRY } else { self.spec.checkpoint_every };
+            tokio::select! {
+                () = tokio::time::sleep(pause) => {}
+                () = service.checkpoint_wanted() => {}
+            }
+        }
+    }
+
+    /// Waits until a rebuild is requested, and ends when it is complete.
+    async fn rebuild<T: StoreService>(&self, service: &T, path: &Path) {
+        let signal = service.file().rebuild().clone();
+        signal.requested().await;
+        let (name, progress, mut pause) = (T::Schema::NAME, &self.spec.rebuild_health, REBUILD_RETRY_MIN);
+        tracing::info!("{name} is built anew; the old one answers until then");
+        while let Err(error) = service.rebuild(path, progress).await {
+            let reason = error_chain(&error);
+            tracing::warn!(reason, "{name} could not be built anew; the old one goes on answering");
+            progress.ready_with(format!("could not be built anew: {reason}"));
+            tokio::time::sleep(pause).await;
+            pause = REBUILD_RETRY_MAX.min(pause * 2);
+        }
+    }
+
+    /// One process at a time copies the store, under a lease.
+    fn spawn_copies<T: StoreService>(&self, service: &Arc<T>) {
+        let Some(snapshots) = self.platform.log.snapshots() else { return };
+        let name = format!("{}.v{}", self.spec.copy_name, T::Schema::VERSION);
+        let lease =
+            OwnerSpec { resource: format!("copies/{name}"), address: String::new(), ttl: COPY_LEASE_TTL };
+        let (platform, shutdown, service) =
+            (self.platform.clone(), self.shutdown.clone(), Arc::clone(service));
+        let every_count = self.spec.copy_every_count;
+        self.shutdown.spawn("copies", async move {
+            let tenure = |_, _| copy_when_due(&*service, snapshots.clone(), &name, every_count);
+            hold(&platform, &lease, &shutdown, |_| {}, ColdStandby::begin, tenure).await;
+        });
+    }
+}
+
+async fn download<S: Schema>(platform: &Platform, spec: &StoreSpec) -> Option<Arc<LazyDownload>> {
+    let path = &spec.path;
+    if let Err(error) = discard_unfinished(path) {
+        tracing::warn!(path = %path.display(), %error, "could not remove an unfinished copy of a store");
+    }
+    let snapshots = platform.log.snapshots().filter(|_| !path.exists())?;
+    for version in (S::VERSION_READ_MIN..=S::VERSION).rev() {
+        let name = format!("{}.v{version}", spec.copy_name);
+        match snapshots.fetch_file(&name, path).await {
+            Ok(Some(download)) => {
+                tracing::info!(name, "store begins with a copy");
+                return Some(download);
+            }
+            Ok(None) => {}
+            Err(reason) => {
+                tracing::warn!(name, reason, "copy of a store cannot be used; the logs are read again");
+            }
+        }
+    }
+    None
+}
+
+/// Never ends.
+async fn copy_when_due<T: StoreService>(
+    service: &T,
+    snapshots: Snapshots,
+    name: &str,
+    every_count: u64,
+) -> Result<(), Infallible> {
+    let mut copies = FileCopies::new(snapshots, name);
+    let (mut copied_count, mut pause) = (0, Duration::ZERO);
+    loop {
+        tokio::time::sleep(COPY_CHECK_EVERY.max(pause)).await;
+        let (count, file) = (service.record_count().unwrap_or(0), service.file());
+        if count < copied_count + every_count || is_downloading(file.path()) {
+            continue;
+        }
+        let began = Instant::now();
+        match copy(file, &mut copies, name).await {
+            Ok(()) => copied_count = count,
+            Err(reason) => {
+                tracing::warn!(
+                    name,
+                    reason,
+                    "store could not be copied; an empty disk takes longer to start"
+                );
+            }
+        }
+        pause = began.elapsed() * COPY_PAUSE_FACTOR;
+    }
+}
+
+/// Writers wait only for the copy on this disk. The parts that changed are uploaded from there.
+async fn copy<S: Schema>(file: StoreFile<S>, copies: &mut FileCopies, name: &str) -> Result<(), String> {
+    let local = file.path().with_extension("copy");
+    let target = local.clone();
+    let copied = tokio::task::spawn_blocking(move || file.copy_to(&target)).await;
+    copied.map_err(|error| error.to_string())?.map_err(|error| error_chain(&error))?;
+    let uploaded = copies.upload(&local).await;
+    // The next copy replaces it if it cannot be deleted now.
+    let _ = std::fs::remove_file(&local);
+    let uploaded = uploaded?;
+    let (bytes, part_count, written_count) =
+        (uploaded.byte_count, uploaded.part_count, uploaded.written_count);
+    tracing::info!(name, bytes, part_count, written_count, "copied a store");
+    Ok(())
+}

@@ -1,0 +1,109 @@
+//! Errors of stores and their rows.
+
+use std::marker::PhantomData;
+use std::path::{Path, PathBuf};
+
+use trunkline_model::vocabulary::IdError;
+use trunkline_proto::convert::DecodeError;
+
+use super::Schema;
+
+/// Why a store cannot be used. The schema names the store in the message.
+#[derive(Debug, thiserror::Error)]
+pub enum StoreError<S: Schema> {
+    /// The database refused.
+    #[error("could not {action} the {}", S::NAME)]
+    Database {
+        /// What was attempted.
+        action: &'static str,
+        /// The database's error.
+        #[source]
+        source: Box<redb::Error>,
+    },
+    /// A row cannot be read.
+    #[error("could not read {what} in the {}", S::NAME)]
+    Row {
+        /// Which row.
+        what: String,
+        /// Why.
+        #[source]
+        source: RowError,
+    },
+    /// Another version of this program wrote it.
+    #[error("the {} is of another version", S::NAME)]
+    Version(PhantomData<S>),
+    /// It failed before and could not be opened since.
+    #[error("the {} is closed after a failure", S::NAME)]
+    Closed,
+    /// It was reopened or rebuilt since the session began, and may lack what the session wrote.
+    #[error("the {} was replaced", S::NAME)]
+    Replaced,
+    /// The database panicked, as it may on a damaged file.
+    #[error("could not use the {}: it panicked", S::NAME)]
+    Panicked,
+    /// A file could not be made, moved or copied.
+    #[error("could not prepare {}", path.display())]
+    File {
+        /// Which file.
+        path: PathBuf,
+        /// The system's error.
+        #[source]
+        source: std::io::Error,
+    },
+}
+
+impl<S: Schema> StoreError<S> {
+    /// The database refused `action`.
+    pub fn database(action: &'static str, source: impl Into<redb::Error>) -> Self {
+        Self::Database { action, source: Box::new(source.into()) }
+    }
+
+    /// The system refused an operation on `path`.
+    pub fn file(path: &Path, source: std::io::Error) -> Self {
+        Self::File { path: path.to_owned(), source }
+    }
+
+    /// Whether the store does not hold what was written.
+    pub fn is_damage(&self) -> bool {
+        match self {
+            Self::Row { .. } | Self::Panicked => true,
+            Self::Database { source, .. } => matches!(**source, redb::Error::Corrupted(_)),
+            Self::Version(_) | Self::Closed | Self::Replaced | Self::File { .. } => false,
+        }
+    }
+
+    pub(super) fn is_locked(&self) -> bool {
+        matches!(self, Self::Database { source, .. } if matches!(**source, redb::Error::DatabaseAlreadyOpen))
+    }
+}
+
+/// Why a row cannot be read.
+#[derive(Debug, thiserror::Error)]
+pub enum RowError {
+    /// Another version of this program wrote it.
+    #[error("row of version {found}, this program reads {current}")]
+    Version {
+        /// The row's version.
+        found: u8,
+        /// The version that this program writes.
+        current: u8,
+    },
+    /// Too short, or its checksum is wrong.
+    #[error("row is damaged")]
+    Damaged,
+    /// Not the expected fact.
+    #[error("row is no such fact")]
+    Fact(#[from] DecodeError),
+    /// Not the expected state.
+    #[error("row is no such state")]
+    State,
+    /// Not the expected protobuf message.
+    #[error("row is no such message")]
+    Message(#[from] prost::DecodeError),
+    /// It has an invalid id.
+    #[error("row holds a bad id")]
+    Id(#[from] IdError),
+    /// It has another invalid field.
+    #[error("row holds a bad {0}")]
+    Field(&'static str),
+}

@@ -1,0 +1,152 @@
+//! Billing's part in the hosting of its store ([`StoreHost`]).
+//!
+//! The old store goes on answering and pricing during a rebuild. The logs are the truth: nothing is taken over from it.
+
+use std::path::{Path, PathBuf};
+use std::time::Duration;
+
+use trunkline_billing_rules::{Terms, Work, rate};
+use trunkline_model::facts::{BillingFact, DirectoryFact, LogFact as _};
+use trunkline_model::kernel::Projection;
+use trunkline_model::vocabulary::{Cell, LogName};
+use trunkline_runtime::health::Component;
+use trunkline_runtime::host::store::{StoreHost, StoreService, StoreSpec};
+use trunkline_runtime::platform::Platform;
+use trunkline_runtime::shutdown::Shutdown;
+use trunkline_runtime::store::StoreFile;
+
+use crate::figures::Figures;
+use crate::inputs::{DIRECTORY, Inputs, WORK_COUNT_MAX, reader};
+use crate::ledger_log::{LedgerLog, Stopped};
+use crate::price::waiting_of;
+use crate::store::{LedgerSchema, OpenWork, Store, StoreError};
+use crate::view::SharedView;
+
+/// Prepares the host of the store at `path`.
+pub(crate) async fn host(platform: &Platform, shutdown: &Shutdown, path: PathBuf) -> StoreHost {
+    let health = platform.health.component("billing/store");
+    let spec = StoreSpec {
+        path,
+        copy_name: "billing".to_owned(),
+        copy_every_count: 100_000,
+        checkpoint_every: Duration::from_secs(1),
+        health: health.clone(),
+        rebuild_health: health,
+    };
+    StoreHost::prepare::<LedgerSchema>(platform, shutdown, spec).await
+}
+
+/// The ledger, as the host sees it.
+pub(crate) struct HostedLedger {
+    pub platform: Platform,
+    pub view: SharedView,
+}
+
+impl HostedLedger {
+    fn store(&self) -> Store {
+        self.view.lock().store.clone()
+    }
+}
+
+impl StoreService for HostedLedger {
+    type Schema = LedgerSchema;
+    type RebuildError = Stopped;
+    const WHILE_UNWRITABLE: &'static str = "billing waits";
+
+    fn file(&self) -> StoreFile<LedgerSchema> {
+        StoreFile::clone(&self.store())
+    }
+
+    /// Counts the records of the input logs: one record of billing's own log can price thousands of calls.
+    fn record_count(&self) -> Option<u64> {
+        if self.view.lock().behind().is_some() {
+            return None;
+        }
+        let (store, mut count) = (self.store(), 0);
+        for cell in (0..self.platform.log.cell_count()).map(Cell) {
+            let marks = store.hand(cell).ok()?.unwrap_or_default().marks.0;
+            count +=
+                marks.iter().filter(|((_, of), _)| *of == cell).map(|(_, it)| it.position.0 + 1).sum::<u64>();
+        }
+        Some(count)
+    }
+
+    async fn checkpoint(&self) -> Result<(), StoreError> {
+        let store = self.store();
+        let synced = store.run(|store| store.sync()).await;
+        if synced.is_err() {
+            // The next checkpoint reports a failure of this.
+            let _ = store.run(|store| store.reopen()).await;
+        }
+        synced
+    }
+
+    async fn rebuild(&self, path: &Path, progress: &Component) -> Result<(), Stopped> {
+        let _ = std::fs::remove_file(path);
+        let path = path.to_owned();
+        let new = self.store().run(move |_| Store::open_or_quarantine(&path)).await?;
+        for cell in (0..self.platform.log.cell_count()).map(Cell) {
+            progress.ready_with(format!("is built anew: cell {cell}"));
+            fold(&self.platform, &self.view, cell, &new).await?;
+        }
+        new.run(|store| store.sync()).await?;
+        new.close();
+        Ok(())
+    }
+
+    /// The sessions of the owners end, and their next tenures go on from what the new store has.
+    async fn switch(&self, rebuilt: &Path) -> Result<(), StoreError> {
+        let rebuilt = rebuilt.to_owned();
+        self.store().run(move |store| store.replace_with(&rebuilt)).await
+    }
+}
+
+/// Takes everything of a cell into a new store that its owner has decided. What ended since is for the owner to price.
+async fn fold(platform: &Platform, view: &SharedView, cell: Cell, store: &Store) -> Result<(), Stopped> {
+    let log = &platform.log;
+    let mut ledger = LedgerLog::open(log, cell, store, "ledger").await?;
+    if let Some(end) = log.end(BillingFact::LOG, cell).await? {
+        ledger.read_to(end, |_| {}).await?;
+    }
+    let mut directory = reader::<DirectoryFact>(log, DIRECTORY, None).await?;
+    let mut terms = Terms::default();
+    let fold = |terms: &mut Terms, facts: &[_]| facts.iter().for_each(|it| terms.fold(it));
+    directory.fold_to_end(|it| fold(&mut terms, &it.outcome.facts)).await?;
+    let mut inputs = Inputs::open(log, cell, OpenWork::default()).await?;
+    if let Some(decided) = ledger.consumed(LogName::Contacts) {
+        while let Some(next) = inputs.contacts.next_to(decided).await? {
+            let work = inputs.talked_alone(&next);
+            wait(&terms, cell, &mut ledger, store, work).await?;
+        }
+    }
+    if let Some(decided) = ledger.consumed(LogName::Agents) {
+        while let Some(next) = inputs.agents.next_to(decided).await? {
+            let work = inputs.at_work.fold(&next.outcome);
+            wait(&terms, cell, &mut ledger, store, work).await?;
+        }
+    }
+    let hand = inputs.hand(&directory);
+    store.run(move |store| store.keep(cell, hand)).await?;
+    drop(Figures::open(log, cell, view, store).await);
+    Ok(())
+}
+
+/// Keeps the work that has no price.
+async fn wait(
+    terms: &Terms,
+    cell: Cell,
+    ledger: &mut LedgerLog,
+    store: &Store,
+    work: Vec<Work>,
+) -> Result<(), Stopped> {
+    for work in work.chunks(WORK_COUNT_MAX) {
+        let rated: Vec<_> = work.iter().map(|it| (it.clone(), rate(terms, it))).collect();
+        let item_ids: Vec<_> = work.iter().map(|it| it.item_id.clone()).collect();
+        let known = store.run(move |store| store.standing(item_ids)).await?;
+        let waiting = waiting_of(terms, cell, &rated, &known, None);
+        if !waiting.is_empty() {
+            ledger.enter(Vec::new(), waiting).await?;
+        }
+    }
+    Ok(())
+}

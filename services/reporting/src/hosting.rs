@@ -1,0 +1,194 @@
+//! Reporting's part in the hosting of its store ([`StoreHost`]).
+//!
+//! If the store cannot be written, for example on a full disk, reports still come from the book and from what was stored before.
+//! The book keeps the changes until the store takes them.
+
+use std::path::{Path, PathBuf};
+use std::time::{Duration, Instant};
+
+use parking_lot::Mutex;
+use trunkline_runtime::error_chain;
+use trunkline_runtime::health::Component;
+use trunkline_runtime::host::store::{StoreHost, StoreService, StoreSpec};
+use trunkline_runtime::platform::Platform;
+use trunkline_runtime::shutdown::Shutdown;
+use trunkline_runtime::store::StoreFile;
+
+use crate::catch_up::CatchUp;
+use crate::folds::{Folds, partitions};
+use crate::follow::SharedBook;
+use crate::store::{ReportSchema, Store, StoreError};
+use crate::{ReportingConfig, ReportingError, rebuild};
+
+/// How often the companies' retention is applied.
+const RETENTION_EVERY: Duration = Duration::from_secs(600);
+
+/// Prepares the host of the store at `path`.
+pub(crate) async fn host(
+    platform: &Platform,
+    config: &ReportingConfig,
+    shutdown: &Shutdown,
+    path: PathBuf,
+) -> StoreHost {
+    // A process that reports only some cells has them in the name, as `reporting-1-3`.
+    let cells: String = config.cells.iter().map(|cell| format!("-{cell}")).collect();
+    let spec = StoreSpec {
+        path,
+        copy_name: format!("reporting{cells}"),
+        copy_every_count: config.copy_every_count,
+        checkpoint_every: Duration::from_millis(config.checkpoint_every_ms),
+        health: platform.health.component("reporting/store"),
+        rebuild_health: platform.health.component("reporting/rebuild"),
+    };
+    StoreHost::prepare::<ReportSchema>(platform, shutdown, spec).await
+}
+
+/// The reports, as the host sees them.
+pub(crate) struct HostedReports {
+    pub platform: Platform,
+    pub config: ReportingConfig,
+    pub shutdown: Shutdown,
+    pub component: Component,
+    /// Shared with all that answers. Its content is replaced together with the store.
+    pub book: SharedBook,
+    pub active: Mutex<ActiveStore>,
+}
+
+/// The store that answers, with the tasks that fold into its book.
+pub(crate) struct ActiveStore {
+    store: Store,
+    catch_up: CatchUp,
+    /// `None` during a switch.
+    folds: Option<Folds>,
+    retention_applied_at: Option<Instant>,
+}
+
+impl ActiveStore {
+    pub fn new(store: Store, catch_up: CatchUp, folds: Folds) -> Self {
+        Self { store, catch_up, folds: Some(folds), retention_applied_at: None }
+    }
+}
+
+impl HostedReports {
+    fn store(&self) -> Store {
+        self.active.lock().store.clone()
+    }
+
+    fn catch_up(&self) -> CatchUp {
+        self.active.lock().catch_up.clone()
+    }
+
+    async fn apply_retention(&self) -> Result<(), StoreError> {
+        let (book, now) = (self.book.clone(), self.platform.clock.now());
+        for (company_id, kept) in blocking(move || Ok(book.lock().kept(now))).await? {
+            let mut more = true;
+            while more {
+                let (store, company_id) = (self.store(), company_id.clone());
+                more = blocking(move || store.forget(&company_id, kept)).await?;
+            }
+        }
+        Ok(())
+    }
+}
+
+impl StoreService for HostedReports {
+    type Schema = ReportSchema;
+    type RebuildError = ReportingError;
+    const WHILE_UNWRITABLE: &'static str = "what is new is kept in memory";
+
+    fn file(&self) -> StoreFile<ReportSchema> {
+        self.store().file
+    }
+
+    fn record_count(&self) -> Option<u64> {
+        self.catch_up().progress().is_none().then(|| self.book.lock().record_count())
+    }
+
+    async fn checkpoint(&self) -> Result<(), StoreError> {
+        store_now(&self.store(), &self.book).await
+    }
+
+    async fn checkpoint_wanted(&self) {
+        self.book.checkpoint_wanted().await;
+    }
+
+    async fn maintain(&self) {
+        if self.active.lock().retention_applied_at.is_some_and(|at| at.elapsed() < RETENTION_EVERY) {
+            return;
+        }
+        self.active.lock().retention_applied_at = Some(Instant::now());
+        if let Err(error) = self.apply_retention().await {
+            tracing::warn!(
+                reason = error_chain(&error),
+                "what companies no longer keep is not forgotten yet"
+            );
+        }
+    }
+
+    async fn rebuild(&self, path: &Path, progress: &Component) -> Result<(), ReportingError> {
+        self.catch_up().done().await;
+        progress.ready_with("begins");
+        rebuild::build(&self.platform, &self.config, &self.shutdown, path, &self.book, progress).await
+    }
+
+    async fn switch(&self, rebuilt: &Path) -> Result<(), StoreError> {
+        let folds = self.active.lock().folds.take();
+        if let Some(folds) = folds {
+            folds.stop().await;
+        }
+        // The old store answers from its open file until the new one is loaded.
+        let (rebuilt, path) = (rebuilt.to_owned(), self.file().path().to_owned());
+        let (store, mut book) = blocking(move || {
+            std::fs::rename(rebuilt, &path).map_err(|error| StoreError::file(&path, error))?;
+            Store::open_or_quarantine(&path)
+        })
+        .await?;
+        let partitions = partitions(&self.platform.log, &self.config);
+        book.follow(partitions.iter().copied());
+        {
+            let mut old = self.book.lock();
+            book.take_definitions(&mut old);
+            *old = book;
+        }
+        self.file().close();
+        let catch_up = CatchUp::beside(self.component.clone(), partitions);
+        let folds = Folds::begin(&self.platform, &self.config, &self.shutdown, &self.book, &catch_up);
+        *self.active.lock() = ActiveStore::new(store, catch_up, folds);
+        Ok(())
+    }
+}
+
+async fn blocking<T: Send + 'static>(
+    work: impl FnOnce() -> Result<T, StoreError> + Send + 'static,
+) -> Result<T, StoreError> {
+    tokio::task::spawn_blocking(work).await.unwrap_or(Err(StoreError::Panicked))
+}
+
+/// Writes what changed in a book since the last time. Folds that wait for it go on.
+///
+/// # Errors
+/// When the store cannot be written; nothing is forgotten.
+pub(crate) async fn store_now(store: &Store, book: &SharedBook) -> Result<(), StoreError> {
+    let (store, changed) = (store.clone(), book.clone());
+    let written = blocking(move || write_changes(&store, &changed)).await;
+    book.checkpoint_over();
+    written
+}
+
+fn write_changes(store: &Store, book: &SharedBook) -> Result<(), StoreError> {
+    loop {
+        let Some(checkpoint) = book.lock().checkpoint() else { return Ok(()) };
+        match store.apply(&checkpoint) {
+            Ok(applied) => book.lock().stored(&checkpoint, &applied),
+            Err(error) => {
+                book.lock().not_stored(checkpoint);
+                // The next checkpoint reports a failure of this.
+                let _ = store.file.reopen();
+                return Err(error);
+            }
+        }
+        if !book.lock().crowded {
+            return Ok(());
+        }
+    }
+}
