@@ -29,7 +29,7 @@ use trunkline_model::vocabulary::LogName;
 use crate::clock::Clock;
 use crate::grpc::{self, RejectionKind, status_of};
 use crate::health::{Component, Health};
-use crate::host::projection::{NoCheckpoint, ProjectionHost, Shared};
+use crate::host::projection::{ProjectionHost, Shared};
 use crate::host::sources::Sources;
 use crate::keys::{Caller, Keys};
 use crate::network::Network;
@@ -167,8 +167,6 @@ impl Guard {
                     log: log.clone(),
                     sources: Sources::all_cells(&log, &[LogName::Directory]),
                     state: keys.clone(),
-                    checkpoint: Box::new(NoCheckpoint),
-                    save_every_count: u32::MAX,
                     component: component.clone(),
                     shutdown: stop.clone(),
                 };

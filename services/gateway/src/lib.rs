@@ -34,7 +34,7 @@ use trunkline_model::vocabulary::{LogName, Millis};
 use trunkline_runtime::audit::AuditTrail;
 use trunkline_runtime::config::within;
 use trunkline_runtime::health::Component;
-use trunkline_runtime::host::projection::{NoCheckpoint, ProjectionHost, Shared};
+use trunkline_runtime::host::projection::{ProjectionHost, Shared};
 use trunkline_runtime::host::sources::Sources;
 use trunkline_runtime::keys::Keys;
 use trunkline_runtime::network::Network;
@@ -217,15 +217,12 @@ pub async fn run(
         log: platform.log.clone(),
         sources: Sources::all_cells(&platform.log, &[LogName::Directory]),
         state: keys.clone(),
-        checkpoint: Box::new(NoCheckpoint),
-        save_every_count: u32::MAX,
         component: following.clone(),
         shutdown: shutdown.clone(),
     };
     shutdown.spawn("gateway/directory", async move {
         if let Err(error) = fold.run().await {
-            let reason = std::error::Error::source(&error).map(ToString::to_string);
-            tracing::error!(%error, reason, "gateway no longer follows the directory");
+            tracing::error!(%error, "gateway no longer follows the directory");
         }
     });
     let trail = AuditTrail::open(&platform, "gateway");

@@ -1,4 +1,4 @@
-//! A fold with checkpoints equals one without, and an owner begins again from its lease.
+//! A projection folds its logs, and an owner begins again from its lease.
 use crate::support;
 
 use std::sync::Arc;
@@ -19,10 +19,8 @@ use trunkline_runtime::event_log::{EmbeddedLog, EmbeddedOptions, ReadFrom, Share
 use trunkline_runtime::facts::{FactReader, FactWriter};
 use trunkline_runtime::health::Health;
 use trunkline_runtime::host::owner::{ColdStandby, Grant, IdleReason, OwnerSpec, Standby, hold};
-use trunkline_runtime::host::projection::{
-    Checkpoint, CheckpointError, NoCheckpoint, ProjectionHost, Shared,
-};
-use trunkline_runtime::host::sources::{Input, Marks, Sources};
+use trunkline_runtime::host::projection::{ProjectionHost, Shared};
+use trunkline_runtime::host::sources::{Input, Sources};
 use trunkline_runtime::id_generator::IdGenerator;
 use trunkline_runtime::lease::TTL_DEFAULT;
 use trunkline_runtime::platform::{Endpoints, Platform};
@@ -63,33 +61,13 @@ impl Projection for Skills {
     }
 }
 
-/// Keeps state and marks in memory, in one step.
-#[derive(Clone, Default)]
-struct Memory(Arc<Mutex<Option<Saved>>>);
-
-type Saved = (Skills, Vec<u8>);
-
-impl Checkpoint<Skills> for Memory {
-    fn load(&mut self) -> Result<Option<(Skills, Marks)>, CheckpointError> {
-        let saved = self.0.lock().clone();
-        Ok(saved.map(|(state, marks)| (state, Marks::from_bytes(&marks).unwrap())))
-    }
-
-    fn save(&mut self, state: &Skills, marks: &Marks) -> Result<(), CheckpointError> {
-        *self.0.lock() = Some((state.clone(), marks.to_bytes()));
-        Ok(())
-    }
-}
-
 /// Folds what is in the log now and stops.
-async fn fold(log: &SharedLog, checkpoint: Box<dyn Checkpoint<Skills>>) -> Skills {
+async fn fold(log: &SharedLog) -> Skills {
     let (state, health, shutdown) = (Shared::<Skills>::default(), Health::new(), Shutdown::new());
     let host = ProjectionHost {
         log: log.clone(),
         sources: Sources::all_cells(log, &[LogName::Directory]),
         state: state.clone(),
-        checkpoint,
-        save_every_count: 3,
         component: health.component("skills"),
         shutdown: shutdown.clone(),
     };
@@ -100,22 +78,14 @@ async fn fold(log: &SharedLog, checkpoint: Box<dyn Checkpoint<Skills>>) -> Skill
 }
 
 #[tokio::test]
-async fn a_projection_that_goes_on_from_its_checkpoint_equals_one_folded_from_the_start() {
+async fn a_projection_is_ready_once_it_has_folded_everything_in_order() {
     let data = tempfile::tempdir().unwrap();
     let log = log(data.path());
-    let memory = Memory::default();
     let (mut writer, _) = FactWriter::open(&log, Cell(0), "directory/0", Epoch(1)).await.unwrap();
-    for number in 1..=20 {
+    for number in 1..=3 {
         writer.append(&outcome(Epoch(1), number)).unwrap().await.unwrap();
-        if number % 7 == 0 {
-            // A newer owner takes over; the marks carry what is known of the lane.
-            assert_eq!(fold(&log, Box::new(memory.clone())).await.0.len(), number as usize);
-        }
     }
-    let going_on = fold(&log, Box::new(memory.clone())).await;
-    let rebuilt = fold(&log, Box::new(NoCheckpoint)).await;
-    assert_eq!(going_on.0.len(), 20);
-    assert_eq!(going_on, rebuilt);
+    assert_eq!(fold(&log).await.0, ["skill 1", "skill 2", "skill 3"]);
 }
 
 #[tokio::test]
@@ -127,8 +97,6 @@ async fn a_projection_that_cannot_read_on_stands_still_and_says_why() {
         log: log.clone(),
         sources: vec![(LogName::Directory, Cell(99))],
         state: Shared::<Skills>::default(),
-        checkpoint: Box::new(NoCheckpoint),
-        save_every_count: 1,
         component: health.component("skills"),
         shutdown,
     };
