@@ -1,13 +1,13 @@
 //! The platform: what the process gives to each of its services.
 
 use std::fs;
-use std::io::Write;
 use std::path::{Path, PathBuf};
 
 use trunkline_model::vocabulary::{IdError, NodeId};
 
 use crate::clock::Clock;
 use crate::event_log::SharedLog;
+use crate::files::write_atomically;
 use crate::health::Health;
 use crate::id_generator::IdGenerator;
 use crate::network::Network;
@@ -23,7 +23,7 @@ pub struct Platform {
     pub log: SharedLog,
     /// The only reader of time.
     pub clock: Clock,
-    /// The only source of chance and of new ids.
+    /// The only source of randomness and of new ids.
     pub mint: IdGenerator,
     /// Spans and metrics; each service takes its own by [`Platform::for_service`].
     pub telemetry: Telemetry,
@@ -107,15 +107,7 @@ pub fn node_id(data_dir: &Path, mint: &IdGenerator) -> Result<NodeId, NodeIdErro
         Err(error) if error.kind() == std::io::ErrorKind::NotFound => {
             let node = mint.node();
             fs::create_dir_all(data_dir).map_err(failed("make", data_dir))?;
-            let partial = data_dir.join(format!("{NODE_ID_FILE}.partial"));
-            let write = || {
-                let mut file = fs::File::create(&partial)?;
-                writeln!(file, "{node}")?;
-                file.sync_all()?;
-                fs::rename(&partial, &path)?;
-                fs::File::open(data_dir)?.sync_all()
-            };
-            write().map_err(failed("write", &path))?;
+            write_atomically(&path, format!("{node}\n")).map_err(failed("write", &path))?;
             Ok(node)
         }
         Err(error) => Err(failed("read", &path)(error)),

@@ -8,6 +8,7 @@ use std::time::{Duration, Instant};
 
 use parking_lot::Mutex;
 use trunkline_runtime::error_chain;
+use trunkline_runtime::files::rename_into_place;
 use trunkline_runtime::health::Component;
 use trunkline_runtime::host::store::{StoreHost, StoreService, StoreSpec};
 use trunkline_runtime::platform::Platform;
@@ -139,7 +140,7 @@ impl StoreService for HostedReports {
         // The old store answers from its open file until the new one is loaded.
         let (rebuilt, path) = (rebuilt.to_owned(), self.file().path().to_owned());
         let (store, mut book) = blocking(move || {
-            std::fs::rename(rebuilt, &path).map_err(|error| StoreError::file(&path, error))?;
+            rename_into_place(&rebuilt, &path).map_err(|error| StoreError::file(&path, error))?;
             Store::open_or_quarantine(&path)
         })
         .await?;

@@ -42,9 +42,7 @@ impl Addresses {
     /// Writes the file whole or not at all.
     pub(crate) fn write(&self, data: &Path) -> Result<(), Failure> {
         let text = serde_json::to_string(self).map_err(|error| Failure::world(error.to_string()))?;
-        let partial = data.join(format!("{FILE}.partial"));
-        std::fs::write(&partial, text)?;
-        std::fs::rename(partial, data.join(FILE))?;
+        trunkline_runtime::files::write_atomically(&data.join(FILE), text)?;
         Ok(())
     }
 

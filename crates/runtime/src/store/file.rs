@@ -14,6 +14,7 @@ use tokio::sync::Notify;
 
 use super::{META, Schema, StoreError, VERSION_KEY, open_database, quarantine};
 use crate::error_chain;
+use crate::files::rename_into_place;
 
 /// The page cache of a store, in bytes.
 const CACHE_BYTES: usize = 6 << 20;
@@ -213,7 +214,7 @@ impl<S: Schema> StoreFile<S> {
     /// # Errors
     /// When the file cannot be moved or opened.
     pub fn replace_with(&self, rebuilt: &Path) -> Result<(), StoreError<S>> {
-        self.replace(|path| std::fs::rename(rebuilt, path))
+        self.replace(|path| rename_into_place(rebuilt, path))
     }
 
     fn replace(&self, change: impl FnOnce(&Path) -> std::io::Result<()>) -> Result<(), StoreError<S>> {

@@ -11,6 +11,7 @@ use trunkline_exports::{TableFile, Value, WriteError, Written};
 use trunkline_model::vocabulary::CompanyId;
 use trunkline_reporting_rules::StepSpan;
 use trunkline_runtime::error_chain;
+use trunkline_runtime::files::rename_into_place;
 use trunkline_runtime::health::Component;
 use trunkline_runtime::shutdown::Shutdown;
 
@@ -88,8 +89,8 @@ async fn write_one(
     let bytes_max = desk.bytes_max();
     let written = tokio::task::spawn_blocking(move || {
         let written = write(&*source, &record.order, &partial, &progress, bytes_max);
-        let written =
-            written.and_then(|it| std::fs::rename(&partial, &path).map(|()| it).map_err(|it| it.to_string()));
+        let written = written
+            .and_then(|it| rename_into_place(&partial, &path).map(|()| it).map_err(|it| it.to_string()));
         let _ = std::fs::remove_file(&partial);
         // A process that ends may take the store away first.
         let complete = !progress.cancelled.load(Ordering::Relaxed) && !shutdown.is_begun();

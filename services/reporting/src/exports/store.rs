@@ -1,7 +1,7 @@
 //! The directory in which exports, their files and the schedules are kept.
 
-use std::fs::{self, File};
-use std::io::{self, Write};
+use std::fs;
+use std::io;
 use std::path::{Path, PathBuf};
 
 use serde::Serialize;
@@ -94,16 +94,8 @@ impl ExportStore {
 
     /// Keeps one, in place of what has its id.
     pub(super) fn put<T: StoredItem>(&self, it: &T) -> Result<(), ShelfError> {
-        let folder = self.dir.join(T::FOLDER);
-        let (path, partial) =
-            (folder.join(format!("{}.json", it.id())), folder.join(format!("{}.partial", it.id())));
-        let write = || {
-            let mut file = File::create(&partial)?;
-            file.write_all(&serde_json::to_vec_pretty(it)?)?;
-            file.sync_all()?;
-            fs::rename(&partial, &path)?;
-            File::open(&folder)?.sync_all()
-        };
+        let path = self.dir.join(T::FOLDER).join(format!("{}.json", it.id()));
+        let write = || trunkline_runtime::files::write_atomically(&path, serde_json::to_vec_pretty(it)?);
         write().map_err(failed("write", &path))
     }
 

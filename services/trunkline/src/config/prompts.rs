@@ -83,6 +83,6 @@ fn say(engine: &str, language: &str, text: &str, file: &Path) -> Result<(), Fail
         let told = String::from_utf8_lossy(&done.stderr).trim().to_owned();
         return Err(Failure::world(format!("{program} made no file for `{text}`: {told}")));
     }
-    std::fs::rename(&begun, file)
+    trunkline_runtime::files::rename_into_place(&begun, file)
         .map_err(|error| world(&format!("could not write {}", file.display()), &error))
 }

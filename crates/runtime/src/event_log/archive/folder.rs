@@ -84,7 +84,7 @@ impl ArchiveStore for Folder {
         let (root, path) = (self.0.clone(), self.0.join(path));
         blocking("write", move || {
             let partial = write_partial(&root, &path, &content)?;
-            fs::rename(partial, path)
+            crate::files::rename_into_place(&partial, &path)
         })
         .await
     }

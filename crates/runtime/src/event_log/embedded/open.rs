@@ -182,17 +182,11 @@ impl Identity {
 
     /// Writes it, whole or not at all. It is the last thing written when a log is made.
     pub fn write(&self, dir: &Path) -> Result<(), OpenError> {
-        let (fresh, path) = (dir.join("CLUSTER.new"), dir.join("CLUSTER"));
+        let path = dir.join("CLUSTER");
         let Self { cluster, cells, logs } = self;
         let logs: Vec<_> = logs.iter().map(|log| log.as_str()).collect();
-        let write = || {
-            let mut file = File::create(&fresh)?;
-            write!(file, "cluster: {cluster}\ncells: {cells}\nlogs: {}\n", logs.join(" "))?;
-            file.sync_all()?;
-            fs::rename(&fresh, &path)?;
-            File::open(dir)?.sync_all()
-        };
-        write().map_err(io_error("write", &path))
+        let text = format!("cluster: {cluster}\ncells: {cells}\nlogs: {}\n", logs.join(" "));
+        crate::files::write_atomically(&path, text).map_err(io_error("write", &path))
     }
 }
 

@@ -2,8 +2,8 @@
 //!
 //! The file is durable before the first segment goes. What a crash leaves over is deleted at the next opening.
 
-use std::fs::{self, File};
-use std::io::{self, Write};
+use std::fs;
+use std::io;
 use std::path::Path;
 
 use super::segment::{self, Damage, SurveyError};
@@ -32,12 +32,7 @@ pub fn begin(dir: &Path) -> Result<u64, SurveyError> {
 
 /// From now on the partition begins with the segment `first`; [`sweep`] deletes the ones before it.
 pub fn mark(dir: &Path, first: u64) -> io::Result<()> {
-    let fresh = dir.join("BEGIN.new");
-    let mut file = File::create(&fresh)?;
-    write!(file, "version: {VERSION}\nfirst: {first}\n")?;
-    file.sync_all()?;
-    fs::rename(&fresh, dir.join(FILE))?;
-    File::open(dir)?.sync_all()
+    crate::files::write_atomically(&dir.join(FILE), format!("version: {VERSION}\nfirst: {first}\n"))
 }
 
 /// Deletes the segments before `first`.

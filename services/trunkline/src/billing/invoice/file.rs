@@ -67,8 +67,6 @@ pub(super) async fn write(
 
 /// Writes a file whole or not at all.
 pub(super) fn put(path: &Path, content: &[u8]) -> Result<(), Failure> {
-    let mut partial = path.as_os_str().to_owned();
-    partial.push(".partial");
-    let written = std::fs::write(&partial, content).and_then(|()| std::fs::rename(&partial, path));
+    let written = trunkline_runtime::files::write_atomically(path, content);
     written.map_err(|error| Failure::world(format!("could not write {}: {error}", path.display())))
 }

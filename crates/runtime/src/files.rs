@@ -1,0 +1,44 @@
+//! Replaces files atomically.
+
+use std::fs::{self, File};
+use std::io::{self, Write};
+use std::path::Path;
+
+/// Writes a file durably, whole or not at all, by way of `<path>.partial`.
+///
+/// # Errors
+/// When the system refuses. A file that was at `path` is then unchanged or completely replaced.
+pub fn write_atomically(path: &Path, content: impl AsRef<[u8]>) -> io::Result<()> {
+    let mut partial = path.as_os_str().to_owned();
+    partial.push(".partial");
+    File::create(&partial)?.write_all(content.as_ref())?;
+    rename_into_place(Path::new(&partial), path)
+}
+
+/// Makes a finished file durable and renames it to `path`, in the same folder. The new name is durable too.
+///
+/// # Errors
+/// When the system refuses.
+pub fn rename_into_place(partial: &Path, path: &Path) -> io::Result<()> {
+    File::open(partial)?.sync_all()?;
+    fs::rename(partial, path)?;
+    let folder = path.parent().filter(|it| !it.as_os_str().is_empty());
+    File::open(folder.unwrap_or(Path::new(".")))?.sync_all()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_file_is_replaced_whole_or_left_as_it_was() {
+        let dir = tempfile::tempdir().unwrap();
+        let path = dir.path().join("state.json");
+        write_atomically(&path, "a long first text").unwrap();
+        write_atomically(&path, "second").unwrap();
+        assert_eq!(fs::read_dir(dir.path()).unwrap().count(), 1);
+        fs::create_dir(dir.path().join("state.json.partial")).unwrap();
+        assert!(write_atomically(&path, "third").is_err());
+        assert_eq!(fs::read_to_string(&path).unwrap(), "second");
+    }
+}
