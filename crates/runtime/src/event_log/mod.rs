@@ -7,12 +7,9 @@
 //! durable, every record that an older owner appends after it is void for all readers.
 //!
 //! There are two implementations, the embedded log and Kafka; both must pass the cases of `contract` (cargo feature
-//! `contract`). Services use the typed layer [`crate::facts`].
+//! `tests/it/event_log/contract`). Services use the typed layer [`crate::facts`].
 
 pub mod archive;
-#[cfg(feature = "contract")]
-#[allow(missing_docs, clippy::unwrap_used, reason = "a list of test cases; each name is a sentence")]
-pub mod contract;
 pub mod embedded;
 mod fence;
 #[cfg(feature = "kafka")]

@@ -4,10 +4,10 @@ use crate::spool_support;
 
 use std::fs;
 
+use crate::event_log::contract::note::Note;
+use crate::event_log::contract::{CELL, LOG, everything, record_of};
 use spool_support::*;
 use trunkline_model::vocabulary::Epoch;
-use trunkline_runtime::event_log::contract::note::Note;
-use trunkline_runtime::event_log::contract::{CELL, LOG, everything, record_of};
 use trunkline_runtime::event_log::{EventLog, LogError, SharedLog};
 use trunkline_runtime::spool::{Spool, SpoolError, SpoolOptions, SpooledWriter};
 use trunkline_runtime::telemetry::Telemetry;

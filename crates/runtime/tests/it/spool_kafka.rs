@@ -6,12 +6,12 @@ use crate::spool_support;
 use std::sync::Arc;
 use std::time::Duration;
 
+use crate::event_log::contract::note::{Note, note};
+use crate::event_log::contract::{CELL, LOG};
 use kafka_support::{ALONE, Brokers, open};
 use spool_support::{LANE, facts, numbers, reels, same};
 use tempfile::TempDir;
 use trunkline_model::vocabulary::Epoch;
-use trunkline_runtime::event_log::contract::note::{Note, note};
-use trunkline_runtime::event_log::contract::{CELL, LOG};
 use trunkline_runtime::event_log::{KafkaOptions, LogError, SharedLog};
 use trunkline_runtime::spool::{Spool, SpoolOptions, SpooledWriter};
 use trunkline_runtime::telemetry::Telemetry;

@@ -7,11 +7,11 @@ use std::io::{BufRead, BufReader, Write};
 use std::process::{Command, Stdio};
 use std::sync::Arc;
 
+use crate::event_log::contract::note::note;
 use proptest::prelude::*;
 use spool_support::*;
 use tempfile::TempDir;
 use tokio::task::JoinHandle;
-use trunkline_runtime::event_log::contract::note::note;
 use trunkline_runtime::spool::{Spool, SpoolError, SpoolOptions};
 use trunkline_runtime::telemetry::Telemetry;
 

@@ -9,7 +9,7 @@ use std::path::Path;
 #[derive(Debug, Default)]
 pub struct Disk {
     /// What goes wrong, for tests.
-    #[cfg(feature = "contract")]
+    #[cfg(feature = "fault-injection")]
     pub faults: super::Faults,
 }
 
@@ -21,7 +21,7 @@ impl Disk {
 
     /// Writes all bytes at `offset`.
     pub fn write(&self, file: &File, bytes: &[u8], offset: u64) -> io::Result<()> {
-        #[cfg(feature = "contract")]
+        #[cfg(feature = "fault-injection")]
         if let Some((written, error)) = self.faults.write_fault() {
             file.write_all_at(&bytes[..written.min(bytes.len())], offset)?;
             return Err(error);
@@ -31,7 +31,7 @@ impl Disk {
 
     /// Makes data and length durable.
     pub fn sync(&self, file: &File) -> io::Result<()> {
-        #[cfg(feature = "contract")]
+        #[cfg(feature = "fault-injection")]
         if let Some(error) = self.faults.sync_fault() {
             return Err(error);
         }

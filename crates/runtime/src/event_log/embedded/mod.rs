@@ -9,7 +9,7 @@
 //! `docs/adr/0002-log-store.md`.
 
 mod disk;
-#[cfg(feature = "contract")]
+#[cfg(feature = "fault-injection")]
 mod faults;
 mod frame;
 mod open;
@@ -30,7 +30,7 @@ use async_trait::async_trait;
 use parking_lot::Mutex;
 use trunkline_model::vocabulary::{Cell, LogName, Position};
 
-#[cfg(feature = "contract")]
+#[cfg(feature = "fault-injection")]
 pub use faults::Faults;
 pub use open::{OpenError, OpenReport, PartitionReport};
 pub use read_only::ReadOnlyLog;
@@ -227,7 +227,7 @@ impl EmbeddedLog {
     }
 }
 
-#[cfg(feature = "contract")]
+#[cfg(feature = "fault-injection")]
 impl EmbeddedLog {
     /// What goes wrong in a partition.
     ///

@@ -204,7 +204,7 @@ impl Partition {
             state.phase = Phase::Closing;
         }
         drop(state);
-        #[cfg(feature = "contract")]
+        #[cfg(feature = "fault-injection")]
         self.disk.faults.resume();
         self.wake.notify_one();
     }

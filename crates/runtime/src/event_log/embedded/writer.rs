@@ -50,7 +50,7 @@ impl Writer {
         while let Some(mut batch) = self.partition.take_batch(wanted, linger) {
             let (taken, begun) = (batch.len(), Instant::now());
             while !batch.is_empty() {
-                #[cfg(feature = "contract")]
+                #[cfg(feature = "fault-injection")]
                 self.partition.disk.faults.wait_while_stalled();
                 if self.partition.ended().is_some() {
                     break;

@@ -225,7 +225,7 @@ impl KafkaLog {
     }
 }
 
-#[cfg(feature = "contract")]
+#[cfg(feature = "fault-injection")]
 impl KafkaLog {
     /// From now on nothing appended to the partition leaves this process, and nothing fails.
     ///

@@ -342,7 +342,7 @@ impl Partition {
     }
 
     /// Keeps back what is appended from now on.
-    #[cfg(feature = "contract")]
+    #[cfg(feature = "fault-injection")]
     pub fn hold(&self) {
         self.state().held = true;
     }
@@ -359,7 +359,7 @@ impl Partition {
     }
 
     /// Forgets what is under way, as a killed process would.
-    #[cfg(feature = "contract")]
+    #[cfg(feature = "fault-injection")]
     pub fn crash(&self) {
         self.state().phase = Phase::Closed;
         self.fail(LogError::Closed { log: self.log, cell: self.cell });

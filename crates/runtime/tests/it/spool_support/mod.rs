@@ -9,12 +9,12 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::time::Duration;
 
+use crate::event_log::contract::note::{Note, note};
+use crate::event_log::contract::{CELL, LOG};
 use async_trait::async_trait;
 use parking_lot::Mutex;
 use tempfile::TempDir;
 use trunkline_model::vocabulary::{Cell, Epoch, LogName, Position};
-use trunkline_runtime::event_log::contract::note::{Note, note};
-use trunkline_runtime::event_log::contract::{CELL, LOG};
 use trunkline_runtime::event_log::{
     AppendTicket, Completion, EmbeddedLog, EmbeddedOptions, EventLog, LogError, ReadFrom, Record,
     RecordStream, SharedLog,

@@ -4,9 +4,9 @@ use trunkline_model::facts::Outcome;
 
 use super::note::{Note, note};
 use super::*;
-use crate::event_log::LogError;
-use crate::facts::{FactReader, FactWriter, TRACEPARENT};
 use trunkline_proto::convert::WireFact;
+use trunkline_runtime::event_log::LogError;
+use trunkline_runtime::facts::{FactReader, FactWriter, TRACEPARENT};
 
 async fn typed(log: &SharedLog) -> FactReader<Note> {
     FactReader::open(log, CELL, ReadFrom::Start).await.unwrap()

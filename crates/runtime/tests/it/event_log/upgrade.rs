@@ -1,14 +1,14 @@
 //! A directory that an older release wrote opens whole, gets the log that it lacks, and can go back.
 
-use crate::event_log_support;
+use super::support;
 
 use std::fs;
 use std::path::Path;
 
-use event_log_support::{open, read};
+use crate::event_log::contract::{CELL, poll_once, record, within_a_minute};
+use support::{open, read};
 use tempfile::TempDir;
 use trunkline_model::vocabulary::{Cell, LogName, Position};
-use trunkline_runtime::event_log::contract::{CELL, poll_once, record, within_a_minute};
 use trunkline_runtime::event_log::{EmbeddedLog, EmbeddedOptions, EventLog, LogError, ReadFrom};
 
 const SEGMENT_BYTES: u64 = 600;

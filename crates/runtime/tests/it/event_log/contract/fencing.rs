@@ -5,8 +5,8 @@ use trunkline_model::vocabulary::InputPosition;
 
 use super::note::{Note, note, notes};
 use super::*;
-use crate::event_log::LogError;
-use crate::facts::{FactReader, FactWriter};
+use trunkline_runtime::event_log::LogError;
+use trunkline_runtime::facts::{FactReader, FactWriter};
 
 /// A lane opened, its log folded, and what the fold found.
 async fn own(log: &SharedLog, lane: &str, epoch: u64) -> (FactWriter<Note>, Vec<String>) {

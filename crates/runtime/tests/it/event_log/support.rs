@@ -6,8 +6,8 @@
 use std::fs;
 use std::path::{Path, PathBuf};
 
+use crate::event_log::contract::{CELL, LOG};
 use trunkline_model::vocabulary::{Cell, LogName};
-use trunkline_runtime::event_log::contract::{CELL, LOG};
 use trunkline_runtime::event_log::{EmbeddedLog, EmbeddedOptions, EventLog, LogError, OpenReport, ReadFrom};
 
 /// One cell, segments of `segment_bytes`.

@@ -1,8 +1,8 @@
 //! Finds the last record of a lane that counts, from the end of the log.
 
 use super::*;
-use crate::event_log::tail::{Fenced, last, went_on};
-use crate::event_log::{LaneState, LogError};
+use trunkline_runtime::event_log::tail::{Fenced, last, went_on};
+use trunkline_runtime::event_log::{LaneState, LogError};
 
 /// Opens an epoch of lane `a`; what was last before it.
 async fn opened(log: &SharedLog, epoch: u64) -> Result<Option<String>, LogError> {

@@ -5,10 +5,10 @@ use crate::kafka_support;
 use std::sync::Arc;
 use std::time::Duration;
 
-use kafka_support::{ALONE, Brokers};
-use trunkline_runtime::event_log::contract::{
+use crate::event_log::contract::{
     CELL, LOG, append, everything, payloads, poll_once, reader, record_of, take,
 };
+use kafka_support::{ALONE, Brokers};
 use trunkline_runtime::event_log::kafka::{check, create};
 use trunkline_runtime::event_log::{KafkaLog, KafkaOpenError, KafkaOptions, ReadFrom, SharedLog};
 

@@ -1,5 +1,5 @@
 //! The cases that every implementation of the event log must pass. They use the port alone. An implementation says how
-//! to create, crash and stall its log ([`LogUnderTest`]), and [`event_log_contract!`](crate::event_log_contract) makes
+//! to create, crash and stall its log ([`LogUnderTest`]), and `event_log_contract!` makes
 //! a test of each case.
 
 pub mod bounds;
@@ -21,7 +21,7 @@ use async_trait::async_trait;
 use bytes::Bytes;
 use trunkline_model::vocabulary::{Cell, Epoch, LogName, Position};
 
-use super::{ReadFrom, Record, RecordStream, SharedLog, Stored};
+use trunkline_runtime::event_log::{ReadFrom, Record, RecordStream, SharedLog, Stored};
 
 /// The hooks that the contract tests need beyond the event log's own interface.
 #[async_trait]
@@ -159,13 +159,12 @@ pub async fn poll_once<F: Future + Unpin>(future: &mut F) -> Option<F::Output> {
 }
 
 /// Makes one test of every case for a [`LogUnderTest`]. Each test gets the attribute behind the type, such as `ignore`.
-#[macro_export]
 macro_rules! event_log_contract {
     ($log:ty) => {
-        $crate::event_log_contract!($log, cfg(test));
+        event_log_contract!($log, cfg(test));
     };
     ($log:ty, $attribute:meta) => {
-        $crate::event_log_contract! { $log, $attribute;
+        event_log_contract! { $log, $attribute;
             order: [
                 records_come_back_in_the_order_of_their_appends
                 positions_of_a_partition_grow

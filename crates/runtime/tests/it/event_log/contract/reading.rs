@@ -1,7 +1,7 @@
 //! Readers: where they begin, how they wait, and that they do not disturb others.
 
 use super::*;
-use crate::event_log::{LogError, Pace};
+use trunkline_runtime::event_log::{LogError, Pace};
 
 pub async fn a_reader_behind_a_position_begins_with_the_next<L: LogUnderTest>() {
     let bed: L = fresh().await;

@@ -9,8 +9,8 @@ use trunkline_model::vocabulary::InputPosition;
 
 use super::note::{Note, note};
 use super::*;
-use crate::event_log::{AppendTicket, EventLog, FenceState, LogError};
-use crate::facts::{FactReader, FactWriter};
+use trunkline_runtime::event_log::{AppendTicket, EventLog, FenceState, LogError};
+use trunkline_runtime::facts::{FactReader, FactWriter};
 
 /// Puts repetitions around what is appended to another log.
 struct Sabotaged {

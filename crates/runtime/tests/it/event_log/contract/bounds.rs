@@ -1,14 +1,14 @@
 //! Limits, and the errors for exceeding them.
 
 use super::*;
-use crate::event_log::LogError;
+use trunkline_runtime::event_log::LogError;
 
 async fn tight<L: LogUnderTest>() -> L {
     L::fresh(Limits { record_bytes_max: 1000, pending_count_max: 8, ..Limits::default() }).await
 }
 
 /// Fills the buffer of a stalled partition.
-async fn fill(log: &SharedLog) -> Vec<super::super::AppendTicket> {
+async fn fill(log: &SharedLog) -> Vec<trunkline_runtime::event_log::AppendTicket> {
     (0..8).map(|n| log.append(LOG, CELL, record(n, n.to_string())).unwrap()).collect()
 }
 

@@ -1,16 +1,16 @@
 //! Crashes of the embedded log: a killed process, a tail cut at every byte, and random histories compared with a model.
 
-use crate::event_log_support;
+use super::support;
 
 use std::fs;
 use std::io::{BufRead, BufReader, Write};
 use std::os::unix::fs::FileExt;
 use std::process::{Command, Stdio};
 
-use event_log_support::{len_of, open, payload, read, segments};
+use crate::event_log::contract::{CELL, LOG, record};
 use proptest::prelude::*;
+use support::{len_of, open, payload, read, segments};
 use tempfile::TempDir;
-use trunkline_runtime::event_log::contract::{CELL, LOG, record};
 use trunkline_runtime::event_log::{EmbeddedLog, EventLog, LogError};
 
 const CHILD: &str = "TRUNKLINE_TEST_LOG_CHILD";
@@ -42,7 +42,7 @@ async fn everything_acknowledged_survives_a_process_killed_while_it_appends() {
         let mut child = Command::new(std::env::current_exe().unwrap())
             .args([
                 "--exact",
-                "event_log_crash::the_child_appends_until_it_is_killed",
+                "event_log::crash::the_child_appends_until_it_is_killed",
                 "--ignored",
                 "--nocapture",
             ])

@@ -9,19 +9,18 @@ use crate::kafka_support;
 use std::sync::Arc;
 use std::time::Duration;
 
+use crate::event_log::contract::{
+    CELL, LOG, Limits, LogUnderTest, append, everything, payloads, poll_once, reader, record, record_of,
+    take, within_a_minute,
+};
 use async_trait::async_trait;
 use kafka_support::{ALONE, admin, broker, open, options, remove_topics};
 use rdkafka::admin::{AdminOptions, AlterConfig, NewPartitions, ResourceSpecifier};
 use rdkafka::producer::{FutureProducer, FutureRecord};
 use rdkafka::{ClientConfig, Offset, TopicPartitionList};
 use trunkline_model::vocabulary::{Cell, LogName, Position};
-use trunkline_runtime::event_log::contract::{
-    CELL, LOG, Limits, LogUnderTest, append, everything, payloads, poll_once, reader, record, record_of,
-    take, within_a_minute,
-};
 use trunkline_runtime::event_log::kafka::{Finding, TopicShape, check, create};
 use trunkline_runtime::event_log::{KafkaLog, KafkaOpenError, KafkaOptions, LogError, ReadFrom, SharedLog};
-use trunkline_runtime::event_log_contract;
 
 struct Kafka {
     log: Arc<KafkaLog>,

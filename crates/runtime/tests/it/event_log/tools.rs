@@ -1,16 +1,16 @@
 //! Tools read a log while another process writes it, after it was closed, with a torn tail, and with damage.
 
-use crate::event_log_support;
+use super::support;
 
 use std::fs;
 use std::io::Write;
 use std::path::Path;
 use std::time::Duration;
 
-use event_log_support::{len_of, open, partition_dir, payload, read, read_until_error, segments};
+use crate::event_log::contract::{CELL, LOG, poll_once, record, take, within_a_minute};
+use support::{len_of, open, partition_dir, payload, read, read_until_error, segments};
 use tempfile::TempDir;
 use trunkline_model::vocabulary::{Cell, Position};
-use trunkline_runtime::event_log::contract::{CELL, LOG, poll_once, record, take, within_a_minute};
 use trunkline_runtime::event_log::{EmbeddedLog, EventLog, LogError, ReadFrom, RecordStream};
 
 const SEGMENT_BYTES: u64 = 600;

@@ -2,12 +2,11 @@
 
 use std::sync::Arc;
 
+use crate::event_log::contract::{Limits, LogUnderTest};
 use async_trait::async_trait;
 use tempfile::TempDir;
 use trunkline_model::vocabulary::{Cell, LogName};
-use trunkline_runtime::event_log::contract::{Limits, LogUnderTest};
 use trunkline_runtime::event_log::{EmbeddedLog, EmbeddedOptions, SharedLog};
-use trunkline_runtime::event_log_contract;
 
 struct Embedded {
     log: Arc<EmbeddedLog>,

@@ -2,16 +2,16 @@
 
 use std::sync::Arc;
 
-use crate::event_log_support::open;
+use super::support::open;
 use crate::peer::Peer;
 
+use crate::event_log::contract::{CELL, LOG, append, everything, record};
 use bytes::Bytes;
 use tempfile::TempDir;
 use trunkline_buckets::BucketSettings;
 use trunkline_model::vocabulary::Millis;
 use trunkline_runtime::clock::Clock;
 use trunkline_runtime::event_log::archive::{Archive, ArchiveStore, Archiver, Bucket, PlaceError};
-use trunkline_runtime::event_log::contract::{CELL, LOG, append, everything, record};
 use trunkline_runtime::event_log::{SharedLog, WholeLog};
 
 fn bucket(name: &str, port: u16) -> Bucket {

@@ -7,14 +7,14 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::{Duration, Instant};
 
+use crate::event_log::contract::{
+    CELL, LOG, append, everything, payloads, poll_once, reader, record, record_of, take,
+};
 use kafka_support::{ALONE, Brokers, open, options};
 use rdkafka::ClientConfig;
 use rdkafka::consumer::{BaseConsumer, Consumer};
 use tokio::task::JoinHandle;
 use trunkline_model::vocabulary::Position;
-use trunkline_runtime::event_log::contract::{
-    CELL, LOG, append, everything, payloads, poll_once, reader, record, record_of, take,
-};
 use trunkline_runtime::event_log::kafka::TopicShape;
 use trunkline_runtime::event_log::{
     FenceState, KafkaLog, KafkaOptions, LogError, ReadFrom, SharedLog, Verdict,

@@ -1,21 +1,19 @@
 //! Damaged bytes in the log: the log refuses and quarantines them, and never serves or skips them.
 
-use crate::event_log_support;
+use super::support;
 
 use std::fs;
 use std::os::unix::fs::FileExt;
 use std::path::Path;
 
-use event_log_support::{
-    OTHER, len_of, open, options, partition_dir, payload, read, read_until_error, segments,
-};
+use crate::event_log::contract::{CELL, LOG, record, record_of};
 use prost::Message;
+use support::{OTHER, len_of, open, options, partition_dir, payload, read, read_until_error, segments};
 use tempfile::TempDir;
 use trunkline_model::facts::{BillingFact, Outcome};
 use trunkline_model::vocabulary::{Cell, Epoch, LogName};
 use trunkline_proto::convert::WireFact;
 use trunkline_proto::envelope::v1 as wire;
-use trunkline_runtime::event_log::contract::{CELL, LOG, record, record_of};
 use trunkline_runtime::event_log::{EmbeddedLog, EmbeddedOptions, EventLog, LogError, ReadFrom, SharedLog};
 use trunkline_runtime::facts::FactReader;
 

@@ -1,17 +1,17 @@
 //! The log on a full disk: a real file system of 1 MiB, mounted in the test's own namespace.
 
-use crate::event_log_support;
+use super::support;
 
 use std::fs;
 use std::path::Path;
 use std::process::{Command, Output};
 use std::sync::Arc;
 
-use event_log_support::{len_of, open, read, segments};
+use crate::event_log::contract::note::{Note, note};
+use crate::event_log::contract::{CELL, LOG, record, record_of};
+use support::{len_of, open, read, segments};
 use tempfile::TempDir;
 use trunkline_model::vocabulary::Epoch;
-use trunkline_runtime::event_log::contract::note::{Note, note};
-use trunkline_runtime::event_log::contract::{CELL, LOG, record, record_of};
 use trunkline_runtime::event_log::{EventLog, LogError, ReadFrom, SharedLog};
 use trunkline_runtime::facts::{FactReader, FactWriter};
 
@@ -137,7 +137,7 @@ fn a_full_disk_fails_what_was_under_way_harms_nothing_acknowledged_and_ends_when
     });
     let flags = unshare.expect("a file system can be mounted");
     let script = format!(
-        "{MOUNT} && exec \"$TRUNKLINE_TEST_EXE\" --exact event_log_full_disk::the_child_fills_the_disk --ignored --nocapture"
+        "{MOUNT} && exec \"$TRUNKLINE_TEST_EXE\" --exact event_log::full_disk::the_child_fills_the_disk --ignored --nocapture"
     );
     // One segment for everything, and segments so small that the disk is full at the birth of one.
     for segment_bytes in [64 << 20, 30_000, 5_000] {
@@ -180,7 +180,7 @@ async fn what_is_queued_behind_a_failed_write_fails_with_it_and_the_lanes_begin_
 #[test]
 fn a_limit_on_the_size_of_a_file_is_a_full_disk_too() {
     let script = "trap '' XFSZ; ulimit -f 600; \
-                  exec \"$TRUNKLINE_TEST_EXE\" --exact event_log_full_disk::the_child_meets_the_limit --ignored --nocapture";
+                  exec \"$TRUNKLINE_TEST_EXE\" --exact event_log::full_disk::the_child_meets_the_limit --ignored --nocapture";
     let dir = TempDir::new().unwrap();
     let output = child("env", &[], script, dir.path(), 64 << 20);
     let said = String::from_utf8_lossy(&output.stdout);

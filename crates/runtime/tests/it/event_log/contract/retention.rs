@@ -6,10 +6,10 @@ use std::sync::Arc;
 use parking_lot::{Mutex, MutexGuard};
 
 use super::*;
-use crate::clock::Clock;
-use crate::event_log::archive::{Archive, ArchiveStore, Archiver, PlaceError};
-use crate::event_log::{LogError, WholeLog, whole};
 use trunkline_model::vocabulary::Millis;
+use trunkline_runtime::clock::Clock;
+use trunkline_runtime::event_log::archive::{Archive, ArchiveStore, Archiver, PlaceError};
+use trunkline_runtime::event_log::{LogError, WholeLog, whole};
 
 /// The archive of one test.
 #[derive(Clone, Default)]

@@ -1,0 +1,19 @@
+//! The event log: the contract of every implementation, and what only one of them can suffer.
+
+#[macro_use]
+pub mod contract;
+
+mod bucket;
+mod crash;
+mod damage;
+mod embedded;
+mod full_disk;
+#[cfg(feature = "kafka")]
+mod kafka;
+#[cfg(feature = "kafka")]
+mod kafka_faults;
+#[cfg(feature = "kafka")]
+mod kafka_secure;
+mod support;
+mod tools;
+mod upgrade;
