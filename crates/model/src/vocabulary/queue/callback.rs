@@ -3,7 +3,7 @@
 use jiff::civil::{Date, DateTime};
 use jiff::tz::TimeZone;
 
-use super::{Millis, Owner, PhoneNumber, Timestamp, TrunkId};
+use crate::vocabulary::{Millis, Owner, PhoneNumber, Timestamp, TrunkId};
 
 /// How a caller is called back who asked for it.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]

@@ -5,7 +5,7 @@ use std::num::NonZeroU64;
 
 use sha2::{Digest, Sha256};
 
-use super::{AgentId, CompanyId, Millis, PhoneNumber, Timestamp};
+use crate::vocabulary::{AgentId, CompanyId, Millis, PhoneNumber, Timestamp};
 
 /// How long who talked to whom is remembered, at most.
 pub const REMEMBERED_MAX: Millis = Millis(90 * 86_400_000);

@@ -1,6 +1,6 @@
 //! Voicemail: messages that callers leave instead of being served.
 
-use super::Millis;
+use crate::vocabulary::Millis;
 
 /// How a message is taken.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]

@@ -1,7 +1,7 @@
 //! The plan of a queue: the order of its contacts, the selection of agents, and the changes for contacts that wait
 //! longer.
 
-use super::{Channel, Clause, Destination, Exit, ExitCause, LastAgent, Millis, Ring};
+use crate::vocabulary::{Channel, Clause, Destination, Exit, ExitCause, LastAgent, Millis, Ring};
 
 /// Steps of one plan, at most.
 pub const STEPS_MAX: usize = 20;

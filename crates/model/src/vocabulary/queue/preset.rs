@@ -20,7 +20,7 @@
 //! `inbound_group_rank`) are levels of a skill, with `most_skilled`. Penalties, tiers and levels are `prefer` and
 //! `steps`. Asterisk's `wrandom`, in which a penalty only weights the random choice, has no counterpart.
 
-use super::{IdleBasis, Millis, RINGS_MAX, Ring, SelectionStrategy};
+use crate::vocabulary::{IdleBasis, Millis, RINGS_MAX, Ring, SelectionStrategy};
 
 /// The settings that a named strategy stands for.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]

@@ -15,7 +15,7 @@
 use std::fmt;
 use std::str::FromStr;
 
-use super::SkillId;
+use crate::vocabulary::SkillId;
 
 /// The highest level of a skill; the lowest is 1. An agent without the skill is at level 0.
 pub const LEVEL_MAX: u8 = 10;
@@ -70,7 +70,7 @@ pub enum SkillError {
     },
     /// The id is none.
     #[error(transparent)]
-    Id(#[from] super::IdError),
+    Id(#[from] crate::vocabulary::IdError),
     /// The level is none.
     #[error("`{text}` is no level: a level is from 1 to {LEVEL_MAX}")]
     Level {

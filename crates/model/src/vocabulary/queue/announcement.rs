@@ -1,6 +1,6 @@
 //! Announcements for callers in a queue.
 
-use super::{Millis, Timestamp};
+use crate::vocabulary::{Millis, Timestamp};
 
 /// Announcements of one queue, at most.
 pub const ANNOUNCEMENTS_MAX: usize = 10;

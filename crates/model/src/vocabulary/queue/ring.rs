@@ -1,6 +1,6 @@
 //! At how many agents' phones a contact rings at once.
 
-use super::Millis;
+use crate::vocabulary::Millis;
 
 /// Phones that ring for one contact at once, at most.
 pub const RINGS_MAX: u32 = 32;

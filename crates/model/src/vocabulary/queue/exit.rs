@@ -2,7 +2,7 @@
 
 use std::fmt;
 
-use super::{CallbackTerms, FlowId, Key, Millis, PhoneNumber, QueueId, TrunkId, VoicemailTerms};
+use crate::vocabulary::{CallbackTerms, FlowId, Key, Millis, PhoneNumber, QueueId, TrunkId, VoicemailTerms};
 
 /// Ways out of one queue, at most; those of its steps are not counted.
 pub const EXITS_MAX: usize = 20;
