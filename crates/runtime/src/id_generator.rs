@@ -3,6 +3,7 @@
 use std::sync::Arc;
 
 use parking_lot::Mutex;
+use trunkline_model::kernel::Rng;
 use trunkline_model::vocabulary::{
     CommandId, ContactId, DisputeId, EventId, IdError, InvoiceId, LegId, NodeId, OfferId, SessionId,
     Timestamp,
@@ -12,7 +13,7 @@ use crate::clock::Clock;
 
 /// Crockford's base 32 in lower case: no i, l, o, u.
 const ALPHABET: &[u8; 32] = b"0123456789abcdefghjkmnpqrstvwxyz";
-/// Bits of chance behind the 48 bits of milliseconds.
+/// Random bits behind the 48 bits of milliseconds.
 const RANDOM_MASK: u128 = (1 << 80) - 1;
 
 /// Generates names that are unique without coordination, and that sort by creation time.
@@ -24,14 +25,14 @@ pub struct IdGenerator(Arc<Mutex<State>>);
 
 struct State {
     clock: Clock,
-    chance: Entropy,
+    entropy: Entropy,
     last: u128,
 }
 
 enum Entropy {
     System,
-    /// SplitMix64, for tests.
-    Seeded(u64),
+    /// For tests.
+    Seeded(Rng),
 }
 
 impl IdGenerator {
@@ -42,11 +43,11 @@ impl IdGenerator {
 
     /// A generator whose names are a function of the seed alone: its clock stands at the epoch. For tests.
     pub fn seeded(seed: u64) -> Self {
-        Self::new(Clock::manual(Timestamp(0)).0, Entropy::Seeded(seed))
+        Self::new(Clock::manual(Timestamp(0)).0, Entropy::Seeded(Rng(seed)))
     }
 
-    fn new(clock: Clock, chance: Entropy) -> Self {
-        Self(Arc::new(Mutex::new(State { clock, chance, last: 0 })))
+    fn new(clock: Clock, entropy: Entropy) -> Self {
+        Self(Arc::new(Mutex::new(State { clock, entropy, last: 0 })))
     }
 
     /// The next name: 26 characters of `0-9a-z`, larger than every one before from this generator.
@@ -57,7 +58,7 @@ impl IdGenerator {
 
     /// A number drawn evenly from all 64-bit numbers, as for RTP's SSRC or a SIP tag.
     pub fn random(&self) -> u64 {
-        self.0.lock().chance.draw()
+        self.0.lock().entropy.draw()
     }
 
     /// A new contact.
@@ -113,7 +114,7 @@ fn named<T>(id: Result<T, IdError>) -> T {
 impl State {
     fn next(&mut self) -> u128 {
         let millis = u128::try_from(self.clock.now().0.max(0)).unwrap_or(0) & ((1 << 48) - 1);
-        let random = (u128::from(self.chance.draw()) << 64) | u128::from(self.chance.draw());
+        let random = (u128::from(self.entropy.draw()) << 64) | u128::from(self.entropy.draw());
         let fresh = (millis << 80) | (random & RANDOM_MASK);
         self.last = if fresh > self.last { fresh } else { self.last + 1 };
         self.last
@@ -129,14 +130,7 @@ impl Entropy {
                     .expect("getrandom(2) with a small buffer cannot fail once the kernel has booted");
                 u64::from_le_bytes(bytes)
             }
-            Entropy::Seeded(state) => {
-                // SplitMix64: Steele, Lea, Flood (2014), "Fast splittable pseudorandom number generators".
-                *state = state.wrapping_add(0x9e37_79b9_7f4a_7c15);
-                let mut z = *state;
-                z = (z ^ (z >> 30)).wrapping_mul(0xbf58_476d_1ce4_e5b9);
-                z = (z ^ (z >> 27)).wrapping_mul(0x94d0_49bb_1331_11eb);
-                z ^ (z >> 31)
-            }
+            Entropy::Seeded(rng) => rng.next_u64(),
         }
     }
 }

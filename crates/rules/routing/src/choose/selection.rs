@@ -170,12 +170,9 @@ pub(crate) fn chance(name: &str) -> i64 {
     mix(name.bytes().fold(0xcbf2_9ce4_8422_2325, fold)).cast_signed()
 }
 
-/// The finalizer of SplitMix64 (Steele, Lea, Flood 2014).
+/// Spreads the bits of a seed.
 fn mix(seed: u64) -> u64 {
-    let mut z = seed.wrapping_add(0x9e37_79b9_7f4a_7c15);
-    z = (z ^ (z >> 30)).wrapping_mul(0xbf58_476d_1ce4_e5b9);
-    z = (z ^ (z >> 27)).wrapping_mul(0x94d0_49bb_1331_11eb);
-    z ^ (z >> 31)
+    trunkline_model::kernel::Rng(seed).next_u64()
 }
 
 trunkline_model::saved_records!(Want { required, selection, channel });
