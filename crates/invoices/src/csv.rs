@@ -7,6 +7,7 @@ use std::io::{self, Write};
 
 use jiff::Zoned;
 use sha2::{Digest, Sha256};
+use trunkline_model::csv::{Row, is_formula};
 
 use crate::text::clean_line;
 use crate::{Amount, Checked, Currency, Decimal, Effect, Items, Unit};
@@ -55,42 +56,29 @@ const ITEM_COLUMNS: [&str; 16] = [
 /// allowance is negative there.
 #[must_use]
 pub fn lines(document: Checked<'_>) -> String {
-    let mut rows = Row::header(&LINE_COLUMNS);
+    let (mut rows, mut row) = (header(&LINE_COLUMNS), Row::default());
     let money = |amount: Amount| amount.plain(document.currency.places());
     for line in &document.lines {
-        let mut row = Row::default();
-        row.text(&document.number)
-            .text(&line.id)
-            .text(&line.name)
-            .text(line.description.as_deref().unwrap_or_default());
-        row.plain(line.period.map(|it| it.first))
-            .plain(line.period.map(|it| it.last))
-            .plain(line.contract_version);
-        row.plain(Some(line.item_count)).plain(Some(line.quantity)).plain(Some(line.unit.word()));
-        row.plain(Some(line.price)).plain(Some(line.per));
+        let description = line.description.as_deref().unwrap_or_default();
+        texts(&mut row, [&document.number, &line.id, &line.name, description]);
+        row.optional(line.period.map(|it| it.first)).optional(line.period.map(|it| it.last));
+        row.optional(line.contract_version).plain(line.item_count).plain(line.quantity);
+        row.plain(line.unit.word()).plain(line.price).plain(line.per);
         let adjusted: i64 = line.adjustments.iter().map(|it| it.effect.signed(it.amount).0).sum();
-        row.plain(Some(money(Amount(adjusted)))).plain(Some(money(line.net))).plain(Some(document.currency));
-        row.plain(Some(line.vat.category.code())).plain(Some(line.vat.rate)).plain(Some("line"));
-        rows.push_str(&row.end());
+        row.plain(money(Amount(adjusted))).plain(money(line.net)).plain(document.currency);
+        rows += &row.plain(line.vat.category.code()).plain(line.vat.rate).plain("line").end();
     }
     for adjustment in &document.adjustments {
-        let mut row = Row::default();
-        row.text(&document.number).text("").text(&adjustment.reason);
-        (0..5).for_each(|_| {
-            row.text("");
-        });
+        texts(&mut row, [&document.number, "", &adjustment.reason, "", "", "", "", ""]);
         let sign = if adjustment.effect == Effect::Allowance { "-" } else { "" };
         let (quantity, unit, price, per) = match adjustment.share {
             Some(share) => (share.percent, Unit::Percent, share.of, 100),
             None => (Decimal::whole(1), Unit::LumpSum, adjustment.amount, 1),
         };
-        row.plain(Some(format!("{sign}{quantity}"))).plain(Some(unit.word()));
-        row.plain(Some(money(price))).plain(Some(per)).text("");
-        row.plain(Some(money(adjustment.effect.signed(adjustment.amount)))).plain(Some(document.currency));
-        row.plain(Some(adjustment.vat.category.code()))
-            .plain(Some(adjustment.vat.rate))
-            .plain(Some(adjustment.effect.word()));
-        rows.push_str(&row.end());
+        row.plain(format!("{sign}{quantity}")).plain(unit.word()).plain(money(price)).plain(per).plain("");
+        row.plain(money(adjustment.effect.signed(adjustment.amount))).plain(document.currency);
+        row.plain(adjustment.vat.category.code()).plain(adjustment.vat.rate);
+        rows += &row.plain(adjustment.effect.word()).end();
     }
     rows
 }
@@ -145,7 +133,7 @@ impl<W: Write> ItemFile<W> {
     /// When `to` does not take it.
     pub fn new(to: W, currency: Currency) -> io::Result<Self> {
         let mut file = Self { to, currency, digest: Sha256::new(), count: 0 };
-        file.put(&Row::header(&ITEM_COLUMNS))?;
+        file.put(&header(&ITEM_COLUMNS))?;
         Ok(file)
     }
 
@@ -154,13 +142,12 @@ impl<W: Write> ItemFile<W> {
     /// # Errors
     /// When the file does not take it.
     pub fn push(&mut self, item: &Item) -> io::Result<()> {
-        let time = |at: &Zoned| Some(at.strftime("%Y-%m-%dT%H:%M:%S%.f%:z").to_string());
+        let time = |at: &Zoned| at.strftime("%Y-%m-%dT%H:%M:%S%.f%:z").to_string();
         let mut row = Row::default();
-        row.text(&item.id).text(&item.line).text(&item.contact).plain(time(&item.from)).plain(time(&item.to));
-        row.text(&item.caller).text(&item.queue).text(&item.agent);
-        row.plain(Some(item.measured)).plain(Some(item.free)).text(&item.free_because);
-        row.plain(Some(item.added)).plain(Some(item.charged)).plain(Some(item.unit.word()));
-        row.plain(Some(item.amount)).plain(Some(self.currency));
+        texts(&mut row, [&item.id, &item.line, &item.contact]).plain(time(&item.from)).plain(time(&item.to));
+        texts(&mut row, [&item.caller, &item.queue, &item.agent]).plain(item.measured).plain(item.free);
+        texts(&mut row, [&item.free_because]).plain(item.added).plain(item.charged);
+        row.plain(item.unit.word()).plain(item.amount).plain(self.currency);
         self.count += 1;
         self.put(&row.end())
     }
@@ -180,41 +167,20 @@ impl<W: Write> ItemFile<W> {
     }
 }
 
-#[derive(Default)]
-struct Row(String);
+fn header(columns: &[&str]) -> String {
+    columns.join(",") + "\r\n"
+}
 
-impl Row {
-    fn header(columns: &[&str]) -> String {
-        format!("{}\r\n", columns.join(","))
-    }
-
-    /// A cell with words from outside.
-    fn text(&mut self, text: &str) -> &mut Self {
-        let text = clean_line(text);
-        let computed = text.trim_start().starts_with(['=', '+', '-', '@', '＝', '＋', '－', '＠']);
-        if computed || text.contains([',', '"']) {
-            let apostrophe = if computed { "'" } else { "" };
-            self.cell(&format!("\"{apostrophe}{}\"", text.replace('"', "\"\"")))
+/// Cells with users' text. Issued documents hold the digest of these bytes, so the quotes around a formula must stay.
+fn texts<'a, const N: usize>(row: &'a mut Row, texts: [&str; N]) -> &'a mut Row {
+    for text in texts.map(clean_line) {
+        if is_formula(&text) {
+            row.quoted(&format!("'{text}"));
         } else {
-            self.cell(&text)
+            row.text(&text);
         }
     }
-
-    /// A cell with a number, a date or a word of ours.
-    fn plain(&mut self, value: Option<impl ToString>) -> &mut Self {
-        self.cell(&value.map(|it| it.to_string()).unwrap_or_default())
-    }
-
-    fn cell(&mut self, cell: &str) -> &mut Self {
-        self.0.push_str(cell);
-        self.0.push(',');
-        self
-    }
-
-    fn end(mut self) -> String {
-        self.0.pop();
-        self.0 + "\r\n"
-    }
+    row
 }
 
 impl Unit {

@@ -5,6 +5,7 @@
 //! in `crates/rules`. Tests take definitions and facts from `samples`.
 
 pub mod contact;
+pub mod csv;
 pub mod facts;
 pub mod kernel;
 #[cfg(any(test, feature = "samples"))]

@@ -4,6 +4,8 @@ use std::fs::File;
 use std::io::{BufWriter, Write};
 use std::path::{Path, PathBuf};
 
+use trunkline_model::csv::Row;
+
 use super::text::{self, Style};
 use super::{RowWriter, WriteError};
 use crate::table::{Table, Value};
@@ -16,8 +18,8 @@ pub(super) struct CsvWriter {
     out: BufWriter<File>,
     table: Table,
     style: Style,
-    /// Of the row being written, and of its value.
-    line: String,
+    row: Row,
+    /// The value being written.
     cell: String,
 }
 
@@ -28,50 +30,42 @@ impl CsvWriter {
             out: BufWriter::with_capacity(64 * 1024, file),
             table: table.clone(),
             style,
-            line: String::new(),
+            row: Row::separated_by(if style == Style::Spreadsheet { ';' } else { ',' }),
             cell: String::new(),
         };
         if style == Style::Spreadsheet {
-            writer.line.push_str(BYTE_ORDER_MARK);
+            writer.put(BYTE_ORDER_MARK)?;
         }
-        for (place, column) in table.columns.iter().enumerate() {
+        for column in &table.columns {
             writer.cell = match style {
                 Style::Plain => column.name_with_unit(),
                 Style::Spreadsheet => column.name().to_owned(),
             };
-            writer.end_cell(place);
+            writer.end_cell();
         }
         writer.end_line()?;
         Ok(writer)
     }
 
-    fn separator(&self) -> char {
-        if self.style == Style::Spreadsheet { ';' } else { ',' }
-    }
-
-    /// Moves the cell to the line, in quotes when it needs them. Text with blanks around it does: some readers trim.
-    fn end_cell(&mut self, place: usize) {
-        let separator = self.separator();
-        if place > 0 {
-            self.line.push(separator);
-        }
-        let special = |it: char| matches!(it, '"' | '\r' | '\n') || it == separator;
-        let trimmed = self.cell.trim().len() < self.cell.len();
-        if trimmed || self.cell.contains(special) {
-            self.line.push('"');
-            self.line.push_str(&self.cell.replace('"', "\"\""));
-            self.line.push('"');
+    /// Moves the cell to the row. Text with blanks around it is quoted, because some readers trim.
+    fn end_cell(&mut self) {
+        if self.cell.trim().len() < self.cell.len() {
+            self.row.quoted(&self.cell);
         } else {
-            self.line.push_str(&self.cell);
+            self.row.text(&self.cell);
         }
         self.cell.clear();
     }
 
     fn end_line(&mut self) -> Result<(), WriteError> {
-        self.line.push_str("\r\n");
-        let written = self.out.write_all(self.line.as_bytes());
-        self.line.clear();
-        written.map_err(|source| WriteError::Io { path: self.path.clone(), source })
+        let line = self.row.end();
+        self.put(&line)
+    }
+
+    fn put(&mut self, text: &str) -> Result<(), WriteError> {
+        self.out
+            .write_all(text.as_bytes())
+            .map_err(|source| WriteError::Io { path: self.path.clone(), source })
     }
 }
 
@@ -81,7 +75,7 @@ impl RowWriter for CsvWriter {
             let column = &self.table.columns[place];
             text::append(&mut self.cell, value, column.kind(), &self.table.time_zone, self.style)
                 .map_err(|reason| WriteError::Value { row: number, column: column.name(), reason })?;
-            self.end_cell(place);
+            self.end_cell();
         }
         self.end_line()
     }

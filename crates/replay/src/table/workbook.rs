@@ -40,8 +40,11 @@ fn csv(cells: &Range<Data>) -> String {
     }
     let mut text = "\n".repeat(cells.start().map_or(0, |(row, _)| row as usize));
     for row in cells.rows() {
-        let fields: Vec<String> = row.iter().zip(&timed).map(|(cell, timed)| field(cell, *timed)).collect();
-        text.push_str(&fields.join(","));
+        let mut line = trunkline_model::csv::Row::default();
+        for (cell, timed) in row.iter().zip(&timed) {
+            line.text(&field(cell, *timed));
+        }
+        text.push_str(line.end().trim_end_matches(['\r', '\n']));
         text.push('\n');
     }
     text
@@ -56,10 +59,7 @@ fn field(cell: &Data, timed: bool) -> String {
             let three_decimals = text.split_once('.').is_some_and(|(_, fraction)| fraction.len() == 3);
             if three_decimals { text + "0" } else { text }
         }
-        other => {
-            let text = other.to_string().replace(['\n', '\r'], " ");
-            if text.contains([',', '"']) { format!("\"{}\"", text.replace('"', "\"\"")) } else { text }
-        }
+        other => other.to_string().replace(['\n', '\r'], " "),
     }
 }
 

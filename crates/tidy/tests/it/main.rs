@@ -16,9 +16,9 @@ const CORE_DEPENDENCIES: &[&str] = &["jiff", "sha2", "thiserror"];
 /// Crates of the workspace that each crate may name, tests included.
 const LAYERS: &[(&str, &[&str])] = &[
     ("crates/buckets", &["trunkline-https"]),
-    ("crates/exports", &["trunkline-buckets"]),
+    ("crates/exports", &["trunkline-buckets", "trunkline-model"]),
     ("crates/https", &[]),
-    ("crates/invoices", &[]),
+    ("crates/invoices", &["trunkline-model"]),
     ("crates/replay", &["trunkline-model", "trunkline-billing-rules", "trunkline-routing-rules"]),
     ("crates/model", &[]),
     ("crates/rig", &[]),
@@ -103,6 +103,7 @@ const TOP: &[&str] = &[
 const EDGES: &[(&str, &[&str])] = &[
     ("kernel", &["vocabulary"]),
     ("vocabulary", &[]),
+    ("csv", &[]),
     ("facts", &["vocabulary"]),
     ("samples", &["vocabulary", "facts"]),
     ("contact", &["kernel", "vocabulary", "facts", "samples"]),

@@ -1,5 +1,6 @@
 //! Items as rows of a table, RFC 4180.
 
+use trunkline_model::csv::{Row, is_formula};
 use trunkline_proto::billing::v1::RatedItem;
 
 pub(super) const HEAD: &str =
@@ -7,32 +8,16 @@ pub(super) const HEAD: &str =
 
 /// One item. Only its line has a name that people chose.
 pub(super) fn row(it: &RatedItem, currency: &str, line_name: &str) -> String {
-    let ended = jiff::Timestamp::from_millisecond(it.occurred_at_ms).map(|at| at.to_string());
-    let cells = [
-        it.item_id.clone(),
-        quoted(&it.line_id),
-        it.contact_id.clone(),
-        it.agent_id.clone(),
-        ended.unwrap_or_default(),
-        it.measured_ms.to_string(),
-        it.billed_ms.to_string(),
-        amount(&it.exact_amount).unwrap_or_default(),
-        currency.to_owned(),
-        it.cause_event_ids.join(" "),
-        quoted(line_name),
-    ];
-    cells.join(",") + "\r\n"
+    let ended = jiff::Timestamp::from_millisecond(it.occurred_at_ms);
+    let mut row = Row::default();
+    row.plain(&it.item_id).text(&as_text(&it.line_id)).plain(&it.contact_id).plain(&it.agent_id);
+    row.optional(ended.ok()).plain(it.measured_ms).plain(it.billed_ms).optional(amount(&it.exact_amount));
+    row.plain(currency).plain(it.cause_event_ids.join(" ")).text(&as_text(line_name)).end()
 }
 
-/// In quotation marks where the text has what parts cells and rows, and after an apostrophe where a spreadsheet would compute it.
-fn quoted(text: &str) -> String {
-    if text.trim_start().starts_with(['=', '+', '-', '@']) {
-        return quoted(&format!("'{text}"));
-    }
-    if text.contains([',', '"', '\r', '\n']) {
-        return format!("\"{}\"", text.replace('"', "\"\""));
-    }
-    text.to_owned()
+/// With an apostrophe in front where a spreadsheet would compute it.
+fn as_text(text: &str) -> String {
+    if is_formula(text) { format!("'{text}") } else { text.to_owned() }
 }
 
 /// `numerator/denominator` micro-units in billionths of a whole unit, rounded half-up: a third of a cent has no end.
