@@ -3,6 +3,8 @@
 use std::fmt;
 use std::ops::Deref;
 
+use trunkline_model::vocabulary;
+
 use crate::text::blank;
 use crate::totals::totals;
 use crate::{
@@ -131,14 +133,14 @@ impl Findings {
         self.expect(!blank(&party.name), name_rule, place, "it has no name");
         let country = &party.address.country;
         self.expect(
-            codes::contains(codes::COUNTRIES, country),
+            vocabulary::country(country),
             "BR-CL-14",
             place,
             format!("`{country}` is not a country of ISO 3166-1"),
         );
         if let Some(id) = &party.vat_id {
             let prefix = id.get(..2).unwrap_or_default();
-            let known = (prefix == "EL" || codes::contains(codes::COUNTRIES, prefix)) && id.len() > 2;
+            let known = (prefix == "EL" || vocabulary::country(prefix)) && id.len() > 2;
             self.expect(
                 known,
                 "BR-CO-09",

@@ -2,11 +2,13 @@
 
 use std::fmt;
 
+use trunkline_model::vocabulary;
+
 use crate::codes;
 
 /// A currency of ISO 4217, such as `EUR`.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]
-pub struct Currency([u8; 3]);
+pub struct Currency(vocabulary::Currency);
 
 /// The code names no currency.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
@@ -19,8 +21,8 @@ impl Currency {
     /// # Errors
     /// When ISO 4217 has no such code.
     pub fn new(code: &str) -> Result<Self, UnknownCurrency> {
-        match code.as_bytes() {
-            &[a, b, c] if codes::contains(codes::CURRENCIES, code) => Ok(Self([a, b, c])),
+        match vocabulary::Currency::parse(code) {
+            Ok(currency) if codes::contains(codes::CURRENCIES, code) => Ok(Self(currency)),
             _ => Err(UnknownCurrency(code.to_owned())),
         }
     }
@@ -28,19 +30,13 @@ impl Currency {
     /// `EUR`.
     #[must_use]
     pub fn code(&self) -> &str {
-        std::str::from_utf8(&self.0).expect("made from a known code, which is ASCII")
+        self.0.as_str()
     }
 
     /// Digits after the point: 2 for most, 0 for JPY, 3 for KWD.
     #[must_use]
     pub fn places(&self) -> u8 {
-        match self.code() {
-            "BIF" | "CLP" | "DJF" | "GNF" | "ISK" | "JPY" | "KMF" | "KRW" | "PYG" | "RWF" | "UGX" | "UYI"
-            | "VND" | "VUV" | "XAF" | "XOF" | "XPF" => 0,
-            "BHD" | "IQD" | "JOD" | "KWD" | "LYD" | "OMR" | "TND" => 3,
-            "CLF" | "UYW" => 4,
-            _ => 2,
-        }
+        self.0.decimals() as u8
     }
 }
 

@@ -1,6 +1,8 @@
-//! Exact numbers. Nothing here is a float.
+//! Numbers as a document prints them. Arithmetic and rounding are those of [`Exact`].
 
 use std::fmt;
+
+use trunkline_model::vocabulary::Exact;
 
 /// Places after the point that a [`Decimal`] may have.
 const PLACES_MAX: u8 = 10;
@@ -67,7 +69,7 @@ impl Decimal {
             .checked_mul(10_i128.checked_pow(shift + u32::from(divisor.places))?)?;
         let below =
             i128::from(divisor.digits).checked_mul(10_i128.pow(u32::from(self.places + factor.places)))?;
-        i64::try_from(divide(above, below)?).ok()
+        Exact::new(above.checked_mul(below.signum())?, below.checked_abs()?)?.round_half_up(1)
     }
 
     /// Digits before and after the point, without a sign; at least `places_min` after it.
@@ -109,18 +111,6 @@ impl Amount {
     pub(crate) const fn in_units(self, places: u8) -> Decimal {
         Decimal::new(self.0, places)
     }
-}
-
-/// `above / below`, half away from zero, as invoices round.
-fn divide(above: i128, below: i128) -> Option<i128> {
-    if below == 0 {
-        return None;
-    }
-    let (above, below) =
-        if below < 0 { (above.checked_neg()?, below.checked_neg()?) } else { (above, below) };
-    let (whole, rest) = (above / below, above % below);
-    let up = rest.unsigned_abs() >= below.unsigned_abs().div_ceil(2);
-    Some(if up { whole + above.signum() } else { whole })
 }
 
 fn write_number(to: &mut impl fmt::Write, negative: bool, (before, after): (String, String)) -> fmt::Result {

@@ -260,18 +260,6 @@ fn the_lexicon_has_every_word_once_and_a_word_for_every_id() {
     none(findings);
 }
 
-/// Invoices name no crate of ours, and the directory names no crate of invoices: so each has the list.
-#[test]
-fn the_two_lists_of_countries_are_the_same() {
-    let list = |file: &str| {
-        let text = fs::read_to_string(root().join(file)).unwrap();
-        let (_, list) = text.split_once("COUNTRIES: &str = ").unwrap();
-        list.split_once(';').unwrap().0.to_owned()
-    };
-    let (ours, theirs) = ("crates/model/src/vocabulary/country.rs", "crates/invoices/src/codes.rs");
-    assert!(list(ours) == list(theirs), "{ours} and {theirs} list other countries: change both");
-}
-
 /// `./dev test` reads the reason: it runs the test where it can meet the need, and counts it as skipped elsewhere.
 #[test]
 fn an_ignored_test_says_what_it_needs() {

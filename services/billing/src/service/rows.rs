@@ -1,6 +1,7 @@
 //! Items as rows of a table, RFC 4180.
 
 use trunkline_model::csv::{Row, is_formula};
+use trunkline_model::vocabulary::Exact;
 use trunkline_proto::billing::v1::RatedItem;
 
 pub(super) const HEAD: &str =
@@ -23,10 +24,8 @@ fn as_text(text: &str) -> String {
 /// `numerator/denominator` micro-units in billionths of a whole unit, rounded half-up: a third of a cent has no end.
 pub(super) fn billionths(exact: &str) -> Option<i128> {
     let (numerator, denominator) = exact.split_once('/')?;
-    let (numerator, denominator): (i128, i128) = (numerator.parse().ok()?, denominator.parse().ok()?);
-    let twice = numerator.checked_abs()?.checked_mul(2_000)?;
-    let magnitude = (denominator > 0).then(|| (twice + denominator) / (2 * denominator))?;
-    Some(if numerator < 0 { -magnitude } else { magnitude })
+    let micros = Exact::new(numerator.parse().ok()?, denominator.parse().ok()?)?;
+    micros.checked_mul(1_000)?.round_half_up(1).map(i128::from)
 }
 
 /// The same in whole units, with nine places.
