@@ -2,12 +2,11 @@
 
 use std::net::IpAddr;
 
+use ipnet::IpNet;
+
 /// A range of addresses, such as `10.1.0.0/16`.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub struct Network {
-    ip: IpAddr,
-    bits: u32,
-}
+pub struct Network(IpNet);
 
 impl Network {
     /// Reads `address/bits`, or one address.
@@ -20,26 +19,12 @@ impl Network {
         let ip: IpAddr = ip.trim().parse().map_err(|_| wrong())?;
         let bits_max = if ip.is_ipv4() { 32 } else { 128 };
         let bits = bits.map_or(Ok(bits_max), |bits| bits.trim().parse().map_err(|_| wrong()))?;
-        if bits > bits_max {
-            return Err(wrong());
-        }
-        Ok(Self { ip, bits })
+        IpNet::new(ip, bits).map(Self).map_err(|_| wrong())
     }
 
     /// Whether an address is in this network.
     pub fn contains(&self, ip: IpAddr) -> bool {
-        let ip = ip.to_canonical();
-        match (self.ip, ip) {
-            (IpAddr::V4(net), IpAddr::V4(ip)) => {
-                let mask = u32::MAX.checked_shl(32 - self.bits).unwrap_or(0);
-                u32::from(net) & mask == u32::from(ip) & mask
-            }
-            (IpAddr::V6(net), IpAddr::V6(ip)) => {
-                let mask = u128::MAX.checked_shl(128 - self.bits).unwrap_or(0);
-                u128::from(net) & mask == u128::from(ip) & mask
-            }
-            _ => false,
-        }
+        self.0.contains(&ip.to_canonical())
     }
 }
 
