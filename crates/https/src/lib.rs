@@ -1,29 +1,118 @@
-//! TLS for HTTP clients that ask servers of others: identity providers, buckets, and programs of companies.
+//! The HTTP client for outside servers: identity providers, buckets and CRM systems.
+//!
+//! Every request has a deadline and every response a size limit. Redirects are not followed: they would lead to a server that the
+//! operator did not name.
 
+use std::io;
+use std::net::{IpAddr, SocketAddr};
 use std::sync::Arc;
+use std::time::Duration;
 
+use bytes::Bytes;
+use http::{Request, Response, StatusCode};
+use http_body_util::{BodyExt, Full, Limited};
 use hyper_rustls::{HttpsConnector, HttpsConnectorBuilder};
 use hyper_util::client::legacy::connect::HttpConnector;
+use hyper_util::client::legacy::connect::dns::Name;
+use hyper_util::client::legacy::{self, Client};
+use hyper_util::rt::TokioExecutor;
 use rustls::{ClientConfig, RootCertStore};
+use tower::util::BoxCloneSyncService;
 
-/// Adds TLS to a connector, for addresses with `https`. Others are asked without it.
-///
-/// # Errors
-/// When the library cannot be set up.
-pub fn over_tls<R>(mut tcp: HttpConnector<R>) -> Result<HttpsConnector<HttpConnector<R>>, rustls::Error> {
-    tcp.enforce_http(false);
-    // Without certificates, a server without TLS can be asked all the same, as in tests.
-    let mut roots = RootCertStore::empty();
-    roots.add_parsable_certificates(rustls_native_certs::load_native_certs().certs);
-    #[expect(deprecated, reason = "the provider with newer algorithms needs a C++ build of minutes")]
-    let provider = rustls::crypto::ring::default_provider();
-    let config = ClientConfig::builder_with_provider(Arc::new(provider))
-        .with_safe_default_protocol_versions()?
-        .with_root_certificates(roots)
-        .with_no_client_auth();
-    Ok(HttpsConnectorBuilder::new()
-        .with_tls_config(config)
-        .https_or_http()
-        .enable_http1()
-        .wrap_connector(tcp))
+type Resolver = BoxCloneSyncService<Name, std::vec::IntoIter<SocketAddr>, io::Error>;
+type AddressCheck = Arc<dyn Fn(IpAddr) -> io::Result<()> + Send + Sync>;
+
+/// Why a request has no response.
+#[derive(Debug, thiserror::Error)]
+pub enum HttpError {
+    /// The URL has an IP address that the client may not connect to.
+    #[error(transparent)]
+    Forbidden(io::Error),
+    /// No connection, or no head of a response.
+    #[error("the request failed")]
+    Request(#[from] legacy::Error),
+    /// The body could not be read.
+    #[error("the answer broke off or is too large: {reason}")]
+    Body {
+        /// The status of the response.
+        status: StatusCode,
+        /// The transport's error.
+        reason: String,
+    },
+    /// The deadline passed.
+    #[error("no answer in time")]
+    TimedOut,
+}
+
+/// An HTTP/1.1 client with a connection pool. For `https` it trusts the certificates of the system. Cheap to clone.
+#[derive(Clone)]
+pub struct HttpClient {
+    client: Client<HttpsConnector<HttpConnector<Resolver>>, Full<Bytes>>,
+    check: AddressCheck,
+}
+
+impl HttpClient {
+    /// A client for servers that the operator named.
+    ///
+    /// # Errors
+    /// When TLS cannot be set up.
+    pub fn new() -> Result<Self, rustls::Error> {
+        Self::restricted(|_| Ok(()))
+    }
+
+    /// A client that connects only to addresses that `check` accepts, against server-side request forgery. Addresses are checked
+    /// after each DNS lookup, because a name may lead elsewhere from one request to the next.
+    ///
+    /// # Errors
+    /// When TLS cannot be set up.
+    pub fn restricted(
+        check: impl Fn(IpAddr) -> io::Result<()> + Send + Sync + 'static,
+    ) -> Result<Self, rustls::Error> {
+        let check: AddressCheck = Arc::new(check);
+        let resolved = Arc::clone(&check);
+        let resolver = tower::service_fn(move |name: Name| resolve(name, Arc::clone(&resolved)));
+        let mut tcp = HttpConnector::new_with_resolver(Resolver::new(resolver));
+        tcp.enforce_http(false);
+        // A system without certificates can still ask servers without TLS.
+        let mut roots = RootCertStore::empty();
+        roots.add_parsable_certificates(rustls_native_certs::load_native_certs().certs);
+        #[expect(deprecated, reason = "the provider with newer algorithms needs a C++ build of minutes")]
+        let provider = rustls::crypto::ring::default_provider();
+        let tls = ClientConfig::builder_with_provider(Arc::new(provider))
+            .with_safe_default_protocol_versions()?
+            .with_root_certificates(roots)
+            .with_no_client_auth();
+        let https = HttpsConnectorBuilder::new().with_tls_config(tls).https_or_http().enable_http1();
+        Ok(Self { client: Client::builder(TokioExecutor::new()).build(https.wrap_connector(tcp)), check })
+    }
+
+    /// Sends a request and reads the whole response, of whatever status.
+    ///
+    /// # Errors
+    /// When there is no complete response of at most `bytes_max` within `timeout`.
+    pub async fn send(
+        &self,
+        request: Request<Bytes>,
+        timeout: Duration,
+        bytes_max: usize,
+    ) -> Result<Response<Bytes>, HttpError> {
+        // The connector does not ask the resolver for a literal address.
+        if let Ok(ip) = request.uri().host().unwrap_or_default().trim_matches(['[', ']']).parse() {
+            (self.check)(ip).map_err(HttpError::Forbidden)?;
+        }
+        let exchange = async {
+            let (head, body) = self.client.request(request.map(Full::new)).await?.into_parts();
+            match Limited::new(body, bytes_max).collect().await {
+                Ok(body) => Ok(Response::from_parts(head, body.to_bytes())),
+                Err(error) => Err(HttpError::Body { status: head.status, reason: error.to_string() }),
+            }
+        };
+        tokio::time::timeout(timeout, exchange).await.unwrap_or(Err(HttpError::TimedOut))
+    }
+}
+
+async fn resolve(name: Name, check: AddressCheck) -> io::Result<std::vec::IntoIter<SocketAddr>> {
+    let found: Vec<SocketAddr> = tokio::net::lookup_host((name.as_str(), 0)).await?.collect();
+    found.iter().try_for_each(|address| check(address.ip()))?;
+    Ok(found.into_iter())
 }

@@ -2,7 +2,7 @@
 //! node call any host near it (SSRF): addresses that are not public must be allowed by a setting of the node.
 
 use std::io;
-use std::net::{IpAddr, SocketAddr};
+use std::net::IpAddr;
 use std::path::PathBuf;
 use std::sync::{Arc, OnceLock};
 use std::time::Duration;
@@ -10,16 +10,9 @@ use std::time::Duration;
 use bytes::Bytes;
 use http::header::{AUTHORIZATION, CONTENT_TYPE, HeaderValue};
 use http::{Request, Uri};
-use http_body_util::{BodyExt, Full, Limited};
-use hyper_rustls::HttpsConnector;
-use hyper_util::client::legacy::Client;
-use hyper_util::client::legacy::connect::HttpConnector;
-use hyper_util::client::legacy::connect::dns::Name;
-use hyper_util::rt::TokioExecutor;
 use serde::Serialize;
 use serde_json::{Map, Value};
-use tower::util::BoxCloneSyncService;
-use trunkline_https::over_tls;
+use trunkline_https::{HttpClient, HttpError};
 use trunkline_media_rules::Customer;
 use trunkline_model::vocabulary::Millis;
 use trunkline_runtime::error_chain;
@@ -29,9 +22,6 @@ use trunkline_runtime::network::{Network, is_public};
 const ANSWER_BYTES_MAX: usize = 16 << 10;
 /// The longest word that can decide about a way.
 const WORD_LEN_MAX: usize = 40;
-
-type Resolver = BoxCloneSyncService<Name, std::vec::IntoIter<SocketAddr>, io::Error>;
-type Https = Client<HttpsConnector<HttpConnector<Resolver>>, Full<Bytes>>;
 
 /// The request of a CRM lookup.
 #[derive(Debug, Serialize)]
@@ -47,7 +37,7 @@ pub(crate) struct LookupRequest {
 
 /// The HTTP client for CRM lookups in companies' systems.
 pub(crate) struct CrmLookup {
-    client: OnceLock<Result<Https, String>>,
+    client: OnceLock<Result<HttpClient, String>>,
     allowed: Arc<[Network]>,
     token_dir: PathBuf,
 }
@@ -63,36 +53,32 @@ impl CrmLookup {
     /// # Errors
     /// Why the lookup failed, for the contact's story. It never quotes the response, which may hold personal data.
     pub async fn ask(&self, url: &str, wait_ms: Millis, asked: &LookupRequest) -> Result<Customer, String> {
-        let wait = Duration::from_millis(u64::try_from(wait_ms.0).unwrap_or(0));
-        match tokio::time::timeout(wait, self.send(url, asked)).await {
-            Ok(answer) => answer,
-            Err(_) => Err(format!("no answer within {} ms", wait_ms.0)),
-        }
-    }
-
-    async fn send(&self, url: &str, asked: &LookupRequest) -> Result<Customer, String> {
-        let client = self.client.get_or_init(|| client(Arc::clone(&self.allowed))).as_ref()?;
+        let client = self.client.get_or_init(|| {
+            let allowed = Arc::clone(&self.allowed);
+            HttpClient::restricted(move |ip| may_be_asked(&allowed, ip)).map_err(|error| error.to_string())
+        });
+        let client = client.as_ref()?;
         let uri: Uri = url.parse().map_err(|error| format!("the address cannot be read: {error}"))?;
         let host = uri.host().unwrap_or_default().to_owned();
-        // The connector resolves no address that is written in numbers.
-        if let Ok(ip) = host.trim_matches(['[', ']']).parse::<IpAddr>() {
-            may_be_asked(&self.allowed, ip).map_err(|error| error.to_string())?;
-        }
         let body = serde_json::to_vec(asked).map_err(|error| error.to_string())?;
         let mut request = Request::post(uri)
             .header(CONTENT_TYPE, "application/json")
-            .body(Full::new(Bytes::from(body)))
+            .body(Bytes::from(body))
             .map_err(|error| error.to_string())?;
         if let Some(token) = self.token(&host).await? {
             request.headers_mut().insert(AUTHORIZATION, token);
         }
-        let answer = client.request(request).await.map_err(|error| error_chain(&error))?;
-        if !answer.status().is_success() {
-            return Err(format!("the CRM answered {}", answer.status()));
+        let wait = Duration::from_millis(u64::try_from(wait_ms.0).unwrap_or(0));
+        match client.send(request, wait, ANSWER_BYTES_MAX).await {
+            Ok(answer) if answer.status().is_success() => read(answer.body()),
+            Ok(answer) => Err(format!("the CRM answered {}", answer.status())),
+            Err(HttpError::Body { status, .. }) if !status.is_success() => {
+                Err(format!("the CRM answered {status}"))
+            }
+            Err(HttpError::TimedOut) => Err(format!("no answer within {} ms", wait_ms.0)),
+            Err(HttpError::Request(error)) => Err(error_chain(&error)),
+            Err(error) => Err(error.to_string()),
         }
-        let body = Limited::new(answer.into_body(), ANSWER_BYTES_MAX).collect().await;
-        let body = body.map_err(|error| format!("the answer broke off or is too large: {error}"))?.to_bytes();
-        read(&body)
     }
 
     /// The credentials for a host.
@@ -167,22 +153,6 @@ fn may_be_asked(allowed: &[Network], ip: IpAddr) -> io::Result<()> {
     }
     let reason = format!("{ip} is no public address, and media.lookup_networks does not name it");
     Err(io::Error::new(io::ErrorKind::PermissionDenied, reason))
-}
-
-/// A client that trusts the certificates of the system.
-fn client(allowed: Arc<[Network]>) -> Result<Https, String> {
-    // The addresses are looked at here, behind the name server: a name may lead elsewhere from one question to the next.
-    let resolver = tower::service_fn(move |name: Name| {
-        let allowed = Arc::clone(&allowed);
-        async move {
-            let found: Vec<SocketAddr> = tokio::net::lookup_host((name.as_str(), 0)).await?.collect();
-            found.iter().try_for_each(|address| may_be_asked(&allowed, address.ip()))?;
-            Ok(found.into_iter())
-        }
-    });
-    let tcp = HttpConnector::new_with_resolver(BoxCloneSyncService::new(resolver));
-    let https = over_tls(tcp).map_err(|error| error.to_string())?;
-    Ok(Client::builder(TokioExecutor::new()).build(https))
 }
 
 #[cfg(test)]

@@ -2,10 +2,10 @@
 
 mod claims;
 mod config;
-mod https;
 mod id_token;
 
 use std::sync::Arc;
+use std::time::Duration;
 
 use base64::Engine;
 use base64::prelude::{BASE64_STANDARD, BASE64_URL_SAFE_NO_PAD};
@@ -17,13 +17,18 @@ use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 use sha2::{Digest, Sha256};
+use trunkline_https::HttpClient;
 use trunkline_model::vocabulary::Timestamp;
 use trunkline_runtime::error_chain;
 
 pub(crate) use self::claims::{Claims, email_unverified, groups_left_out, person, subject};
 pub use self::config::ProviderConfig;
-use self::https::Https;
 use self::id_token::{Expected, JsonWebKey, TokenError};
+
+/// For one request to a provider. A person waits for it.
+const REQUEST_TIMEOUT: Duration = Duration::from_secs(5);
+/// The largest response of a provider.
+const RESPONSE_BYTES_MAX: usize = 1 << 20;
 
 /// Why an identity provider cannot sign users in at the moment.
 #[derive(Debug, thiserror::Error)]
@@ -50,7 +55,7 @@ pub(crate) struct PendingSignIn {
 pub(crate) struct Provider {
     pub(crate) config: ProviderConfig,
     redirect_uri: String,
-    https: Https,
+    https: HttpClient,
     metadata: Mutex<Option<Arc<Metadata>>>,
 }
 
@@ -87,7 +92,7 @@ impl Provider {
     pub(crate) fn new(config: ProviderConfig, address: &str) -> Result<Self, String> {
         let redirect_uri = format!("{address}/session/callback");
         redirect_uri.parse::<Uri>().map_err(|error| format!("address: {error}"))?;
-        let https = Https::new().map_err(|error| format!("providers: {error}"))?;
+        let https = HttpClient::new().map_err(|error| format!("providers: {error}"))?;
         Ok(Self { config, redirect_uri, https, metadata: Mutex::default() })
     }
 
@@ -270,10 +275,10 @@ impl Provider {
         request: request::Builder,
         body: Vec<u8>,
     ) -> Result<T, ProviderError> {
-        let request = request.header(ACCEPT, "application/json").body(body);
+        let request = request.header(ACCEPT, "application/json").body(bytes::Bytes::from(body));
         let request = request.map_err(|error| ProviderError::Refused(error.to_string()))?;
-        let response =
-            self.https.send(request).await.map_err(|error| ProviderError::Away(error_chain(&error)))?;
+        let response = self.https.send(request, REQUEST_TIMEOUT, RESPONSE_BYTES_MAX).await;
+        let response = response.map_err(|error| ProviderError::Away(error_chain(&error)))?;
         if !response.status().is_success() {
             // RFC 6749 §5.2 names the cause in `error`.
             let problem: Value = serde_json::from_slice(response.body()).unwrap_or_default();
