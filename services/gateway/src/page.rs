@@ -14,7 +14,7 @@ use http::header::{
     IF_NONE_MATCH, REFERRER_POLICY, VARY, X_CONTENT_TYPE_OPTIONS,
 };
 use http::{HeaderMap, HeaderValue, Method, Request, StatusCode};
-use rust_embed::Embed;
+use sha2::{Digest, Sha256};
 
 use crate::problem::Problem;
 
@@ -25,9 +25,8 @@ const POLICY: &str = "default-src 'none'; script-src 'self'; \
                       img-src data:; media-src blob:; font-src 'self'; base-uri 'none'; form-action 'self'; frame-ancestors 'none'";
 const INDEX: &str = "index.html";
 
-#[derive(Embed)]
-#[folder = "assets/portal/"]
-struct Files;
+/// Path and content of every file; `build.rs` writes the list.
+static FILES: &[(&str, &[u8])] = include!(concat!(env!("OUT_DIR"), "/portal.rs"));
 
 struct Asset {
     kind: &'static str,
@@ -39,18 +38,17 @@ struct Asset {
 
 /// By path. An address that was never built is not here.
 static ASSETS: LazyLock<HashMap<String, Asset>> = LazyLock::new(|| {
-    let asset = |path: String| {
-        let file = Files::get(&path)?;
-        let tag = format!("\"{}\"", hex::encode(&file.metadata.sha256_hash()[..12]));
+    let asset = |&(path, content): &(&'static str, &'static [u8])| {
+        let tag = format!("\"{}\"", hex::encode(&Sha256::digest(content)[..12]));
         let asset = Asset {
-            kind: kind(&path),
+            kind: kind(path),
             etag: HeaderValue::try_from(tag).ok()?,
-            plain: Bytes::from(file.data.into_owned()),
+            plain: Bytes::from_static(content),
             packed: OnceLock::new(),
         };
-        Some((path, asset))
+        Some((path.to_owned(), asset))
     };
-    Files::iter().filter_map(|path| asset(path.into_owned())).collect()
+    FILES.iter().filter_map(asset).collect()
 });
 
 fn kind(path: &str) -> &'static str {
