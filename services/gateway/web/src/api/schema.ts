@@ -67,6 +67,28 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/v1/agents/{agent_id}:connectPhone": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Connects the browser phone of an agent, and registers it. A new connection replaces the old one and keeps its call.
+         * @description Connects the browser phone of an agent, and registers it. A new connection replaces the old one and keeps its call.
+         *
+         *     Refused with PHONE_ELSEWHERE while another browser is connected, unless `take_over` is set.
+         */
+        post: operations["ConnectPhone"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/v1/agents/{agent_id}:extendWrapUp": {
         parameters: {
             query?: never;
@@ -299,7 +321,11 @@ export interface paths {
             path?: never;
             cookie?: never;
         };
-        get?: never;
+        /**
+         * Lists the open callbacks that are assigned to an agent, the next due first; at most 1,000.
+         * @description Lists the open callbacks that are assigned to an agent, the next due first; at most 1,000.
+         */
+        get: operations["ListAgentCallbacks"];
         put?: never;
         /**
          * An agent promises a customer to be called back, in a queue that the agent serves.
@@ -345,6 +371,66 @@ export interface paths {
          *     client's script and its wrap-up codes.
          */
         get: operations["GetDeskContact"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/agents/{agent_id}/day": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Returns an agent's time and contacts since midnight in the operator's time zone.
+         * @description Returns an agent's time and contacts since midnight in the operator's time zone.
+         */
+        get: operations["GetAgentDay"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/agents/{agent_id}/queues": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Lists the queues that an agent serves, with their waiting contacts.
+         * @description Lists the queues that an agent serves, with their waiting contacts.
+         */
+        get: operations["ListAgentQueues"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/agents/{agent_id}/transferTargets": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Searches the colleagues and queues that an agent can call, consult or transfer to, with their presence.
+         * @description Searches the colleagues and queues that an agent can call, consult or transfer to, with their presence.
+         */
+        get: operations["ListTransferTargets"];
         put?: never;
         post?: never;
         delete?: never;
@@ -3847,6 +3933,24 @@ export interface components {
         };
         /** @description The contact has ended. The agent's after-contact work may follow. */
         "trunkline.media.v1.CompleteContactResponse": Record<string, never>;
+        /** @description Connects a browser phone. */
+        "trunkline.media.v1.ConnectPhoneRequest": {
+            /** @description The agent, `agt_…`. */
+            agentId?: string;
+            /** @description Identifies the browser across reloads and tabs, 1 to 64 bytes. */
+            instanceId?: string;
+            /** @description The SDP offer, with one audio stream and a data channel; at most 16,384 bytes. */
+            offer?: string;
+            /** @description Whether the browser asks for Opus. Counts when `media.webrtc.codec` is `auto`. */
+            opus?: boolean;
+            /** @description Whether the phone of another browser is replaced. Its call moves here. */
+            takeOver?: boolean;
+        };
+        /** @description The node waits for the browser's connectivity checks. */
+        "trunkline.media.v1.ConnectPhoneResponse": {
+            /** @description The SDP answer. */
+            answer: string;
+        };
         /** @description Calls another person. Names one of the two. */
         "trunkline.media.v1.ConsultCallRequest": {
             /** @description The agent that talks to the caller, `agt_…`. */
@@ -4157,6 +4261,17 @@ export interface components {
              * @description Unix time from which the caller is called.
              */
             dueAtMs: string;
+        };
+        "trunkline.reporting.v1.Colleague": {
+            colleagueId: string;
+            /** @enum {string} */
+            presence: "COLLEAGUE_PRESENCE_UNSPECIFIED" | "COLLEAGUE_PRESENCE_AVAILABLE" | "COLLEAGUE_PRESENCE_WRAP_UP" | "COLLEAGUE_PRESENCE_ON_CALL" | "COLLEAGUE_PRESENCE_BUSY" | "COLLEAGUE_PRESENCE_BREAK" | "COLLEAGUE_PRESENCE_UNREACHABLE" | "COLLEAGUE_PRESENCE_SIGNED_OUT";
+            reason: string;
+            /** Format: int64 */
+            sinceMs: string;
+            siteId: string;
+            skills: string[];
+            teamId: string;
         };
         /** @description The record of one contact. */
         "trunkline.reporting.v1.ContactRecord": {
@@ -4541,6 +4656,25 @@ export interface components {
              */
             wrapUpMs: string;
         };
+        /** @description An agent's day so far. */
+        "trunkline.reporting.v1.GetAgentDayResponse": {
+            /** @description The contacts that arrived on this day and in which the agent took part, newest first; at most 1,000 of a company. */
+            contacts: components["schemas"]["trunkline.reporting.v1.ContactRecord"][];
+            /**
+             * Format: int64
+             * @description Unix time at which the day began.
+             */
+            fromMs: string;
+            /** @description How often the agent was in charge of one of `contacts` and has left it. Consultations do not count. */
+            handledCount: number;
+            /**
+             * Format: int64
+             * @description The talk, hold and wrap-up time of those.
+             */
+            handlingMs: string;
+            /** @description The agent's time by activity. */
+            lines: components["schemas"]["trunkline.reporting.v1.TimesheetLine"][];
+        };
         /** @description One contact with its facts. */
         "trunkline.reporting.v1.GetContactResponse": {
             /** @description The record. */
@@ -4834,6 +4968,14 @@ export interface components {
              */
             visitCount: string;
         };
+        /** @description An agent's open callbacks. */
+        "trunkline.reporting.v1.ListAgentCallbacksResponse": {
+            /** @description The callbacks, by the time from which they are due. */
+            callbacks: components["schemas"]["trunkline.reporting.v1.Callback"][];
+        };
+        "trunkline.reporting.v1.ListAgentQueuesResponse": {
+            queues: components["schemas"]["trunkline.reporting.v1.QueueBacklog"][];
+        };
         /** @description Open callbacks. */
         "trunkline.reporting.v1.ListCallbacksResponse": {
             /** @description The callbacks, by the time from which they are due. */
@@ -4879,6 +5021,11 @@ export interface components {
         "trunkline.reporting.v1.ListTimesheetsResponse": {
             /** @description The lines, by agent, then activity, then channel, then company. */
             lines: components["schemas"]["trunkline.reporting.v1.TimesheetLine"][];
+        };
+        "trunkline.reporting.v1.ListTransferTargetsResponse": {
+            colleagueCount: number;
+            colleagues: components["schemas"]["trunkline.reporting.v1.Colleague"][];
+            queues: components["schemas"]["trunkline.reporting.v1.TransferQueue"][];
         };
         /** @description Messages. */
         "trunkline.reporting.v1.ListVoicemailsResponse": {
@@ -4961,6 +5108,12 @@ export interface components {
             notes: components["schemas"]["trunkline.reporting.v1.Note"][];
             /** @description What it came to, as the last agent said; empty when none did. */
             wrapUpCode: string;
+        };
+        "trunkline.reporting.v1.QueueBacklog": {
+            /** Format: int64 */
+            longestWaitingSinceMs: string;
+            queueId: string;
+            waitingCount: number;
         };
         /** @description One visit of a contact to a queue. */
         "trunkline.reporting.v1.QueueSegment": {
@@ -5194,6 +5347,11 @@ export interface components {
             fromMs: string;
             /** @description The reason of a pause; otherwise empty. */
             reason: string;
+        };
+        "trunkline.reporting.v1.TransferQueue": {
+            availableAgentCount: number;
+            backlog?: components["schemas"]["trunkline.reporting.v1.QueueBacklog"];
+            signedInAgentCount: number;
         };
         /** @description A message that a caller left. */
         "trunkline.reporting.v1.Voicemail": {
@@ -5623,7 +5781,7 @@ export interface components {
         "trunkline.routing.v1.WantedAgent": {
             agentId: string;
             /** @enum {string} */
-            because: "WANTED_BECAUSE_UNSPECIFIED" | "WANTED_BECAUSE_LAST_AGENT" | "WANTED_BECAUSE_OWNER" | "WANTED_BECAUSE_PUSHED" | "WANTED_BECAUSE_PULLED" | "WANTED_BECAUSE_PROMISED" | "WANTED_BECAUSE_CONSULTED";
+            because: "WANTED_BECAUSE_UNSPECIFIED" | "WANTED_BECAUSE_LAST_AGENT" | "WANTED_BECAUSE_OWNER" | "WANTED_BECAUSE_PUSHED" | "WANTED_BECAUSE_PULLED" | "WANTED_BECAUSE_PROMISED" | "WANTED_BECAUSE_CONSULTED" | "WANTED_BECAUSE_TRANSFERRED";
             /** Format: int64 */
             untilMs: string;
             waitIfBusy: boolean;
@@ -5747,6 +5905,42 @@ export interface operations {
                 };
                 content: {
                     "application/json": components["schemas"]["trunkline.media.v1.PlaceCallResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    ConnectPhone: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description The agent, `agt_…`. */
+                agent_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: {
+            content: {
+                "application/json": components["schemas"]["trunkline.media.v1.ConnectPhoneRequest"];
+            };
+        };
+        responses: {
+            /** @description The node waits for the browser's connectivity checks. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.media.v1.ConnectPhoneResponse"];
                 };
             };
             /** @description What went wrong. */
@@ -6156,6 +6350,38 @@ export interface operations {
             };
         };
     };
+    ListAgentCallbacks: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description The agent, `agt_…`. */
+                agent_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description An agent's open callbacks. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.reporting.v1.ListAgentCallbacksResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
     PromiseCallback: {
         parameters: {
             query?: never;
@@ -6245,6 +6471,101 @@ export interface operations {
                 };
                 content: {
                     "application/json": components["schemas"]["trunkline.reporting.v1.GetDeskContactResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    GetAgentDay: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description The agent, `agt_…`. */
+                agent_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description An agent's day so far. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.reporting.v1.GetAgentDayResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    ListAgentQueues: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                agent_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.reporting.v1.ListAgentQueuesResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    ListTransferTargets: {
+        parameters: {
+            query?: {
+                contactId?: string;
+                search?: string;
+            };
+            header?: never;
+            path: {
+                agent_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.reporting.v1.ListTransferTargetsResponse"];
                 };
             };
             /** @description What went wrong. */
