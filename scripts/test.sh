@@ -67,7 +67,10 @@ skip_step() {
 no_tests() { echo 0 0 0; }
 one_test() { echo 1 0 0; }
 rust_tests() {
-    awk -v skipped="$rust_skipped" '/^test result:/ { good += $4; bad += $6 } END { print good + 0, bad + 0, skipped }' "$1"
+    # Nextest's summary comes last and replaces the results that it quotes from failed tests.
+    awk -v skipped="$rust_skipped" '/^test result:/ { good += $4; bad += $6 }
+        $1 == "Summary" { sub(/.*\] */, ""); good = $4; bad = $1 - $4 }
+        END { print good + 0, bad + 0, skipped }' "$1"
 }
 closing_line() { awk '/^[0-9]+ passed, [0-9]+ failed$/ { good = $1; bad = $3 } END { print good + 0, bad + 0, 0 }' "$1"; }
 node_tests() { awk 'NF == 3 { sum[$2] += $3 } END { print sum["pass"] + 0, sum["fail"] + sum["cancelled"], sum["skipped"] + 0 }' "$1"; }
@@ -107,50 +110,26 @@ choose_tests() {
     done < <(ignored_tests)
 }
 
-# Clippy compiles as rustc does: one pass lints and builds. Cargo repeats the warnings of what it need not build again.
+# Cargo repeats the warnings of what it need not build again.
 build_all() {
+    [[ -n ${RUSTC_WORKSPACE_WRAPPER:-} ]] || { say "missing: clippy. Run: rustup component add clippy" && return 1; }
     cargo build --locked --workspace --all-targets 2>&1 | tee "$results/cargo" || return
     ! grep -q '^warning' "$results/cargo" || { say "there are warnings" && return 1; }
 }
 
-lint_scripts() { shellcheck scripts/*.sh crates/invoices/tests/validators/ready; }
+lint_scripts() { shellcheck --external-sources dev .ci/run scripts/*.sh crates/invoices/tests/validators/ready; }
 lint_schemas() { (cd proto && npm run --silent lint && npm run --silent breaking); }
 
-# Runs all tests as `cargo test` does, but one program more at once than there are processors: they wait more than they compute.
-test_programs() {
-    local list crate program running=0 code=0
-    list=$(cargo test --locked --workspace --no-run --message-format=json-render-diagnostics | test_list) || return
-    while IFS=$'\t' read -r _ crate program; do
-        if ((running > $(nproc))); then
-            wait -n || code=1
-            running=$((running - 1))
-        fi
-        test_program "$crate" "$program" &
-        running=$((running + 1))
-    done <<<"$list"
-    while ((running > 0)); do
-        wait -n || code=1
-        running=$((running - 1))
-    done
-    return "$code"
-}
-
-# Reads what cargo built, and prints the folder of the crate and the path of every test program. The slowest come first.
-test_list() {
-    sed -n 's|.*"manifest_path":"\([^"]*\)/Cargo.toml".*"test":true},"features".*"executable":"\([^"]*\)".*|\1\t\2|p' |
-        awk -F '\t' -v OFS='\t' '{ print ($2 !~ /\/it-/ ? 3 : $1 ~ /services\/trunkline$/ ? 0 : $1 ~ /(runtime|linear)$/ ? 1 : 2), $0 }' | sort
-}
-
-# Runs one test program where cargo would, and prints its output in one piece.
-test_program() {
-    local output=$results/${2##*/} code=0
-    (cd "$1" && CARGO_MANIFEST_DIR=$1 "$2" "${test_arguments[@]}") >"$output" 2>&1 || code=$?
-    {
-        flock 9
-        printf '\n     Running %s\n' "$2"
-        cat "$output"
-    } 9>"$results/printing"
-    return "$code"
+# Most tests wait more than they compute, so nextest runs three for each processor. `cargo test` runs one program at a time.
+test_rust() {
+    if cargo nextest --version >/dev/null 2>&1; then
+        local profile=default
+        [[ -z ${TRUNKLINE_LONG:-} ]] || profile=long
+        cargo nextest run --locked --workspace --profile "$profile" --test-threads "$((3 * $(nproc)))" -- "${test_arguments[@]}"
+    else
+        say "cargo-nextest is not installed; with it this step is faster"
+        cargo test --locked --workspace --no-fail-fast -- "${test_arguments[@]}"
+    fi
 }
 
 # The broker that tests find through TRUNKLINE_KAFKA; tests that break brokers have their own.
@@ -164,7 +143,7 @@ run_tests() {
     TRUNKLINE_KAFKA=$(test_broker up | tail -n 1) || stop "no broker for the tests"
     export TRUNKLINE_PEERS TRUNKLINE_PROVIDER TRUNKLINE_INVOICE_VALIDATORS TRUNKLINE_KAFKA
     choose_tests
-    step 'tests' rust_tests test_programs
+    step 'tests' rust_tests test_rust
     test_broker down
 }
 
@@ -184,7 +163,7 @@ run_chaos() {
 
 run_steps() {
     if wanted format; then step 'format' no_tests cargo fmt --all -- --check; fi
-    export RUSTC_WORKSPACE_WRAPPER=clippy-driver
+    lint_while_building
     if wanted build || wanted tests || wanted chart || wanted browser || wanted smoke || wanted chaos; then
         need_calls
         need_kafka

@@ -23,6 +23,7 @@ jobs:
         with:
           node-version: 20
       - run: rustup component add clippy rustfmt
+      - uses: taiki-e/install-action@nextest
       - uses: Swatinem/rust-cache@v2
       # The outside data is absent here, so the tests that need it are listed as skipped.
       - run: ./dev test

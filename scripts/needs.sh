@@ -1,0 +1,47 @@
+# shellcheck shell=bash
+# Finds or installs the programs that ./dev needs. None is compiled, and no toolchain is downloaded. Sourced by ./dev.
+
+as_root() { if ((EUID == 0)); then "$@"; else sudo -n "$@"; fi; }
+
+# Installs Debian packages when it may; else says the exact line and stops.
+need_packages() {
+    local missing=() package
+    for package in "$@"; do
+        dpkg-query -W -f '${db:Status-Status}' "$package" 2>/dev/null | grep -qx installed || missing+=("$package")
+    done
+    ((${#missing[@]})) || return 0
+    command -v apt-get >/dev/null || stop "missing: ${missing[*]} (Debian packages); this is no Debian, install them by its own means"
+    if ((EUID != 0)) && ! { command -v sudo && sudo -n true; } >/dev/null 2>&1; then
+        stop "missing: ${missing[*]}. Run: sudo apt-get update && sudo apt-get install -y --no-install-recommends ${missing[*]}"
+    fi
+    say "installing ${missing[*]}"
+    local install=(env DEBIAN_FRONTEND=noninteractive apt-get install -y -qq --no-install-recommends "${missing[@]}")
+    as_root "${install[@]}" >/dev/null 2>&1 || {
+        as_root apt-get update -qq && as_root "${install[@]}" >/dev/null
+    } || stop "could not install ${missing[*]}; see above"
+}
+
+# A command may be there without its Debian package: node by hand, say.
+need_command() { command -v "$1" >/dev/null || need_packages "${@:2}"; }
+
+need_cargo() {
+    # shellcheck source=/dev/null
+    command -v cargo >/dev/null || [[ ! -f "$HOME/.cargo/env" ]] || . "$HOME/.cargo/env"
+    command -v cargo >/dev/null ||
+        stop "missing: cargo. Run: curl --proto '=https' --tlsv1.2 -sSf https://sh.rustup.rs | sh -s -- -y, then open a new shell"
+    need_command cc gcc libc6-dev
+    need_command make make
+    # For connections to Kafka.
+    pkg-config --exists openssl 2>/dev/null || need_packages pkg-config libssl-dev
+}
+
+# The second has the prompts, the first only the name `en` for their directory.
+need_calls() { need_packages sip-tester asterisk-core-sounds-en asterisk-core-sounds-en-wav asterisk-moh-opsound-wav; }
+
+need_buf() {
+    need_command npm nodejs npm
+    [[ -x proto/node_modules/.bin/buf ]] || (cd proto && npm ci --silent) || stop "could not install buf (npm ci in proto/)"
+}
+
+# Fetches what the brokers need now, with words, rather than in the middle of a run.
+need_kafka() { (. deploy/kafka-local/kafka.sh && kafka_java_ready && kafka_jars >/dev/null); }
