@@ -2,9 +2,10 @@
 
 use trunkline_model::facts::CallButton;
 use trunkline_model::facts::{
-    Agent, ApiKey, BlocklistEntry, Calendar, CallRule, Company, Contract, DefinitionKind, DirectoryFact,
-    Flow, NotReadyReason, Number, NumberPlan, NumberZone, OpenDate, OpeningSpan, Operator, Person, PricedPer,
-    Queue, Rewrite, Role, Script, SiteShare, Skill, Tariff, Trunk, WrapUpCode, WrapUpMode,
+    Agent, AlertThresholds, ApiKey, AudioSamples, BlocklistEntry, Calendar, CallRule, Company, Contract,
+    DefinitionKind, DirectoryFact, Flow, NotReadyReason, Number, NumberPlan, NumberZone, OpenDate,
+    OpeningSpan, Operator, Person, PricedPer, Prompt, Queue, Rewrite, Role, Script, SiteShare, Skill, Tariff,
+    Team, Trunk, WrapUpCode, WrapUpMode,
 };
 use trunkline_model::vocabulary::{
     Announcement, Channel, ChannelRule, CountedWhen, LEVEL_MAX, Millis, QueuePlan, RecordingRule,
@@ -22,6 +23,8 @@ facts! {
     DefinitionRetired { kind, key }
     RevisionWithdrawn { | effective_at as effective_at_ms }
     ContractRestored { contract_id }
+    RevisionCommented { comment }
+    AudioStored { sha256, samples }
     PassKeyMinted { secret | minted_at as minted_at_ms }
     PassEnded { pass_id | expires_at as expires_at_ms }
     PersonSignedOut { login | signed_out_at as signed_out_at_ms }
@@ -40,6 +43,8 @@ facts! {
     BlocklistEntryDefined(blocklist_entry)
     PersonDefined(person)
     ScriptDefined(script)
+    TeamDefined(team)
+    PromptDefined(prompt)
 }
 
 /// Version 2: wrap-up has a mode. A reader before it would take every queue's for timed. Version 3: agents serve channels.
@@ -61,6 +66,8 @@ facts! {
 /// Version 14: flows have steps and surveys. A reader before it would send every caller to the queue.
 /// Version 15: contracts are priced per segment, count free time in bands, or credit the top-up; a company has an XML profile or VAT
 /// category O. A reader before it would ignore these terms.
+/// Version 16: teams, supervisors with limits, alert thresholds, uploaded prompts, comments, and names of flows and calendars. A reader
+/// before it would show a limited supervisor everything.
 fn version_of(fact: &DirectoryFact) -> u32 {
     let below = |skill: &SkillLevel| skill.level < LEVEL_MAX;
     let plain_trunk =
@@ -68,6 +75,21 @@ fn version_of(fact: &DirectoryFact) -> u32 {
     let plain_tariff =
         |it: &Tariff| !it.credits_include_top_up && !it.prices.iter().any(|it| it.bands_count_free);
     match fact {
+        DirectoryFact::TeamDefined(_)
+        | DirectoryFact::PromptDefined(_)
+        | DirectoryFact::RevisionCommented { .. }
+        | DirectoryFact::AudioStored { .. }
+        | DirectoryFact::DefinitionRetired { kind: DefinitionKind::Team | DefinitionKind::Prompt, .. } => 16,
+        DirectoryFact::AgentDefined(it) if it.team_id.is_some() || !it.staff_number.is_empty() => 16,
+        DirectoryFact::PersonDefined(it)
+            if it.role == Role::Supervisor && !(it.teams.is_empty() && it.companies.is_empty()) =>
+        {
+            16
+        }
+        DirectoryFact::OperatorDefined(it) if it.alerts != AlertThresholds::default() => 16,
+        DirectoryFact::QueueDefined(it) if it.alerts != AlertThresholds::default() => 16,
+        DirectoryFact::FlowDefined(it) if !it.name.is_empty() => 16,
+        DirectoryFact::CalendarDefined(it) if !it.name.is_empty() => 16,
         DirectoryFact::ContractDefined(it) if it.priced_per != PricedPer::Contact => 15,
         DirectoryFact::ContractDefined(it) if !it.tariff.as_deref().is_none_or(plain_tariff) => 15,
         DirectoryFact::CompanyDefined(it)
@@ -136,8 +158,11 @@ message!(Operator {
     agents_unnamed,
     callers_shown,
     sellers,
-    pay_rules
+    pay_rules,
+    alerts
 });
+message!(Team { team_id, name });
+message!(Prompt { name, music, audio });
 message!(Trunk { trunk_id, address, caller_id, number_plan, user, registers, weight });
 repeated!(Trunk);
 message!(NumberPlan { country, national_prefix, international_prefix, national, incoming, outgoing });
@@ -200,7 +225,7 @@ values!(TermPeriod as wire::TermPeriod [Day, Week, Month, Quarter]);
 values!(CountedWhen as wire::CountedWhen [Entered, Left, Ended]);
 values!(Treatment as wire::Treatment [Ignored, Missed, MissedAfter, KeptWithin]);
 message!(Skill { skill_id, name });
-message!(Calendar { calendar_id, time_zone, open, closed_dates, open_dates });
+message!(Calendar { calendar_id, name, time_zone, open, closed_dates, open_dates });
 message!(OpenDate { date, from_minute, to_minute });
 repeated!(OpenDate);
 message!(OpeningSpan { weekday, from_minute, to_minute });
@@ -225,6 +250,7 @@ message!(Queue {
     service_level_threshold_ms,
     plan,
     announcements,
+    alerts,
     recording
 });
 since_ever!(RecordingRule as wire::RecordingRule: Never, OnRequest, Always);
@@ -232,6 +258,7 @@ message!(Announcement { after_ms, every_ms, prompt });
 repeated!(Announcement);
 message!(Flow {
     flow_id,
+    name,
     company_id,
     calendar_id,
     closed_prompt,
@@ -267,6 +294,8 @@ message!(Agent {
     sip_user,
     sip_ha1_md5,
     sip_ha1_sha256,
+    team_id,
+    staff_number,
     team_company_id,
     channels,
     pay_rule
@@ -287,6 +316,7 @@ message!(Person {
     name,
     role,
     companies,
+    teams,
     agent_id,
     language,
     password_hash,
@@ -298,7 +328,7 @@ values!(Role as wire::Role [Administrator, Supervisor, Agent, Manager, Reader]);
 
 values!(DefinitionKind as wire::DefinitionKind [
     Operator, Company, Skill, Calendar, Queue, Flow, Number, Agent, Contract, ApiKey, BlocklistEntry,
-    Person, Script
+    Person, Script, Team, Prompt
 ]);
 
 /// The number of a recording rule, for answers.
@@ -322,6 +352,44 @@ pub fn role(number: i32) -> Result<Role, DecodeError> {
 /// What a contact can come to, for answers.
 pub fn wrap_up_code(it: &WrapUpCode) -> Option<wire::WrapUpCode> {
     it.to_wire()
+}
+
+/// Without any threshold there is no message, as in older versions.
+impl Field for AlertThresholds {
+    type Wire = Option<wire::AlertThresholds>;
+
+    fn to_wire(&self) -> Self::Wire {
+        (*self != Self::default()).then_some(wire::AlertThresholds {
+            wait_ms: self.wait_ms.0,
+            service_level_basis_points: self.service_level_basis_points,
+            service_level_margin_basis_points: self.service_level_margin_basis_points,
+            contact_count_min: self.contact_count_min,
+            break_ms: self.break_ms.0,
+        })
+    }
+
+    fn from_wire(wire: Self::Wire, _: &'static str) -> Result<Self, DecodeError> {
+        let wire = wire.unwrap_or_default();
+        Ok(Self {
+            wait_ms: Millis(wire.wait_ms),
+            service_level_basis_points: wire.service_level_basis_points,
+            service_level_margin_basis_points: wire.service_level_margin_basis_points,
+            contact_count_min: wire.contact_count_min,
+            break_ms: Millis(wire.break_ms),
+        })
+    }
+}
+
+impl Field for AudioSamples {
+    type Wire = bytes::Bytes;
+
+    fn to_wire(&self) -> Self::Wire {
+        bytes::Bytes::copy_from_slice(&self.0)
+    }
+
+    fn from_wire(wire: Self::Wire, _: &'static str) -> Result<Self, DecodeError> {
+        Ok(Self(wire[..].into()))
+    }
 }
 
 /// No share is no message: so it was before there were any.

@@ -3,7 +3,8 @@
 use trunkline_model::vocabulary::{
     AgentId, CalendarId, CallerDigest, Cell, CommandId, CompanyId, ContactId, ContractId, Currency, DeviceId,
     DisputeId, Epoch, EventId, FlowId, InvoiceId, ItemId, LegId, Millis, Money, NodeId, OfferId, OperatorId,
-    PhoneNumber, Position, QueueId, ScriptId, SellerId, SessionId, SiteId, SkillId, Timestamp, TrunkId,
+    PhoneNumber, Position, QueueId, ScriptId, SellerId, SessionId, SiteId, SkillId, TeamId, Timestamp,
+    TrunkId,
 };
 
 use super::DecodeError;
@@ -67,7 +68,7 @@ macro_rules! ids {
 ids!(
     AgentId, CalendarId, CommandId, CompanyId, ContactId, ContractId, DeviceId, DisputeId, EventId, FlowId,
     InvoiceId, ItemId, LegId, NodeId, OfferId, OperatorId, QueueId, ScriptId, SellerId, SessionId, SiteId,
-    SkillId, TrunkId
+    SkillId, TeamId, TrunkId
 );
 
 macro_rules! as_they_are {

@@ -95,6 +95,12 @@ pub(super) fn directory(fact: &Fact) -> String {
         Fact::ScriptDefined(it) => {
             format!("script {} of {} defined: {}", short(&it.script_id), short(&it.company_id), it.title)
         }
+        Fact::TeamDefined(it) => format!("team {} defined", short(&it.team_id)),
+        Fact::PromptDefined(it) => {
+            format!("{} {} defined", if it.music { "music" } else { "prompt" }, it.name)
+        }
+        Fact::RevisionCommented { .. } => "the author commented on the revision".to_owned(),
+        Fact::AudioStored { samples, .. } => format!("{} of audio stored", seconds(samples.length())),
         Fact::DefinitionRetired { kind, key } => {
             format!("{} {} retired", words(kind.as_str()), retired(*kind, key))
         }
@@ -123,6 +129,8 @@ fn retired(kind: DefinitionKind, key: &str) -> String {
         | DefinitionKind::Agent
         | DefinitionKind::Contract
         | DefinitionKind::ApiKey
+        | DefinitionKind::Team
+        | DefinitionKind::Prompt
         | DefinitionKind::Script => key.to_owned(),
     }
 }

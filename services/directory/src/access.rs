@@ -4,7 +4,7 @@ use sha2::{Digest, Sha256};
 use tonic::{Request, Response, Status};
 use trunkline_directory_rules::{AccessChange, AccessRejection, PROVIDER_AUTHOR};
 use trunkline_model::facts::{ApiKey, Person};
-use trunkline_model::vocabulary::{AgentId, CompanyId, IdError, Millis, Timestamp};
+use trunkline_model::vocabulary::{AgentId, CompanyId, IdError, Millis, TeamId, Timestamp};
 use trunkline_proto::convert::{role, role_number};
 use trunkline_proto::directory::v1 as pb;
 use trunkline_proto::directory::v1::access_service_server::AccessService;
@@ -68,6 +68,7 @@ impl Access {
             name: it.name.clone(),
             role: role_number(it.role),
             companies: it.companies.iter().map(ToString::to_string).collect(),
+            teams: it.teams.iter().map(ToString::to_string).collect(),
             agent_id: it.agent_id.as_ref().map(ToString::to_string).unwrap_or_default(),
             language: it.language.clone(),
             subject: it.subject.clone(),
@@ -126,7 +127,9 @@ impl AccessService for Access {
         let it = request.into_inner();
         let said =
             PersonInput { login: &it.login, role: it.role, companies: &it.companies, agent_id: &it.agent_id };
-        let person = Person { name: it.name, language: it.language, subject: it.subject, ..said.person()? };
+        let teams = teams_of(&it.teams)?;
+        let person =
+            Person { teams, name: it.name, language: it.language, subject: it.subject, ..said.person()? };
         let (login, author) = (person.login.clone(), author_of(&it.author)?);
         self.change(AccessRequest::Change { author, change: AccessChange::AddPerson(person) }, traceparent)
             .await?;
@@ -141,7 +144,9 @@ impl AccessService for Access {
         let it = request.into_inner();
         let said =
             PersonInput { login: &it.login, role: it.role, companies: &it.companies, agent_id: &it.agent_id };
-        let person = Person { name: it.name, language: it.language, subject: it.subject, ..said.person()? };
+        let teams = teams_of(&it.teams)?;
+        let person =
+            Person { teams, name: it.name, language: it.language, subject: it.subject, ..said.person()? };
         let (login, author) = (person.login.clone(), author_of(&it.author)?);
         self.change(
             AccessRequest::Change { author, change: AccessChange::ChangePerson(person) },
@@ -308,6 +313,7 @@ impl PersonInput<'_> {
             name: String::new(),
             role: role(self.role).map_err(|error| invalid(error.to_string()))?,
             companies: companies.collect::<Result<_, _>>()?,
+            teams: Vec::new(),
             agent_id: agent_id.transpose().map_err(bad_id)?,
             language: String::new(),
             password_hash: String::new(),
@@ -316,6 +322,10 @@ impl PersonInput<'_> {
             password_chosen: false,
         })
     }
+}
+
+fn teams_of(texts: &[String]) -> Result<Vec<TeamId>, Status> {
+    texts.iter().map(|text| TeamId::parse(text).map_err(bad_id)).collect()
 }
 
 fn bad_id(error: IdError) -> Status {

@@ -48,6 +48,8 @@ pub fn reference() -> impl Iterator<Item = &'static Part> {
 pub struct Document {
     /// What the configuration shall be.
     pub wanted: DesiredState,
+    /// The revision that it was printed from; zero for a document that does not say.
+    pub known_revision: u64,
     places: Places,
 }
 

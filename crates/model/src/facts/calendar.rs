@@ -90,6 +90,7 @@ mod tests {
     fn calendar(zone: &str, open: &[(u8, u16, u16)], closed: &[&str]) -> Calendar {
         Calendar {
             calendar_id: CalendarId::parse("cal_test").unwrap(),
+            name: String::new(),
             time_zone: zone.to_owned(),
             open: open
                 .iter()

@@ -3,6 +3,14 @@
 //! A definition replaces the previous one from the effective date of its revision on; `DefinitionRetired` ends one. All
 //! definitions of a revision are one outcome, which begins with [`DirectoryFact::RevisionApplied`].
 
+mod hours;
+mod prompt;
+mod team;
+
+pub use hours::{Calendar, OpenDate, OpeningSpan};
+pub use prompt::{AudioSamples, Prompt};
+pub use team::{AlertThresholds, Team};
+
 use super::{
     ApiKey, CallRule, Contract, Invoicing, LogFact, NumberZone, PayRule, Person, Script, Seller, Trunk,
     WrapUpCode,
@@ -10,7 +18,7 @@ use super::{
 use crate::vocabulary::{
     AgentId, Announcement, CalendarId, Cell, ChannelRule, Clause, CompanyId, ContactId, ContractId,
     Destination, FlowId, FlowStep, LogName, Millis, OperatorId, PhoneNumber, QueueId, QueuePlan,
-    RecordingRule, Share, SiteId, SkillId, SkillLevel, Term, Timestamp,
+    RecordingRule, Share, SiteId, SkillId, SkillLevel, TeamId, Term, Timestamp,
 };
 
 facts! {
@@ -38,6 +46,17 @@ facts! {
         BlocklistEntryDefined(BlocklistEntry),
         PersonDefined(Person),
         ScriptDefined(Script),
+        TeamDefined(Team),
+        PromptDefined(Prompt),
+        /// Why the author made the revision that this fact is part of.
+        RevisionCommented {
+            comment: String,
+        },
+        /// A part of an upload, which prompts name by its digest. It belongs to no revision.
+        AudioStored {
+            sha256: String,
+            samples: AudioSamples,
+        },
         /// Something defined before is no longer there; `kind` and `key` name it (`agent`, `agt_anna`).
         DefinitionRetired {
             kind: DefinitionKind,
@@ -103,11 +122,13 @@ pub enum DefinitionKind {
     BlocklistEntry,
     Person,
     Script,
+    Team,
+    Prompt,
 }
 
 impl DefinitionKind {
     /// Every kind, in declaration order.
-    pub const ALL: [DefinitionKind; 13] = [
+    pub const ALL: [DefinitionKind; 15] = [
         Self::Operator,
         Self::Company,
         Self::Skill,
@@ -121,6 +142,8 @@ impl DefinitionKind {
         Self::BlocklistEntry,
         Self::Person,
         Self::Script,
+        Self::Team,
+        Self::Prompt,
     ];
 
     /// The word used in plans and logs.
@@ -139,6 +162,8 @@ impl DefinitionKind {
             Self::BlocklistEntry => "blocklist_entry",
             Self::Person => "person",
             Self::Script => "script",
+            Self::Team => "team",
+            Self::Prompt => "prompt",
         }
     }
 }
@@ -170,6 +195,8 @@ pub struct Operator {
     pub sellers: Vec<Seller>,
     /// What agents are paid. An agent without a rule of its own has the first.
     pub pay_rules: Vec<PayRule>,
+    /// When the floor raises alerts.
+    pub alerts: AlertThresholds,
 }
 
 /// A word for why agents are not ready.
@@ -219,43 +246,6 @@ pub struct Skill {
     pub name: String,
 }
 
-/// Business hours.
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Calendar {
-    /// Its id.
-    pub calendar_id: CalendarId,
-    /// IANA zone its times are in.
-    pub time_zone: String,
-    /// When it is open, weekly; a span may not cross midnight.
-    pub open: Vec<OpeningSpan>,
-    /// Whole local days on which it is closed, `YYYY-MM-DD`.
-    pub closed_dates: Vec<String>,
-    /// Days with hours of their own, which replace those of the week. A day may have several spans.
-    pub open_dates: Vec<OpenDate>,
-}
-
-/// An opening span of one local day.
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub struct OpenDate {
-    /// `YYYY-MM-DD`.
-    pub date: String,
-    /// Minutes after local midnight, inclusive.
-    pub from_minute: u16,
-    /// Minutes after local midnight, exclusive, at most 1440.
-    pub to_minute: u16,
-}
-
-/// A weekly opening span in local time.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-pub struct OpeningSpan {
-    /// 1 = Monday … 7 = Sunday (ISO 8601).
-    pub weekday: u8,
-    /// Minutes after local midnight, inclusive.
-    pub from_minute: u16,
-    /// Minutes after local midnight, exclusive, at most 1440.
-    pub to_minute: u16,
-}
-
 /// Where contacts wait.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Queue {
@@ -299,6 +289,8 @@ pub struct Queue {
     pub announcements: Vec<Announcement>,
     /// Whether conversations are recorded.
     pub recording: RecordingRule,
+    /// When the floor raises alerts about it.
+    pub alerts: AlertThresholds,
 }
 
 impl Company {
@@ -338,6 +330,7 @@ impl Queue {
             service_level_threshold_ms: Millis::ZERO,
             announcements: Vec::new(),
             recording: RecordingRule::Never,
+            alerts: AlertThresholds::default(),
         }
     }
 }
@@ -385,6 +378,8 @@ impl WrapUpMode {
 pub struct Flow {
     /// Its id.
     pub flow_id: FlowId,
+    /// Its name; may be empty.
+    pub name: String,
     /// Whose.
     pub company_id: CompanyId,
     /// Business hours; always open when absent.
@@ -412,6 +407,7 @@ impl Flow {
     pub fn new(flow_id: FlowId, company_id: CompanyId, queue_id: QueueId) -> Self {
         Self {
             flow_id,
+            name: String::new(),
             company_id,
             calendar_id: None,
             closed_prompt: String::new(),
@@ -456,7 +452,11 @@ pub struct Agent {
     pub sip_ha1_md5: String,
     /// SHA-256 of `user:realm:password`, hex (RFC 7616).
     pub sip_ha1_sha256: String,
-    /// The company whose team it is in, for contracts by signed-in time.
+    /// The team that it is in.
+    pub team_id: Option<TeamId>,
+    /// Its number in the personnel records; may be empty.
+    pub staff_number: String,
+    /// The company that it is dedicated to, for contracts by signed-in time.
     pub team_company_id: Option<CompanyId>,
     /// What it serves; one call at a time when none is named.
     pub channels: Vec<ChannelRule>,
@@ -476,6 +476,8 @@ impl Agent {
             skills: Vec::new(),
             sip_ha1_md5: String::new(),
             sip_ha1_sha256: String::new(),
+            team_id: None,
+            staff_number: String::new(),
             team_company_id: None,
             channels: Vec::new(),
             pay_rule: String::new(),
@@ -514,6 +516,8 @@ impl DirectoryFact {
         match self {
             Self::RevisionApplied { .. }
             | Self::RevisionWithdrawn { .. }
+            | Self::RevisionCommented { .. }
+            | Self::AudioStored { .. }
             | Self::PassKeyMinted { .. }
             | Self::PassEnded { .. }
             | Self::PersonSignedOut { .. }
@@ -531,6 +535,8 @@ impl DirectoryFact {
             Self::BlocklistEntryDefined(it) => Some((DefinitionKind::BlocklistEntry, it.key())),
             Self::PersonDefined(it) => Some((DefinitionKind::Person, it.login.clone())),
             Self::ScriptDefined(it) => Some((DefinitionKind::Script, it.script_id.to_string())),
+            Self::TeamDefined(it) => Some((DefinitionKind::Team, it.team_id.to_string())),
+            Self::PromptDefined(it) => Some((DefinitionKind::Prompt, it.name.clone())),
             Self::DefinitionRetired { kind, key } => Some((*kind, key.clone())),
             Self::ContractRestored { contract_id } => {
                 Some((DefinitionKind::Contract, contract_id.to_string()))

@@ -1,6 +1,6 @@
 //! People who sign in at the portal, what their roles are, and the keys of the REST interface.
 
-use crate::vocabulary::{AgentId, CompanyId, Timestamp};
+use crate::vocabulary::{AgentId, CompanyId, TeamId, Timestamp};
 
 /// A person who signs in at the portal.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -11,8 +11,10 @@ pub struct Person {
     pub name: String,
     /// What the person may do.
     pub role: Role,
-    /// The companies that a manager or a reader sees.
+    /// The companies that a manager or a reader sees, or that a supervisor is limited to.
     pub companies: Vec<CompanyId>,
+    /// The teams that a supervisor is limited to.
+    pub teams: Vec<TeamId>,
     /// The agent that the person is.
     pub agent_id: Option<AgentId>,
     /// The language of the portal for this person, as `de`; empty for the browser's.
@@ -60,7 +62,7 @@ impl ApiKey {
 pub enum Role {
     /// Everything.
     Administrator,
-    /// Runs the floor for all companies; changes neither the configuration nor bills.
+    /// Runs the floor, all of it or some teams or companies; changes neither the configuration nor bills.
     Supervisor,
     /// Serves contacts.
     Agent,

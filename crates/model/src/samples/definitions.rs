@@ -2,8 +2,8 @@
 
 use super::{COMPANY, id};
 use crate::facts::{
-    Agent, Company, Contract, DirectoryFact, Flow, Number, Operator, Person, PricedPer, Queue, Role,
-    UsageUnit,
+    Agent, AlertThresholds, Company, Contract, DirectoryFact, Flow, Number, Operator, Person, PricedPer,
+    Queue, Role, UsageUnit,
 };
 use crate::vocabulary::{Cell, CompanyId, Currency, Millis, Money, PhoneNumber, Share, Timestamp};
 
@@ -40,6 +40,7 @@ pub fn operator() -> Operator {
         callers_shown: false,
         sellers: Vec::new(),
         pay_rules: Vec::new(),
+        alerts: AlertThresholds::default(),
     }
 }
 
@@ -105,6 +106,7 @@ pub fn person(login: &str, role: Role) -> Person {
         name: format!("The {login}"),
         role,
         companies: if role.of_client() { vec![id("cmp_aurora")] } else { Vec::new() },
+        teams: Vec::new(),
         agent_id: (role == Role::Agent).then(|| id("agt_anna")),
         language: String::new(),
         password_hash: CORRECT_HORSE.to_owned(),

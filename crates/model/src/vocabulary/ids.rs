@@ -178,6 +178,8 @@ ids! {
     SiteId "sit";
     /// What an agent can do and a contact may need.
     SkillId "skl";
+    /// A group of agents.
+    TeamId "tem";
     /// A way to the telephone network.
     TrunkId "trk";
 }

@@ -181,11 +181,15 @@ impl Directory {
                 if it.role != Role::Administrator {
                     self.another_administrator(known, now)?;
                 }
+                let limited = it.role == Role::Supervisor && known.role == it.role && it.companies.is_empty();
                 Person {
                     login: known.login.clone(),
                     language: known.language.clone(),
                     password_hash: known.password_hash.clone(),
                     password_chosen: known.password_chosen,
+                    // A provider knows no teams, and says nothing of the limits that an administrator gave a supervisor.
+                    teams: if it.role == known.role { known.teams.clone() } else { Vec::new() },
+                    companies: if limited { known.companies.clone() } else { it.companies.clone() },
                     kept: true,
                     ..it
                 }

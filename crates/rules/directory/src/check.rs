@@ -8,12 +8,14 @@ mod parties;
 mod pay;
 mod people;
 mod plan;
+mod prompts;
 mod scripts;
 mod service;
 mod share;
 mod sign_in;
 mod steps;
 mod tariff;
+mod teams;
 mod terms;
 
 use std::collections::BTreeMap;
@@ -73,6 +75,10 @@ impl<'a> Check<'a> {
         self.blocklist();
         self.people();
         self.scripts();
+        self.teams();
+        self.alerts();
+        self.prompts();
+        self.orphans();
         self.problems
     }
 
@@ -120,6 +126,19 @@ impl<'a> Check<'a> {
             }
         }
         self.problems.extend(found);
+    }
+
+    /// Definitions whose company is gone. A document nests them in their company, but the portal and planned revisions do not.
+    fn orphans(&mut self) {
+        let wanted = self.wanted;
+        let queues = wanted.queues.iter().map(|it| (&it.path, &it.wanted.company_id));
+        let flows = wanted.flows.iter().map(|it| (&it.path, &it.wanted.company_id));
+        let numbers = wanted.numbers.iter().map(|it| (&it.path, &it.wanted.company_id));
+        let scripts = wanted.scripts.iter().map(|it| (&it.path, &it.wanted.company_id));
+        let contracts = wanted.contracts.iter().map(|it| (&it.path, &it.wanted.contract.company_id));
+        for (path, company_id) in queues.chain(flows).chain(numbers).chain(scripts).chain(contracts) {
+            self.company_known(path.clone(), company_id);
+        }
     }
 
     fn company_known(&mut self, path: String, company_id: &CompanyId) -> Option<Cell> {

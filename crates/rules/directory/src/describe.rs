@@ -4,8 +4,8 @@ mod parties;
 mod tariff;
 
 use trunkline_model::facts::{
-    BlocklistEntry, CallRule, Company, DirectoryFact, NotReadyReason, NumberPlan, NumberZone, OpenDate,
-    PricedPer, Rewrite, Trunk, WrapUpCode,
+    AlertThresholds, BlocklistEntry, CallRule, Company, DirectoryFact, NotReadyReason, NumberPlan,
+    NumberZone, OpenDate, PricedPer, Rewrite, Trunk, WrapUpCode,
 };
 use trunkline_model::vocabulary::{
     Ageing, Announcement, ChannelRule, CountedWhen, Destination, Exit, LastAgent, Millis, PhoneNumber,
@@ -82,6 +82,7 @@ pub(super) fn fields(fact: &DirectoryFact) -> Vec<Field> {
                 list("sellers", &it.sellers.iter().map(parties::seller_text).collect::<Vec<_>>()),
                 field("callers_for_readers", if it.callers_shown { "shown" } else { "masked" }),
                 list("pay", &it.pay_rules.iter().map(tariff::pay_text).collect::<Vec<_>>()),
+                field("alerts", alerts_text(&it.alerts)),
             ]
         }
         DirectoryFact::CompanyDefined(it) => vec![
@@ -98,6 +99,10 @@ pub(super) fn fields(fact: &DirectoryFact) -> Vec<Field> {
             list("wrap_up_codes", &it.wrap_up_codes.iter().map(code_text).collect::<Vec<_>>()),
         ],
         DirectoryFact::SkillDefined(it) => vec![field("name", &it.name)],
+        DirectoryFact::TeamDefined(it) => vec![field("name", &it.name)],
+        DirectoryFact::PromptDefined(it) => {
+            vec![field("music", it.music), secret("audio", &it.audio.concat())]
+        }
         DirectoryFact::CalendarDefined(it) => {
             let open: Vec<String> = it.open.iter().map(opening_text).collect();
             vec![
@@ -105,6 +110,7 @@ pub(super) fn fields(fact: &DirectoryFact) -> Vec<Field> {
                 field("time_zone", &it.time_zone),
                 list("closed_dates", &it.closed_dates),
                 list("open_dates", &it.open_dates.iter().map(open_date_text).collect::<Vec<_>>()),
+                field("name", &it.name),
             ]
         }
         DirectoryFact::QueueDefined(it) => vec![
@@ -138,6 +144,7 @@ pub(super) fn fields(fact: &DirectoryFact) -> Vec<Field> {
             list("exits", &it.plan.exits.iter().map(exit_text).collect::<Vec<_>>()),
             field("recording", it.recording.as_str()),
             list("announcements", &it.announcements.iter().map(announcement_text).collect::<Vec<_>>()),
+            field("alerts", alerts_text(&it.alerts)),
         ],
         DirectoryFact::FlowDefined(it) => vec![
             field("queue", &it.queue_id),
@@ -147,6 +154,7 @@ pub(super) fn fields(fact: &DirectoryFact) -> Vec<Field> {
             field("closed_prompt", &it.closed_prompt),
             optional("closed_to", it.closed_to.as_ref().map(place_text)),
             field("music", &it.music),
+            field("name", &it.name),
             list("steps", &it.steps),
             optional("survey", it.survey_flow_id.as_ref()),
             optional(
@@ -168,6 +176,8 @@ pub(super) fn fields(fact: &DirectoryFact) -> Vec<Field> {
             field("sip_user", &it.sip_user),
             secret("sip_ha1_md5", &it.sip_ha1_md5),
             secret("sip_ha1_sha256", &it.sip_ha1_sha256),
+            optional("team", it.team_id.as_ref()),
+            field("staff_number", &it.staff_number),
             optional("team_company", it.team_company_id.as_ref()),
             list("channels", &it.channels.iter().map(channel_text).collect::<Vec<_>>()),
             optional("pay", Some(&it.pay_rule).filter(|it| !it.is_empty())),
@@ -204,6 +214,7 @@ pub(super) fn fields(fact: &DirectoryFact) -> Vec<Field> {
             field("language", &it.language),
             secret("password", &it.password_hash),
             field("subject", &it.subject),
+            list("teams", &it.teams),
         ],
         DirectoryFact::ScriptDefined(it) => vec![
             field("title", &it.title),
@@ -217,6 +228,8 @@ pub(super) fn fields(fact: &DirectoryFact) -> Vec<Field> {
         | DirectoryFact::PersonSignedOut { .. }
         | DirectoryFact::TrafficMoved { .. }
         | DirectoryFact::RevisionApplied { .. }
+        | DirectoryFact::RevisionCommented { .. }
+        | DirectoryFact::AudioStored { .. }
         | DirectoryFact::DefinitionRetired { .. }
         | DirectoryFact::RevisionWithdrawn { .. }
         | DirectoryFact::ContractRestored { .. } => Vec::new(),
@@ -304,6 +317,23 @@ fn term_text(it: &Term) -> String {
         text.push_str(&format!(", counted when {}", it.counted_when.as_str()));
     }
     text
+}
+
+fn alerts_text(it: &AlertThresholds) -> String {
+    let all = [
+        ("wait", it.wait_ms.0 != 0, span_text(it.wait_ms)),
+        ("service_level", it.service_level_basis_points != 0, percent_text(it.service_level_basis_points)),
+        (
+            "margin",
+            it.service_level_margin_basis_points != 0,
+            percent_text(it.service_level_margin_basis_points),
+        ),
+        ("contacts_min", it.contact_count_min != 0, it.contact_count_min.to_string()),
+        ("break", it.break_ms.0 != 0, span_text(it.break_ms)),
+    ];
+    let set: Vec<String> =
+        all.iter().filter(|it| it.1).map(|(key, _, value)| format!("{key} {value}")).collect();
+    if set.is_empty() { "none".to_owned() } else { set.join(" and ") }
 }
 
 fn code_text(it: &WrapUpCode) -> String {

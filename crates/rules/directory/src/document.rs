@@ -2,7 +2,7 @@
 
 use trunkline_model::facts::{
     Agent, ApiKey, BlocklistEntry, Calendar, Company, Contract, DirectoryFact, Flow, Number, Operator,
-    Person, Queue, Script, Skill,
+    Person, Prompt, Queue, Script, Skill, Team,
 };
 use trunkline_model::vocabulary::Timestamp;
 
@@ -42,6 +42,8 @@ pub struct DesiredState {
     pub blocklist: Vec<Located<BlocklistEntry>>,
     pub people: Vec<Located<Person>>,
     pub scripts: Vec<Located<Script>>,
+    pub teams: Vec<Located<Team>>,
+    pub prompts: Vec<Located<Prompt>>,
 }
 
 /// One reason why a document cannot be applied.
@@ -56,9 +58,55 @@ pub struct Problem {
 }
 
 impl DesiredState {
+    /// A configuration with nothing but its operator.
+    pub fn new(operator: Located<Operator>) -> Self {
+        Self {
+            operator,
+            skills: Vec::new(),
+            calendars: Vec::new(),
+            companies: Vec::new(),
+            queues: Vec::new(),
+            flows: Vec::new(),
+            numbers: Vec::new(),
+            agents: Vec::new(),
+            contracts: Vec::new(),
+            api_keys: Vec::new(),
+            blocklist: Vec::new(),
+            people: Vec::new(),
+            scripts: Vec::new(),
+            teams: Vec::new(),
+            prompts: Vec::new(),
+        }
+    }
+
+    /// Adds the definition that a fact states; an operator replaces the present one. A contract keeps its date.
+    pub fn push(&mut self, path: String, fact: DirectoryFact) {
+        match fact {
+            DirectoryFact::OperatorDefined(wanted) => self.operator = Located { path, wanted },
+            DirectoryFact::SkillDefined(wanted) => self.skills.push(Located { path, wanted }),
+            DirectoryFact::CalendarDefined(wanted) => self.calendars.push(Located { path, wanted }),
+            DirectoryFact::CompanyDefined(wanted) => self.companies.push(Located { path, wanted }),
+            DirectoryFact::QueueDefined(wanted) => self.queues.push(Located { path, wanted }),
+            DirectoryFact::FlowDefined(wanted) => self.flows.push(Located { path, wanted }),
+            DirectoryFact::NumberDefined(wanted) => self.numbers.push(Located { path, wanted }),
+            DirectoryFact::AgentDefined(wanted) => self.agents.push(Located { path, wanted }),
+            DirectoryFact::ApiKeyDefined(wanted) => self.api_keys.push(Located { path, wanted }),
+            DirectoryFact::BlocklistEntryDefined(wanted) => self.blocklist.push(Located { path, wanted }),
+            DirectoryFact::PersonDefined(wanted) => self.people.push(Located { path, wanted }),
+            DirectoryFact::ScriptDefined(wanted) => self.scripts.push(Located { path, wanted }),
+            DirectoryFact::TeamDefined(wanted) => self.teams.push(Located { path, wanted }),
+            DirectoryFact::PromptDefined(wanted) => self.prompts.push(Located { path, wanted }),
+            DirectoryFact::ContractDefined(contract) => {
+                self.contracts.push(Located { path, wanted: WantedContract { contract, dated: true } });
+            }
+            // The other facts define nothing.
+            _ => {}
+        }
+    }
+
     /// Everything but contracts, each with its place, as the facts that would define it: by kind in order of dependency,
     /// then as written.
-    pub(super) fn definitions(&self) -> Vec<(&str, DirectoryFact)> {
+    pub fn definitions(&self) -> Vec<(&str, DirectoryFact)> {
         fn all<'a, T: Clone>(
             into: &mut Vec<(&'a str, DirectoryFact)>,
             of: &'a [Located<T>],
@@ -69,6 +117,8 @@ impl DesiredState {
         let operator = DirectoryFact::OperatorDefined(self.operator.wanted.clone());
         let mut facts = vec![(self.operator.path.as_str(), operator)];
         all(&mut facts, &self.skills, DirectoryFact::SkillDefined);
+        all(&mut facts, &self.teams, DirectoryFact::TeamDefined);
+        all(&mut facts, &self.prompts, DirectoryFact::PromptDefined);
         all(&mut facts, &self.calendars, DirectoryFact::CalendarDefined);
         all(&mut facts, &self.companies, DirectoryFact::CompanyDefined);
         all(&mut facts, &self.queues, DirectoryFact::QueueDefined);

@@ -66,6 +66,7 @@ pub(super) fn good() -> DesiredState {
             "calendars[0]",
             Calendar {
                 calendar_id: id("cal_office"),
+                name: String::new(),
                 time_zone: "Europe/Berlin".to_owned(),
                 open: vec![OpeningSpan { weekday: 1, from_minute: 480, to_minute: 1080 }],
                 closed_dates: vec!["2026-12-25".to_owned()],
@@ -107,5 +108,7 @@ pub(super) fn good() -> DesiredState {
         )],
         people: Vec::new(),
         scripts: Vec::new(),
+        teams: Vec::new(),
+        prompts: Vec::new(),
     }
 }

@@ -2,6 +2,9 @@
 
 mod hash;
 pub(super) mod names;
+mod ownership;
+mod retired;
+pub(super) mod supervision;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
@@ -12,12 +15,12 @@ use crate::traffic::Traffic;
 use crate::versions::{Table, Versions};
 use trunkline_model::facts::{
     Agent, ApiKey, BlocklistEntry, Calendar, Company, Contract, DefinitionKind, DirectoryFact, Flow, Number,
-    Operator, Person, Queue, Recorded, Script, Skill, Trunk,
+    Operator, Person, Prompt, Queue, Recorded, Script, Skill, Team, Trunk,
 };
 use trunkline_model::kernel::Projection;
 use trunkline_model::vocabulary::{
-    AgentId, CalendarId, Cell, CompanyId, ContractId, FlowId, PhoneNumber, QueueId, SkillId, Timestamp,
-    TrunkId,
+    AgentId, CalendarId, Cell, CompanyId, ContractId, FlowId, Millis, PhoneNumber, QueueId, SkillId,
+    Timestamp, TrunkId,
 };
 
 /// Everything ever defined, and what of it is in force at an instant.
@@ -43,6 +46,12 @@ pub struct Directory {
     blocklist: Table<BlocklistEntry>,
     people: Table<Person>,
     scripts: Table<Script>,
+    teams: Table<Team>,
+    prompts: Table<Prompt>,
+    /// The length of each stored part of audio, by digest.
+    audio: BTreeMap<String, Millis>,
+    /// The revision that brought each version of a contract.
+    contract_revisions: BTreeMap<(ContractId, u32), u64>,
     contracts: BTreeMap<ContractId, ContractHistory>,
     traffic: Option<Traffic>,
     pub(super) revocations: Revocations,
@@ -55,6 +64,8 @@ pub struct Directory {
 pub(super) struct Revision {
     pub effective_at: Timestamp,
     pub author: String,
+    /// Whether it came from a document.
+    pub documented: bool,
 }
 
 /// Every version of a contract; a version never changes.
@@ -116,6 +127,8 @@ impl Directory {
             self.blocklist.next_change_after(at),
             self.people.next_change_after(at),
             self.scripts.next_change_after(at),
+            self.teams.next_change_after(at),
+            self.prompts.next_change_after(at),
             contracts.filter(|since| *since > at).min(),
         ]
         .into_iter()
@@ -357,6 +370,21 @@ impl Directory {
         self.scripts.all(at)
     }
 
+    /// An uploaded prompt or music class.
+    pub fn prompt(&self, name: &str, at: Timestamp) -> Option<&Prompt> {
+        self.prompts.get(name, at)
+    }
+
+    /// The uploaded prompts and music classes, by name.
+    pub fn prompts(&self, at: Timestamp) -> impl Iterator<Item = &Prompt> {
+        self.prompts.all(at)
+    }
+
+    /// How long a stored part of audio plays.
+    pub fn audio_length(&self, sha256: &str) -> Option<Millis> {
+        self.audio.get(sha256).copied()
+    }
+
     /// The keys in force of one kind that is not contracts, for what is no longer wanted.
     pub(super) fn keys(&self, kind: DefinitionKind, at: Timestamp) -> Vec<String> {
         fn owned<T: Rebase + fmt::Debug>(table: &Table<T>, at: Timestamp) -> Vec<String> {
@@ -375,12 +403,14 @@ impl Directory {
             DefinitionKind::BlocklistEntry => owned(&self.blocklist, at),
             DefinitionKind::Person => owned(&self.people, at),
             DefinitionKind::Script => owned(&self.scripts, at),
+            DefinitionKind::Team => owned(&self.teams, at),
+            DefinitionKind::Prompt => owned(&self.prompts, at),
             DefinitionKind::Contract => self.contract_ids(at).map(ToString::to_string).collect(),
         }
     }
 
     /// The definition in force under a key, as the fact that would define it again; contracts have versions instead.
-    pub(super) fn definition(&self, kind: DefinitionKind, key: &str, at: Timestamp) -> Option<DirectoryFact> {
+    pub fn definition(&self, kind: DefinitionKind, key: &str, at: Timestamp) -> Option<DirectoryFact> {
         match kind {
             DefinitionKind::Operator => {
                 self.operators.get(key, at).cloned().map(DirectoryFact::OperatorDefined)
@@ -402,6 +432,8 @@ impl Directory {
             }
             DefinitionKind::Person => self.people.get(key, at).cloned().map(DirectoryFact::PersonDefined),
             DefinitionKind::Script => self.scripts.get(key, at).cloned().map(DirectoryFact::ScriptDefined),
+            DefinitionKind::Team => self.teams.get(key, at).cloned().map(DirectoryFact::TeamDefined),
+            DefinitionKind::Prompt => self.prompts.get(key, at).cloned().map(DirectoryFact::PromptDefined),
             DefinitionKind::Contract => None,
         }
     }
@@ -416,7 +448,8 @@ impl Directory {
                 self.folding = (*effective_at, *revision);
                 self.revision = self.revision.max(*revision);
                 let (effective_at, author) = (*effective_at, author.clone());
-                self.revisions.insert(*revision, Revision { effective_at, author });
+                let documented = !source_sha256.is_empty();
+                self.revisions.insert(*revision, Revision { effective_at, author, documented });
             }
             DirectoryFact::RevisionWithdrawn { effective_at } => self.withdraw(*effective_at, since.1),
             DirectoryFact::ContractRestored { contract_id } => {
@@ -436,6 +469,7 @@ impl Directory {
                 self.agents.put(key, since, Some(it.clone()));
             }
             DirectoryFact::ContractDefined(it) => {
+                self.contract_revisions.insert((it.contract_id.clone(), it.version), since.1);
                 let history = self.contracts.entry(it.contract_id.clone()).or_default();
                 let brought = history.versions.entry(it.version).or_insert_with(|| (since.0, it.clone()));
                 // A version that was only planned may be brought forward.
@@ -447,8 +481,14 @@ impl Directory {
             DirectoryFact::BlocklistEntryDefined(it) => self.blocklist.put(key, since, Some(it.clone())),
             DirectoryFact::PersonDefined(it) => self.revocations.define_person(&mut self.people, since, it),
             DirectoryFact::ScriptDefined(it) => self.scripts.put(key, since, Some(it.clone())),
+            DirectoryFact::TeamDefined(it) => self.teams.put(key, since, Some(it.clone())),
+            DirectoryFact::PromptDefined(it) => self.prompts.put(key, since, Some(it.clone())),
+            DirectoryFact::AudioStored { sha256, samples } => {
+                self.audio.insert(sha256.clone(), samples.length());
+            }
             // Gateways know passes, and the directory knows people.
             DirectoryFact::PassKeyMinted { .. }
+            | DirectoryFact::RevisionCommented { .. }
             | DirectoryFact::PassEnded { .. }
             | DirectoryFact::PersonSignedOut { .. } => {}
             DirectoryFact::TrafficMoved { shares, percent_per_minute, at_once, moved_at, .. } => {
@@ -474,6 +514,8 @@ impl Directory {
             DefinitionKind::BlocklistEntry => self.blocklist.put(key, since, None),
             DefinitionKind::Person => self.revocations.retire(&mut self.people, key, since),
             DefinitionKind::Script => self.scripts.put(key, since, None),
+            DefinitionKind::Team => self.teams.put(key, since, None),
+            DefinitionKind::Prompt => self.prompts.put(key, since, None),
             DefinitionKind::Contract => {
                 // A key that is no id was never defined: there is nothing to retire.
                 if let Ok(contract_id) = ContractId::parse(&key)
@@ -500,48 +542,12 @@ impl Directory {
         self.blocklist.withdraw(at);
         self.people.withdraw(at);
         self.scripts.withdraw(at);
+        self.teams.withdraw(at);
+        self.prompts.withdraw(at);
         self.contracts.retain(|_, history| {
             history.withdraw(at);
             !history.versions.is_empty()
         });
-    }
-}
-
-/// What contacts and phones may still refer to after a revision has retired it.
-impl Directory {
-    /// A queue. A retired one is as it was last.
-    pub fn last_queue(&self, queue_id: &QueueId, at: Timestamp) -> Option<&Queue> {
-        self.queues.last(queue_id.as_str(), at)
-    }
-
-    /// Every queue that is or was defined, by id.
-    pub fn last_queues(&self, at: Timestamp) -> impl Iterator<Item = &Queue> {
-        self.queues.last_of_all(at)
-    }
-
-    /// A flow. A retired one is as it was last.
-    pub fn last_flow(&self, flow_id: &FlowId, at: Timestamp) -> Option<&Flow> {
-        self.flows.last(flow_id.as_str(), at)
-    }
-
-    /// A client company. A retired one is as it was last.
-    pub fn last_company(&self, company_id: &CompanyId, at: Timestamp) -> Option<&Company> {
-        self.companies.last(company_id.as_str(), at)
-    }
-
-    /// Every client company that is or was defined, by id.
-    pub fn last_companies(&self, at: Timestamp) -> impl Iterator<Item = &Company> {
-        self.companies.last_of_all(at)
-    }
-
-    /// An agent. A retired one is as it was last.
-    pub fn last_agent(&self, agent_id: &AgentId, at: Timestamp) -> Option<&Agent> {
-        self.agents.last(agent_id.as_str(), at)
-    }
-
-    /// Whether a skill was defined and is no longer.
-    pub fn skill_retired(&self, skill_id: &SkillId, at: Timestamp) -> bool {
-        self.skill(skill_id, at).is_none() && self.skills.last(skill_id.as_str(), at).is_some()
     }
 }
 

@@ -6,6 +6,7 @@
 
 mod access;
 mod agent_numbers;
+mod agent_skills;
 mod check;
 mod describe;
 mod document;
@@ -28,11 +29,13 @@ mod versions;
 
 pub use access::{AccessChange, AccessRejection};
 pub use agent_numbers::AgentNumbers;
+pub use agent_skills::{SkillChange, SkillRevision};
 pub use check::problems;
 pub use describe::{percent_text, span_text};
 pub use document::{DesiredState, Located, Problem, WantedContract};
 pub use fold::Directory;
 pub use fold::names::{DisplayName, Names, WrapUpCodeName};
+pub use fold::supervision::Supervision;
 pub use invoice_fonts::BUILT_IN_CHARACTERS;
 pub use notices::notices;
 pub use permission::{Grant, GrantScope, Permission};

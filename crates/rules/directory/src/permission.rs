@@ -55,6 +55,8 @@ permissions! {
     FloorRead = "floor.read",
     /// Force an agent's state.
     AgentsForce = "agents.force",
+    /// Change the skills of agents.
+    AgentsSkills = "agents.skills",
     /// Pause, drain and replan queues, and move or assign waiting contacts.
     QueuesControl = "queues.control",
     /// Listen in on calls and take them over.
@@ -71,7 +73,7 @@ permissions! {
     BillingWrite = "billing.write",
     /// Read margins.
     MarginsRead = "margins.read",
-    /// Plan a document, and list planned revisions.
+    /// Read the configuration and its history, and plan changes.
     ConfigurationRead = "configuration.read",
     /// Apply and withdraw revisions.
     ConfigurationWrite = "configuration.write",
@@ -157,6 +159,7 @@ impl Grant {
                     AgentsWatch,
                     FloorRead,
                     AgentsForce,
+                    AgentsSkills,
                     QueuesControl,
                     CallsMonitor,
                     WorkforceRead,

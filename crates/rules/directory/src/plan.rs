@@ -40,6 +40,18 @@ impl Change {
         Self { kind, subject, key, detail, grave: kind == ChangeKind::Retired && gone }
     }
 
+    /// The change from one version of a definition to the next, where `None` is its absence. `None` when neither defines anything.
+    pub fn between(before: Option<&DirectoryFact>, after: Option<&DirectoryFact>) -> Option<Self> {
+        match (before, after) {
+            (None, after) => Self::of(ChangeKind::Added, after?, summary(after?)),
+            (Some(before), Some(after)) => Self::of(ChangeKind::Changed, after, difference(before, after)),
+            (Some(before), None) => {
+                let (subject, key) = before.subject()?;
+                Some(Self::new(ChangeKind::Retired, subject, key, String::new()))
+            }
+        }
+    }
+
     fn of(kind: ChangeKind, fact: &DirectoryFact, detail: String) -> Option<Self> {
         let (subject, key) = fact.subject()?;
         let key = match fact {

@@ -199,20 +199,17 @@ impl Directory {
 
     /// What does not fit together in the configuration of an instant.
     pub(super) fn problems_at(&self, at: Timestamp, cell_count: u32) -> Vec<Problem> {
-        let Some(wanted) = self.wanted_at(at) else { return Vec::new() };
-        let mut problems = check(self, &wanted, at, cell_count);
-        // A document has these inside their companies.
-        let queues = wanted.queues.iter().map(|it| (&it.path, &it.wanted.company_id));
-        let flows = wanted.flows.iter().map(|it| (&it.path, &it.wanted.company_id));
-        let numbers = wanted.numbers.iter().map(|it| (&it.path, &it.wanted.company_id));
-        let contracts = wanted.contracts.iter().map(|it| (&it.path, &it.wanted.contract.company_id));
-        for (path, company_id) in queues.chain(flows).chain(numbers).chain(contracts) {
-            if self.company(company_id, at).is_none() {
-                let reason = format!("no company {company_id} is defined");
-                problems.push(Problem { path: path.clone(), reason, other: None });
-            }
-        }
-        problems
+        self.wanted_at(at).map_or_else(Vec::new, |wanted| check(self, &wanted, at, cell_count))
+    }
+
+    /// The configuration in force at an instant; `None` before the first revision. Applied then, it changes nothing. The place of a
+    /// definition is its kind and key, as `queue que_sales`.
+    pub fn configuration(&self, at: Timestamp) -> Option<DesiredState> {
+        let mut wanted = self.wanted_at(at)?;
+        wanted.contracts.retain(|it| {
+            !self.contract_planned(&it.wanted.contract.contract_id, it.wanted.contract.version, at)
+        });
+        Some(wanted)
     }
 
     /// The configuration in force at an instant, as a document would have it. The place of a definition is its name.
@@ -242,6 +239,8 @@ impl Directory {
             api_keys: named(self.api_keys(at), |it| format!("api_key {}", it.name)),
             blocklist: named(self.blocklist(at), |it| format!("blocklist_entry {}", it.key())),
             people: named(self.people(at), |it| format!("person {}", it.login)),
+            teams: named(self.teams(at), |it| format!("team {}", it.team_id)),
+            prompts: named(self.prompts(at), |it| format!("prompt {}", it.name)),
             scripts: named(self.scripts(at), |it| format!("script {}", it.script_id)),
         })
     }

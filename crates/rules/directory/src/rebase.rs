@@ -1,7 +1,8 @@
 //! Rebases a scheduled definition onto changes that were made after it but take effect before it.
 
 use trunkline_model::facts::{
-    Agent, ApiKey, BlocklistEntry, Calendar, Company, Flow, Number, Operator, Person, Queue, Script, Skill,
+    Agent, ApiKey, BlocklistEntry, Calendar, Company, Flow, Number, Operator, Person, Prompt, Queue, Script,
+    Skill, Team,
 };
 use trunkline_model::vocabulary::QueuePlan;
 
@@ -57,7 +58,7 @@ macro_rules! carry {
 
 carry! {
     Operator {
-        operator_id, name, time_zone, waiting_count_max, agents_unnamed, callers_shown,
+        operator_id, name, time_zone, waiting_count_max, agents_unnamed, callers_shown, alerts,
         not_ready_reasons(each, |it| it.reason.clone()),
         trunks(each, |it| it.trunk_id.clone()),
         number_zones(each, |it| it.prefix.clone()),
@@ -73,8 +74,10 @@ carry! {
         wrap_up_codes(each, |it| it.code.clone()),
     }
     Skill { skill_id, name }
+    Team { team_id, name }
+    Prompt { name, music, audio }
     Calendar {
-        calendar_id, time_zone, open,
+        calendar_id, name, time_zone, open,
         closed_dates(each, Clone::clone),
         open_dates(each, Clone::clone),
     }
@@ -82,7 +85,7 @@ carry! {
         queue_id, company_id, name, required_skills, priority, offer_timeout_ms, wrap_up_ms, wait_ms_max,
         waiting_count_max, miss_count_max, reoffer_after_ms, wrap_up_mode, wrap_up_code_required,
         wrap_up_extension_ms_max, miss_reason, miss_return_ms, service_level_threshold_ms, announcements, recording,
-        plan(parts),
+        alerts, plan(parts),
     }
     QueuePlan {
         tier, head_start_ms, ageing, steps, selection, ring, last_agent, pullable, channel,
@@ -90,7 +93,7 @@ carry! {
     }
     Flow {
         flow_id, company_id, calendar_id, closed_prompt, closed_to, greeting_prompt, music, queue_id, survey_flow_id,
-        steps(each, |it| it.name.clone()),
+        name, steps(each, |it| it.name.clone()),
         call_button,
     }
     Number { number, company_id, flow_id }
@@ -99,6 +102,7 @@ carry! {
     Person {
         login, name, role, agent_id, language, password_hash, subject, kept, password_chosen,
         companies(each, Clone::clone),
+        teams(each, Clone::clone),
     }
     Script { script_id, company_id, title, text, queues(each, Clone::clone) }
 }
@@ -114,6 +118,8 @@ impl Rebase for Agent {
             sip_user,
             sip_ha1_md5,
             sip_ha1_sha256,
+            team_id,
+            staff_number,
             team_company_id,
             channels,
             pay_rule,
@@ -122,6 +128,8 @@ impl Rebase for Agent {
         whole(name, &before.name, &after.name);
         whole(cell, &before.cell, &after.cell);
         whole(site_id, &before.site_id, &after.site_id);
+        whole(team_id, &before.team_id, &after.team_id);
+        whole(staff_number, &before.staff_number, &after.staff_number);
         whole(team_company_id, &before.team_company_id, &after.team_company_id);
         whole(pay_rule, &before.pay_rule, &after.pay_rule);
         each(skills, &before.skills, &after.skills, |it| it.skill_id.clone());

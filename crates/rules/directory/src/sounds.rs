@@ -12,7 +12,7 @@ pub enum Sound {
     Music(String),
 }
 
-/// Every prompt and music class that a configuration names, with the place where it does.
+/// Every prompt and music class that a configuration names and that was not uploaded, with the place where it does.
 pub fn sounds(wanted: &DesiredState) -> Vec<(String, Sound)> {
     let mut sounds = Vec::new();
     let mut prompt = |path: String, name: &str| {
@@ -55,6 +55,13 @@ pub fn sounds(wanted: &DesiredState) -> Vec<(String, Sound)> {
     for placed in wanted.flows.iter().filter(|it| !it.wanted.music.is_empty()) {
         sounds.push((format!("{}.music", placed.path), Sound::Music(placed.wanted.music.clone())));
     }
+    sounds.retain(|(_, sound)| {
+        let (Sound::Prompt(name) | Sound::Music(name)) = sound;
+        !wanted
+            .prompts
+            .iter()
+            .any(|it| it.wanted.name == *name && it.wanted.music == matches!(sound, Sound::Music(_)))
+    });
     sounds
 }
 

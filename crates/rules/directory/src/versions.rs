@@ -62,10 +62,49 @@ impl<T: Rebase> Versions<T> {
         self.counts.range(..=(at, u64::MAX)).next_back().and_then(|(_, definition)| definition.as_deref())
     }
 
+    /// How the `protected` revisions have changed the definition by an instant; `None` when none of their changes is in force.
+    pub(super) fn divergence(
+        &self,
+        at: Timestamp,
+        protected: impl Fn(u64) -> bool,
+    ) -> Option<Divergence<'_, T>> {
+        let past = self.counts.range(..=(at, u64::MAX));
+        let revision = past.clone().map(|((_, revision), _)| *revision).rfind(|it| protected(*it))?;
+        let (mut base, mut current) = (None::<T>, None::<&T>);
+        for ((_, number), definition) in past {
+            let definition = definition.as_deref();
+            if !protected(*number) {
+                // Fields that this revision did not change keep the value that they had in the base.
+                let mut next = definition.cloned();
+                if let (Some(next), Some(current), Some(base)) = (&mut next, current, &base) {
+                    next.carry(current, base);
+                }
+                base = next;
+            }
+            current = definition;
+        }
+        (base.as_ref() != current).then_some(Divergence { base, current, revision })
+    }
+
+    /// The last change up to an instant: its revision, and whether the definition is there after it.
+    pub(super) fn last_change(&self, at: Timestamp) -> Option<(u64, bool)> {
+        self.counts.range(..=(at, u64::MAX)).next_back().map(|((_, revision), it)| (*revision, it.is_some()))
+    }
+
     /// When it changes, and whether it is there from then on.
     pub(super) fn changes(&self) -> impl Iterator<Item = (Timestamp, bool)> {
         self.counts.iter().map(|((at, _), definition)| (*at, definition.is_some()))
     }
+}
+
+/// A definition with and without the changes of some revisions.
+pub(super) struct Divergence<'a, T> {
+    /// As it would be without them.
+    pub base: Option<T>,
+    /// As it is.
+    pub current: Option<&'a T>,
+    /// The last of them.
+    pub revision: u64,
 }
 
 /// Adds the latest decision to what counts, also where an earlier one planned something for later.
@@ -140,6 +179,11 @@ impl<T: Rebase + Debug> Table<T> {
             let past = versions.counts.range(..=(at, u64::MAX));
             past.filter_map(move |(_, definition)| Some((key.as_str(), definition.as_deref()?)))
         })
+    }
+
+    /// The versions of each key.
+    pub(super) fn versions(&self) -> impl Iterator<Item = (&str, &Versions<T>)> {
+        self.by_key.iter().map(|(key, versions)| (key.as_str(), versions))
     }
 
     /// Every version that a revision stated for a key, planned ones included.

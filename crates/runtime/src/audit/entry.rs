@@ -6,7 +6,10 @@ use trunkline_model::facts::AuditEntry;
 use trunkline_model::vocabulary::{Currency, Millis, Money};
 use trunkline_proto::agent_state::v1::{ForcePresenceRequest, PresenceWanted};
 use trunkline_proto::billing::v1::{Dispute, Invoice, RecordCostsResponse, ReleaseWorkResponse};
-use trunkline_proto::directory::v1::{ApplyDirectoryResponse, Change, ChangeKind, WithdrawRevisionResponse};
+use trunkline_proto::directory::v1::{
+    ApplyChangeSetResponse, ApplyDirectoryResponse, Change, ChangeAgentSkillsResponse, ChangeKind,
+    WithdrawRevisionResponse,
+};
 
 /// The subject is the first of these fields that the request has.
 const SUBJECT_FIELDS: [&str; 8] =
@@ -87,6 +90,12 @@ fn describe_other(request: &DynamicMessage, response: &DynamicMessage) -> Option
     Some(match response.descriptor().name() {
         "ApplyDirectoryResponse" => {
             describe_changes(&response.transcode_to::<ApplyDirectoryResponse>().ok()?.changes)
+        }
+        "ApplyChangeSetResponse" => {
+            describe_changes(&response.transcode_to::<ApplyChangeSetResponse>().ok()?.changes)
+        }
+        "ChangeAgentSkillsResponse" => {
+            describe_changes(&response.transcode_to::<ChangeAgentSkillsResponse>().ok()?.changes)
         }
         "WithdrawRevisionResponse" => {
             describe_changes(&response.transcode_to::<WithdrawRevisionResponse>().ok()?.changes)

@@ -58,6 +58,12 @@ const TABLE: &[(&str, &[Row])] = &[
             "ListApiKeys", "AddApiKey", "RotateApiKey", "RevokeApiKey",
         ]),
     ]),
+    ("trunkline.directory.v1.ConfigurationService", &[
+        (&[Gateway], &[
+            "GetDocument", "ListDefinitions", "PlanChangeSet", "ApplyChangeSet", "ListRevisions", "GetRevision", "PlanRestore",
+            "PlanAgentImport", "ChangeAgentSkills", "StoreAudio", "GetAudio", "TryFlow",
+        ]),
+    ]),
     ("trunkline.directory.v1.DirectoryService", &[
         (&[Gateway], &["PlanDirectory", "ApplyDirectory", "ListPlannedRevisions", "WithdrawRevision", "EndPass"]),
     ]),

@@ -209,6 +209,7 @@ pub fn directory() -> Vec<Sample<DirectoryFact>> {
             "",
             DirectoryFact::CalendarDefined(Calendar {
                 calendar_id: id("cal_berlin"),
+                name: String::new(),
                 time_zone: "Europe/Berlin".to_owned(),
                 open: vec![
                     OpeningSpan { weekday: 1, from_minute: 480, to_minute: 1080 },
@@ -223,6 +224,7 @@ pub fn directory() -> Vec<Sample<DirectoryFact>> {
             "dates",
             DirectoryFact::CalendarDefined(Calendar {
                 calendar_id: id("cal_berlin"),
+                name: String::new(),
                 time_zone: "Europe/Berlin".to_owned(),
                 open: vec![OpeningSpan { weekday: 4, from_minute: 480, to_minute: 1080 }],
                 closed_dates: vec![],

@@ -23,6 +23,7 @@ mod recorded;
 mod reports;
 mod routing;
 mod tariff;
+mod teams;
 
 pub use agents::agents;
 pub use audit::audit;
@@ -39,7 +40,7 @@ pub fn contacts() -> Vec<Sample<ContactFact>> {
 
 /// The facts of the directory log.
 pub fn directory() -> Vec<Sample<DirectoryFact>> {
-    [directory::directory(), access::access(), calls::carriers()].concat()
+    [directory::directory(), access::access(), teams::teams(), calls::carriers()].concat()
 }
 
 /// Which variant of its name a fact is, the first of a name has none; the fact; and its sentence, which may change.

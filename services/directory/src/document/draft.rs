@@ -2,7 +2,7 @@
 
 use serde_saphyr::Location;
 use trunkline_directory_rules::{DesiredState, Located, Problem, problems};
-use trunkline_model::facts::{Agent, Company, Contract, Operator, Queue};
+use trunkline_model::facts::{Agent, AlertThresholds, Company, Contract, Operator, Queue};
 use trunkline_model::vocabulary::{
     Cell, CompanyId, CountedWhen, Millis, ServiceLevel, Share, Term, TermMetric, TermPeriod, Timestamp,
 };
@@ -95,6 +95,7 @@ fn around(
             callers_shown: false,
             sellers: Vec::new(),
             pay_rules: Vec::new(),
+            alerts: AlertThresholds::default(),
         }),
         skills: Vec::new(),
         calendars: Vec::new(),
@@ -111,5 +112,7 @@ fn around(
         blocklist: Vec::new(),
         people: Vec::new(),
         scripts: Vec::new(),
+        teams: Vec::new(),
+        prompts: Vec::new(),
     }
 }

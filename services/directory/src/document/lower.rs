@@ -11,8 +11,8 @@ use serde_saphyr::{Location, Spanned};
 use sha2::Sha256;
 use trunkline_directory_rules::{DesiredState, Located, Problem};
 use trunkline_model::facts::{
-    Agent, ApiKey, BlocklistEntry, Calendar, Company, Flow, NotReadyReason, Number, Operator, Queue, Skill,
-    WrapUpMode,
+    Agent, AlertThresholds, ApiKey, BlocklistEntry, Calendar, Company, Flow, NotReadyReason, Number,
+    Operator, Prompt, Queue, Skill, Team, WrapUpMode,
 };
 use trunkline_model::vocabulary::{
     Cell, Channel, ChannelRule, CompanyId, IdError, Millis, PhoneNumber, RecordingRule, Share,
@@ -53,6 +53,8 @@ pub(super) fn lower(document: &schema::Document) -> Result<Document, Vec<PlacedP
     let mut wanted = DesiredState {
         operator,
         skills: lower.all("skills", &document.skills, Lower::skill),
+        teams: lower.all("teams", &document.teams, Lower::team),
+        prompts: lower.all("prompts", &document.prompts, Lower::prompt),
         calendars: lower.all("calendars", &document.calendars, Lower::calendar),
         companies: Vec::new(),
         queues: Vec::new(),
@@ -85,8 +87,9 @@ pub(super) fn lower(document: &schema::Document) -> Result<Document, Vec<PlacedP
             lower.all(&under("contracts"), &node.contracts, |it, at, node| it.contract(at, node, &id)),
         );
     }
+    let known_revision = lower.whole("", "revision", document.revision.as_ref(), "a revision");
     if lower.problems.is_empty() {
-        Ok(Document { wanted, places: lower.places })
+        Ok(Document { wanted, known_revision, places: lower.places })
     } else {
         Err(lower.places.place(&lower.problems))
     }
@@ -258,7 +261,32 @@ impl Lower {
             callers_shown: self.callers_shown(at, node),
             sellers: unplaced(self.all(&format!("{at}.sellers"), &node.sellers, Self::seller)),
             pay_rules: unplaced(self.all(&format!("{at}.pay"), &node.pay, Self::pay)),
+            alerts: self.alerts(at, node.alerts.as_ref()),
         }
+    }
+
+    fn alerts(&mut self, at: &str, node: Option<&Spanned<schema::Alerts>>) -> AlertThresholds {
+        let Some(node) = node else { return AlertThresholds::default() };
+        let share = |it: &mut Self, path: String, node: &Option<Text>| {
+            node.as_ref().map_or(0, |node| it.read(path, node, 0, scalars::percent))
+        };
+        let read = |it: &mut Self, at: &str, node: &schema::Alerts| AlertThresholds {
+            wait_ms: it.span_or(at, "wait", node.wait.as_ref(), Millis::ZERO),
+            service_level_basis_points: share(it, format!("{at}.service_level"), &node.service_level),
+            service_level_margin_basis_points: share(it, format!("{at}.margin"), &node.margin),
+            contact_count_min: it.whole(at, "contacts_min", node.contacts_min.as_ref(), COUNT),
+            break_ms: it.span_or(at, "break", node.r#break.as_ref(), Millis::ZERO),
+        };
+        self.one(format!("{at}.alerts"), node, read).wanted
+    }
+
+    fn team(&mut self, at: &str, node: &schema::Team) -> Team {
+        Team { team_id: self.id(at, "id", &node.id), name: self.text(at, "name", &node.name) }
+    }
+
+    fn prompt(&mut self, at: &str, node: &schema::Prompt) -> Prompt {
+        let audio = self.texts(&format!("{at}.audio"), &node.audio);
+        Prompt { name: self.text(at, "name", &node.name), music: node.music, audio }
     }
 
     fn not_ready_reason(&mut self, at: &str, node: &schema::NotReadyReason) -> NotReadyReason {
@@ -290,7 +318,8 @@ impl Lower {
         });
         let open_dates = open_dates.collect();
         let time_zone = self.text(at, "time_zone", &node.time_zone);
-        Calendar { calendar_id, time_zone, open, closed_dates, open_dates }
+        let name = self.optional_text(at, "name", node.name.as_ref());
+        Calendar { calendar_id, name, time_zone, open, closed_dates, open_dates }
     }
 
     fn company(&mut self, at: &str, node: &schema::Company) -> Company {
@@ -383,6 +412,7 @@ impl Lower {
                 &node.announcements,
                 Self::announcement,
             )),
+            alerts: self.alerts(at, node.alerts.as_ref()),
             recording: self
                 .word(at, "recording", node.recording.as_ref(), &RecordingRule::ALL, |it| it.as_str()),
         }
@@ -417,6 +447,7 @@ impl Lower {
                 .as_ref()
                 .map(|node| self.one(format!("{at}.call_button"), node, Self::call_button).wanted),
             flow_id: self.id(at, "id", &node.id),
+            name: self.optional_text(at, "name", node.name.as_ref()),
             company_id: company_id.clone(),
             calendar_id: node.calendar.as_ref().map(|node| self.id(at, "calendar", node)),
             closed_prompt: self.optional_text(at, "closed_prompt", node.closed_prompt.as_ref()),
@@ -450,6 +481,8 @@ impl Lower {
             sip_user,
             sip_ha1_md5,
             sip_ha1_sha256,
+            team_id: node.team.as_ref().map(|node| self.id(at, "team", node)),
+            staff_number: self.optional_text(at, "staff_number", node.staff_number.as_ref()),
             team_company_id: node.team_company.as_ref().map(|node| self.id(at, "team_company", node)),
             channels: unplaced(self.all(&format!("{at}.channels"), &node.channels, Self::channel_rule)),
             pay_rule: self.optional_text(at, "pay", node.pay.as_ref()),

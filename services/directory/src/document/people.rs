@@ -26,6 +26,7 @@ impl Lower {
                 })
             }),
             companies,
+            teams: self.texts(&format!("{at}.teams"), &node.teams),
             agent_id: node.agent.as_ref().map(|node| self.id(at, "agent", node)),
             language: self.optional_text(at, "language", node.language.as_ref()),
             password_hash: self.optional_text(at, "password", node.password.as_ref()),

@@ -28,10 +28,16 @@ pub(super) type DocumentSchema = Spanned<i64>;
 parts! {
     /// The document. It states everything: what it leaves out is removed.
     Document at "" {
+        /// The revision that `trunkline get` printed this document from. The document overrides what the portal changed up to then.
+        revision: Option<DocumentSchema> = "0", "number";
         /// The outsourcer that runs the cluster.
         operator: Option<Spanned<Operator>> = NEEDED, "keys";
         /// What agents can do and queues may need.
         skills: Vec<Spanned<Skill>> = NOTHING, "list";
+        /// Groups of agents.
+        teams: Vec<Spanned<Team>> = NOTHING, "list";
+        /// Prompts and music that were uploaded in the portal.
+        prompts: Vec<Spanned<Prompt>> = NOTHING, "list";
         /// Business hours.
         calendars: Vec<Spanned<Calendar>> = NOTHING, "list";
         /// The client companies, each with its queues, flows, numbers and contracts.
@@ -78,6 +84,40 @@ parts! {
         /// What agents are paid, so that `trunkline margin` can compare it with what their work brings. An agent without a rule of its
         /// own has the first. Clients see nothing of it.
         pay: Vec<Spanned<Pay>> = NOTHING, "list";
+        /// When the floor raises alerts.
+        alerts: Option<Spanned<Alerts>> = NOTHING, "keys";
+    }
+
+    /// When the floor raises an alert. A queue without a threshold of its own has the operator's.
+    Alerts at "operator.alerts, companies[].queues[].alerts" {
+        /// A contact has waited this long.
+        wait: Option<Text> = "2m", "span, at most 7d";
+        /// Today's service level is below this, in a queue without an agreed term.
+        service_level: Option<Text> = "80 %", "`80 %`";
+        /// Today's service level is less than this above its target.
+        margin: Option<Text> = "2 %", "`2 %`";
+        /// The service level raises no alert before a queue has had this many contacts today.
+        contacts_min: Option<DocumentSchema> = "10", "count";
+        /// A break has lasted this long, unless its reason has a `limit`. Not for a queue.
+        r#break: Option<Text> = "30m", "span, at most 7d";
+    }
+
+    /// A group of agents. Supervisors filter the floor by teams, and can be limited to some.
+    Team at "teams[]" {
+        /// Its id.
+        id: Text = NEEDED, "`tem_…`";
+        /// Its name.
+        name: Text = NEEDED, "text";
+    }
+
+    /// An uploaded prompt or music class. It takes precedence over a file of the same name on a media node.
+    Prompt at "prompts[]" {
+        /// The name by which flows and queues refer to it; `de/welcome` is `welcome` in German.
+        name: Text = NEEDED, "prompt";
+        /// Whether it is music on hold.
+        music: bool = "false", "`true` or `false`";
+        /// The digests of the parts that the portal stored, in playing order.
+        audio: Vec<Text> = NEEDED, "list of 64 hex digits, at most 20";
     }
 
     /// How telephone numbers are typed. They are stored and shown with `+` and the country code.
@@ -161,6 +201,8 @@ parts! {
     Calendar at "calendars[]" {
         /// Its id.
         id: Text = NEEDED, "`cal_…`";
+        /// The name that the portal shows.
+        name: Option<Text> = NOTHING, "text";
         /// The zone of its times.
         time_zone: Text = NEEDED, "IANA name";
         /// The hours of the week. Days are `mon`, `mon-fri`, `mon,wed,fri` or `daily`; 24:00 is the end of the day.
@@ -233,6 +275,8 @@ parts! {
     Flow at "companies[].flows[]" {
         /// Its id.
         id: Text = NEEDED, "`flw_…`";
+        /// The name that the portal shows.
+        name: Option<Text> = NOTHING, "text";
         /// Its business hours. Without it, it is always open.
         calendar: Option<Text> = NOTHING, "`cal_…`";
         /// What a caller hears first.
@@ -279,6 +323,10 @@ parts! {
         name: Text = NEEDED, "text";
         /// The partition of the logs that it serves. It never changes.
         cell: Option<DocumentSchema> = "0", "number";
+        /// Its number in the personnel records, by which an import recognises it.
+        staff_number: Option<Text> = NOTHING, "text";
+        /// The team that it is in.
+        team: Option<Text> = NOTHING, "`tem_…`";
         /// Where it works.
         site: Option<Text> = NOTHING, "`sit_…`";
         /// What it can do, at a level of 1 to 10; without one, at the highest.
@@ -291,7 +339,7 @@ parts! {
         sip_ha1_md5: Option<Text> = NOTHING, "32 hex digits";
         /// Instead of the password: SHA-256 of `USER:trunkline:PASSWORD`.
         sip_ha1_sha256: Option<Text> = NOTHING, "64 hex digits";
-        /// The company whose contract by `signed_in_time` pays for this agent.
+        /// The company whose contract by `signed_in_time` pays for this agent. It has nothing to do with `team`.
         team_company: Option<Text> = NOTHING, "`cmp_…`";
         /// What it serves. Without it, one call at a time.
         channels: Vec<Spanned<ChannelRule>> = NOTHING, "list";
@@ -337,8 +385,10 @@ parts! {
         name: Text = NEEDED, "text";
         /// What the person may do.
         role: Text = NEEDED, "`administrator`, `supervisor`, `agent`, `manager` or `reader`";
-        /// What a manager or a reader sees. Needed for these, and for no other role.
+        /// What a manager or a reader sees. Needed for these. It limits a supervisor to these companies.
         companies: Vec<Text> = NOTHING, "list of `cmp_…`";
+        /// It limits a supervisor to the agents of these teams.
+        teams: Vec<Text> = NOTHING, "list of `tem_…`";
         /// The agent that the person is. Needed for role agent.
         agent: Option<Text> = NOTHING, "`agt_…`";
         /// The language of the portal. Without it, that of the browser.

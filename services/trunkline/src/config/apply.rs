@@ -127,6 +127,7 @@ impl Cluster {
         let file_name = args.file.as_ref().map(|file| file.display().to_string()).unwrap_or_default();
         let withdraws_revision = args.withdraw.unwrap_or(0);
         let request = pb::PlanDirectoryRequest {
+            forced: false,
             file_name: file_name.clone(),
             document: document.clone(),
             effective_at_ms,
@@ -161,6 +162,8 @@ impl Cluster {
             && terminal
             && ask(&plan.changes, &mut std::io::stdin().lock(), &mut std::io::stderr())?;
         let request = pb::ApplyDirectoryRequest {
+            forced: false,
+            comment: String::new(),
             file_name,
             document,
             author: self.author.clone(),

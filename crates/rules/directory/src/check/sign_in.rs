@@ -1,7 +1,10 @@
 //! Rules about the people who sign in at the portal.
 
+use std::collections::BTreeSet;
+
 use super::Check;
 use trunkline_model::facts::{Person, Role};
+use trunkline_model::vocabulary::AgentId;
 
 const LOGIN_LEN_MAX: usize = 100;
 const SUBJECT_LEN_MAX: usize = 300;
@@ -16,11 +19,12 @@ impl Check<'_> {
         self.unique(people, "login", "login", |it| it.login.clone());
         let subjects = people.iter().filter(|it| !it.wanted.subject.is_empty()).cloned().collect::<Vec<_>>();
         self.unique(&subjects, "subject", "subject", |it| it.subject.clone());
+        let agents: BTreeSet<&AgentId> = self.wanted.agents.iter().map(|it| &it.wanted.agent_id).collect();
         for placed in people {
             let (path, person) = (&placed.path, &placed.wanted);
             self.name(path, &person.name);
             self.login(path, person);
-            self.reach(path, person);
+            self.reach(path, person, &agents);
             let tag = |b: u8| b.is_ascii_alphanumeric() || b == b'-';
             if person.language.len() > LANGUAGE_LEN_MAX || !person.language.bytes().all(tag) {
                 self.problem(format!("{path}.language"), "a language is a tag, such as `en` or `de-AT`");
@@ -50,14 +54,16 @@ impl Check<'_> {
     }
 
     /// What the person sees must fit the role.
-    fn reach(&mut self, path: &str, person: &Person) {
+    fn reach(&mut self, path: &str, person: &Person, agents: &BTreeSet<&AgentId>) {
         let role = person.role.as_str();
         match (person.role.of_client(), person.companies.is_empty()) {
             (true, true) => {
                 self.problem(format!("{path}.companies"), format!("a {role} needs the companies to see"));
             }
-            (false, false) => {
-                let reason = format!("`companies` is for managers and readers: leave it out for role {role}");
+            (false, false) if person.role != Role::Supervisor => {
+                let reason = format!(
+                    "`companies` is for managers, readers and supervisors: leave it out for role {role}"
+                );
                 self.problem(format!("{path}.companies"), reason);
             }
             _ => {}
@@ -71,7 +77,7 @@ impl Check<'_> {
             Some(_) if person.role.of_client() => {
                 self.problem(at, format!("a {role} belongs to a client company and is no agent"));
             }
-            Some(agent_id) if !self.wanted.agents.iter().any(|it| it.wanted.agent_id == *agent_id) => {
+            Some(agent_id) if !agents.contains(agent_id) => {
                 self.problem(at, format!("no agent {agent_id} is defined"));
             }
             _ => {}
@@ -148,11 +154,11 @@ mod tests {
         let agent = Person { agent_id: None, ..person("anna", Role::Agent) };
         check(agent, expect!["people[0].agent: role agent needs the `agent` that it is"]);
         let reader = person("ines", Role::Reader);
-        let other = Person { role: Role::Supervisor, ..reader.clone() };
+        let other = Person { role: Role::Administrator, ..reader.clone() };
         check(
             other,
             expect![
-                "people[0].companies: `companies` is for managers and readers: leave it out for role supervisor"
+                "people[0].companies: `companies` is for managers, readers and supervisors: leave it out for role administrator"
             ],
         );
         let two = Person { agent_id: person("anna", Role::Agent).agent_id, ..reader };

@@ -23,6 +23,8 @@ impl Directory {
         self.blocklist.hash_into(&mut hasher);
         self.people.hash_into(&mut hasher);
         self.scripts.hash_into(&mut hasher);
+        self.teams.hash_into(&mut hasher);
+        self.prompts.hash_into(&mut hasher);
         hasher.debug(&self.contracts);
         if let Some(traffic) = &self.traffic {
             hasher.debug(traffic);

@@ -7,7 +7,7 @@ use std::fmt::Debug;
 use super::Directory;
 use crate::rebase::Rebase;
 use crate::versions::Table;
-use trunkline_model::facts::{Agent, Queue};
+use trunkline_model::facts::{Agent, Queue, Team};
 use trunkline_model::vocabulary::{AgentId, Channel, Clause, CompanyId, SkillId, Timestamp, level_of};
 
 /// The name of a company, queue, skill or agent.
@@ -43,7 +43,7 @@ pub struct Names {
 impl Directory {
     /// Every name of the operator.
     pub fn all_names(&self, at: Timestamp) -> Names {
-        self.names(at, |_| true, |_| true, |_| true)
+        self.with_teams(self.names(at, |_| true, |_| true, |_| true), at)
     }
 
     /// For an agent's desktop: all colleagues and skills, and the companies that the agent can serve.
@@ -53,7 +53,7 @@ impl Directory {
             let served = self.last_queues(at).filter(|queue| qualifies(agent, queue));
             companies.extend(served.map(|queue| &queue.company_id).chain(&agent.team_company_id));
         }
-        self.names(at, |it| companies.contains(it), |_| true, |_| true)
+        self.with_teams(self.names(at, |it| companies.contains(it), |_| true, |_| true), at)
     }
 
     /// For the operator's staff on the pages of one company: its own names, and all agents and skills.
@@ -76,6 +76,13 @@ impl Directory {
         let agents: BTreeSet<&AgentId> = team.map(|(_, it)| &it.agent_id).chain(served).collect();
         let named = !self.operator(at).is_some_and(|it| it.agents_unnamed);
         self.names(at, |it| it == company_id, |it| skills.contains(it), |it| named && agents.contains(it))
+    }
+
+    fn with_teams(&self, mut names: Names, at: Timestamp) -> Names {
+        let name =
+            |it: &Team| DisplayName { id: String::new(), name: it.name.clone(), removed: false, queue: None };
+        names.names.extend(last_names(&self.teams, at, |_| true, name));
+        names
     }
 
     fn names(
@@ -140,7 +147,7 @@ fn requirements(queue: &Queue) -> impl Iterator<Item = &Vec<Clause>> {
     std::iter::once(&queue.required_skills).chain(steps)
 }
 
-fn qualifies(agent: &Agent, queue: &Queue) -> bool {
+pub(super) fn qualifies(agent: &Agent, queue: &Queue) -> bool {
     let holds = |clause: &Clause| clause.holds(|skill_id| level_of(&agent.skills, skill_id));
     requirements(queue).any(|clauses| clauses.iter().all(holds))
 }

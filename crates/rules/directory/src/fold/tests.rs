@@ -157,6 +157,7 @@ fn a_calendar_that_nobody_defined_is_closed() {
         revision(1, 0),
         DirectoryFact::CalendarDefined(Calendar {
             calendar_id: id.clone(),
+            name: String::new(),
             time_zone: "UTC".to_owned(),
             open: vec![OpeningSpan { weekday: 4, from_minute: 0, to_minute: 1440 }],
             closed_dates: Vec::new(),

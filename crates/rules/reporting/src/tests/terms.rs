@@ -30,6 +30,7 @@ fn definitions(agreed: &[(Timestamp, Term)]) -> Definitions {
     let weekdays = 1..=5;
     let office = Calendar {
         calendar_id: id("cal_office"),
+        name: String::new(),
         time_zone: "Europe/Berlin".to_owned(),
         open: weekdays.map(|weekday| OpeningSpan { weekday, from_minute: 480, to_minute: 1080 }).collect(),
         closed_dates: vec!["2026-12-24".to_owned()],

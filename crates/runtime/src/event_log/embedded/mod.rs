@@ -62,14 +62,15 @@ pub struct EmbeddedOptions {
 }
 
 impl EmbeddedOptions {
-    /// The usual limits: segments of 64 MiB, records of 1 MiB, 4,096 records or 32 MiB waiting.
+    /// The usual limits: segments of 64 MiB, 4,096 records or 32 MiB waiting, and records of 8 MiB, because a revision with
+    /// 5,000 agents is one record.
     pub fn new(dir: impl Into<PathBuf>, cluster: impl Into<String>, cells: u32) -> Self {
         Self {
             dir: dir.into(),
             cluster: cluster.into(),
             cells,
             segment_bytes: 64 << 20,
-            record_bytes_max: 1 << 20,
+            record_bytes_max: 8 << 20,
             pending_count_max: 4096,
             pending_bytes_max: 32 << 20,
         }

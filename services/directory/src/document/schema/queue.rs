@@ -2,7 +2,7 @@
 
 use serde_saphyr::Spanned;
 
-use super::{DocumentSchema, Text};
+use super::{Alerts, DocumentSchema, Text};
 use crate::document::keys::{NEEDED, NOTHING, parts};
 
 parts! {
@@ -70,6 +70,8 @@ parts! {
         recording: Option<Text> = "never", "`never`, `on_request` or `always`";
         /// What waiting callers are told, over the music.
         announcements: Vec<Spanned<Announcement>> = NOTHING, "list, at most 10";
+        /// When the floor raises alerts about it.
+        alerts: Option<Spanned<Alerts>> = NOTHING, "keys";
     }
 
     /// Something that a waiting caller is told.

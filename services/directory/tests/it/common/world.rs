@@ -112,6 +112,7 @@ impl Process {
 
     pub async fn plan(&self, document: &str) -> pb::PlanDirectoryResponse {
         let request = pb::PlanDirectoryRequest {
+            forced: false,
             file_name: "operator.yaml".to_owned(),
             document: document.to_owned(),
             ..Default::default()
@@ -135,6 +136,8 @@ impl Process {
         author: &str,
     ) -> Result<pb::ApplyDirectoryResponse, Status> {
         let request = pb::ApplyDirectoryRequest {
+            forced: false,
+            comment: String::new(),
             file_name: "operator.yaml".to_owned(),
             document: document.to_owned(),
             author: author.to_owned(),

@@ -288,6 +288,7 @@ async fn apply_directory(log: &SharedLog) {
         DirectoryFact::CompanyDefined(samples::company("acme")),
         DirectoryFact::CalendarDefined(Calendar {
             calendar_id: id("cal_never"),
+            name: String::new(),
             time_zone: "UTC".to_owned(),
             open: Vec::new(),
             closed_dates: Vec::new(),

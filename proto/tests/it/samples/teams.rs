@@ -1,0 +1,61 @@
+//! Teams, limited supervisors, alert thresholds and uploads.
+
+use trunkline_model::facts::{
+    Agent, AlertThresholds, AudioSamples, DirectoryFact, Operator, Person, Prompt, Role, Team,
+};
+use trunkline_model::samples;
+
+use super::{Sample, id};
+
+pub fn teams() -> Vec<Sample<DirectoryFact>> {
+    let (team_id, staff_number) = (Some(id("tem_travel")), "NW-7".to_owned());
+    let (teams, companies) = (vec![id("tem_travel")], vec![id("cmp_aurora")]);
+    vec![
+        (
+            "",
+            DirectoryFact::TeamDefined(Team { team_id: id("tem_travel"), name: "Travel".to_owned() }),
+            "team tem_travel defined",
+        ),
+        (
+            "team",
+            DirectoryFact::AgentDefined(Agent { team_id, staff_number, ..samples::agent("anna") }),
+            "agent agt_anna defined without skills",
+        ),
+        (
+            "limited",
+            DirectoryFact::PersonDefined(Person {
+                teams,
+                companies,
+                ..samples::person("sven", Role::Supervisor)
+            }),
+            "a person defined as supervisor of cmp_aurora",
+        ),
+        (
+            "alerts",
+            DirectoryFact::OperatorDefined(Operator {
+                alerts: AlertThresholds::DEFAULT,
+                ..samples::operator()
+            }),
+            "operator opr_northwind defined, months in Europe/Berlin",
+        ),
+        (
+            "",
+            DirectoryFact::PromptDefined(Prompt {
+                name: "calm".to_owned(),
+                music: true,
+                audio: vec!["ab".repeat(32)],
+            }),
+            "music calm defined",
+        ),
+        (
+            "",
+            DirectoryFact::AudioStored { sha256: "ab".repeat(32), samples: AudioSamples(vec![1; 16].into()) },
+            "0.001 s of audio stored",
+        ),
+        (
+            "",
+            DirectoryFact::RevisionCommented { comment: "Holiday hours".to_owned() },
+            "the author commented on the revision",
+        ),
+    ]
+}
