@@ -2,6 +2,8 @@
 
 use std::path::Path;
 
+pub(crate) use trunkline_model::kernel::Rng;
+
 /// An agent of `deploy/demo/operator.yaml`.
 #[derive(Debug, Clone, Copy)]
 pub struct DemoAgent {
@@ -216,30 +218,6 @@ impl Plan {
 pub fn prompt_ms(directory: &Path, name: &str) -> u64 {
     let path = directory.join(format!("{name}.wav"));
     std::fs::metadata(path).map_or(0, |file| file.len().saturating_sub(44) / 16)
-}
-
-/// SplitMix64 (Steele, Lea, Flood 2014): small, and the same everywhere.
-pub(crate) struct Rng(pub u64);
-
-impl Rng {
-    fn next(&mut self) -> u64 {
-        self.0 = self.0.wrapping_add(0x9e37_79b9_7f4a_7c15);
-        let mut z = self.0;
-        z = (z ^ (z >> 30)).wrapping_mul(0xbf58_476d_1ce4_e5b9);
-        z = (z ^ (z >> 27)).wrapping_mul(0x94d0_49bb_1331_11eb);
-        z ^ (z >> 31)
-    }
-
-    /// 0 to `bound - 1`; the tiny bias of a remainder is no matter here.
-    pub fn below(&mut self, bound: u64) -> u64 {
-        self.next() % bound.max(1)
-    }
-
-    fn shuffle<T>(&mut self, items: &mut [T]) {
-        for index in (1..items.len()).rev() {
-            items.swap(index, self.below(index as u64 + 1) as usize);
-        }
-    }
 }
 
 #[cfg(test)]

@@ -67,10 +67,10 @@ impl Fault {
     ///
     /// # Errors
     /// When no voter leads, or one does not start again.
-    pub async fn strike(self, group: &Cluster, chance: &mut Rng) -> Result<(), Failure> {
+    pub async fn strike(self, group: &Cluster, rng: &mut Rng) -> Result<(), Failure> {
         let leading = led(group, None).await?;
         let leader = group.processes.iter().position(|it| it.name == leading.name).unwrap_or_default();
-        let follower = (leader + 1 + chance.below(VOTER_COUNT as u64 - 1) as usize) % VOTER_COUNT;
+        let follower = (leader + 1 + rng.below(VOTER_COUNT as u64 - 1) as usize) % VOTER_COUNT;
         match self {
             Self::KillLeader => kill(group, &[leader]).await,
             Self::KillFollower => kill(group, &[follower]).await,
@@ -99,10 +99,10 @@ impl Fault {
 }
 
 /// The faults of a history, and after which share of its operations each strikes, in hundredths.
-pub fn plan(history: u32, chance: &mut Rng) -> [(u64, Fault); 2] {
+pub fn plan(history: u32, rng: &mut Rng) -> [(u64, Fault); 2] {
     let fault = |nth: usize| Fault::ALL[nth % Fault::ALL.len()];
     let first = 2 * history as usize;
-    [(10 + chance.below(25), fault(first)), (50 + chance.below(30), fault(first + 1))]
+    [(10 + rng.below(25), fault(first)), (50 + rng.below(30), fault(first + 1))]
 }
 
 async fn kill(group: &Cluster, places: &[usize]) -> Result<(), Failure> {

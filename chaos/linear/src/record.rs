@@ -13,7 +13,6 @@ use crate::client::{Client, ClientConfig, NODE, Names, QUEUE, SendMode, TTL_MS};
 use crate::faults::{VOTER_COUNT, plan};
 use crate::history::OperationResult;
 use crate::model::{AgentCall, Call, MISS_COUNT_MAX, Op};
-use crate::rng::Rng;
 use crate::workload::{Board, Width, Workload};
 
 /// What holds the leases that offers need.
@@ -66,20 +65,20 @@ pub async fn record(group: &Cluster, number: u32, shape: Shape) -> Result<Record
     let setting = prepare(&patient, number, shape.width).await?;
     let began = setting.began;
     let (begun, board) = (AtomicU64::new(0), Board::new(shape.width.agents));
-    let seed = Rng::new(shape.seed, u64::from(number)).draw();
+    let seed = crate::rng::stream(shape.seed, u64::from(number)).next_u64();
     let clients = (0..shape.width.clients).map(|client| {
         let workload = Workload::new(client, shape.width, seed);
         let client = Client::new(client, &group.grpc("agent-state"), setting.clone(), seed);
         ask(client, workload, &begun, shape.operations, &board)
     });
-    let mut chance = Rng::new(seed, 0);
-    let faults = plan(number, &mut chance);
+    let mut rng = crate::rng::stream(seed, 0);
+    let faults = plan(number, &mut rng);
     let hits = async {
         for (share, fault) in faults {
             while begun.load(Ordering::Relaxed) < shape.operations * share / 100 {
                 tokio::time::sleep(Duration::from_millis(2)).await;
             }
-            fault.strike(group, &mut chance).await?;
+            fault.strike(group, &mut rng).await?;
         }
         Ok(())
     };
@@ -177,10 +176,10 @@ async fn ask(
         let (key, call) = workload.next(board);
         let name = workload.mark();
         let read = call == Call::Agent(AgentCall::Read);
-        let chance = workload.chance();
-        let anybody = chance.one_in(if read { 2 } else { 8 });
-        let first = anybody.then(|| chance.below(VOTER_COUNT as u64) as usize);
-        let manner = SendMode { first, insists: chance.one_in(2) };
+        let rng = workload.rng();
+        let anybody = rng.one_in(if read { 2 } else { 8 });
+        let first = anybody.then(|| rng.below(VOTER_COUNT as u64) as usize);
+        let manner = SendMode { first, insists: rng.one_in(2) };
         for operation in client.perform(key, call, name, manner).await? {
             if let OperationResult::Ok { reply, .. } = &operation.fate {
                 workload.heard(key, call, reply, board);

@@ -28,7 +28,7 @@ impl Default for Width {
 pub struct Workload {
     client: u32,
     width: Width,
-    chance: Rng,
+    rng: Rng,
     /// Marks this client has made up.
     marks: u64,
     /// Epochs of each lease that this client was told, the newest last.
@@ -71,13 +71,13 @@ impl Board {
 impl Workload {
     /// That of one client.
     pub fn new(client: u32, width: Width, seed: u64) -> Self {
-        let chance = Rng::new(seed, 1 + u64::from(client));
-        Self { client, width, chance, marks: 0, epochs: vec![Vec::new(); width.leases as usize] }
+        let rng = crate::rng::stream(seed, 1 + u64::from(client));
+        Self { client, width, rng, marks: 0, epochs: vec![Vec::new(); width.leases as usize] }
     }
 
     /// This client's chance, for whatever else it decides.
-    pub fn chance(&mut self) -> &mut Rng {
-        &mut self.chance
+    pub fn rng(&mut self) -> &mut Rng {
+        &mut self.rng
     }
 
     /// A mark that no operation has yet.
@@ -88,14 +88,14 @@ impl Workload {
 
     /// What is asked next. A read is of all agents; its key is the first.
     pub fn next(&mut self, board: &Board) -> (Key, Call) {
-        match self.chance.below(100) {
+        match self.rng.below(100) {
             0..12 => (Key::Agent(0), Call::Agent(AgentCall::Read)),
             12..45 => {
-                let lease = self.chance.below(u64::from(self.width.leases)) as u32;
+                let lease = self.rng.below(u64::from(self.width.leases)) as u32;
                 (Key::Lease(lease), Call::Lease(self.next_of_lease(lease)))
             }
             _ => {
-                let agent = self.chance.below(u64::from(self.width.agents)) as u32;
+                let agent = self.rng.below(u64::from(self.width.agents)) as u32;
                 (Key::Agent(agent), Call::Agent(self.next_of_agent(agent, board)))
             }
         }
@@ -104,8 +104,8 @@ impl Workload {
     fn next_of_lease(&mut self, lease: u32) -> LeaseCall {
         let told = &self.epochs[lease as usize];
         let Some(epoch) = told.last().copied() else { return LeaseCall::Acquire };
-        let stale = *self.chance.pick(told).unwrap_or(&epoch);
-        match self.chance.below(20) {
+        let stale = *self.rng.pick(told).unwrap_or(&epoch);
+        match self.rng.below(20) {
             0..3 => LeaseCall::Acquire,
             3..8 => LeaseCall::Renew { epoch },
             8..9 => LeaseCall::Renew { epoch: stale },
@@ -118,22 +118,20 @@ impl Workload {
         let offers = board.of(agent);
         let newest = offers.iter().rev().find_map(|(offer, token)| Some((*offer, (*token)?)));
         // Now and then one that is over.
-        let older = self.chance.pick(&offers).and_then(|(offer, token)| Some((*offer, (*token)?)));
-        let named = if self.chance.one_in(8) { older } else { newest };
-        match (self.chance.below(100), named) {
+        let older = self.rng.pick(&offers).and_then(|(offer, token)| Some((*offer, (*token)?)));
+        let named = if self.rng.one_in(8) { older } else { newest };
+        match (self.rng.below(100), named) {
             (0..10, _) => AgentCall::SignIn { session: self.mark() },
             (10..13, _) => AgentCall::SignOut,
             (13..29, _) => AgentCall::GoReady,
             (29..37, _) => AgentCall::GoNotReady { reason: self.mark() },
             (37..46, _) => AgentCall::FinishWrapUp,
             (46..62, Some((offer, token))) => AgentCall::Accept { offer, token },
-            (62..68, Some((offer, token))) => {
-                AgentCall::Hold { offer, token, on_hold: !self.chance.one_in(3) }
-            }
+            (62..68, Some((offer, token))) => AgentCall::Hold { offer, token, on_hold: !self.rng.one_in(3) },
             (68..84, Some((offer, token))) => AgentCall::Release { offer, token, ending: self.ending() },
-            _ => match self.chance.pick(&offers) {
+            _ => match self.rng.pick(&offers) {
                 // The same reservation request again, whatever became of it.
-                Some((offer, _)) if self.chance.one_in(6) => AgentCall::Reserve { offer: *offer },
+                Some((offer, _)) if self.rng.one_in(6) => AgentCall::Reserve { offer: *offer },
                 _ => {
                     let offer = self.mark();
                     board.note(agent, offer, None);
@@ -144,7 +142,7 @@ impl Workload {
     }
 
     fn ending(&mut self) -> ReservationEnd {
-        match self.chance.below(10) {
+        match self.rng.below(10) {
             0..4 => ReservationEnd::Completed,
             4..6 => ReservationEnd::Declined,
             6 => ReservationEnd::Unanswered,
@@ -161,7 +159,7 @@ impl Workload {
                 self.epochs[lease as usize].push(*epoch);
             }
             (Key::Lease(lease), Call::Lease(LeaseCall::Release { epoch }), _)
-                if self.epochs[lease as usize].last() == Some(&epoch) && !self.chance.one_in(4) =>
+                if self.epochs[lease as usize].last() == Some(&epoch) && !self.rng.one_in(4) =>
             {
                 self.epochs[lease as usize].pop();
             }

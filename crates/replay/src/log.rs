@@ -19,8 +19,8 @@ use trunkline_model::vocabulary::{Millis, QueuePlan, Timestamp};
 
 use crate::agents::{Agents, agents};
 use crate::day::{Call, Day, End, Queue, Shift};
-use crate::drawn::DurationSampler;
 use crate::files::Files;
+use crate::sampling::DurationSampler;
 use crate::seen::{LogContent, Outcome};
 use crate::table::fault::{Fault, Unread};
 use crate::table::notation::Notation;

@@ -4,9 +4,8 @@
 //! then. Callers who were answered count among those who waited, and then no more. A mean of the times of those who gave up would
 //! be too short by far: the patient are answered.
 
+use trunkline_model::kernel::Rng;
 use trunkline_model::vocabulary::Millis;
-
-use crate::chance::Rng;
 
 /// For how many callers of a hundred patience outlasts a time: a curve that falls in steps.
 #[derive(Debug, Clone, Default, PartialEq)]
@@ -45,8 +44,8 @@ impl Patience {
     }
 
     /// A patience that is longer than the time a caller was seen to wait; `None` when it is longer than anything seen.
-    pub fn draw(&self, longer_than: Millis, chance: &mut Rng) -> Option<Millis> {
-        let wanted = self.outlasts(longer_than) * (1.0 - chance.part());
+    pub fn draw(&self, longer_than: Millis, rng: &mut Rng) -> Option<Millis> {
+        let wanted = self.outlasts(longer_than) * (1.0 - crate::random::uniform(rng));
         // The first step at which fewer than so many are left.
         let at = self.steps.partition_point(|(_, part)| *part >= wanted);
         self.steps.get(at).map(|(patience, _)| *patience)
@@ -86,14 +85,14 @@ mod tests {
     #[test]
     fn what_is_drawn_is_longer_than_what_was_seen_and_spread_as_estimated() {
         let patience = Patience::of((1..=100).map(|it| (s(it), true)));
-        let mut chance = Rng::new(3);
-        let drawn: Vec<_> = (0..20_000).map(|_| patience.draw(s(50), &mut chance)).collect();
+        let mut rng = Rng(3);
+        let drawn: Vec<_> = (0..20_000).map(|_| patience.draw(s(50), &mut rng)).collect();
         assert!(drawn.iter().all(|it| it.is_some_and(|it| it > s(50))), "all had given up by 100 s");
         let mean = drawn.iter().flatten().map(|it| it.0 as f64 / 1_000.0).sum::<f64>() / drawn.len() as f64;
         assert!((mean - 75.5).abs() < 0.5, "{mean}");
         // One of two gave up: the other outlasts all that was seen.
         let half = Patience::of([(s(5), true), (s(9), false)]);
-        let outlasting = (0..10_000).filter(|_| half.draw(Millis::ZERO, &mut chance).is_none()).count();
+        let outlasting = (0..10_000).filter(|_| half.draw(Millis::ZERO, &mut rng).is_none()).count();
         assert!((4_800..5_200).contains(&outlasting), "{outlasting}");
     }
 }

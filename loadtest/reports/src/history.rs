@@ -4,6 +4,7 @@ use trunkline_model::contact::{
     AgentRole, AgentSegment, ContactHistory, QueueEntry, QueueExit, QueueOutcome, QueueSegment,
 };
 use trunkline_model::facts::FlowOutReason;
+use trunkline_model::kernel::Rng;
 use trunkline_model::samples::id;
 use trunkline_model::vocabulary::{Channel, ContactEndCause, Millis, Party, PhoneNumber, Timestamp};
 use trunkline_reporting_rules::{ContactEnd, ContactRecord};
@@ -17,38 +18,25 @@ const AGENTS: u64 = 100;
 pub const BEGIN: i64 = 1_790_812_800_000;
 const DAY_MS: u64 = 86_400_000;
 
-/// SplitMix64, so that a seed says everything.
-pub struct Rng(pub u64);
-
-impl Rng {
-    pub fn below(&mut self, bound: u64) -> u64 {
-        self.0 = self.0.wrapping_add(0x9e37_79b9_7f4a_7c15);
-        let mut it = self.0;
-        it = (it ^ (it >> 30)).wrapping_mul(0xbf58_476d_1ce4_e5b9);
-        it = (it ^ (it >> 27)).wrapping_mul(0x94d0_49bb_1331_11eb);
-        (it ^ (it >> 31)) % bound
-    }
-}
-
 /// So many contacts, by time.
 pub fn contacts(count: u64, seed: u64) -> impl Iterator<Item = ContactRecord> {
-    let mut dice = Rng(seed);
-    (0..count).map(move |n| contact(n, count, &mut dice))
+    let mut rng = Rng(seed);
+    (0..count).map(move |n| contact(n, count, &mut rng))
 }
 
-fn contact(n: u64, count: u64, dice: &mut Rng) -> ContactRecord {
+fn contact(n: u64, count: u64, rng: &mut Rng) -> ContactRecord {
     // Between 7 and 21 o'clock of its day, in order.
     let (day, within) =
         ((u128::from(n) * u128::from(DAYS) / u128::from(count)) as u64, n % (count / DAYS + 1));
     let at = day * DAY_MS + 7 * 3_600_000 + within * 14 * 3_600_000 / (count / DAYS + 1);
     let arrived_at = Timestamp(BEGIN + at as i64);
-    let company = dice.below(COMPANIES);
-    let (waited, talked) = (dice.below(20_000) * dice.below(6), 20_000 + dice.below(500_000));
+    let company = rng.below(COMPANIES);
+    let (waited, talked) = (rng.below(20_000) * rng.below(6), 20_000 + rng.below(500_000));
     let entered_at = arrived_at + Millis(2_000);
     let left_at = entered_at + Millis(waited as i64);
     let (agent_id, offer_id) =
-        (id(&format!("agt_{company}-{}", dice.below(AGENTS))), id(&format!("ofr_{n:012}")));
-    let (outcome, cause) = match dice.below(20) {
+        (id(&format!("agt_{company}-{}", rng.below(AGENTS))), id(&format!("ofr_{n:012}")));
+    let (outcome, cause) = match rng.below(20) {
         0..17 => (QueueOutcome::Answered(offer_id), ContactEndCause::Completed),
         17 | 18 => (QueueOutcome::Abandoned, ContactEndCause::Abandoned),
         _ => (QueueOutcome::FlowedOut(FlowOutReason::WaitedTooLong), ContactEndCause::Completed),
@@ -72,7 +60,7 @@ fn contact(n: u64, count: u64, dice: &mut Rng) -> ContactRecord {
         contact_id: id(&format!("ctc_{n:026}")),
         sequence: 9,
         company_id: Some(trunkline_model::vocabulary::CompanyId::clone(&company_id)),
-        caller: PhoneNumber::parse(&format!("+4930{:08}", dice.below(100_000_000))).ok(),
+        caller: PhoneNumber::parse(&format!("+4930{:08}", rng.below(100_000_000))).ok(),
         dialled: PhoneNumber::parse("+49305550100").ok(),
         sip_call_id: format!("{n}@example.net"),
         arrived_at,
@@ -84,7 +72,7 @@ fn contact(n: u64, count: u64, dice: &mut Rng) -> ContactRecord {
             queues: vec![QueueSegment {
                 visit: 1,
                 company_id,
-                queue_id: id(&format!("que_{company}-{}", dice.below(QUEUES))),
+                queue_id: id(&format!("que_{company}-{}", rng.below(QUEUES))),
                 entry: QueueEntry::First,
                 entered_at,
                 exit: Some(QueueExit { at: left_at, outcome }),

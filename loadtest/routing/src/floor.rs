@@ -7,6 +7,7 @@ mod flood;
 
 use trunkline_model::facts::{Agent, AgentFact, ContactFact, DirectoryFact, Operator, Queue, ReleaseOutcome};
 use trunkline_model::kernel::Engine;
+use trunkline_model::kernel::Rng;
 use trunkline_model::samples::{self, Call, id, leased, record, registered, revision, signed_in};
 use trunkline_model::vocabulary::{
     AgentId, Cell, Clause, ContactEndCause, ContactId, Epoch, Millis, OfferId, Position, QueueId, SkillId,
@@ -30,20 +31,6 @@ const SKILLS_OF_AGENT: usize = 5;
 const CELL: Cell = Cell(0);
 const EPOCH: Epoch = Epoch(7);
 
-/// Numbers that are a function of a seed (SplitMix64).
-pub struct Rng(pub u64);
-
-impl Rng {
-    /// From 0 to `bound`, without it.
-    pub fn below(&mut self, bound: usize) -> usize {
-        self.0 = self.0.wrapping_add(0x9e37_79b9_7f4a_7c15);
-        let mut mixed = self.0;
-        mixed = (mixed ^ (mixed >> 30)).wrapping_mul(0xbf58_476d_1ce4_e5b9);
-        mixed = (mixed ^ (mixed >> 27)).wrapping_mul(0x94d0_49bb_1331_11eb);
-        (mixed ^ (mixed >> 31)) as usize % bound.max(1)
-    }
-}
-
 /// The logs, as far as they were written, and who is in them.
 pub struct Logs {
     pub now: Timestamp,
@@ -58,12 +45,12 @@ pub struct Logs {
 
 impl Logs {
     /// A router that owns a cell of this size, with every agent ready and no contact waiting.
-    pub fn begin(size: Size, dice: &mut Rng) -> (Router, Self) {
+    pub fn begin(size: Size, rng: &mut Rng) -> (Router, Self) {
         let skills: Vec<SkillId> = (0..size.skills).map(|nth| id(&format!("skl_{nth:03}"))).collect();
         let mut some = |count: usize| {
             let mut chosen: Vec<SkillId> = Vec::new();
             while chosen.len() < count.min(skills.len()) {
-                let skill = &skills[dice.below(skills.len())];
+                let skill = &skills[rng.index(skills.len())];
                 if !chosen.contains(skill) {
                     chosen.push(skill.clone());
                 }
@@ -142,9 +129,9 @@ impl Logs {
     }
 
     /// A contact comes to some queue.
-    pub fn arrives(&mut self, dice: &mut Rng) -> Input {
+    pub fn arrives(&mut self, rng: &mut Rng) -> Input {
         self.contact_count += 1;
-        let (queue_id, required_skills) = self.queues[dice.below(self.queues.len())].clone();
+        let (queue_id, required_skills) = self.queues[rng.index(self.queues.len())].clone();
         let call = Call {
             contact_id: id(&format!("ctc_{:010}", self.contact_count)),
             queue_id,

@@ -19,11 +19,12 @@ use clap::Parser;
 use hdrhistogram::Histogram;
 use serde_json::{Value, json};
 use trunkline_model::kernel::Engine;
+use trunkline_model::kernel::Rng;
 use trunkline_model::samples::Call;
 use trunkline_model::vocabulary::Millis;
 use trunkline_routing_rules::{Input, Output, Router};
 
-use crate::floor::{Logs, Rng, Size};
+use crate::floor::{Logs, Size};
 
 /// The pure core of routing.
 #[derive(Debug, Parser)]
@@ -67,7 +68,7 @@ struct Round {
 struct Cell {
     router: Router,
     logs: Logs,
-    dice: Rng,
+    rng: Rng,
     talks: VecDeque<Call>,
     /// Absent while nothing is measured.
     round: Option<Round>,
@@ -75,9 +76,9 @@ struct Cell {
 
 impl Cell {
     fn new(size: Size, seed: u64) -> Self {
-        let mut dice = Rng(seed);
-        let (router, logs) = Logs::begin(size, &mut dice);
-        Self { router, logs, dice, talks: VecDeque::new(), round: None }
+        let mut rng = Rng(seed);
+        let (router, logs) = Logs::begin(size, &mut rng);
+        Self { router, logs, rng, talks: VecDeque::new(), round: None }
     }
 
     /// Gives the router an input, and does at once whatever it asks for.
@@ -140,7 +141,7 @@ impl Cell {
     }
 
     fn arrives(&mut self) {
-        let input = self.logs.arrives(&mut self.dice);
+        let input = self.logs.arrives(&mut self.rng);
         self.give(input);
     }
 

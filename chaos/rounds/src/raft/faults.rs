@@ -143,7 +143,7 @@ pub type InjectedFault = Result<(u64, &'static str), Failure>;
 async fn kill_leader(stage: &mut Stage) -> InjectedFault {
     let leader = stage.leader().await?;
     let back = stage.once_in(BACK_ONE_IN);
-    let back_after = Duration::from_micros(stage.chance.below(BACK_US_MAX));
+    let back_after = Duration::from_micros(stage.rng.below(BACK_US_MAX));
     let at = stage.load.now();
     leader.signal(Signal::KILL)?;
     let restart = async {
@@ -180,7 +180,7 @@ async fn pause(stage: &mut Stage, voter: &Process, kind: &'static str) -> Inject
 async fn restart_storm(stage: &mut Stage) -> InjectedFault {
     let mut at = stage.load.now();
     for _ in 0..STORM_COUNT {
-        let nth = stage.chance.below(stage.voters.processes.len() as u64) as usize;
+        let nth = stage.rng.below(stage.voters.processes.len() as u64) as usize;
         let Some(voter) = stage.voters.processes.get(nth) else { continue };
         // It may not have got further than its start.
         if voter.pid().is_some() {
@@ -188,7 +188,7 @@ async fn restart_storm(stage: &mut Stage) -> InjectedFault {
             voter.kill().await?;
         }
         voter.start(&stage.voters.program)?;
-        tokio::time::sleep(Duration::from_micros(stage.chance.below(STORM_PAUSE_US))).await;
+        tokio::time::sleep(Duration::from_micros(stage.rng.below(STORM_PAUSE_US))).await;
     }
     stage.recovered().await?;
     Ok((at, "all"))
@@ -276,10 +276,10 @@ async fn partition(stage: &mut Stage) -> InjectedFault {
     let places = &stage.voters.processes;
     let own = places.iter().position(|it| it.name == voter.name).unwrap_or_default();
     let others: Vec<usize> = (0..places.len()).filter(|it| *it != own).collect();
-    let one = others.get(stage.chance.below(others.len() as u64) as usize).copied().unwrap_or_default();
+    let one = others.get(stage.rng.below(others.len() as u64) as usize).copied().unwrap_or_default();
     let speaks: Vec<Cut> = others.iter().map(|to| Cut { from: own, to: *to }).collect();
     let hears: Vec<Cut> = others.iter().map(|from| Cut { from: *from, to: own }).collect();
-    let (cuts, kind) = match (stage.chance.below(4), leads) {
+    let (cuts, kind) = match (stage.rng.below(4), leads) {
         (0, true) => ([speaks, hears].concat(), LEADER_ALONE),
         (0, false) => ([speaks, hears].concat(), FOLLOWER_ALONE),
         (1, true) => (speaks, "leader mute"),
@@ -293,7 +293,7 @@ async fn partition(stage: &mut Stage) -> InjectedFault {
     };
     let span = stage.span();
     let node_id = stage.node_id(&voter.grpc).await?;
-    let asked = stage.chance.below(3);
+    let asked = stage.rng.below(3);
     cuts.iter().try_for_each(|cut| cut.begin())?;
     // Not before: between two cuts there may be a majority still.
     let at = stage.load.now();

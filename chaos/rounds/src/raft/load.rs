@@ -7,6 +7,7 @@ use std::time::{Duration, Instant};
 use parking_lot::{Mutex, MutexGuard};
 use tokio::task::JoinSet;
 use trunkline_loadtest::floor::{Floor, Offer, decided, token};
+use trunkline_model::kernel::Rng;
 use trunkline_proto::agent_state::v1 as api;
 use trunkline_rig::Failure;
 use trunkline_runtime::agent_state_client::{AgentStateClient, undecided};
@@ -81,8 +82,8 @@ impl Load {
             tasks: Mutex::default(),
         });
         for client in 1..=CLIENT_COUNT {
-            let chance = Rng(mix(seed ^ client as u64));
-            load.tasks().spawn(load.clone().client(client, chance));
+            let rng = Rng(mix(seed ^ client as u64));
+            load.tasks().spawn(load.clone().client(client, rng));
         }
         load
     }
@@ -147,16 +148,16 @@ impl Load {
         (std::mem::take(&mut *self.deals()), failed)
     }
 
-    async fn client(self: Arc<Self>, client: usize, mut chance: Rng) -> Result<(), Failure> {
+    async fn client(self: Arc<Self>, client: usize, mut rng: Rng) -> Result<(), Failure> {
         for nth in 1_u64.. {
             if self.over.load(Ordering::Relaxed) {
                 break;
             }
             let offer =
-                Offer { agent: chance.below(WANTED_COUNT as u64) as usize, name: format!("{client}-{nth}") };
+                Offer { agent: rng.below(WANTED_COUNT as u64) as usize, name: format!("{client}-{nth}") };
             let (request, asked_at) = (self.floor.reserve(&offer), self.now());
             let answer = decided(|| self.floor.client().reserve_agents(request.clone())).await?;
-            let pause_us = chance.below(PAUSE_US);
+            let pause_us = rng.below(PAUSE_US);
             if !self.deal(self.floor.client(), offer, asked_at, &answer, pause_us).await? {
                 tokio::time::sleep(Duration::from_micros(pause_us)).await;
             }
@@ -217,17 +218,6 @@ pub fn offer_number(offer_id: &str) -> Option<u64> {
 /// The id of an offer, from its number.
 pub fn offer_id(number: u64) -> String {
     format!("ofr_{}-{}", number >> 40, number & ((1 << 40) - 1))
-}
-
-/// Numbers that are a function of a seed.
-pub struct Rng(pub u64);
-
-impl Rng {
-    /// The next one, from 0 to `bound`, without it.
-    pub fn below(&mut self, bound: u64) -> u64 {
-        self.0 = self.0.wrapping_add(0x9e37_79b9_7f4a_7c15);
-        mix(self.0) % bound.max(1)
-    }
 }
 
 #[cfg(test)]

@@ -19,13 +19,14 @@ use hdrhistogram::Histogram;
 use serde_json::{Value, json};
 use trunkline_loadtest::facts::{each_fact, open_to_read};
 use trunkline_loadtest::floor::Floor;
+use trunkline_model::kernel::Rng;
 use trunkline_proto::agent_state::v1::{AgentActivity, ListAgentsRequest};
 use trunkline_rig::{Cluster, DirectoryLock, Failure, machine};
 
 use self::disks::Disks;
 use self::faults::{VoterEnvironment, VoterFault};
 use self::judge::{Fact, Failed, judge};
-use self::load::{CLIENT_COUNT, Load, OfferRecord, RECOVERED_WITHIN, Rng};
+use self::load::{CLIENT_COUNT, Load, OfferRecord, RECOVERED_WITHIN};
 use self::stage::{FaultRecord, Stage};
 use crate::faults::Fault;
 
@@ -217,9 +218,9 @@ pub async fn play(options: &Options) -> Result<Outcome, Failure> {
         round.deed.agent_count()
     );
     let load = Load::start(floor.clone(), options.seed);
-    let (chance, span_max) = (Rng(options.seed), options.span_max);
+    let (rng, span_max) = (Rng(options.seed), options.span_max);
     let notes = disks.iter().map(Disks::note).collect();
-    let mut stage = Stage { voters, load, chance, dir, span_max, notes };
+    let mut stage = Stage { voters, load, rng, dir, span_max, notes };
     let (mut troubles, mut blows) = (Vec::new(), Vec::new());
     let struck = tokio::select! {
         biased;

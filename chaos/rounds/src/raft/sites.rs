@@ -46,7 +46,7 @@ pub async fn lose(stage: &mut Stage) -> InjectedFault {
     let leader_at = stage.voters.processes.iter().position(|it| it.name == leader.name).unwrap_or_default();
     let site = match stage.once_in(2) {
         true => leader_at % SITES.len(),
-        false => stage.chance.below(SITES.len() as u64) as usize,
+        false => stage.rng.below(SITES.len() as u64) as usize,
     };
     let (lost, rest): (Vec<usize>, Vec<usize>) = (0..count).partition(|nth| nth % SITES.len() == site);
     let kind = match (lost.contains(&leader_at), lost.len()) {

@@ -5,9 +5,10 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use serde_json::Value;
+use trunkline_model::kernel::Rng;
 use trunkline_rig::{ClusterGuard, Failure, Process, until};
 
-use super::load::{Load, RECOVERED_WITHIN, Rng};
+use super::load::{Load, RECOVERED_WITHIN};
 
 /// How long all is well before the next blow, in µs: at least, and by how much more at most.
 const WELL_US_MIN: u64 = 200_000;
@@ -28,7 +29,7 @@ pub struct FaultRecord {
 pub struct Stage {
     pub voters: ClusterGuard,
     pub load: Arc<Load>,
-    pub chance: Rng,
+    pub rng: Rng,
     /// Where the round keeps its files.
     pub dir: PathBuf,
     /// How long a pause or a partition lasts at most.
@@ -40,19 +41,19 @@ pub struct Stage {
 impl Stage {
     /// A while in which nothing is done.
     pub async fn well(&mut self) {
-        tokio::time::sleep(Duration::from_micros(WELL_US_MIN + self.chance.below(WELL_US_MORE))).await;
+        tokio::time::sleep(Duration::from_micros(WELL_US_MIN + self.rng.below(WELL_US_MORE))).await;
     }
 
     /// Whether it happens, once in so many times.
     pub fn once_in(&mut self, times: u64) -> bool {
-        self.chance.below(times) == 0
+        self.rng.below(times) == 0
     }
 
     /// How long something lasts: mostly a few seconds, once in ten as long as may be.
     pub fn span(&mut self) -> Duration {
         let max = if self.once_in(10) { self.span_max } else { self.span_max.min(Duration::from_secs(5)) };
         let more = max.saturating_sub(Duration::from_secs(1)).as_millis();
-        Duration::from_millis(1_000 + self.chance.below(u64::try_from(more).unwrap_or(u64::MAX)))
+        Duration::from_millis(1_000 + self.rng.below(u64::try_from(more).unwrap_or(u64::MAX)))
     }
 
     /// The voter that leads.
@@ -71,7 +72,7 @@ impl Stage {
         let leader = self.leader().await?;
         let others: Vec<_> =
             self.voters.processes.iter().filter(|it| it.name != leader.name).cloned().collect();
-        let chosen = self.chance.below(others.len() as u64) as usize;
+        let chosen = self.rng.below(others.len() as u64) as usize;
         others.into_iter().nth(chosen).ok_or_else(|| Failure::new("there is one voter only"))
     }
 

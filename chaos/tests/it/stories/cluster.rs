@@ -10,6 +10,7 @@ use trunkline_chaos::History;
 use trunkline_directory_rules::Directory;
 use trunkline_media_rules::{Input, Offer};
 use trunkline_model::facts::{AgentFact, Delivered, Outcome, ReleaseOutcome};
+use trunkline_model::kernel::Rng;
 use trunkline_model::kernel::{Engine, Projection};
 use trunkline_model::samples::{FactRecorder, id};
 use trunkline_model::vocabulary::{
@@ -18,7 +19,7 @@ use trunkline_model::vocabulary::{
 use trunkline_routing_rules::{self as routing, OfferRefusal, Router};
 
 use super::media::{MediaNode, node_id};
-use super::random::Random;
+use super::random::RandomSpans;
 use super::setup::{self, CLOSES_AT, OPENS_AT};
 
 const LEASE_TTL: Millis = Millis(300_000);
@@ -39,7 +40,7 @@ pub enum Event {
 
 pub struct Cluster {
     pub now: Timestamp,
-    pub random: Random,
+    pub random: Rng,
     pub history: History,
     pub directory: Directory,
     pub machine: Machine,
@@ -62,7 +63,7 @@ impl Cluster {
     pub fn run(seed: u64, latency_max: Millis) -> Self {
         let mut cluster = Self {
             now: OPENS_AT,
-            random: Random(seed),
+            random: Rng(seed),
             history: History::default(),
             directory: Directory::default(),
             machine: Machine::default(),
@@ -186,7 +187,7 @@ impl Cluster {
 
     /// Delivers a message after those that were sent before.
     pub fn send(&mut self, event: Event) {
-        let delay = Millis(self.random.below(self.latency_max.0 as usize + 1) as i64);
+        let delay = Millis(self.random.index(self.latency_max.0 as usize + 1) as i64);
         self.last_delivery_at = self.last_delivery_at.max(self.now + delay);
         self.schedule(self.last_delivery_at.since(self.now), event);
     }

@@ -15,6 +15,7 @@ use trunkline_model::vocabulary::{AgentId, ContactId, Epoch, LegId, Millis, Node
 use trunkline_routing_rules as routing;
 
 use super::cluster::{Cluster, Event, append};
+use super::random::RandomSpans;
 use super::setup;
 
 const NODE: &str = "nod_media";

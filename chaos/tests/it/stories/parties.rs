@@ -13,6 +13,7 @@ use trunkline_model::vocabulary::{
 
 use super::cluster::{Cluster, Event};
 use super::media::node_id;
+use super::random::RandomSpans;
 use super::setup::{self, CODES};
 
 impl Cluster {
@@ -56,14 +57,14 @@ impl Cluster {
     fn free_agent(&mut self) -> AgentId {
         let ready = self.machine.state().agents.values().filter(|it| it.activity() == Activity::Ready);
         let ready: Vec<AgentId> = ready.map(|it| it.agent_id.clone()).collect();
-        if ready.is_empty() { self.random.pick(&setup::agents()) } else { self.random.pick(&ready) }
+        if ready.is_empty() { self.random.one_of(&setup::agents()) } else { self.random.one_of(&ready) }
     }
 
     /// The phones react to an output of the contact.
     pub fn react(&mut self, contact_id: &ContactId, output: Output) {
         let Some(call) = self.node.calls.get_mut(contact_id) else { return };
         let (soon, rung) = (self.now + Millis(50), self.now + self.random.secs(1, 8));
-        let roll = self.random.below(100);
+        let roll = self.random.index(100);
         match output {
             Output::AnswerCaller => call.pending.push((soon, Input::CallerAcked)),
             Output::Play { .. } => call.pending.push((soon, Input::PromptFinished { played_ms: Millis(50) })),
@@ -103,7 +104,7 @@ impl Cluster {
     /// The caller or an agent takes the next step of a call.
     pub fn decide(&mut self, contact_id: &ContactId) {
         let call = &self.node.calls[contact_id];
-        let (roll, on_line) = (self.random.below(100), call.caller_on_line);
+        let (roll, on_line) = (self.random.index(100), call.caller_on_line);
         let queue_id = call.contact.queue().map(|it| it.queue_id.clone());
         let input = match (call.contact.talks_with().cloned().zip(queue_id), call.contact.consults(), roll) {
             (None, _, 0..15) if on_line => Some(Input::CallerBye),
@@ -129,7 +130,7 @@ impl Cluster {
             Input::Transfer(Box::new(Transfer { target, to, owner, note: String::new() }))
         };
         let [sales, support, _] = setup::queues();
-        match self.random.below(100) {
+        match self.random.index(100) {
             0..25 => Some(Input::CallerBye),
             25..35 => self.agent_hangs_up(contact_id),
             35..52 => {
@@ -149,7 +150,7 @@ impl Cluster {
             })),
             83..88 => Some(Input::TakeCaller { supervisor_id: colleague? }),
             _ => {
-                let draft = WrapUpDraft { code: self.random.pick(&CODES).to_owned(), note: String::new() };
+                let draft = WrapUpDraft { code: self.random.one_of(&CODES).to_owned(), note: String::new() };
                 self.send(Event::Request(Action::SaveWrapUpDraft { agent_id, offer_id: None, draft }));
                 None
             }
@@ -161,12 +162,12 @@ impl Cluster {
         let held = self.machine.state().agents.values().flat_map(|agent| agent.held());
         let on_call = held.filter(|it| it.accepted() && it.wish.contact_id == *contact_id);
         let offers: Vec<OfferId> = on_call.map(|it| it.wish.offer_id.clone()).collect();
-        (!offers.is_empty()).then(|| Input::AgentBye { offer_id: self.random.pick(&offers) })
+        (!offers.is_empty()).then(|| Input::AgentBye { offer_id: self.random.one_of(&offers) })
     }
 
     /// The agent finishes a wrap-up with a code, unless it runs out before.
     pub fn wrap_up(&mut self, agent_id: &AgentId, offer_id: &OfferId) {
-        let (code, after) = (self.random.pick(&CODES).to_owned(), self.random.secs(2, 35));
+        let (code, after) = (self.random.one_of(&CODES).to_owned(), self.random.secs(2, 35));
         let finish =
             Action::FinishWrapUp { agent_id: agent_id.clone(), offer_id: Some(offer_id.clone()), code };
         self.schedule(after, Event::Request(finish));

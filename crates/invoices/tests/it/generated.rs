@@ -5,32 +5,9 @@ use trunkline_invoices::{
     Adjustment, Amount, Currency, Decimal, Document, Effect, Items, Kind, Line, Preceding, Share,
     TaxCurrency, Unit, Vat, VatCategory, VatTotal,
 };
+use trunkline_model::kernel::Rng;
 
 use crate::sample;
-
-/// `SplitMix64`: small, and the same on every machine.
-pub struct Rng(pub u64);
-
-impl Rng {
-    pub fn below(&mut self, bound: u64) -> u64 {
-        self.0 = self.0.wrapping_add(0x9e37_79b9_7f4a_7c15);
-        let mixed = (self.0 ^ (self.0 >> 30)).wrapping_mul(0xbf58_476d_1ce4_e5b9);
-        let mixed = (mixed ^ (mixed >> 27)).wrapping_mul(0x94d0_49bb_1331_11eb);
-        (mixed ^ (mixed >> 31)) % bound
-    }
-
-    fn one_in(&mut self, times: u64) -> bool {
-        self.below(times) == 0
-    }
-
-    fn between(&mut self, low: i64, high: i64) -> i64 {
-        low + i64::try_from(self.below(u64::try_from(high - low + 1).unwrap())).unwrap()
-    }
-
-    pub fn pick<T: Copy>(&mut self, from: &[T]) -> T {
-        from[usize::try_from(self.below(from.len() as u64)).unwrap()]
-    }
-}
 
 const TEXTS: [&str; 9] = [
     "Talk time",
@@ -61,40 +38,40 @@ pub fn abroad() -> Document {
 }
 
 pub fn document(seed: u64) -> Document {
-    let mut chance = Rng(seed);
-    let chance = &mut chance;
-    let kind = if chance.one_in(3) { Kind::CreditNote } else { Kind::Invoice };
-    let currency = Currency::new(chance.pick(&["EUR", "EUR", "USD", "JPY", "CHF", "RUB", "SEK"])).unwrap();
-    let ways = ways(chance);
+    let mut rng = Rng(seed);
+    let rng = &mut rng;
+    let kind = if rng.one_in(3) { Kind::CreditNote } else { Kind::Invoice };
+    let currency = Currency::new(rng.one_of(&["EUR", "EUR", "USD", "JPY", "CHF", "RUB", "SEK"])).unwrap();
+    let ways = ways(rng);
     let mut document = sample::invoice();
-    let line_count = if chance.one_in(20) { 120 } else { 1 + chance.below(12) };
-    document.lines = (1..=line_count).map(|id| line(chance, id, currency, &ways)).collect();
-    document.adjustments = (0..chance.below(4)).map(|_| adjustment(chance, &ways)).collect();
+    let line_count = if rng.one_in(20) { 120 } else { 1 + rng.below(12) };
+    document.lines = (1..=line_count).map(|id| line(rng, id, currency, &ways)).collect();
+    document.adjustments = (0..rng.below(4)).map(|_| adjustment(rng, &ways)).collect();
     document.kind = kind;
     document.currency = currency;
-    document.number = format!("{}-{seed}", chance.pick(&["INV", "Счёт №", "A&B"]));
-    document.notes = (0..chance.below(3)).map(|_| chance.pick(&TEXTS).to_owned()).collect();
-    document.paid = Amount(if chance.one_in(4) { chance.between(0, 9_999) } else { 0 });
+    document.number = format!("{}-{seed}", rng.one_of(&["INV", "Счёт №", "A&B"]));
+    document.notes = (0..rng.below(3)).map(|_| rng.one_of(&TEXTS).to_owned()).collect();
+    document.paid = Amount(if rng.one_in(4) { rng.between(0, 9_999) } else { 0 });
     if kind == Kind::CreditNote {
         document.preceding =
             vec![Preceding { number: "NW-2026-0411".to_owned(), issued_on: date(2026, 12, 2) }];
     }
-    if chance.one_in(2) {
+    if rng.one_in(2) {
         document.items =
-            Some(Items { file: "items.csv".to_owned(), count: chance.below(1_000_000), sha256: [7; 32] });
+            Some(Items { file: "items.csv".to_owned(), count: rng.below(1_000_000), sha256: [7; 32] });
     }
-    if chance.one_in(3) {
-        document.buyer.name = chance.pick(&TEXTS).to_owned();
+    if rng.one_in(3) {
+        document.buyer.name = rng.one_of(&TEXTS).to_owned();
         document.buyer.contact.clone_from(&document.seller.contact);
         document.buyer.address.region = Some("Île-de-France".to_owned());
         document.payment.account = None;
         document.order = None;
     }
-    if currency.code() != "EUR" && chance.one_in(2) {
+    if currency.code() != "EUR" && rng.one_in(2) {
         let rate = "1 EUR = 1.0832, reference rate of 31 December 2026".to_owned();
         document.tax_currency = Some(TaxCurrency {
             currency: Currency::new("EUR").unwrap(),
-            tax: Amount(chance.between(0, 99_999)),
+            tax: Amount(rng.between(0, 99_999)),
             rate,
         });
     }
@@ -110,14 +87,14 @@ pub fn document(seed: u64) -> Document {
     document.total().unwrap()
 }
 
-fn ways(chance: &mut Rng) -> Vec<Vat> {
+fn ways(rng: &mut Rng) -> Vec<Vat> {
     let zero = Decimal::whole(0);
-    if chance.one_in(8) {
+    if rng.one_in(8) {
         return vec![OUTSIDE_SCOPE];
     }
     let mut ways = vec![Vat {
         category: VatCategory::Standard,
-        rate: chance.pick(&[Decimal::whole(19), Decimal::new(77, 1), Decimal::whole(25)]),
+        rate: rng.one_of(&[Decimal::whole(19), Decimal::new(77, 1), Decimal::whole(25)]),
     }];
     for (category, rate) in [
         (VatCategory::Standard, Decimal::whole(7)),
@@ -126,16 +103,16 @@ fn ways(chance: &mut Rng) -> Vec<Vat> {
         (VatCategory::ReverseCharge, zero),
         (VatCategory::Export, zero),
     ] {
-        if chance.one_in(4) {
+        if rng.one_in(4) {
             ways.push(Vat { category, rate });
         }
     }
     ways
 }
 
-fn line(chance: &mut Rng, id: u64, currency: Currency, ways: &[Vat]) -> Line {
-    let vat = chance.pick(ways);
-    let (unit, per) = chance.pick(&[
+fn line(rng: &mut Rng, id: u64, currency: Currency, ways: &[Vat]) -> Line {
+    let vat = rng.one_of(ways);
+    let (unit, per) = rng.one_of(&[
         (Unit::Second, 60),
         (Unit::Second, 3_600),
         (Unit::Minute, 1),
@@ -149,40 +126,40 @@ fn line(chance: &mut Rng, id: u64, currency: Currency, ways: &[Vat]) -> Line {
         (Unit::Percent, 100),
         (Unit::LumpSum, 1),
     ]);
-    let sign = if chance.one_in(10) { -1 } else { 1 };
-    let quantity = (sign * chance.between(0, 5_000_000), chance.pick(&[0, 1, 3]));
-    let price = (chance.between(0, 500_000), chance.pick(&[2, 4, 6, 10]));
-    let mut line = sample::line(chance.pick(&TEXTS), quantity, unit, price, 0);
+    let sign = if rng.one_in(10) { -1 } else { 1 };
+    let quantity = (sign * rng.between(0, 5_000_000), rng.one_of(&[0, 1, 3]));
+    let price = (rng.between(0, 500_000), rng.one_of(&[2, 4, 6, 10]));
+    let mut line = sample::line(rng.one_of(&TEXTS), quantity, unit, price, 0);
     line.id = id.to_string();
     line.per = Decimal::whole(per);
     line.vat = vat;
-    line.item_count = chance.below(3) * 411;
-    line.period = chance.one_in(2).then(sample::december);
-    line.contract_version = chance.one_in(2).then_some(3);
-    line.description = chance.one_in(2).then(|| chance.pick(&TEXTS).to_owned());
-    if chance.one_in(5) {
-        line.adjustments = vec![Adjustment { vat, ..adjustment(chance, ways) }];
+    line.item_count = rng.below(3) * 411;
+    line.period = rng.one_in(2).then(sample::december);
+    line.contract_version = rng.one_in(2).then_some(3);
+    line.description = rng.one_in(2).then(|| rng.one_of(&TEXTS).to_owned());
+    if rng.one_in(5) {
+        line.adjustments = vec![Adjustment { vat, ..adjustment(rng, ways) }];
     }
     line.net = line.expected_net(currency).unwrap();
     line
 }
 
-fn adjustment(chance: &mut Rng, ways: &[Vat]) -> Adjustment {
-    let (effect, code) = chance.pick(&[
+fn adjustment(rng: &mut Rng, ways: &[Vat]) -> Adjustment {
+    let (effect, code) = rng.one_of(&[
         (Effect::Allowance, "95"),
         (Effect::Allowance, "64"),
         (Effect::Charge, "FC"),
         (Effect::Charge, "ZZZ"),
     ]);
-    let of = chance.between(0, 1_000_000);
-    let share = chance.one_in(2).then_some(Share { percent: Decimal::new(25, 1), of: Amount(of) });
+    let of = rng.between(0, 1_000_000);
+    let share = rng.one_in(2).then_some(Share { percent: Decimal::new(25, 1), of: Amount(of) });
     Adjustment {
         effect,
         // 2.5 %, half up.
         amount: Amount(if share.is_some() { (of * 25 + 500) / 1_000 } else { of }),
         share,
-        reason: chance.pick(&TEXTS).to_owned(),
-        reason_code: chance.one_in(2).then(|| code.to_owned()),
-        vat: chance.pick(ways),
+        reason: rng.one_of(&TEXTS).to_owned(),
+        reason_code: rng.one_in(2).then(|| code.to_owned()),
+        vat: rng.one_of(ways),
     }
 }

@@ -8,9 +8,10 @@ use crate::data;
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BinaryHeap};
 
+use trunkline_model::kernel::Rng;
 use trunkline_model::vocabulary::{Millis, Timestamp};
-use trunkline_replay::chance::Rng;
 use trunkline_replay::intervals::Counts;
+use trunkline_replay::random::exponential;
 use trunkline_replay::{Agent, Call, Day, End, Queue, Shift, play};
 
 const RUNS: u64 = 16;
@@ -37,7 +38,7 @@ struct Case {
 
 impl Case {
     fn day(&self, seed: u64, calls: usize) -> Day {
-        let mut chance = Rng::new(seed);
+        let mut rng = Rng(seed);
         let millis = |seconds: f64| Millis((seconds * 1_000.0).round() as i64);
         let skill = |nth: &usize| format!("skill-{nth}");
         let queues =
@@ -50,14 +51,14 @@ impl Case {
         });
         let mut at = Timestamp(1);
         let calls = (0..calls).map(|_| {
-            at = at + millis(chance.exponential(self.between_calls));
+            at = at + millis(exponential(&mut rng, self.between_calls));
             Call {
                 at,
-                queue: chance.below(self.queues),
+                queue: rng.index(self.queues),
                 priority: 0,
                 head_start: Millis::ZERO,
-                talk: millis(chance.exponential(self.talk)),
-                patience: self.patience.map(|mean| millis(chance.exponential(mean))),
+                talk: millis(exponential(&mut rng, self.talk)),
+                patience: self.patience.map(|mean| millis(exponential(&mut rng, mean))),
                 exit_after: None,
             }
         });

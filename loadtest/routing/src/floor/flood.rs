@@ -24,7 +24,7 @@ const BETWEEN: usize = 4;
 struct Flood {
     router: Router,
     logs: Logs,
-    dice: Rng,
+    rng: Rng,
     company: CompanyId,
     came: usize,
     turned_away: usize,
@@ -72,7 +72,7 @@ impl Flood {
 
     /// Another company's contact comes, is given an agent by the same input, and hangs up.
     fn somebody_else_comes(&mut self) {
-        let input = self.logs.arrives(&mut self.dice);
+        let input = self.logs.arrives(&mut self.rng);
         let (mut took, mut outputs) = (Duration::ZERO, Vec::with_capacity(8));
         let counted = measure(|| {
             let began = Instant::now();
@@ -111,11 +111,11 @@ impl Flood {
 fn a_flood_of_one_company_takes_a_bounded_memory_and_nobody_else_waits_for_it() {
     let long = std::env::var("TRUNKLINE_LONG").is_ok_and(|it| it == "1");
     let arrival_count = if long { ARRIVAL_COUNT_LONG } else { ARRIVAL_COUNT };
-    let mut dice = Rng(1);
+    let mut rng = Rng(1);
     let size = Size { agents: 100, waiting: 0, skills: 5, queues: 10, room: 0 };
-    let (router, logs) = Logs::begin(size, &mut dice);
+    let (router, logs) = Logs::begin(size, &mut rng);
     let company = id("cmp_flood");
-    let mut flood = Flood { router, logs, dice, company, came: 0, turned_away: 0, others: Vec::new() };
+    let mut flood = Flood { router, logs, rng, company, came: 0, turned_away: 0, others: Vec::new() };
     (0..500).for_each(|_| flood.somebody_else_comes());
     let (calm, calm_count) = flood.noticed();
 

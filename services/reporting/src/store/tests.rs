@@ -8,6 +8,7 @@ use trunkline_model::facts::{
     AgentFact, ContactFact, Delivered, DirectoryFact, FlowOutReason, ReleaseOutcome,
 };
 use trunkline_model::kernel::Projection;
+use trunkline_model::kernel::Rng;
 use trunkline_model::samples::{self, Call, FactRecorder, id, revision, signed_in, signed_out};
 use trunkline_model::vocabulary::{
     AgentId, Cell, CompanyId, ContactEndCause, ContactId, Millis, PhoneNumber, Position, QueueId, Timestamp,
@@ -21,19 +22,6 @@ use trunkline_runtime::event_log::FenceState;
 use super::*;
 use crate::book::Folded;
 use crate::rows::StoredContact;
-
-/// The core's own generator, so that a seed says everything.
-struct Rng(u64);
-
-impl Rng {
-    fn below(&mut self, bound: u64) -> u64 {
-        self.0 = self.0.wrapping_add(0x9e37_79b9_7f4a_7c15);
-        let mut it = self.0;
-        it = (it ^ (it >> 30)).wrapping_mul(0xbf58_476d_1ce4_e5b9);
-        it = (it ^ (it >> 27)).wrapping_mul(0x94d0_49bb_1331_11eb);
-        (it ^ (it >> 31)) % bound
-    }
-}
 
 /// A book with its store, and the fold that keeps everything.
 struct StoreAndModel {
@@ -188,61 +176,61 @@ impl StoreAndModel {
     }
 }
 
-fn story(chance: &mut Rng, n: u64) -> Vec<(i64, Result<ContactFact, Vec<AgentFact>>)> {
+fn story(rng: &mut Rng, n: u64) -> Vec<(i64, Result<ContactFact, Vec<AgentFact>>)> {
     let call = Call {
-        agent_id: id(&format!("agt_a{}", chance.below(3))),
-        queue_id: id(if chance.below(3) == 0 { "que_returns" } else { "que_orders" }),
+        agent_id: id(&format!("agt_a{}", rng.below(3))),
+        queue_id: id(if rng.below(3) == 0 { "que_returns" } else { "que_orders" }),
         ..samples::call(&format!("c{n:04}"))
     };
-    let mut at = i64::try_from(chance.below(2 * 86_400_000)).unwrap();
+    let mut at = i64::try_from(rng.below(2 * 86_400_000)).unwrap();
     let mut arrived = call.arrived();
     if let ContactFact::ContactArrived { caller, .. } = &mut arrived {
-        let digits = format!("4930{:07}", chance.below(10_000_000));
+        let digits = format!("4930{:07}", rng.below(10_000_000));
         // Some trunks send numbers whose country is not known.
-        *caller = match chance.below(4) {
+        *caller = match rng.below(4) {
             0 => PhoneNumber::as_sent(&digits),
             _ => PhoneNumber::parse(&format!("+{digits}")).ok(),
         };
     }
     let mut facts = vec![(at, Ok(arrived))];
-    let mut later = |chance: &mut Rng, most: u64| {
-        at += i64::try_from(chance.below(most)).unwrap();
+    let mut later = |rng: &mut Rng, most: u64| {
+        at += i64::try_from(rng.below(most)).unwrap();
         at
     };
     let mut call = call;
-    match chance.below(5) {
-        0 => facts.push((later(chance, 1), Ok(call.placed()))),
+    match rng.below(5) {
+        0 => facts.push((later(rng, 1), Ok(call.placed()))),
         1 => {
-            facts.push((later(chance, 5_000), Ok(call.requested())));
-            facts.push((later(chance, 50_000), Ok(call.flowed_out(FlowOutReason::Overflowed))));
+            facts.push((later(rng, 5_000), Ok(call.requested())));
+            facts.push((later(rng, 50_000), Ok(call.flowed_out(FlowOutReason::Overflowed))));
             call = Call { visit: 2, queue_id: id("que_returns"), ..call };
         }
         _ => {}
     }
-    facts.push((later(chance, 5_000), Ok(call.requested())));
-    match chance.below(5) {
-        0 => facts.push((later(chance, 500_000), Ok(call.abandoned()))),
-        1 => facts.push((later(chance, 500_000), Ok(call.flowed_out(FlowOutReason::WaitedTooLong)))),
+    facts.push((later(rng, 5_000), Ok(call.requested())));
+    match rng.below(5) {
+        0 => facts.push((later(rng, 500_000), Ok(call.abandoned()))),
+        1 => facts.push((later(rng, 500_000), Ok(call.flowed_out(FlowOutReason::WaitedTooLong)))),
         2 => {}
         _ => {
-            let answered = later(chance, 500_000);
+            let answered = later(rng, 500_000);
             facts.push((answered, Err(vec![call.reserved(), call.accepted()])));
             facts.push((answered, Ok(call.connected())));
-            facts.push((later(chance, 50_000), Err(vec![call.held(true)])));
-            facts.push((later(chance, 50_000), Err(vec![call.held(false)])));
-            if chance.below(3) == 0 {
+            facts.push((later(rng, 50_000), Err(vec![call.held(true)])));
+            facts.push((later(rng, 50_000), Err(vec![call.held(false)])));
+            if rng.below(3) == 0 {
                 let offer_id = id(&format!("ofr_second{n}"));
                 let colleague = Call { offer_id, agent_id: id("agt_a1"), ..call.clone() };
-                let joined = later(chance, 50_000);
+                let joined = later(rng, 50_000);
                 facts.push((joined, Err(vec![colleague.reserved(), colleague.accepted()])));
                 facts.push((joined, Ok(colleague.consultation_began())));
-                let left = later(chance, 50_000);
+                let left = later(rng, 50_000);
                 facts.extend([colleague.joined(), call.disconnected()].map(|it| (left, Ok(it))));
                 facts.push((left, Ok(call.transferred(Some(&colleague)))));
                 facts.push((left, Err(vec![call.released(ReleaseOutcome::Completed)])));
                 call = colleague;
             }
-            let hung_up = later(chance, 500_000);
+            let hung_up = later(rng, 500_000);
             facts.push((hung_up, Ok(call.disconnected())));
             facts.push((
                 hung_up,
@@ -250,13 +238,13 @@ fn story(chance: &mut Rng, n: u64) -> Vec<(i64, Result<ContactFact, Vec<AgentFac
             ));
             let mut wrapped_up = call.wrapped_up();
             if let AgentFact::WrapUpEnded { wrap_up_code, .. } = &mut wrapped_up {
-                *wrap_up_code = ["", "sale", "other"][chance.below(3) as usize].to_owned();
+                *wrap_up_code = ["", "sale", "other"][rng.below(3) as usize].to_owned();
             }
-            facts.push((later(chance, 20_000), Err(vec![wrapped_up])));
+            facts.push((later(rng, 20_000), Err(vec![wrapped_up])));
         }
     }
-    let cause = if chance.below(9) == 0 { ContactEndCause::MediaLost } else { ContactEndCause::Completed };
-    facts.push((later(chance, 9_000), Ok(call.ended(cause))));
+    let cause = if rng.below(9) == 0 { ContactEndCause::MediaLost } else { ContactEndCause::Completed };
+    facts.push((later(rng, 9_000), Ok(call.ended(cause))));
     facts
 }
 
@@ -267,13 +255,13 @@ fn the_store_and_what_is_in_memory_are_together_what_was_folded() {
     for seed in 0..if std::env::var_os("TRUNKLINE_LONG").is_some() { 200 } else { 4 } {
         let dir = tempfile::tempdir().unwrap();
         let path = dir.path().join("store.redb");
-        let mut chance = Rng(seed);
+        let mut rng = Rng(seed);
         let mut twins = StoreAndModel::new(&path);
         let company_id: CompanyId = id("cmp_aurora");
         twins.directory(0, [revision(1, 0), DirectoryFact::CompanyDefined(samples::company("aurora"))]);
         let agents: [AgentId; 3] = [0, 1, 2].map(|n| id(&format!("agt_a{n}")));
         twins.agent(0, agents.iter().map(signed_in));
-        let mut facts: Vec<_> = (0..60).flat_map(|n| story(&mut chance, n)).collect();
+        let mut facts: Vec<_> = (0..60).flat_map(|n| story(&mut rng, n)).collect();
         facts.sort_by_key(|(at, _)| *at);
         let last = facts.last().unwrap().0;
         for (at, fact) in facts {
@@ -281,10 +269,10 @@ fn the_store_and_what_is_in_memory_are_together_what_was_folded() {
                 Ok(fact) => twins.contact(at, [fact]),
                 Err(facts) => twins.agent(at, facts),
             }
-            if chance.below(10) == 0 {
+            if rng.below(10) == 0 {
                 twins.checkpoint();
             }
-            if chance.below(60) == 0 {
+            if rng.below(60) == 0 {
                 twins.agree(&company_id, at);
             }
         }

@@ -279,7 +279,7 @@ enum Event {
 /// Makes a history of so many operations by clients of one machine, in virtual ns. One command in forty stays without an
 /// answer: half of those take effect, some of them long after.
 pub fn make(seed: u64, width: Width, operations: usize, flaw: Flaw) -> GeneratedHistory {
-    let mut chance = Rng::new(seed, 0);
+    let mut rng = trunkline_linear::rng::stream(seed, 0);
     let mut single = SerialMachine::new(width.agents);
     let mut behind = single.clone();
     let board = Board::new(width.agents);
@@ -297,29 +297,28 @@ pub fn make(seed: u64, width: Width, operations: usize, flaw: Flaw) -> Generated
                 let (key, call) = workloads[client as usize].next(&board);
                 let key = match (key, call) {
                     (_, Call::Agent(AgentCall::Read)) => {
-                        Key::Agent(chance.below(u64::from(width.agents)) as u32)
+                        Key::Agent(rng.below(u64::from(width.agents)) as u32)
                     }
                     (key, _) => key,
                 };
                 let place = made.history.len();
                 let fate = OperationResult::Unknown;
                 made.history.push(Operation { client, key, call, called_at: at, fate, index: None });
-                if chance.one_in(40) && call != Call::Agent(AgentCall::Read) {
-                    if chance.one_in(2) {
-                        push(&mut events, at + 1 + chance.below(20_000), Event::Effect(place));
+                if rng.one_in(40) && call != Call::Agent(AgentCall::Read) {
+                    if rng.one_in(2) {
+                        push(&mut events, at + 1 + rng.below(20_000), Event::Effect(place));
                     }
                     push(&mut events, at + 2_000, Event::Call(client));
                 } else {
-                    let effect_at = at + 1 + chance.below(1_000);
+                    let effect_at = at + 1 + rng.below(1_000);
                     push(&mut events, effect_at, Event::Effect(place));
-                    push(&mut events, effect_at + 1 + chance.below(1_000), Event::Return(place));
+                    push(&mut events, effect_at + 1 + rng.below(1_000), Event::Return(place));
                 }
             }
             Event::Effect(place) => {
                 effects += 1;
                 let Operation { client, key, call, .. } = made.history[place];
-                let (mut answer, wrong) =
-                    answer(&mut single, &behind, flaw, &mut chance, (client, key, call));
+                let (mut answer, wrong) = answer(&mut single, &behind, flaw, &mut rng, (client, key, call));
                 if wrong {
                     made.flawed.push(key);
                     answer.1 = None;
@@ -336,7 +335,7 @@ pub fn make(seed: u64, width: Width, operations: usize, flaw: Flaw) -> Generated
                 workload.heard(operation.key, operation.call, &reply, &board);
                 operation.fate = OperationResult::Ok { reply, returned_at: at };
                 operation.index = index;
-                push(&mut events, at + 1 + chance.below(200), Event::Call(operation.client));
+                push(&mut events, at + 1 + rng.below(200), Event::Call(operation.client));
             }
         }
     }
@@ -348,20 +347,20 @@ fn answer(
     single: &mut SerialMachine,
     behind: &SerialMachine,
     flaw: Flaw,
-    chance: &mut Rng,
+    rng: &mut Rng,
     (client, key, call): (u32, Key, Call),
 ) -> ((Reply, Option<Index>), bool) {
     let read = call == Call::Agent(AgentCall::Read);
     match flaw {
-        Flaw::StaleRead if read && chance.one_in(5) => (behind.clone().ask(client, key, call), true),
-        Flaw::LostWrite if !read && chance.one_in(50) => {
+        Flaw::StaleRead if read && rng.one_in(5) => (behind.clone().ask(client, key, call), true),
+        Flaw::LostWrite if !read && rng.one_in(50) => {
             let answer = single.clone().ask(client, key, call);
             single.skip();
             (answer, true)
         }
         Flaw::DoubleGrant => match single.ask(client, key, call) {
-            (Reply::HeldBy(_), _) if chance.one_in(20) => ((Reply::Epoch(single.skip()), None), true),
-            (Reply::Refused(why), _) if why == "ALREADY_RESERVED" && chance.one_in(20) => {
+            (Reply::HeldBy(_), _) if rng.one_in(20) => ((Reply::Epoch(single.skip()), None), true),
+            (Reply::Refused(why), _) if why == "ALREADY_RESERVED" && rng.one_in(20) => {
                 ((Reply::Token(single.skip() * 1024), None), true)
             }
             answer => (answer, false),

@@ -2,28 +2,28 @@
 
 use std::ops::Range;
 
+use super::between;
 use openraft::EntryPayload;
 use prost::Message;
 use trunkline_agent_state::convert;
 use trunkline_agent_state::raft::types::{Entry, Proposed};
 use trunkline_agent_state_rules::Machine;
+use trunkline_model::kernel::Rng;
 use trunkline_proto::agent_state::v1 as api;
 use trunkline_proto::agent_state::v1::logged_command::Action;
-
-use super::rng::Rng;
 
 const AGENTS: [&str; 3] = ["agt_anna", "agt_ben", "agt_cem"];
 
 /// A payload of commands with these numbers.
-pub fn batch(numbers: Range<u64>, dice: &mut Rng) -> Vec<u8> {
-    let commands = numbers.map(|number| command(number, dice)).collect();
+pub fn batch(numbers: Range<u64>, rng: &mut Rng) -> Vec<u8> {
+    let commands = numbers.map(|number| command(number, rng)).collect();
     api::LoggedBatch { commands }.encode_to_vec()
 }
 
-fn command(number: u64, dice: &mut Rng) -> api::LoggedCommand {
+fn command(number: u64, rng: &mut Rng) -> api::LoggedCommand {
     let command_id = format!("cmd_{number}");
-    let agent_id = dice.pick(&AGENTS).to_owned();
-    let action = match dice.below(8) {
+    let agent_id = rng.one_of(&AGENTS).to_owned();
+    let action = match rng.below(8) {
         0 => Action::DefineRoster(api::DefineRosterRequest {
             command_id,
             directory_revision: number,
@@ -39,7 +39,7 @@ fn command(number: u64, dice: &mut Rng) -> api::LoggedCommand {
         }
         3..=4 => Action::GoReady(api::GoReadyRequest { command_id, agent_id, ..Default::default() }),
         _ => {
-            let reason = "r".repeat(dice.between(1, 200) as usize);
+            let reason = "r".repeat(between(rng, 1, 200) as usize);
             let request = api::GoNotReadyRequest { command_id, agent_id, reason, ..Default::default() };
             Action::GoNotReady(request)
         }

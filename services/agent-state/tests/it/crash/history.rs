@@ -11,12 +11,13 @@ use trunkline_agent_state::raft::types::{Entry, LogId, Proposed, SnapshotMeta, V
 use trunkline_agent_state::store::wal::frame::Record;
 use trunkline_agent_state::store::{Store, snapshot};
 use trunkline_agent_state_rules::{Machine, State};
+use trunkline_model::kernel::Rng;
 use trunkline_runtime::error_chain;
 
+use super::between;
 use super::commands::{self, fold};
 use super::disk::{Fault, Mark, Op, SimDisk};
 use super::oracle::{Oracle, place};
-use super::rng::Rng;
 use super::simulated_disk::{Image, SimulatedDisk, SyncHonesty, UnsyncedSurvival};
 
 /// Counts of the cases that were run.
@@ -56,7 +57,7 @@ pub struct History {
     disk: SimDisk,
     store: Option<Store>,
     twin: Machine,
-    dice: Rng,
+    rng: Rng,
     runtime: Runtime,
     /// The last entry applied.
     applied: Option<LogId>,
@@ -80,8 +81,8 @@ impl History {
         let root = TempDir::new().unwrap();
         let disk = SimDisk::of(root.path(), &Image::default());
         let platter = SimulatedDisk::of(root.path(), &Image::default(), &disk);
-        let mut dice = Rng::new(seed);
-        let segment_bytes = dice.pick(&[700, 2_000, 8_000, 1 << 20]);
+        let mut rng = Rng(seed);
+        let segment_bytes = rng.one_of(&[700, 2_000, 8_000, 1 << 20]);
         let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build().unwrap();
         let (oracle, twin) = (Oracle::new(), Machine::from_state(State::default()));
         let (applied, snapshot) = (None, None);
@@ -95,7 +96,7 @@ impl History {
             disk,
             store,
             twin,
-            dice,
+            rng,
             runtime,
             applied,
             snapshot,
@@ -122,12 +123,12 @@ impl History {
     }
 
     fn step(&mut self) -> Result<(), String> {
-        if self.dice.chance(12) {
-            let room = self.dice.below(200) as usize;
-            let fault = self.dice.pick(&[Fault::Kill, Fault::Kill, Fault::SyncFails, Fault::Full(room)]);
-            self.disk.arm(self.dice.below(14), fault);
+        if self.rng.percent(12) {
+            let room = self.rng.below(200) as usize;
+            let fault = self.rng.one_of(&[Fault::Kill, Fault::Kill, Fault::SyncFails, Fault::Full(room)]);
+            self.disk.arm(self.rng.below(14), fault);
         }
-        match self.dice.below(20) {
+        match self.rng.below(20) {
             0..=1 => self.vote(),
             2..=6 => self.append(),
             7..=9 => self.append_together(),
@@ -199,11 +200,11 @@ impl History {
 
     fn vote(&mut self) {
         let now = self.vote_now();
-        if !now.committed && self.dice.chance(50) {
+        if !now.committed && self.rng.percent(50) {
             let (term, node_id) = (now.leader_id.term, now.leader_id.node_id);
             self.write(vec![Record::Vote(Vote::new_committed(term, node_id))]);
         } else {
-            let node_id = self.dice.between(1, 3);
+            let node_id = between(&mut self.rng, 1, 3);
             self.write(vec![Record::Vote(Vote::new(now.leader_id.term + 1, node_id))]);
         }
     }
@@ -211,18 +212,18 @@ impl History {
     fn entry(&mut self, index: u64) -> Entry {
         let leader = self.vote_now().leader_id;
         let log_id = LogId::new(leader, index);
-        if self.dice.chance(10) {
+        if self.rng.percent(10) {
             return Entry { log_id, payload: EntryPayload::Blank };
         }
-        let count = self.dice.pick(&[1, 1, 1, 2, 12]);
+        let count = self.rng.one_of(&[1, 1, 1, 2, 12]);
         self.told += count;
-        let batch = commands::batch(self.told - count..self.told, &mut self.dice);
+        let batch = commands::batch(self.told - count..self.told, &mut self.rng);
         Entry { log_id, payload: EntryPayload::Normal(Proposed(batch)) }
     }
 
     fn entries(&mut self) -> Vec<Record> {
         let next = self.oracle.memory().head.next_index;
-        let count = self.dice.between(1, 5);
+        let count = between(&mut self.rng, 1, 5);
         (next..next + count).map(|index| Record::Entry(self.entry(index))).collect()
     }
 
@@ -244,9 +245,9 @@ impl History {
         let records = self.entries();
         let mut waiting = vec![self.issue(records, true)];
         self.disk.wait_blocked();
-        for _ in 0..self.dice.between(1, 3) {
+        for _ in 0..between(&mut self.rng, 1, 3) {
             let records =
-                if self.dice.chance(30) { vec![Record::Vote(self.next_vote())] } else { self.entries() };
+                if self.rng.percent(30) { vec![Record::Vote(self.next_vote())] } else { self.entries() };
             waiting.push(self.issue(records, true));
         }
         self.disk.release();
@@ -263,7 +264,7 @@ impl History {
         if kept >= next {
             return self.vote();
         }
-        let since = self.dice.between(kept, next - 1);
+        let since = between(&mut self.rng, kept, next - 1);
         let term = self.vote_now().leader_id.term + 1;
         if self.write(vec![Record::Vote(Vote::new_committed(term, 2))])
             && self.write(vec![Record::Truncate(since)])
@@ -276,7 +277,7 @@ impl History {
         let entries: Vec<Entry> = {
             let since = self.applied.map_or(0, |it| it.index + 1);
             let memory = self.oracle.memory();
-            let count = self.dice.between(1, 12) as usize;
+            let count = between(&mut self.rng, 1, 12) as usize;
             memory.entries.range(since..).take(count).map(|(_, entry)| entry.clone()).collect()
         };
         let Some(last) = entries.last().map(|entry| entry.log_id) else { return };
@@ -308,7 +309,7 @@ impl History {
         let Some(snapshot) = self.snapshot.filter(|it| it.index >= since) else {
             return self.snapshot();
         };
-        let index = self.dice.between(since, snapshot.index);
+        let index = between(&mut self.rng, since, snapshot.index);
         let log_id = self.oracle.memory().entries.get(&index).map_or(snapshot, |entry| entry.log_id);
         self.write(vec![Record::Purge(log_id)]);
     }
@@ -322,7 +323,7 @@ impl History {
         let since = self.applied.map_or(0, |it| it.index + 1);
         let mut machine = Machine::from_state(self.twin.state().clone());
         let mut last = None;
-        for index in since..next + self.dice.between(1, 5) {
+        for index in since..next + between(&mut self.rng, 1, 5) {
             let entry = self.entry(index);
             fold(&mut machine, &entry);
             last = Some(entry.log_id);
@@ -348,8 +349,8 @@ impl History {
         loop {
             self.examine()?;
             self.tally.faults += u64::from(self.disk.revive().is_some());
-            if self.dice.chance(20) {
-                self.disk.arm(self.dice.below(16), Fault::Kill);
+            if self.rng.percent(20) {
+                self.disk.arm(self.rng.below(16), Fault::Kill);
             }
             let dir = place(self.root.path());
             match Store::open_on(self.disk.shared(), &dir, self.segment_bytes, 7) {
@@ -396,7 +397,7 @@ impl History {
         self.store = None;
         self.examine()?;
         self.tally.faults += 1;
-        let image = self.platter.crash(UnsyncedSurvival::any(&mut self.dice), &mut self.dice);
+        let image = self.platter.crash(UnsyncedSurvival::any(&mut self.rng), &mut self.rng);
         self.oracle.check(&image)?;
         self.disk = SimDisk::of(self.root.path(), &image);
         self.platter = SimulatedDisk::of(self.root.path(), &image, &self.disk);
@@ -404,7 +405,7 @@ impl History {
             self.platter.lie(self.word);
         }
         self.oracle.sealed = false;
-        if self.dice.chance(50) {
+        if self.rng.percent(50) {
             // The state database is as old as can be.
             let _ = std::fs::remove_dir_all(place(self.root.path()).join("state"));
         }
@@ -431,14 +432,14 @@ impl History {
 
     fn points(&mut self) -> Result<(), String> {
         for luck in [
-            UnsyncedSurvival::any(&mut self.dice),
+            UnsyncedSurvival::any(&mut self.rng),
             UnsyncedSurvival { names: 0, writes: 0, torn: 0 },
-            UnsyncedSurvival::any(&mut self.dice),
+            UnsyncedSurvival::any(&mut self.rng),
         ] {
-            let image = self.platter.crash(luck, &mut self.dice);
+            let image = self.platter.crash(luck, &mut self.rng);
             self.oracle.check(&image)?;
             self.tally.points += 1;
-            if self.dice.chance(1) {
+            if self.rng.percent(1) {
                 self.runtime.block_on(self.oracle.check_whole(&image))?;
                 self.tally.whole += 1;
             }
@@ -447,14 +448,14 @@ impl History {
         if self.since == LyingSince::Restart && self.oracle.node_id.is_some() {
             platter.lie(self.word);
         }
-        self.oracle.check_twice(platter, self.root.path(), &mut self.dice)?;
+        self.oracle.check_twice(platter, self.root.path(), &mut self.rng)?;
         self.tally.points += 1;
         self.tally.twice += 1;
         if self.oracle.sealed {
             let image = self.rest();
             for _ in 0..2 {
-                let Some((file, byte)) = any_byte(&image, &mut self.dice) else { break };
-                let bit = self.dice.below(8) as u8;
+                let Some((file, byte)) = any_byte(&image, &mut self.rng) else { break };
+                let bit = self.rng.below(8) as u8;
                 let refused = self.oracle.check_flip(&image, &file, byte, bit);
                 let named =
                     |reason| format!("bit {bit} of byte {byte} of {} flipped: {reason}", file.display());
@@ -467,20 +468,20 @@ impl History {
 
     /// The disk at rest: everything is there.
     pub fn rest(&mut self) -> Image {
-        self.platter.crash(UnsyncedSurvival::ALL, &mut self.dice)
+        self.platter.crash(UnsyncedSurvival::ALL, &mut self.rng)
     }
 }
 
 /// Every file is as likely, and the end of one, where the newest stands, as likely as the rest.
-fn any_byte(image: &Image, dice: &mut Rng) -> Option<(PathBuf, usize)> {
+fn any_byte(image: &Image, rng: &mut Rng) -> Option<(PathBuf, usize)> {
     let files: Vec<_> = image.files.iter().filter(|(_, bytes)| !bytes.is_empty()).collect();
     if files.is_empty() {
         return None;
     }
-    let (name, bytes) = dice.pick(&files);
+    let (name, bytes) = rng.one_of(&files);
     let len = bytes.len() as u64;
-    let since = if dice.chance(50) { len - len.min(200) } else { 0 };
-    Some((name.clone(), dice.between(since, len - 1) as usize))
+    let since = if rng.percent(50) { len - len.min(200) } else { 0 };
+    Some((name.clone(), between(rng, since, len - 1) as usize))
 }
 
 fn brief(op: &Op) -> String {

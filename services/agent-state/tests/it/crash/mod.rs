@@ -5,5 +5,9 @@ pub mod commands;
 pub mod disk;
 pub mod history;
 pub mod oracle;
-pub mod rng;
 pub mod simulated_disk;
+
+/// A number of `low..=high`.
+fn between(rng: &mut trunkline_model::kernel::Rng, low: u64, high: u64) -> u64 {
+    low + rng.below(high - low + 1)
+}

@@ -11,10 +11,10 @@ use trunkline_agent_state::store::wal::frame::Record;
 use trunkline_agent_state::store::wal::memory::Memory;
 use trunkline_agent_state::store::wal::{Wal, WalError};
 use trunkline_agent_state::store::{Store, StoreError, promises, snapshot};
+use trunkline_model::kernel::Rng;
 use trunkline_runtime::error_chain;
 
 use super::disk::{Mark, SimDisk};
-use super::rng::Rng;
 use super::simulated_disk::{Image, SimulatedDisk, UnsyncedSurvival};
 
 /// The id a replica would get that has none.
@@ -156,7 +156,7 @@ impl Oracle {
     }
 
     /// The process ends, the next one opens what is there and votes, and then the power fails.
-    pub fn check_twice(&self, mut platter: SimulatedDisk, root: &Path, dice: &mut Rng) -> Result<(), String> {
+    pub fn check_twice(&self, mut platter: SimulatedDisk, root: &Path, rng: &mut Rng) -> Result<(), String> {
         let disk = platter.alive();
         let (node_id, wal) = open(&disk, root).map_err(refused)?;
         let mut found = self.clone();
@@ -178,7 +178,7 @@ impl Oracle {
         let journal = disk.take_journal();
         drop(wal);
         journal.iter().for_each(|op| platter.take(op));
-        let image = platter.crash(UnsyncedSurvival::any(dice), dice);
+        let image = platter.crash(UnsyncedSurvival::any(rng), rng);
         found.check(&image).map_err(|reason| format!("behind a restart: {reason}"))
     }
 

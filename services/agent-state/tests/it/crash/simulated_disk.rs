@@ -8,8 +8,10 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
 
+use trunkline_model::kernel::Rng;
+
+use super::between;
 use super::disk::{Inode, Op, SimDisk, write};
-use super::rng::Rng;
 
 const SECTOR: u64 = 512;
 
@@ -76,9 +78,9 @@ impl UnsyncedSurvival {
     /// The machine went on, and only the process ended.
     pub const ALL: Self = Self { names: 100, writes: 100, torn: 0 };
 
-    pub fn any(dice: &mut Rng) -> Self {
+    pub fn any(rng: &mut Rng) -> Self {
         let share = [0, 0, 50, 80, 100];
-        Self { names: dice.pick(&share), writes: dice.pick(&share), torn: dice.pick(&[0, 30, 60]) }
+        Self { names: rng.one_of(&share), writes: rng.one_of(&share), torn: rng.one_of(&[0, 30, 60]) }
     }
 }
 
@@ -198,14 +200,14 @@ impl SimulatedDisk {
     }
 
     /// What is found after a crash now.
-    pub fn crash(&self, luck: UnsyncedSurvival, dice: &mut Rng) -> Image {
+    pub fn crash(&self, luck: UnsyncedSurvival, rng: &mut Rng) -> Image {
         let mut image = Image::default();
         let mut dirs = vec![self.root.clone()];
         while let Some(dir) = dirs.pop() {
             let Directory { durable, pending } = &self.dirs[&dir];
             let mut names = durable.clone();
             for naming in pending {
-                if dice.chance(luck.names) {
+                if rng.percent(luck.names) {
                     naming.apply(&mut names);
                 }
             }
@@ -217,7 +219,7 @@ impl SimulatedDisk {
                         dirs.push(path);
                     }
                     Node::File(inode) => {
-                        let found = self.files.get(&inode).map(|file| file.crash(luck, dice));
+                        let found = self.files.get(&inode).map(|file| file.crash(luck, rng));
                         image.files.insert(name, found.unwrap_or_default());
                     }
                 }
@@ -256,15 +258,15 @@ impl Change {
 }
 
 impl File {
-    fn crash(&self, luck: UnsyncedSurvival, dice: &mut Rng) -> Vec<u8> {
+    fn crash(&self, luck: UnsyncedSurvival, rng: &mut Rng) -> Vec<u8> {
         let mut found = self.durable.clone();
         for change in &self.pending {
-            if !dice.chance(luck.writes) {
+            if !rng.percent(luck.writes) {
                 continue;
             }
             match change {
-                Change::Write { offset, bytes } if dice.chance(luck.torn) => {
-                    tear(&mut found, *offset, bytes, dice);
+                Change::Write { offset, bytes } if rng.percent(luck.torn) => {
+                    tear(&mut found, *offset, bytes, rng);
                 }
                 change => change.apply(&mut found),
             }
@@ -274,33 +276,33 @@ impl File {
 }
 
 /// Writes a part of it.
-fn tear(file: &mut Vec<u8>, offset: u64, bytes: &[u8], dice: &mut Rng) {
+fn tear(file: &mut Vec<u8>, offset: u64, bytes: &[u8], rng: &mut Rng) {
     let len = bytes.len() as u64;
     let put = |file: &mut Vec<u8>, since: u64, until: u64| {
         let part =
             Change::Write { offset: offset + since, bytes: bytes[since as usize..until as usize].to_vec() };
         part.apply(file);
     };
-    match dice.below(3) {
+    match rng.below(3) {
         // Up to any byte.
-        0 => put(file, 0, dice.between(0, len)),
+        0 => put(file, 0, between(rng, 0, len)),
         // Up to the end of a sector.
         1 => {
-            let until = (offset + dice.between(0, len)) / SECTOR * SECTOR;
+            let until = (offset + between(rng, 0, len)) / SECTOR * SECTOR;
             put(file, 0, until.clamp(offset, offset + len) - offset);
         }
         // Some sectors; the length may be there before they are, with zeros or with what was on the disk before.
         _ => {
             let end = (offset + len) as usize;
-            if dice.chance(50) && file.len() < end {
-                let (junk, noise) = (dice.chance(30), dice.roll());
-                let mut noise = Rng::new(noise);
-                file.resize_with(end, || if junk { noise.roll() as u8 } else { 0 });
+            if rng.percent(50) && file.len() < end {
+                let (junk, noise) = (rng.percent(30), rng.next_u64());
+                let mut noise = Rng(noise);
+                file.resize_with(end, || if junk { noise.next_u64() as u8 } else { 0 });
             }
             let mut since = 0;
             while since < len {
                 let until = ((offset + since) / SECTOR * SECTOR + SECTOR - offset).min(len);
-                if dice.chance(50) {
+                if rng.percent(50) {
                     put(file, since, until);
                 }
                 since = until;

@@ -2,9 +2,9 @@
 
 use std::collections::BTreeMap;
 
+use trunkline_model::kernel::Rng;
 use trunkline_model::vocabulary::Millis;
 
-use crate::chance::Rng;
 use crate::patience::Patience;
 use crate::seen::{LoggedCall, Outcome};
 
@@ -12,7 +12,7 @@ use crate::seen::{LoggedCall, Outcome};
 const GAVE_UP_MIN: usize = 100;
 
 pub(crate) struct DurationSampler {
-    chance: Rng,
+    rng: Rng,
     talks: BTreeMap<String, Vec<Millis>>,
     patience: BTreeMap<String, Patience>,
     of_all: Patience,
@@ -40,22 +40,22 @@ impl DurationSampler {
             kinds.map(|(kind, waits)| (kind.clone(), left(waits, how))).collect()
         };
         let (patience, exits) = (of(Outcome::GaveUp, GAVE_UP_MIN), of(Outcome::FlowedOut, 1));
-        Self { chance: Rng::new(seed), talks, patience, of_all: left(&all, Outcome::GaveUp), exits }
+        Self { rng: Rng(seed), talks, patience, of_all: left(&all, Outcome::GaveUp), exits }
     }
 
     /// When a caller would have given up that was seen to wait for so long.
     pub(crate) fn patience(&mut self, kind: &str, longer_than: Millis) -> Option<Millis> {
         let patience = self.patience.get(kind).unwrap_or(&self.of_all);
-        patience.draw(longer_than, &mut self.chance)
+        patience.draw(longer_than, &mut self.rng)
     }
 
     /// When its queue would have sent it away.
     pub(crate) fn exit_after(&mut self, kind: &str, longer_than: Millis) -> Option<Millis> {
-        self.exits.get(kind)?.draw(longer_than, &mut self.chance)
+        self.exits.get(kind)?.draw(longer_than, &mut self.rng)
     }
 
     pub(crate) fn talk(&mut self, kind: &str) -> Millis {
         let talks = self.talks.get(kind).map(Vec::as_slice).unwrap_or_default();
-        talks.get(self.chance.below(talks.len())).copied().unwrap_or(Millis::ZERO)
+        talks.get(self.rng.index(talks.len())).copied().unwrap_or(Millis::ZERO)
     }
 }
