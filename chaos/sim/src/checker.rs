@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use trunkline_agent_state_rules::{Action, Command, CommandResult, Machine, OutboxKey, Reply, State};
-use trunkline_chaos::History;
+use trunkline_invariants::History;
 use trunkline_model::facts::{AgentFact, ContactFact, DirectoryFact, LogFact, Outcome, RoutingFact};
 use trunkline_model::kernel::StateHash;
 use trunkline_model::vocabulary::{

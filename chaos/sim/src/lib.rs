@@ -2,7 +2,7 @@
 //!
 //! Real parts: the machine (`trunkline_agent_state_rules`), its rule about clocks, the fence rules of the event log
 //! (`trunkline_runtime::event_log::FenceState`), the timesheet (`trunkline_reporting_rules`), and the promises over
-//! the agents log (`trunkline_chaos`). Modelled parts: the consensus, the disks, the network, the log, and all clients.
+//! the agents log (`trunkline_invariants`). Modelled parts: the consensus, the disks, the network, the log, and all clients.
 //! Absent: threads, sockets, files, and every clock except the one in `agenda`.
 //!
 //! One of the two cells has real contacts too: callers wait, press exit keys, hang up, and are called back by the media

@@ -3,7 +3,7 @@
 use std::path::{Path, PathBuf};
 
 use clap::Args;
-use trunkline_chaos::History;
+use trunkline_invariants::History;
 use trunkline_model::facts::Delivered;
 use trunkline_model::vocabulary::{Cell, LogName};
 use trunkline_proto::convert::WireFact;

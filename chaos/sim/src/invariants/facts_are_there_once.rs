@@ -5,8 +5,8 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use trunkline_agent_state_rules::OutboxFact;
-use trunkline_chaos::History;
-use trunkline_chaos::invariants::{
+use trunkline_invariants::History;
+use trunkline_invariants::checks::{
     Invariant, one_reservation_per_agent, reservations_expire, stale_epochs_are_void, streams_have_no_gaps,
     work_seconds_add_up,
 };

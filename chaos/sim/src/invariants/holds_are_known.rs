@@ -4,7 +4,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use trunkline_chaos::History;
+use trunkline_invariants::History;
 use trunkline_model::facts::{AgentFact, ContactFact, ReleaseOutcome};
 use trunkline_model::vocabulary::{ContactId, Party};
 

@@ -5,9 +5,9 @@
 //! The check of the logs is the one of the chaos suite. At each call, this file also checks that the log does not show
 //! the caller as served.
 
-use trunkline_chaos::History;
-pub(crate) use trunkline_chaos::invariants::promises_are_kept::INVARIANT;
-use trunkline_chaos::invariants::{Invariant, places_are_kept};
+use trunkline_invariants::History;
+pub(crate) use trunkline_invariants::checks::promises_are_kept::INVARIANT;
+use trunkline_invariants::checks::{Invariant, places_are_kept};
 use trunkline_model::facts::ContactFact;
 use trunkline_model::vocabulary::ContactId;
 

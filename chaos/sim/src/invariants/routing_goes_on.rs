@@ -6,10 +6,10 @@
 use std::collections::BTreeMap;
 
 use trunkline_agent_state_rules::Action;
-use trunkline_chaos::invariants::{
+use trunkline_invariants::checks::{
     Invariant, contacts_end_once, one_offer_per_contact, served_in_order, visits_end_once,
 };
-use trunkline_chaos::{History, Violation};
+use trunkline_invariants::{History, Violation};
 use trunkline_model::facts::{Delivered, DirectoryFact, Outcome, RoutingFact};
 use trunkline_model::kernel::Engine;
 use trunkline_model::vocabulary::{Cell, CommandId, ContactId, LogName, Millis, Position, Timestamp};

@@ -88,7 +88,7 @@ const BELOW_SERVICES: &[&str] =
 /// The end of the line, and the tools beside it: these may name everybody.
 const TOP: &[&str] = &[
     "services/trunkline",
-    "chaos",
+    "crates/invariants",
     "chaos/linear",
     "chaos/rounds",
     "chaos/sim",

@@ -1,7 +1,7 @@
 //! `trunkline verify`: checks the promises over the logs.
 
 use clap::Args;
-use trunkline_chaos::INVARIANTS;
+use trunkline_invariants::INVARIANTS;
 
 use crate::{Failure, history, table};
 

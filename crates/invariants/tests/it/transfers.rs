@@ -273,7 +273,7 @@ fn ben() -> Input {
 }
 
 #[test]
-fn handed_on_without_a_word_each_agent_has_its_own_talk() {
+fn after_a_blind_transfer_each_agent_has_its_own_talk() {
     check(
         |it| {
             it.tell(70, transfer(Target::Agent(agent("ben")), NextDestination::Queue(Box::new(terms()))));

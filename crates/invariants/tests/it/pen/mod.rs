@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use trunkline_billing_rules::{Engagements, Talks, Terms, Work, rate};
-use trunkline_chaos::History;
+use trunkline_invariants::History;
 use trunkline_model::facts::{
     AgentFact, CallFailure, ContactFact, Contract, Delivered, DequeueReason, DirectoryFact, FlowOutReason,
     LogFact, OfferEnd, Outcome, Queue, ReleaseOutcome, RoutingFact, UsageUnit, WayOut,

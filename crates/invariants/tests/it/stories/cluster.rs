@@ -6,8 +6,8 @@ use trunkline_agent_state_rules::{
     Action, Command, CommandResult, CommandSequence, Device, FEATURE_LEVEL, Machine, OutboxKey, Reply, Wish,
 };
 use trunkline_billing_rules::{Engagements, Talks, Terms, rate};
-use trunkline_chaos::History;
 use trunkline_directory_rules::Directory;
+use trunkline_invariants::History;
 use trunkline_media_rules::{Input, Offer};
 use trunkline_model::facts::{AgentFact, Delivered, Outcome, ReleaseOutcome};
 use trunkline_model::kernel::Rng;

@@ -13,9 +13,9 @@ mod setup;
 
 use std::collections::BTreeMap;
 
-use trunkline_chaos::invariants::agent_time_agrees::{self, Time};
-use trunkline_chaos::invariants::served_are_invoiced;
-use trunkline_chaos::{History, check_all};
+use trunkline_invariants::checks::agent_time_agrees::{self, Time};
+use trunkline_invariants::checks::served_are_invoiced;
+use trunkline_invariants::{History, check_all};
 use trunkline_model::facts::{Activity, BillingFact, Delivered};
 use trunkline_model::kernel::Projection;
 use trunkline_model::vocabulary::{Cell, Millis, Timestamp};

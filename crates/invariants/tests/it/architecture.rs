@@ -2,10 +2,10 @@
 use std::fs;
 use std::path::{Path, PathBuf};
 
-use trunkline_chaos::INVARIANTS;
+use trunkline_invariants::INVARIANTS;
 
 fn root() -> PathBuf {
-    Path::new(env!("CARGO_MANIFEST_DIR")).join("..").canonicalize().unwrap()
+    Path::new(env!("CARGO_MANIFEST_DIR")).join("../..").canonicalize().unwrap()
 }
 
 fn page() -> String {
@@ -47,7 +47,7 @@ fn every_path_on_the_page_is_there() {
 fn what_is_a_path_is_told_from_what_is_none() {
     assert_eq!(quoted("a `b` c `d/e`\n`f`"), ["b", "d/e", "f"]);
     for (text, expected) in [
-        ("chaos/src/lib.rs", true),
+        ("crates/invariants/src/lib.rs", true),
         ("media/<node>", false),
         ("services/<name>/src", false),
         ("arrival.rs", false),

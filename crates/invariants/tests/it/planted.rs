@@ -4,8 +4,8 @@
 use crate::pen;
 
 use pen::*;
-use trunkline_chaos::invariants::contacts_end_once::live;
-use trunkline_chaos::{History, INVARIANTS, check_all};
+use trunkline_invariants::checks::contacts_end_once::live;
+use trunkline_invariants::{History, INVARIANTS, check_all};
 use trunkline_model::facts::{
     AgentFact, BillingFact, CallFailure, ContactFact, DefinitionKind, DequeueReason, DirectoryFact,
     FlowOutReason, ReleaseOutcome, UsageUnit,
@@ -403,7 +403,7 @@ fn an_abandoned_call_on_an_invoice_is_found() {
 
 #[test]
 fn every_invariant_is_named_after_its_file_and_has_a_planted_violation() {
-    let dir = std::path::Path::new(env!("CARGO_MANIFEST_DIR")).join("src/invariants");
+    let dir = std::path::Path::new(env!("CARGO_MANIFEST_DIR")).join("src/checks");
     let mut files: Vec<String> = std::fs::read_dir(dir)
         .unwrap()
         .map(|it| it.unwrap().path().file_stem().unwrap().to_string_lossy().into_owned())

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use trunkline_chaos::History;
+use trunkline_invariants::History;
 use trunkline_model::contact::{AgentRole, ContactHistory, Origin, QueueEntry};
 use trunkline_model::facts::{AgentFact, ContactFact, ReleaseOutcome};
 use trunkline_model::vocabulary::ContactId;

@@ -4,8 +4,8 @@
 mod pen;
 
 mod architecture;
-mod handed_on;
 mod planted;
 mod priced_as_modelled;
 mod stories;
+mod transfers;
 mod work_seconds;
