@@ -13,27 +13,20 @@ mod ua;
 
 mod bad_disk;
 mod bad_input;
-mod callback;
 mod cli;
 mod configuration;
+mod contacts;
 mod forgotten;
 mod import;
 mod invoices;
 mod kafka;
 mod kill;
-mod leaving;
-mod placing;
-mod plan;
 mod portal;
-mod queue_full;
 mod rate;
 mod rebuild;
 mod replay_day;
-mod rings;
 mod sign_in;
 mod trace;
-mod voicemail;
-mod written;
 
 /// Longer than anything here may take.
 const PATIENCE: std::time::Duration = std::time::Duration::from_secs(30);

@@ -4,10 +4,10 @@
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
 use super::bench::*;
+use super::choose::wanted::called_by;
 use super::naive::{self, could_serve};
 use super::shares::{at_work_for, of};
 use super::sim_directory::{AGENTS, RINGS_AT_ONCE, WAITING_COUNT_MAX, channels, definitions, queues};
-use super::wanted::called_by;
 use super::*;
 use trunkline_model::facts::*;
 use trunkline_model::kernel::Engine;

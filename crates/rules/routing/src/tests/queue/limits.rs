@@ -2,8 +2,8 @@
 
 use expect_test::{Expect, expect};
 
-use super::bench::*;
-use super::shares::{of, sharing};
+use crate::tests::bench::*;
+use crate::tests::shares::{of, sharing};
 use trunkline_model::facts::*;
 use trunkline_model::samples::{self, revision};
 use trunkline_model::vocabulary::*;

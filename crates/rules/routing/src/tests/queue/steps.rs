@@ -1,6 +1,6 @@
 //! Head start, tier, ageing and plan steps of a waiting contact.
 
-use super::bench::*;
+use crate::tests::bench::*;
 use trunkline_model::facts::{DefinitionKind, DirectoryFact};
 use trunkline_model::samples::revision;
 use trunkline_model::vocabulary::*;

@@ -2,8 +2,8 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use super::bench::*;
-use super::limits::promised;
+use crate::tests::bench::*;
+use crate::tests::queue::limits::promised;
 use trunkline_model::vocabulary::*;
 
 /// The agents who get contacts that come one after the other, under a queue's plan. Anna, Ben and Carla sign

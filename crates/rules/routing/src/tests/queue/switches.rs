@@ -1,7 +1,7 @@
 //! Queues that are paused, drained and resumed.
 
-use super::bench::*;
-use super::*;
+use crate::tests::bench::*;
+use crate::tests::*;
 use trunkline_model::facts::QueueMode;
 use trunkline_model::vocabulary::*;
 

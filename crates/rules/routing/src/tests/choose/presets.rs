@@ -1,7 +1,7 @@
 //! Each name that other products have for a way to select agents does what their documentation says.
 
-use super::rings as rings_tests;
-use super::selection::{after_a_pause, offered};
+use crate::tests::choose::rings as rings_tests;
+use crate::tests::choose::selection::{after_a_pause, offered};
 use trunkline_model::vocabulary::*;
 
 fn plan(name: &str) -> QueuePlan {

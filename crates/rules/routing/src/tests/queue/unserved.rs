@@ -2,8 +2,8 @@
 
 use expect_test::{Expect, expect};
 
-use super::bench::*;
-use super::{SupervisorAction, SupervisorCommand};
+use crate::tests::bench::*;
+use crate::tests::{SupervisorAction, SupervisorCommand};
 use trunkline_model::facts::{QueueMode, ReleaseOutcome};
 use trunkline_model::vocabulary::*;
 

@@ -2,9 +2,9 @@
 
 use expect_test::expect;
 
-use super::bench::*;
-use super::table::check;
-use super::*;
+use crate::tests::bench::*;
+use crate::tests::table::check;
+use crate::tests::*;
 use trunkline_model::facts::*;
 use trunkline_model::kernel::Engine;
 use trunkline_model::vocabulary::*;

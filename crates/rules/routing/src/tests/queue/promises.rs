@@ -1,7 +1,7 @@
 //! A customer has one promise of a callback for each queue, and it is settled when the customer was served.
 
-use super::bench::*;
-use super::wanted::called_by;
+use crate::tests::bench::*;
+use crate::tests::choose::wanted::called_by;
 use trunkline_model::facts::*;
 use trunkline_model::samples;
 use trunkline_model::vocabulary::*;

@@ -1,7 +1,7 @@
 //! Contacts that are an agent's next, before all others: pushed to the agent, or pulled by it.
 
-use super::bench::*;
-use super::*;
+use crate::tests::bench::*;
+use crate::tests::*;
 use trunkline_model::facts::*;
 use trunkline_model::vocabulary::*;
 

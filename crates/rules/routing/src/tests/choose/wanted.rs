@@ -1,7 +1,7 @@
 //! Contacts that want one agent: for how long, and what ends the wait.
 
-use super::bench::*;
-use super::*;
+use crate::tests::bench::*;
+use crate::tests::*;
 use trunkline_model::facts::*;
 use trunkline_model::vocabulary::*;
 
@@ -327,4 +327,35 @@ fn an_agent_who_missed_its_own_customer_is_called_again_and_no_other_agent_is() 
     let told = bench.told();
     assert!(told.contains("opened ctc_mine, not agt_ben alone: waited long enough\n"), "{told}");
     assert!(told.contains("→ reserve agt_anna for ctc_mine"), "{told}");
+}
+
+#[test]
+fn a_transferred_caller_that_its_target_misses_goes_to_any_agent() {
+    let mut bench = RouterFixture::new(1, vec![queue(QUEUE), agent("anna", &[]), agent("ben", &[])]);
+    bench.comes("anna");
+    bench.comes("ben");
+    let (now, until) = (bench.now, bench.now + Millis::from_secs(60));
+    bench.tell_contacts(vec![call("c").transferred(None), owned(requested("c", 0, now, &[]), "ben", until)]);
+    assert!(bench.told().contains("→ reserve agt_ben for ctc_c"));
+    bench.granted("r0-1-1", 1);
+    bench.tell_contacts(vec![unanswered("c", "r0-1-1", "ben")]);
+    let told = bench.told();
+    assert!(told.contains("→ reserve agt_anna for ctc_c"), "{told}");
+}
+
+#[test]
+fn an_agent_that_consults_a_queue_comes_before_its_callers() {
+    let mut bench = RouterFixture::new(1, vec![queue(QUEUE), agent("ben", &[])]);
+    bench.tell_contacts(vec![requested("older", -100, bench.now, &[])]);
+    bench.wait(Millis::from_secs(60));
+    let mut consults =
+        trunkline_model::samples::Call { enqueued_at: bench.now, ..call("c") }.consults(&call("c"), false);
+    if let ContactFact::ConsultationRequested { colleague_id, .. } = &mut consults {
+        *colleague_id = None;
+    }
+    bench.tell_contacts(vec![consults]);
+    bench.told();
+    bench.comes("ben");
+    let told = bench.told();
+    assert!(told.starts_with("→ reserve agt_ben for ctc_c "), "{told}");
 }

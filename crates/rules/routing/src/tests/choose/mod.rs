@@ -1,0 +1,7 @@
+//! Which agent gets a contact.
+
+pub(super) mod presets;
+pub(super) mod pushed;
+pub(super) mod rings;
+pub(super) mod selection;
+pub(super) mod wanted;

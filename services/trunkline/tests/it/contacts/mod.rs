@@ -1,0 +1,10 @@
+//! Calls and digital contacts through a whole process.
+
+mod callback;
+mod digital;
+mod outbound;
+mod queue_exits;
+mod queue_full;
+mod queue_plan;
+mod rings;
+mod voicemail;
