@@ -3,6 +3,8 @@
 
 #![allow(clippy::unwrap_used, reason = "a test that cannot go on fails")]
 
+mod folders;
+
 use std::collections::BTreeSet;
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -85,7 +87,7 @@ const BELOW_RULES: &[&str] = &["trunkline-model", "trunkline-directory-rules"];
 const BELOW_SERVICES: &[&str] =
     &["trunkline-model", "trunkline-directory-rules", "trunkline-proto", "trunkline-runtime"];
 
-/// The end of the line, and the tools beside it: these may name everybody.
+/// The end of the line, and the tools beside it: these may name any crate.
 const TOP: &[&str] = &[
     "services/trunkline",
     "crates/invariants",
@@ -447,7 +449,7 @@ fn named(extensions: &[&str]) -> Vec<(String, String)> {
     let wanted = |path: &Path| path.extension().is_some_and(|it| extensions.iter().any(|ext| it == *ext));
     let read = |path: PathBuf| {
         let name = path.strip_prefix(&root).unwrap().to_string_lossy().into_owned();
-        // A file that goes away while this test reads is nobody's finding.
+        // A file that goes away while this test reads is no finding.
         let text = fs::read(&path).unwrap_or_default();
         (name, String::from_utf8_lossy(&text).into_owned())
     };
