@@ -2,7 +2,7 @@
 
 use super::engine::{Cause, Router, Timer};
 use super::queue::promised::called_off;
-use super::queue::waiting::rank_of;
+use super::state::waiting::rank_of;
 use trunkline_model::facts::{ContactFact, DequeueReason, FlowOutReason, OfferEnd, Recorded, RoutingFact};
 use trunkline_model::vocabulary::{
     CONSULTATION_PRIORITY, CallerDigest, CapacityLimit, ContactId, OfferId, QueuePlan,

@@ -10,7 +10,7 @@ use futures::stream::BoxStream;
 use futures::{Stream, StreamExt};
 use openraft::raft::AppendEntriesRequest;
 
-use super::types::{LogId, TypeConfig};
+use crate::store::raft_types::{LogId, TypeConfig};
 
 /// How long the next entry is waited for.
 const WAIT_MAX: Duration = Duration::from_millis(25);
@@ -41,7 +41,7 @@ mod tests {
     use openraft::EntryPayload;
 
     use super::*;
-    use crate::raft::types::{Entry, LeaderId, Vote};
+    use crate::store::raft_types::{Entry, LeaderId, Vote};
 
     fn log_id(index: u64) -> LogId {
         LogId::new(LeaderId { term: 1, node_id: 1 }, index)

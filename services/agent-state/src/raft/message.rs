@@ -4,8 +4,8 @@ use openraft::raft::AppendEntriesRequest;
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 
-use super::types::{Entry, SnapshotMeta, TypeConfig, Vote, to_json};
 use crate::store::codec::{self, CodecError, Input, Wire};
+use crate::store::raft_types::{Entry, SnapshotMeta, TypeConfig, Vote, to_json};
 
 /// The form of messages. Replicas of two versions speak to each other, so it has nothing to do with that of what is stored.
 const FORM: u8 = 1;

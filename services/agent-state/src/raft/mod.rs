@@ -16,7 +16,6 @@ mod receive;
 mod replication;
 mod server;
 mod transfer;
-pub mod types;
 mod waiting;
 
 use std::collections::BTreeMap;
@@ -44,10 +43,10 @@ use self::quorum::Quorum;
 use self::receive::Receiver;
 pub use self::server::Server;
 pub use self::transfer::{HandedOver, TakeOverError};
-use self::types::{LogId, MetricsReceiver, Raft, TypeConfig};
 pub use self::waiting::Party;
 use crate::clocks::Clocks;
 use crate::config::Config;
+use crate::store::raft_types::{LogId, MetricsReceiver, Raft, TypeConfig};
 use crate::store::wal::Wal;
 use crate::store::{MachineStore, Store};
 

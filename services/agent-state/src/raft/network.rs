@@ -32,7 +32,7 @@ use trunkline_runtime::tls::Identity;
 use super::commits;
 use super::message::{self, Chunk};
 use super::replication::ReplicationStream;
-use super::types::{Snapshot, SnapshotData, SnapshotMeta, TypeConfig, Vote};
+use crate::store::raft_types::{Snapshot, SnapshotData, SnapshotMeta, TypeConfig, Vote};
 
 /// The largest message between replicas, in bytes.
 pub const MESSAGE_BYTES_MAX: usize = 32 << 20;
@@ -213,7 +213,7 @@ impl RaftNetworkV2<TypeConfig> for Peer {
             cluster: self.cluster.clone(),
             source_node_id: self.source,
             target_node_id: self.target,
-            payload: super::types::to_json(&rpc).into(),
+            payload: crate::store::raft_types::to_json(&rpc).into(),
         };
         let waits = self.reach.ask(&self.address);
         let answered = self.client.vote(timed(message, &option)).await;

@@ -15,9 +15,9 @@ use trunkline_agent_state_rules::{Reply, WISH_COUNT_MAX};
 use trunkline_proto::agent_state::v1 as api;
 
 use super::quorum::Quorum;
-use super::types::{Applied, Proposed, Raft, TypeConfig};
 use super::waiting::{FairQueue, Pace, Party};
 use crate::clocks::ClockError;
+use crate::store::raft_types::{Applied, Proposed, Raft, TypeConfig};
 
 /// Upper and lower bound on the length of the proposal queue. When it is full, a command is rejected; see [`FairQueue`].
 const WAITING_COUNT_MAX: usize = 4096;

@@ -10,7 +10,7 @@ use openraft::{Instant as _, ServerState};
 use parking_lot::Mutex;
 use tokio::time::Instant;
 
-use super::types::Metrics;
+use crate::store::raft_types::Metrics;
 
 /// Tracks whether a majority is reachable. Cheap to clone; clones share their state.
 #[derive(Clone)]

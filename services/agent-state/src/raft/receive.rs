@@ -17,7 +17,7 @@ use tonic::Status;
 use trunkline_runtime::grpc::{RejectionKind, status_of};
 
 use super::message::Chunk;
-use super::types::{Raft, SnapshotMeta, TypeConfig, Vote};
+use crate::store::raft_types::{Raft, SnapshotMeta, TypeConfig, Vote};
 
 /// How long the disk is waited for. A leader that has heard nothing by then sends the snapshot anew.
 const VOTE_TIME_MAX: Duration = Duration::from_secs(2);

@@ -10,8 +10,8 @@ use trunkline_runtime::grpc::{RejectionKind, status_of};
 use trunkline_runtime::shutdown::Shutdown;
 
 use super::network::MESSAGE_BYTES_MAX;
-use super::types::to_json;
 use super::{Consensus, Member, message};
+use crate::store::raft_types::to_json;
 
 /// Answers for one replica.
 pub struct Server {

@@ -25,8 +25,8 @@ use tonic::{Request, Status};
 use trunkline_proto::agent_state::v1 as api;
 
 use super::members::ChangeError;
-use super::types::Vote;
 use super::{Consensus, Leader, network};
+use crate::store::raft_types::Vote;
 
 /// How long all of it may take: shorter than an election, which it is to be better than.
 const HAND_OVER_TIME_MAX: Duration = Duration::from_secs(1);
@@ -247,7 +247,7 @@ impl Consensus {
 /// A replica's view of its peers.
 struct PeerView<'a> {
     own: u64,
-    metrics: &'a super::types::Metrics,
+    metrics: &'a crate::store::raft_types::Metrics,
 }
 
 impl PeerView<'_> {

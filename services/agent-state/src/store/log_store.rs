@@ -10,7 +10,7 @@ use tokio::sync::oneshot;
 
 use super::wal::Wal;
 use super::wal::frame::Record;
-use crate::raft::types::{Entry, LogId, TypeConfig, Vote};
+use crate::store::raft_types::{Entry, LogId, TypeConfig, Vote};
 
 impl RaftLogReader<TypeConfig> for Wal {
     async fn try_get_log_entries<RB: RangeBounds<u64> + Clone + Debug + OptionalSend>(

@@ -26,7 +26,7 @@ use super::state_db::{Meta, StateDb};
 use super::wal::Progress;
 use super::{StoreError, io_error, rows};
 use crate::convert;
-use crate::raft::types::{
+use crate::store::raft_types::{
     Applied, BareSnapshotMeta, Entry, LogId, Proposed, Snapshot, SnapshotData, SnapshotMeta,
     StoredMembership, TypeConfig,
 };

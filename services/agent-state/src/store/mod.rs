@@ -17,6 +17,7 @@ pub mod feed;
 mod identity;
 mod log_store;
 mod machine_store;
+pub mod raft_types;
 mod rows;
 pub mod snapshot;
 mod state_db;
@@ -34,7 +35,7 @@ use self::state_db::Meta;
 pub use self::state_db::StateDb;
 use self::wal::memory::Memory;
 use self::wal::{Wal, WalError};
-use crate::raft::types::LogId;
+use crate::store::raft_types::LogId;
 use trunkline_agent_state_rules::{DirtyKeys, Machine, State};
 
 /// Why a replica cannot use its disk.
@@ -286,7 +287,7 @@ mod tests {
     use trunkline_agent_state_rules::FEATURE_LEVEL;
 
     use super::*;
-    use crate::raft::types::SnapshotMeta;
+    use crate::store::raft_types::SnapshotMeta;
 
     fn newer_rules() -> State {
         State { feature_level: FEATURE_LEVEL + 1, last_index: 7, ..State::default() }

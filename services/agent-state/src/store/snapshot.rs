@@ -13,7 +13,7 @@ use trunkline_agent_state_rules::State;
 use super::codec::{self, Wire};
 use super::disk::Disk;
 use super::{StoreError, io_error, rows};
-use crate::raft::types::{LogId, SnapshotMeta, to_json};
+use crate::store::raft_types::{LogId, SnapshotMeta, to_json};
 
 const MAGIC: &[u8; 8] = b"TKSNAP\x01\n";
 /// How often the names are listed anew because one vanished; each time another writer finished a whole snapshot meanwhile.

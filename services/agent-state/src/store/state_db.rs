@@ -14,7 +14,7 @@ use trunkline_agent_state_rules::State;
 use super::codec::{self, CodecError, Wire};
 use super::rows::{self, Row};
 use super::{StoreError, io_error};
-use crate::raft::types::{LogId, StoredMembership, to_json};
+use crate::store::raft_types::{LogId, StoredMembership, to_json};
 
 const META: &[u8] = b"meta";
 /// What the database may take on disk for any state, in bytes.

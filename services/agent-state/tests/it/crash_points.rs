@@ -10,8 +10,8 @@ use std::time::Instant;
 use crash::disk::{Fault, SimDisk};
 use crash::history::{History, LyingSince, Tally};
 use crash::simulated_disk::{Image, SyncHonesty};
-use trunkline_agent_state::raft::types::{Entry, LeaderId, LogId};
 use trunkline_agent_state::store::Store;
+use trunkline_agent_state::store::raft_types::{Entry, LeaderId, LogId};
 use trunkline_agent_state::store::wal::frame::{self, Place, Record};
 
 const POINTS: u64 = 2_400;

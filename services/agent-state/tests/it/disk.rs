@@ -10,7 +10,7 @@ use std::sync::mpsc;
 use common::*;
 use tempfile::TempDir;
 use trunkline_agent_state::AgentStateError;
-use trunkline_agent_state::raft::types::{Entry, LeaderId, LogId, Proposed};
+use trunkline_agent_state::store::raft_types::{Entry, LeaderId, LogId, Proposed};
 use trunkline_agent_state::store::wal::Wal;
 use trunkline_agent_state::store::wal::frame::Record;
 use trunkline_proto::agent_state::v1 as api;

@@ -4,7 +4,7 @@ use std::path::Path;
 use std::sync::mpsc;
 
 use tempfile::TempDir;
-use trunkline_agent_state::raft::types::Vote;
+use trunkline_agent_state::store::raft_types::Vote;
 use trunkline_agent_state::store::wal::frame::Record;
 use trunkline_agent_state::store::{Store, StoreError};
 

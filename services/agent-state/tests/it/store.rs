@@ -10,8 +10,10 @@ use crash::disk::SimDisk;
 use crash::simulated_disk::Image;
 use openraft::testing::log::{StoreBuilder, Suite};
 use tempfile::TempDir;
-use trunkline_agent_state::raft::types::{Entry, LeaderId, LogId, Proposed, StorageError, TypeConfig, Vote};
 use trunkline_agent_state::store::disk::Disk;
+use trunkline_agent_state::store::raft_types::{
+    Entry, LeaderId, LogId, Proposed, StorageError, TypeConfig, Vote,
+};
 use trunkline_agent_state::store::wal::frame::{self, Place, Record};
 use trunkline_agent_state::store::wal::memory::Memory;
 use trunkline_agent_state::store::wal::{Wal, WalError};

@@ -28,7 +28,7 @@ use super::availability::{AgentAvailability, Availability};
 use super::pools::{AgentNo, AgentScope, PoolNo, Pools, SeekOrder, SeekingContact};
 use super::selection::chance;
 use super::shares::{FIRST, GroupNo, NO_SHARE, Precedence};
-use crate::queue::waiting::{NEXT, Rank};
+use crate::state::waiting::{NEXT, Rank};
 use trunkline_model::vocabulary::{AgentId, Channel, ContactId, SelectionStrategy};
 
 /// With more fresh agents than this, a turn looks at all fronts instead of the fronts of each agent.

@@ -1,16 +1,17 @@
 //! How an agent is chosen for a waiting contact.
 //!
-//! 1. `changed.rs` finds what an input changed, so that the next turn looks only at that.
+//! 1. `dirty.rs` finds what an input changed, so that the next turn looks only at that.
 //! 2. `matching.rs` runs the turn: contact after contact gets the best agent who is available. **Begin here.**
 //! 3. `selection.rs` says which of several agents is the best.
 //!
 //! These add to it:
 //!
-//! - `standing.rs`: how near an agent is to being offered a contact.
+//! - `availability.rs`: how near an agent is to being offered a contact.
 //! - `shares.rs`: whose contacts come first where companies share agents.
 //! - `wanted.rs`: contacts that want one agent before all others.
 //! - `rings.rs`: how many phones ring for a contact.
 //! - `pools.rs`, `pool.rs`: contacts and agents, kept sorted for the next turn.
+//! - `watches.rs`: pools that no agent serves.
 
 pub(super) mod availability;
 pub(super) mod dirty;
@@ -21,3 +22,4 @@ pub(super) mod rings;
 pub(super) mod selection;
 pub(super) mod shares;
 pub(super) mod wanted;
+pub(super) mod watches;

@@ -4,7 +4,8 @@ use std::collections::BTreeSet;
 
 use super::availability::{AgentAvailability, Availability};
 use super::pools::{AgentNo, SeekOrder};
-use super::selection::{Fixed, Key, Want, key_of};
+use super::selection::{Fixed, Key, key_of};
+use crate::state::want::Want;
 use trunkline_model::vocabulary::Unserved;
 
 /// Contacts that want the same, and the agents who can serve them.

@@ -7,10 +7,11 @@ use std::collections::{BTreeMap, BTreeSet};
 
 pub(crate) use super::availability::{AgentAvailability, Availability, served};
 use super::pool::Pool;
-use super::selection::{Fixed, Key, Want, key_of};
+use super::selection::{Fixed, Key, key_of};
 use super::shares::{GroupNo, NO_SHARE, Shares};
-use crate::queue::unserved::{Watch, Watches};
-use crate::queue::waiting::Rank;
+use crate::choose::watches::{Watch, Watches};
+use crate::state::waiting::Rank;
+use crate::state::want::Want;
 use trunkline_model::kernel::Index;
 use trunkline_model::vocabulary::{
     AgentId, Channel, ChannelRule, Channels, ContactId, QueueId, SkillId, SkillLevel, Timestamp, Unserved,

@@ -2,8 +2,8 @@
 //! by itself, and the first answer ends them all.
 
 use crate::engine::Router;
-use crate::queue::waiting::Waiting;
 use crate::state::agents::HeldFor;
+use crate::state::waiting::Waiting;
 use trunkline_model::facts::AgentFact;
 use trunkline_model::vocabulary::{AgentId, ContactId, Millis, OfferId, Timestamp};
 

@@ -20,21 +20,11 @@
 //! The preferred groups of a queue (`prefer`) do what penalties, tiers and rings that are open from the start
 //! do in other products. Rings that open with time are steps of a plan.
 
+use crate::state::want::Want;
 use trunkline_model::vocabulary::{
     AgentId, Channel, ChannelRule, Clause, IdleBasis, Millis, QueuePlan, Selection, SelectionStrategy,
     SkillLevel, Timestamp, level_of,
 };
-
-/// A contact's requirements, and how its agent is selected.
-#[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Hash, Default)]
-pub struct Want {
-    /// The clauses that an agent must fulfil, every one.
-    pub required: Vec<Clause>,
-    /// How one of the agents who fulfil them is selected.
-    pub selection: Selection,
-    /// How the contact reaches an agent.
-    pub channel: Channel,
-}
 
 /// The statistics of a signed-in agent that selection uses.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
@@ -174,5 +164,3 @@ pub(crate) fn chance(name: &str) -> i64 {
 fn mix(seed: u64) -> u64 {
     trunkline_model::kernel::Rng(seed).next_u64()
 }
-
-trunkline_model::saved_records!(Want { required, selection, channel });

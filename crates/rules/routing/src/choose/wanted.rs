@@ -11,9 +11,9 @@
 use std::collections::BTreeSet;
 
 use super::pools::{Availability, served};
+use crate::command::{OrderRefused, SupervisorCommand};
 use crate::engine::{Cause, Router, Timer};
-use crate::queue::waiting::Waiting;
-use crate::supervise::orders::{OrderRefused, SupervisorCommand};
+use crate::state::waiting::Waiting;
 use trunkline_model::facts::{OpenedReason, RoutingFact};
 use trunkline_model::vocabulary::{
     AgentId, CallerDigest, CompanyId, ContactId, Destination, Millis, Owner, QueueId, QueuePlan,

@@ -8,8 +8,8 @@ use crate::choose::pools::{AgentNo, Availability, Pools};
 use crate::choose::selection::Key;
 use crate::engine::{Cause, Router, Timer};
 use crate::input::{Output, ReservationRequest};
-use crate::queue::waiting::Waiting;
 use crate::state::agents::AgentView;
+use crate::state::waiting::Waiting;
 use trunkline_model::facts::{PassedOver, PassedOverReason, QueueMode, RoutingFact};
 use trunkline_model::vocabulary::{
     AgentId, Claim, ContactId, Millis, OfferId, SelectionStrategy, WantedBecause,

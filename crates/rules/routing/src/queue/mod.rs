@@ -1,7 +1,7 @@
 //! How a contact comes into a queue, waits there, and leaves it without an agent.
 //!
 //! - It comes: `limits.rs` says whether there is room.
-//! - It waits: `waiting.rs` has its place, `steps.rs` what changes with time, `switches.rs` paused and drained queues,
+//! - It waits: `steps.rs` has what changes with time, `switches.rs` paused and drained queues,
 //!   `retired.rs` skills that are no longer defined.
 //! - It leaves: `moving.rs` sends it to another queue, `unserved.rs` takes it out when no agent serves it, `promised.rs`
 //!   calls a callback off, and `turned_away.rs` tells its media node.
@@ -14,4 +14,3 @@ pub(super) mod steps;
 pub(super) mod switches;
 pub(super) mod turned_away;
 pub(super) mod unserved;
-pub(super) mod waiting;

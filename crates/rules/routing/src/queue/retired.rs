@@ -5,7 +5,7 @@
 //! clauses that no agent can fulfil are dropped. The rest of its plan stays as it was.
 
 use crate::engine::{Cause, Router};
-use crate::queue::waiting::Waiting;
+use crate::state::waiting::Waiting;
 use trunkline_model::facts::RoutingFact;
 use trunkline_model::vocabulary::{Clause, ContactId, Millis, QueueId, QueuePlan};
 

@@ -5,43 +5,10 @@
 //! and goes to another queue when its plan says so. An offer that rings when its queue is paused goes on to
 //! its end.
 
-use std::collections::BTreeMap;
-
+use crate::command::{OrderRefused, SupervisorCommand};
 use crate::engine::Router;
-use crate::supervise::orders::{OrderRefused, SupervisorCommand};
 use trunkline_model::facts::{QueueMode, RoutingFact};
-use trunkline_model::vocabulary::{QueueId, Timestamp};
-
-/// A person's decision to pause or drain a queue.
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Switch {
-    /// Whether the queue is paused or drained.
-    pub mode: QueueMode,
-    /// The person who decided.
-    pub author: String,
-    /// The reason that the person gave.
-    pub reason: String,
-    /// When the decision was made.
-    pub since: Timestamp,
-}
-
-/// The queues that are paused or drained.
-#[derive(Debug, Clone, Default)]
-pub(crate) struct Switches(BTreeMap<QueueId, Switch>);
-
-impl Switches {
-    /// The decision about a queue; `None` while the queue is open.
-    pub(crate) fn get(&self, queue_id: &QueueId) -> Option<&Switch> {
-        self.0.get(queue_id)
-    }
-
-    pub(crate) fn set(&mut self, queue_id: &QueueId, switch: Switch) {
-        match switch.mode {
-            QueueMode::Open => drop(self.0.remove(queue_id)),
-            QueueMode::Paused | QueueMode::Drained => drop(self.0.insert(queue_id.clone(), switch)),
-        }
-    }
-}
+use trunkline_model::vocabulary::QueueId;
 
 impl Router {
     /// Whether a queue is in this mode.
@@ -71,9 +38,4 @@ impl Router {
             reason: order.reason.clone(),
         }])
     }
-}
-
-trunkline_model::saved_records! {
-    Switch { mode, author, reason, since }
-    Switches { 0 }
 }

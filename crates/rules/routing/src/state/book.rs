@@ -6,10 +6,10 @@ use super::last_agents::{LastAgents, PreferredAgentIndex};
 use super::left::Left;
 use super::lines::QueueLines;
 use super::promises::Promises;
-use crate::choose::selection::Want;
-use crate::queue::switches::{Switch, Switches};
-use crate::queue::waiting::{Rank, Waiting, rank_of};
-use crate::supervise::expected::Pace;
+use crate::state::expected::Pace;
+use crate::state::switches::{Switch, Switches};
+use crate::state::waiting::{Rank, Waiting, rank_of};
+use crate::state::want::Want;
 use trunkline_model::facts::{DequeueReason, OfferEnd, OfferFailure, Recorded, RoutingFact, WayOut};
 use trunkline_model::kernel::{Index, Projection, StateHasher};
 use trunkline_model::vocabulary::{

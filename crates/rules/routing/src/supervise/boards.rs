@@ -6,9 +6,9 @@
 
 use std::collections::BTreeSet;
 
-use super::expected::ExpectedWait;
 use crate::engine::Router;
-use crate::queue::switches::Switch;
+use crate::state::expected::ExpectedWait;
+use crate::state::switches::Switch;
 use trunkline_model::facts::{QueueMode, RoutingFact};
 use trunkline_model::vocabulary::{CompanyId, QueueId, Timestamp};
 

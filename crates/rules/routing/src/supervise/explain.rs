@@ -1,13 +1,13 @@
 //! Why a contact still waits, and what would end its wait.
 
-use super::expected::ExpectedWait;
 use crate::choose::dirty::Missed;
 use crate::choose::pools::Availability;
 use crate::choose::shares::ShareView;
 use crate::engine::{Router, Timer};
 use crate::offer::propose::passed_over;
-use crate::queue::switches::Switch;
-use crate::queue::waiting::Waiting;
+use crate::state::expected::ExpectedWait;
+use crate::state::switches::Switch;
+use crate::state::waiting::Waiting;
 use trunkline_model::facts::{PassedOver, QueueMode};
 use trunkline_model::vocabulary::{
     AgentId, Clause, ContactId, Destination, SkillId, Timestamp, WantedAgent, WantedBecause,

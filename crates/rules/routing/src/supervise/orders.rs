@@ -3,116 +3,14 @@
 
 use crate::Input;
 use crate::choose::wanted::PULLED_FOR;
+use crate::command::{AUTHOR_LEN_MAX, OrderRefused, REASON_LEN_MAX, SupervisorAction, SupervisorCommand};
 use crate::engine::{Cause, Router};
-use trunkline_model::facts::{OpenedReason, QueueMode, RoutingFact};
+use trunkline_model::facts::RoutingFact;
 use trunkline_model::kernel::Engine;
 use trunkline_model::vocabulary::{
-    AgentId, Clause, CompanyId, ContactId, Destination, Millis, PRIORITIES, QueueId, QueuePlan, Step,
-    Timestamp, WantedBecause,
+    Clause, CompanyId, ContactId, Destination, Millis, PRIORITIES, QueueId, QueuePlan, Step, Timestamp,
+    WantedBecause,
 };
-
-/// The longest author of an order, in bytes.
-pub const AUTHOR_LEN_MAX: usize = 128;
-/// The longest reason of an order, in bytes.
-pub const REASON_LEN_MAX: usize = 200;
-
-/// A supervisor's command, with its author and reason.
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub struct SupervisorCommand {
-    /// What the person decides.
-    pub what: SupervisorAction,
-    /// The author of the command: 1 to [`AUTHOR_LEN_MAX`] bytes.
-    pub author: String,
-    /// Why: 1 to [`REASON_LEN_MAX`] bytes.
-    pub reason: String,
-}
-
-/// An action that a supervisor can take.
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub enum SupervisorAction {
-    /// Contacts that wait in this queue and are not leaving it are served as the queue is defined now.
-    Replan(QueueId),
-    /// The queue is paused, drained or open from now on.
-    Switch(QueueId, QueueMode),
-    /// The contact has this priority from now on. Its steps and ageing go on from there.
-    Reprioritise(ContactId, i32),
-    /// The contact goes to this queue and keeps the time it has waited. An offer that rings goes on to its
-    /// end first.
-    Move(ContactId, QueueId),
-    /// The contact belongs to this agent: for a time, no other agent gets it.
-    Want {
-        /// The contact.
-        contact_id: ContactId,
-        /// The agent that the contact belongs to.
-        agent_id: AgentId,
-        /// For how long: 1 s to [`WANTED_MS_MAX`](trunkline_model::vocabulary::WANTED_MS_MAX).
-        for_ms: Millis,
-        /// Whether the contact waits while the agent has another one.
-        wait_if_busy: bool,
-    },
-    /// The contact is the next that this agent gets, before all other waiting contacts and whatever it needs.
-    Push {
-        /// The contact.
-        contact_id: ContactId,
-        /// The agent who gets the contact.
-        agent_id: AgentId,
-        /// How long the contact waits for that agent: 1 s to
-        /// [`WANTED_MS_MAX`](trunkline_model::vocabulary::WANTED_MS_MAX).
-        for_ms: Millis,
-    },
-    /// The agent takes this contact out of turn. The contact's queue must let agents do so.
-    Pull {
-        /// The contact.
-        contact_id: ContactId,
-        /// The agent who takes the contact.
-        agent_id: AgentId,
-    },
-}
-
-/// Why the router does not carry out an order.
-#[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
-pub enum OrderRefused {
-    /// The partition is being taken over, or another partition decides this.
-    #[error("this partition is being taken over, or another partition decides this")]
-    NotOwned,
-    /// The contact waits in no queue of this partition.
-    #[error("contact {0} waits in no queue")]
-    NotWaiting(ContactId),
-    /// The queue is not defined, or it belongs to another company.
-    #[error("queue {0} is not defined, or it belongs to another company")]
-    UnknownQueue(QueueId),
-    /// The queue takes no contacts in now.
-    #[error("queue {0} is full or drained, and would turn the contact away")]
-    NoRoom(QueueId),
-    /// The contact waits in that queue already.
-    #[error("contact {0} waits in that queue already")]
-    SameQueue(ContactId),
-    /// The priority is out of bounds.
-    #[error("priority {0} is out of bounds: it must be from -1000 to 1000")]
-    BadPriority(i32),
-    /// The time to wait for one agent is out of bounds.
-    #[error("a contact can wait for one agent for 1 s to 1 h, not for {0}")]
-    BadSpan(Millis),
-    /// The contact cannot wait for that agent.
-    #[error("the contact cannot wait for {agent_id}: {}", reason.as_str())]
-    InVain {
-        /// The agent.
-        agent_id: AgentId,
-        /// Why the contact cannot wait for it.
-        reason: OpenedReason,
-    },
-    /// The queue does not let agents choose contacts.
-    #[error("agents may not choose contacts from {0}")]
-    NotPullable(QueueId),
-    /// The agent has taken another contact already. It may take one at a time.
-    #[error("{0} has already taken another contact")]
-    TakesAnother(AgentId),
-    /// The author or the reason is missing or too long.
-    #[error(
-        "an order needs an author of 1 to {AUTHOR_LEN_MAX} bytes and a reason of 1 to {REASON_LEN_MAX} bytes"
-    )]
-    NotSigned,
-}
 
 impl Router {
     /// Carries out an order and returns how many facts it led to: one for each contact or queue that changed.

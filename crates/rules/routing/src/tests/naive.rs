@@ -5,13 +5,14 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use crate::choose::dirty::Missed;
 use crate::choose::pools::served;
-use crate::choose::selection::{Key, Want, chance, key_of};
+use crate::choose::selection::{Key, chance, key_of};
 use crate::choose::shares::{Precedence, precedence};
+use crate::choose::watches::{first_exit, leads_out};
 use crate::engine::Router;
 use crate::offer::propose::{MatchedPair, PASSED_OVER_MAX};
-use crate::queue::unserved::{first_exit, leads_out};
-use crate::queue::waiting::Waiting;
 use crate::state::agents::AgentView;
+use crate::state::waiting::Waiting;
+use crate::state::want::Want;
 use trunkline_model::facts::{PassedOver, PassedOverReason};
 use trunkline_model::vocabulary::{
     AgentId, Channel, Channels, CompanyId, ContactId, SelectionStrategy, Timestamp, Unserved, WantedAgent,

@@ -8,9 +8,10 @@ use proptest::prelude::*;
 use super::bench::{agent_id, clauses, contact_id, skill_levels};
 use crate::choose::matching::*;
 use crate::choose::pools::*;
-use crate::choose::selection::{Key, Stats, Want, chance, key_of};
+use crate::choose::selection::{Key, Stats, chance, key_of};
 use crate::choose::shares::{GroupNo, NO_SHARE, Precedence, Shares, precedence};
-use crate::queue::waiting::Rank;
+use crate::state::waiting::Rank;
+use crate::state::want::Want;
 use trunkline_model::facts::Company;
 use trunkline_model::vocabulary::*;
 

@@ -10,8 +10,8 @@
 //! place (segment number and offset), so that bytes that were moved never parse. `synced` is the durable length of the
 //! segment when the frame was written. It tells a torn tail, which was never acknowledged, from damage.
 
-use crate::raft::types::{Entry, LogId, Vote};
 use crate::store::codec::{self, CodecError, Wire};
+use crate::store::raft_types::{Entry, LogId, Vote};
 
 /// Of the part before the payload, in bytes.
 pub const HEADER_LEN: usize = 16;

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use super::frame::{Checkpoint, Record};
-use crate::raft::types::{Entry, LogId};
+use crate::store::raft_types::{Entry, LogId};
 
 /// The log as readers see it. Entries are without holes, from behind the last purged one on.
 #[derive(Debug, Clone, PartialEq, Default)]

@@ -33,9 +33,9 @@ use self::memory::Memory;
 pub use self::progress::Progress;
 pub use self::recover::{Recovered, recover};
 use self::writer::{Job, WriteCallback, Writer};
-use crate::raft::types::LogId;
 use crate::store::disk::{Disk, RealDisk, SharedDisk, make_durably};
 use crate::store::failure::Failure;
+use crate::store::raft_types::LogId;
 
 const QUARANTINE_MARK: &str = "QUARANTINED";
 

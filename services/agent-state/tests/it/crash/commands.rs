@@ -6,7 +6,7 @@ use super::between;
 use openraft::EntryPayload;
 use prost::Message;
 use trunkline_agent_state::convert;
-use trunkline_agent_state::raft::types::{Entry, Proposed};
+use trunkline_agent_state::store::raft_types::{Entry, Proposed};
 use trunkline_agent_state_rules::Machine;
 use trunkline_model::kernel::Rng;
 use trunkline_proto::agent_state::v1 as api;

@@ -6,8 +6,8 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use parking_lot::{Condvar, Mutex, MutexGuard};
-use trunkline_agent_state::raft::types::LogId;
 use trunkline_agent_state::store::disk::{Disk, DiskFile};
+use trunkline_agent_state::store::raft_types::LogId;
 
 use super::simulated_disk::Image;
 

@@ -7,7 +7,7 @@ use openraft::storage::RaftStateMachine;
 use openraft::{EntryPayload, RaftSnapshotBuilder};
 use tempfile::TempDir;
 use tokio::runtime::Runtime;
-use trunkline_agent_state::raft::types::{Entry, LogId, Proposed, SnapshotMeta, Vote};
+use trunkline_agent_state::store::raft_types::{Entry, LogId, Proposed, SnapshotMeta, Vote};
 use trunkline_agent_state::store::wal::frame::Record;
 use trunkline_agent_state::store::{Store, snapshot};
 use trunkline_agent_state_rules::{Machine, State};

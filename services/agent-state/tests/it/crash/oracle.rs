@@ -6,7 +6,7 @@ use std::sync::{Arc, mpsc};
 
 use openraft::RaftLogReader;
 use tempfile::TempDir;
-use trunkline_agent_state::raft::types::{LogId, Vote};
+use trunkline_agent_state::store::raft_types::{LogId, Vote};
 use trunkline_agent_state::store::wal::frame::Record;
 use trunkline_agent_state::store::wal::memory::Memory;
 use trunkline_agent_state::store::wal::{Wal, WalError};

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use crate::choose::selection::Want;
+use crate::state::want::Want;
 use trunkline_model::vocabulary::{
     AgentId, CallerDigest, Clause, CompanyId, ContactId, Destination, EventId, Millis, NodeId, OfferId,
     QueueId, QueuePlan, Timestamp, WantedAgent,
