@@ -237,7 +237,7 @@ impl AgentStateClient {
             };
             let status = match answer {
                 Ok(response) => {
-                    // A follower that answers what need not be new says who leads.
+                    // A follower that answers a stale read names the leader.
                     let named = response.metadata().get(LEADER_KEY).and_then(|it| it.to_str().ok());
                     let named = named.filter(|leader| grpc::address_error(leader).is_none());
                     self.known().leader = Some(named.map_or(address, str::to_owned));
@@ -262,8 +262,8 @@ impl AgentStateClient {
                     false
                 }
             };
-            // A leader that was just named is asked after the shortest pause, everybody else after a growing one; a leader that
-            // has no room, when it says, and no sooner than others.
+            // A leader that was just named is asked after the shortest pause, other voters with a growing backoff. An overloaded
+            // leader is asked when it says, but no sooner than the others.
             let wait = if followed { PAUSE_MIN } else { pause.max(busy.unwrap_or_default()) };
             if Instant::now() + wait >= until {
                 return Err(status);

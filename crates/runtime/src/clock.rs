@@ -37,8 +37,8 @@ enum Source {
 pub struct ManualClock(Arc<watch::Sender<Timestamp>>);
 
 impl Clock {
-    /// The clock of the machine, clones together never going back. Two that were made apart, or a process that begins
-    /// again, may differ: who needs order across them takes the maximum with what it has seen.
+    /// The machine's clock. It never goes back across clones. Separate clocks, or a restarted process, may differ: code that needs
+    /// order across them takes the maximum with the times that it has seen.
     pub fn system() -> Self {
         Self::shifted(Millis::ZERO)
     }

@@ -201,7 +201,7 @@ impl Settings {
     /// To be called when every section has been read.
     ///
     /// # Errors
-    /// A value in a section that nobody reads.
+    /// Refuses a value in a section that was never read.
     pub fn finish(&self) -> Result<(), ConfigError> {
         match self.sections.iter().find(|(name, _)| !self.known.contains(&name.as_str())) {
             None => Ok(()),

@@ -26,8 +26,7 @@ pub const TRACEPARENT: &str = "traceparent";
 /// A reader lets other tasks run after so many bytes: a long log would else keep a thread for seconds, on which leases are renewed.
 const BYTES_AT_ONCE: usize = 64 * 1024;
 
-/// The one writer of a lane in one epoch. It numbers the records; a failure poisons it for good, so that no gap can
-/// arise.
+/// The one writer of a lane in one epoch. It numbers the records; a failure poisons it permanently, so that no gap can arise.
 pub struct FactWriter<F> {
     log: SharedLog,
     cell: Cell,
@@ -141,8 +140,8 @@ pub struct FactReader<F> {
 impl<F: WireFact> FactReader<F> {
     /// A reader that delivers what counts behind `from`.
     ///
-    /// From [`ReadFrom::After`] it first reads everything before, to know the epochs; [`FactReader::open_at`] spares
-    /// that to whom has saved a [`FenceState`].
+    /// From [`ReadFrom::After`] it first reads everything before, to know the epochs; [`FactReader::open_at`] avoids that with a
+    /// saved [`FenceState`].
     ///
     /// # Errors
     /// [`LogError::Cut`] when the partition lacks its beginning. Else as of [`crate::event_log::EventLog::read`], and of
@@ -280,7 +279,7 @@ impl<F: WireFact> FactReader<F> {
         }
     }
 
-    /// What is known of every lane at [`FactReader::position`]; to be saved together with it.
+    /// The epoch and sequence of every lane at [`FactReader::position`]; to be saved together with it.
     pub fn fence(&self) -> &FenceState {
         &self.fence
     }

@@ -178,9 +178,8 @@ fn connect(tls: Option<&Tls>, service: Identity, endpoint: &Endpoint) -> Channel
     }
 }
 
-/// What of one connection may have come and not been read. The library closes a connection on which so many small messages lie
-/// unread that their frames alone would come to half of this, 256 bytes each: with its own megabyte, after 5,000 requests
-/// that a process had no time for yet, and with them everybody else's.
+/// The HTTP/2 receive window of a connection. h2 closes a connection whose unread small messages, at 256 bytes a frame, come to half
+/// of this. With its default of 1 MiB, 5,000 requests that a busy process had not read yet would end all calls on the connection.
 const UNREAD_BYTES_MAX: u32 = 32 << 20;
 
 /// Requests of one connection that were given up before the server had time for them: with more, the library closes it.
@@ -197,8 +196,8 @@ fn endpoint(address: &str, deadline: Duration) -> Endpoint {
         .tcp_nodelay(true)
         .http2_keep_alive_interval(ALIVE_EVERY)
         .keep_alive_timeout(ALIVE_WITHIN)
-        // An answer that comes after its caller gave up may be counted as an error of the stream, and after a thousand of them
-        // the library closes the connection under everybody else. It is meant against strangers.
+        // A response that comes after its client gave up may count as a stream error, and after a thousand of them h2 closes the
+        // connection with all other calls on it. That limit is meant for untrusted peers.
         .initial_connection_window_size(UNREAD_BYTES_MAX)
         .http2_max_concurrent_reset_streams(GIVEN_UP_COUNT_MAX)
         .http2_max_local_error_reset_streams(None)

@@ -39,7 +39,7 @@ use crate::tls::{ConnectionInfo, Identity, Mode, Tls, callers};
 
 /// The paths that a company's key may use begin with this.
 const COMPANY_SCOPE: &str = "/v1/companies/{company_id}/";
-/// What gateways alone ask, and what would let a stranger in.
+/// RPCs that only gateways may call, because they would let an unknown client in.
 const ADMIT_PERSON: &str = "/trunkline.directory.v1.AccessService/AdmitPerson";
 /// How much later than others this process may hear of a new key.
 const KNOWN_WITHIN: Duration = Duration::from_millis(500);
@@ -183,7 +183,7 @@ impl Guard {
         guard
     }
 
-    /// Whose key a request carries, if it needs one. `sockets` are the client's and ours.
+    /// The caller that the request's key identifies, if it needs one. `sockets` are the client's and ours.
     fn caller(
         &self,
         path: &str,
@@ -233,7 +233,7 @@ impl Guard {
 }
 
 impl Secured {
-    /// Whose key a request needs that came over this connection; refuses a service that may not send it.
+    /// The kind of key that a request over this connection needs; refuses a service that may not send it.
     fn needs(
         &self,
         path: &str,

@@ -110,7 +110,7 @@ impl Keys {
         &self.directory
     }
 
-    /// Whose key a request carries; `None` when it has none or it is unknown.
+    /// The caller that the request's key identifies; `None` when it has none or it is unknown.
     pub fn caller(&self, headers: &HeaderMap, at: Timestamp) -> Option<Caller> {
         let key = bearer(headers)?;
         // Looked up by digest: how long it takes says nothing about the key.

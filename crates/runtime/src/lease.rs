@@ -24,7 +24,7 @@ use crate::shutdown::Shutdown;
 pub const TTL_DEFAULT: Millis = Millis(3_000);
 /// The reason in agent-state's rejection when another process holds the lease.
 pub const LEASE_HELD: &str = "LEASE_HELD";
-/// The metadata key under which such a refusal names who has it.
+/// The metadata key under which such a refusal names the lease holder.
 const HOLDER_KEY: &str = "trunkline-lease-holder";
 /// The metadata key for the time left on the lease unless it is renewed, in ms. It is a duration because the waiting client's
 /// clock may differ.
@@ -36,8 +36,8 @@ const PAUSE_SOON: Millis = Millis(100);
 /// The least time given to one call about a lease, so that a short lease does not make every answer a late one.
 const CALL_TIME_MIN: Millis = Millis(250);
 
-/// How far a clock may be ahead of agent-state's. What is further ahead would write down times that have not come, and
-/// its deadlines would be longer than anybody's.
+/// How far a clock may be ahead of agent-state's. A process further ahead would record future times, and its deadlines would be
+/// longer than those of other processes.
 const AHEAD_MAX: Millis = Millis(5_000);
 
 /// Adds the lease holder, and the time left unless the lease is renewed, to a rejection. For the service that grants leases.
@@ -53,7 +53,7 @@ pub fn tell_holder(refusal: &mut Status, holder: &NodeId, left: Millis) {
 pub enum AcquireError {
     /// Another process holds it.
     Held {
-        /// Who, when it was said.
+        /// The holder, if agent-state named it.
         holder: Option<NodeId>,
         /// For how long yet unless it is renewed, when it was said.
         left: Option<Millis>,
@@ -464,7 +464,7 @@ fn never(status: &Status) -> bool {
     )
 }
 
-/// The task that renews. With it ends the tenure, for all who hold a clone.
+/// The renewal task. When it ends, the tenure ends for every clone.
 struct Renewals {
     tenure: Tenure,
     task: tokio::task::AbortHandle,

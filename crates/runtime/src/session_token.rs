@@ -49,7 +49,7 @@ pub struct SessionToken {
     pub kind: PassKind,
     /// Names it. Known to gateways and to its person.
     pub pass_id: String,
-    /// Whose it is; empty for a gateway's.
+    /// The person's login; empty in a gateway's token.
     pub login: String,
     /// From when it counts.
     pub minted_at: Timestamp,

@@ -34,11 +34,10 @@ facts! {
     DisputeWithdrawn { dispute_id, company_id }
 }
 
-/// Version 2: work is measured for tariffs. A reader before it would leave it out of invoices.
-/// Version 3: issued documents say everything that is on them, there are disputes, and some work has no agent.
-/// Version 4: written contacts have a price of their own, costs are passed on, and suspended work is released. A reader before it would leave
-/// them out of invoices.
-/// Version 5: a document has an XML profile or VAT category O. A reader before it would write the wrong XML, or none.
+/// Version 2: work is measured for tariffs. A reader before it would leave it out of invoices. Version 3: issued documents say
+/// everything that is on them, there are disputes, and some work has no agent. Version 4: digital contacts have a price of their
+/// own, costs are passed on, and suspended work is released. A reader before it would leave them out of invoices. Version 5: a
+/// document has an XML profile or VAT category O. A reader before it would write the wrong XML, or none.
 fn version_of(fact: &BillingFact) -> u32 {
     match fact {
         BillingFact::InvoiceIssued { document: Some(it), .. }

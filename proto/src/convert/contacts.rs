@@ -65,14 +65,14 @@ facts! {
     ContactEnded { contact_id, company_id, cause, by, sip_status, rtp_received_count, rtp_sent_count }
 }
 
-/// Version 2: what an agent must be able to do has levels and alternatives, and contacts overflow. Version 3: queues are
-/// drained, and contacts leave when nobody serves them, or at a key, to be called back, or to somebody outside. Version 4: contacts are
-/// written, or arranged for a time, and have owners; a reader before it would give them to whoever is free. Callers leave messages.
-/// Version 5: callbacks are called off. Version 6: agents consult others and hand callers on. A reader before it would count one agent
-/// where two work. Numbers are as trunks sent them when their country is not known. Version 7: conversations are recorded. A reader before it would let a recording go
-/// on for ever. Version 8: callers take the steps of flows, agents call customers, and it is told when a message begins.
-/// A reader before it does not know those facts.
-/// Version 9: the audio quality of legs is measured, and agents consult queues. A reader before it would refuse a consultation without a colleague.
+/// Version 2: what an agent must be able to do has levels and alternatives, and contacts overflow. Version 3: queues are drained,
+/// and contacts leave when no agent serves them, or at a DTMF digit, for a callback or an external number. Version 4: contacts are
+/// digital, or arranged for a time, and have owners; a reader before it would give them to any free agent. Callers leave messages.
+/// Version 5: callbacks are called off. Version 6: agents consult others and transfer callers. A reader before it would count one
+/// agent where two work. Numbers are as trunks sent them when their country is not known. Version 7: conversations are recorded. A
+/// reader before it would let a recording go on for ever. Version 8: callers take IVR steps, agents call customers, and the start of
+/// a voicemail is a fact. A reader before it does not know those facts. Version 9: the audio quality of legs is measured, and agents
+/// consult queues. A reader before it would refuse a consultation without a colleague.
 fn version_of(fact: &ContactFact) -> u32 {
     match fact {
         ContactFact::LegMeasured { .. } => 9,

@@ -47,27 +47,24 @@ facts! {
     PromptDefined(prompt)
 }
 
-/// Version 2: wrap-up has a mode. A reader before it would take every queue's for timed. Version 3: agents serve channels.
-/// A reader before it would give a call to one who serves none. Version 4: skills have levels, queues plans. A reader before
-/// it would not know whom a contact may be given. Version 5: contacts ring at many, want one agent first, or leave without one;
-/// companies have shares, and cells bounds. A reader before it would not know whose contacts come first. Version 6: queues are for what
-/// is written, have a threshold of their own and speak to who waits; callers leave messages, and closed flows lead on.
-/// Version 7: single days have hours of their own, callers without a number can be blocked, planned revisions be withdrawn,
-/// and retired contracts be restored. A reader before it would open when nobody is there, and do what is no longer planned.
-/// Version 8: clients don't see the names of agents. A reader before it would show them.
-/// Version 9: contracts have tariffs. A reader before it would charge by a price that says nothing.
-/// Version 10: people sign in. A reader before it does not know these facts.
-/// Version 11: the portal changes people and keys, keys end, and all passes of a person at once; trunks have number plans and
-/// accounts, and rules say whom agents may call and what agents are paid. A reader before it would let in a client that has no key
-/// any more, call other numbers, or lose the pay when it stores or writes the definition again.
-/// Version 12: queues are recorded, and companies say how long recordings are kept. A reader before it would record nothing and delete
-/// what is to be kept.
-/// Version 13: new calls are divided among sites. A reader before it does not know this fact.
-/// Version 14: flows have steps and surveys. A reader before it would send every caller to the queue.
-/// Version 15: contracts are priced per segment, count free time in bands, or credit the top-up; a company has an XML profile or VAT
-/// category O. A reader before it would ignore these terms.
-/// Version 16: teams, supervisors with limits, alert thresholds, uploaded prompts, comments, and names of flows and calendars. A reader
-/// before it would show a limited supervisor everything.
+/// Version 2: wrap-up has a mode. A reader before it would take every queue's for timed. Version 3: agents serve channels. A reader
+/// before it would give a call to an agent without the channel. Version 4: skills have levels, queues plans. A reader before it
+/// would not know which agents may get a contact. Version 5: contacts ring at many, want one agent first, or leave without one;
+/// companies have shares, and cells bounds. A reader before it would not know whose contacts come first. Version 6: queues are for
+/// digital contacts, have a threshold of their own and play announcements; callers leave messages, and closed flows lead on. Version
+/// 7: single days have hours of their own, callers without a number can be blocked, planned revisions be withdrawn, and retired
+/// contracts be restored. A reader before it would open on a closed day, and do what is no longer planned. Version 8: clients don't
+/// see the names of agents. A reader before it would show them. Version 9: contracts have tariffs. A reader before it would charge
+/// by a price that says nothing. Version 10: people sign in. A reader before it does not know these facts. Version 11: the portal
+/// changes people and keys, keys end, and all session tokens of a person at once; trunks have number plans and accounts, and rules
+/// say which numbers agents may call and what agents are paid. A reader before it would let in a client that has no key any more,
+/// call other numbers, or lose the pay when it stores or writes the definition again. Version 12: queues are recorded, and companies
+/// say how long recordings are kept. A reader before it would record nothing and delete what is to be kept. Version 13: new calls
+/// are divided among sites. A reader before it does not know this fact. Version 14: flows have IVR steps and surveys. A reader
+/// before it would send every caller to the queue. Version 15: contracts are priced per segment, count free time in bands, or credit
+/// the top-up; a company has an XML profile or VAT category O. A reader before it would ignore these terms. Version 16: teams,
+/// supervisors with limits, alert thresholds, uploaded prompts, comments, and names of flows and calendars. A reader before it would
+/// show a limited supervisor everything.
 fn version_of(fact: &DirectoryFact) -> u32 {
     let below = |skill: &SkillLevel| skill.level < LEVEL_MAX;
     let plain_trunk =
@@ -423,7 +420,7 @@ impl From<WrapUpMode> for wire::WrapUpMode {
     }
 }
 
-/// Who ends after-contact work, from the number in a queue's policy.
+/// The wrap-up mode, from the number in a queue's policy.
 ///
 /// # Errors
 /// When it is not a known mode.

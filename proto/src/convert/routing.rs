@@ -38,13 +38,13 @@ facts! {
     CallbackArranged { queue_id, callback_id, caller_digest }
 }
 
-/// Version 2: contacts have plans. A reader before it would not know in what order they are served, nor by whom. Version 3:
-/// contacts ring at many, want one agent first, or leave without one, who talked to whom is remembered, queues are paused and
-/// drained, and companies have shares. A reader before it would take the second offer for the end of the first, who came first by a
-/// guarantee for who waited longest, and a full cell for a full queue. Version 4: contacts are written, and have owners. A reader before it
-/// would call a telephone for a letter. Version 5: callbacks that were arranged are remembered; a reader before it would make them
-/// although the caller was served. Version 6: agents consult colleagues; a reader before it would give their callers to others.
-/// Version 7: agents consult queues, and a transfer to a colleague is a cause of its own.
+/// Version 2: contacts have plans. A reader before it would not know in what order they are served, nor by which agents. Version 3:
+/// contacts ring at many, want one agent first, or leave without one, a caller's last agent is remembered, queues are paused and
+/// drained, and companies have shares. A reader before it would take the second offer for the end of the first, a contact that came
+/// first by a guarantee for the longest waiting one, and a full cell for a full queue. Version 4: contacts are digital, and have
+/// owners. A reader before it would ring a phone for an e-mail. Version 5: callbacks that were arranged are remembered; a reader
+/// before it would make them although the caller was served. Version 6: agents consult colleagues; a reader before it would give
+/// their callers to others. Version 7: agents consult queues, and a transfer to a colleague is a cause of its own.
 fn version_of(fact: &RoutingFact) -> u32 {
     let promised = |wanted: &WantedAgent| wanted.because == WantedBecause::Promised;
     match fact {

@@ -1,5 +1,5 @@
-//! The facts of the audit log, which directory writes: who looked at or listened to what, who changed the configuration,
-//! who signed in. Their digests form a chain.
+//! The facts of the audit log, which directory writes: access to data and recordings, configuration changes and sign-ins, each with
+//! its user. Their digests form a chain.
 
 use sha2::{Digest, Sha256};
 

@@ -138,7 +138,7 @@ facts! {
         DisputeWithdrawn { dispute_id: DisputeId, company_id: CompanyId },
     }
 
-    /// Whose account it is about.
+    /// The company whose account it concerns.
     each company_id: CompanyId;
     /// The contact it is part of the story of.
     some contact_id: ContactId;

@@ -61,7 +61,7 @@ facts! {
             /// Identifies the caller just enough to recognise a repeat caller of the same company.
             caller_digest: Option<CallerDigest>,
             node_id: NodeId,
-            /// Whose contact it is.
+            /// The agent that the contact belongs to.
             owner: Option<Owner>,
             /// Whether it has a place there already, however full it is: its caller was promised one, or it comes back.
             keeps_place: bool,
@@ -399,7 +399,7 @@ pub enum CallFailure {
     Refused,
     /// No trunk is there, it did not respond, or with nothing that can be heard. No phone rang.
     Unreachable,
-    /// The call was taken back: who waited for it hung up, or the node stopped.
+    /// The call was cancelled: the waiting party hung up, or the node stopped.
     TakenBack,
 }
 

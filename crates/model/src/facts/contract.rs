@@ -8,7 +8,7 @@ use crate::vocabulary::{CalendarId, CompanyId, ContractId, Currency, Millis, Mon
 pub struct Contract {
     /// Its id.
     pub contract_id: ContractId,
-    /// Who pays.
+    /// The company that pays.
     pub company_id: CompanyId,
     /// From 1; a version never changes.
     pub version: u32,
@@ -171,7 +171,7 @@ pub enum Measure {
     Contacts,
     /// Contacts with a certain result, as a sale: by wrap-up code.
     Results,
-    /// Written contacts that an agent served: letters, chats, e-mails and tasks.
+    /// Digital contacts that an agent served: chats, e-mails and tasks.
     Messages,
     /// Costs or values in money, as a carrier's bill.
     Passed,
@@ -232,11 +232,11 @@ pub enum Activity {
     Talk,
     /// One of them made the other wait.
     Hold,
-    /// The agent asked a colleague or a number outside while the caller waited.
+    /// The agent consulted a colleague or an external number while the caller was on hold.
     Consultation,
     /// The agent worked on it after the caller had left.
     WrapUp,
-    /// The caller talked to a number outside.
+    /// The caller talked to an external number.
     Outside,
     /// Menus, announcements, music.
     Automated,

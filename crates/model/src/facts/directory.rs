@@ -26,7 +26,7 @@ facts! {
     #[derive(Debug, Clone, PartialEq, Eq)]
     #[allow(missing_docs, reason = "field meanings stand once, in proto/trunkline/directory/v1")]
     pub enum DirectoryFact {
-        /// A revision begins: who applied it, and from when it counts.
+        /// A revision begins, with its author and the time from which it counts.
         RevisionApplied {
             revision: u64,
             author: String,
@@ -251,11 +251,11 @@ pub struct Skill {
 pub struct Queue {
     /// Its id.
     pub queue_id: QueueId,
-    /// Whose contacts.
+    /// The company that owns its contacts.
     pub company_id: CompanyId,
     /// Its name.
     pub name: String,
-    /// All of these must hold of who serves it.
+    /// An agent must fulfil all of these to serve it.
     pub required_skills: Vec<Clause>,
     /// Smaller is served first among queues that share agents.
     pub priority: i32,
@@ -271,7 +271,7 @@ pub struct Queue {
     pub miss_count_max: u32,
     /// How long an agent that missed a contact is not offered it again.
     pub reoffer_after_ms: Millis,
-    /// Whether there is after-contact work, and who ends it.
+    /// Whether there is wrap-up, and whether the agent or a timer ends it.
     pub wrap_up_mode: WrapUpMode,
     /// Whether the agent must say what the contact came to before it ends after-contact work.
     pub wrap_up_code_required: bool,
@@ -285,7 +285,7 @@ pub struct Queue {
     pub plan: QueuePlan,
     /// Answered within this counts for the service level; zero for its company's.
     pub service_level_threshold_ms: Millis,
-    /// What it says to who waits.
+    /// Announcements for waiting callers.
     pub announcements: Vec<Announcement>,
     /// Whether conversations are recorded.
     pub recording: RecordingRule,
@@ -335,7 +335,7 @@ impl Queue {
     }
 }
 
-/// Whether there is after-contact work, and who ends it.
+/// Whether there is wrap-up, and whether the agent or a timer ends it.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Default)]
 pub enum WrapUpMode {
     /// It ends at its deadline, or before when the agent says so. None when its length is zero.
@@ -380,7 +380,7 @@ pub struct Flow {
     pub flow_id: FlowId,
     /// Its name; may be empty.
     pub name: String,
-    /// Whose.
+    /// The company that owns it.
     pub company_id: CompanyId,
     /// Business hours; always open when absent.
     pub calendar_id: Option<CalendarId>,
@@ -427,7 +427,7 @@ impl Flow {
 pub struct Number {
     /// E.164.
     pub number: PhoneNumber,
-    /// Whose.
+    /// The company that owns it.
     pub company_id: CompanyId,
     /// Where its contacts begin.
     pub flow_id: FlowId,
@@ -465,7 +465,7 @@ pub struct Agent {
 }
 
 impl Agent {
-    /// An agent of whom nothing else is said: it has no skills, serves one call at a time, and its phone has no password yet.
+    /// An agent with defaults: no skills, one call at a time, and no password for the phone.
     pub fn new(agent_id: AgentId, cell: Cell) -> Self {
         Self {
             name: agent_id.to_string(),

@@ -70,7 +70,7 @@ pub struct Meta {
 /// A fact with its meta.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Recorded<F> {
-    /// What is known about it.
+    /// Its id, stream, times and causes.
     pub meta: Meta,
     /// What it says.
     pub fact: F,

@@ -1,4 +1,4 @@
-//! Whose names and addresses stand on invoices, and how these are taxed. Data only.
+//! Seller and buyer of an invoice, and how it is taxed. Data only.
 
 use crate::vocabulary::SellerId;
 

@@ -72,7 +72,7 @@ facts! {
             author: String,
             reason: String,
         },
-        /// A contact that wanted one agent waits for it no longer: anybody who can serve it may get it.
+        /// A contact that wanted one agent waits for it no longer: any agent with the skills may get it.
         ContactOpened {
             contact_id: ContactId,
             queue_id: QueueId,
@@ -174,7 +174,7 @@ impl QueueMode {
 /// A candidate that was not chosen.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct PassedOver {
-    /// Who.
+    /// The agent.
     pub agent_id: AgentId,
     /// Why not, as a word of the closed list [`PassedOverReason`].
     pub reason: PassedOverReason,

@@ -7,7 +7,7 @@ use crate::vocabulary::{CompanyId, QueueId, ScriptId};
 pub struct Script {
     /// Its id.
     pub script_id: ScriptId,
-    /// Whose contacts.
+    /// The company that owns its contacts.
     pub company_id: CompanyId,
     /// The queues it is for; every queue of the company when none is named.
     pub queues: Vec<QueueId>,

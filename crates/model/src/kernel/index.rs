@@ -10,8 +10,8 @@ use std::collections::HashMap;
 use std::fmt;
 use std::hash::{BuildHasherDefault, Hash, Hasher};
 
-/// Values by key. An ordered map of many is a walk through memory at each look; this is not, and in return has no order that
-/// anybody could come to depend on: [`Index::in_order`] makes one when it is asked for.
+/// Values by key, faster than an ordered map when there are many. It has no order that code could come to depend on:
+/// [`Index::in_order`] sorts on request.
 #[derive(Clone)]
 pub struct Index<K, V>(HashMap<K, V, BuildHasherDefault<Mixed>>);
 

@@ -15,7 +15,7 @@ use crate::vocabulary::{
 pub struct Call {
     /// Which.
     pub contact_id: ContactId,
-    /// Whose.
+    /// The company that is called.
     pub company_id: CompanyId,
     /// The media node that holds it.
     pub node_id: NodeId,

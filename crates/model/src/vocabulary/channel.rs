@@ -16,7 +16,7 @@ pub enum Channel {
     Chat,
     /// An e-mail that is answered once.
     Email,
-    /// Work without anybody at the other end.
+    /// Work without a customer at the other end.
     Task,
 }
 
@@ -63,7 +63,7 @@ pub enum ChannelsError {
     TooMuch {
         /// Of which channel.
         channel: Channel,
-        /// What was said.
+        /// The capacity that was given.
         capacity: u32,
         /// What may be said.
         max: u32,
@@ -133,7 +133,7 @@ impl Channels {
         self.0.get(&channel).map_or(0, |rule| rule.capacity)
     }
 
-    /// Whether one more contact of a channel may come on top of those at hand, named by their channels.
+    /// Whether one more contact of a channel fits beside the agent's current contacts, named by their channels.
     pub fn fits(&self, channel: Channel, at_hand: &[Channel]) -> bool {
         let same = at_hand.iter().filter(|it| **it == channel).count();
         u32::try_from(same).is_ok_and(|same| same < self.capacity(channel))

@@ -49,8 +49,8 @@ const ORDER: [u8; 256] = {
 
 /// The first characters of a name as one number, in the order of names. `None` when a character may not be in a name.
 ///
-/// Ids are compared at each step through a map of who waits. Their texts lie anywhere in memory; with the head beside the key
-/// hardly one of them is looked at. Of a generated name it is the time, to the millisecond, and a bit of chance.
+/// Ids are compared at each step through a map of waiting contacts. Their texts lie anywhere in memory; with the head beside the
+/// key, few comparisons read them. The head of a generated name is its time, to the millisecond, and some random bits.
 fn head_of(name: &str) -> Option<u64> {
     let (first, rest) = name.as_bytes().split_at(name.len().min(HEAD_LEN));
     let mut head = 0;

@@ -194,8 +194,8 @@ pub struct ServiceLevel {
 }
 
 impl ServiceLevel {
-    /// What reports show unless a contract says otherwise: Genesys Cloud's, because it counts the caller who gave up and not the
-    /// one whom the plan sent elsewhere.
+    /// The default formula of reports, unless a contract has its own. It is Genesys Cloud's: it counts abandoned calls, but not
+    /// those that the plan sent elsewhere.
     pub const DEFAULT: ServiceLevel = Self::of(Treatment::Missed, Treatment::Ignored, Treatment::Ignored);
 
     const fn of(abandons: Treatment, flow_outs: Treatment, callbacks: Treatment) -> Self {

@@ -15,7 +15,7 @@ use super::value::{Node, Value, secret};
 /// The key under which a text names the file that has it.
 const FILE: &str = "file";
 
-/// A refusal on its way up: without a place until it passes the value it is about.
+/// An error of deserialization. It gets its place from the value that it concerns.
 #[derive(Debug)]
 pub(super) enum Refusal {
     Unplaced { reason: String, shows_value: bool },

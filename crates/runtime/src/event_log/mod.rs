@@ -154,7 +154,7 @@ pub trait RecordStream: Send {
     fn pace(&mut self, _: Pace) {}
 }
 
-/// A log shared by everybody in the process.
+/// A log shared by all services of the process.
 pub type SharedLog = Arc<dyn EventLog>;
 
 /// For a reader that needs everything since the beginning.
@@ -340,7 +340,7 @@ pub enum LogError {
         cell: Cell,
         /// What was attempted.
         action: &'static str,
-        /// What it said.
+        /// The underlying error.
         reason: String,
     },
 }

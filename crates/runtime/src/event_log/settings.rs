@@ -306,7 +306,7 @@ pub fn settings(data: &Path, file: Option<&Path>) -> Result<Settings, ConfigErro
     settings.environment(std::env::vars_os())
 }
 
-/// The section `log` of [`settings`] alone, for who reads: the other sections may say what they like.
+/// The section `log` of [`settings`] alone, for read-only tools: other sections are not checked.
 ///
 /// # Errors
 /// As of [`settings`], and when the section is wrong.

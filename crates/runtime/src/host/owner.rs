@@ -49,7 +49,7 @@ pub struct Grant {
     pub previous_renewed_at: Option<Timestamp>,
     /// Whether it still stands.
     pub tenure: Tenure,
-    /// The client that was given the lease: it knows who leads agent-state.
+    /// The client that acquired the lease. It knows the leader of agent-state.
     pub client: AgentStateClient,
 }
 

@@ -33,7 +33,7 @@ pub enum SpoolError {
         action: &'static str,
         /// The spool segment's directory.
         dir: PathBuf,
-        /// What was said.
+        /// The underlying error.
         #[source]
         source: Arc<dyn Error + Send + Sync>,
     },

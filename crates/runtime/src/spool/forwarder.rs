@@ -209,10 +209,10 @@ impl Forwarder {
             self.broke(error, now)?;
         }
         match self.mode {
-            // The disk was faster with what was on its way there: that is sent from there, in its turn.
+            // A record that was being spooled reached the disk first: it is sent from there, in order.
             Mode::Direct if self.line.sent_to < self.store.durable_to => self.mode = Mode::Spooling,
             Mode::Direct if self.overdue(now) => self.turn_to_spool(Cause::Slow(self.after)),
-            // Everything durable in the spool is on its way, and the rest is in memory: the log takes it from here.
+            // Everything durable in the spool has been sent, and the rest is in memory: the log takes it from here.
             Mode::Spooling
                 if self.line.flows(now, self.after) && self.line.sent_to >= self.store.durable_to =>
             {
@@ -245,7 +245,7 @@ impl Forwarder {
                 SendResult::Taken if record.sequence == self.next_sequence => self.take_up(record),
                 SendResult::Taken => {}
                 SendResult::Later => return Ok(()),
-                // It has no number that anybody knows of: the next one takes it.
+                // Its sequence number was never published, so the next record takes it.
                 SendResult::TooLarge(error) if record.sequence == self.next_sequence => {
                     if let Some(wish) = self.waiting.pop_front() {
                         let _ = wish.reply.send(Err(error.into()));
@@ -315,7 +315,7 @@ impl Forwarder {
         self.lane.record(self.next_sequence, wish.headers.clone(), wish.payload.clone())
     }
 
-    /// The first that waits has its number for good.
+    /// The first waiting record gets its final sequence number.
     fn take_up(&mut self, record: Record) {
         let Some(AppendRequest { since, reply, .. }) = self.waiting.pop_front() else { return };
         self.next_sequence += 1;
@@ -368,7 +368,7 @@ impl Forwarder {
         }
     }
 
-    /// Tells everybody whose record is durable.
+    /// Acknowledges every record that is durable.
     fn settle(&mut self) {
         let durable_to = self.line.acked_to.max(self.store.durable_to);
         while self.unsettled.front().is_some_and(|it| it.record.sequence <= durable_to) {

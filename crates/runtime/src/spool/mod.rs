@@ -171,7 +171,7 @@ impl Spool {
         self.measure();
     }
 
-    /// Counts out what the log has, or what will never be drained by who counted it in.
+    /// Subtracts records that the log has, or that their writer will never drain.
     fn let_go(&self, record_count: u64, bytes: u64) {
         self.0.state.send_modify(|state| {
             state.record_count = state.record_count.saturating_sub(record_count);

@@ -33,7 +33,7 @@ pub(super) struct Outage {
 }
 
 impl Outage {
-    /// The first record is on its way to the disk.
+    /// The first record is being written to the disk.
     pub fn begin(spool: &Spool, lane: &Lane, cause: &Cause) -> Self {
         let Lane { log, cell, .. } = lane;
         spool.0.episodes.inc();
@@ -46,7 +46,7 @@ impl Outage {
         episode
     }
 
-    /// One more record is on its way to the disk.
+    /// One more record is being written to the disk.
     pub fn count(&mut self) {
         self.record_count += 1;
     }

@@ -68,7 +68,7 @@ impl Store {
         Self { reels: reels.into(), ..Self::new(options, lane, last) }
     }
 
-    /// Whether there is nothing on disk, and nothing on its way there or away from it.
+    /// Whether nothing is on disk, being written or being drained.
     pub fn idle(&self) -> bool {
         self.reels.is_empty() && self.making.is_none() && self.retiring.is_empty()
     }

@@ -82,8 +82,8 @@ impl<F: WireFact> SpooledWriter<F> {
     /// Dropped before that, the outcome may be appended or not.
     ///
     /// # Errors
-    /// [`LogError::TooLarge`]: nothing was taken, the writer goes on. Every other error is the end of the writer, for
-    /// everybody: from then on [`SpoolError::Ended`].
+    /// [`LogError::TooLarge`]: nothing was taken, and the writer goes on. Every other error ends the writer and all its clones: from
+    /// then on [`SpoolError::Ended`].
     ///
     /// # Panics
     /// When the outcome carries another epoch than the writer's: a decision of another owner.

@@ -30,7 +30,7 @@ pub(crate) trait Source: Send + 'static {
     /// The size of a part.
     fn part_bytes(&self) -> u64;
 
-    /// A part. Blocks. `None` when it is damaged or gone for good.
+    /// Downloads a part. Blocks. `None` when it is damaged or permanently missing.
     ///
     /// # Errors
     /// In words, when it cannot be had now.
@@ -76,7 +76,7 @@ pub(crate) fn discard_unfinished(path: &Path) -> io::Result<()> {
     }
 }
 
-/// The file that is on its way to `path`. `None` when it is whole, or another file has taken its place.
+/// The unfinished download to `path`. `None` when it is complete, or another file has replaced it.
 pub(super) fn at(path: &Path) -> Option<Arc<LazyDownload>> {
     let mut download = DOWNLOADS.lock();
     let place = download.iter().position(|it| it.path == path)?;
@@ -330,7 +330,7 @@ mod tests {
     const PART: u64 = 64 << 10;
     const ROWS: TableDefinition<'_, u64, &[u8]> = TableDefinition::new("rows");
 
-    /// Gives a part only when it is let go, and tells which one it is asked for.
+    /// Gives a part only when the test releases it, and reports which one is requested.
     struct Gated {
         bytes: Vec<u8>,
         asked: mpsc::Sender<u64>,

@@ -18,7 +18,8 @@ const TABLE: &[(&str, &[Row])] = &[
             "SignIn", "KeepSession", "SignOut", "GoReady", "GoNotReady", "ForcePresence", "RequestWrapUp", "ExtendWrapUp",
             "FinishWrapUp", "NoteContact", "SaveWrapUpDraft", "GetWrapUpDraft", "WatchAgents",
         ]),
-        // `trunkline apply`, beside directory, asks which of the removed agents are at work. Media asks whether a supervisor is ready.
+        // `trunkline apply`, beside directory, asks which of the removed agents are signed in. Media asks whether a supervisor is
+        // ready.
         (&[Gateway, Directory, Media], &["ListAgents"]),
         // Media nodes ask which others there are. So does `trunkline sites`, beside directory.
         (&[Gateway, Directory, Media], &["ListLeases"]),

@@ -15,7 +15,7 @@ use tonic::transport::server::{Connected, TcpConnectInfo};
 
 use super::{Identity, Tls};
 
-/// How long the other side may take to say who it is.
+/// The time limit of the TLS handshake.
 const GREETING_TIME_MAX: Duration = Duration::from_secs(5);
 /// Connections that may be about to do so; the next ones wait.
 const GREETING_COUNT_MAX: usize = 1_024;

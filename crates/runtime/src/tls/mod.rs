@@ -39,7 +39,7 @@ pub struct TlsConfig {
     pub mode: Mode,
 }
 
-/// How far a cluster has come on its way to encryption. A running cluster goes through all three, one restart each.
+/// The stage of a cluster's migration to TLS. A running cluster goes through all three, one restart each.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default, Deserialize)]
 #[serde(rename_all = "lowercase")]
 pub enum Mode {

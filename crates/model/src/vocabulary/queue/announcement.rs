@@ -5,7 +5,7 @@ use crate::vocabulary::{Millis, Timestamp};
 /// Announcements of one queue, at most.
 pub const ANNOUNCEMENTS_MAX: usize = 10;
 
-/// Something a queue says to who waits there, over the music.
+/// An announcement that a queue plays to waiting callers, over the music on hold.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Announcement {
     /// Since the contact came to the queue.

@@ -10,7 +10,7 @@ use crate::vocabulary::{Millis, Owner, PhoneNumber, Timestamp, TrunkId};
 pub struct CallbackTerms {
     /// Heard before the caller is hung up on; none when empty.
     pub prompt: String,
-    /// Whose phone rings first.
+    /// Which party is called first.
     pub first: CalledFirst,
     /// How often the caller is called, at most.
     pub attempts_max: u32,
@@ -33,13 +33,14 @@ impl CallbackTerms {
     }
 }
 
-/// Whose phone rings first when a caller is called back.
+/// Which party of a callback is called first.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Default)]
 pub enum CalledFirst {
     /// The agent answers first and hears the caller's phone ring, so a caller who picks up never waits.
     #[default]
     Agent,
-    /// The caller's, once an agent could be had: who picks up waits at the front of the queue, and no agent for a phone.
+    /// The caller, once an agent is available. A caller who answers waits at the front of the queue, so no agent waits for a ringing
+    /// phone.
     Caller,
 }
 
@@ -121,7 +122,7 @@ pub struct Promise {
     pub terms: CallbackTerms,
     /// From when on; at once when absent.
     pub due_at: Option<Timestamp>,
-    /// By whom, if that was promised too.
+    /// The agent that was promised, if any.
     pub owner: Option<Owner>,
 }
 

@@ -27,7 +27,7 @@ pub enum ExitCause {
     Key(Key),
     /// The queue holds as many as it may when the contact comes.
     QueueFull,
-    /// The contact has waited for as long as anybody may.
+    /// The contact has reached the maximum wait.
     WaitedTooLong,
 }
 

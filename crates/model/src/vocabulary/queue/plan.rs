@@ -105,7 +105,7 @@ pub enum IdleBasis {
     LastContact,
     /// Since it signed in.
     SignIn,
-    /// Since it last answered a contact that came by itself, or signed in: whom it calls back costs it no turn.
+    /// Since it last answered an inbound contact, or signed in: a callback costs it no turn.
     LastInbound,
 }
 

@@ -6,7 +6,7 @@ pub const CELL_WAITING_COUNT_MAX: u32 = 20_000;
 /// A company's part. Zero is no guarantee, no quota, no bound.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
 pub struct Share {
-    /// While fewer agents are at work for it, its contacts come before those of others.
+    /// While fewer agents serve it, its contacts come before those of others.
     pub guaranteed_agent_count: u32,
     /// While so many are, or more, they come after those of others.
     pub quota_agent_count: u32,
@@ -19,12 +19,12 @@ pub struct Share {
 /// How the contacts of a company stand towards those of others that could have the same agent. The first comes first.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Default)]
 pub enum Claim {
-    /// Fewer agents are at work for it than it is guaranteed.
+    /// Fewer agents serve it than it is guaranteed.
     BelowGuarantee,
     /// It has its guarantee, and has not reached its quota; or there is neither.
     #[default]
     InOrder,
-    /// Its quota of agents is at work for it, or more.
+    /// At least its quota of agents serves it.
     AboveQuota,
 }
 

@@ -7,7 +7,7 @@ use sha2::{Digest, Sha256};
 
 use crate::vocabulary::{AgentId, CompanyId, Millis, PhoneNumber, Timestamp};
 
-/// How long who talked to whom is remembered, at most.
+/// How long last-agent routing remembers a caller's agent, at most.
 pub const REMEMBERED_MAX: Millis = Millis(90 * 86_400_000);
 
 /// How long a contact waits for one agent alone, at most.
@@ -25,23 +25,23 @@ pub struct LastAgent {
     pub wait_if_busy: bool,
 }
 
-/// Whose a contact is: its caller was promised this agent, or the agent had it already.
+/// The agent that a contact belongs to: its caller was promised this agent, or the agent had it before.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Owner {
-    /// Who.
+    /// The agent.
     pub agent_id: AgentId,
-    /// From then on anybody who can serve it may get it.
+    /// From then on any agent with the skills may get it.
     pub until: Timestamp,
 }
 
 /// The one agent that a contact wants.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct WantedAgent {
-    /// Who.
+    /// The agent.
     pub agent_id: AgentId,
     /// Why this one.
     pub because: WantedBecause,
-    /// From then on anybody who can serve it may get it.
+    /// From then on any agent with the skills may get it.
     pub until: Timestamp,
     /// Whether it waits while the agent has another contact.
     pub wait_if_busy: bool,

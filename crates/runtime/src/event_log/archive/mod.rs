@@ -73,7 +73,7 @@ pub trait ArchiveStore: Send + Sync + 'static {
     /// When the place takes nothing. The file may be there all the same, if only the answer was lost.
     async fn put_new(&self, path: &str, content: Bytes) -> Result<bool, PlaceError>;
 
-    /// Keeps a file, whole or not at all, in the stead of one that has the name. For what can be made again, never for a piece.
+    /// Writes a file atomically, replacing one of that name. For data that can be made again, never for a piece.
     ///
     /// # Errors
     /// When the place takes nothing.
@@ -157,7 +157,7 @@ impl Archive {
         piece.map_err(|reason| LogError::Archive { log, cell, piece: path, reason })
     }
 
-    /// Keeps a piece, and gives the digest that the next one names; `None` when another process has kept one in its stead.
+    /// Stores a piece, and gives the digest that the next one names; `None` when another process stored one first.
     async fn put(
         &self,
         log: LogName,

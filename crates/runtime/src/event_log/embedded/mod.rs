@@ -174,8 +174,8 @@ impl EmbeddedLog {
         Ok(Identity::read(dir)?.map(|identity| identity.cluster))
     }
 
-    /// Takes nothing more, makes durable what was taken, and lets go of the directory. Readers come to
-    /// [`LogError::Closed`] behind the last record. Dropping does the same.
+    /// Refuses further appends, makes the accepted ones durable, and unlocks the directory. Readers get [`LogError::Closed`] after
+    /// the last record. Dropping does the same.
     pub fn close(&self) {
         self.partitions.iter().for_each(|partition| partition.close());
         self.join();
@@ -239,7 +239,7 @@ impl EmbeddedLog {
         &self.partition(log, cell).unwrap().disk.faults
     }
 
-    /// Ends as a killed process would: what waits is forgotten, the lock is let go.
+    /// Ends as a killed process would: pending appends are lost, and the lock is released.
     pub fn crash(&self) {
         for partition in &self.partitions {
             partition.end(LogError::Closed { log: partition.log, cell: partition.cell });

@@ -68,7 +68,7 @@ pub enum OpenError {
         action: &'static str,
         /// On what.
         path: PathBuf,
-        /// What it said.
+        /// The system's error.
         #[source]
         source: io::Error,
     },

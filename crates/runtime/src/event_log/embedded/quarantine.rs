@@ -13,7 +13,7 @@ fn path(dir: &Path) -> PathBuf {
     dir.join("QUARANTINED")
 }
 
-/// What everybody is told who asks for the partition.
+/// The error of every request for the partition.
 pub fn error(log: LogName, cell: Cell, damage: &Damage) -> LogError {
     let file = format!("{log}/{cell}/{}", damage.file);
     LogError::Quarantined { log, cell, file, offset: damage.offset, reason: damage.reason.clone() }

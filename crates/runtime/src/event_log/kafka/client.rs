@@ -56,7 +56,7 @@ impl ErrorRecorder {
         Self { said: Arc::default(), token }
     }
 
-    /// What was said last, as `: words`; empty when nothing was said.
+    /// The client's last error, as `: text`; empty when there was none.
     pub fn last(&self) -> String {
         let said = self.said.lock();
         said.as_ref().map_or_else(String::new, |complaint| format!(": {}", complaint.words))

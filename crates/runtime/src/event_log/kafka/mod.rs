@@ -83,7 +83,7 @@ pub enum KafkaOpenError {
     /// The client or a broker refused.
     #[error("kafka refused: {reason}")]
     Client {
-        /// What was said.
+        /// The client's error.
         reason: String,
     },
 }
@@ -153,7 +153,7 @@ impl KafkaLog {
         self.missing.borrow().contains(&log)
     }
 
-    /// The cluster of ours that the topics belong to, for who only reads and need not know it.
+    /// The cluster that the topics belong to, for read-only tools that are not told its id.
     ///
     /// # Errors
     /// As of [`KafkaLog::open`].
@@ -202,8 +202,8 @@ impl KafkaLog {
         self.partitions.get(number * self.options.cells as usize + cell.0 as usize).ok_or(unknown)
     }
 
-    /// The first offset kept and the one behind the last. Waits while no broker answers, as a reader does: who begins to
-    /// fold in that moment goes on when they are back.
+    /// The first offset kept and the one after the last. Waits while no broker answers, as a reader does, so a fold that starts in
+    /// an outage goes on when it is over.
     async fn offsets(&self, log: LogName, cell: Cell) -> Result<(u64, u64), LogError> {
         self.partition(log, cell)?;
         if self.lacks(log) {

@@ -331,7 +331,7 @@ impl Partition {
         let line = self.state().line.clone();
         if let Some(line) = line {
             let until = Instant::now() + CLOSE_WITHIN.min(self.options.append_deadline);
-            // The flush ends when nothing waits in the client; the reports may still be on their way to us.
+            // The flush ends when the client's queue is empty; delivery reports may still be pending.
             let _ = line.flush(CLOSE_WITHIN.min(self.options.append_deadline));
             while !self.state().in_flight.is_empty() && Instant::now() < until {
                 line.poll(Duration::from_millis(5));

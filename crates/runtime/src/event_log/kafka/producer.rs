@@ -19,9 +19,8 @@ use super::threads;
 /// A shared producer. A thread polls its delivery reports while any handle exists, and then closes it.
 pub type ProducerHandle = Arc<BaseProducer<Reports>>;
 
-/// How long the thread of the reports listens before it looks whether anybody still holds the producer. The client asks
-/// without a pause in the last millisecond of it: with the 100 ms of the library's own thread each producer takes a hundredth
-/// of a core for nothing.
+/// How long the thread of delivery reports polls before it checks whether the producer is still in use. The client busy-waits in the
+/// last millisecond of it: with the 100 ms of the library's own thread each producer takes a hundredth of a core for nothing.
 const LISTEN: Duration = Duration::from_secs(2);
 /// The same for a young producer: a command ends soon, and waits for its producers.
 const LISTEN_YOUNG: Duration = Duration::from_millis(50);
