@@ -8,7 +8,7 @@
 //! callers would have waited who did not have to; [`bank`] and [`queue_log`] for the logs that can be read, and [`text`] for the
 //! forms in which files of them come.
 //!
-//! [`cdr`] reads the call records of other products, [`import`] turns them into facts, and [`costs`] reads what is passed on to clients.
+//! [`cdr`] reads the CDRs of other products, [`import`] turns them into facts, and [`costs`] reads what is passed on to clients.
 
 mod agents;
 pub mod bank;

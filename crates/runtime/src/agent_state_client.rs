@@ -135,15 +135,15 @@ calls! {
     go_not_ready(GoNotReadyRequest) -> GoNotReadyResponse;
     /// A supervisor decides for the agent.
     force_presence(ForcePresenceRequest) -> ForcePresenceResponse;
-    /// Asks for after-contact work.
+    /// Asks for wrap-up.
     request_wrap_up(RequestWrapUpRequest) -> RequestWrapUpResponse;
-    /// Puts the end of after-contact work off.
+    /// Puts the end of wrap-up off.
     extend_wrap_up(ExtendWrapUpRequest) -> ExtendWrapUpResponse;
     /// Saves the wrap-up code and the note entered so far.
     save_wrap_up_draft(SaveWrapUpDraftRequest) -> SaveWrapUpDraftResponse;
     /// The saved wrap-up code and note.
     get_wrap_up_draft(GetWrapUpDraftRequest) -> GetWrapUpDraftResponse;
-    /// Ends after-contact work.
+    /// Ends wrap-up.
     finish_wrap_up(FinishWrapUpRequest) -> FinishWrapUpResponse;
     /// The agents as the leader sees them.
     list_agents(ListAgentsRequest) -> ListAgentsResponse;

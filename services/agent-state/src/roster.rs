@@ -58,8 +58,8 @@ pub fn let_finish(roster: &mut Roster, state: &State) -> BTreeSet<AgentId> {
     finishing.into_iter().map(|agent| agent.agent_id.clone()).collect()
 }
 
-/// Whether an agent is held for a call, or has after-contact work that ends by itself. Work that only the agent ends would keep
-/// the session of an agent who has left.
+/// Whether an agent is held for a call, or has wrap-up that ends by itself. Work that only the agent ends would keep the session of
+/// an agent who has left.
 pub fn has_call(agent: &Agent) -> bool {
     let call = |slot: &Slot| slot.channel() == Channel::Voice;
     agent.slots.iter().any(|slot| call(slot) && (slot.held().is_some() || slot.deadline().is_some()))

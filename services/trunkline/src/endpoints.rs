@@ -46,7 +46,7 @@ impl Addresses {
         Ok(())
     }
 
-    /// Takes the file away: nobody answers there any more.
+    /// Removes the file: its addresses no longer answer.
     pub(crate) fn remove(data: &Path) -> Result<(), Failure> {
         match std::fs::remove_file(data.join(FILE)) {
             Err(error) if error.kind() != std::io::ErrorKind::NotFound => Err(error.into()),

@@ -1,4 +1,4 @@
-//! The options of the commands that read tables and call records.
+//! The options of the commands that read tables and CDRs.
 
 use std::path::PathBuf;
 
@@ -24,7 +24,7 @@ pub(crate) struct NotationArgs {
     decimal_mark: Option<DecimalMark>,
 }
 
-/// How call records are read.
+/// How CDRs are read.
 #[derive(Args)]
 pub(crate) struct CdrArgs {
     /// Read a column whose header is not known, as in --column talk=Gesprächszeit. May be repeated; `hold=` ignores a column.

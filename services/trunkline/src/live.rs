@@ -12,7 +12,7 @@ const FRAME: Duration = Duration::from_millis(100);
 /// Home, and everything behind it away: what a terminal shows is drawn over, without a flicker.
 const REDRAW: &str = "\x1b[H\x1b[J";
 
-/// Whether to look once: somebody said so, or nobody sits at a terminal.
+/// Whether to print once: by request, or because the output is no terminal.
 pub(crate) fn once(said: bool) -> bool {
     said || !std::io::stdout().is_terminal()
 }

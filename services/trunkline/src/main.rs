@@ -22,7 +22,7 @@ use std::time::Duration;
 
 use clap::{CommandFactory, Parser, Subcommand};
 
-/// A message of a few hundred bytes is taken, copied and let go a hundred times on its way, on many threads.
+/// A message of a few hundred bytes is allocated, copied and freed a hundred times, on many threads.
 #[global_allocator]
 static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
 
@@ -48,14 +48,15 @@ enum Command {
     Serve(server::dev::ServeArgs),
     /// Show what a configuration document would change, and apply it.
     Apply(config::apply::ApplyArgs),
-    /// Say what is wrong with a configuration document, without a cluster.
+    /// Validate a configuration document, without a cluster.
     Check(config::check::CheckArgs),
-    /// Play the flows of a configuration document without a phone.
+    /// Try the IVR flows of a configuration document without a phone.
     #[command(subcommand)]
     Flow(config::flow::FlowCommand),
-    /// Make the prompts that tell callers their place and their wait, with a speech engine of this machine.
+    /// Generate the queue announcements for position and expected wait, with a local text-to-speech engine.
     Prompts(config::prompts::PromptsArgs),
-    /// Make the hash of a password for `people` in a configuration document: typed, or the first line of the input.
+    /// Hash a password for `people` in a configuration document. It is read from the terminal, or from the first line of
+    /// standard input.
     Password,
     /// Print every key of the document and every setting, with its default and meaning.
     Reference,
@@ -64,9 +65,9 @@ enum Command {
     /// Rebuild the state of the configuration, the reports and the ledger from the logs, and print counts and state
     /// hashes.
     Replay(inspect::replay::ReplayArgs),
-    /// Replay the calls of a log through routing in virtual time, as they were served and with another strategy.
+    /// Replay the calls of a queue log through the ACD in virtual time, as they were served and with another strategy.
     ReplayDay(reports::replay_day::ReplayDayArgs),
-    /// Show what the calls of a log would cost under a contract, and compare two contracts.
+    /// Rate CDRs under a contract, and compare two contracts.
     Rate(billing::rate::RateArgs),
     /// Create or check the logs of a data directory, or the topics on Kafka.
     Topics(inspect::topics::TopicsArgs),
@@ -74,21 +75,21 @@ enum Command {
     Snapshot(server::snapshots::SnapshotArgs),
     /// Copy the logs into an embedded log that can be read anywhere.
     Export(inspect::export::ExportArgs),
-    /// Write the calls of another product's log into the logs of a data directory, for a company of their own.
+    /// Import another ACD's call history into the logs of a data directory, for a company of their own.
     Import(reports::import::ImportArgs),
-    /// Check the logs against the promises of the cluster.
+    /// Check the invariants of the cluster over its logs.
     Verify(inspect::verify::VerifyArgs),
-    /// Show who looked at, listened to or changed what, and check that the audit log is as it was written.
+    /// Show the audit log (access, playback, changes), or verify that it is unaltered.
     Audit(inspect::audit::AuditArgs),
     /// Show the present activity of each agent, updated until Ctrl-C.
     Agents(reports::agents::AgentsArgs),
-    /// Show how many contacts wait in each queue, updated until Ctrl-C, or explain why one contact waits.
+    /// Show the waiting contacts of each ACD queue, updated until Ctrl-C, or explain why one contact waits.
     Queues(reports::queues::QueuesArgs),
     /// Show and change the voters of agent-state and their leader, and list the leases.
     Raft(raft::RaftArgs),
-    /// Show which site takes how much, and move new calls and agents' phones between sites.
+    /// Show each site's share of the calls, and move new calls and agents' phones between sites.
     Sites(config::sites::SitesArgs),
-    /// Print the service of a company over a period, with the agreed terms.
+    /// Print a company's service level, ASA, AHT and abandon rate over a period, with its SLA terms.
     Report(reports::report::ReportArgs),
     /// Print the invoice of a company for a month, as a table, PDF, XML, CSV or XLSX; issue, cancel, credit and list invoices.
     Invoice(billing::invoice::InvoiceArgs),
@@ -96,7 +97,7 @@ enum Command {
     Work(billing::work::WorkArgs),
     /// List and record costs that a company's contract passes on, such as a carrier's bill.
     Costs(billing::costs::CostsArgs),
-    /// Print what a company brings and what its agents cost, by day or hour.
+    /// Print a company's revenue, agent cost and margin, by day or hour.
     Margin(billing::margin::MarginArgs),
     /// Print everything recorded about one contact: facts, report intervals, invoice items.
     Contact(inspect::contact::ContactArgs),

@@ -84,12 +84,12 @@ impl VoterArgs {
 }
 
 impl Group {
-    /// A client that finds whoever leads, and tries for at most so long.
+    /// A client that finds the leader, and tries for at most so long.
     pub(crate) fn client(&self, time_max: Duration) -> AgentStateClient {
         AgentStateClient::new(&self.voters, IdGenerator::system(Clock::system())).with_time_max(time_max)
     }
 
-    /// What a refusal or no answer is for whoever typed the command.
+    /// The user's message for a refusal or a timeout.
     pub(crate) fn failure(&self, attempted: &str, status: &Status) -> Failure {
         Failure::world(format!("could not {attempted}: {}", cause(status)))
     }

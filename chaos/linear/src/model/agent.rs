@@ -55,7 +55,7 @@ pub enum AgentCall {
         /// How it ended.
         ending: ReservationEnd,
     },
-    /// After-contact work is over.
+    /// Wrap-up is over.
     FinishWrapUp,
     /// A linearizable read.
     Read,

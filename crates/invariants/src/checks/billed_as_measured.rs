@@ -1,7 +1,7 @@
-//! Billed time is the measured time between the facts that an item names, rounded up by the contract's increments. Work
-//! that goes over a change of price or the end of a month has an item for each part, and together they measure that time. Each
-//! piece of work is billed once, and no two items of one unit overlap for one agent. Items of written contacts may
-//! overlap, because each is billed by its own time.
+//! Billed time is the measured time between the facts that an item names, rounded up by the contract's increments. Work that goes
+//! over a change of price or the end of a month has an item for each part, and together they measure that time. Each piece of work
+//! is billed once, and no two items of one unit overlap for one agent. Items of digital contacts may overlap, because each is billed
+//! by its own time.
 //!
 //! Work that ended before the position that billing has consumed must have an item, if a contract priced it at that
 //! time.

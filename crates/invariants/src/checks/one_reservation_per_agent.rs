@@ -1,5 +1,4 @@
-//! No agent is reserved for two calls at once. An agent may have several written contacts; the simulation checks their
-//! limit.
+//! No agent is reserved for two calls at once. An agent may have several digital contacts; the simulation checks their limit.
 //!
 //! Otherwise an agent's phone rings for two callers at once, and one of them hears no agent.
 

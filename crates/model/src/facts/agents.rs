@@ -98,7 +98,7 @@ facts! {
             token: u64,
             node_id: NodeId,
         },
-        /// After-contact work began and ends by itself at `ends_at`; without one only the agent ends it.
+        /// Wrap-up began and ends by itself at `ends_at`; without one only the agent ends it.
         WrapUpStarted {
             agent_id: AgentId,
             offer_id: OfferId,
@@ -108,9 +108,9 @@ facts! {
             ends_at: Option<Timestamp>,
             channel: Channel,
         },
-        /// After-contact work ends later than it would have.
+        /// Wrap-up ends later than it would have.
         WrapUpExtended { agent_id: AgentId, offer_id: OfferId, contact_id: ContactId, ends_at: Timestamp },
-        /// After-contact work ended; `finished_by_agent` is false when its deadline did it.
+        /// Wrap-up ended; `finished_by_agent` is false when its deadline did it.
         WrapUpEnded {
             agent_id: AgentId,
             offer_id: OfferId,
@@ -119,7 +119,7 @@ facts! {
             /// What the contact came to; empty when the agent did not say.
             wrap_up_code: String,
         },
-        /// The agent wrote a note on a contact that it serves, or whose after-contact work it does.
+        /// The agent wrote a note on a contact that it serves, also in wrap-up.
         ContactNoted { agent_id: AgentId, offer_id: OfferId, contact_id: ContactId, note: String },
         /// A call between the agent and a colleague ended. Each of the two has this fact.
         InternalCallEnded { agent_id: AgentId, colleague_id: AgentId, outgoing: bool, talked_ms: Millis },

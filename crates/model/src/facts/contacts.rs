@@ -174,7 +174,7 @@ facts! {
         KeyPressed { contact_id: ContactId, queue_id: QueueId, visit: u32, key: Key },
         /// The contact goes through another flow than it came to, from its beginning.
         FlowEntered { contact_id: ContactId, company_id: CompanyId, flow_id: FlowId },
-        /// The contact leaves a step of a flow.
+        /// The contact leaves an IVR step.
         FlowStepTaken {
             contact_id: ContactId,
             company_id: CompanyId,

@@ -93,7 +93,7 @@ pub struct Tariff {
     pub surcharges_combined: Combined,
     /// The least that a month or quarter costs.
     pub minimum: Option<Minimum>,
-    /// What service below or above the agreed terms changes.
+    /// What service below or above the SLA terms changes.
     pub credits: Vec<Credit>,
     /// All credits together take off at most this part of the fees at risk, in hundredths of a percent; zero for no limit.
     pub credit_limit_basis_points: u32,
@@ -238,7 +238,7 @@ pub enum Activity {
     WrapUp,
     /// The caller talked to an external number.
     Outside,
-    /// Menus, announcements, music.
+    /// IVR menus, announcements, music on hold.
     Automated,
     /// The media node was lost, and the conversation with it.
     Lost,
@@ -454,7 +454,7 @@ pub enum MinimumPeriod {
     Quarter,
 }
 
-/// What service below or above an agreed term changes.
+/// What service below or above an SLA term changes.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Credit {
     /// The name of the company's term.

@@ -261,7 +261,7 @@ pub struct Queue {
     pub priority: i32,
     /// How long an offer rings.
     pub offer_timeout_ms: Millis,
-    /// How long after-contact work may take; zero for none.
+    /// How long wrap-up may take; zero for none.
     pub wrap_up_ms: Millis,
     /// How long a contact may wait before it flows out; zero for no limit.
     pub wait_ms_max: Millis,
@@ -273,9 +273,9 @@ pub struct Queue {
     pub reoffer_after_ms: Millis,
     /// Whether there is wrap-up, and whether the agent or a timer ends it.
     pub wrap_up_mode: WrapUpMode,
-    /// Whether the agent must say what the contact came to before it ends after-contact work.
+    /// Whether the agent must say what the contact came to before it ends wrap-up.
     pub wrap_up_code_required: bool,
-    /// By how much the agent may put the end of after-contact work off, altogether.
+    /// By how much the agent may put the end of wrap-up off, altogether.
     pub wrap_up_extension_ms_max: Millis,
     /// Why an agent is not ready that missed too many offers; empty for *missed offers*.
     pub miss_reason: String,
@@ -306,8 +306,8 @@ impl Company {
 }
 
 impl Queue {
-    /// A queue of which nothing else is said. Every agent can serve it. Offers ring for 20 s, and return after 30 s to an agent
-    /// that missed them. There is no after-contact work and no limit.
+    /// A queue of which nothing else is said. Every agent can serve it. Offers ring for 20 s, and return after 30 s to an agent that
+    /// missed them. There is no wrap-up and no limit.
     pub fn new(queue_id: QueueId, company_id: CompanyId) -> Self {
         Self {
             name: queue_id.to_string(),

@@ -53,12 +53,12 @@ impl Figure {
     /// What stands before the name of a term. No other figure has a space in its name.
     const TERM: &str = "term ";
 
-    /// The name under which an agreed term is published.
+    /// The name under which an SLA term is published.
     pub fn name_of_term(term: &str) -> String {
         format!("{}{term}", Self::TERM)
     }
 
-    /// The agreed term that it is about, if it is about one.
+    /// The SLA term that it is about, if it is about one.
     pub fn term(&self) -> Option<&str> {
         self.name.strip_prefix(Self::TERM)
     }

@@ -428,7 +428,7 @@ impl Call {
         }
     }
 
-    /// The agent has after-contact work, until that time.
+    /// The agent has wrap-up, until that time.
     pub fn wrapping_up(&self, ends_at: i64) -> AgentFact {
         AgentFact::WrapUpStarted {
             agent_id: self.agent_id.clone(),
@@ -441,7 +441,7 @@ impl Call {
         }
     }
 
-    /// After-contact work ran out.
+    /// Wrap-up ran out.
     pub fn wrapped_up(&self) -> AgentFact {
         AgentFact::WrapUpEnded {
             agent_id: self.agent_id.clone(),

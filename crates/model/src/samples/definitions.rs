@@ -62,7 +62,7 @@ pub fn company(name: &str) -> Company {
     }
 }
 
-/// A queue that every agent can serve. Offers ring for 15 s and return after 30 s; there is no after-contact work and no limit.
+/// A queue that every agent can serve. Offers ring for 15 s and return after 30 s; there is no wrap-up and no limit.
 pub fn queue(name: &str) -> Queue {
     Queue {
         name: name.to_owned(),

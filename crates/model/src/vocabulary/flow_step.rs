@@ -30,7 +30,7 @@ pub enum StepAction {
         /// Its name in the prompt library.
         prompt: String,
     },
-    /// The caller presses a key, which comes out.
+    /// The caller sends a DTMF digit, which comes out.
     Menu(Asking),
     /// The caller types digits. [`StepAction::NOTHING`] comes out when it does not.
     Digits {

@@ -1,4 +1,4 @@
-//! Maps the names in call records to ids and wrap-up codes.
+//! Maps the names in CDRs to ids and wrap-up codes.
 
 use trunkline_model::facts::{Queue, Tariff};
 use trunkline_model::kernel::StateHasher;

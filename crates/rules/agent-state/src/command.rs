@@ -90,7 +90,7 @@ pub enum Action {
         /// The offer it talks under; any when it does not say.
         offer_id: Option<OfferId>,
     },
-    /// Ends after-contact work before its deadline.
+    /// Ends wrap-up before its deadline.
     FinishWrapUp {
         /// Who.
         agent_id: AgentId,
@@ -99,7 +99,7 @@ pub enum Action {
         /// What the contact came to, as a word of the queue's; may be empty where the queue does not ask for it.
         code: String,
     },
-    /// Puts the end of after-contact work off.
+    /// Puts the end of wrap-up off.
     ExtendWrapUp {
         /// Who.
         agent_id: AgentId,

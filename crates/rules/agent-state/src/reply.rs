@@ -34,9 +34,9 @@ pub enum CommandResult {
     Forced,
     /// There will be wrap-up, where it is on request.
     WrapUpRequested,
-    /// After-contact work ended.
+    /// Wrap-up ended.
     WrapUpFinished,
-    /// After-contact work ends later.
+    /// Wrap-up ends later.
     WrapUpExtended {
         /// When.
         ends_at: Timestamp,
@@ -182,10 +182,10 @@ pub enum Rejection {
     /// The agent does so for several contacts.
     #[error("agent has several contacts this could be about; name the offer")]
     WhichOffer,
-    /// The agent does after-contact work.
+    /// The agent is in wrap-up (after-call work, ACW).
     #[error("agent is in wrap-up")]
     InWrapUp,
-    /// The agent does no after-contact work.
+    /// The agent does no wrap-up.
     #[error("agent is not in wrap-up")]
     NotInWrapUp,
     /// The agent has no device that can be called.

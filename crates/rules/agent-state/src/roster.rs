@@ -27,11 +27,11 @@ pub struct Roster {
 /// A queue's rules for wrap-up and missed offers.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub struct QueuePolicy {
-    /// After-contact work; zero for none.
+    /// Wrap-up; zero for none.
     pub wrap_up: Millis,
     /// After this many offers missed in a row the agent becomes not ready; zero for never.
     pub miss_count_max: u32,
-    /// Whether there is after-contact work, and how it ends.
+    /// Whether there is wrap-up, and how it ends.
     pub wrap_up_mode: WrapUpMode,
     /// Whether the agent must say what the contact came to.
     pub wrap_up_code_required: bool,

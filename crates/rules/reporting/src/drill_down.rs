@@ -41,7 +41,7 @@ pub const FIGURE_COUNTS: [(&str, FigureCount); 19] = [
 pub enum DrillTarget {
     /// A count of a report; with a reason, only the contacts that flowed out for it.
     Report(FigureCount, Option<FlowOutReason>),
-    /// A part of an agreed term.
+    /// A part of an SLA term.
     Term(Box<TermMeter>, TermPart),
 }
 

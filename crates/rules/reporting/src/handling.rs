@@ -23,16 +23,16 @@ pub struct Handling {
     pub wrap_up_code: String,
     /// The agent's notes, each with its time.
     pub notes: Vec<(Timestamp, String)>,
-    /// The after-contact work.
+    /// The wrap-up.
     pub wrap_up: Option<WrapUp>,
-    /// When the reservation and its after-contact work were over.
+    /// When the reservation and its wrap-up were over.
     pub over_at: Option<Timestamp>,
 }
 
 /// The work for one contact, by agent and offer.
 pub type ContactHandlings = BTreeMap<(AgentId, OfferId), Handling>;
 
-/// After-contact work under one offer.
+/// Wrap-up under one offer.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct WrapUp {
     /// When it began.
@@ -42,7 +42,7 @@ pub struct WrapUp {
 }
 
 impl Handling {
-    /// How long the after-contact work took, as far as it ended.
+    /// How long the wrap-up took, as far as it ended.
     pub fn wrap_up_ms(&self) -> Millis {
         let ended = self.wrap_up.and_then(|it| it.ended_at.map(|at| at.since(it.started_at)));
         ended.unwrap_or_default()

@@ -37,7 +37,7 @@ pub enum Activity {
     Written,
     /// Held for an offer that is not answered.
     Ring,
-    /// After-contact work.
+    /// Wrap-up.
     WrapUp,
     /// Not ready, for a reason.
     Paused,

@@ -24,7 +24,7 @@ fn agent(name: &str, sip_user: &str) -> DirectoryFact {
     DirectoryFact::AgentDefined(Agent { cell: Cell(1), sip_user, ..samples::agent(name) })
 }
 
-/// A queue with 5 s of after-contact work.
+/// A queue with 5 s of wrap-up.
 fn queue() -> DirectoryFact {
     DirectoryFact::QueueDefined(Queue { wrap_up_ms: Millis(5_000), ..samples::queue("main") })
 }
@@ -56,8 +56,8 @@ async fn comes(replica: &Replica, agent: &str, uri: &str) {
     client.go_ready(go_ready(agent)).await.unwrap();
 }
 
-/// Anna becomes Berta, and the queue of her caller is deleted. She talks to the end and does her after-contact work; then her
-/// session ends, and the phone is Berta's. A contact of the deleted queue still gets an agent.
+/// Anna becomes Berta, and the queue of her caller is deleted. She talks to the end and does her wrap-up; then her session ends, and
+/// the phone is Berta's. A contact of the deleted queue still gets an agent.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_deleted_agent_finishes_its_call_and_its_phone_goes_to_the_agent_with_its_sip_user() {
     let dir = tempfile::tempdir().unwrap();

@@ -58,7 +58,7 @@ pub(crate) trait Source: Send + Sync + 'static {
         each: RowSink<'_, TimesheetLine>,
     ) -> Result<(), SourceError>;
 
-    /// The agreed terms as they stood at the end.
+    /// The SLA terms as they stood at the end.
     fn terms(
         &self,
         company_id: &CompanyId,

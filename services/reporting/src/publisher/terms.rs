@@ -1,4 +1,4 @@
-//! The figures of a month by which invoices give credits and bonuses: how the agreed terms were kept.
+//! The figures of a month by which invoices give credits and bonuses: how the SLA terms were kept.
 
 use trunkline_model::facts::Figure;
 use trunkline_model::vocabulary::Millis;

@@ -60,7 +60,7 @@ pub struct StayLine {
     pub talk: u32,
     /// Hold.
     pub hold: u32,
-    /// After-contact work.
+    /// Wrap-up.
     pub wrap_up: u32,
     /// How it came and how it left; or [`GONE`].
     pub leaving: u8,

@@ -49,7 +49,7 @@ struct Add {
     /// The price with the measure `passed_costs` that passes it on.
     #[arg(long)]
     price: String,
-    /// What was paid, with its currency: `16094.70 USD`. Negative when it was given back.
+    /// What was paid, with its currency: `16094.70 USD`. Negative for a refund.
     #[arg(long, allow_hyphen_values = true)]
     amount: String,
     /// The day, as 2026-11-30. It decides the month.
@@ -61,10 +61,10 @@ struct Add {
     /// The day of the rate; that of the cost when absent.
     #[arg(long, requires = "rate")]
     rate_date: Option<Date>,
-    /// What it was for.
+    /// A description.
     #[arg(long, default_value = "")]
     what: String,
-    /// What tells it from other costs, as the number of the carrier's invoice. Without it, the same command twice records one cost.
+    /// A unique reference, such as the number of the carrier's invoice. Without it, the same command twice records one cost.
     #[arg(long, default_value = "")]
     reference: String,
     #[command(flatten)]

@@ -19,7 +19,7 @@ pub(crate) struct MarginArgs {
     /// The month in the operator's time zone, as 2026-12; this one when absent.
     #[arg(default_value = "")]
     month: String,
-    /// What has a row of its own.
+    /// The grouping of the rows.
     #[arg(long, value_enum, default_value = "day")]
     by: By,
     /// Print a line of JSON for each row instead of a table.

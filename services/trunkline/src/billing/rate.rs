@@ -24,8 +24,8 @@ pub(crate) struct RateArgs {
     /// The contract: a YAML file with the keys of one contract, as below `contracts` in a document, or a whole document.
     #[arg(long, value_name = "FILE")]
     contract: PathBuf,
-    /// The call records: Asterisk's Master.csv or queue_log, an export of FreePBX, FreeSWITCH, VICIdial or Amazon Connect, or a
-    /// table (CSV or a workbook) with at least the columns start and talk.
+    /// The CDRs: Asterisk's Master.csv or queue_log, an export of FreePBX, FreeSWITCH, VICIdial or Amazon Connect, or a table (CSV
+    /// or a workbook) with at least the columns start and talk.
     #[arg(long, required = true, num_args = 1.., value_name = "FILE")]
     usage: Vec<PathBuf>,
     /// Another contract, to compare line by line.

@@ -63,7 +63,7 @@ struct Release {
     /// Charge nothing for it.
     #[arg(long)]
     free: bool,
-    /// Why; it is kept with the decision.
+    /// The reason, recorded with the decision.
     #[arg(long)]
     reason: String,
     #[command(flatten)]

@@ -22,10 +22,10 @@ pub(crate) struct ApplyArgs {
     /// The document, YAML.
     #[arg(short, long, required_unless_present_any = ["planned", "withdraw"])]
     file: Option<PathBuf>,
-    /// Who does this; the login name when absent, or `unknown`.
+    /// The author to record; the login name when absent, or `unknown`.
     #[arg(long, env = "TRUNKLINE_AUTHOR")]
     author: Option<String>,
-    /// From when it counts, RFC 3339; now when absent. Until then other documents can be applied.
+    /// When it takes effect, RFC 3339; now when absent. Until then other documents can be applied.
     #[arg(long)]
     effective_at: Option<String>,
     /// Show the plan and stop.
@@ -49,7 +49,7 @@ pub(crate) struct ApplyArgs {
     /// The data directory of the running cluster.
     #[arg(long, default_value = DATA_DIR, env = "TRUNKLINE_DATA_DIR")]
     data: PathBuf,
-    /// Where to ask instead of looking into the data directory: the address of directory's gRPC, or of the gateway.
+    /// The gRPC address of directory or of the gateway, instead of the one in the data directory.
     #[arg(long, value_name = "HOST:PORT")]
     server: Option<String>,
     #[command(flatten)]
@@ -266,7 +266,7 @@ fn refused(address: &str, status: &tonic::Status) -> Failure {
     }
     match trunkline_runtime::grpc::reason_of(status) {
         Some(_) => Failure::world(format!("directory refused: {}", status.message())),
-        // Without a reason of ours nobody answered, or nobody of ours.
+        // Without one of our reason codes, no Trunkline service answered.
         None => Failure::world(format!(
             "could not ask directory at {address}: {}; is the cluster running?",
             status.message()

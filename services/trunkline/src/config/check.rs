@@ -21,7 +21,7 @@ pub(crate) struct CheckArgs {
 /// Where the files are that callers hear.
 #[derive(Args, Default)]
 pub(crate) struct SoundArgs {
-    /// The directory of the prompts, as `media.plane.prompt_dir` has it: prompts that are not there are told.
+    /// The directory of the prompts, as `media.plane.prompt_dir` has it: missing prompts are reported.
     #[arg(long, requires = "music_dir")]
     pub prompt_dir: Option<PathBuf>,
     /// The directory of the music, as `media.plane.music_dir` has it.
@@ -48,8 +48,14 @@ pub(crate) fn run(args: &CheckArgs) -> Result<(), Failure> {
     told.extend(unheard(&document, args.sounds.library().as_ref()));
     told.iter().for_each(|it| eprintln!("notice: {}", place(&name, it)));
     let wanted = &document.wanted;
-    let (companies, queues, agents) = (wanted.companies.len(), wanted.queues.len(), wanted.agents.len());
-    println!("{name} can be applied: {companies} companies, {queues} queues, {agents} agents");
+    let counted =
+        |count: usize, one: &str, many: &str| format!("{count} {}", if count == 1 { one } else { many });
+    let companies = counted(wanted.companies.len(), "company", "companies");
+    let queues = counted(wanted.queues.len(), "queue", "queues");
+    println!(
+        "{name} can be applied: {companies}, {queues}, {}",
+        counted(wanted.agents.len(), "agent", "agents")
+    );
     Ok(())
 }
 

@@ -24,8 +24,8 @@ const SILENT_MAX: u32 = 1_000;
 
 #[derive(Subcommand)]
 pub(crate) enum FlowCommand {
-    /// Take a caller through a flow: shows what it hears, and reads the keys that it presses, a line for each question. An empty line
-    /// presses nothing.
+    /// Simulate a call through an IVR flow: prints the prompts, and reads DTMF digits, a line for each prompt. An empty line sends
+    /// none.
     Try(TryArgs),
 }
 
@@ -36,7 +36,7 @@ pub(crate) struct TryArgs {
     /// The number that the caller dials. Without it and `--flow`, the first of the document.
     #[arg(long, value_name = "NUMBER", conflicts_with = "flow")]
     number: Option<String>,
-    /// The flow that the caller comes to, `flw_…`.
+    /// The IVR flow to try, `flw_…`.
     #[arg(long, value_name = "FLOW")]
     flow: Option<String>,
     /// The caller's number.

@@ -53,7 +53,7 @@ struct ClusterArgs {
 enum SitesCommand {
     /// Set the share of each site, in percent.
     Set(SetArgs),
-    /// Move some percents from one site to another.
+    /// Move a percentage of the traffic from one site to another.
     Move(MoveArgs),
 }
 
@@ -68,13 +68,13 @@ struct SetArgs {
 
 #[derive(Args)]
 struct MoveArgs {
-    /// How many percents of all new calls and phones.
+    /// The percentage of all new calls and phones.
     #[arg(value_parser = clap::value_parser!(u32).range(1..=100))]
     percent: u32,
-    /// The site that gives them.
+    /// The source site.
     #[arg(long)]
     from: String,
-    /// The site that takes them.
+    /// The target site.
     #[arg(long)]
     to: String,
     #[command(flatten)]
@@ -83,13 +83,13 @@ struct MoveArgs {
 
 #[derive(Args)]
 struct PaceArgs {
-    /// How many percents move in a minute. A site that was lost takes its share back at the same pace.
+    /// How many percentage points move in a minute. A site that was lost takes its share back at the same pace.
     #[arg(long, default_value_t = 10, value_parser = clap::value_parser!(u32).range(1..=100))]
     per_minute: u32,
     /// Move everything now, as when a site must be left.
     #[arg(long)]
     at_once: bool,
-    /// Who does this; the login name when absent, or `unknown`.
+    /// The author to record; the login name when absent, or `unknown`.
     #[arg(long, env = "TRUNKLINE_AUTHOR")]
     author: Option<String>,
     #[command(flatten)]

@@ -17,7 +17,7 @@ const CELL: Cell = Cell(0);
 pub(crate) struct AuditArgs {
     #[command(subcommand)]
     command: Option<AuditCommand>,
-    /// Show so many entries, the last ones.
+    /// Show the last COUNT entries.
     #[arg(short = 'n', long, default_value_t = 50)]
     count: usize,
     /// Show only this action, as `contact_viewed`.
@@ -41,14 +41,13 @@ pub(crate) struct AuditArgs {
 
 #[derive(Subcommand)]
 enum AuditCommand {
-    /// Check that no entry was changed, removed or put between others.
+    /// Check that no entry was changed, removed or inserted.
     Verify(VerifyArgs),
 }
 
 #[derive(Args)]
 struct VerifyArgs {
-    /// An entry's number and digest that were noted before, as `812:9f86…`. Without one, a log that was written anew as a whole
-    /// looks good.
+    /// An entry's number and digest that were noted before, as `812:9f86…`. Without one, a completely rewritten log passes.
     #[arg(long, value_name = "NUMBER:DIGEST", value_parser = noted)]
     noted: Vec<(u64, String)>,
     #[command(flatten)]

@@ -32,7 +32,7 @@ struct Voter {
 /// What all of them told.
 pub(super) struct Status {
     voters: Vec<Voter>,
-    /// Who belongs to the cluster, as the one that knows best told; nobody when none did.
+    /// The members, as the best-informed voter reports them; empty when none answered.
     members: Vec<Member>,
     /// The index at which most voters were seen, when that is a majority.
     compared_at: Option<u64>,
@@ -82,7 +82,7 @@ impl Status {
         Self { differences: seen.differences(&addresses), voters, members, compared_at }
     }
 
-    /// Whether a replica votes, as far as anybody told.
+    /// Whether a replica votes, as far as the answers show.
     fn votes(&self, node_id: u64) -> bool {
         self.members.is_empty() || self.members.iter().any(|it| it.node_id == node_id && it.voting)
     }
@@ -143,7 +143,7 @@ impl Status {
         ahead(&offsets, told.len())
     }
 
-    /// Who leads by what a majority knows; a sentence when there is nobody.
+    /// The leader that a majority knows; a sentence when there is none.
     fn leader(&self) -> Result<&str, String> {
         let count = voting_count(&self.members, self.voters.len());
         let mut named = BTreeMap::<(u64, u64), usize>::new();
@@ -288,7 +288,7 @@ fn members(voters: &[Voter]) -> Vec<Member> {
     best.map(|it| it.members.clone()).unwrap_or_default()
 }
 
-/// How many vote; all that are named when nobody told.
+/// The number of voters; all configured ones when none answered.
 fn voting_count(members: &[Member], named: usize) -> usize {
     match members.iter().filter(|it| it.voting).count() {
         0 => named,

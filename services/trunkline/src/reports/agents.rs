@@ -87,7 +87,7 @@ fn as_text(listed: &api::ListAgentsResponse, now: Timestamp) -> String {
             agent.reason.clone(),
             agent.contact_id.clone(),
             load(agent),
-            // Its number is nobody's business here; that there is one is.
+            // Only the phone's presence is shown, not its number.
             if reachable(listed, agent) { "yes" } else { "" }.to_owned(),
             remark(agent, now),
         ]);

@@ -18,23 +18,23 @@ pub(crate) struct ErlangArgs {
 
 #[derive(Subcommand)]
 enum Formula {
-    /// Lines, for callers who hear busy when none is free.
+    /// Erlang B: lines, when blocked callers hear busy.
     B(LineArgs),
-    /// Agents, for callers who wait until they are answered.
+    /// Erlang C: agents, when callers wait until they are answered.
     C(AgentArgs),
-    /// Agents, for callers who give up after some time.
+    /// Erlang A: agents, when callers abandon after some time.
     A(ImpatientArgs),
 }
 
 #[derive(Args)]
 struct Traffic {
-    /// How many contacts come in that time.
+    /// The contacts offered in the interval.
     #[arg(long, value_name = "NUMBER")]
     calls: f64,
-    /// The time in which they come.
+    /// The length of the interval.
     #[arg(long, value_name = "SPAN", default_value = "30m", value_parser = some_time)]
     per: Millis,
-    /// How long each takes on average; for agents with wrap-up.
+    /// The average handle time (AHT); for agents it includes wrap-up.
     #[arg(long, value_name = "SPAN", value_parser = some_time)]
     handle_time: Millis,
     /// Print one line of JSON with all digits.
@@ -46,10 +46,10 @@ struct Traffic {
 struct LineArgs {
     #[command(flatten)]
     traffic: Traffic,
-    /// The most callers that may hear busy.
+    /// The highest blocking probability.
     #[arg(long, value_name = "PERCENT", default_value = "1%", value_parser = percent)]
     busy: u32,
-    /// Tell what so many lines give instead.
+    /// Compute the blocking probability for this many lines instead.
     #[arg(long, value_name = "COUNT")]
     lines: Option<u32>,
 }
@@ -58,19 +58,19 @@ struct LineArgs {
 struct AgentArgs {
     #[command(flatten)]
     traffic: Traffic,
-    /// How many of all contacts are to be answered in time.
+    /// The target service level: the share of contacts to answer in time.
     #[arg(long, value_name = "PERCENT", default_value = "80%", value_parser = percent)]
     target: u32,
-    /// The longest wait that is in time.
+    /// The threshold of the service level.
     #[arg(long, value_name = "SPAN", default_value = "20s", value_parser = span)]
     within: Millis,
-    /// The most of their time that agents may be taken.
+    /// The highest occupancy.
     #[arg(long, value_name = "PERCENT", default_value = "100%", value_parser = percent)]
     occupancy: u32,
-    /// The part of their paid time in which agents are not there: breaks, training, leave.
+    /// The share of paid time in which agents are unavailable: breaks, training, leave.
     #[arg(long, value_name = "PERCENT", default_value = "0%", value_parser = percent)]
     shrinkage: u32,
-    /// Tell what so many agents give instead.
+    /// Compute service level, ASA and occupancy for this many agents instead.
     #[arg(long, value_name = "COUNT")]
     agents: Option<u32>,
 }
@@ -79,7 +79,7 @@ struct AgentArgs {
 struct ImpatientArgs {
     #[command(flatten)]
     agents: AgentArgs,
-    /// How long callers are patient: the wait of all callers added up, divided by the number of those who gave up.
+    /// The mean patience: the wait of all callers added up, divided by the number of those who gave up.
     #[arg(long, value_name = "SPAN", value_parser = some_time)]
     patience: Millis,
 }

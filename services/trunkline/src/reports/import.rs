@@ -32,8 +32,8 @@ const IMPORTED: &str = "evt_import-";
 
 #[derive(Args)]
 pub(crate) struct ImportArgs {
-    /// The call records: Asterisk's Master.csv or queue_log, an export of FreePBX, FreeSWITCH, VICIdial or Amazon Connect, or a
-    /// table (CSV or a workbook) with at least the columns start and talk.
+    /// The CDRs: Asterisk's Master.csv or queue_log, an export of FreePBX, FreeSWITCH, VICIdial or Amazon Connect, or a table (CSV
+    /// or a workbook) with at least the columns start and talk.
     #[arg(required = true, value_name = "FILE")]
     files: Vec<PathBuf>,
     /// The company that gets the calls, `cmp_…`. It must be defined, and should have no calls of its own.

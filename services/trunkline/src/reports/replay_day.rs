@@ -32,8 +32,8 @@ pub(crate) struct ReplayDayArgs {
     /// Show half-hours instead of dates.
     #[arg(long)]
     intervals: bool,
-    /// Draw other values for what the log does not tell, such as the patience of callers who were answered. The log's own figures
-    /// stay as they are.
+    /// The seed for values that the log lacks, such as the patience of callers who were answered. The log's own figures stay as they
+    /// are.
     #[arg(long, value_name = "NUMBER", default_value_t = 1)]
     seed: u64,
     /// Print a line of JSON for each date or half-hour instead of a table.

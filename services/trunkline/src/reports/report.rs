@@ -21,7 +21,7 @@ pub(crate) struct ReportArgs {
     /// A year, month, week or day (2026, 2026-12, 2026-W51, 2026-12-24), or two of these with `..` between; this month when absent.
     #[arg(long, default_value = "")]
     period: String,
-    /// What has a row of its own.
+    /// The grouping of the rows.
     #[arg(long, value_enum, default_value = "queue")]
     by: By,
     /// The time zone of days and hours; the operator's when absent.
@@ -47,7 +47,7 @@ pub(crate) struct ReportArgs {
     server: Option<String>,
 }
 
-/// What has a row of its own.
+/// The grouping of the rows.
 #[derive(Clone, Copy, ValueEnum)]
 enum By {
     Queue,

@@ -86,7 +86,7 @@ impl Call {
         self.contact.outlives_its_node()
     }
 
-    /// The caller presses a key soon, which may lead somewhere.
+    /// The caller sends a DTMF digit soon, which may lead somewhere.
     pub(super) fn presses(&mut self, now: Timestamp, chance: &mut Rng) {
         let key = Key::of_event(chance.between(1, 6) as u8).expect("a digit");
         self.plan(now + Millis(chance.between(100, 2_500)), Input::Key(key));

@@ -16,7 +16,7 @@ pub struct Team {
 pub struct AlertThresholds {
     /// A contact has waited this long.
     pub wait_ms: Millis,
-    /// Today's service level is below this, in a queue without an agreed term.
+    /// Today's service level is below this, in a queue without an SLA term.
     pub service_level_basis_points: u32,
     /// Today's service level is less than this above its target.
     pub service_level_margin_basis_points: u32,

@@ -101,7 +101,7 @@ pub enum IdleBasis {
     /// Since it could take a contact: a pause begins it anew.
     #[default]
     Available,
-    /// Since its last contact ended, after-contact work included, or it signed in: a pause does not matter.
+    /// Since its last contact ended, wrap-up included, or it signed in: a pause does not matter.
     LastContact,
     /// Since it signed in.
     SignIn,

@@ -13,7 +13,7 @@ use trunkline_model::vocabulary::{Channel, Channels, ContactId, OfferId, Timesta
 pub enum Slot {
     /// An offer, answered or not.
     Held(Reservation),
-    /// After-contact work.
+    /// Wrap-up.
     WrapUp(WrapUp),
 }
 
@@ -26,7 +26,7 @@ impl Slot {
         }
     }
 
-    /// The after-contact work, if that is what it is.
+    /// The wrap-up, if that is what it is.
     pub fn wrap_up(&self) -> Option<&WrapUp> {
         match self {
             Self::WrapUp(wrap_up) => Some(wrap_up),

@@ -1,4 +1,4 @@
-//! After-contact work: whether there is any, when it ends, and whether the agent or its deadline ends it.
+//! Wrap-up: whether there is any, when it ends, and whether the agent or its deadline ends it.
 
 use super::{Activity, Agent, DecisionContext, Reservation, Slot, WrapUpDraft};
 use crate::command::Wish;
@@ -7,7 +7,7 @@ use crate::roster::QueuePolicy;
 use trunkline_model::facts::{AgentFact, WrapUpMode};
 use trunkline_model::vocabulary::{Channel, CompanyId, ContactId, Millis, OfferId, QueueId, Timestamp};
 
-/// After-contact work. By which rules it goes on is its queue's policy as it is now.
+/// Wrap-up. By which rules it goes on is its queue's policy as it is now.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct WrapUp {
     /// The offer it follows.

@@ -1,4 +1,4 @@
-//! After-contact work in each wrap-up mode.
+//! Wrap-up in each wrap-up mode.
 
 use expect_test::expect;
 
@@ -275,7 +275,7 @@ fn wrap_up_without_an_end_is_ended_by_signing_out_and_by_a_supervisor() {
     }
 }
 
-/// The queue had no after-contact work when the agent answered.
+/// The queue had no wrap-up when the agent answered.
 #[test]
 fn after_contact_work_follows_the_rules_that_its_queue_has_at_the_end_of_the_conversation() {
     let Action::DefineRoster(mut roster) = define_roster(2, &["anna", "ben"]) else { unreachable!() };

@@ -10,7 +10,7 @@ use crate::tariff::usage::served_at;
 use trunkline_model::facts::{Credit, Due, MinimumPeriod};
 use trunkline_model::vocabulary::{Exact, Timestamp};
 
-/// How well an agreed term was kept in the month.
+/// How well an SLA term was kept in the month.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct TermResult {
     /// The name of the term.

@@ -36,7 +36,7 @@ pub struct Billable<'a> {
     pub closing: bool,
     /// The work, in any order. Each entry is priced as a contact of its own.
     pub usage: &'a [Usage],
-    /// How the agreed terms were kept.
+    /// How the SLA terms were kept.
     pub kept: &'a [TermResult],
     /// What was charged before in the period of the minimum, as in earlier months of a quarter.
     pub spent_micros: i64,

@@ -1,4 +1,4 @@
-//! Costs that are passed on, and written contacts: what they are charged, and that nothing is charged twice.
+//! Costs that are passed on, and digital contacts: what they are charged, and that nothing is charged twice.
 
 use crate::tests::{DAY, call, charge, company, defined};
 use crate::*;

@@ -96,7 +96,8 @@ fn a_credit_follows_from_the_last_figures_that_reporting_published() {
     assert_eq!(said(Some(published(4, &[(&name, 0, 0)]))), told("", 100_000));
 }
 
-/// A caller hears a greeting of 4 s, waits, hears an announcement of 6 s, talks to a number outside for 30 s and leaves a message of 10 s.
+/// A caller hears a greeting of 4 s, waits, hears an announcement of 6 s, talks to an external number for 30 s and leaves a message
+/// of 10 s.
 fn without_an_agent() -> Vec<Work> {
     let call = call(1);
     let contact_id = call.contact_id.clone();

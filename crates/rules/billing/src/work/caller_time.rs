@@ -1,4 +1,4 @@
-//! What a caller's line was busy with when no agent was on it: announcements, a message for voicemail, a number outside.
+//! What a caller's line was busy with when no agent was on it: announcements, a message for voicemail, an external number.
 
 use crate::work::{Mark, Work, item_id};
 use trunkline_model::facts::{Activity, ContactFact, Meta, Recorded, WorkSpan};

@@ -203,8 +203,8 @@ impl Engagement {
         self.held.last_mut().into_iter().for_each(|it| it.to = it.to.or(Some(at)));
     }
 
-    /// The work from the answer to the release, and `wrap_up_ended` if there was after-contact work. `None` when the
-    /// agent never answered: ringing is no work for the company.
+    /// The work from the answer to the release, and `wrap_up_ended` if there was wrap-up. `None` when the agent never
+    /// answered: ringing is no work for the company.
     fn work(
         &self,
         agent_id: &AgentId,
@@ -218,7 +218,7 @@ impl Engagement {
         let lost = *outcome == ReleaseOutcome::MediaLost;
         let left = self.unconfirmed.as_ref().filter(|_| lost).unwrap_or(released);
         let spans = match (&self.wrap_up, wrap_up_ended) {
-            // After-contact work that begins with the release goes on from it: one span.
+            // Wrap-up that begins with the release goes on from it: one span.
             (Some(began), Some(ended)) if began.at == left.at => vec![(accepted, ended)],
             (Some(began), Some(ended)) => vec![(accepted, left), (began, ended)],
             _ => vec![(accepted, left)],
@@ -247,9 +247,8 @@ impl Engagement {
 impl Engagements {
     /// Takes the facts of one record into account; gives the work they ended.
     ///
-    /// A release and the after-contact work it starts are facts of one decision, so of one record: a release without
-    /// it ends the work. An imported record has a whole session. A fact whose sequence is not higher than the last one of its agent
-    /// changes nothing.
+    /// A release and the wrap-up it starts are facts of one decision, so of one record: a release without it ends the work. An
+    /// imported record has a whole session. A fact whose sequence is not higher than the last one of its agent changes nothing.
     pub fn fold(&mut self, outcome: &Outcome<AgentFact>) -> Vec<Work> {
         let wraps_up = |it: &Recorded<AgentFact>| match &it.fact {
             AgentFact::WrapUpStarted { offer_id, .. } => Some(offer_id.clone()),
@@ -388,7 +387,7 @@ impl AgentWork {
         }
     }
 
-    /// A session ends, and with it whatever after-contact work was not ended before.
+    /// A session ends, and with it whatever wrap-up was not ended before.
     fn sign_out(&mut self, agent_id: &AgentId, session_id: &SessionId, end: &Meta) -> Vec<Work> {
         let mark = Mark::of(end);
         let day = std::mem::take(&mut self.day).spans(mark.at);

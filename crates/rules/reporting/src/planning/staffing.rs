@@ -50,7 +50,7 @@ pub struct Service {
     pub of_patient: f64,
     /// The chance of having to wait.
     pub wait_probability: f64,
-    /// The mean wait of all contacts; `None` when the queue grows without end.
+    /// The average speed of answer (ASA): the mean wait of all contacts; `None` when the queue grows without end.
     pub mean_wait_secs: Option<f64>,
     /// The share of callers who give up.
     pub abandonment: f64,

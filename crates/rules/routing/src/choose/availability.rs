@@ -14,8 +14,8 @@ pub(crate) enum Availability {
     Available,
     /// It lacks only a phone.
     NoDevice,
-    /// It is reserved, talks, does after-contact work or has an offer. Or the router is asking for it, or
-    /// agent-state has just refused it.
+    /// It is reserved, talks, does wrap-up or has an offer. Or the router is asking for it, or agent-state has just
+    /// refused it.
     Busy,
     /// It takes no contacts.
     NotReady,
@@ -119,9 +119,9 @@ impl Router {
             || self.timers.get(&Timer::AgentKeptBack(agent_id.clone())).is_some()
     }
 
-    /// The channels of all contacts that an agent is called for, has or does after-contact work of. The
-    /// router knows of an offer before the agents log says that the agent is reserved, and still knows of it
-    /// after the log says that the agent is not.
+    /// The channels of all contacts that an agent is called for, has or does wrap-up of. The router knows of an offer
+    /// before the agents log says that the agent is reserved, and still knows of it after the log says that the agent is
+    /// not.
     pub(crate) fn at_hand(&self, agent_id: &AgentId, view: &AgentView) -> Vec<Channel> {
         let held = view.held.iter().map(|held| held.channel);
         let offers = self.book.offers_to(agent_id).iter().filter(|it| view.held_under(it).is_none());
@@ -129,8 +129,8 @@ impl Router {
         held.chain(view.wrap_ups.values().copied()).chain(offered).collect()
     }
 
-    /// The company that an agent is at work for: the company of the contact that the router last asked it
-    /// for, that it is called for or has, or that it does after-contact work of.
+    /// The company that an agent is at work for: the company of the contact that the router last asked it for, that it
+    /// is called for or has, or that it does wrap-up of.
     pub(crate) fn at_work_for<'a>(
         &'a self,
         agent_id: &AgentId,

@@ -32,7 +32,7 @@ pub(crate) struct Stats {
     /// Since when the agent could take a contact. An offer that the agent missed puts it behind the others;
     /// an offer that failed for another reason does not.
     pub idle_since: Timestamp,
-    /// When the agent's last contact ended, after-contact work included; its sign-in when it had none.
+    /// When the agent's last contact ended, wrap-up included; its sign-in when it had none.
     pub last_contact_at: Timestamp,
     pub signed_in_at: Timestamp,
     /// When the agent last answered a contact that came by itself, so no callback; its sign-in when it

@@ -1,9 +1,9 @@
 //! Which company's contacts come first where companies share agents.
 //!
-//! A company may have a guarantee of g agents, a quota of q agents and a hard limit of m agents; each may be
-//! absent. An agent is *at work* for a company while the router asks for it, while it is called or talks, and
-//! while it does after-contact work, for a contact of that company. An agent with several contacts is at work
-//! for the company whose contact came last. With w agents at work for it, a company has this claim:
+//! A company may have a guarantee of g agents, a quota of q agents and a hard limit of m agents; each may be absent. An
+//! agent is *at work* for a company while the router asks for it, while it is called or talks, and while it does
+//! wrap-up, for a contact of that company. An agent with several contacts is at work for the company whose contact came
+//! last. With w agents at work for it, a company has this claim:
 //!
 //! | claim | when | its contacts |
 //! |---|---|---|

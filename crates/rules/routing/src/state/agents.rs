@@ -21,11 +21,11 @@ pub struct AgentView {
     pub signed_in: bool,
     /// Whether the agent takes contacts, now or once its contact and its wrap-up are over.
     pub ready: bool,
-    /// The offers that the agent does after-contact work for, each with its channel.
+    /// The offers that the agent does wrap-up for, each with its channel.
     pub wrap_ups: BTreeMap<OfferId, Channel>,
     /// The agent's reservations.
     pub held: Vec<HeldFor>,
-    /// The company of each contact that the agent has or does after-contact work for, the latest last.
+    /// The company of each contact that the agent has or does wrap-up for, the latest last.
     pub work: Vec<(OfferId, CompanyId)>,
     /// The last reservation that ended, and how it ended.
     pub last_release: Option<(OfferId, ReleaseOutcome)>,
@@ -36,7 +36,7 @@ pub struct AgentView {
     pub idle_since: Timestamp,
     /// When the agent signed in.
     pub signed_in_at: Timestamp,
-    /// When the agent's last contact ended, after-contact work included; its sign-in when it had none.
+    /// When the agent's last contact ended, wrap-up included; its sign-in when it had none.
     pub last_contact_at: Timestamp,
     /// How many contacts the agent has answered since it signed in.
     pub contact_count: u32,
@@ -69,12 +69,12 @@ impl HeldFor {
 }
 
 impl AgentView {
-    /// Whether the agent takes contacts and has neither a contact nor after-contact work.
+    /// Whether the agent takes contacts and has neither a contact nor wrap-up.
     pub fn free(&self) -> bool {
         self.signed_in && self.ready && !self.busy()
     }
 
-    /// Whether the agent is reserved, talks or does after-contact work.
+    /// Whether the agent is reserved, talks or does wrap-up.
     pub fn busy(&self) -> bool {
         !self.wrap_ups.is_empty() || !self.held.is_empty()
     }

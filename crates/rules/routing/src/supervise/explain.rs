@@ -78,7 +78,7 @@ pub enum WaitReason {
     NobodySignedIn,
     /// No signed-in agent who can serve the contact takes contacts.
     NobodyReady,
-    /// Every agent who can serve the contact and takes contacts has one, or after-contact work.
+    /// Every agent who can serve the contact and takes contacts has one, or wrap-up.
     AllBusy,
     /// The agents who are free cannot be called.
     NoDevice,
@@ -98,7 +98,7 @@ pub struct Staffing {
     pub available: u32,
     /// Agents who are free but cannot be called.
     pub no_device: u32,
-    /// Agents who have a contact, after-contact work or an offer.
+    /// Agents who have a contact, wrap-up or an offer.
     pub busy: u32,
     /// Agents who are signed in and not ready.
     pub not_ready: u32,

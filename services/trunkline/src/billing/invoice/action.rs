@@ -30,7 +30,7 @@ pub(super) struct Cancel {
     company: String,
     /// The invoice: its number, `inv_…` or month.
     invoice: String,
-    /// Why; it stands on the credit note.
+    /// The reason, printed on the credit note.
     #[arg(long)]
     reason: String,
     #[command(flatten)]
@@ -43,13 +43,13 @@ pub(super) struct Credit {
     company: String,
     /// The invoice: its number, `inv_…` or month.
     invoice: String,
-    /// What is given back before VAT, by line: `ctr_aurora/1/talk_time=12.50`.
+    /// The net amounts to credit, by line: `ctr_aurora/1/talk_time=12.50`.
     #[arg(required = true)]
     credits: Vec<String>,
-    /// Why; it stands on the credit note.
+    /// The reason, printed on the credit note.
     #[arg(long)]
     reason: String,
-    /// Names the request. Without it, the same command twice gives one credit note.
+    /// An idempotency key. Without it, the same command twice gives one credit note.
     #[arg(long)]
     key: Option<String>,
     #[command(flatten)]

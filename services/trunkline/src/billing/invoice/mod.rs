@@ -54,7 +54,7 @@ pub(crate) struct InvoiceArgs {
 #[derive(Args)]
 #[group(multiple = false)]
 struct Form {
-    /// Write a Factur-X/ZUGFeRD PDF. Of a month that is not issued it says so.
+    /// Write a Factur-X/ZUGFeRD PDF. A month that is not issued is marked as such.
     #[arg(long)]
     pdf: bool,
     /// Write EN 16931 XML, as UBL 2.1 in the company's profile. Only of an issued document.
@@ -100,11 +100,11 @@ pub(crate) struct Server {
 
 #[derive(Subcommand)]
 enum Action {
-    /// Issue the invoice of a month that is over. Issued a second time, it is the same invoice.
+    /// Issue the invoice of a month that is over. Repeating the command returns the same invoice.
     Issue(action::Issue),
-    /// Take an invoice back, with a credit note for all of it. Its month can be issued again.
+    /// Cancel an invoice with a full credit note. Its month can be issued again.
     Cancel(action::Cancel),
-    /// Give a part of an invoice back, with a credit note.
+    /// Issue a credit note for a part of an invoice.
     Credit(action::Credit),
     /// List the issued invoices and credit notes of a company.
     List(action::List),

@@ -1,4 +1,4 @@
-//! A caller waits, presses a key and hangs up, and the cluster calls the caller back.
+//! A caller waits, sends a DTMF digit and hangs up, and the cluster calls the caller back.
 use crate::rtp;
 use crate::support;
 use crate::ua;
