@@ -29,7 +29,7 @@ pub trait Model {
     /// A reply.
     type Reply: Debug;
 
-    /// The state of a key before anybody asked anything.
+    /// The state of a key before any request.
     fn initial(key: &Self::Key) -> Self::State;
 
     /// The state after a call of `client` that was answered so; `None` when it would have been answered otherwise. Without

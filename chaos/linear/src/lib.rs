@@ -1,6 +1,5 @@
-//! Whether agent-state is one thing to everybody who asks it: while voters are killed, stopped and started again, clients
-//! write down what they asked, what they were told and when, and a checker looks for an order in which a single machine would
-//! have said all of it.
+//! Checks that agent-state is linearizable. While voters are killed, stopped and restarted, clients record their requests and
+//! replies with times, and a checker looks for an order in which a single machine would have given those replies.
 //!
 //! - [`history`]: operations with their calls, returns and fates: answered, failed or unknown.
 //! - [`check`]: the search for that order; [`explain`]: why there is none; [`order`]: whether the indexes told agree.

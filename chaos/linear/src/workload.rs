@@ -35,8 +35,8 @@ pub struct Workload {
     epochs: Vec<Vec<u64>>,
 }
 
-/// The last offer of each agent that anybody asked for, with its token when it was granted: known to all clients, so that
-/// several of them accept and end the same reservation.
+/// The last offer requested for each agent, with its token if it was granted. All clients know it, so that several of them accept
+/// and end the same reservation.
 #[derive(Debug, Default)]
 pub struct Board(Mutex<Vec<Offers>>);
 

@@ -40,7 +40,7 @@ impl Directory {
         directory
     }
 
-    /// Everybody may sign in.
+    /// All agents may sign in.
     pub(crate) fn complete(&mut self) {
         let main = id("que_main");
         let policy = QueuePolicy {
@@ -150,7 +150,7 @@ pub(crate) fn definitions(agents: &[(AgentId, Cell)], rings: [Ring; 2]) -> Outco
     record(BEGINNING.0, 0, facts)
 }
 
-/// The same, as a media node has it at hand.
+/// The same, as a media node folds it.
 pub(crate) fn folded(defined: &Outcome<DirectoryFact>) -> trunkline_directory_rules::Directory {
     let mut directory = trunkline_directory_rules::Directory::default();
     defined.facts.iter().for_each(|fact| directory.fold(fact));

@@ -67,7 +67,7 @@ pub(crate) struct NotLeader {
     pub(crate) leader: Option<u32>,
 }
 
-/// A change of who votes, one at a time.
+/// A change of the voters, one at a time.
 #[derive(Debug, Clone, Copy)]
 pub(crate) enum Change {
     Add(u32),
@@ -155,7 +155,7 @@ impl Outcomes {
     }
 }
 
-/// For a reader of the trace: what each fact says, and of whom.
+/// For a reader of the trace: each fact with its subject.
 impl fmt::Display for Outcomes {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         fn names<F: LogFact>(outcome: &Outcome<F>, f: &mut fmt::Formatter<'_>) -> fmt::Result {

@@ -10,13 +10,13 @@ use crate::world::World;
 
 /// How long it is quiet in the end: longer than any lease, so that deadlines are kept by the leader alone.
 const QUIET: Millis = Millis(6_000);
-/// How long the last of it may take to reach everybody.
+/// How long the last message may take to reach all actors.
 const LAST_WORDS: Millis = Millis(2_000);
 /// How long it is calm at least: what was under way in the storm has arrived by then.
 const CALM: Millis = Millis(4_000);
 
 impl World {
-    /// Quiet for long enough, and everybody has heard everything, or will not.
+    /// Quiet for long enough: every message has arrived or is lost.
     pub(crate) fn over(&self) -> bool {
         let quiet_for = self.agenda.now().since(self.phase_since);
         if self.sight.phase < Phase::Quiet || quiet_for < QUIET {

@@ -77,12 +77,12 @@ pub(crate) enum Effect {
     Served {
         agent_id: AgentId,
     },
-    /// A media node, in one of its lives, does what a router says who has this epoch.
+    /// A media node, in one of its incarnations, obeys a router with this epoch.
     Obeyed {
         life: u32,
         epoch: Epoch,
     },
-    /// A media node does not do what a router says who was superseded.
+    /// A media node refuses the command of a superseded router.
     Disobeyed,
 }
 
@@ -129,7 +129,7 @@ pub(crate) enum Phase {
     /// Everything happens, and everything fails.
     #[default]
     Storm,
-    /// Nothing fails any more; everybody wants to work.
+    /// Nothing fails any more, and all agents want to work.
     Calm,
     /// Each agent is offered a contact.
     Probe,

@@ -22,7 +22,7 @@ pub struct Schedule {
     pub every: Frequency,
     /// The local time.
     pub at: Time,
-    /// Whose clocks count.
+    /// The time zone of the schedule.
     pub zone: TimeZone,
 }
 

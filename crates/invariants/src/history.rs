@@ -41,7 +41,7 @@ pub struct RecordLocation {
 pub struct LocatedFact<'a, F> {
     /// Where.
     pub place: RecordLocation,
-    /// What is known about it.
+    /// Its id, stream, times and causes.
     pub meta: &'a Meta,
     /// What it says.
     pub fact: &'a F,

@@ -75,7 +75,7 @@ fn served(calls: &[LoggedCall]) -> (BTreeMap<&str, Served<'_>>, Waiting<'_>) {
 }
 
 impl Served<'_> {
-    /// From the first to the last conversation of each date, but for gaps in which a caller waited in vain. Adds to `gaps` how
+    /// From the first to the last conversation of each date, but for gaps in which a caller waited unanswered. Adds to `gaps` how
     /// long it took to the next conversation where a caller waited when one was over.
     fn shifts(&self, waiting: &Waiting<'_>, gaps: &mut Vec<Millis>) -> Vec<Shift> {
         let mut shifts = Vec::new();

@@ -41,7 +41,7 @@ pub enum RestError {
         path: String,
         /// The HTTP status.
         status: u16,
-        /// What it said.
+        /// Its body.
         body: String,
     },
 }

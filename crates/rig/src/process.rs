@@ -290,7 +290,7 @@ impl Process {
         }
     }
 
-    /// What is said of a process that does not run.
+    /// The error for a process that does not run.
     pub(crate) fn ended(&self) -> Failure {
         let (name, log, words) = (&self.name, self.log(), self.last_words());
         let code = self.exit_code().map(|code| format!(" with exit code {code}")).unwrap_or_default();
@@ -380,8 +380,8 @@ pub(crate) fn runs_with(pid: i32, word: &str) -> bool {
     if words.split(|byte| *byte == 0).any(|it| it == word.as_bytes()) {
         return true;
     }
-    // Between fork and the new program's first step there are no words yet. One that dies loses them, the last ones first
-    // and the zero behind them, and its first thread ends, before its last one lets go of files and ports.
+    // Between fork and exec the command line is empty. A dying process loses it from the end, and its main thread ends before its
+    // last thread releases files and ports.
     let Some(stat) = stat(pid) else { return false };
     let number = |field: usize| stat.get(field).and_then(|it| it.parse::<u64>().ok()).unwrap_or(0);
     let dies = number(6) & PF_EXITING != 0 && words.last() != Some(&0);

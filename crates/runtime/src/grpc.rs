@@ -121,7 +121,7 @@ pub async fn serve_as(
         served = server => served.map_err(ServeError::Serve),
         () = report => Ok(()),
         () = overdue => {
-            tracing::warn!("ends with connections that somebody neither uses nor closes");
+            tracing::warn!("ends with connections that a client neither uses nor closes");
             Ok(())
         }
     }

@@ -12,7 +12,7 @@ pub(super) fn contact(fact: &Fact) -> String {
             let whose = match (company_id, flow_id) {
                 (Some(company), Some(flow)) => format!("for {}, flow {}", short(company), short(flow)),
                 (Some(company), None) => format!("for {}", short(company)),
-                (None, _) => "for nobody we know".to_owned(),
+                (None, _) => "for an unknown number".to_owned(),
             };
             let forwarded =
                 forwarded_by.as_ref().map(|by| format!(", forwarded by {by}")).unwrap_or_default();
@@ -90,13 +90,17 @@ pub(super) fn contact(fact: &Fact) -> String {
         }
         Fact::OutsideCalled { number, .. } => format!("{number} is called"),
         Fact::OutsideConnected { queue_id, rang_ms, .. } => {
-            format!("connected with a number outside from {}, rang {}", short(queue_id), seconds(*rang_ms))
+            format!("connected with an external number from {}, rang {}", short(queue_id), seconds(*rang_ms))
         }
         Fact::OutsideFailed { reason, rang_ms, .. } => {
-            format!("nobody was reached outside after {}: {}", seconds(*rang_ms), words(reason.as_str()))
+            format!(
+                "the external number was not reached after {}: {}",
+                seconds(*rang_ms),
+                words(reason.as_str())
+            )
         }
         Fact::OutsideDisconnected { talked_ms, by, .. } => {
-            format!("disconnected from a number outside by {}, talked {}", side(*by), seconds(*talked_ms))
+            format!("disconnected from an external number by {}, talked {}", side(*by), seconds(*talked_ms))
         }
         Fact::CallbackPromised { queue_id, number, terms, due_at, owner, .. } => {
             let first = match terms.first {
@@ -130,7 +134,7 @@ pub(super) fn contact(fact: &Fact) -> String {
         }
         Fact::ContactJoined { agent_id, .. } => match agent_id {
             Some(agent_id) => format!("{} hears the caller", short(agent_id)),
-            None => "the number outside hears the caller".to_owned(),
+            None => "the external number hears the caller".to_owned(),
         },
         Fact::ContactTransferred { agent_id, to_queue_id, to_agent_id, to_number, .. } => {
             let to = to_queue_id.as_ref().map(short);
@@ -197,7 +201,7 @@ fn side(party: Party) -> &'static str {
         Party::Caller => "the caller",
         Party::Agent => "the agent",
         Party::System => "the system",
-        Party::Outside => "the number outside",
+        Party::Outside => "the external number",
     }
 }
 
@@ -216,7 +220,7 @@ fn thing(channel: Channel) -> &'static str {
     match channel {
         Channel::Voice => "a call",
         Channel::Chat => "a chat",
-        Channel::Email => "a letter",
+        Channel::Email => "an e-mail",
         Channel::Task => "a task",
     }
 }

@@ -18,7 +18,7 @@ pub(super) fn routing(fact: &Fact) -> String {
         }
         Fact::ContactOpened { queue_id, agent_id, reason, .. } => {
             let (queue_id, agent_id) = (short(queue_id), short(agent_id));
-            format!("open to everybody of {queue_id}, not {agent_id} alone: {}", reason.as_str())
+            format!("open to all agents of {queue_id}, not {agent_id} alone: {}", reason.as_str())
         }
         Fact::ContactReplanned { queue_id, priority, required_skills, waited_ms, reason, .. } => {
             let needs = match required_skills.as_slice() {

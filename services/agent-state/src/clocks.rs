@@ -67,7 +67,7 @@ pub enum Trust {
     Unheard,
     /// It agrees with the others.
     Agrees {
-        /// What it told when it was compared.
+        /// Its reading when it was compared.
         at: Timestamp,
         /// When that was.
         since: Instant,
@@ -186,7 +186,7 @@ impl Clocks {
         }
     }
 
-    /// What is known of this clock now.
+    /// How far this clock is trusted now.
     pub fn trust(&self) -> Trust {
         *self.0.trust.borrow()
     }
@@ -215,7 +215,7 @@ impl Clocks {
                 let continues = matches!(before, Trust::Agrees { .. });
                 let at = match continues && self.jumped(before, began.told).is_none() {
                     true => began.told,
-                    // What was told while the machine's clock was wrong must not be told on.
+                    // Readings from while the machine's clock was wrong must not be passed on.
                     false => {
                         self.0.told.send_replace((self.0.afresh)());
                         began.wall

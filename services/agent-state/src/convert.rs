@@ -59,7 +59,7 @@ pub enum DoorError {
     /// What an agent serves cannot be.
     #[error("agents.channels of {agent_id}: {source}")]
     Channels {
-        /// Whose.
+        /// The agent.
         agent_id: AgentId,
         /// Why.
         source: ChannelsError,

@@ -25,7 +25,8 @@ use crate::roster::{DeviceOwners, define_roster, has_call, let_finish, roster};
 const PAUSE: Duration = Duration::from_millis(500);
 /// How long the agents log may take to open before this voter is ready without it.
 const OPENS_WITHIN: Duration = Duration::from_secs(5);
-/// After so many pauses it is told for whom newer rules wait; a group that has just begun is complete before.
+/// After so many pauses the leader logs which voters keep the feature level down. A group that has just started is complete before
+/// then.
 const PATIENCE: u32 = 20;
 
 /// One term in which this replica leads.
@@ -40,7 +41,7 @@ pub struct Leading {
     pub codes: Codes,
     /// Ids for the leader's own commands.
     pub mint: IdGenerator,
-    /// What is said of the leader's duties.
+    /// The health of the leader's duties.
     pub health: Component,
     /// Where this replica answers.
     pub address: String,

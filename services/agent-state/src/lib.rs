@@ -67,7 +67,7 @@ pub enum AgentStateError {
     /// The replica failed.
     #[error("agent-state replica failed")]
     Consensus(#[from] ConsensusError),
-    /// The replica has stopped for good; only a new start helps.
+    /// The replica has stopped permanently; only a new start helps.
     #[error("agent-state replica has stopped: {0}")]
     Stopped(String),
     /// Its gRPC server failed.

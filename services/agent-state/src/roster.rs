@@ -1,7 +1,7 @@
 //! The leader's projection of the directory: the roster that the machine needs, and the phones of agents.
 //!
-//! The directory changes at once, and agents are at work. An agent that it no longer names stays in the roster until its call
-//! is over. A queue that it no longer names stays for good: contacts may wait there, and be served, long after.
+//! The directory changes at once, also while agents have calls. An agent that it no longer names stays in the roster until its call
+//! is over. A queue that it no longer names stays permanently: contacts may wait there, and be served, long after.
 
 use std::collections::{BTreeMap, BTreeSet};
 

@@ -21,7 +21,7 @@ use crate::raft::{Consensus, Party, ProposeError};
 use crate::view::{all_agents, all_leases};
 use crate::watch;
 
-/// Answers for the leader; a follower says who leads.
+/// Answers on the leader; a follower names the leader.
 pub struct Service {
     /// The replica.
     pub consensus: Consensus,

@@ -74,8 +74,8 @@ pub fn watch(
     }))
 }
 
-/// Where to go on from. The leader has in its log whatever any voter told: who saw more saw another cluster, and hears
-/// everything. One that leads no more may have less, so a majority is asked first.
+/// Where to resume. The leader's log has everything that any voter reported, so a client that saw more saw another cluster and gets
+/// a full snapshot. A deposed leader may have less, so a majority is asked first.
 pub async fn after(consensus: &Consensus, index: u64) -> u64 {
     let beyond = || index > consensus.standing().last_index;
     let elsewhere = beyond() && consensus.linearizable().await.is_ok() && beyond();
@@ -170,7 +170,7 @@ fn date(state: &State) -> (i64, u32) {
     (state.now.0, state.feature_level)
 }
 
-/// Messages of a size that fits. The last of them alone bears the index: who is cut off before asks from where it was.
+/// Messages of a size that fits. Only the last has the index: a client that is cut off before it resumes from where it was.
 fn parts(
     agents: Vec<api::AgentView>,
     raft_index: u64,

@@ -1,4 +1,4 @@
-//! The agents at work in a cell, shared by its owner, which follows them, and the answers about work that goes on.
+//! The agents' engagements in a cell, shared by its owner, which folds them, and by the answers about open work.
 
 use std::sync::Arc;
 

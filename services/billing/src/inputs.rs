@@ -1,4 +1,4 @@
-//! The logs that tell of work, and the work in hand.
+//! The input logs of billing, and the open work folded from them.
 
 use std::collections::BTreeMap;
 
@@ -46,7 +46,7 @@ pub(crate) struct Inputs {
 }
 
 impl Inputs {
-    /// Goes on where the work in hand was kept.
+    /// Resumes from the saved open work.
     pub async fn open(log: &SharedLog, cell: Cell, hand: OpenWork) -> Result<Self, LogError> {
         let mark = |name: LogName| hand.marks.0.get(&(name, cell));
         Ok(Self {
@@ -58,7 +58,7 @@ impl Inputs {
         })
     }
 
-    /// The work in hand, with how far the logs were read.
+    /// The open work, with how far the logs were read.
     pub fn hand(&self, directory: &FactReader<DirectoryFact>) -> OpenWork {
         let marks = [
             ((LogName::Contacts, self.cell), mark_of(&self.contacts)),

@@ -29,7 +29,7 @@ use crate::ledger_log::{LedgerLog, Stopped};
 use crate::store::{Store, StoreError};
 use crate::view::SharedView;
 
-/// How often the work in hand is kept: a process that was killed reads so much of the logs again.
+/// How often the open work is saved: a process that was killed reads so much of the logs again.
 const KEPT_EVERY: Duration = Duration::from_secs(10);
 /// So many decisions about suspended work may wait.
 const RELEASE_COUNT_MAX: usize = 64;
@@ -219,7 +219,7 @@ impl Owner<'_> {
         Ok(())
     }
 
-    /// Keeps the work in hand when that was long ago.
+    /// Saves the open work when that is due.
     async fn keep_sometimes(&mut self, inputs: &mut Inputs, kept_at: &mut Instant) -> Result<(), Stopped> {
         if kept_at.elapsed() >= KEPT_EVERY {
             // The next owner passes over contracts that were known when this was kept.

@@ -14,7 +14,7 @@ use crate::ledger_log::Stopped;
 use crate::owner::Owner;
 use crate::store::{ItemStatus, Waiting};
 
-/// What is known in the store of work that is to be priced.
+/// The stored state of work that is to be priced.
 struct StoredWork {
     items: BTreeMap<ItemId, ItemStatus>,
     sequences: BTreeMap<CompanyId, u64>,

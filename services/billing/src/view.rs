@@ -1,4 +1,4 @@
-//! What answers come from: the store, the terms, the agents at work, and the cells that have not caught up.
+//! What answers come from: the store, the terms, the agents' engagements, and the cells that have not caught up.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -20,7 +20,7 @@ pub(crate) struct View {
     pub store: Store,
     /// As far as the owner who read the directory last.
     pub terms: Arc<Terms>,
-    /// Of each cell: the agents at work.
+    /// The agents' engagements in each cell.
     pub at_work: BTreeMap<Cell, AtWork>,
     /// Where the issuer takes orders, while it does.
     pub orders: Option<mpsc::Sender<IssuerRequest>>,
@@ -31,7 +31,7 @@ pub(crate) struct View {
     component: Component,
 }
 
-/// A view shared by the owners and those who read it.
+/// A view shared by the owners and the RPCs.
 #[derive(Clone)]
 pub(crate) struct SharedView(Arc<Mutex<View>>);
 

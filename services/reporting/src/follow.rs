@@ -21,7 +21,7 @@ use crate::catch_up::CatchUp;
 /// The pause before a partition that could not be read is read again.
 const AGAIN_AFTER: Duration = Duration::from_secs(5);
 
-/// The book, shared by those who fold it and those who read it. Held for the time of one record or one answer.
+/// The book, shared by the folds and the RPCs. Held for the time of one record or one answer.
 #[derive(Clone, Default)]
 pub struct SharedBook(Arc<Shared>);
 

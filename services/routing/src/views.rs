@@ -8,7 +8,7 @@ use trunkline_routing_rules::{ExpectedWait, Explanation, Router, Switch, Waiting
 /// Contacts listed a queue.
 const LISTED_MAX: usize = 100;
 
-/// The queues of a company, or of all, by id, with who waits there.
+/// The queues of a company, or of all, by id, with their waiting contacts.
 pub(crate) fn queues(router: &Router, company_id: Option<&CompanyId>) -> Vec<pb::QueueView> {
     let ours = |view: &pb::QueueView| company_id.is_none_or(|only| only.as_str() == view.company_id);
     let queue_ids = router.queue_ids();

@@ -24,7 +24,7 @@ use crate::views;
 
 /// How long changes are collected before they are told.
 const COLLECTED_FOR: Duration = Duration::from_millis(250);
-/// How long a board is kept after the last who watched it: who was cut off comes back, and hears what it missed.
+/// How long a board is kept after its last watcher left: a client that was cut off comes back and gets what it missed.
 const KEPT_FOR: Duration = Duration::from_secs(60);
 /// After so long without a change an empty message says that the stream is alive.
 const ALIVE_AFTER: Duration = Duration::from_secs(5);
@@ -115,7 +115,7 @@ impl QueuePublisher {
         }
     }
 
-    /// Looks at what has changed, and tells everybody who watches.
+    /// Sends the changes to all watchers.
     pub(crate) fn tell(&mut self, router: &mut Router) {
         let Some((board, versions)) = &self.board else { return };
         (self.due, self.looked_at) = (None, Instant::now());
@@ -253,7 +253,7 @@ impl Watcher {
     }
 }
 
-/// Messages of a size that fits. The last of them alone bears the position: who is cut off before asks from where it was.
+/// Messages of a size that fits. Only the last has the position: a client that is cut off before it resumes from where it was.
 fn parts(
     queues: &[pb::QueueView],
     gone_queue_ids: Vec<String>,

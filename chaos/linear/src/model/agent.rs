@@ -61,7 +61,7 @@ pub enum AgentCall {
     Read,
 }
 
-/// How a reservation may be ended by those who asked for it.
+/// How a client may end a reservation.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 #[allow(missing_docs, reason = "the outcomes of the lexicon")]

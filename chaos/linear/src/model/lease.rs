@@ -8,7 +8,7 @@ use super::{Answer, Reply, refused};
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum LeaseCall {
-    /// Takes it; who has it already gets a newer epoch.
+    /// Acquires it; the holder itself gets a newer epoch.
     Acquire,
     /// Keeps it.
     Renew {
@@ -25,7 +25,7 @@ pub enum LeaseCall {
 /// A lease and its holder.
 #[derive(Debug, Clone, PartialEq, Eq, Hash, Default)]
 pub struct Lease {
-    /// The client, and its epoch when anybody was told.
+    /// The client, and its epoch if a reply showed it.
     holding: Option<(u32, Option<u64>)>,
     /// The highest epoch that was told.
     highest: u64,

@@ -83,7 +83,7 @@ impl Owner {
         if turn.chance.happens(250)
             && let Some((contact_id, node_id)) = turn.chance.pick(&sight.waiting)
         {
-            // It rings at everybody.
+            // It rings at all agents.
             let expires_at = turn.now + self.clock_ahead + Millis(turn.chance.between(800, 3_500));
             let channel = any_channel(turn);
             for agent_id in agents {

@@ -41,7 +41,7 @@ impl ReplicasAgree {
         }
     }
 
-    /// In the end everybody is at the same index with the same state hash.
+    /// In the end all replicas are at the same index with the same state hash.
     pub(crate) fn end(reference: (u64, StateHash), voters: &[(u32, u64, StateHash)]) -> Verdict {
         let (index, hash) = reference;
         for (voter, applied, found) in voters {

@@ -76,7 +76,7 @@ mod tests {
         assert!(clocks.round(next, hour_ahead, 3));
         assert!(clocks.agrees(next, next), "as it went on from what was compared");
         assert!(!clocks.agrees(next, hour_ahead));
-        // What was said to the round before counts for nothing in this one.
+        // Replies to the previous round do not count in this one.
         clocks.told(2, began, next, next);
         clocks.told(3, began, next, next);
         let later = next + ROUND;

@@ -44,7 +44,7 @@ pub enum BucketError {
         key: String,
         /// Which bucket.
         bucket: String,
-        /// What it said.
+        /// The bucket's error.
         #[source]
         source: Box<object_store::Error>,
     },

@@ -78,7 +78,7 @@ pub enum LetterError {
     #[error("a subject is one line of at most 200 characters")]
     Subject,
     /// Of the id.
-    #[error("the id of a letter has letters, digits, points, hyphens and underscores")]
+    #[error("the Message-ID of an e-mail has letters, digits, points, hyphens and underscores")]
     Id,
 }
 

@@ -30,7 +30,7 @@ pub(super) struct XlsxWriter {
     /// Makes a cell text for ever: also after a person has edited it.
     quoted: Format,
     page_count: usize,
-    /// Of the page at hand; also the place of the next row.
+    /// Of the current sheet; also the place of the next row.
     page_row_count: u32,
     page_row_count_max: u32,
 }

@@ -40,7 +40,7 @@ pub fn check(history: &History) -> Vec<Violation> {
     found
 }
 
-/// The contacts that have not ended: no violation, but of interest when nobody should be there any more.
+/// The contacts that have not ended: no violation, but of interest when all callers should be gone.
 pub fn live(history: &History) -> Vec<ContactId> {
     let mut live = BTreeMap::new();
     for seen in history.contact_facts() {

@@ -39,7 +39,7 @@ pub struct Violation {
     pub invariant: &'static str,
     /// The record that breaks it; `None` when it is the whole that does not fit.
     pub place: Option<RecordLocation>,
-    /// Whom or what it is about, as the text of an id.
+    /// Its subject, as the text of an id.
     pub subject: String,
     /// What is wrong, in words.
     pub message: String,

@@ -14,11 +14,11 @@ use crate::history::History;
 /// The promise.
 pub const INVARIANT: Invariant = Invariant {
     name: "places_are_kept",
-    promise: "the wait of a contact counts from its first visit, and nobody takes the place of who is called back",
+    promise: "the wait of a contact counts from its first visit, and a caller who is called back keeps the place",
     check,
 };
 
-/// A visit that counts from another time than the first, or that somebody was promised and that there was no room for.
+/// A visit that counts from another time than the first, or a promised callback that found no room.
 pub fn check(history: &History) -> Vec<Violation> {
     let mut found = moved(history);
     found.extend(taken(history));

@@ -15,11 +15,11 @@ use crate::history::{History, LocatedFact};
 /// The promise.
 pub const INVARIANT: Invariant = Invariant {
     name: "promises_are_kept",
-    promise: "who was promised a callback is called until it talked to somebody, and no more often than was promised",
+    promise: "a caller who was promised a callback is called until a conversation takes place, and no more often than promised",
     check,
 };
 
-/// A promise that nobody has kept yet.
+/// A promised callback that has not taken place yet.
 struct OpenCallback<'a> {
     since: Timestamp,
     terms: &'a CallbackTerms,
@@ -61,7 +61,7 @@ pub fn check(history: &History) -> Vec<Violation> {
             }
             (None, ContactFact::CallbackBegun { .. }) if placed.remove(contact_id) => None,
             (None, ContactFact::CallbackBegun { .. }) if served.contains(contact_id) => {
-                Some("called again after it had talked to somebody".to_owned())
+                Some("called again after a conversation".to_owned())
             }
             (None, ContactFact::CallbackBegun { .. }) => Some("called without a promise".to_owned()),
             (None, _) => None,
@@ -92,7 +92,7 @@ impl<'a> OpenCallback<'a> {
             }
             ContactFact::CallbackFailed { reason, .. } => self.missed_count += u32::from(reason.counts()),
             ContactFact::LegAnswered { party: Party::Caller, .. } => self.on_line = true,
-            // Its node was lost, or stopped; whoever comes next calls again.
+            // Its node was lost or stopped; the next node calls again.
             ContactFact::ContactFlowedOut {
                 reason: FlowOutReason::MediaLost | FlowOutReason::Drained,
                 ..
@@ -103,7 +103,7 @@ impl<'a> OpenCallback<'a> {
             // The same, as it was recorded before.
             ContactFact::ContactEnded { cause: ContactEndCause::Abandoned, by: Party::Caller, .. } => {}
             ContactFact::ContactEnded { cause, .. } if !self.allows(*cause, seen.meta.occurred_at) => {
-                // Where its queue is gone nobody could serve it.
+                // No agent could serve it once its queue is gone.
                 let gone = *cause == ContactEndCause::MediaLost && retired.contains(self.queue_id.as_str());
                 let missed_count = self.missed_count;
                 return (!gone).then(|| format!("ended as {} after {missed_count} attempts", cause.as_str()));

@@ -38,7 +38,7 @@ const CLOCKS_APART_MS_MAX: Millis = Millis(1_000);
 /// The promise.
 pub const INVARIANT: Invariant = Invariant {
     name: "served_in_order",
-    promise: "in one queue, among equal skills, nobody is offered before who ranks better and could be",
+    promise: "in one queue, among equal skills, no contact is offered before a better-ranked one that could be",
     check,
 };
 
@@ -58,9 +58,9 @@ struct Waiting<'a> {
     gone: bool,
     /// It waits for one agent.
     wants_one: bool,
-    /// It is its agent's next, whoever else waits.
+    /// It is its agent's next, before all other waiting contacts.
     next: bool,
-    /// Its plan sends it on: it is offered to nobody here any more.
+    /// Its plan overflows it: it gets no more offers here.
     leaves: bool,
     missed_by: BTreeMap<&'a AgentId, Timestamp>,
 }
@@ -179,7 +179,7 @@ fn take<'a>(
                 it.free_since = it.free_since.map(|_| at);
             }
         }
-        // Who was turned away never waits, or waits no longer.
+        // A contact that was turned away never waits, or waits no longer.
         RoutingFact::ContactDequeued { contact_id, .. }
         | RoutingFact::ContactTurnedAway { contact_id, .. } => {
             waiting.remove(&(cell, contact_id));

@@ -1,4 +1,4 @@
-//! The upper half of the first page: from whom, to whom, how much, and how the month went.
+//! The upper half of the first page: seller, buyer, amount, and the month's figures.
 
 use super::composer::{Column, Composer, LEFT, RIGHT, TINT, height, plain, quiet, strong};
 use super::sheet::{Place, Role, Shape, WIDTH};

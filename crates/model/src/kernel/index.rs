@@ -2,7 +2,7 @@
 
 #![expect(
     clippy::disallowed_types,
-    reason = "the one place that has it, and sorts before anybody sees an order"
+    reason = "the one place that has it, and sorts before an order is visible"
 )]
 
 use std::borrow::Borrow;

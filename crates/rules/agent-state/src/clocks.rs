@@ -1,8 +1,8 @@
 //! Compares the voters' clocks. A voter whose clock is ahead must not lead.
 //!
-//! The leader stamps the time into each command, and machine time never falls. A leader whose clock is an hour ahead
-//! would end every lease, reservation, registration and wrap-up at once, for good. A clock that is behind does no such
-//! harm, because a leader is never behind the machine that it runs.
+//! The leader stamps the time into each command, and machine time never falls. A leader whose clock is an hour ahead would end every
+//! lease, reservation, registration and wrap-up at once, irreversibly. A clock that is behind does no such harm, because a leader is
+//! never behind the machine that it runs.
 
 use trunkline_model::vocabulary::{Millis, Timestamp};
 

@@ -18,7 +18,7 @@ pub struct Lease {
 /// One ownership.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Holding {
-    /// Who.
+    /// The holder.
     pub holder: NodeId,
     /// The fence: the Raft index of the grant.
     pub epoch: Epoch,

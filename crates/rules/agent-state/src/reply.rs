@@ -13,7 +13,7 @@ pub enum CommandResult {
     SignedIn {
         /// Its id.
         session_id: SessionId,
-        /// The highest number its client gave a command so far: who comes back to a session counts on from there.
+        /// The highest number its client gave a command so far: a client that resumes a session counts on from there.
         client_sequence: u64,
     },
     /// The session goes on.
@@ -260,7 +260,7 @@ pub enum Rejection {
     #[error("reservation is not accepted")]
     NotAccepted,
     /// Only the machine itself ends a reservation so.
-    #[error("nobody may ask for the outcome {}", outcome.as_str())]
+    #[error("a client may not ask for the outcome {}", outcome.as_str())]
     OutcomeReserved {
         /// The outcome asked for.
         outcome: ReleaseOutcome,
@@ -268,7 +268,7 @@ pub enum Rejection {
     /// Another process holds the resource's lease.
     #[error("lease is held by {holder}")]
     LeaseHeld {
-        /// Who.
+        /// The holder.
         holder: NodeId,
         /// When it lapses unless renewed.
         expires_at: Timestamp,

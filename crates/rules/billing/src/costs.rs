@@ -43,7 +43,7 @@ pub enum CostError {
     /// Nothing passes it on.
     #[error("{company_id} has no price `{name}` of passed_costs at that time; it has {}", listed(.known))]
     NoPrice {
-        /// Whose.
+        /// The company.
         company_id: CompanyId,
         /// What was named.
         name: String,

@@ -57,7 +57,7 @@ pub enum DisputeState {
 pub struct Dispute {
     /// Its id.
     pub dispute_id: DisputeId,
-    /// Whose.
+    /// The company.
     pub company_id: CompanyId,
     /// To what; `claimed_micros` is the amount in any case.
     pub objection: DisputeClaim,

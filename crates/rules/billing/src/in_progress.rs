@@ -1,4 +1,4 @@
-//! Work that goes on: a running invoice counts it until now. It becomes an item for good when it ends.
+//! Work that goes on: a running invoice counts it until now. It becomes a final item when it ends.
 
 use crate::ledger::Ledger;
 use crate::rating::rate;

@@ -21,7 +21,7 @@ use trunkline_model::vocabulary::{CompanyId, ContractId, Currency, Exact, Millis
 /// An invoice as it stands.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Invoice {
-    /// Whose.
+    /// The company.
     pub company_id: CompanyId,
     /// Its name.
     pub company_name: String,

@@ -52,7 +52,7 @@ impl Item {
 /// A piece of work that could not be priced.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct UnratedItem {
-    /// Whose.
+    /// The company.
     pub company_id: CompanyId,
     /// Why.
     pub reason: String,

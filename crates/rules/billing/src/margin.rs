@@ -21,7 +21,7 @@ const HOUR: Millis = Millis(3_600_000);
 pub struct AgentTime {
     /// When the quarter began.
     pub from: Timestamp,
-    /// Whose time.
+    /// The agent.
     pub agent_id: AgentId,
     /// For whom it worked; `None` when it waited or paused.
     pub company_id: Option<CompanyId>,

@@ -1,4 +1,4 @@
-//! The serial form of the work in hand and of suspended work, so that billing begins where it stopped.
+//! The serial form of open work and of suspended work, so that billing begins where it stopped.
 
 use crate::tariff::month::Month;
 use crate::unpriced::UnpricedPart;

@@ -388,7 +388,7 @@ impl Terms {
         teams.into_iter().flatten().any(|it| it.value.as_ref().and_then(Option::as_ref) == Some(company_id))
     }
 
-    /// What is known of the agents.
+    /// The agents' definitions.
     pub fn staff(&self) -> &Staff {
         &self.staff
     }

@@ -18,9 +18,9 @@ pub struct ContactRecord {
     pub contact_id: ContactId,
     /// The sequence of the last fact folded; what is not higher was heard before.
     pub sequence: u64,
-    /// Whose; `None` when nobody owns the dialled number.
+    /// The company; `None` when the dialled number belongs to none.
     pub company_id: Option<CompanyId>,
-    /// Who called.
+    /// The caller's number.
     pub caller: Option<PhoneNumber>,
     /// What was dialled.
     pub dialled: Option<PhoneNumber>,
@@ -30,7 +30,7 @@ pub struct ContactRecord {
     pub arrived_at: Timestamp,
     /// Its channel. Unlike `about`, it stays when personal data is erased.
     pub channel: Channel,
-    /// What it is about, if nobody called for it.
+    /// The description of a contact without an inbound call.
     pub about: Option<About>,
     /// The callback that its caller was promised and has not had.
     pub promised: Option<PromisedCallback>,
@@ -49,7 +49,7 @@ pub struct ContactRecord {
 pub struct PromisedCallback {
     /// From when on.
     pub due_at: Timestamp,
-    /// By whom, if that was promised.
+    /// The agent that was promised, if any.
     pub agent_id: Option<AgentId>,
     /// The queue that it goes through; `None` in rows of store version 6.
     pub queue_id: Option<QueueId>,
@@ -81,7 +81,7 @@ pub struct ContactEnd {
     pub at: Timestamp,
     /// Why.
     pub cause: ContactEndCause,
-    /// Who ended it.
+    /// The party that ended it.
     pub by: Party,
     /// The final SIP status when the INVITE was never answered.
     pub sip_status: Option<u16>,
@@ -271,7 +271,7 @@ impl Contacts {
         self.live.iter().filter_map(|contact_id| self.records.get(contact_id))
     }
 
-    /// The contacts of one company whose callers are to be called back, with what they were promised; who is due first comes first.
+    /// The contacts of one company whose callers are to be called back, with what they were promised; the earliest due comes first.
     pub fn callbacks(&self, company_id: &CompanyId) -> Vec<(&ContactRecord, &PromisedCallback)> {
         let ours = self.live().filter(|record| record.company_id.as_ref() == Some(company_id));
         let mut callbacks: Vec<_> =

@@ -55,7 +55,7 @@ impl VisitCounts {
 pub struct IntervalCell {
     /// The start, a multiple of [`INTERVAL`].
     pub from: Timestamp,
-    /// Whose.
+    /// The company.
     pub company_id: CompanyId,
     /// Where.
     pub queue_id: QueueId,

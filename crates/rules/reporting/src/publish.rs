@@ -33,7 +33,7 @@ const MONTH_MS_MAX: Millis = Millis::from_secs(32 * 24 * 3600);
 /// A local day or month of a company.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Span {
-    /// Whose.
+    /// The company.
     pub company_id: CompanyId,
     /// As `2026-12-24` or `2026-12`.
     pub period: String,
@@ -45,7 +45,7 @@ pub struct Span {
     pub to: Timestamp,
 }
 
-/// What is known of a span.
+/// The measurements of a span.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub struct Measurement {
     /// In any order. One that is there twice counts once.
@@ -54,7 +54,7 @@ pub struct Measurement {
     pub open_since: Option<Timestamp>,
 }
 
-/// What is known of a published period besides its figures.
+/// The metadata of a published period.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Outline {
     /// An IANA name.
@@ -103,7 +103,7 @@ impl Published {
         *known = sequence.max(*known);
     }
 
-    /// What is known of a period.
+    /// The metadata of a period.
     pub fn outline(&self, company_id: &CompanyId, period: &str) -> Option<&Outline> {
         self.periods.get(company_id)?.get(period)
     }

@@ -73,7 +73,7 @@ pub struct Account {
     pub reason: String,
     /// How the contact came; `None` for paused and idle.
     pub channel: Option<Channel>,
-    /// For whom; `None` for paused and idle.
+    /// The company; `None` for paused and idle.
     pub company_id: Option<CompanyId>,
 }
 
@@ -99,9 +99,9 @@ pub struct Engagement {
     pub activity: Activity,
     /// How the contact came.
     pub channel: Channel,
-    /// The sequence of the fact of its reservation: who came first.
+    /// The sequence of its reservation's fact, which orders concurrent contacts.
     pub place: u64,
-    /// For whom.
+    /// The company.
     pub company_id: CompanyId,
 }
 

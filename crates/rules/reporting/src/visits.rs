@@ -39,7 +39,7 @@ pub fn stays_with(record: &ContactRecord, handlings: &ContactHandlings, now: Tim
             stays[index].add(&segment.agent_id, work);
         }
     }
-    // An agent that waited for a customer in vain has no segment, but has worked and may wrap up.
+    // An agent that called a customer without an answer has no segment, but has worked and may wrap up.
     for ((agent_id, offer_id), handling) in handlings {
         if history.agent_segment(offer_id).is_none() {
             add_unconnected(&mut stays, agent_id, handling);

@@ -254,7 +254,7 @@ impl<I: Fn(IdleReason)> Holder<'_, I> {
                 IdleReason::OwnedElsewhere { resource, owner: holder.clone() }
             }
             AcquireError::Ahead { .. } | AcquireError::Unanswered(_) | AcquireError::Never(_) => {
-                IdleReason::NotReady(format!("nobody grants the lease {resource}: {denied}"))
+                IdleReason::NotReady(format!("agent-state does not grant the lease {resource}: {denied}"))
             }
         }
     }

@@ -124,7 +124,7 @@ impl Contents {
         }
         #[allow(
             deprecated,
-            reason = "the other provider takes a C compiler minutes, for algorithms that nobody here asks for yet"
+            reason = "the other provider takes a C compiler minutes, for algorithms that are not needed here"
         )]
         let provider = Arc::new(ring::default_provider());
         configs(provider, Arc::new(roots), chain, key).map_err(|error| unfit(error.to_string()))

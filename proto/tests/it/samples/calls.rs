@@ -117,7 +117,7 @@ pub fn handed_on() -> Vec<Sample<ContactFact>> {
                 offer_id: None,
                 agent_id: None,
             },
-            "the number outside hears the caller",
+            "the external number hears the caller",
         ),
         (
             "",

@@ -41,7 +41,7 @@ pub fn contacts() -> Vec<Sample<ContactFact>> {
                 directory_revision: 2,
                 forwarded_by: None,
             },
-            "arrived from unknown caller to an unknown number for nobody we know, on nod_m1",
+            "arrived from unknown caller to an unknown number for an unknown number, on nod_m1",
         ),
         (
             "",
@@ -55,7 +55,7 @@ pub fn contacts() -> Vec<Sample<ContactFact>> {
                     author: "desk".to_owned(),
                 },
             },
-            "is a letter",
+            "is an e-mail",
         ),
         (
             "owned",
@@ -385,7 +385,7 @@ pub fn contacts() -> Vec<Sample<ContactFact>> {
                 rang_ms: Millis(4_000),
                 dialog: None,
             },
-            "connected with a number outside from que_aurora, rang 4 s",
+            "connected with an external number from que_aurora, rang 4 s",
         ),
         (
             "",
@@ -395,7 +395,7 @@ pub fn contacts() -> Vec<Sample<ContactFact>> {
                 reason: CallFailure::Busy,
                 rang_ms: Millis(900),
             },
-            "nobody was reached outside after 0.900 s: busy",
+            "the external number was not reached after 0.900 s: busy",
         ),
         (
             "",
@@ -408,7 +408,7 @@ pub fn contacts() -> Vec<Sample<ContactFact>> {
                 talked_ms: Millis(61_000),
                 by: Party::Outside,
             },
-            "disconnected from a number outside by the number outside, talked 61 s",
+            "disconnected from an external number by the external number, talked 61 s",
         ),
         (
             "",

@@ -46,7 +46,7 @@ pub fn dialogs() -> Vec<Sample<ContactFact>> {
                 rang_ms: Millis(4_000),
                 dialog: Some(dialog()),
             },
-            "connected with a number outside from que_aurora, rang 4 s",
+            "connected with an external number from que_aurora, rang 4 s",
         ),
     ]
 }

@@ -152,7 +152,7 @@ pub fn routing() -> Vec<Sample<RoutingFact>> {
                 agent_id: agent(),
                 reason: OpenedReason::Missed,
             },
-            "open to everybody of que_aurora, not agt_anna alone: missed this contact",
+            "open to all agents of que_aurora, not agt_anna alone: missed this contact",
         ),
         (
             "",

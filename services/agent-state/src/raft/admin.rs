@@ -16,7 +16,7 @@ use super::network::cause;
 use super::{Consensus, Role};
 use crate::service::naming;
 
-/// Answers for the leader; a follower says who leads.
+/// Answers on the leader; a follower names the leader.
 pub struct Admin(pub(super) Consensus);
 
 impl Admin {

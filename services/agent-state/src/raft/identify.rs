@@ -152,8 +152,8 @@ impl PeerPoller {
         }
     }
 
-    /// Asks the voters at all of these addresses at once, each at most for [`ANSWER_TIME_MAX`], and the rest at most for
-    /// `grace` once `enough` have answered. Gives what those told who tell, with their addresses, in any order.
+    /// Asks the voters at all of these addresses at once, each at most for [`ANSWER_TIME_MAX`], and the rest at most for `grace`
+    /// once `enough` have answered. Returns the replies with their addresses, in any order.
     pub async fn ask_all(
         &mut self,
         addresses: &[String],

@@ -99,7 +99,7 @@ pub enum ChangeError {
     /// No majority confirmed it in time.
     #[error("no quorum confirmed the change in time")]
     TimedOut,
-    /// This replica has stopped for good, or openraft refused.
+    /// This replica has stopped permanently, or openraft refused.
     #[error("the change was not made: {0}")]
     Refused(String),
 }

@@ -82,7 +82,7 @@ pub enum Leader {
     },
     /// No leader is known.
     Nobody,
-    /// This replica has stopped for good and must be started again.
+    /// This replica has stopped permanently and must be started again.
     Stopped(String),
 }
 
@@ -144,9 +144,9 @@ pub struct Consensus {
     timing: Timing,
     /// Whether it says that it is there, as the leader.
     speaks: Arc<AtomicBool>,
-    /// Held while an entry with commands is under way, and while the leadership is handed over.
+    /// Held while an entry with commands is under way, and while the leadership is transferred.
     turn: WriteTurn,
-    /// Held while the members are changed or the leadership is handed over.
+    /// Held while the members are changed or the leadership is transferred.
     changing: Arc<Mutex<()>>,
     /// Whether it is about to stop.
     leaving: Arc<AtomicBool>,
@@ -310,7 +310,7 @@ impl Consensus {
         self.proposer.propose(party, command_id, command).await.map_err(|error| self.as_of_now(error))
     }
 
-    /// A leader that was not heard of for long is none to send anybody to.
+    /// Clients are not sent to a leader that has been silent for long.
     fn as_of_now(&self, error: ProposeError) -> ProposeError {
         match error {
             ProposeError::NotLeader { .. } if self.lost() => {

@@ -113,7 +113,7 @@ impl Peer {
         answered.map_err(|status| RPCError::Unreachable(Unreachable::new(&status)))
     }
 
-    /// What a payload says. A replica that has stopped for good counts as one that does not answer.
+    /// What a payload says. A replica that has stopped permanently counts as one that does not answer.
     fn result<T: DeserializeOwned>(&self, payload: &[u8]) -> Result<T, RPCError<TypeConfig>> {
         let result: Result<T, serde_json::Value> =
             serde_json::from_slice(payload).map_err(|error| RPCError::Network(NetworkError::new(&error)))?;

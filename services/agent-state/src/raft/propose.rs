@@ -55,7 +55,7 @@ pub enum ProposeError {
     /// No quorum confirmed it in time.
     #[error("no quorum confirmed the command in time")]
     TimedOut,
-    /// This replica has stopped for good.
+    /// This replica has stopped permanently.
     #[error("this replica has stopped: {0}")]
     Stopped(String),
 }

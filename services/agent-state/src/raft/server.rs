@@ -175,7 +175,7 @@ impl RaftService for Server {
             silent_ms: Some(i64::try_from(consensus.silent().as_millis()).unwrap_or(i64::MAX)),
             feature_level: consensus.feature_level_max,
             site: consensus.site.clone(),
-            // Read last: who asks takes it for the middle of the round trip, and the way back is short.
+            // Read last: the client takes it for the middle of the round trip, and the way back is short.
             answered_at_ms: consensus.clocks.wall().0,
         }))
     }

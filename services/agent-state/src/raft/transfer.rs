@@ -69,7 +69,7 @@ pub enum TakeOverError {
     /// Its disk is slow, or the term has passed.
     #[error("it could not stand: {0}")]
     Refused(String),
-    /// It has stopped for good.
+    /// It has stopped permanently.
     #[error("it has stopped")]
     Stopped,
 }
@@ -108,7 +108,7 @@ impl Consensus {
         handed.unwrap_or(Err(ChangeError::TimedOut)).map(drop)
     }
 
-    /// As [`Consensus::hand_over`], by who has the turn to change the members.
+    /// As [`Consensus::hand_over`], for a caller that holds the lock on membership changes.
     pub(super) async fn hand_over_in_turn(&self, to: Option<u64>) -> Result<HandedOver, ChangeError> {
         let successors = self.successors(to).await?;
         let until = Instant::now() + HAND_OVER_TIME_MAX;

@@ -12,7 +12,7 @@ use std::time::Duration;
 /// How many refused commands keep their place, for each that may wait.
 const REMEMBERED_PER_PLACE: usize = 4;
 
-/// Whose line a command stands in.
+/// The client class in whose line a command waits.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Party {
     /// This replica itself, or who came by no connection.
@@ -44,7 +44,7 @@ impl<T> FairQueue<T> {
         Self { lines: BTreeMap::new(), count: 0, count_max, served: None, places }
     }
 
-    /// Lets one in. Gives back who has to leave for want of room, if anybody: it may be the one that came.
+    /// Admits a command. Returns the one that is evicted for lack of room, if any: it may be the new one.
     pub fn join(&mut self, party: Party, command_id: &str, waiting: T) -> Option<T> {
         let place = self.places.of(command_id);
         // A command that is asked again while it waits has one place for each time it was asked.
@@ -58,7 +58,7 @@ impl<T> FairQueue<T> {
         if self.count <= self.count_max {
             return None;
         }
-        // Of lines that are equally long it is the line of who came.
+        // Among equally long lines, that of the new command loses.
         let longest = self.lines.iter().max_by_key(|(whose, line)| (line.len(), **whose == party));
         let longest = longest.map(|(whose, _)| *whose)?;
         self.take(longest, |line| line.pop_last())
@@ -74,7 +74,7 @@ impl<T> FairQueue<T> {
         self.count
     }
 
-    /// Whose turn it is, without taking it.
+    /// The next command, without taking it.
     pub fn next(&self) -> Option<&T> {
         self.lines.get(&self.turn()?)?.first_key_value().map(|(_, waiting)| waiting)
     }
@@ -107,8 +107,8 @@ impl<T> FairQueue<T> {
     }
 }
 
-/// How many commands are decided in a second when many wait. Only a batch that had no room for everybody tells: one that took
-/// all there were would have taken more. One that was fast counts at once; that it has become slower is believed bit by bit.
+/// The commands decided per second under load. Only a full batch measures it: one that took all waiting commands could have taken
+/// more. A faster batch counts at once, a slower one gradually.
 #[derive(Debug, Default)]
 pub struct Pace {
     per_s: f64,
@@ -144,7 +144,7 @@ struct Places {
     next: u64,
     /// Of a command: its place, and when it was asked for last.
     known: HashMap<String, (u64, u64)>,
-    /// By when they were asked for last: who asks no more is forgotten first.
+    /// Ordered by their last request: the least recently used is forgotten first.
     ages: BTreeMap<u64, String>,
     most: usize,
 }

@@ -5,7 +5,7 @@ use std::collections::{BTreeSet, VecDeque};
 
 use trunkline_model::vocabulary::AgentId;
 
-/// Changes kept. At twenty changes a second, three minutes; who was away for longer hears everything once.
+/// Changes kept. At twenty changes a second, three minutes; a client that was away for longer gets a full snapshot.
 const CHANGE_COUNT_MAX: usize = 4_096;
 
 /// The latest changes, in order.

@@ -48,7 +48,7 @@ pub enum StoreError {
         action: &'static str,
         /// On what.
         path: PathBuf,
-        /// What it said.
+        /// The system's error.
         #[source]
         source: std::io::Error,
     },
@@ -80,7 +80,7 @@ pub enum StoreError {
     State {
         /// Where.
         path: PathBuf,
-        /// What it said.
+        /// The system's error.
         #[source]
         source: sled::Error,
     },
@@ -230,14 +230,14 @@ impl Store {
         let log = wal.progress().clone();
         let machine = MachineStore::new(view, db, disk, snapshots, dir.to_owned(), log, failure.clone())?;
         if snapshot_at < purged {
-            // The snapshot that allowed the purge is gone; the state is whole, so there is one again before anybody asks.
+            // The snapshot that allowed the purge is gone; the state is whole, so there is one again before a follower needs it.
             machine.write_snapshot()?;
         }
         Ok(Self { node_id, wal, machine, failure })
     }
 }
 
-/// What must outlast any crash: who this replica is, whom it voted for, what it took into its log.
+/// What must outlast any crash: this replica's identity, its vote and its log.
 ///
 /// The directories and the log are durable before the id is, so that an id says there was a log.
 pub fn promises(

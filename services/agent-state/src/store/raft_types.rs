@@ -20,7 +20,7 @@ openraft::declare_raft_types!(
 pub type Raft = openraft::Raft<TypeConfig, MachineStore>;
 /// An entry of the log.
 pub type Entry = alias::EntryOf<TypeConfig>;
-/// Whose entry it is: term and leader.
+/// The origin of an entry: term and leader.
 pub type LeaderId = alias::CommittedLeaderIdOf<TypeConfig>;
 /// Term, leader and index of an entry.
 pub type LogId = alias::LogIdOf<TypeConfig>;

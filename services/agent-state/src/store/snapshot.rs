@@ -134,9 +134,9 @@ fn parse(bytes: &[u8]) -> Result<(SnapshotMeta, Vec<u8>), Option<codec::CodecErr
     Ok((meta, body.to_vec()))
 }
 
-/// Removes what a crash left half-written, and makes the names that are there durable: the process before may have
-/// ended between giving a name and syncing it, and the log must not be purged on the word of a snapshot that can vanish.
-/// Before anybody writes: one snapshot may be written while another is read.
+/// Removes what a crash left half-written, and makes the names that are there durable: the process before may have ended between
+/// giving a name and syncing it, and the log must not be purged on the word of a snapshot that can vanish. Call it before any write:
+/// one snapshot may be written while another is read.
 ///
 /// # Errors
 /// When a file cannot be removed or the directory cannot be synced.

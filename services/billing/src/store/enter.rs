@@ -36,7 +36,7 @@ pub(crate) struct Totals {
     pub unrated_count: u64,
 }
 
-/// What is known of a company.
+/// The stored state of a company.
 #[derive(Debug, Clone, Copy)]
 pub(super) struct CompanyState {
     pub number: u32,
@@ -65,7 +65,7 @@ impl<'t> Companies<'t> {
         Ok(Self { table: write.open_table(COMPANIES).map_err(failed("write"))?, known: BTreeMap::new() })
     }
 
-    /// What is known of a company; a new one gets the next number.
+    /// The state of a company; a new one gets the next number.
     pub fn get(&mut self, company_id: &CompanyId) -> Result<&mut CompanyState, StoreError> {
         if !self.known.contains_key(company_id) {
             let row = self.table.get(company_id.as_str()).map_err(failed("read"))?.map(|it| it.value());

@@ -1,4 +1,4 @@
-//! The work in hand: conversations, engagements and sessions that go on, with the places in the logs up to which they are known.
+//! Open work: conversations, engagements and sessions that go on, with the places in the logs up to which they are known.
 
 use redb::ReadableTable;
 use trunkline_billing_rules::{Engagements, Talks};
@@ -9,7 +9,7 @@ use super::rows::{RowError, state_of, state_row};
 use super::tables::HAND;
 use super::{Store, StoreError, bad_row, failed};
 
-/// The work in hand of a cell.
+/// The open work of a cell.
 #[derive(Debug, Clone, Default)]
 pub(crate) struct OpenWork {
     /// Conversations.
@@ -21,7 +21,7 @@ pub(crate) struct OpenWork {
 }
 
 impl Store {
-    /// Keeps the work in hand.
+    /// Saves the open work.
     ///
     /// # Errors
     /// When the database refuses.
@@ -34,7 +34,7 @@ impl Store {
         })
     }
 
-    /// The work in hand as it was kept last; `None` before that.
+    /// The open work as last saved; `None` before the first time.
     ///
     /// # Errors
     /// When the store cannot be read.

@@ -14,7 +14,7 @@ use super::{Store, StoreError, bad_row, failed};
 /// A piece of work for a company, as far as it has no price.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) struct Waiting {
-    /// Whose owner prices it.
+    /// The cell whose owner prices it.
     pub cell: Cell,
     /// The company that would pay.
     pub company_id: CompanyId,

@@ -120,7 +120,7 @@ impl ExportRecord {
         if let Outcome::Ready { byte_count, .. } = self.outcome { byte_count } else { 0 }
     }
 
-    /// Whether nothing more happens to it: it is written and delivered, or one of these failed for good.
+    /// Whether nothing more happens to it: it is written and delivered, or one of these failed permanently.
     pub(super) fn settled(&self) -> bool {
         match self.outcome {
             Outcome::None => false,

@@ -48,7 +48,7 @@ impl ExportApi {
         Self { desk, source, targets }
     }
 
-    /// A company that nobody defined is not there.
+    /// An undefined company is not found.
     fn company(&self, text: &str) -> Result<String, Status> {
         let company_id =
             CompanyId::parse(text).map_err(|error| invalid("MALFORMED_ID", error.to_string()))?;

@@ -48,7 +48,7 @@ use crate::store::StoreError;
 
 /// Everything of the directory is in this partition.
 const DIRECTORY: Cell = Cell(0);
-/// How long the lease lasts without renewal. Nobody waits for a publication.
+/// How long the lease lasts without renewal. No request waits for a publication.
 const LEASE_TTL: Millis = Millis::from_secs(15);
 /// How often an owner looks whether something is due.
 const LOOK_EVERY: Duration = Duration::from_secs(1);
@@ -112,7 +112,7 @@ pub(crate) fn begin(
     }
 }
 
-/// Folds the reports log of a cell for good.
+/// Folds the reports log of a cell until it is cancelled.
 async fn read_on(log: &SharedLog, cell: Cell, published: &Revisions) {
     loop {
         match read(log, cell, published).await {

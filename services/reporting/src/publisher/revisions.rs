@@ -88,8 +88,8 @@ pub(super) struct Mark {
     pub(super) rounds: Rounds,
 }
 
-/// What was published, shared by those who read the reports log and those who answer from it. Cheap to clone; clones are the same.
-/// The methods that give figures or take records block for as long as the disk takes.
+/// What was published, shared by the readers of the reports log and the RPCs. Cheap to clone; clones are the same. The methods that
+/// give figures or take records block for as long as the disk takes.
 #[derive(Clone)]
 pub(crate) struct Revisions(Arc<Shared>);
 

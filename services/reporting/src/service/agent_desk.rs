@@ -1,4 +1,4 @@
-//! What an agent reads beside the contact in hand: colleagues and queues, the agent's own day, and callbacks.
+//! What an agent reads beside the current contact: colleagues and queues, the agent's own day, and callbacks.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;

@@ -1,4 +1,4 @@
-//! What is known of a company's visits at one moment, from memory and store together.
+//! A company's visits at one moment, from memory and store together.
 
 use tonic::Status;
 use trunkline_model::vocabulary::{CompanyId, Timestamp};

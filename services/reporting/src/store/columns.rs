@@ -46,7 +46,7 @@ pub struct StayLine {
     pub line: u32,
     /// Where it waited.
     pub queue: u32,
-    /// Who answered.
+    /// The agent that answered.
     pub agent: u32,
     /// The word of the reason why it left without an agent.
     pub reason: u32,

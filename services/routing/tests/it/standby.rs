@@ -65,7 +65,8 @@ async fn a_standby_is_ready_with_a_remark_and_says_at_once_that_it_does_not_own(
     // The owner is unknown while agent-state does not answer.
     floor.agent_state.state().busy = true;
     floor.hand.advance(Millis(10_000));
-    is_unready(&second.health, "nobody grants the lease routing/0: too many commands wait").await;
+    is_unready(&second.health, "agent-state does not grant the lease routing/0: too many commands wait")
+        .await;
     floor.agent_state.state().busy = false;
     floor.hand.advance(Millis(10_000));
     remarks(&second.health, STANDS_BY).await;

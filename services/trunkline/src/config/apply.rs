@@ -141,7 +141,7 @@ impl Cluster {
             let unheard = unheard(&read, self.sounds.library().as_ref());
             unheard.iter().for_each(|it| eprintln!("notice: {}", place(&file_name, it)));
         }
-        // Who uses something now says nothing about a later day.
+        // Current use says nothing about a later day.
         if effective_at_ms == 0 && args.withdraw.is_none() {
             let in_use = in_use::notices(&plan.changes, args.server.as_ref(), &args.data, &self.key).await;
             in_use.iter().for_each(|it| eprintln!("notice: {it}"));

@@ -280,7 +280,7 @@ impl Status {
     }
 }
 
-/// Who belongs to the cluster by who knows best: the leader of the highest term, else who is furthest.
+/// The members according to the best source: the leader of the highest term, else the voter with the longest log.
 fn members(voters: &[Voter]) -> Vec<Member> {
     let told = voters.iter().filter_map(|it| Some(&it.told.as_ref().ok()?.1));
     let told = told.filter(|it| !it.members.is_empty());

@@ -92,7 +92,7 @@ pub(crate) async fn run(args: QueuesArgs) -> Result<(), Failure> {
     Ok(())
 }
 
-/// What was told last, and why it is not followed when it is not.
+/// The last state received, and why it is not being followed, if so.
 fn followed(board: &Board, now: Timestamp) -> String {
     let seen = if board.told() { as_text(&board.listed, now) } else { String::new() };
     match &board.broken {

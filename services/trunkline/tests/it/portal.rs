@@ -30,7 +30,7 @@ fn operate(cluster: &Cluster, dir: &Path) {
     std::fs::write(&changed, document).unwrap();
     let applied = trunkline(&["apply", "-f", &changed.display().to_string(), "--data", &cluster.data()]);
     assert_eq!(applied.status.code(), Some(0), "{:?}", told(&applied));
-    // Until agent-state knows the queue, a letter from it has no wrap-up.
+    // Until agent-state knows the queue, an e-mail from it has no wrap-up.
     until("the agent's new channel", || {
         let listed = cluster.get("/v1/agents")?;
         let agent = list(&listed, "agents").iter().find(|it| text(it, "agent_id") == "agt_1");

@@ -29,7 +29,7 @@ pub(super) struct Call {
     pub(super) number: PhoneNumber,
     /// The token of each offer that was made.
     pub(super) tokens: BTreeMap<OfferId, u64>,
-    /// Whose phones ring: they were called, and neither answered nor were told to stop.
+    /// The agents whose phones ring: called, and neither answered nor cancelled.
     pub(super) ringing: BTreeSet<OfferId>,
     /// The agent who waits until the caller is reached.
     pub(super) kept: Option<WaitingAgent>,

@@ -30,7 +30,7 @@ pub use wrap_up::WrapUp;
 /// under one offer, and no two reservations for one contact.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Agent {
-    /// Who.
+    /// The agent.
     pub agent_id: AgentId,
     /// The cell its facts go to; it changes only between sessions.
     pub cell: Cell,

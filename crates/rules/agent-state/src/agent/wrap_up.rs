@@ -14,7 +14,7 @@ pub struct WrapUp {
     pub offer_id: OfferId,
     /// The contact.
     pub contact_id: ContactId,
-    /// Whose.
+    /// The company.
     pub company_id: CompanyId,
     /// From where.
     pub queue_id: QueueId,

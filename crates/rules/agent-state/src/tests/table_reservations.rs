@@ -343,14 +343,14 @@ fn who_may_end_a_reservation_and_how() {
         &offered(),
         (1_500, release("anna", "c", 6144, ReleaseOutcome::Expired)),
         expect![[r#"
-        rejected: nobody may ask for the outcome expired
+        rejected: a client may not ask for the outcome expired
     "#]],
     );
     check(
         &offered(),
         (1_500, release("anna", "c", 6144, ReleaseOutcome::SignedOut)),
         expect![[r#"
-        rejected: nobody may ask for the outcome signed_out
+        rejected: a client may not ask for the outcome signed_out
     "#]],
     );
     check(

@@ -21,7 +21,7 @@ pub struct Document {
     pub issued_at: Timestamp,
     /// In what.
     pub currency: Currency,
-    /// Whether it is a credit note that cancels its invoice on request. Other credit notes give money back for good, also when
+    /// Whether it is a credit note that cancels its invoice on request. Other credit notes give money back irrevocably, also when
     /// they leave nothing of the invoice.
     pub cancellation: bool,
     /// The sum of its lines, in micro-units; on a credit note, what is given back.

@@ -133,7 +133,7 @@ pub enum Problem {
 /// An invoice that is not issued.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Draft {
-    /// Whose.
+    /// The company.
     pub company_id: CompanyId,
     /// What the operator calls the company.
     pub company_name: String,

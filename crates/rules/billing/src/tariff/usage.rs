@@ -28,7 +28,7 @@ pub enum UsageKind {
         /// Whether an agent served it.
         served: bool,
     },
-    /// A letter, chat, e-mail or task that an agent served.
+    /// A chat, e-mail or task that an agent served.
     Written,
     /// A session of an agent in the company's team.
     Session,

@@ -26,9 +26,9 @@ pub struct Work {
     pub item_id: ItemId,
     /// What contracts with one price charge it as; `None` of a caller's time without an agent, which only tariffs charge.
     pub unit: Option<UsageUnit>,
-    /// For whom; `None` for a session, which belongs to the company whose team the agent is in.
+    /// The company; `None` for a session, which belongs to the company whose team the agent is in.
     pub company_id: Option<CompanyId>,
-    /// By whom; `None` of a caller's time without an agent.
+    /// The agent; `None` for a caller's time without an agent.
     pub agent_id: Option<AgentId>,
     /// On what; `None` for a session.
     pub contact_id: Option<ContactId>,

@@ -3,7 +3,7 @@
 //! `offered_load` is in erlangs: arrivals per second times mean handle time in seconds. Spans are floating-point
 //! seconds here, because these are forecasts; nothing is counted or charged from them.
 
-/// Chance that an arrival finds all of `servers` taken and is lost, by Erlang B. In `[0, 1]`.
+/// The probability that an arrival finds all of `servers` taken and is lost, by Erlang B. In `[0, 1]`.
 ///
 /// Source: Erlang (1917), as the recurrence `B(0) = 1`, `B(k) = A·B(k−1) / (k + A·B(k−1))`, which never forms a
 /// factorial.
@@ -24,7 +24,7 @@ pub struct ErlangC {
     agents: f64,
     offered_load: f64,
     handle_secs: f64,
-    /// Chance of having to wait, in `[0, 1]`; 1 when the load is more than the agents can carry.
+    /// The probability of waiting, in `[0, 1]`; 1 when the load is more than the agents can carry.
     pub wait_probability: f64,
 }
 
@@ -117,9 +117,9 @@ pub struct ErlangA {
     leaving: f64,
     /// Logarithm of the chance that all agents but one are taken. The chance itself may be too small for a number.
     ln_one_free: f64,
-    /// Chance of having to wait, in `[0, 1]`.
+    /// The probability of waiting, in `[0, 1]`.
     pub wait_probability: f64,
-    /// Chance of giving up, in `[0, 1]`.
+    /// The probability of abandoning, in `[0, 1]`.
     pub abandon_probability: f64,
     /// Mean wait of all contacts in seconds, whether answered or given up.
     pub mean_wait_secs: f64,

@@ -123,7 +123,7 @@ fn student(freedom: f64) -> f64 {
 mod tests {
     use super::*;
 
-    /// Chance with a seed, by Marsaglia's xorshift.
+    /// Seeded random numbers, by Marsaglia's xorshift.
     struct Rng(u64);
 
     impl Rng {

@@ -42,7 +42,7 @@ pub(crate) struct AgentAvailability {
     pub nearness: [Availability; Channel::ALL.len()],
     /// What selection looks at.
     pub stats: Stats,
-    /// The group of the company that the agent is at work for.
+    /// The group of the company that the agent works for.
     pub at_work_for: GroupNo,
 }
 
@@ -129,8 +129,8 @@ impl Router {
         held.chain(view.wrap_ups.values().copied()).chain(offered).collect()
     }
 
-    /// The company that an agent is at work for: the company of the contact that the router last asked it for, that it
-    /// is called for or has, or that it does wrap-up of.
+    /// The company that an agent works for: the company of the contact that the router last asked it for, that it is called for or
+    /// has, or that it does wrap-up of.
     pub(crate) fn at_work_for<'a>(
         &'a self,
         agent_id: &AgentId,

@@ -33,8 +33,7 @@ pub(crate) struct DirtySet {
 }
 
 impl DirtySet {
-    /// Contacts that may wait in vain for the one agent they want: those that changed, and those that want an
-    /// agent who changed.
+    /// Contacts whose wanted agent may have become unavailable: those that changed, and those that want an agent who changed.
     pub(crate) fn wanting(&self, wants: &PreferredAgentIndex) -> BTreeSet<ContactId> {
         if self.directory {
             return wants.all().cloned().collect();

@@ -42,7 +42,7 @@ pub(crate) struct Pools {
     /// The same contacts by front. Contacts of companies without a share that seek in a pool are missing
     /// here; their pool has them.
     pub(super) fronts: BTreeMap<(AgentScope, GroupNo), BTreeSet<SeekOrder>>,
-    /// Whose contacts come first where companies share agents.
+    /// The precedence of companies that share agents.
     pub shares: Shares,
     /// The signed-in agents, the longest idle first.
     signed_in: BTreeSet<(Timestamp, AgentNo)>,

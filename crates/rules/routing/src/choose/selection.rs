@@ -14,8 +14,8 @@
 //! | most_skilled | levels of the skills that the contact needs, highest sum first; then idle since | Genesys `BEST` |
 //! | fewest_skills | number of skills, then idle since | – |
 //!
-//! Within each preferred group, agents with fewer contacts at hand come first. So chats are spread over the agents, and a free
-//! agent is called before one who would have to interrupt an e-mail.
+//! Within each preferred group, agents with fewer current contacts come first. So chats are spread over the agents, and a free agent
+//! is called before one who would have to interrupt an e-mail.
 //!
 //! The preferred groups of a queue (`prefer`) do what penalties, tiers and rings that are open from the start
 //! do in other products. Rings that open with time are steps of a plan.
@@ -82,13 +82,13 @@ impl Key {
         Self { group, places: [place, i64::MIN] }
     }
 
-    /// The preferred group and, within it, how many contacts the agent has at hand. Fewer come first.
+    /// The preferred group and, within it, the agent's number of current contacts. Fewer come first.
     pub(crate) fn group(self) -> i32 {
         self.group
     }
 }
 
-/// More contacts than any agent has at hand.
+/// More contacts than any agent has at once.
 const LOADS: i32 = 1 << 8;
 
 impl Want {

@@ -1,9 +1,9 @@
 //! Which company's contacts come first where companies share agents.
 //!
-//! A company may have a guarantee of g agents, a quota of q agents and a hard limit of m agents; each may be absent. An
-//! agent is *at work* for a company while the router asks for it, while it is called or talks, and while it does
-//! wrap-up, for a contact of that company. An agent with several contacts is at work for the company whose contact came
-//! last. With w agents at work for it, a company has this claim:
+//! A company may have a guarantee of g agents, a quota of q agents and a hard limit of m agents; each may be absent. An agent
+//! *works* for a company while the router asks for it, while it is called or talks, and while it does wrap-up, for a contact of that
+//! company. An agent with several contacts works for the company whose contact came last. With w agents working for it, a company
+//! has this claim:
 //!
 //! | claim | when | its contacts |
 //! |---|---|---|
@@ -57,7 +57,7 @@ pub(crate) type Precedence = (Claim, u32);
 /// Comes before all claims. A contact that is its agent's next has it.
 pub(crate) const FIRST: Precedence = (Claim::BelowGuarantee, 0);
 
-/// The companies that have a share, and how many agents are at work for each.
+/// The companies that have a share, and how many agents work for each.
 #[derive(Debug, Default)]
 pub(crate) struct Shares {
     numbers: BTreeMap<CompanyId, GroupNo>,
@@ -73,7 +73,7 @@ struct Group {
     at_work: u32,
 }
 
-/// How a company stands with `at_work` agents at work for it; `None` while it may have no more (rule G).
+/// How a company stands with `at_work` agents working for it; `None` while it may have no more (rule G).
 pub(crate) fn precedence(share: &Share, at_work: u32) -> Option<Precedence> {
     let reached = |bound: u32| bound > 0 && at_work >= bound;
     if reached(share.agent_count_max) {
@@ -89,7 +89,7 @@ pub(crate) fn precedence(share: &Share, at_work: u32) -> Option<Precedence> {
 }
 
 impl Shares {
-    /// The shares of these companies. No agent is at work for them yet.
+    /// The shares of these companies. No agent works for them yet.
     pub(crate) fn of<'a>(companies: impl Iterator<Item = &'a Company>) -> Self {
         let mut shares = Self::default();
         for Company { company_id, share, .. } in companies {
@@ -126,12 +126,12 @@ impl Shares {
         self.get(group).map_or(Some((Claim::InOrder, 0)), |it| precedence(&it.share, it.at_work))
     }
 
-    /// How many agents are at work for a group; 0 for [`NO_SHARE`].
+    /// How many agents work for a group; 0 for [`NO_SHARE`].
     pub(crate) fn at_work(&self, group: GroupNo) -> u32 {
         self.get(group).map_or(0, |it| it.at_work)
     }
 
-    /// An agent who was at work for group `from` is at work for group `to` now.
+    /// An agent who worked for group `from` works for group `to` now.
     pub(crate) fn moves(&mut self, from: GroupNo, to: GroupNo) {
         if from == to {
             return;
@@ -160,7 +160,7 @@ impl Shares {
 pub struct ShareView {
     /// What the contact's company may take.
     pub share: Share,
-    /// How many agents are at work for its company; 0 when the company has no share.
+    /// How many agents work for its company; 0 when the company has no share.
     pub at_work: u32,
     /// The claim of its company; `None` while the company may have no more agents.
     pub claim: Option<Claim>,

@@ -81,8 +81,8 @@ impl Router {
         Some(WantedAgent { agent_id, because, until, wait_if_busy: policy.wait_if_busy })
     }
 
-    /// Opens contacts to all agents when they wait in vain for the one they want. Looks only at contacts that
-    /// may have changed, or whose agent may have.
+    /// Opens contacts to all agents when their wanted agent cannot take them. Looks only at contacts that may have changed, or whose
+    /// agent may have.
     pub(crate) fn open_in_vain(&mut self) {
         if self.book.wants().is_empty() {
             return;
@@ -115,7 +115,7 @@ impl Router {
         }
     }
 
-    /// Why a contact waits in vain for the agent it wants; `None` while it does not.
+    /// Why a contact's wanted agent cannot take it; `None` while the agent can.
     fn in_vain(&self, waiting: &Waiting, wanted: &WantedAgent) -> Option<OpenedReason> {
         if wanted.until <= self.now {
             return Some(OpenedReason::TimeOver);

@@ -19,7 +19,7 @@ pub(crate) struct PendingReservation {
 }
 
 /// The reservation requests that agent-state has not answered. A restart forgets them. Agent-state's deadline then ends a
-/// reservation that was granted in vain.
+/// reservation that the router no longer knows.
 #[derive(Debug, Default)]
 pub(crate) struct Pending {
     by_offer: Index<OfferId, PendingReservation>,

@@ -100,7 +100,7 @@ impl Router {
         }
     }
 
-    /// Keeps a contact in its queue for good, because the destination of its plan is no longer defined.
+    /// Keeps a contact in its queue permanently, because the destination of its plan is no longer defined.
     fn stays(&mut self, contact_id: &ContactId, to: &Destination) {
         let reason = format!("its plan leads to {to}, which is no longer defined");
         self.goes_on_here(contact_id, reason, |steps, _| steps.iter_mut().for_each(|step| step.to = None));

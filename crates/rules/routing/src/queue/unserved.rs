@@ -6,10 +6,9 @@
 //! longer, and never sends it away sooner. The router looks at a contact when its pool begins or ceases to be
 //! served, and when the contact's time is over; never in between.
 //!
-//! Only the agents count, and not whether the queue makes offers. So pausing a queue opens no exit and closes
-//! none. A contact does not leave while a phone rings for it or is about to. It does not leave while it waits
-//! for one agent alone either: when that is in vain, the contact is first opened to all agents, and the time
-//! it has waited counts.
+//! Only the agents count, and not whether the queue makes offers. So pausing a queue opens no exit and closes none. A contact does
+//! not leave while a phone rings for it or is about to. It does not leave while it waits for one agent alone either: when that agent
+//! cannot take it, the contact is first opened to all agents, and the time it has waited counts.
 
 use crate::choose::watches::{first_exit, leads_out};
 use crate::engine::{Cause, Router, Timer};

@@ -49,7 +49,7 @@ pub enum WalError {
         action: &'static str,
         /// On what.
         path: PathBuf,
-        /// What it said.
+        /// The system's error.
         #[source]
         source: std::io::Error,
     },

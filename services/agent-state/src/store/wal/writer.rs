@@ -172,15 +172,15 @@ impl Writer {
         }
     }
 
-    /// Writes the group, makes it durable, and tells everybody who waits.
+    /// Writes the group, makes it durable, and acknowledges each of its writes.
     fn finish(&mut self, bytes: &mut Vec<u8>, sync: bool, waiting: &mut Vec<WriteCallback>) {
         let written = match &self.failed {
             Some(reason) => Err(reason.clone()),
             None => self.write(bytes, sync).map_err(|error| self.fail(error)),
         };
         bytes.clear();
-        // Before anybody is told, so that what was acknowledged cannot pass for a torn tail. The group is durable whether
-        // or not this fits on the disk.
+        // Before any acknowledgement, so that what was acknowledged cannot pass for a torn tail. The group is durable whether or not
+        // this fits on the disk.
         let sealed = if written == Ok(true) { self.seal() } else { Ok(()) };
         let told = written.as_ref().map(|_| ()).map_err(Clone::clone);
         for done in waiting.drain(..) {
@@ -193,7 +193,7 @@ impl Writer {
         }
     }
 
-    /// Keeps a failure before anybody is told of it.
+    /// Records a failure before it is reported.
     fn fail(&mut self, error: WalError) -> String {
         let reason = error_chain(&error);
         self.failure.note(error.into());

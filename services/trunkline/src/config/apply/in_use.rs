@@ -135,7 +135,7 @@ fn does(agent: &agents::AgentView) -> Option<String> {
     if let Some(call) = agent.slots.iter().find(|it| !written(it)) {
         let what = match call.activity() {
             Activity::Reserved => "is being offered a caller",
-            Activity::WrapUp => "does after-contact work",
+            Activity::WrapUp => "is in wrap-up",
             Activity::OnHold => "has a caller on hold",
             _ => "talks to a caller",
         };
@@ -145,8 +145,8 @@ fn does(agent: &agents::AgentView) -> Option<String> {
     match agent.slots.iter().filter(written).count() {
         0 if signed_out => None,
         0 => Some("is signed in, and will be signed out".to_owned()),
-        1 => Some("has 1 written contact, which will go back to its queue".to_owned()),
-        count => Some(format!("has {count} written contacts, which will go back to their queues")),
+        1 => Some("has 1 digital contact, which will go back to its queue".to_owned()),
+        count => Some(format!("has {count} digital contacts, which will go back to their queues")),
     }
 }
 
@@ -203,8 +203,8 @@ mod tests {
                 "12 callers wait in que_a, and will be served by the plan from before",
                 "1 caller waits in que_b, and will be served by the plan from before",
                 "agt_anna talks to a caller, and will be signed out after that",
-                "agt_bert does after-contact work, and will be signed out after that",
-                "agt_cleo has 2 written contacts, which will go back to their queues",
+                "agt_bert is in wrap-up, and will be signed out after that",
+                "agt_cleo has 2 digital contacts, which will go back to their queues",
                 "agt_dora is signed in, and will be signed out",
             ]
         );

@@ -13,7 +13,7 @@ use trunkline_runtime::agent_state_client::AgentStateClient;
 /// The pause before a stream that broke is asked for again.
 const PAUSE: Duration = Duration::from_millis(500);
 
-/// What was told so far.
+/// The state received so far.
 #[derive(Debug, Default)]
 pub(super) struct Board {
     /// As if it had been asked for now.
