@@ -77,7 +77,12 @@ fn seen(agent: &Agent) -> api::AgentView {
         reason,
         contact_id: contact.map(ToString::to_string).unwrap_or_default(),
         session_id: agent.session.as_ref().map(|it| it.session_id.to_string()).unwrap_or_default(),
-        device_uri: agent.device().map(|it| it.contact_uri.clone()).unwrap_or_default(),
+        // From `;home=` on, the URI holds media's routing parameters, with a flow token.
+        device_uri: agent
+            .device()
+            .and_then(|it| it.contact_uri.split(";home=").next())
+            .unwrap_or_default()
+            .to_owned(),
         reachable: agent.reachable(),
         lost: agent.lost(),
         until_ms: until.map_or(0, |at| at.0),

@@ -21,6 +21,8 @@ pub struct MediaConfig {
     pub sip_listen: SocketAddr,
     /// The address that peers are told in Via, Contact and session descriptions. Without it, the one of `sip_listen`.
     pub advertised_ip: Option<IpAddr>,
+    /// The node's host name for Via and Contact, for carriers that match it with the node's certificate. Empty to send the address.
+    pub advertised_host: String,
     /// The address on which audio is received. Without it, the one of `sip_listen`.
     pub rtp_ip: Option<IpAddr>,
     /// The node's IPv6 address, beside the IPv4 address of `sip_listen`. The node listens on it too, for SIP on the same ports and
@@ -86,6 +88,7 @@ impl Default for MediaConfig {
             site: String::new(),
             sip_listen: SocketAddr::from(([127, 0, 0, 1], 5060)),
             advertised_ip: None,
+            advertised_host: String::new(),
             rtp_ip: None,
             ipv6: None,
             sip_tls: SipTlsConfig::default(),
@@ -146,6 +149,11 @@ impl MediaConfig {
         if self.sip_listen.ip().is_unspecified() && (self.advertised_ip.is_none() || self.rtp_ip.is_none()) {
             let reason = "names no address that a peer could use: set media.advertised_ip and media.rtp_ip";
             return Err(format!("sip_listen: {reason}"));
+        }
+        if !self.advertised_host.bytes().all(|b| b.is_ascii_alphanumeric() || b == b'-' || b == b'.') {
+            return Err(
+                "advertised_host: expected a host name without a port, such as sbc1.example.net".to_owned()
+            );
         }
         if let Some(ipv6) = self.ipv6 {
             if self.sip_listen.is_ipv6() {

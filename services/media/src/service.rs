@@ -16,6 +16,7 @@ use trunkline_proto::media::v1::call_service_server::CallServiceServer;
 use trunkline_proto::media::v1::contact_service_server::ContactServiceServer;
 use trunkline_proto::media::v1::media_service_server::MediaServiceServer;
 use trunkline_proto::media::v1::recording_service_server::RecordingServiceServer;
+use trunkline_proto::media::v1::sip_relay_service_server::SipRelayServiceServer;
 use trunkline_proto::media::v1::voicemail_service_server::VoicemailServiceServer;
 use trunkline_runtime::agent_state_client::AgentStateClient;
 use trunkline_runtime::error_chain;
@@ -44,8 +45,10 @@ use crate::plane::{DEFAULT_MUSIC, MediaPlane};
 use crate::recording::answer::RecordingApi;
 use crate::recording::store::{self, RecordingStore};
 use crate::recording::voicemail::answer::VoicemailApi;
+use crate::registrar;
 use crate::sip::addresses::Unusable;
 use crate::sip::digest::Guard;
+use crate::sip::outbound::{FlowKey, SipRelayApi};
 use crate::sip::stack::{Stack, StackConfig};
 use crate::sip::tls::Certificates;
 
@@ -97,7 +100,13 @@ impl Media {
             Err(error) => Err(MediaError::Config(format!("media.sip_tls: {}", error_chain(&error)))),
         };
         let tls = config.sip_tls.listen.map(certificates).transpose()?;
+        let key_file = platform.data_dir.join("media").join("flow.key");
+        let flow_key = FlowKey::open(&key_file)
+            .map_err(|error| MediaError::Config(format!("could not open {}: {error}", key_file.display())))?;
         let stack_config = StackConfig {
+            advertised_host: config.advertised_host.clone(),
+            node_id: platform.node_id.clone(),
+            flow_key,
             listen: address,
             advertised: config.advertised_ip.map(|ip| SocketAddr::new(ip, address.port())),
             ipv6: config.ipv6,
@@ -133,6 +142,11 @@ impl Media {
         node.stack.admit(move |invite, source| {
             let node = known.upgrade();
             node.is_some_and(|node| phone_calls::caller(&node, invite, source, node.now()).is_some())
+        });
+        let known = Arc::downgrade(&node);
+        node.stack.locate_nodes(move |node_id| {
+            let node = known.upgrade()?;
+            node.neighbours.lock().address(node_id).map(str::to_owned)
         });
         node.platform.health.component("media").not_ready("has no lease yet");
         tokio::spawn(dispatch::requests(Arc::clone(&node), requests));
@@ -190,6 +204,16 @@ impl Media {
                 }
             }
         });
+        followers.spawn("media flows", {
+            let (monitored, ended) = (registrar::monitor_flows(Arc::clone(&node)), followers.clone());
+            async move {
+                tokio::select! {
+                    biased;
+                    () = ended.begun() => {}
+                    () = monitored => {}
+                }
+            }
+        });
         followers.spawn("media sites", {
             let (watched, ended) = (sites::watch(Arc::clone(&node)), followers.clone());
             async move {
@@ -214,6 +238,7 @@ impl Media {
         let routes = Routes::new(MediaServiceServer::new(MediaApi(Arc::clone(&node))))
             .add_service(ContactServiceServer::new(ContactApi(Arc::clone(&node))))
             .add_service(CallServiceServer::new(CallApi(Arc::clone(&node))))
+            .add_service(SipRelayServiceServer::new(SipRelayApi(node.stack.clone())))
             .add_service(VoicemailServiceServer::new(VoicemailApi(Arc::clone(&node))))
             .add_service(RecordingServiceServer::new(RecordingApi(Arc::clone(&node))));
         let served = tokio::select! {

@@ -30,6 +30,7 @@ mod contact;
 mod destinations;
 mod dialling;
 mod feature_keys;
+mod home_devices;
 mod input;
 mod legs;
 mod lost;
@@ -52,6 +53,7 @@ pub use contact::{
 pub use destinations::{DestinationResolver, shown, shown_as};
 pub use dialling::{CallFor, DialRefusal, placed_terms, queue_to_call_for, queues_to_call_for, serves};
 pub use feature_keys::{FeatureKeyMatch, FeatureKeys, KeyCommand};
+pub use home_devices::{FLOW_LOST, HomeDevice, HomeDevices};
 pub use input::{
     CallSignal, ConsultedParty, ExternalNumber, IncomingCall, Input, NextDestination, Offer, OpenedContact,
     Plan, QueueTerms, RecordingWish, ReopenedContact, ResumedCallback, Service, TakenOver, Target, Transfer,

@@ -15,6 +15,8 @@ struct Neighbour {
     address: String,
     /// Whether a node holds this node's lease: the node itself, or one that takes its calls over.
     held: bool,
+    /// Whether the node itself holds it.
+    serving: bool,
 }
 
 impl Neighbours {
@@ -26,7 +28,7 @@ impl Neighbours {
                 let node_id = node_of(resource)?;
                 let own = *holder == node_id;
                 let neighbour = self.0.entry(node_id).or_default();
-                neighbour.held = true;
+                (neighbour.held, neighbour.serving) = (true, own);
                 if own {
                     neighbour.address.clone_from(address);
                 }
@@ -34,11 +36,13 @@ impl Neighbours {
             }
             AgentFact::LeaseLapsed { resource, .. } => {
                 let node_id = node_of(resource)?;
-                self.0.entry(node_id.clone()).or_default().held = false;
+                let neighbour = self.0.entry(node_id.clone()).or_default();
+                (neighbour.held, neighbour.serving) = (false, false);
                 Some(node_id)
             }
             AgentFact::LeaseReleased { resource, .. } => {
-                self.0.entry(node_of(resource)?).or_default().held = false;
+                let neighbour = self.0.entry(node_of(resource)?).or_default();
+                (neighbour.held, neighbour.serving) = (false, false);
                 None
             }
             _ => None,
@@ -47,7 +51,7 @@ impl Neighbours {
 
     /// Learns of a node that holds its lease, when the fact of that was not read.
     pub fn know(&mut self, node_id: NodeId, address: String) {
-        self.0.entry(node_id).or_insert(Neighbour { address, held: true });
+        self.0.entry(node_id).or_insert(Neighbour { serving: !address.is_empty(), address, held: true });
     }
 
     /// The nodes whose leases are held, with the addresses where they answer gRPC.
@@ -59,6 +63,11 @@ impl Neighbours {
     /// Where a node answers gRPC, if it is known.
     pub fn address(&self, node_id: &NodeId) -> Option<&str> {
         self.0.get(node_id).map(|it| it.address.as_str()).filter(|address| !address.is_empty())
+    }
+
+    /// The nodes that do not hold their own lease: they have stopped or died, or cannot reach agent-state.
+    pub fn absent(&self) -> impl Iterator<Item = &NodeId> {
+        self.0.iter().filter(|(_, it)| !it.serving).map(|(node_id, _)| node_id)
     }
 
     /// Whether no node holds the lease of this one.
@@ -100,6 +109,7 @@ mod tests {
             address: String::new(),
         };
         assert_eq!(neighbours.fold(&taken), None);
+        assert_eq!(neighbours.absent().collect::<Vec<_>>(), [&a]);
         assert_eq!((neighbours.address(&a), neighbours.unheld(&a)), (Some("a:1"), false));
         assert_eq!(neighbours.fold(&lapsed("media/nod_a", "nod_b")), Some(a.clone()));
         let given_back =

@@ -39,6 +39,13 @@ impl Phones {
         self.by_agent.get(agent_id).into_iter().flat_map(|devices| devices.registered(at)).collect()
     }
 
+    /// Every phone of every agent that is registered at `at`.
+    pub fn all_registered(&self, at: Timestamp) -> impl Iterator<Item = (&AgentId, &DeviceId, &Phone)> {
+        self.by_agent.iter().flat_map(move |(agent_id, devices)| {
+            devices.registered(at).map(move |(device_id, phone)| (agent_id, device_id, phone))
+        })
+    }
+
     /// Sets one of an agent's phones, or removes it with `None`. The registrar calls this as soon as agent-state has
     /// confirmed the change, because the log has it a little later.
     pub fn know(&mut self, agent_id: &AgentId, device_id: &DeviceId, device: Option<Phone>) {

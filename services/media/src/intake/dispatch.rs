@@ -13,7 +13,7 @@ use crate::intake::phone_calls;
 use crate::leg::dialled::forward;
 use crate::node::Node;
 use crate::plane::PlaneEvent;
-use crate::registrar;
+use crate::registrar::{self, dialog_owner};
 use crate::sip::message::{Message, Method};
 use crate::sip::stack::ServerTransaction;
 use crate::sip::validator::ALLOW;
@@ -37,7 +37,10 @@ fn take(node: &Arc<Node>, transaction: ServerTransaction) {
         match node.in_dialog(request.call_id(), &local_tag) {
             // A full inbox drops the transaction, and the request is answered 500.
             Some(contact) => drop(contact.try_send(CallMessage::Request(transaction))),
-            None => transaction.responder.respond(Message::response(request, 481, "trunkline")),
+            None => match dialog_owner(node, &transaction) {
+                Some(owner) => node.stack.forward(transaction, owner),
+                None => transaction.responder.respond(Message::response(request, 481, "trunkline")),
+            },
         }
         return;
     }

@@ -19,31 +19,13 @@ use crate::leg::dialled::Dialled;
 use crate::node::Node;
 use crate::node::sites::{ANSWER_TIME_MAX, describe_node};
 use crate::registrar;
-use crate::sip::fields::{NameAddr, Uri};
+use crate::sip::fields::Uri;
 use crate::sip::message::Message;
 use crate::sip::stack::{Peer, ServerTransaction, Transport};
 
 /// The agent whose phone sent a call. `None` for a caller's call through a trunk.
 pub(crate) fn caller(node: &Node, invite: &Message, source: &Peer, now: Timestamp) -> Option<Agent> {
-    let user = Uri::parse(&invite.from()?.uri)?.user;
-    let agent = {
-        let directory = node.directory.read();
-        directory.agent_by_sip_user(&user, now).cloned()?
-    };
-    let contact = NameAddr::parse(invite.list("contact").first()?).and_then(|it| Uri::parse(&it.uri));
-    let phones = node.phones.read();
-    let same = |uri: &str| {
-        let Some(phone) = Uri::parse(uri) else { return false };
-        if let Some(received) = phone.param("received") {
-            return received == source.address.to_string();
-        }
-        let port = phone.port.unwrap_or(5060);
-        let sent = phone.host.parse() == Ok(source.address.ip()) && port == source.address.port();
-        let told =
-            contact.as_ref().is_some_and(|it| it.host == phone.host && it.port.unwrap_or(5060) == port);
-        sent || told
-    };
-    phones.registered(&agent.agent_id, now).iter().any(|(_, phone)| same(&phone.contact_uri)).then_some(agent)
+    registrar::sender(node, invite, source, now).map(|(agent, _)| agent)
 }
 
 /// Takes a call from an agent's phone. If the agent has a caller, the call belongs to that contact.

@@ -11,6 +11,7 @@ use crate::leg::legs::{ANSWERED_ELSEWHERE, Cancel};
 use crate::leg::ringing::{Callee, call_phone, hang_up_late};
 use crate::node::Node;
 use crate::sip::message::Message;
+use crate::sip::outbound::Binding;
 
 /// How long after a refusal another phone may begin to ring. One that does not is not waited for.
 const OTHERS_RING_IN: Millis = Millis(2_000);
@@ -24,6 +25,11 @@ pub(crate) async fn call_phones(
     cancel: Cancel,
     contact: mpsc::Sender<CallMessage>,
 ) {
+    // A phone with several flows rings on one of them (RFC 5626 §7).
+    let mut instances = BTreeSet::new();
+    calls.retain(|(_, uri)| {
+        Binding::parse(uri).is_none_or(|it| it.instance.is_empty() || instances.insert(it.instance))
+    });
     if calls.len() == 1
         && let Some((invite, uri)) = calls.pop()
     {

@@ -8,11 +8,15 @@ use trunkline_model::vocabulary::{Millis, Timestamp};
 use crate::call::message::{CallMessage, CalledPhone, PhoneSignal};
 use crate::leg::legs::{Cancel, SDP, Session};
 use crate::node::Node;
+use crate::registrar::locate;
+pub(crate) use crate::registrar::next_hop;
 use crate::sip::dialog::Dialog;
-use crate::sip::message::{Message, Method};
+use crate::sip::fields::{NameAddr, Uri};
+use crate::sip::message::{Message, Method, Start};
+use crate::sip::outbound::{Binding, contact_of};
 use crate::sip::refreshing::{self, Refreshing};
 use crate::sip::reliable::{self, Early};
-use crate::sip::stack::{Peer, RECEIVED, Transport};
+use crate::sip::stack::Peer;
 use crate::sip::trunks::account::Account;
 
 /// An INVITE that begins a dialog, with its From tag and its Call-ID. `from` has no tag yet.
@@ -24,7 +28,7 @@ pub(crate) fn invitation(
 ) -> (Message, String, String) {
     let (local_tag, call_id) = (node.stack.unique(), node.stack.unique());
     let peer = node.stack.outlook(uri);
-    let uri = called_as(uri);
+    let uri = contact_of(uri);
     let invite = Message::request(Method::Invite, uri.to_owned())
         .with("Max-Forwards", "70")
         .with("From", format!("{from};tag={local_tag}"))
@@ -38,20 +42,18 @@ pub(crate) fn invitation(
     (invite, local_tag, call_id)
 }
 
-/// The URI that a phone registered. Behind it may stand where the phone was found instead.
-pub(crate) fn called_as(uri: &str) -> &str {
-    uri.split_once(RECEIVED).map_or(uri, |(uri, _)| uri)
-}
-
 /// How long a cancelled INVITE waits for its final response: 64·T1, "the client … SHOULD consider the original
 /// transaction cancelled" (RFC 3261 §9.1).
 const CANCELLED_WAIT_MAX: Millis = Millis(64 * 500);
 
+/// How many redirects of a carrier one attempt follows.
+pub(crate) const REDIRECT_COUNT_MAX: u32 = 2;
+
 /// A phone, or a number at a trunk.
 pub(crate) struct Callee {
-    /// The URI of the call. Behind it may stand where the phone was found.
+    /// The URI of the call; for a phone, its stored binding.
     pub uri: String,
-    /// Where the call goes. Looked up by the URI when it is not known.
+    /// The server of a trunk. `None` to look the URI up.
     pub peer: Option<Peer>,
     /// Answers a carrier that asks for a password.
     pub account: Option<Account>,
@@ -68,7 +70,7 @@ impl Callee {
 /// and ended here (RFC 3261 §9.1: "the UAC … SHOULD … send a BYE"). The same happens when the contact has ended.
 pub(crate) async fn call_phone(
     node: Arc<Node>,
-    invite: Message,
+    mut invite: Message,
     callee: Callee,
     called: CalledPhone,
     cancel: Cancel,
@@ -78,11 +80,20 @@ pub(crate) async fn call_phone(
     let tell = async |signal: PhoneSignal, at: Timestamp| {
         contact.send(CallMessage::Phone { called: called.clone(), signal, at }).await.is_ok()
     };
-    let found = match peer {
-        Some(peer) => Ok(peer),
-        None => node.stack.resolve(&uri).await,
+    let (to_trunk, mut binding) = (peer.is_some(), None);
+    let found = match (peer, Binding::parse(&uri)) {
+        (Some(peer), _) => Ok(peer),
+        (None, None) => node.stack.resolve(&uri).await,
+        (None, Some(registered)) => match locate(&node, &registered).await {
+            Some((located, peer)) => {
+                located.address(&mut invite);
+                binding = Some(Box::new(located)).filter(|it| it.flow.is_some());
+                Ok(peer)
+            }
+            None => Err("the phone's flow has ended".to_owned()),
+        },
     };
-    let target = match found {
+    let mut target = match found {
         Ok(target) => target,
         Err(reason) => {
             tracing::info!(%called, reason, "could not find the address of a phone");
@@ -97,7 +108,7 @@ pub(crate) async fn call_phone(
     let mut call = node.stack.request(invite.clone(), target.clone()).await;
     let (mut alerted, mut provisional, mut cancelled) = (false, false, false);
     let (mut heard_early, mut early) = (false, None);
-    let mut silent_at = None;
+    let (mut silent_at, mut redirect_count) = (None, 0);
     loop {
         let response = tokio::select! {
             biased;
@@ -140,12 +151,14 @@ pub(crate) async fn call_phone(
             }
             200..300 => {
                 let dialog = Dialog::of_agent(&call.request, &response, target.clone());
-                let dialog = dialog.map(|it| if uri.contains(RECEIVED) { it.on_its_flow() } else { it });
                 let Some(mut dialog) = dialog.map(|it| Early::confirmed(early.take(), it)) else {
                     tell(PhoneSignal::Unreachable, now).await;
                     return;
                 };
                 dialog.refreshing = Refreshing::agreed(&response, now);
+                // Without a binding, the parameter marks a NAT in a registration of an older release.
+                dialog.flow = binding.as_ref().map_or(uri.contains(";received="), |it| !it.direct);
+                dialog.binding = binding.take();
                 if cancelled {
                     hang_up_late(&node, dialog).await;
                     tell(PhoneSignal::Gone, now).await;
@@ -171,15 +184,22 @@ pub(crate) async fn call_phone(
                     tell(PhoneSignal::Refused(403), now).await;
                     return;
                 };
-                let next = with_credentials(&invite, name, &value);
-                call = node.stack.request(next, target.clone()).await;
+                next_attempt(&mut invite);
+                call = node.stack.request(invite.clone().with(name, value), target.clone()).await;
                 provisional = false;
             }
+            status @ (301 | 302) if !cancelled && to_trunk && redirect_count < REDIRECT_COUNT_MAX => {
+                let Some(next) = redirect(&node, &mut invite, &response, &target).await else {
+                    tell(PhoneSignal::Refused(status), now).await;
+                    return;
+                };
+                (target, provisional, redirect_count) = (next, false, redirect_count + 1);
+                call = node.stack.request(invite.clone(), target.clone()).await;
+            }
             status => {
-                let local = response.to_tag().is_none() && matches!(status, 408 | 503);
                 let signal = match status {
                     _ if cancelled => PhoneSignal::Gone,
-                    _ if local => PhoneSignal::Unreachable,
+                    _ if response.is_local_failure() => PhoneSignal::Unreachable,
                     status => PhoneSignal::Refused(status),
                 };
                 tell(signal, now).await;
@@ -189,12 +209,25 @@ pub(crate) async fn call_phone(
     }
 }
 
-/// The same INVITE with credentials. It is a new request (RFC 3261 §22.2).
-fn with_credentials(invite: &Message, name: &str, value: &str) -> Message {
-    let mut invite = invite.clone().with(name, value);
+/// Makes an INVITE a new request of the same call (RFC 3261 §8.1.3.4, §22.2).
+fn next_attempt(invite: &mut Message) {
     let number = invite.cseq().map_or(1, |cseq| cseq.number);
     invite.set("CSeq", format!("{} INVITE", number + 1));
-    invite
+}
+
+/// Readdresses an INVITE to the server that a carrier redirects it to. The number must stay, because the dialling rules have
+/// allowed only that one. So must the transport, for which the offer was made.
+async fn redirect(node: &Node, invite: &mut Message, response: &Message, before: &Peer) -> Option<Peer> {
+    let number = Uri::parse(invite.uri()?)?.user;
+    let contacts = response.list("contact");
+    let mut contacts = contacts.iter().filter_map(|it| NameAddr::parse(it));
+    let moved = contacts.find(|it| Uri::parse(&it.uri).is_some_and(|uri| uri.user == number))?.uri;
+    let target = node.stack.resolve(&moved).await.ok().filter(|it| it.transport == before.transport)?;
+    if let Start::Request { uri, .. } = &mut invite.start {
+        *uri = moved;
+    }
+    next_attempt(invite);
+    Some(target)
 }
 
 /// Acknowledges an answer that came too late, and hangs up.
@@ -203,17 +236,4 @@ pub(crate) async fn hang_up_late(node: &Node, mut dialog: Dialog) {
     node.stack.acknowledge(dialog.ack_invite(), target.clone()).await;
     let bye = dialog.request(Method::Bye);
     node.stack.request(bye, target).await;
-}
-
-/// Where the next request of a dialog goes. A dialog over TCP or TLS stays on its connection.
-pub(crate) async fn next_hop(node: &Node, dialog: &Dialog) -> Peer {
-    let peer = &dialog.peer;
-    if dialog.flow || (peer.transport != Transport::Udp && node.stack.reaches(peer)) {
-        return peer.clone();
-    }
-    // A carrier closed the connection that it had opened. The node knows the name for a new one.
-    if let Some(trunk) = node.trunks.lock().over_tls(peer) {
-        return trunk;
-    }
-    node.stack.resolve(&dialog.next_hop()).await.unwrap_or_else(|_| peer.clone())
 }

@@ -81,6 +81,7 @@ fn know_agents(node: &Node, outcome: &Outcome<AgentFact>) -> Vec<NodeId> {
     for fact in &outcome.facts {
         gone.extend(neighbours.fold(&fact.fact));
         phones.fold(fact);
+        node.home_devices.lock().fold(&node.platform.node_id, fact);
         owners.fold(&fact.fact);
         if let AgentFact::ReservationReleased {
             offer_id,

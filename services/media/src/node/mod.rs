@@ -25,7 +25,7 @@ use tokio::sync::mpsc;
 use tonic::transport::Channel;
 use tracing::warn;
 use trunkline_directory_rules::Directory;
-use trunkline_media_rules::{Neighbours, Phones, RoutingOwners};
+use trunkline_media_rules::{HomeDevices, Neighbours, Phones, RoutingOwners};
 use trunkline_model::facts::ContactFact;
 use trunkline_model::vocabulary::{AgentId, CompanyId, ContactId, Timestamp};
 use trunkline_runtime::agent_state_client::AgentStateClient;
@@ -61,6 +61,7 @@ pub(crate) struct AudioHome {
 pub(crate) struct Node {
     pub config: MediaConfig,
     pub platform: Platform,
+    pub started_at: Timestamp,
     /// Keeps facts on this node's disk while the log cannot be written.
     pub spool: Spool,
     /// The main address for audio.
@@ -70,6 +71,8 @@ pub(crate) struct Node {
     pub agent_state: AgentStateClient,
     pub directory: RwLock<Directory>,
     pub phones: RwLock<Phones>,
+    /// The devices whose home node this is.
+    pub home_devices: Mutex<HomeDevices>,
     pub agent_lines: Mutex<AgentLines>,
     /// Checks the passwords of agents' phones, and knows the nonces in use.
     pub passwords: Mutex<Guard>,
@@ -121,6 +124,7 @@ impl Node {
         // The settings were checked.
         let allowed = config.lookup_networks().unwrap_or_default();
         Self {
+            started_at: platform.clock.now(),
             spool: Spool::new(spool, &platform.telemetry),
             customers: CrmLookup::new(allowed, config.lookup_token_dir.clone()),
             routing: queue_position::channels(&platform.endpoints.routing),
@@ -132,6 +136,7 @@ impl Node {
             agent_state,
             directory: RwLock::default(),
             phones: RwLock::default(),
+            home_devices: Mutex::default(),
             agent_lines: Mutex::default(),
             passwords: Mutex::new(passwords),
             routing_owners: Mutex::default(),

@@ -4,6 +4,7 @@ mod stored;
 
 use super::fields::{NameAddr, Uri};
 use super::message::{Message, Method};
+use super::outbound::Binding;
 use super::refreshing::Refreshing;
 use super::stack::Peer;
 
@@ -36,6 +37,8 @@ pub struct Dialog {
     pub peer: Peer,
     /// Whether every request goes to `peer`, because the other side's Contact cannot be reached: it is behind a NAT.
     pub flow: bool,
+    /// The registration through which a phone's dialog runs. `None` for carriers, browsers, and phones without a flow.
+    pub binding: Option<Box<Binding>>,
 }
 
 impl Dialog {
@@ -56,6 +59,7 @@ impl Dialog {
             refreshing: None,
             peer,
             flow: false,
+            binding: None,
         })
     }
 
@@ -78,6 +82,7 @@ impl Dialog {
             refreshing: None,
             peer,
             flow: false,
+            binding: None,
         })
     }
 
@@ -85,6 +90,16 @@ impl Dialog {
     #[must_use]
     pub fn on_its_flow(self) -> Self {
         Self { flow: true, ..self }
+    }
+
+    /// Moves a phone's dialog to the phone's current binding, which is reached at `peer`.
+    pub fn rebind(&mut self, binding: Binding, peer: Peer) {
+        // On a new flow the phone has a new Contact, and other proxies may stand before it.
+        if self.peer.address != peer.address {
+            self.remote_target.clone_from(&binding.contact);
+            self.route_set.clone_from(&binding.path);
+        }
+        (self.binding, self.peer) = (Some(Box::new(binding)), peer);
     }
 
     /// The same dialog, which goes on where its early one ended.

@@ -17,11 +17,11 @@ impl Shared {
         acks.range(same.clone()..).next().is_some_and(|(key, _)| key.starts_with(&same))
     }
 
-    /// Acknowledges the answer of a second phone, and hangs up.
-    pub fn hang_up_forked(self: &Arc<Self>, answer: Message, source: &Peer) {
+    /// Acknowledges a 2xx that no call waits for, and hangs up.
+    pub fn hang_up_answer(self: &Arc<Self>, answer: Message, source: &Peer) {
         // The answer repeats what a dialog needs of our INVITE.
         let Some(mut dialog) = Dialog::of_agent(&answer, &answer, source.clone()) else { return };
-        debug!(call_id = dialog.call_id, "a second phone answered a call: media hangs up on it");
+        debug!(call_id = dialog.call_id, "hanging up on an answer that no call waits for");
         let (stack, source) = (Stack(Arc::clone(self)), source.clone());
         tokio::spawn(async move {
             stack.acknowledge(dialog.ack_invite(), source.clone()).await;

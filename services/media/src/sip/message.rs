@@ -256,6 +256,11 @@ impl Message {
         }
     }
 
+    /// Whether the stack made this response itself, because the request could not be sent or got no response.
+    pub fn is_local_failure(&self) -> bool {
+        matches!(self.status(), Some(408 | 503)) && self.to_tag().is_none()
+    }
+
     /// The Request-URI of a request.
     pub fn uri(&self) -> Option<&str> {
         match &self.start {

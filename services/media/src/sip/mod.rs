@@ -11,6 +11,7 @@ pub mod fields;
 mod forked;
 pub mod info;
 pub mod message;
+pub mod outbound;
 pub mod peer;
 pub mod privacy;
 pub mod refreshing;

@@ -3,6 +3,8 @@
 use std::net::SocketAddr;
 use std::sync::Arc;
 
+use trunkline_model::vocabulary::NodeId;
+
 use super::fields::Uri;
 
 /// How a message travels.
@@ -71,12 +73,23 @@ pub struct Peer {
     /// For TLS, the name that must be in the other side's certificate. Without it, the peer is reached on the connection that
     /// it opened itself, and on no other.
     pub name: Option<Arc<str>>,
+    /// The other media node that holds the flow to this peer. `None` when this node sends to the peer itself.
+    pub home: Option<Arc<HomeNode>>,
+}
+
+/// The media node that relays to a phone.
+#[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
+pub struct HomeNode {
+    /// The node.
+    pub node_id: NodeId,
+    /// The token that the node issued for the flow.
+    pub flow_token: String,
 }
 
 impl Peer {
     /// A peer whose certificate need not be checked.
     pub const fn new(address: SocketAddr, transport: Transport) -> Self {
-        Self { address, transport, name: None }
+        Self { address, transport, name: None, home: None }
     }
 }
 

@@ -5,16 +5,21 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use super::fields::Uri;
+use super::outbound::Binding;
 use super::peer::{Peer, Transport};
 use super::stack::Stack;
 use super::tcp;
 
 impl Stack {
-    /// Opens a connection to a peer, if it is reached on one and has none.
+    /// Opens a connection to a peer, if it is reached on one and has none. For a peer at another home node, checks its flow.
     ///
     /// # Errors
-    /// Why there is none.
+    /// Why the peer cannot be reached.
     pub async fn connect(&self, peer: &Peer) -> Result<(), String> {
+        if let Some(home) = &peer.home {
+            let checked = self.0.relay.send(home, peer, None).await;
+            return checked.map(drop).map_err(|status| status.message().to_owned());
+        }
         match peer.transport {
             Transport::Udp => Ok(()),
             Transport::Tcp | Transport::Tls => {
@@ -23,14 +28,18 @@ impl Stack {
         }
     }
 
-    /// Whether the node can send to a peer, as far as it knows: over TLS some peers can only be reached while their own
-    /// connection is open.
-    pub fn reaches(&self, peer: &Peer) -> bool {
-        peer.transport != Transport::Tls || peer.name.is_some() || self.0.flows.open(peer).is_some()
+    /// Whether this node can send to a peer itself, without opening a connection.
+    pub fn has_flow(&self, peer: &Peer) -> bool {
+        peer.home.is_none() && (peer.transport == Transport::Udp || self.0.flows.open(peer).is_some())
     }
 
-    /// How a URI will be reached, as far as its text says. A host name is taken for one near the node's main address.
+    /// The transport and address family of a URI, without a name lookup. A host name counts as the node's main address.
     pub fn outlook(&self, uri: &str) -> Peer {
+        let binding = Binding::parse(uri);
+        if let Some(flow) = binding.as_ref().and_then(|it| it.flow.as_ref()) {
+            return flow.peer();
+        }
+        let uri = &binding.map_or_else(|| uri.to_owned(), |it| it.first_hop());
         let Some(uri) = Uri::parse(uri) else { return Peer::new(self.local(), Transport::Udp) };
         let received = uri.param("received").and_then(|address| address.parse().ok());
         let written = || Some(SocketAddr::new(uri.host.parse().ok()?, uri.port.unwrap_or(0)));
@@ -70,7 +79,7 @@ impl Stack {
         let name: Option<Arc<str>> = (transport == Transport::Tls).then(|| Arc::from(uri.host.as_str()));
         let port = uri.port.unwrap_or(transport.port());
         if let Ok(ip) = uri.host.parse() {
-            return Ok(vec![Peer { address: SocketAddr::new(ip, port), transport, name }]);
+            return Ok(vec![Peer { address: SocketAddr::new(ip, port), transport, name, home: None }]);
         }
         let mut servers = Vec::new();
         if uri.port.is_none() {
@@ -85,7 +94,7 @@ impl Stack {
         match lost.into_iter().find_map(Result::err) {
             Some(why) if found.is_empty() => Err(why),
             _ => {
-                let peer = |address| Peer { address, transport, name: name.clone() };
+                let peer = |address| Peer { address, transport, name: name.clone(), home: None };
                 Ok(found.into_iter().flatten().map(peer).collect())
             }
         }

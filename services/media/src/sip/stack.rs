@@ -1,4 +1,4 @@
-//! The SIP stack's interface to the network. A message that comes in passes the [`Door`] and reaches its transaction. A request
+//! The SIP stack's interface to the network. A message that comes in passes the [`MessageValidator`] and reaches its transaction. A request
 //! that goes out gets a Via.
 //!
 //! One task reads each UDP socket, and one task reads each TCP or TLS connection. A task hands a message to the transaction
@@ -15,7 +15,7 @@ use tokio::net::{TcpListener, UdpSocket};
 use tokio::sync::mpsc;
 use tokio_util::sync::CancellationToken;
 use tracing::{debug, warn};
-use trunkline_model::vocabulary::Timestamp;
+use trunkline_model::vocabulary::{NodeId, Timestamp};
 use trunkline_runtime::clock::Clock;
 use trunkline_runtime::id_generator::IdGenerator;
 use trunkline_runtime::network::Network;
@@ -23,6 +23,7 @@ use trunkline_runtime::telemetry::{Counter, Telemetry, names};
 
 use super::addresses::{self, LocalAddresses, Unusable};
 use super::message::{Message, Method};
+use super::outbound::{FlowKey, Relay, keepalive};
 pub use super::peer::{Peer, Transport};
 use super::srv::Servers;
 use super::tcp;
@@ -37,16 +38,18 @@ const ACK_KEPT_FOR: Duration = Duration::from_secs(32);
 /// for each transaction that may be open, requests other than INVITE are answered 503.
 const FINISHED_FACTOR: usize = 10;
 
-/// Behind the URI of a phone: the address that its REGISTER came from, when the phone is called there and not at its own
-/// address (RFC 3581, RFC 5626).
-pub const RECEIVED: &str = ";received=";
-
 /// The settings of the stack.
 pub struct StackConfig {
     /// The address to listen on, with UDP and TCP on the same port. With port 0 the system chooses.
     pub listen: SocketAddr,
     /// The address that peers are told. Without it, the one we listen on.
     pub advertised: Option<SocketAddr>,
+    /// The host name that Via and Contact have in place of an address. Empty for the address.
+    pub advertised_host: String,
+    /// This node, as other nodes name it in relayed dialogs.
+    pub node_id: NodeId,
+    /// Signs this node's flows.
+    pub flow_key: FlowKey,
     /// A second address to listen on, with the same ports. Peers on IPv6 are told this one.
     pub ipv6: Option<Ipv6Addr>,
     /// The address to listen on for TLS, and the certificates. Without them there is no TLS.
@@ -131,7 +134,11 @@ pub(super) struct Shared {
     pub token: CancellationToken,
     pub transactions: Transactions,
     pub flows: tcp::Flows,
-    pub door: Mutex<MessageValidator>,
+    pub relay: Relay,
+    /// Takes the requests that other nodes forward.
+    pub requests: mpsc::WeakUnboundedSender<ServerTransaction>,
+    advertised_host: String,
+    validator: Mutex<MessageValidator>,
     telemetry: Telemetry,
     pub limits: Limits,
     trunks: Vec<Network>,
@@ -174,6 +181,7 @@ impl Stack {
         let homes = LocalAddresses::new(udp, advertised, tls_port).map_err(Unusable::at(listen))?;
         let (transactions, incoming) = Transactions::start(&homes, token.clone()).await;
         let tag_salt = AtomicU64::new(mint.random());
+        let (sender, requests) = mpsc::unbounded_channel();
         let shared = Arc::new(Shared {
             homes,
             certificates,
@@ -182,7 +190,10 @@ impl Stack {
             token,
             transactions,
             flows: tcp::Flows::default(),
-            door: Mutex::default(),
+            relay: Relay::new(config.node_id, config.flow_key),
+            requests: sender.downgrade(),
+            advertised_host: config.advertised_host,
+            validator: Mutex::default(),
             telemetry,
             limits: Limits {
                 transaction_count_max: config.transaction_count_max,
@@ -194,7 +205,7 @@ impl Stack {
             tag_salt,
             admits: OnceLock::new(),
         });
-        let requests = shared.transactions.accept(&shared, incoming);
+        shared.transactions.accept(&shared, incoming, sender);
         for home in shared.homes.all() {
             tokio::spawn(read_udp(Arc::clone(&shared), Arc::clone(&home.udp)));
         }
@@ -250,8 +261,8 @@ impl Stack {
         let at = if user.is_empty() { "" } else { "@" };
         let secured = uri.and_then(|uri| uri.get(..5)).is_some_and(|it| it.eq_ignore_ascii_case("sips:"));
         match secured && peer.transport == Transport::Tls {
-            true => format!("<sips:{user}{at}{}>", self.told(peer)),
-            false => format!("<sip:{user}{at}{}{}>", self.told(peer), peer.transport.suffix()),
+            true => format!("<sips:{user}{at}{}>", self.host_port(peer)),
+            false => format!("<sip:{user}{at}{}{}>", self.host_port(peer), peer.transport.suffix()),
         }
     }
 
@@ -283,6 +294,13 @@ impl Stack {
     }
 
     async fn send_transaction(&self, request: Message, target: Peer) -> ClientTransaction {
+        let Some(home) = target.home.clone() else { return self.send_local(request, target).await };
+        let responses = self.0.relay.request(&home, &target, &request).await;
+        ClientTransaction { request, target, responses }
+    }
+
+    /// Begins a transaction on this node's own sockets. `request` has its Via.
+    pub(super) async fn send_local(&self, request: Message, target: Peer) -> ClientTransaction {
         let connection = self.0.connection(&target).await;
         let responses = self.0.transactions.request(&request, &target, connection).await;
         ClientTransaction { request, target, responses }
@@ -291,6 +309,21 @@ impl Stack {
     /// Acknowledges a 2xx. When the 2xx is repeated, the ACK is sent again.
     pub async fn acknowledge(&self, mut ack: Message, target: Peer) {
         self.stamp(&mut ack, &target);
+        let Some(home) = target.home.clone() else { return self.send_ack(ack, target).await };
+        if let Err(status) = self.0.relay.send(&home, &target, Some(&ack)).await {
+            debug!(%status, "could not relay an ACK");
+        }
+    }
+
+    /// Sends a keep-alive on a UDP flow, so that the phone's NAT keeps its binding.
+    pub async fn ping(&self, phone: SocketAddr) {
+        if let Err(error) = self.0.homes.near(phone.ip()).udp.send_to(keepalive::PING, phone).await {
+            debug!(%error, "could not send a keep-alive");
+        }
+    }
+
+    /// Sends an ACK on this node's own sockets, and keeps it for repeated 2xx. `ack` has its Via.
+    pub(super) async fn send_ack(&self, ack: Message, target: Peer) {
         let key = ack_key(&ack);
         self.0.acks.lock().insert(key.clone(), (ack.clone(), target.clone()));
         self.0.send(&ack, &target).await;
@@ -305,10 +338,20 @@ impl Stack {
     }
 
     fn stamp(&self, request: &mut Message, target: &Peer) {
-        let (name, told) = (target.transport.name(), self.told(target));
-        let via = format!("SIP/2.0/{name} {told};rport;branch=z9hG4bK{}", self.unique());
+        let via = self.via(target, &format!("z9hG4bK{}", self.unique()));
         request.headers.insert(0, ("Via".to_owned(), via));
         request.push("User-Agent", "Trunkline");
+    }
+
+    pub(super) fn via(&self, target: &Peer, branch: &str) -> String {
+        format!("SIP/2.0/{} {};rport;branch={branch}", target.transport.name(), self.host_port(target))
+    }
+
+    fn host_port(&self, peer: &Peer) -> String {
+        match self.0.advertised_host.as_str() {
+            "" => self.told(peer).to_string(),
+            host => format!("{host}:{}", self.told(peer).port()),
+        }
     }
 }
 
@@ -326,7 +369,7 @@ impl Shared {
     /// Takes in one message. Returns an answer that needs no transaction.
     pub async fn take(self: &Arc<Self>, raw: &[u8], source: &Peer) -> Option<Message> {
         let now = self.clock.now();
-        let verdict = self.door.lock().admit(raw, source.address, now);
+        let verdict = self.validator.lock().admit(raw, source.address, now);
         match verdict {
             Verdict::Pass(message) => {
                 let invite_2xx = message.status().is_some_and(|status| (200..300).contains(&status))
@@ -338,7 +381,7 @@ impl Shared {
                         return None;
                     }
                     if self.forked(&message) {
-                        self.hang_up_forked(message, source);
+                        self.hang_up_answer(message, source);
                         return None;
                     }
                 }
@@ -447,9 +490,8 @@ async fn read_udp(shared: Arc<Shared>, udp: Arc<UdpSocket>) {
                 continue;
             }
         };
-        if &buffer[..len] == b"\r\n\r\n" {
-            // RFC 5626 §4.4.1: a ping is answered with a pong.
-            let _ = udp.send_to(b"\r\n", address).await;
+        if let Some(pong) = keepalive::pong(&buffer[..len], address) {
+            let _ = udp.send_to(&pong, address).await;
             continue;
         }
         let source = Peer::new(address, Transport::Udp);

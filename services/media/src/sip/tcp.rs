@@ -2,6 +2,7 @@
 //! §18.3).
 
 use std::collections::BTreeMap;
+use std::net::SocketAddr;
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -10,11 +11,12 @@ use parking_lot::Mutex;
 use rsipstack::transport::channel::ChannelConnection;
 use rsipstack::transport::{SipConnection, TransportEvent};
 use tokio::io::{AsyncRead, AsyncReadExt, AsyncWrite, AsyncWriteExt};
-use tokio::net::{TcpListener, TcpStream};
+use tokio::net::{TcpListener, TcpSocket, TcpStream};
 use tokio::sync::{Semaphore, mpsc};
 use tracing::debug;
 
 use super::message::{MESSAGE_LEN_MAX, find};
+use super::outbound::keepalive;
 use super::stack::{Peer, Shared, Transport};
 use super::transactions::sip_addr;
 
@@ -22,8 +24,8 @@ use super::transactions::sip_addr;
 pub const IDLE_MAX: Duration = Duration::from_secs(600);
 /// The same for a connection from the trunks' networks. Nothing may come on it while its calls last.
 const TRUNK_IDLE_MAX: Duration = Duration::from_secs(86_400);
-/// How many connections to one port may be agreeing on their encryption. The next ones wait.
-const GREETING_COUNT_MAX: usize = 256;
+/// How many connections to one port may be in their TLS handshake. The next ones wait.
+const HANDSHAKE_COUNT_MAX: usize = 256;
 /// How long a connect or a write may take.
 const STALL_MAX: Duration = Duration::from_secs(5);
 /// How many messages may wait for a peer that does not read. One more closes the connection.
@@ -71,22 +73,36 @@ pub(super) fn flow(shared: &Arc<Shared>, peer: &Peer) -> BoxFuture<'static, std:
         }
         let connect = async {
             if peer.transport == Transport::Tcp {
-                return run(&shared, TcpStream::connect(peer.address).await?, peer).await;
+                return run(&shared, dial(&shared, peer.address).await?, peer).await;
             }
             let (Some(certificates), Some(name)) = (&shared.certificates, peer.name.clone()) else {
                 return Err(std::io::Error::other("the peer's TLS connection has ended"));
             };
-            let stream = TcpStream::connect(peer.address).await?;
-            stream.set_nodelay(true)?;
+            let stream = dial(&shared, peer.address).await?;
+            configure(&stream)?;
             serve(&shared, certificates.connect(&name, stream).await?, peer).await
         };
         tokio::time::timeout(STALL_MAX, connect).await?
     })
 }
 
+/// Connects from the address that the node listens on, because carriers admit their customers by address.
+async fn dial(shared: &Shared, address: SocketAddr) -> std::io::Result<TcpStream> {
+    let socket = if address.is_ipv4() { TcpSocket::new_v4()? } else { TcpSocket::new_v6()? };
+    if shared.homes.reach(address.ip()) {
+        socket.bind(SocketAddr::new(shared.homes.near(address.ip()).local.ip(), 0))?;
+    }
+    socket.connect(address).await
+}
+
+fn configure(stream: &TcpStream) -> std::io::Result<()> {
+    stream.set_nodelay(true)?;
+    keepalive::watch(stream)
+}
+
 /// Accepts connections until the stack ends.
 pub(super) async fn accept(shared: Arc<Shared>, listener: TcpListener, transport: Transport) {
-    let greeting = Arc::new(Semaphore::new(GREETING_COUNT_MAX));
+    let handshakes = Arc::new(Semaphore::new(HANDSHAKE_COUNT_MAX));
     loop {
         let accepted = tokio::select! {
             biased;
@@ -110,10 +126,10 @@ pub(super) async fn accept(shared: Arc<Shared>, listener: TcpListener, transport
                 debug!(%error, "could not use a connection");
             }
         } else {
-            let Ok(permit) = Arc::clone(&greeting).acquire_owned().await else { return };
+            let Ok(permit) = Arc::clone(&handshakes).acquire_owned().await else { return };
             let shared = Arc::clone(&shared);
             tokio::spawn(async move {
-                if !greet(&shared, stream, peer).await {
+                if !accept_tls(&shared, stream, peer).await {
                     shared.count("no TLS");
                 }
                 drop(permit);
@@ -123,16 +139,16 @@ pub(super) async fn accept(shared: Arc<Shared>, listener: TcpListener, transport
 }
 
 /// Encrypts a connection that a peer opened, and serves it.
-async fn greet(shared: &Arc<Shared>, stream: TcpStream, peer: Peer) -> bool {
+async fn accept_tls(shared: &Arc<Shared>, stream: TcpStream, peer: Peer) -> bool {
     let Some(certificates) = &shared.certificates else { return false };
-    let greeted = async {
-        stream.set_nodelay(true)?;
+    let handshake = async {
+        configure(&stream)?;
         serve(shared, certificates.accept(stream).await?, peer).await
     };
-    match tokio::time::timeout(STALL_MAX, greeted).await {
+    match tokio::time::timeout(STALL_MAX, handshake).await {
         Ok(Ok(_)) => true,
         Ok(Err(error)) => {
-            debug!(%error, "a peer did not agree on the encryption");
+            debug!(%error, "a TLS handshake failed");
             false
         }
         Err(_) => false,
@@ -140,7 +156,7 @@ async fn greet(shared: &Arc<Shared>, stream: TcpStream, peer: Peer) -> bool {
 }
 
 async fn run(shared: &Arc<Shared>, stream: TcpStream, peer: Peer) -> std::io::Result<Flow> {
-    stream.set_nodelay(true)?;
+    configure(&stream)?;
     serve(shared, stream, peer).await
 }
 
@@ -211,7 +227,7 @@ async fn read_frames(shared: &Arc<Shared>, mut read: impl AsyncRead + Unpin, sou
     loop {
         while let Some(frame) = next_frame(&mut buffer) {
             match frame {
-                Frame::Ping => flow.write(b"\r\n".to_vec()),
+                Frame::Ping => flow.write(keepalive::PONG.to_vec()),
                 Frame::Message(raw) => {
                     if let Some(answer) = shared.take(&raw, source).await {
                         flow.write(answer.to_bytes());

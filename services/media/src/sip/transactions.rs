@@ -81,8 +81,8 @@ impl Transactions {
         &self,
         shared: &Arc<Shared>,
         mut incoming: TransactionReceiver,
-    ) -> mpsc::UnboundedReceiver<ServerTransaction> {
-        let (sender, requests) = mpsc::unbounded_channel();
+        sender: mpsc::UnboundedSender<ServerTransaction>,
+    ) {
         let shared = Arc::clone(shared);
         tokio::spawn(async move {
             loop {
@@ -97,7 +97,6 @@ impl Transactions {
                 }
             }
         });
-        requests
     }
 
     /// Gives a message to its transaction, or begins one for a new request. Returns an answer when the layer cannot
@@ -144,14 +143,14 @@ impl Transactions {
             _ => None,
         };
         let Some(mut transaction) = parsed else {
-            let _ = sender.send(local(request, 503));
+            let _ = sender.send(local_response(request, 503));
             return responses;
         };
         transaction.destination = Some(sip_addr(target));
         // Sent before this returns, so that the requests of a dialog leave in their order.
         if let Err(error) = transaction.send().await {
             debug!(%error, "could not send a request");
-            let _ = sender.send(local(request, 503));
+            let _ = sender.send(local_response(request, 503));
             return responses;
         }
         tokio::spawn(async move {
@@ -168,7 +167,7 @@ impl Transactions {
 }
 
 /// A response that we make ourselves because none can come. Its To has no tag.
-fn local(request: &Message, status: u16) -> Message {
+pub(super) fn local_response(request: &Message, status: u16) -> Message {
     let mut response = Message::response(request, status, "local");
     for (name, value) in &mut response.headers {
         if name == "To" {

@@ -11,6 +11,7 @@ mod config_changes;
 mod flows;
 mod foreign;
 mod handing_on;
+mod home_node;
 mod ipv6;
 mod lease_lost;
 mod leaving;

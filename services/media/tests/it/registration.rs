@@ -9,6 +9,7 @@ use support::*;
 use trunkline_media::MediaConfig;
 use trunkline_media::sip::fields::split_list;
 use trunkline_media::sip::message::{Message, Method};
+use trunkline_media::sip::outbound::contact_of;
 use trunkline_model::facts::{AgentFact, DirectoryFact, Operator, Trunk};
 use trunkline_model::vocabulary::Cell;
 use trunkline_runtime::event_log::ReadFrom;
@@ -155,7 +156,7 @@ async fn a_restarted_phone_takes_its_own_place_and_one_behind_a_nat_is_called_wh
     let found = async {
         loop {
             for fact in agents.next().await.unwrap().outcome.facts {
-                if matches!(&fact.fact, AgentFact::DeviceRegistered { contact_uri, .. } if *contact_uri == expected)
+                if matches!(&fact.fact, AgentFact::DeviceRegistered { contact_uri, .. } if contact_uri.starts_with(&expected))
                 {
                     return;
                 }
@@ -198,7 +199,9 @@ async fn bindings_are_bounded_listed_and_taken_back() {
     };
     tokio::time::timeout(PATIENCE, read).await.unwrap();
     let uri = format!("sip:anna@{}", phone.ua.address);
-    assert!(matches!(&told[0], AgentFact::DeviceRegistered { contact_uri, .. } if *contact_uri == uri));
+    assert!(
+        matches!(&told[0], AgentFact::DeviceRegistered { contact_uri, .. } if contact_of(contact_uri) == uri)
+    );
     assert!(matches!(&told[1], AgentFact::DeviceUnregistered { .. }));
 }
 

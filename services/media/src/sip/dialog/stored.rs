@@ -5,16 +5,24 @@ use trunkline_model::facts::SipDialog;
 use super::{Dialog, contact_uri, takes_update};
 use crate::sip::fields::param;
 use crate::sip::message::Message;
+use crate::sip::outbound::{Binding, contact_of};
 use crate::sip::stack::{Peer, Transport};
 
 impl Dialog {
     /// The dialog for a fact. The caller of this function knows the audio.
     pub fn kept(&self, session_id: u64, payload_type: u8, withheld: bool) -> SipDialog {
+        // The other side chooses its Contact, so text in it that looks like a binding is removed.
+        let contact = contact_of(&self.remote_target).to_owned();
+        let remote_target = match self.binding.as_deref() {
+            Some(binding) => Binding { contact, ..binding.clone() }.to_uri(),
+            None if Binding::parse(&self.remote_target).is_some() => contact,
+            None => self.remote_target.clone(),
+        };
         SipDialog {
             call_id: self.call_id.clone(),
             local: self.local.clone(),
             remote: self.remote.clone(),
-            remote_target: self.remote_target.clone(),
+            remote_target,
             route_set: self.route_set.clone(),
             cseq: self.local_cseq,
             peer: self.peer.address.to_string(),
@@ -29,13 +37,14 @@ impl Dialog {
     /// The dialog of a node that was lost. `None` when the fact has no tags or no address.
     pub fn of_fact(kept: &SipDialog) -> Option<Self> {
         let transport = Transport::named(&kept.transport)?;
+        let binding = Binding::parse(&kept.remote_target);
         Some(Self {
             call_id: kept.call_id.clone(),
             local_tag: param(&kept.local, "tag")?,
             remote_tag: param(&kept.remote, "tag")?,
             local: kept.local.clone(),
             remote: kept.remote.clone(),
-            remote_target: kept.remote_target.clone(),
+            remote_target: binding.as_ref().map_or(&kept.remote_target, |it| &it.contact).clone(),
             route_set: kept.route_set.clone(),
             local_cseq: kept.cseq,
             invited: 0,
@@ -45,6 +54,7 @@ impl Dialog {
             remote_cseq: None,
             peer: Peer::new(kept.peer.parse().ok()?, transport),
             flow: kept.behind_nat,
+            binding: binding.map(Box::new),
         })
     }
 

@@ -187,7 +187,7 @@ mod tests {
         let came_from = Peer::new("192.0.2.1:40000".parse().unwrap(), Transport::Tls);
         let found = |transport| {
             let name = Some(std::sync::Arc::from("sip.example.net"));
-            let trunk_peer = Peer { address: "192.0.2.1:5061".parse().unwrap(), transport, name };
+            let trunk_peer = Peer { address: "192.0.2.1:5061".parse().unwrap(), transport, name, home: None };
             let mut known = Trunks::default();
             let other = Peer::new("192.0.2.7:5060".parse().unwrap(), Transport::Udp);
             known.found(&trunk("one", 1).trunk_id, vec![other, trunk_peer]);

@@ -6,10 +6,11 @@ use std::time::Duration;
 
 use md5::{Digest as _, Md5};
 use tokio::io::{AsyncRead, AsyncReadExt, AsyncWrite, AsyncWriteExt};
-use tokio::net::UdpSocket;
+use tokio::net::{TcpStream, UdpSocket};
 use tokio::sync::Mutex;
 use trunkline_media::sip::fields::NameAddr;
 use trunkline_media::sip::message::{Message, Method};
+use trunkline_media::sip::peer::Transport;
 
 use super::PATIENCE;
 
@@ -20,6 +21,7 @@ pub struct Ua {
     pub peer: SocketAddr,
     /// Its own address.
     pub address: SocketAddr,
+    transport: Transport,
     branch: u32,
     /// The requests and final responses that the test has had. The node repeats them when a busy machine delays the test.
     seen: Mutex<BTreeSet<Vec<u8>>>,
@@ -34,7 +36,29 @@ impl Ua {
     pub async fn at(ip: &str, peer: SocketAddr) -> Self {
         let socket = UdpSocket::bind((ip, 0)).await.unwrap();
         let address = socket.local_addr().unwrap();
-        Self { line: TestTransport::Udp(socket), peer, address, branch: 0, seen: Mutex::default() }
+        Self {
+            line: TestTransport::Udp(socket),
+            peer,
+            address,
+            transport: Transport::Udp,
+            branch: 0,
+            seen: Mutex::default(),
+        }
+    }
+
+    /// A phone that, like one behind a NAT, gets only the datagrams of `peer`.
+    pub async fn behind_filter(peer: SocketAddr) -> Self {
+        let ua = Self::new(peer).await;
+        if let TestTransport::Udp(socket) = &ua.line {
+            socket.connect(peer).await.unwrap();
+        }
+        ua
+    }
+
+    /// A phone or carrier on a plain connection. Its URI has the connection's own address.
+    pub fn on_tcp(stream: TcpStream) -> Self {
+        let (peer, address) = (stream.peer_addr().unwrap(), stream.local_addr().unwrap());
+        Self { transport: Transport::Tcp, ..Self::on_stream(stream, peer, address) }
     }
 
     /// A phone or carrier on an encrypted connection.
@@ -48,7 +72,7 @@ impl Ua {
             read: Mutex::new((Box::new(read), Vec::new())),
             write: Mutex::new(Box::new(write)),
         };
-        Self { line, peer, address, branch: 0, seen: Mutex::default() }
+        Self { line, peer, address, transport: Transport::Tls, branch: 0, seen: Mutex::default() }
     }
 
     /// Ends the phone's connection, and waits until the node has done the same.
@@ -64,11 +88,7 @@ impl Ua {
 
     /// The URI of this phone.
     pub fn uri(&self, user: &str) -> String {
-        format!("sip:{user}@{}{}", self.address, if self.secured() { ";transport=tls" } else { "" })
-    }
-
-    fn secured(&self) -> bool {
-        matches!(self.line, TestTransport::Stream { .. })
+        format!("sip:{user}@{}{}", self.address, self.transport.suffix())
     }
 
     /// A session description with an open port that is never read.
@@ -80,7 +100,7 @@ impl Ua {
 
     pub fn via(&mut self) -> String {
         self.branch += 1;
-        let transport = if self.secured() { "TLS" } else { "UDP" };
+        let transport = self.transport.name();
         format!(
             "SIP/2.0/{transport} {};rport;branch=z9hG4bK-{}-{}",
             self.address,
@@ -281,8 +301,8 @@ impl TestTransport {
                 let mut buffer = vec![0; 65_536];
                 loop {
                     let (len, _) = socket.recv_from(&mut buffer).await.unwrap();
-                    // Audio for a phone of another test, which had this port before.
-                    if buffer[0] < 0x80 {
+                    // Audio for a phone of another test, which had this port before, or a keep-alive.
+                    if buffer[0].is_ascii_alphabetic() {
                         return Message::parse(&buffer[..len]).unwrap();
                     }
                 }

@@ -1,0 +1,281 @@
+//! Two nodes: a phone registers at one of them, its home node, and is called by the other.
+
+use tokio::net::TcpStream;
+use tonic::transport::Endpoint;
+use trunkline_media::MediaConfig;
+use trunkline_media::sip::message::{Message, Method};
+use trunkline_media::sip::outbound::Binding;
+use trunkline_model::facts::AgentFact;
+use trunkline_model::samples::leased;
+use trunkline_model::vocabulary::{Cell, ContactEndCause, ContactId, Epoch, NodeId};
+use trunkline_proto::media::v1::sip_relay_service_client::SipRelayServiceClient;
+use trunkline_proto::media::v1::{SendSipRequestRequest, SipFlow};
+use trunkline_runtime::event_log::ReadFrom;
+use trunkline_runtime::facts::FactReader;
+
+use crate::support::phone::offer_until_it_rings;
+use crate::support::rtp::Rtp;
+use crate::support::tls::Files;
+use crate::support::ua::Ua;
+use crate::support::*;
+
+/// The first flow of a phone that uses SIP Outbound, and its second one.
+const FLOW_1: &str = ";reg-id=1;+sip.instance=\"<urn:uuid:1>\"";
+const FLOW_2: &str = ";reg-id=2;+sip.instance=\"<urn:uuid:1>\"";
+
+/// The node `home`, and the node `other` at which callers arrive.
+struct Cluster {
+    world: World,
+    files: Files,
+    home: Node,
+    other: Node,
+}
+
+impl Cluster {
+    async fn new() -> Self {
+        let world = World::new().await;
+        let files = Files::make(world.dir.path(), &[("node", &["127.0.0.1"])]);
+        let config = || MediaConfig { sip_tls: files.config("node"), ..world.config() };
+        let (home, other) = (world.start_as(&id("nod_home"), config()).await, world.start(config()).await);
+        world.agent_state.tell(leased(&id("nod_home"), 1, &home.grpc)).await;
+        world.agent_state.tell(leased(&world.node_id, 2, &other.grpc)).await;
+        Self { world, files, home, other }
+    }
+
+    /// A caller waits at the other node.
+    async fn caller(&self) -> (Ua, Rtp, ContactId) {
+        let (mut caller, mut audio) = (Ua::new(self.other.sip).await, Rtp::new());
+        let (_, ok) = caller.call_with("4930111111", SALES, "far-from-home", audio.sdp()).await;
+        audio.to(&ok);
+        (caller, audio, self.world.fact("ContactQueueRequested").await.fact.contact_id().clone())
+    }
+
+    async fn ring(&mut self, phone: &Ua, contact_id: &ContactId) -> Message {
+        offer_until_it_rings(&self.world, &mut self.other, phone, contact_id).await
+    }
+
+    /// Stops the home node, and lets its lease lapse.
+    async fn lose_home(&mut self) {
+        self.home.shutdown.begin();
+        (&mut self.home.served).await.unwrap().unwrap();
+        lapse(&self.world, &id("nod_home")).await;
+    }
+}
+
+async fn lapse(world: &World, node_id: &NodeId) {
+    let (resource, holder) = (format!("media/{node_id}"), node_id.clone());
+    world.agent_state.tell(AgentFact::LeaseLapsed { resource, holder, epoch: Epoch(100) }).await;
+}
+
+async fn on_tcp(node: &Node) -> Ua {
+    Ua::on_tcp(TcpStream::connect(node.sip).await.unwrap())
+}
+
+/// Registers Anna's phone with these parameters of Contact, and returns the 200.
+async fn register(phone: &mut Ua, params: &str, headers: &[(&str, &str)]) -> Message {
+    let contact = format!("<{}>{params}", phone.uri("anna"));
+    register_contact(phone, &contact, headers).await
+}
+
+async fn register_contact(phone: &mut Ua, contact: &str, headers: &[(&str, &str)]) -> Message {
+    let mut request = Message::request(Method::Register, "sip:trunkline")
+        .with("Via", phone.via())
+        .with("From", "<sip:anna@trunkline>;tag=phone")
+        .with("To", "<sip:anna@trunkline>")
+        .with("Call-ID", phone.via().replace([' ', ';', '/'], ""))
+        .with("CSeq", "1 REGISTER")
+        .with("Contact", contact);
+    headers.iter().for_each(|(name, value)| request.push(name, *value));
+    phone.with_password(request, "anna", ANNA_PASSWORD).await;
+    let ok = phone.answer(Method::Register).await;
+    assert_eq!(ok.status(), Some(200), "{ok:?}");
+    ok
+}
+
+/// The first `count` facts about devices.
+async fn device_facts(world: &World, count: usize) -> Vec<AgentFact> {
+    let mut reader = FactReader::<AgentFact>::open(&world.log, Cell(0), ReadFrom::Start).await.unwrap();
+    let mut facts = Vec::new();
+    while facts.len() < count {
+        let next = tokio::time::timeout(PATIENCE, reader.next()).await;
+        let next = next.unwrap_or_else(|_| panic!("only {facts:?}")).unwrap().outcome.facts.into_iter();
+        let about_device = |it: &AgentFact| {
+            matches!(it, AgentFact::DeviceRegistered { .. } | AgentFact::DeviceUnregistered { .. })
+        };
+        facts.extend(next.map(|it| it.fact).filter(about_device));
+    }
+    facts
+}
+
+/// The same as text: the node of a registration, or the reason of its end.
+async fn device_history(world: &World, count: usize) -> Vec<String> {
+    let text = |fact| match fact {
+        AgentFact::DeviceRegistered { node_id, .. } => node_id.to_string(),
+        AgentFact::DeviceUnregistered { reason, .. } => reason,
+        _ => unreachable!("only facts about devices are read"),
+    };
+    device_facts(world, count).await.into_iter().map(text).collect()
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_phone_on_tcp_or_behind_a_filter_takes_a_call_of_the_other_node_holds_it_and_hangs_up() {
+    for tcp in [true, false] {
+        let mut cluster = Cluster::new().await;
+        let mut phone =
+            if tcp { on_tcp(&cluster.home).await } else { Ua::behind_filter(cluster.home.sip).await };
+        register(&mut phone, "", &[]).await;
+        let (caller, mut mouth, contact_id) = cluster.caller().await;
+        let invite = cluster.ring(&phone, &contact_id).await;
+        assert_eq!(invite.uri().map(str::to_lowercase), Some(phone.uri("anna")));
+        for header in ["via", "contact"] {
+            assert!(invite.value(header).unwrap().contains(&cluster.home.sip.to_string()), "{invite:?}");
+        }
+        let mut ear = Rtp::new();
+        ear.to(&invite);
+        phone.answer_with(&invite, ear.sdp()).await;
+        phone.request(Method::Ack).await;
+        cluster.world.fact("ContactConnected").await;
+        assert!(mouth.reaches(&ear, 0x21) && ear.reaches(&mouth, 0x42));
+
+        let sdp = [ear.sdp(), b"a=sendonly\r\n".to_vec()].concat();
+        let hold = phone.inside_called(Method::Invite, &invite, 1).with_body("application/sdp", sdp);
+        phone.send(&hold).await;
+        let held = phone.answer(Method::Invite).await;
+        assert_eq!((held.status(), held.value("contact")), (Some(200), invite.value("contact")));
+        let ack = phone.inside_called(Method::Ack, &invite, 1);
+        phone.send(&ack).await;
+        cluster.world.fact("LegHeld").await;
+
+        let bye = phone.inside_called(Method::Bye, &invite, 2);
+        phone.send(&bye).await;
+        assert_eq!(phone.answer(Method::Bye).await.status(), Some(200));
+        caller.request(Method::Bye).await;
+        assert_eq!(causes(&cluster.world.ended(1).await), [ContactEndCause::Completed]);
+    }
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_phone_on_tls_is_offered_srtp_by_the_other_node_and_stops_ringing_when_the_caller_leaves() {
+    let mut cluster = Cluster::new().await;
+    let mut phone = cluster.files.phone(cluster.home.sip_tls.unwrap()).await;
+    let ok = register(&mut phone, FLOW_1, &[("Supported", "path, outbound"), ("Require", "outbound")]).await;
+    assert_eq!((ok.value("require"), ok.value("flow-timer")), (Some("outbound"), Some("120")));
+    let mut caller = Ua::new(cluster.other.sip).await;
+    let (call, answer) = caller.call("4930111111", SALES, "leaves").await;
+    let contact_id = cluster.world.fact("ContactQueueRequested").await.fact.contact_id().clone();
+    let invite = cluster.ring(&phone, &contact_id).await;
+    assert!(String::from_utf8_lossy(&invite.body).contains("RTP/SAVP"));
+    phone.respond(&invite, 180, false).await;
+    cluster.world.fact("OfferAlerting").await;
+    caller.bye(&call, &answer).await;
+    assert_eq!(phone.request(Method::Cancel).await.value("via"), invite.value("via"));
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_phone_behind_an_edge_proxy_is_called_along_its_path_and_never_at_a_third_host() {
+    for named in [None, Some("192.0.2.9:5060")] {
+        let mut cluster = Cluster::new().await;
+        let mut proxy = Ua::new(cluster.home.sip).await;
+        let path = format!("<sip:token@{};lr>", named.map_or(proxy.address.to_string(), str::to_owned));
+        let contact = "sip:anna@192.0.2.7:5999;transport=tcp";
+        let ok =
+            register_contact(&mut proxy, &format!("<{contact}>"), &[("Supported", "path"), ("Path", &path)])
+                .await;
+        assert_eq!(ok.value("path"), Some(path.as_str()));
+        let (_caller, _, contact_id) = cluster.caller().await;
+        let invite = cluster.ring(&proxy, &contact_id).await;
+        assert_eq!(invite.uri().map(str::to_lowercase).as_deref(), Some(contact));
+        assert_eq!(invite.list("route"), [path]);
+    }
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn the_home_node_relays_only_with_the_token_of_that_flow() {
+    let cluster = Cluster::new().await;
+    let (mut phone, bystander) = (Ua::new(cluster.home.sip).await, Ua::new(cluster.home.sip).await);
+    register(&mut phone, "", &[]).await;
+    let AgentFact::DeviceRegistered { contact_uri, .. } = &device_facts(&cluster.world, 1).await[0] else {
+        panic!("not registered")
+    };
+    let token = Binding::parse(contact_uri).unwrap().flow.unwrap().token;
+    let request = phone.invite("4930111111", "anna", "relayed").to_bytes();
+    let send = async |node: &Node, to: &Ua, token: &str| {
+        let flow = SipFlow {
+            node_id: "nod_home".to_owned(),
+            transport: "UDP".to_owned(),
+            address: to.address.to_string(),
+            flow_token: token.to_owned(),
+        };
+        let (node_id, request) = ("nod_media".to_owned(), request.clone().into());
+        let mut client = SipRelayServiceClient::new(
+            Endpoint::from_shared(format!("http://{}", node.grpc)).unwrap().connect_lazy(),
+        );
+        let sent =
+            client.send_sip_request(SendSipRequestRequest { flow: Some(flow), node_id, request }).await;
+        sent.map(drop).map_err(|status| status.code())
+    };
+    let denied = Err(tonic::Code::PermissionDenied);
+    assert_eq!(send(&cluster.home, &bystander, &token).await, denied);
+    assert_eq!(send(&cluster.home, &phone, "").await, denied);
+    assert_eq!(send(&cluster.other, &phone, &token).await, denied);
+    assert_eq!(refused(&cluster.home), ["invalid flow token 2"]);
+    assert_eq!(send(&cluster.home, &phone, &token).await, Ok(()));
+    // The stream was dropped, as by a node that dies: the phone does not ring on.
+    let invite = phone.request(Method::Invite).await;
+    phone.respond(&invite, 180, false).await;
+    phone.request(Method::Cancel).await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_phone_whose_connection_closes_is_unregistered() {
+    let cluster = Cluster::new().await;
+    let mut phone = on_tcp(&cluster.home).await;
+    register(&mut phone, FLOW_1, &[]).await;
+    phone.disconnect().await;
+    assert_eq!(device_history(&cluster.world, 2).await, ["nod_home", "flow lost"]);
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_dead_node_s_phone_is_adopted_if_it_answers_the_survivor_and_unregistered_if_not() {
+    for (filtered, then) in [(false, "nod_media"), (true, "flow lost")] {
+        let mut cluster = Cluster::new().await;
+        let home = cluster.home.sip;
+        let mut phone = if filtered { Ua::behind_filter(home).await } else { Ua::new(home).await };
+        register(&mut phone, "", &[("Allow", "INVITE, OPTIONS")]).await;
+        cluster.lose_home().await;
+        if !filtered {
+            phone.peer = cluster.other.sip;
+            let probe = phone.request(Method::Options).await;
+            phone.respond(&probe, 200, false).await;
+        }
+        assert_eq!(device_history(&cluster.world, 2).await, ["nod_home", then]);
+    }
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_node_that_was_taken_for_dead_registers_its_phones_again() {
+    let cluster = Cluster::new().await;
+    let mut phone = on_tcp(&cluster.home).await;
+    register(&mut phone, FLOW_1, &[]).await;
+    let AgentFact::DeviceRegistered { agent_id, device_id, .. } =
+        device_facts(&cluster.world, 1).await.remove(0)
+    else {
+        panic!("not registered")
+    };
+    let reason = "flow lost".to_owned();
+    cluster.world.agent_state.tell(AgentFact::DeviceUnregistered { agent_id, device_id, reason }).await;
+    assert_eq!(device_history(&cluster.world, 3).await, ["nod_home", "flow lost", "nod_home"]);
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_phone_with_two_flows_rings_on_the_one_whose_node_lives() {
+    let mut cluster = Cluster::new().await;
+    let (mut first, mut second) = (on_tcp(&cluster.home).await, on_tcp(&cluster.other).await);
+    register(&mut second, FLOW_2, &[]).await;
+    register(&mut first, FLOW_1, &[]).await;
+    cluster.home.shutdown.begin();
+    (&mut cluster.home.served).await.unwrap().unwrap();
+    let (_caller, _, contact_id) = cluster.caller().await;
+    let invite = cluster.ring(&second, &contact_id).await;
+    assert_eq!(invite.uri().map(str::to_lowercase), Some(second.uri("anna")));
+}
