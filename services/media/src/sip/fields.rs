@@ -44,6 +44,32 @@ pub fn param(value: &str, name: &str) -> Option<String> {
     })
 }
 
+/// A header value without the white space that RFC 3261 §25.1 allows around `;`, `=`, `/` and `:`. Quoted strings and URIs in
+/// angle brackets stay as they are.
+pub fn without_optional_space(value: &str) -> String {
+    let separator = |c: char| matches!(c, ';' | '=' | '/' | ':');
+    let (mut out, mut quoted, mut escaped, mut in_uri) = (String::with_capacity(value.len()), false, false, false);
+    let mut space = false;
+    for c in value.chars() {
+        if !quoted && !in_uri && matches!(c, ' ' | '\t') {
+            space = true;
+            continue;
+        }
+        if std::mem::take(&mut space) && !separator(c) && !out.ends_with(separator) {
+            out.push(' ');
+        }
+        match c {
+            _ if escaped => escaped = false,
+            '\\' if quoted => escaped = true,
+            '"' if !in_uri => quoted = !quoted,
+            '<' | '>' if !quoted => in_uri = c == '<',
+            _ => {}
+        }
+        out.push(c);
+    }
+    out
+}
+
 /// An address with its header parameters (`name-addr` or `addr-spec`).
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct NameAddr {
@@ -128,8 +154,9 @@ impl Uri {
         if scheme != "sip" && scheme != "sips" {
             return None;
         }
-        let rest = rest.split_once('?').map_or(rest, |(before, _)| before);
-        let (user, host) = rest.rsplit_once('@').unwrap_or(("", rest));
+        // A user part may contain `?` and `;` (RFC 4475 §3.1.1.2), and only the user part is followed by `@`.
+        let (user, host) = rest.split_once('@').unwrap_or(("", rest));
+        let host = host.split_once('?').map_or(host, |(before, _)| before);
         let (host, params) = host.split_once(';').unwrap_or((host, ""));
         let (host, port) = match host.strip_prefix('[') {
             Some(v6) => {
@@ -225,6 +252,17 @@ mod tests {
         let addr = NameAddr::parse(value).unwrap();
         assert_eq!(addr.uri, "sip:a@b;tag=uri");
         assert_eq!(split_list("<sip:a,b@c>, \"x,y\" <sip:d>,,e").len(), 3);
+    }
+
+    #[test]
+    fn optional_white_space_is_removed_outside_quotes_and_uris() {
+        for (value, expected) in [
+            (r#""a ; b = \" /"  <sip:a@b;x=1> ;  tag = 7"#, r#""a ; b = \" /" <sip:a@b;x=1>;tag=7"#),
+            ("SIP / 2.0 /\tUDP  host : 5060 ; branch = z , SIP/2.0/TCP b", "SIP/2.0/UDP host:5060;branch=z , SIP/2.0/TCP b"),
+            ("Anna  Berg <sip:a@b>", "Anna Berg <sip:a@b>"),
+        ] {
+            assert_eq!(without_optional_space(value), expected);
+        }
     }
 
     #[test]

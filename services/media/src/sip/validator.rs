@@ -21,6 +21,7 @@ pub const ALLOW: &str = "INVITE, ACK, BYE, CANCEL, OPTIONS, REGISTER, INFO, UPDA
 fn supported(method: Option<&Method>, extension: &str) -> bool {
     match extension.to_ascii_lowercase().as_str() {
         "timer" | reliable::EXTENSION => true,
+        "outbound" | "path" => method == Some(&Method::Register),
         "replaces" => method != Some(&Method::Invite),
         _ => false,
     }
@@ -72,6 +73,7 @@ impl MessageValidator {
             }
         };
         message.unpack();
+        normalize(&mut message);
         if matches!(message.start, Start::Response { .. }) {
             return match message.cseq().is_some()
                 && message.from_tag().is_some()
@@ -113,6 +115,16 @@ impl MessageValidator {
         self.order.push_back((now + REMEMBERED_FOR, key.clone()));
         self.branches.insert(key, branch);
         false
+    }
+}
+
+/// Removes optional white space from the headers that the transaction layer parses: it takes none around `;` and `=`.
+fn normalize(message: &mut Message) {
+    for (name, value) in &mut message.headers {
+        let parsed = ["via", "from", "to", "contact", "route", "record-route"];
+        if parsed.iter().any(|it| name.eq_ignore_ascii_case(it)) {
+            *value = fields::without_optional_space(value);
+        }
     }
 }
 
@@ -288,8 +300,8 @@ mod tests {
 
     #[test]
     fn the_same_request_on_another_way_is_merged_and_on_the_same_way_a_retransmission() {
-        let mut door = MessageValidator::default();
-        let mut admit = |raw: &str, at| door.admit(raw.as_bytes(), source(), Timestamp(at));
+        let mut validator = MessageValidator::default();
+        let mut admit = |raw: &str, at| validator.admit(raw.as_bytes(), source(), Timestamp(at));
         assert!(matches!(admit(GOOD, 0), Verdict::Pass(_)));
         assert!(matches!(admit(GOOD, 1), Verdict::Pass(_)));
         let other = GOOD.replace("z9hG4bK1", "z9hG4bK2");

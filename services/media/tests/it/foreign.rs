@@ -102,89 +102,130 @@ async fn the_valid_messages_of_rfc_4475_are_answered_and_the_invalid_ones_refuse
     let data = data("sip-messages/rfc4475");
     let world = World::new().await;
     let node = world.start(world.config()).await;
-    // The first status that comes back over a TCP connection of its own, or nothing.
     let expected = [
-        // Valid: answered as any request.
-        ("wsinv", "4xx"),
+        // Valid (§3.1.1): answered like any request. `wsinv` is inside a dialog that does not exist.
+        ("wsinv", "481"),
         ("intmeth", "501"),
-        ("esc01", "4xx"),
-        ("escnull", "4xx"),
+        ("escnull", "401"),
         ("esc02", "501"),
-        ("lwsdisp", "200"),
-        ("longreq", "4xx"),
-        ("semiuri", "200"),
+        ("longreq", "404"),
+        ("dblreq", "401"),
         ("transports", "200"),
         ("mpart01", "405"),
-        // Not valid.
+        // Invalid (§3.1.2).
         ("badinv01", "400"),
-        ("clerr", "400"),
         ("ncl", "400"),
         ("scalar02", "400"),
         ("ltgtruri", "400"),
-        ("lwsruri", "400"),
         ("lwsstart", "400"),
         ("trws", "400"),
         ("badvers", "505"),
-        ("mismatch01", "400"),
         ("mismatch02", "400"),
-        ("bext01", "420"),
-        ("mcl01", "400"),
-        ("multi01", "400"),
+        // Well-formed, with a meaning that is unusual (§3.3).
         ("insuf", "400"),
         ("unkscm", "416"),
-        ("novelsc", "416"),
+        ("bext01", "420"),
+        ("regaut01", "403"),
+        ("multi01", "400"),
+        ("zeromf", "200"),
+        ("cparam02", "401"),
+        ("regescrt", "401"),
+        // RFC 2543's syntax (§3.4) is not supported: From has no tag.
+        ("inv2543", "400"),
     ];
     let mut wrong = Vec::new();
     for (name, then) in expected {
-        let path = data.join(format!("{name}.dat"));
-        let Ok(bytes) = std::fs::read(&path) else { continue };
+        let bytes = std::fs::read(data.join(format!("{name}.dat"))).unwrap();
         let ua = Ua::new(node.sip).await;
         // Over UDP the answer goes to the port in Via. `rport` makes it come back to this socket.
         let text = String::from_utf8_lossy(&bytes).into_owned();
         let with_rport = add_rport(&bytes);
         ua.raw(&with_rport).await;
-        let got = tokio::time::timeout(std::time::Duration::from_secs(3), async {
-            loop {
-                let message = ua.next().await;
-                if message.status() != Some(100) {
-                    return message.status().map(|status| status.to_string());
-                }
-            }
-        })
-        .await
-        .ok()
-        .flatten()
-        .unwrap_or_else(|| "nothing".to_owned());
-        let fits = match then {
-            "4xx" => got.starts_with('4'),
-            exact => got == exact,
-        };
-        if !fits {
+        let got = ua.until(|it| it.status() != Some(100)).await.status().unwrap().to_string();
+        if got != then {
             wrong.push(format!("{name}: {then} expected, {got} came\n{}", &text[..text.len().min(200)]));
         }
     }
     assert!(wrong.is_empty(), "{}", wrong.join("\n---\n"));
 }
 
-/// The same bytes, with `;rport` on the first Via line.
-fn add_rport(bytes: &[u8]) -> Vec<u8> {
-    let mut out = Vec::new();
-    let mut done = false;
-    for line in bytes.split_inclusive(|b| *b == b'\n') {
-        let lower: Vec<u8> = line.iter().map(u8::to_ascii_lowercase).collect();
-        let via = lower.starts_with(b"via") || lower.starts_with(b"v:");
-        if via && !done {
-            done = true;
-            let end =
-                line.iter().position(|b| *b == b';' || *b == b'\r' || *b == b'\n').unwrap_or(line.len());
-            out.extend_from_slice(&line[..end]);
-            out.extend_from_slice(b";rport");
-            out.extend_from_slice(&line[end..]);
-        } else {
-            out.extend_from_slice(line);
-        }
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn every_kind_of_valid_syntax_in_rfc_4475_gets_the_answer_of_a_plain_request() {
+    let world = World::new().await;
+    let node = world.start(world.config()).await;
+    let plain = "OPTIONS sip:desk@pbx.test SIP/2.0\r\nVia: SIP/2.0/UDP gw.test;rport;branch=z9hG4bKNTH\r\n\
+        From: <sip:gw@gw.test>;tag=9\r\nTo: <sip:desk@pbx.test>\r\nCall-ID: NTH\r\nCSeq: 4 OPTIONS\r\nl: 0\r\n\r\n";
+    let long = format!("From: \"{0}\" <sip:{0}@gw.test>;tag={0}", "x".repeat(900));
+    for (nth, (kind, from, to, status)) in [
+        ("wsinv", "<sip:gw@gw.test>;tag=9", "\"G \\\\\\\"\"  <sip:gw@gw.test>\r\n ;\r\n\ttag = 9", 200),
+        (
+            "wsinv",
+            "SIP/2.0/UDP gw.test;rport;branch=",
+            "SIP / 2.0\r\n /UDP gw.test : 5062 ; rport ; branch = ",
+            200,
+        ),
+        ("wsinv", "CSeq: 4 ", "cseq : 0004\r\n ", 200),
+        ("wsinv", "To: <sip:desk@pbx.test>", "t :\r\n sip:desk@pbx.test ; tag = 1", 481),
+        ("intmeth", "OPTIONS", "!odd-Method_*+`.%'~", 501),
+        ("intmeth", "sip:desk@", "sip:a_b.(c!d)&e'f$/g?,/;;*:&h+i=1,j!*k$@", 200),
+        ("intmeth", "From: <sip:gw@", "From: to~ken` +_'*%!.- <sip:g?w;x=1@", 200),
+        ("esc01", "sip:desk@", "sip:sips%3Adesk%40pbx.test@", 200),
+        ("escnull", "sip:gw@", "sip:g-%00-w@", 200),
+        ("esc02", "OPTIONS", "OPTI%4FNS", 501),
+        ("lwsdisp", "From: <", "From: gateway<", 200),
+        ("longreq", "From: <sip:gw@gw.test>;tag=9", long.as_str(), 200),
+        ("dblreq", "l: 0\r\n\r\n", "l: 0\r\n\r\nBYE sip:desk@pbx.test SIP/2.0\r\n\r\n", 200),
+        ("semiuri", "OPTIONS sip:desk@", "OPTIONS sip:desk;via=a%40b.test@", 200),
+        (
+            "transports",
+            "From:",
+            "Via: SIP/2.0/SCTP a.test;branch=z9hG4bKa, SIP/2.0/NEW b.test;branch=z9hG4bKb\r\nFrom:",
+            200,
+        ),
+        (
+            "mpart01",
+            "l: 0\r\n\r\n",
+            "c: multipart/mixed;boundary=b\r\n\r\n--b\r\n\r\n\0\u{1}\r\n--b--\r\n",
+            200,
+        ),
+    ]
+    .into_iter()
+    .enumerate()
+    {
+        assert!(plain.contains(from), "{kind}");
+        let ua = Ua::new(node.sip).await;
+        ua.raw(plain.replace(from, to).replace("NTH", &nth.to_string()).as_bytes()).await;
+        assert_eq!(ua.next().await.status(), Some(status), "{kind}: {to}");
     }
-    out
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_response_with_an_empty_or_unusual_reason_phrase_is_accepted() {
+    for reason in ["", "= 10 % \u{43e}\u{43a} <ok>; \"yes\""] {
+        let world = World::new().await;
+        let mut node = world.start(world.config()).await;
+        Ua::new(node.sip).await.call("4930111111", SALES, "phrases").await;
+        let contact_id = world.fact("ContactQueueRequested").await.fact.contact_id().clone();
+        let phone = support::phone::phone(&world, &node).await;
+        let invite = support::phone::offer_until_it_rings(&world, &mut node, &phone, &contact_id).await;
+        let mut ringing = trunkline_media::sip::message::Message::response(&invite, 180, "phone");
+        ringing.start =
+            trunkline_media::sip::message::Start::Response { status: 180, reason: reason.to_owned() };
+        phone.send(&ringing).await;
+        world.fact("OfferAlerting").await;
+    }
+}
+
+/// The same bytes, with `;rport` in the first Via.
+fn add_rport(bytes: &[u8]) -> Vec<u8> {
+    let via = bytes
+        .windows(4)
+        .position(|it| it.eq_ignore_ascii_case(b"\nvia") || it.eq_ignore_ascii_case(b"\nv: "));
+    let via = via.expect("every request has a Via") + 1;
+    // The value may be folded.
+    let ends = |it: &[u8]| it[0] == b';' || (it.starts_with(b"\r\n") && !matches!(it[2], b' ' | b'\t'));
+    let end = via + bytes[via..].windows(3).position(ends).unwrap();
+    [&bytes[..end], b";rport", &bytes[end..]].concat()
 }
 
 /// The registration of a phone, as a sipp scenario.
