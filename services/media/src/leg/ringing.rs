@@ -188,7 +188,7 @@ pub(crate) async fn call_phone(
                 call = node.stack.request(invite.clone().with(name, value), target.clone()).await;
                 provisional = false;
             }
-            status @ (301 | 302) if !cancelled && to_trunk && redirect_count < REDIRECT_COUNT_MAX => {
+            status @ 300..=302 if !cancelled && to_trunk && redirect_count < REDIRECT_COUNT_MAX => {
                 let Some(next) = redirect(&node, &mut invite, &response, &target).await else {
                     tell(PhoneSignal::Refused(status), now).await;
                     return;

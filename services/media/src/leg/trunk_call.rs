@@ -9,13 +9,16 @@ use trunkline_model::vocabulary::Millis;
 
 use crate::call::message::{CallMessage, CalledPhone, PhoneSignal};
 use crate::leg::legs::Cancel;
-use crate::leg::ringing::{Callee, call_phone, hang_up_late};
+use crate::leg::ringing::{Callee, REDIRECT_COUNT_MAX, call_phone, hang_up_late};
 use crate::node::Node;
 use crate::sip::message::{Message, Start};
 use crate::sip::stack::Peer;
 
 /// How long a trunk may take for its first response. Then the next one is tried.
-const PATIENCE: Millis = Millis(3_000);
+const RESPONSE_TIME_MAX: Millis = Millis(3_000);
+
+/// How long a trunk that has sent 100 Trying may take until the number rings. Then the next one is tried, if there is one.
+const POST_DIAL_DELAY_MAX: Millis = Millis(8_000);
 
 /// A way to a number.
 pub(crate) struct Route {
@@ -60,8 +63,8 @@ impl CallThrough {
             let mut servers = servers.into_iter().peekable();
             while let Some(server) = servers.next() {
                 let invite = through(&invite, &route, number);
-                // An attempt has up to two requests: one without and one with credentials.
-                number += 2;
+                // An attempt has up to two requests, without and with credentials, and one for each redirect.
+                number += 2 + REDIRECT_COUNT_MAX;
                 let other_server = servers.peek().is_some();
                 let last = !other_server && routes.peek().is_none();
                 match self.attempt(invite, &route, server, (last, other_server)).await {
@@ -96,19 +99,20 @@ impl CallThrough {
         let (own, account) = (Cancel::default(), node.account(&route.trunk));
         let callee = Callee { uri: route.uri.clone(), peer, account };
         tokio::spawn(call_phone(Arc::clone(node), invite, callee, called.clone(), own.clone(), outbox));
-        let mut patient_until = Some(node.now() + PATIENCE);
+        let mut deadline = Some(node.now() + RESPONSE_TIME_MAX);
+        let (mut responded, mut rang) = (false, false);
         let (mut cancelled, trunk_id) = (false, &route.trunk.trunk_id);
         loop {
-            let letter = tokio::select! {
+            let message = tokio::select! {
                 biased;
                 () = cancel.cancelled(), if !cancelled => {
                     cancelled = true;
                     own.cancel(cancel.reason());
                     continue;
                 }
-                letter = signals.recv() => letter,
-                () = node.platform.clock.sleep_until(patient_until) => {
-                    if !other_server {
+                message = signals.recv() => message,
+                () = node.platform.clock.sleep_until(deadline) => {
+                    if !other_server && !responded {
                         node.trunks.lock().heard(trunk_id, false);
                     }
                     // A late answer is hung up on.
@@ -116,8 +120,8 @@ impl CallThrough {
                     None
                 }
             };
-            let Some(CallMessage::Phone { signal, at, .. }) = letter else {
-                if !last && !cancelled {
+            let Some(CallMessage::Phone { signal, at, .. }) = message else {
+                if !last && !cancelled && !rang {
                     return Attempt::Next;
                 }
                 let signal = if cancelled { PhoneSignal::Gone } else { PhoneSignal::Unreachable };
@@ -127,17 +131,22 @@ impl CallThrough {
             };
             let (passes, over) = match &signal {
                 PhoneSignal::Trying => {
-                    patient_until = None;
+                    responded = true;
+                    deadline = (!last && !rang).then(|| at + POST_DIAL_DELAY_MAX);
                     node.trunks.lock().heard(trunk_id, true);
                     continue;
                 }
-                PhoneSignal::Alerting | PhoneSignal::Early(_) => (false, false),
+                // Early media may be the ringing of the number too.
+                PhoneSignal::Alerting | PhoneSignal::Early(_) => {
+                    (rang, deadline) = (true, None);
+                    (false, false)
+                }
                 PhoneSignal::Unreachable => (true, true),
-                // The trunk itself failed, and not the number (RFC 3261 §21.5).
-                PhoneSignal::Refused(status) => (matches!(status, 500 | 502..=504), true),
+                PhoneSignal::Refused(status) => (is_trunk_failure(*status), true),
                 PhoneSignal::Answered { .. } | PhoneSignal::Gone => (false, true),
             };
-            if passes && !last && !cancelled {
+            // Once the number has rung, another trunk would ring it a second time.
+            if passes && !last && !cancelled && !rang {
                 return Attempt::Next;
             }
             // When the contact is over, `call_phone` hangs up: the closed channel has no receiver for the signal.
@@ -151,6 +160,12 @@ impl CallThrough {
             }
         }
     }
+}
+
+/// Whether a refusal is about the trunk, and not about the number: the account, the offer, a redirect that was not followed, or
+/// a fault of the carrier (RFC 3261 §21.3 to §21.5).
+fn is_trunk_failure(status: u16) -> bool {
+    matches!(status, 300..=302 | 305 | 380 | 401..=403 | 405..=408 | 415 | 416 | 420 | 421 | 488 | 500..600)
 }
 
 /// The request for another trunk. It has the same Call-ID and tag, and the next CSeq.
