@@ -16,40 +16,42 @@ use crate::sip::message::{Message, Method};
 use crate::sip::stack::Peer;
 use crate::sip::trunks::uri_at;
 
-/// How often a trunk is asked. One that does not answer is asked three times as often.
-const EVERY: Millis = Millis(30_000);
-const EVERY_IF_SILENT: Millis = Millis(10_000);
+/// How often a trunk is pinged. One that does not answer is pinged three times as often.
+const PING_INTERVAL: Millis = Millis(30_000);
+const PING_INTERVAL_SILENT: Millis = Millis(10_000);
 /// How long a trunk may take to answer.
-const ANSWERS_IN: Duration = Duration::from_secs(4);
+const RESPONSE_TIME_MAX: Duration = Duration::from_secs(4);
 /// How long a node that stops waits for carriers to hear of it.
-const LEFT_IN: Duration = Duration::from_secs(2);
+const UNREGISTER_TIME_MAX: Duration = Duration::from_secs(2);
 /// The length of a registration, when the carrier does not say another one.
-const REGISTERED_FOR_S: i64 = 600;
+const EXPIRES_S_DEFAULT: i64 = 600;
 /// The pause after a refused registration.
 const REFUSED_PAUSE: Millis = Millis(60_000);
 
 /// A trunk, with the times of its next OPTIONS ping and registration.
 struct MonitoredTrunk {
     trunk: Trunk,
-    asked_again_at: Timestamp,
-    registered_again_at: Timestamp,
+    ping_at: Timestamp,
+    register_at: Timestamp,
     call_id: String,
     cseq: u32,
+    /// The length of a registration that is asked for, in s. The carrier may raise it with 423.
+    expires_s: i64,
 }
 
-/// Looks after the trunks until the node ends. `component` says which of them do not answer.
+/// Monitors the trunks until the node ends. `component` says which of them do not answer.
 pub(crate) async fn run(node: Arc<Node>, component: Component) {
     component.ready();
-    let mut kept: BTreeMap<TrunkId, MonitoredTrunk> = BTreeMap::new();
+    let mut monitored: BTreeMap<TrunkId, MonitoredTrunk> = BTreeMap::new();
     loop {
         let now = node.now();
         let trunks = trunks_of(&node, now);
         node.trunks.lock().retain(&trunks);
-        kept.retain(|_, it| trunks.contains(&it.trunk));
+        monitored.retain(|_, it| trunks.contains(&it.trunk));
         for trunk in trunks {
-            kept.entry(trunk.trunk_id.clone()).or_insert_with(|| MonitoredTrunk::new(&node, trunk, now));
+            monitored.entry(trunk.trunk_id.clone()).or_insert_with(|| MonitoredTrunk::new(&node, trunk, now));
         }
-        let asked = kept.values_mut().map(|it| it.look_after(&node, now));
+        let asked = monitored.values_mut().map(|it| it.poll(&node, now));
         futures::future::join_all(asked).await;
         match node.trunks.lock().remark() {
             Some(remark) => component.ready_with(remark),
@@ -64,36 +66,36 @@ fn trunks_of(node: &Node, now: Timestamp) -> Vec<Trunk> {
     directory.operator(now).map(|operator| operator.trunks.clone()).unwrap_or_default()
 }
 
-/// Takes this node's registrations back, so that carriers send no calls to a node that stops.
+/// Removes this node's registrations, so that carriers send no calls to a node that stops.
 pub(crate) async fn unregister(node: &Node) {
     let now = node.now();
     let registered = trunks_of(node, now).into_iter().filter(|trunk| trunk.registers);
     let left = registered.map(|trunk| async {
-        let mut kept = MonitoredTrunk::new(node, trunk, now);
-        let contact = kept.contact(node);
+        let mut monitored = MonitoredTrunk::new(node, trunk, now);
+        let contact = monitored.contact(node);
         let asked = [("Contact", contact), ("Expires", "0".to_owned())];
-        if kept.ask(node, Method::Register, &asked).await.is_none() {
-            let trunk_id = &kept.trunk.trunk_id;
-            warn!(%trunk_id, "could not take back a registration: the carrier may still send calls here");
+        if monitored.request(node, Method::Register, &asked).await.is_none() {
+            let trunk_id = &monitored.trunk.trunk_id;
+            warn!(%trunk_id, "could not remove a registration: the carrier may still send calls here");
         }
     });
     let left = futures::future::join_all(left);
-    let _ = tokio::time::timeout(LEFT_IN, left).await;
+    let _ = tokio::time::timeout(UNREGISTER_TIME_MAX, left).await;
 }
 
 impl MonitoredTrunk {
     fn new(node: &Node, trunk: Trunk, now: Timestamp) -> Self {
         let call_id = node.stack.unique();
-        Self { trunk, asked_again_at: now, registered_again_at: now, call_id, cseq: 0 }
+        Self { trunk, ping_at: now, register_at: now, call_id, cseq: 0, expires_s: EXPIRES_S_DEFAULT }
     }
 
-    async fn look_after(&mut self, node: &Node, now: Timestamp) {
+    async fn poll(&mut self, node: &Node, now: Timestamp) {
         let stops = node.draining.load(Ordering::Acquire);
-        if self.trunk.registers && !stops && self.registered_again_at <= now {
+        if self.trunk.registers && !stops && self.register_at <= now {
             let next = self.register(node).await;
-            self.registered_again_at = node.now() + next;
+            self.register_at = node.now() + next;
         }
-        if self.asked_again_at <= now {
+        if self.ping_at <= now {
             let answers = self.answers(node).await;
             let trunk_id = &self.trunk.trunk_id;
             if node.trunks.lock().heard(trunk_id, answers) {
@@ -102,7 +104,7 @@ impl MonitoredTrunk {
                     false => info!(%trunk_id, "a trunk does not answer: calls go through the others"),
                 }
             }
-            self.asked_again_at = node.now() + if answers { EVERY } else { EVERY_IF_SILENT };
+            self.ping_at = node.now() + if answers { PING_INTERVAL } else { PING_INTERVAL_SILENT };
         }
     }
 
@@ -128,11 +130,11 @@ impl MonitoredTrunk {
     }
 
     /// Sends a request of ours to the trunk: to one server after the other, until one answers.
-    async fn ask(&mut self, node: &Node, method: Method, more: &[(&str, String)]) -> Option<Message> {
+    async fn request(&mut self, node: &Node, method: Method, more: &[(&str, String)]) -> Option<Message> {
         let uri = uri_at("", &self.trunk.address);
         let mut servers = self.reach(node, &uri).await;
         for nth in 0..servers.len() {
-            if let Some(answer) = self.ask_at(node, &servers[nth], (&uri, &method), more).await {
+            if let Some(answer) = self.request_at(node, &servers[nth], (&uri, &method), more).await {
                 if nth > 0 {
                     // Calls go there first.
                     servers.swap(0, nth);
@@ -145,7 +147,7 @@ impl MonitoredTrunk {
     }
 
     /// The account answers a challenge.
-    async fn ask_at(
+    async fn request_at(
         &mut self,
         node: &Node,
         peer: &Peer,
@@ -169,7 +171,7 @@ impl MonitoredTrunk {
             for (name, value) in more.iter().cloned().chain(proof.take()) {
                 request.push(name, value);
             }
-            let answer = answer_of(node, request, peer.clone()).await?;
+            let answer = final_response(node, request, peer.clone()).await?;
             let cnonce = node.stack.unique();
             match account.as_ref().and_then(|it| it.answer(&answer, method.as_str(), uri, &cnonce)) {
                 Some(answers) => proof = Some(answers),
@@ -181,7 +183,9 @@ impl MonitoredTrunk {
 
     /// Whether the trunk answers. Any answer counts, also a refusal (RFC 3261 §11).
     async fn answers(&mut self, node: &Node) -> bool {
-        self.ask(node, Method::Options, &[]).await.is_some()
+        // Some carriers identify their customer by the Contact.
+        let headers = [("Contact", self.contact(node))];
+        self.request(node, Method::Options, &headers).await.is_some()
     }
 
     /// Where the carrier reaches this node.
@@ -194,8 +198,14 @@ impl MonitoredTrunk {
     /// Registers the account. Returns the time until the next registration.
     async fn register(&mut self, node: &Node) -> Millis {
         let contact = self.contact(node);
-        let asked = [("Contact", contact.clone()), ("Expires", REGISTERED_FOR_S.to_string())];
-        let answer = self.ask(node, Method::Register, &asked).await;
+        let headers = |expires_s: i64| [("Contact", contact.clone()), ("Expires", expires_s.to_string())];
+        let mut answer = self.request(node, Method::Register, &headers(self.expires_s)).await;
+        // RFC 3261 §10.2.8.
+        let too_brief = answer.as_ref().filter(|it| it.status() == Some(423));
+        if let Some(min_s) = too_brief.and_then(|it| it.value("min-expires")?.parse::<u32>().ok()) {
+            self.expires_s = i64::from(min_s);
+            answer = self.request(node, Method::Register, &headers(i64::from(min_s))).await;
+        }
         let trunk_id = &self.trunk.trunk_id;
         let refused = match answer.as_ref().and_then(Message::status) {
             Some(200..300) => None,
@@ -210,7 +220,7 @@ impl MonitoredTrunk {
         if !accepted {
             return REFUSED_PAUSE;
         }
-        let granted = answer.as_ref().and_then(|it| granted(it, &contact)).unwrap_or(REGISTERED_FOR_S);
+        let granted = answer.as_ref().and_then(|it| granted(it, &contact)).unwrap_or(self.expires_s);
         // Half of the time is left for further attempts.
         Millis::from_secs((granted / 2).max(15))
     }
@@ -227,18 +237,17 @@ fn granted(answer: &Message, contact: &str) -> Option<i64> {
 }
 
 /// The final response of the trunk. `None` when it does not answer in time.
-async fn answer_of(node: &Node, request: Message, peer: Peer) -> Option<Message> {
+async fn final_response(node: &Node, request: Message, peer: Peer) -> Option<Message> {
     let mut call = node.stack.request(request, peer).await;
     let answer = async {
         loop {
             let answer = call.responses.recv().await?;
-            // A response without a tag is our own stack's: nothing came.
             match answer.status()? {
                 100..200 => {}
-                408 | 503 if answer.to_tag().is_none() => return None,
+                _ if answer.is_local_failure() => return None,
                 _ => return Some(answer),
             }
         }
     };
-    tokio::time::timeout(ANSWERS_IN, answer).await.ok().flatten()
+    tokio::time::timeout(RESPONSE_TIME_MAX, answer).await.ok().flatten()
 }

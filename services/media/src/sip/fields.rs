@@ -48,7 +48,8 @@ pub fn param(value: &str, name: &str) -> Option<String> {
 /// angle brackets stay as they are.
 pub fn without_optional_space(value: &str) -> String {
     let separator = |c: char| matches!(c, ';' | '=' | '/' | ':');
-    let (mut out, mut quoted, mut escaped, mut in_uri) = (String::with_capacity(value.len()), false, false, false);
+    let (mut out, mut quoted, mut escaped, mut in_uri) =
+        (String::with_capacity(value.len()), false, false, false);
     let mut space = false;
     for c in value.chars() {
         if !quoted && !in_uri && matches!(c, ' ' | '\t') {
@@ -258,7 +259,10 @@ mod tests {
     fn optional_white_space_is_removed_outside_quotes_and_uris() {
         for (value, expected) in [
             (r#""a ; b = \" /"  <sip:a@b;x=1> ;  tag = 7"#, r#""a ; b = \" /" <sip:a@b;x=1>;tag=7"#),
-            ("SIP / 2.0 /\tUDP  host : 5060 ; branch = z , SIP/2.0/TCP b", "SIP/2.0/UDP host:5060;branch=z , SIP/2.0/TCP b"),
+            (
+                "SIP / 2.0 /\tUDP  host : 5060 ; branch = z , SIP/2.0/TCP b",
+                "SIP/2.0/UDP host:5060;branch=z , SIP/2.0/TCP b",
+            ),
             ("Anna  Berg <sip:a@b>", "Anna Berg <sip:a@b>"),
         ] {
             assert_eq!(without_optional_space(value), expected);

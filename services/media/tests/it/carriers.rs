@@ -58,6 +58,92 @@ async fn a_domain_with_several_servers_is_called_at_the_next_when_one_is_silent(
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn the_next_trunk_is_tried_when_the_first_one_fails_and_never_once_the_number_has_rung() {
+    for (responses, fails_over) in [
+        (&[503][..], true),
+        (&[100, 403], true),
+        (&[408], true),
+        (&[488], true),
+        (&[486], false),
+        (&[404], false),
+        (&[180, 503], false),
+        (&[183, 500], false),
+    ] {
+        let nowhere = ([127, 0, 0, 1], 9).into();
+        let (mut first, second) = (Ua::new(nowhere).await, Ua::new(nowhere).await);
+        let world = world_with_trunk(first.address.to_string()).await;
+        let mut operator = support::carrier::operator_with(&first);
+        operator.trunks.push(Trunk::new(id("trk_second"), second.address.to_string()));
+        world.revise(3, vec![DirectoryFact::OperatorDefined(operator)]).await;
+        let node = world.start(world.config()).await;
+        let (_caller, _sound, invite) = called(&world, &node, &mut first).await;
+        for status in responses {
+            first.respond(&invite, *status, false).await;
+        }
+        let failed_over = tokio::select! {
+            _ = second.request(Method::Invite) => true,
+            _ = world.fact("OutsideFailed") => false,
+        };
+        assert_eq!(failed_over, fails_over, "{responses:?}");
+    }
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_carrier_s_redirect_is_followed_only_to_the_same_number() {
+    for (number, followed) in [("+4930777777", true), ("+49900123456", false)] {
+        let nowhere = ([127, 0, 0, 1], 9).into();
+        let (mut carrier, gateway) = (Ua::new(nowhere).await, Ua::new(nowhere).await);
+        let world = world_with_trunk(carrier.address.to_string()).await;
+        let node = world.start(world.config()).await;
+        let (_caller, _sound, invite) = called(&world, &node, &mut carrier).await;
+        let moved =
+            Message::response(&invite, 302, "carrier").with("Contact", format!("<{}>", gateway.uri(number)));
+        carrier.send(&moved).await;
+        let uri = tokio::select! {
+            next = gateway.request(Method::Invite) => next.uri().map(str::to_owned),
+            _ = world.fact("OutsideFailed") => None,
+        };
+        assert_eq!(uri, followed.then(|| gateway.uri(number)));
+    }
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_carrier_that_closed_its_connection_gets_the_bye_on_a_new_one_from_the_listening_address() {
+    let world = World::new().await;
+    let node =
+        world.start(MediaConfig { sip_listen: "127.0.0.2:0".parse().unwrap(), ..world.config() }).await;
+    let listener = tokio::net::TcpListener::bind("127.0.0.1:0").await.unwrap();
+    let mut carrier = Ua::on_tcp(tokio::net::TcpStream::connect(node.sip).await.unwrap());
+    carrier.address = listener.local_addr().unwrap();
+    carrier.call("4930111111", SALES, "closed-connection").await;
+    world.fact("ContactQueueRequested").await;
+    carrier.disconnect().await;
+    node.shutdown.begin();
+    let (stream, from) = tokio::time::timeout(PATIENCE, listener.accept()).await.unwrap().unwrap();
+    assert_eq!(from.ip(), node.sip.ip());
+    assert_eq!(Ua::on_tcp(stream).request(Method::Bye).await.call_id(), "closed-connection");
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_carrier_is_given_its_minimum_registration_time_and_the_node_s_host_name() {
+    let mut carrier = Ua::new("127.0.0.1:9".parse().unwrap()).await;
+    let world = World::new().await;
+    let mut operator = support::carrier::operator_with(&carrier);
+    (operator.trunks[0].user, operator.trunks[0].registers) = ("northwind".to_owned(), true);
+    world.revise(3, vec![DirectoryFact::OperatorDefined(operator)]).await;
+    let node = world.start(MediaConfig { advertised_host: "sbc.test".to_owned(), ..world.config() }).await;
+    carrier.peer = node.sip;
+    let brief = carrier.request(Method::Register).await;
+    carrier.send(&Message::response(&brief, 423, "carrier").with("Min-Expires", "1800")).await;
+    let again = carrier.request(Method::Register).await;
+    assert_eq!(again.value("expires"), Some("1800"));
+    carrier.respond(&again, 200, false).await;
+    let (ping, port) = (carrier.request(Method::Options).await, node.sip.port());
+    assert_eq!(ping.value("contact"), Some(format!("<sip:northwind@sbc.test:{port}>").as_str()));
+    assert!(ping.value("via").unwrap().starts_with(&format!("SIP/2.0/UDP sbc.test:{port};")));
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_carrier_hears_who_calls_through_which_number_and_how_far_the_call_may_go() {
     let mut carrier = Ua::new("127.0.0.1:9".parse().unwrap()).await;
     let world = world_with_trunk(carrier.address.to_string()).await;
