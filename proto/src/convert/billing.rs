@@ -10,7 +10,7 @@ use super::{DecodeError, Field};
 use crate::billing::v1 as wire;
 
 facts! {
-    BillingFact as billing_fact, body Billing, schema version 5 by version_of;
+    BillingFact as billing_fact, body Billing, schema version 6 by version_of;
     UsageRated {
         item_id, company_id, contract_id, contract_version, unit, contact_id, agent_id, session_id, measured_ms,
         billed_ms, price, price_per_ms, causes | occurred_at as occurred_at_ms
@@ -32,14 +32,21 @@ facts! {
     }
     DisputeAnswered { dispute_id, company_id, answer, credited, credit_note_id }
     DisputeWithdrawn { dispute_id, company_id }
+    ChargeDisputed {
+        dispute_id, company_id, month, line_id, contact_id, claim, claimed, evidence, evidence_count
+    }
+    InvoicePaymentMarked { invoice_id, company_id, number, paid_on, reference }
 }
 
-/// Version 2: work is measured for tariffs. A reader before it would leave it out of invoices. Version 3: issued documents say
-/// everything that is on them, there are disputes, and some work has no agent. Version 4: digital contacts have a price of their
-/// own, costs are passed on, and suspended work is released. A reader before it would leave them out of invoices. Version 5: a
-/// document has an XML profile or VAT category O. A reader before it would write the wrong XML, or none.
+/// Version 2: work is measured for tariffs. A reader before it would leave it out of invoices.
+/// Version 3: issued documents say everything that is on them, there are disputes, and some work has no agent.
+/// Version 4: digital contacts have a price of their own, costs are passed on, and suspended work is released. A reader before it would leave
+/// them out of invoices.
+/// Version 5: a document has an XML profile or VAT category O. A reader before it would write the wrong XML, or none.
+/// Version 6: invoices are marked as paid, and a month is disputed before its invoice. A reader before it does not know these facts.
 fn version_of(fact: &BillingFact) -> u32 {
     match fact {
+        BillingFact::ChargeDisputed { .. } | BillingFact::InvoicePaymentMarked { .. } => 6,
         BillingFact::InvoiceIssued { document: Some(it), .. }
         | BillingFact::CreditNoteIssued { document: Some(it), .. }
             if super::parties::has_profile_or_category_o(&it.invoicing) =>

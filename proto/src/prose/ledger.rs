@@ -199,7 +199,18 @@ pub(super) fn billing(fact: &BillingFact) -> String {
         }
         BillingFact::DisputeAnswered { dispute_id, credited, credit_note_id, .. } => match credit_note_id {
             Some(it) => format!("{} answered: {credited} given back by {}", short(dispute_id), short(it)),
+            None if credited.micros > 0 => {
+                format!("{} answered: {credited} to be credited with the invoice", short(dispute_id))
+            }
             None => format!("{} refused", short(dispute_id)),
+        },
+        BillingFact::ChargeDisputed { company_id, month, line_id, contact_id, claimed, .. } => {
+            let of = contact_id.as_ref().map_or_else(String::new, |it| format!("{} on ", short(it)));
+            format!("{} disputes {of}{line_id} of {month}: wants {claimed} back", short(company_id))
+        }
+        BillingFact::InvoicePaymentMarked { invoice_id, paid_on, .. } => match paid_on.as_str() {
+            "" => format!("{} marked as unpaid", short(invoice_id)),
+            day => format!("{} paid on {day}", short(invoice_id)),
         },
         BillingFact::DisputeWithdrawn { dispute_id, .. } => format!("{} withdrawn", short(dispute_id)),
     }

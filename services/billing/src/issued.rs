@@ -3,7 +3,7 @@
 use tokio::sync::oneshot;
 use trunkline_billing_rules::{
     CostEntry, DisputeClaim, Document, InvoiceError, InvoiceInputs, InvoiceLine, Ledger, LineCredit, Month,
-    Refused, Settled, Terms, Unpriced, month_again, pinned_terms,
+    Payment, Refused, Settled, Terms, Unpriced, month_again, pinned_terms,
 };
 use trunkline_model::vocabulary::{CompanyId, DisputeId, InvoiceId};
 
@@ -18,6 +18,8 @@ pub(crate) enum IssuerCommand {
     Cancel { invoice_id: InvoiceId, reason: String },
     /// To give a part of one back.
     Credit { invoice_id: InvoiceId, credits: Vec<LineCredit>, reason: String, request_key: String },
+    /// To mark one as paid, or without a payment as unpaid.
+    MarkPaid { invoice_id: InvoiceId, payment: Option<Payment> },
     /// To open a dispute.
     Object(DisputeClaim),
     /// To answer one.

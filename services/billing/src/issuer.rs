@@ -10,11 +10,12 @@
 
 use tokio::sync::mpsc;
 use trunkline_billing_rules::{
-    Decision, InvoiceError, Month, Refused, Terms, answer, cancel, cost_item, credit, evidence, issue,
-    object, pinned_terms, record_costs, withdraw,
+    Decision, DisputeClaim, DisputeTarget, InvoiceError, Month, Refused, Terms, answer, cancel, cost_item,
+    credit, credit_granted, evidence, issue, mark_paid, object, object_running, pinned_terms, record_costs,
+    withdraw,
 };
 use trunkline_model::facts::{BillingFact, LogFact, Meta, Outcome, Recorded};
-use trunkline_model::vocabulary::{Cell, CompanyId, Epoch, EventId, LogName, Millis, Timestamp};
+use trunkline_model::vocabulary::{Cell, CompanyId, DisputeId, Epoch, EventId, LogName, Millis, Timestamp};
 use trunkline_runtime::event_log::{LogError, Pace};
 use trunkline_runtime::facts::FactWriter;
 use trunkline_runtime::health::Component;
@@ -25,7 +26,7 @@ use trunkline_runtime::shutdown::Shutdown;
 
 use crate::issued::{InvoiceMonth, IssuerCommand, IssuerRequest, IssuerResult, Purpose};
 use crate::ledger_log::{LedgerLog, Stopped};
-use crate::store::{Settling, Store, StoreError};
+use crate::store::{CompanyDocuments, Settling, Store, StoreError};
 use crate::view::SharedView;
 
 /// The lease and the lane of the issuer.
@@ -169,7 +170,9 @@ impl Issuer<'_> {
         let (sequence, of) = match &fact {
             BillingFact::InvoiceIssued { number, invoice_id, .. }
             | BillingFact::CreditNoteIssued { number, invoice_id, .. } => (*number, invoice_id.as_str()),
-            BillingFact::DisputeOpened { dispute_id, .. } => (1, dispute_id.as_str()),
+            BillingFact::InvoicePaymentMarked { number, invoice_id, .. } => (*number, invoice_id.as_str()),
+            BillingFact::DisputeOpened { dispute_id, .. }
+            | BillingFact::ChargeDisputed { dispute_id, .. } => (1, dispute_id.as_str()),
             BillingFact::DisputeAnswered { dispute_id, .. }
             | BillingFact::DisputeWithdrawn { dispute_id, .. } => (2, dispute_id.as_str()),
             BillingFact::CostRecorded { item_id, .. }
@@ -178,7 +181,9 @@ impl Issuer<'_> {
             | BillingFact::WorkMeasured { item_id, .. }
             | BillingFact::WorkReleased { item_id, .. } => (1, item_id.as_str()),
         };
-        let name = format!("b-{}-{sequence}", of.replace('_', "-"));
+        // The number of a payment mark may equal that of its invoice.
+        let kind = if matches!(fact, BillingFact::InvoicePaymentMarked { .. }) { "p" } else { "" };
+        let name = format!("b-{}-{kind}{sequence}", of.replace('_', "-"));
         let event_id = EventId::from_name(&name).unwrap_or_else(|_| self.platform.mint.event());
         let causation_id = match &fact {
             BillingFact::CreditNoteIssued { cause, .. } => cause.clone(),
@@ -214,6 +219,13 @@ fn decide(
     if let IssuerCommand::Issue { month, without_figures } = order {
         let folio = InvoiceMonth::read(store, terms, company_id, *month, Purpose::Issue)?;
         let decision = issue(&folio.books(terms, *without_figures), company_id, *month, &mint.invoice(), now);
+        let decision = decision.and_then(|mut decision| {
+            if let Decision::Decided(_, facts) = &mut decision {
+                let CompanyDocuments { documents, disputes } = &folio.shelf;
+                credit_granted(documents, disputes, facts, || mint.invoice(), now)?;
+            }
+            Ok(decision)
+        });
         return Ok(decision.map(|it| (it.map(IssuerResult::Document), folio.settling)));
     }
     let shelf = store.shelf(company_id)?;
@@ -229,25 +241,11 @@ fn decide(
             let (words, note) = ((reason.as_str(), request_key.as_str()), mint.invoice());
             credit(documents, company_id, invoice_id, credits, words, &note, now).map(document)
         }
+        IssuerCommand::MarkPaid { invoice_id, payment } => {
+            mark_paid(documents, company_id, invoice_id, payment.as_ref(), now).map(document)
+        }
         IssuerCommand::Object(objection) => {
-            let Some(invoice) = documents.get(company_id, &objection.invoice_id) else {
-                return Ok(Err(Refused::UnknownInvoice));
-            };
-            let pinned = pinned_terms(terms, invoice);
-            let corrected = invoice.line(&objection.line_id).map(|it| it.corrected_month.as_str());
-            let month = corrected.filter(|it| !it.is_empty()).unwrap_or(&invoice.says.month);
-            let month = Month::parse(month);
-            let reach = month.and_then(|month| Some((month, pinned.reach(company_id, month)?)));
-            let Some((month, reach)) = reach else {
-                let zone = invoice.says.time_zone.clone();
-                return Ok(Err(InvoiceError::UnknownZone(zone).into()));
-            };
-            let ledger = store.ledger(company_id, month, reach)?;
-            let (line_id, contact_id) = (&objection.line_id, objection.contact_id.as_ref());
-            let items = evidence(terms, &ledger, invoice, line_id, contact_id).map_err(Refused::from);
-            items
-                .and_then(|items| object(documents, disputes, company_id, objection, items, &mint.dispute()))
-                .map(dispute)
+            open_dispute(store, terms, &shelf, company_id, objection, &mint.dispute(), now)?.map(dispute)
         }
         IssuerCommand::Answer { dispute_id, credited_micros, answer: words } => {
             let note = mint.invoice();
@@ -267,4 +265,50 @@ fn decide(
         }
     };
     Ok(decision.map(|it| (it, None)))
+}
+
+/// Reads the disputed month and decides. A month that has an invoice is disputed on that invoice. Blocks.
+fn open_dispute(
+    store: &Store,
+    terms: &Terms,
+    CompanyDocuments { documents, disputes }: &CompanyDocuments,
+    company_id: &CompanyId,
+    objection: &DisputeClaim,
+    dispute_id: &DisputeId,
+    now: Timestamp,
+) -> Result<Result<Decision<DisputeId>, Refused>, StoreError> {
+    let unknown_zone = |zone: &str| Ok(Err(InvoiceError::UnknownZone(zone.to_owned()).into()));
+    let invoice = match &objection.target {
+        DisputeTarget::Invoice(invoice_id) => documents.get(company_id, invoice_id),
+        DisputeTarget::Month(month) => {
+            let invoice = documents.invoice_of(company_id, &month.to_string());
+            if invoice.is_none() {
+                let Some(reach) = terms.reach(company_id, *month) else {
+                    return unknown_zone(terms.time_zone());
+                };
+                let ledger = store.ledger(company_id, *month, reach)?;
+                return Ok(object_running(
+                    (terms, &ledger),
+                    disputes,
+                    company_id,
+                    objection,
+                    dispute_id,
+                    now,
+                ));
+            }
+            invoice
+        }
+    };
+    let Some(invoice) = invoice else { return Ok(Err(Refused::UnknownInvoice)) };
+    let objection =
+        DisputeClaim { target: DisputeTarget::Invoice(invoice.invoice_id.clone()), ..objection.clone() };
+    let pinned = pinned_terms(terms, invoice);
+    let corrected = invoice.line(&objection.line_id).map(|it| it.corrected_month.as_str());
+    let month = Month::parse(corrected.filter(|it| !it.is_empty()).unwrap_or(&invoice.says.month));
+    let reach = month.and_then(|month| Some((month, pinned.reach(company_id, month)?)));
+    let Some((month, reach)) = reach else { return unknown_zone(&invoice.says.time_zone) };
+    let ledger = store.ledger(company_id, month, reach)?;
+    let items = evidence(terms, &ledger, invoice, &objection.line_id, objection.contact_id.as_ref());
+    let decide = |items| object(documents, disputes, company_id, &objection, items, dispute_id);
+    Ok(items.map_err(Refused::from).and_then(decide))
 }

@@ -9,6 +9,7 @@ mod issued;
 mod items;
 mod lines;
 mod margin;
+mod overview;
 mod rows;
 mod suspended;
 mod workbook;
@@ -25,12 +26,13 @@ use trunkline_proto::billing::v1::billing_service_server::BillingService;
 use trunkline_proto::billing::v1::{
     AnswerDisputeRequest, AnswerDisputeResponse, CancelInvoiceRequest, CancelInvoiceResponse,
     CreditInvoiceRequest, CreditInvoiceResponse, DownloadInvoiceRequest, DownloadInvoiceResponse,
-    GetBillingStateRequest, GetBillingStateResponse, GetDisputeRequest, GetDisputeResponse,
-    GetInvoiceRequest, GetInvoiceResponse, GetMarginRequest, GetMarginResponse, GetRunningInvoiceRequest,
-    GetRunningInvoiceResponse, GetWorkBalanceRequest, GetWorkBalanceResponse, IssueInvoiceRequest,
-    IssueInvoiceResponse, ListCostsRequest, ListCostsResponse, ListDisputesRequest, ListDisputesResponse,
-    ListInvoicesRequest, ListInvoicesResponse, ListRatedItemsRequest, ListRatedItemsResponse,
-    ListSuspendedWorkRequest, ListSuspendedWorkResponse, ListUnpricedWorkRequest, ListUnpricedWorkResponse,
+    GetBillingOverviewRequest, GetBillingOverviewResponse, GetBillingStateRequest, GetBillingStateResponse,
+    GetDisputeRequest, GetDisputeResponse, GetInvoiceRequest, GetInvoiceResponse, GetMarginRequest,
+    GetMarginResponse, GetRunningInvoiceRequest, GetRunningInvoiceResponse, GetWorkBalanceRequest,
+    GetWorkBalanceResponse, IssueInvoiceRequest, IssueInvoiceResponse, ListCostsRequest, ListCostsResponse,
+    ListDisputesRequest, ListDisputesResponse, ListInvoicesRequest, ListInvoicesResponse,
+    ListRatedItemsRequest, ListRatedItemsResponse, ListSuspendedWorkRequest, ListSuspendedWorkResponse,
+    ListUnpricedWorkRequest, ListUnpricedWorkResponse, MarkInvoicePaidRequest, MarkInvoicePaidResponse,
     OpenDisputeRequest, OpenDisputeResponse, PreviewInvoiceRequest, PreviewInvoiceResponse,
     RecordCostsRequest, RecordCostsResponse, ReleaseWorkRequest, ReleaseWorkResponse, UnpricedWork,
     WithdrawDisputeRequest, WithdrawDisputeResponse,
@@ -302,6 +304,20 @@ impl BillingService for BillingApi {
         request: Request<AnswerDisputeRequest>,
     ) -> Result<Response<AnswerDisputeResponse>, Status> {
         disputes::answer(self, request.into_inner()).await.map(Response::new)
+    }
+
+    async fn mark_invoice_paid(
+        &self,
+        request: Request<MarkInvoicePaidRequest>,
+    ) -> Result<Response<MarkInvoicePaidResponse>, Status> {
+        issued::mark_paid(self, request.into_inner()).await.map(Response::new)
+    }
+
+    async fn get_billing_overview(
+        &self,
+        request: Request<GetBillingOverviewRequest>,
+    ) -> Result<Response<GetBillingOverviewResponse>, Status> {
+        overview::get(self, request.into_inner()).await.map(Response::new)
     }
 
     async fn withdraw_dispute(

@@ -136,6 +136,30 @@ facts! {
         },
         /// A company took a dispute back.
         DisputeWithdrawn { dispute_id: DisputeId, company_id: CompanyId },
+        /// A company objected to a line of a month that has no invoice yet, or to one contact on it.
+        ChargeDisputed {
+            dispute_id: DisputeId,
+            company_id: CompanyId,
+            /// `YYYY-MM`.
+            month: String,
+            line_id: String,
+            contact_id: Option<ContactId>,
+            claim: String,
+            /// Before VAT.
+            claimed: Money,
+            evidence: Vec<RatedItem>,
+            evidence_count: u64,
+        },
+        /// The operator marked an invoice as paid, or as unpaid again.
+        InvoicePaymentMarked {
+            invoice_id: InvoiceId,
+            company_id: CompanyId,
+            /// The place of this mark among those of the invoice, from 1.
+            number: u64,
+            /// `YYYY-MM-DD`; empty for unpaid.
+            paid_on: String,
+            reference: String,
+        },
     }
 
     /// The company whose account it concerns.
@@ -159,6 +183,8 @@ impl BillingFact {
             | Self::WorkReleased { .. } => true,
             Self::InvoiceIssued { .. }
             | Self::CreditNoteIssued { .. }
+            | Self::InvoicePaymentMarked { .. }
+            | Self::ChargeDisputed { .. }
             | Self::DisputeOpened { .. }
             | Self::DisputeAnswered { .. }
             | Self::DisputeWithdrawn { .. } => false,
@@ -220,10 +246,14 @@ impl LogFact for BillingFact {
         self.arm()
     }
 
-    /// Documents are in the stream of their seller, where the place of a fact is its number. A cost is a stream of its own.
+    /// Documents are in the stream of their seller, where the place of a fact is its number. A cost is a stream of its own,
+    /// and so are the payment marks of an invoice.
     fn stream(&self) -> String {
         if let Self::CostRecorded { item_id, .. } = self {
             return item_id.to_string();
+        }
+        if let Self::InvoicePaymentMarked { invoice_id, .. } = self {
+            return invoice_id.to_string();
         }
         let document = match self {
             Self::InvoiceIssued { document, .. } | Self::CreditNoteIssued { document, .. } => {

@@ -1,8 +1,11 @@
-//! Disputes: a company objects to a line of an issued invoice, or to one contact on it, and the operator answers.
+//! Disputes: a company objects to a line of an invoice, or to one contact on it, and the operator answers.
+//!
+//! A month can be disputed before its invoice. The dispute passes to the invoice when that is issued, and a credit that was granted
+//! by then is issued with it as a credit note ([`credit_granted`]). So every credit takes the same way through VAT and corrections.
 
 use std::collections::BTreeMap;
 
-use crate::invoice::{InvoiceError, measured_items};
+use crate::invoice::{InvoiceError, invoice, measured_items};
 use crate::issue::{
     Decision, Document, Documents, LineCredit, Note, Refused, TEXT_LEN_MAX, check_text, correctable,
     credited, issued_terms,
@@ -11,7 +14,7 @@ use crate::ledger::Ledger;
 use crate::segments::invoiced_items;
 use crate::tariff::month::Month;
 use crate::terms::Terms;
-use trunkline_model::facts::{BillingFact, InvoiceLine, RatedItem, Recorded};
+use trunkline_model::facts::{BillingFact, RatedItem, Recorded};
 use trunkline_model::kernel::Projection;
 use trunkline_model::vocabulary::{
     CompanyId, ContactId, DisputeId, EventId, Exact, InvoiceId, Money, Timestamp,
@@ -25,8 +28,8 @@ const OPEN_COUNT_MAX: usize = 1_000;
 /// What a company objects to.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct DisputeClaim {
-    /// The invoice.
-    pub invoice_id: InvoiceId,
+    /// The invoice, or the month.
+    pub target: DisputeTarget,
     /// The line.
     pub line_id: String,
     /// One contact on it; the whole line without.
@@ -35,6 +38,25 @@ pub struct DisputeClaim {
     pub claim: String,
     /// What it wants back, before VAT, in micro-units; zero for all of it.
     pub claimed_micros: i64,
+}
+
+/// The bill that a dispute is about.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub enum DisputeTarget {
+    /// An issued invoice.
+    Invoice(InvoiceId),
+    /// The charges of a month that has no invoice yet.
+    Month(Month),
+}
+
+impl DisputeTarget {
+    /// The invoice, once there is one.
+    pub fn invoice_id(&self) -> Option<&InvoiceId> {
+        match self {
+            Self::Invoice(invoice_id) => Some(invoice_id),
+            Self::Month(_) => None,
+        }
+    }
 }
 
 /// Where a dispute stands.
@@ -99,16 +121,28 @@ impl Projection for Disputes {
             BillingFact::DisputeOpened {
                 dispute_id,
                 company_id,
-                invoice_id,
                 line_id,
                 contact_id,
                 claim,
                 claimed,
                 evidence,
                 evidence_count,
+                ..
+            }
+            | BillingFact::ChargeDisputed {
+                dispute_id,
+                company_id,
+                line_id,
+                contact_id,
+                claim,
+                claimed,
+                evidence,
+                evidence_count,
+                ..
             } if !self.disputes.contains_key(dispute_id) => {
+                let Some(target) = target_of(&event.fact) else { return };
                 let objection = DisputeClaim {
-                    invoice_id: invoice_id.clone(),
+                    target,
                     line_id: line_id.clone(),
                     contact_id: contact_id.clone(),
                     claim: claim.clone(),
@@ -148,8 +182,28 @@ impl Projection for Disputes {
                 let Some(dispute) = self.open(dispute_id) else { return };
                 (dispute.state, dispute.closed_at) = (DisputeState::Withdrawn, Some(at));
             }
+            BillingFact::InvoiceIssued { invoice_id, company_id, document: Some(says), .. } => {
+                let Some(month) = Month::parse(&says.month).map(DisputeTarget::Month) else { return };
+                let of_company = self.disputes.values_mut().filter(|it| it.company_id == *company_id);
+                for dispute in of_company.filter(|it| it.objection.target == month) {
+                    dispute.objection.target = DisputeTarget::Invoice(invoice_id.clone());
+                }
+            }
+            BillingFact::CreditNoteIssued { invoice_id, cause: Some(cause), .. } => {
+                if let Some(dispute) = self.disputes.values_mut().find(|it| it.opened_by == *cause) {
+                    dispute.credit_note_id = Some(invoice_id.clone());
+                }
+            }
             _ => {}
         }
+    }
+}
+
+fn target_of(opened: &BillingFact) -> Option<DisputeTarget> {
+    match opened {
+        BillingFact::DisputeOpened { invoice_id, .. } => Some(DisputeTarget::Invoice(invoice_id.clone())),
+        BillingFact::ChargeDisputed { month, .. } => Month::parse(month).map(DisputeTarget::Month),
+        _ => None,
     }
 }
 
@@ -189,8 +243,20 @@ pub fn evidence(
     };
     let Some(month) = Month::parse(month) else { return Ok(Vec::new()) };
     let terms = issued_terms(terms, invoice);
-    let (from, to) = month.bounds(&says.time_zone).unwrap_or_default();
-    let items = invoiced_items(&terms, &[ledger], &invoice.company_id, from, to);
+    let bounds = month.bounds(&says.time_zone).unwrap_or_default();
+    items_of_line(&terms, ledger, &invoice.company_id, (month, bounds), (line_id, of_month), contact_id)
+}
+
+/// `of_month` is the id that the line `line_id` has on the invoice of `month` itself.
+fn items_of_line(
+    terms: &Terms,
+    ledger: &Ledger,
+    company_id: &CompanyId,
+    (month, (from, to)): (Month, (Timestamp, Timestamp)),
+    (line_id, of_month): (&str, &str),
+    contact_id: Option<&ContactId>,
+) -> Result<Vec<RatedItem>, InvoiceError> {
+    let items = invoiced_items(terms, &[ledger], company_id, from, to);
     let wanted = |of: &Option<ContactId>| contact_id.is_none() || of.as_ref() == contact_id;
     let priced = items.into_iter().filter(|it| it.line_id() == of_month && wanted(&it.contact_id));
     let priced = priced.map(|it| RatedItem {
@@ -204,7 +270,7 @@ pub fn evidence(
         causes: it.causes.clone(),
         exact_amount: text(it.amount()),
     });
-    let measured = measured_items(&terms, ledger, &invoice.company_id, month)?;
+    let measured = measured_items(terms, ledger, company_id, month)?;
     let measured = measured.into_iter().filter(|it| it.line_id == of_month && wanted(&it.work.contact_id));
     let measured = measured.map(|it| RatedItem {
         item_id: it.work.item_id.clone(),
@@ -240,17 +306,63 @@ pub fn object(
     disputes: &Disputes,
     company_id: &CompanyId,
     objection: &DisputeClaim,
+    evidence: Vec<RatedItem>,
+    dispute_id: &DisputeId,
+) -> Result<Decision<DisputeId>, Refused> {
+    let invoice_id = objection.target.invoice_id().ok_or(Refused::UnknownInvoice)?;
+    let invoice = correctable(documents, company_id, invoice_id)?;
+    let line = invoice.line(&objection.line_id).ok_or_else(|| unknown_line(objection))?;
+    let left = Money { currency: invoice.currency, micros: invoice.left_of(line) };
+    open_dispute(disputes, company_id, objection, left, evidence, dispute_id)
+}
+
+/// Opens a dispute about the charges so far of a month without an invoice. `ledger` has the work of that month.
+///
+/// # Errors
+/// As [`object`], and when the month has not begun.
+pub fn object_running(
+    (terms, ledger): (&Terms, &Ledger),
+    disputes: &Disputes,
+    company_id: &CompanyId,
+    objection: &DisputeClaim,
+    dispute_id: &DisputeId,
+    now: Timestamp,
+) -> Result<Decision<DisputeId>, Refused> {
+    let DisputeTarget::Month(month) = objection.target else { return Err(Refused::UnknownInvoice) };
+    let so_far = invoice(terms, ledger, company_id, month)?;
+    let bounds = month.bounds(terms.time_zone()).unwrap_or_default();
+    if now < bounds.0 {
+        return Err(Refused::MonthNotBegun(month));
+    }
+    let line_id = objection.line_id.as_str();
+    let line = so_far.lines.iter().find(|it| it.line_id == line_id);
+    let (line, currency) = line.zip(so_far.currency).ok_or_else(|| unknown_line(objection))?;
+    let on_line = |it: &&Dispute| it.objection.target == objection.target && it.objection.line_id == line_id;
+    let granted = disputes.of_company(company_id).filter(on_line).map(|it| it.credited_micros);
+    let left = Money { currency, micros: granted.fold(line.amount_micros, i64::saturating_sub) };
+    let contact_id = objection.contact_id.as_ref();
+    let evidence = items_of_line(terms, ledger, company_id, (month, bounds), (line_id, line_id), contact_id)?;
+    open_dispute(disputes, company_id, objection, left, evidence, dispute_id)
+}
+
+fn unknown_line(objection: &DisputeClaim) -> Refused {
+    Refused::UnknownLine(objection.line_id.chars().take(80).collect())
+}
+
+/// `left` is what has not been given back of the disputed line.
+fn open_dispute(
+    disputes: &Disputes,
+    company_id: &CompanyId,
+    objection: &DisputeClaim,
+    left: Money,
     mut evidence: Vec<RatedItem>,
     dispute_id: &DisputeId,
 ) -> Result<Decision<DisputeId>, Refused> {
-    let DisputeClaim { invoice_id, line_id, contact_id, claim, claimed_micros } = objection;
-    let invoice = correctable(documents, company_id, invoice_id)?;
+    let DisputeClaim { target, line_id, contact_id, claim, claimed_micros } = objection;
     check_text("claim", claim, TEXT_LEN_MAX)?;
-    let line =
-        invoice.line(line_id).ok_or_else(|| Refused::UnknownLine(line_id.chars().take(80).collect()))?;
     let same = |it: &&Dispute| {
         let it = &it.objection;
-        (&it.invoice_id, &it.line_id, &it.contact_id) == (invoice_id, line_id, contact_id)
+        (&it.target, &it.line_id, &it.contact_id) == (target, line_id, contact_id)
     };
     for earlier in disputes.of_company(company_id).filter(same) {
         let claims = *claimed_micros == 0 || *claimed_micros == earlier.claimed.micros;
@@ -266,9 +378,9 @@ pub fn object(
     if open_count >= OPEN_COUNT_MAX {
         return Err(Refused::TooManyDisputes(open_count));
     }
-    let most = most(invoice, line, contact_id.as_ref(), &evidence)?;
-    let money = |micros| Money { currency: invoice.currency, micros };
-    let smallest = invoice.currency.smallest_micros();
+    let most = most(left, contact_id.as_ref(), &evidence)?;
+    let money = |micros| Money { currency: left.currency, micros };
+    let smallest = left.currency.smallest_micros();
     let claimed = if *claimed_micros == 0 { most } else { *claimed_micros };
     if claimed <= 0 || claimed % smallest != 0 {
         let (amount, smallest) = (money(claimed), money(smallest));
@@ -279,28 +391,38 @@ pub fn object(
     }
     let evidence_count = evidence.len() as u64;
     evidence.truncate(EVIDENCE_COUNT_MAX);
-    let opened = BillingFact::DisputeOpened {
-        dispute_id: dispute_id.clone(),
-        company_id: company_id.clone(),
-        invoice_id: invoice_id.clone(),
-        line_id: line_id.clone(),
-        contact_id: contact_id.clone(),
-        claim: claim.trim().to_owned(),
-        claimed: money(claimed),
-        evidence,
-        evidence_count,
+    let (id, company_id, line_id) = (dispute_id.clone(), company_id.clone(), line_id.clone());
+    let (contact_id, claim, claimed) = (contact_id.clone(), claim.trim().to_owned(), money(claimed));
+    let opened = match target {
+        DisputeTarget::Invoice(invoice_id) => BillingFact::DisputeOpened {
+            dispute_id: id,
+            company_id,
+            invoice_id: invoice_id.clone(),
+            line_id,
+            contact_id,
+            claim,
+            claimed,
+            evidence,
+            evidence_count,
+        },
+        DisputeTarget::Month(month) => BillingFact::ChargeDisputed {
+            dispute_id: id,
+            company_id,
+            month: month.to_string(),
+            line_id,
+            contact_id,
+            claim,
+            claimed,
+            evidence,
+            evidence_count,
+        },
     };
     Ok(Decision::Decided(dispute_id.clone(), vec![opened]))
 }
 
 /// The most that can be given back: what is left of the line, and of that no more than the contact costs.
-fn most(
-    invoice: &Document,
-    line: &InvoiceLine,
-    contact_id: Option<&ContactId>,
-    evidence: &[RatedItem],
-) -> Result<i64, Refused> {
-    let left = invoice.left_of(line).max(0);
+fn most(left: Money, contact_id: Option<&ContactId>, evidence: &[RatedItem]) -> Result<i64, Refused> {
+    let (left, smallest) = (left.micros.max(0), left.currency.smallest_micros());
     if contact_id.is_none() {
         return Ok(left);
     }
@@ -309,11 +431,11 @@ fn most(
     }
     let amounts = evidence.iter().map(|it| exact(&it.exact_amount));
     let cost = amounts.into_iter().try_fold(Exact::ZERO, |sum, it| sum.checked_add(it?));
-    let cost = cost.and_then(|it| it.round_half_up(invoice.currency.smallest_micros()));
+    let cost = cost.and_then(|it| it.round_half_up(smallest));
     Ok(cost.ok_or(Refused::OutOfRange)?.min(left))
 }
 
-/// Answers a dispute: gives `credited_micros` back before VAT, with a credit note, or nothing.
+/// Answers a dispute: gives `credited_micros` back before VAT, or nothing. The credit note waits for the invoice, if there is none yet.
 ///
 /// # Errors
 /// When there is no such dispute, it has another answer, or more would be given back than was claimed.
@@ -346,8 +468,13 @@ pub fn answer(
         return Err(Refused::TooMuch { line_id, asked, most: dispute.claimed });
     }
     let mut facts = Vec::new();
-    if credited_micros != 0 {
-        let invoice = correctable(documents, company_id, &objection.invoice_id)?;
+    let smallest = dispute.claimed.currency.smallest_micros();
+    if credited_micros < 0 || credited_micros % smallest != 0 {
+        let (line_id, amount) = (objection.line_id.clone(), money(credited_micros));
+        return Err(Refused::Amount { line_id, amount, smallest: money(smallest) });
+    }
+    if let Some(invoice_id) = objection.target.invoice_id().filter(|_| credited_micros != 0) {
+        let invoice = correctable(documents, company_id, invoice_id)?;
         let credit = LineCredit { line_id: objection.line_id.clone(), amount_micros: credited_micros };
         let note = Note {
             lines: credited(invoice, &[credit])?,
@@ -357,7 +484,7 @@ pub fn answer(
         };
         facts.push(note.pin(documents, invoice, credit_note_id, now)?);
     }
-    let credit_note_id = (credited_micros != 0).then(|| credit_note_id.clone());
+    let credit_note_id = (!facts.is_empty()).then(|| credit_note_id.clone());
     facts.push(BillingFact::DisputeAnswered {
         dispute_id: dispute_id.clone(),
         company_id: company_id.clone(),
@@ -366,6 +493,54 @@ pub fn answer(
         credit_note_id,
     });
     Ok(Decision::Decided(dispute_id.clone(), facts))
+}
+
+/// Appends to the facts of a new invoice one credit note for each credit that was granted on its month.
+///
+/// A volume band or a cap may have made the disputed line smaller since. The rest of the credit then comes off the month's other
+/// lines. No more is given back than the month costs.
+///
+/// # Errors
+/// When a sum is out of range.
+pub fn credit_granted(
+    documents: &Documents,
+    disputes: &Disputes,
+    facts: &mut Vec<BillingFact>,
+    mut next_id: impl FnMut() -> InvoiceId,
+    now: Timestamp,
+) -> Result<(), Refused> {
+    let Some(issued) = facts.first().cloned() else { return Ok(()) };
+    let BillingFact::InvoiceIssued { invoice_id, company_id, document: Some(says), .. } = &issued else {
+        return Ok(());
+    };
+    let month = Month::parse(&says.month).map(DisputeTarget::Month);
+    let granted = |it: &&Dispute| it.credited_micros > 0 && Some(&it.objection.target) == month.as_ref();
+    let mut documents = documents.clone();
+    documents.apply(&issued, now);
+    for dispute in disputes.of_company(company_id).filter(granted) {
+        let invoice = correctable(&documents, company_id, invoice_id)?;
+        let mut lines: Vec<_> = says.lines.iter().filter(|it| it.corrected_month.is_empty()).collect();
+        lines.sort_by_key(|it| it.line_id != dispute.objection.line_id);
+        let left = lines.iter().map(|it| invoice.left_of(it)).fold(0, i64::saturating_add);
+        let (mut rest, mut credits) = (dispute.credited_micros.min(left), Vec::new());
+        for line in lines {
+            let amount_micros = rest.min(invoice.left_of(line));
+            if amount_micros > 0 {
+                credits.push(LineCredit { line_id: line.line_id.clone(), amount_micros });
+                rest -= amount_micros;
+            }
+        }
+        if credits.is_empty() {
+            break;
+        }
+        let cause = Some(dispute.opened_by.clone());
+        let note =
+            Note { lines: credited(invoice, &credits)?, reason: &dispute.answer, request_key: "", cause };
+        let note = note.pin(&documents, invoice, &next_id(), now)?;
+        documents.apply(&note, now);
+        facts.push(note);
+    }
+    Ok(())
 }
 
 /// Takes a dispute back.

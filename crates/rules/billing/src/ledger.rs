@@ -197,6 +197,8 @@ impl Ledger {
             | BillingFact::UsageUnrated { .. }
             | BillingFact::InvoiceIssued { .. }
             | BillingFact::CreditNoteIssued { .. }
+            | BillingFact::InvoicePaymentMarked { .. }
+            | BillingFact::ChargeDisputed { .. }
             | BillingFact::DisputeOpened { .. }
             | BillingFact::DisputeAnswered { .. }
             | BillingFact::DisputeWithdrawn { .. } => {}

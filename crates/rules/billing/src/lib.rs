@@ -33,15 +33,18 @@ mod work;
 
 pub use balance::{WorkBalance, work_balance};
 pub use costs::{CostEntry, CostError, cost_item, name_costs, record_costs};
-pub use dispute::{Dispute, DisputeClaim, DisputeState, Disputes, answer, evidence, object, withdraw};
+pub use dispute::{
+    Dispute, DisputeClaim, DisputeState, DisputeTarget, Disputes, answer, credit_granted, evidence, object,
+    object_running, withdraw,
+};
 pub use in_progress::going_on;
 pub use invoice::{
     Invoice, InvoiceError, invoice, invoice_of, measured_items, measured_items_of, month_at, running_invoice,
 };
 pub use issue::{
     ALREADY_CREDITED, CARRIED_SUFFIX, Decision, Document, Documents, Draft, InvoiceInputs, LineCredit,
-    Problem, Refused, Settled, cancel, correction_cause, credit, draft, issue, issued_terms, month_again,
-    pinned_terms, tariff_items_of_contact, unreproducible_lines,
+    Payment, Problem, Refused, Settled, cancel, correction_cause, credit, draft, issue, issued_terms,
+    mark_paid, month_again, pinned_terms, tariff_items_of_contact, unreproducible_lines,
 };
 pub use ledger::{Entry, EntryKind, Item, Ledger, Released, UnratedItem, state_hash_of};
 pub use margin::{AgentTime, Margin, MarginError, MarginHour, margin};

@@ -74,14 +74,21 @@ pub fn describe_changes(changes: &[Change]) -> String {
 
 fn describe_invoice(it: &Invoice) -> String {
     let (net, total) = (amount(it.net_micros, &it.currency), amount(it.total_micros, &it.currency));
-    format!("{} for {}: {net} net, {total} with VAT", it.number, it.month)
+    let paid = if it.paid_on.is_empty() { String::new() } else { format!(", paid on {}", it.paid_on) };
+    format!("{} for {}: {net} net, {total} with VAT{paid}", it.number, it.month)
 }
 
 fn describe_dispute(it: &Dispute) -> String {
-    let claimed = format!("invoice {}: {} net claimed", it.invoice_id, amount(it.claimed_micros, ""));
+    let of = if it.month.is_empty() {
+        format!("invoice {}", it.invoice_id)
+    } else {
+        format!("month {}", it.month)
+    };
+    let claimed = format!("{of}: {} net claimed", amount(it.claimed_micros, ""));
     match (it.answer.is_empty(), it.credited_micros) {
         (true, _) => claimed,
         (false, 0) => format!("{claimed}, refused"),
+        (false, micros) if !it.month.is_empty() => format!("{claimed}, {} granted", amount(micros, "")),
         (false, micros) => format!("{claimed}, {} credited by {}", amount(micros, ""), it.credit_note_id),
     }
 }

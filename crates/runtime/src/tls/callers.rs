@@ -51,6 +51,7 @@ const TABLE: &[(&str, &[Row])] = &[
             "GetRunningInvoice", "ListRatedItems", "ListUnpricedWork", "PreviewInvoice", "IssueInvoice", "ListInvoices", "GetInvoice",
             "DownloadInvoice", "CancelInvoice", "CreditInvoice", "OpenDispute", "ListDisputes", "GetDispute", "AnswerDispute",
             "WithdrawDispute", "GetWorkBalance", "GetBillingState", "ListCosts", "RecordCosts", "GetMargin", "ListSuspendedWork", "ReleaseWork",
+            "MarkInvoicePaid", "GetBillingOverview",
         ]),
     ]),
     ("trunkline.directory.v1.AccessService", &[

@@ -288,6 +288,32 @@ pub fn billing() -> Vec<Sample<BillingFact>> {
             BillingFact::DisputeWithdrawn { dispute_id: id("dsp_2026-3"), company_id: id("cmp_aurora") },
             "dsp_2026-3 withdrawn",
         ),
+        (
+            "",
+            BillingFact::ChargeDisputed {
+                dispute_id: id("dsp_2026-4"),
+                company_id: id("cmp_aurora"),
+                month: "2026-12".to_owned(),
+                line_id: "ctr_aurora/1/talk_time".to_owned(),
+                contact_id: Some(id("ctc_01jnf9h3zqv7e0w1m2x4k5t6r8")),
+                claim: "A test call.".to_owned(),
+                claimed: euros(890_000),
+                evidence: Vec::new(),
+                evidence_count: 1,
+            },
+            "cmp_aurora disputes ctc_…t6r8 on ctr_aurora/1/talk_time of 2026-12: wants 0.89 EUR back",
+        ),
+        (
+            "",
+            BillingFact::InvoicePaymentMarked {
+                invoice_id: id("inv_2026-19"),
+                company_id: id("cmp_aurora"),
+                number: 1,
+                paid_on: "2026-12-14".to_owned(),
+                reference: "statement 212".to_owned(),
+            },
+            "inv_2026-19 paid on 2026-12-14",
+        ),
     ]
 }
 

@@ -1,7 +1,7 @@
-//! Keeps the disputes about issued invoices.
+//! Keeps the disputes about invoices and running months.
 
 use tonic::Status;
-use trunkline_billing_rules::{Dispute, DisputeClaim, DisputeState, Refused};
+use trunkline_billing_rules::{Dispute, DisputeClaim, DisputeState, DisputeTarget, Refused};
 use trunkline_model::vocabulary::{CompanyId, ContactId, DisputeId};
 use trunkline_proto::billing::v1::{
     self as wire, AnswerDisputeRequest, AnswerDisputeResponse, GetDisputeRequest, GetDisputeResponse,
@@ -9,6 +9,7 @@ use trunkline_proto::billing::v1::{
     WithdrawDisputeRequest, WithdrawDisputeResponse,
 };
 use trunkline_proto::convert::rated_items;
+use trunkline_runtime::grpc::{RejectionKind, status_of};
 
 use super::issued::{company, invoice, read_back, refused};
 use super::{BillingApi, bad_id};
@@ -49,8 +50,16 @@ pub(super) async fn open(
         "" => None,
         text => Some(ContactId::parse(text).map_err(|error| bad_id(&error))?),
     };
+    let target = match (request.invoice_id.as_str(), request.month.as_str()) {
+        (invoice_id, "") => DisputeTarget::Invoice(invoice(invoice_id)?),
+        ("", month) => DisputeTarget::Month(bills.month(&bills.view.lock(), month)?),
+        _ => {
+            let message = "name invoice_id or month, not both";
+            return Err(status_of(RejectionKind::InvalidArgument, "INVOICE_AND_MONTH", message));
+        }
+    };
     let objection = DisputeClaim {
-        invoice_id: invoice(&request.invoice_id)?,
+        target,
         line_id: request.line_id,
         contact_id,
         claim: request.claim,
@@ -72,8 +81,9 @@ pub(super) async fn list(
     read_back(&bills.view.lock())?;
     let shelf = bills.shelf(&company_id).await?;
     let disputes = shelf.disputes.of_company(&company_id).rev();
-    let mut disputes: Vec<&Dispute> =
-        disputes.filter(|it| invoice_id.as_ref().is_none_or(|id| it.objection.invoice_id == *id)).collect();
+    let mut disputes: Vec<&Dispute> = disputes
+        .filter(|it| invoice_id.as_ref().is_none_or(|id| it.objection.target.invoice_id() == Some(id)))
+        .collect();
     // Stable: within both groups they stay newest first.
     disputes.sort_by_key(|it| it.state != DisputeState::Open);
     let disputes = disputes.into_iter().map(|it| wire::Dispute { evidence: Vec::new(), ..shown(it) });
@@ -111,7 +121,7 @@ pub(super) async fn withdraw(
     Ok(WithdrawDisputeResponse { dispute: Some(dispute) })
 }
 
-fn shown(it: &Dispute) -> wire::Dispute {
+pub(super) fn shown(it: &Dispute) -> wire::Dispute {
     let state = match it.state {
         DisputeState::Open => wire::DisputeState::Open,
         DisputeState::Accepted => wire::DisputeState::Accepted,
@@ -122,7 +132,12 @@ fn shown(it: &Dispute) -> wire::Dispute {
     wire::Dispute {
         dispute_id: it.dispute_id.to_string(),
         company_id: it.company_id.to_string(),
-        invoice_id: it.objection.invoice_id.to_string(),
+        invoice_id: it.objection.target.invoice_id().map(ToString::to_string).unwrap_or_default(),
+        month: match &it.objection.target {
+            DisputeTarget::Month(month) => month.to_string(),
+            DisputeTarget::Invoice(_) => String::new(),
+        },
+        currency: it.claimed.currency.to_string(),
         line_id: it.objection.line_id.clone(),
         contact_id: it.objection.contact_id.as_ref().map(ToString::to_string).unwrap_or_default(),
         claim: it.objection.claim.clone(),

@@ -2,14 +2,16 @@
 
 use tokio::sync::oneshot;
 use tonic::Status;
-use trunkline_billing_rules::{Document, Draft, InvoiceError, LineCredit, Month, Problem, Refused, draft};
+use trunkline_billing_rules::{
+    Document, Draft, InvoiceError, LineCredit, Month, Payment, Problem, Refused, draft,
+};
 use trunkline_invoices::Language;
-use trunkline_model::vocabulary::{CompanyId, InvoiceId};
+use trunkline_model::vocabulary::{CompanyId, InvoiceId, Timestamp};
 use trunkline_proto::billing::v1::{
     CancelInvoiceRequest, CancelInvoiceResponse, CreditInvoiceRequest, CreditInvoiceResponse,
     GetInvoiceRequest, GetInvoiceResponse, Invoice, InvoiceKind, InvoiceState, IssueInvoiceRequest,
-    IssueInvoiceResponse, ListInvoicesRequest, ListInvoicesResponse, PreviewInvoiceRequest,
-    PreviewInvoiceResponse,
+    IssueInvoiceResponse, ListInvoicesRequest, ListInvoicesResponse, MarkInvoicePaidRequest,
+    MarkInvoicePaidResponse, PreviewInvoiceRequest, PreviewInvoiceResponse,
 };
 use trunkline_proto::convert::{vat_sums, work_parts};
 use trunkline_runtime::grpc::{RejectionKind, status_of};
@@ -53,7 +55,9 @@ impl BillingApi {
             IssuerResult::Document(invoice_id) => shelf.documents.get(company_id, invoice_id),
             IssuerResult::Dispute(_) | IssuerResult::Recorded(_) => None,
         };
-        document.map(|it| answer(it, Language::English)).ok_or_else(|| refused(&Refused::UnknownInvoice))
+        document
+            .map(|it| answer(it, Language::English, self.clock.now()))
+            .ok_or_else(|| refused(&Refused::UnknownInvoice))
     }
 
     /// Everything that was issued to a company.
@@ -83,6 +87,8 @@ pub(super) fn refused(refusal: &Refused) -> Status {
         Refused::Disputed(_) => (AlreadyExists, "DISPUTED"),
         Refused::Closed => (FailedPrecondition, "DISPUTE_CLOSED"),
         Refused::UnknownContact => (InvalidArgument, "UNKNOWN_CONTACT"),
+        Refused::MonthNotBegun(_) => (FailedPrecondition, "MONTH_NOT_BEGUN"),
+        Refused::PaidOn(_) => (InvalidArgument, "MALFORMED_DAY"),
         Refused::TooManyDisputes(_) => (ResourceExhausted, "TOO_MANY_DISPUTES"),
         Refused::OutOfRange => (FailedPrecondition, "OUT_OF_RANGE"),
         Refused::Cost { .. } => (InvalidArgument, "MALFORMED_COST"),
@@ -108,7 +114,7 @@ pub(super) fn read_back(view: &View) -> Result<(), Status> {
 }
 
 /// The issued document, whatever its kind.
-pub(super) fn answer(document: &Document, language: Language) -> Invoice {
+pub(super) fn answer(document: &Document, language: Language, now: Timestamp) -> Invoice {
     let says = &document.says;
     let state = match document {
         it if it.cancelled => InvoiceState::Cancelled,
@@ -140,6 +146,10 @@ pub(super) fn answer(document: &Document, language: Language) -> Invoice {
         balance: work_parts(&says.balance),
         seller_name: says.seller.party.name.clone(),
         buyer_name: says.invoicing.party.name.clone(),
+        paid_on: document.payment.as_ref().map(|it| it.paid_on.clone()).unwrap_or_default(),
+        payment_reference: document.payment.as_ref().map(|it| it.reference.clone()).unwrap_or_default(),
+        outstanding_micros: document.outstanding_micros(),
+        overdue: document.overdue(now),
     }
 }
 
@@ -252,7 +262,7 @@ pub(super) async fn list(
     let invoices: Vec<Invoice> = documents
         .by_ref()
         .take(size)
-        .map(|it| Invoice { lines: Vec::new(), ..answer(it, Language::English) })
+        .map(|it| Invoice { lines: Vec::new(), ..answer(it, Language::English, bills.clock.now()) })
         .collect();
     let more = documents.peek().is_some();
     let next_page_token = invoices.last().filter(|_| more).map(|it| it.invoice_id.clone());
@@ -268,7 +278,9 @@ pub(super) async fn get(
     let shelf = bills.shelf(&company_id).await?;
     let document = shelf.documents.get(&company_id, &invoice_id);
     let document = document.ok_or_else(|| refused(&Refused::UnknownInvoice))?;
-    Ok(GetInvoiceResponse { invoice: Some(answer(document, requested_language(&request.language)?)) })
+    Ok(GetInvoiceResponse {
+        invoice: Some(answer(document, requested_language(&request.language)?, bills.clock.now())),
+    })
 }
 
 pub(super) async fn cancel(
@@ -294,4 +306,15 @@ pub(super) async fn credit(
         request_key: request.request_key,
     };
     Ok(CreditInvoiceResponse { credit_note: Some(bills.document(&company_id, order).await?) })
+}
+
+pub(super) async fn mark_paid(
+    bills: &BillingApi,
+    request: MarkInvoicePaidRequest,
+) -> Result<MarkInvoicePaidResponse, Status> {
+    let (company_id, invoice_id) = (company(&request.company_id)?, invoice(&request.invoice_id)?);
+    let payment =
+        (!request.unpaid).then_some(Payment { paid_on: request.paid_on, reference: request.reference });
+    let order = IssuerCommand::MarkPaid { invoice_id, payment };
+    Ok(MarkInvoicePaidResponse { invoice: Some(bills.document(&company_id, order).await?) })
 }

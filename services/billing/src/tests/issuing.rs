@@ -3,9 +3,10 @@
 use trunkline_billing_rules::Month;
 use trunkline_model::facts::{BankAccount, Company, Invoicing, LegalParty, Operator, Seller};
 use trunkline_proto::billing::v1::{
-    AnswerDisputeRequest, CancelInvoiceRequest, CreditInvoiceRequest, DisputeState, GetDisputeRequest,
-    GetInvoiceRequest, Invoice, InvoiceState, IssueInvoiceRequest, LineCredit, ListDisputesRequest,
-    ListInvoicesRequest, OpenDisputeRequest, PreviewInvoiceRequest,
+    AnswerDisputeRequest, CancelInvoiceRequest, CreditInvoiceRequest, DisputeState,
+    GetBillingOverviewRequest, GetDisputeRequest, GetInvoiceRequest, Invoice, InvoiceState,
+    IssueInvoiceRequest, LineCredit, ListDisputesRequest, ListInvoicesRequest, MarkInvoicePaidRequest,
+    OpenDisputeRequest, PreviewInvoiceRequest,
 };
 
 use super::*;
@@ -251,7 +252,7 @@ async fn documents_are_issued_shown_credited_and_disputed_through_the_service() 
         line_id: invoice.lines[0].line_id.clone(),
         contact_id: call(1).contact_id.to_string(),
         claim: "The line was dead.".into(),
-        claimed_micros: 0,
+        ..OpenDisputeRequest::default()
     };
     let stranger =
         OpenDisputeRequest { company_id: company(UsageUnit::WorkTime).to_string(), ..dispute.clone() };
@@ -298,5 +299,59 @@ async fn documents_are_issued_shown_credited_and_disputed_through_the_service() 
     }
     assert_eq!(numbers, ["NW-000004", "NW-000003", "NW-000002", "NW-000001"]);
     assert_eq!(world.check_numbers().await.len(), 4);
+    issuing.kill().await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn the_overview_follows_a_month_from_its_dispute_to_its_payment_across_a_restart() {
+    let dir = tempfile::tempdir().unwrap();
+    let world = World::to_invoice(dir.path()).await;
+    let issuing = world.issuing(1).await.ready().await;
+    let overview = async |it: &Issuing| {
+        let request = Request::new(GetBillingOverviewRequest::default());
+        it.bills.get_billing_overview(request).await.unwrap().into_inner()
+    };
+    let company_id = company(UsageUnit::TalkTime).to_string();
+    let preview = PreviewInvoiceRequest { company_id: company_id.clone(), ..Default::default() };
+    let preview = issuing.bills.preview_invoice(Request::new(preview)).await.unwrap().into_inner();
+    let dispute = OpenDisputeRequest {
+        company_id: company_id.clone(),
+        month: JANUARY.into(),
+        line_id: preview.invoice.unwrap().lines[0].line_id.clone(),
+        claim: "A test call.".into(),
+        ..Default::default()
+    };
+    issuing.bills.open_dispute(Request::new(dispute)).await.unwrap();
+    let before = overview(&issuing).await;
+    assert_eq!((before.month.as_str(), before.invoices.len()), (JANUARY, 0));
+    assert!(before.uninvoiced_company_ids.contains(&company_id), "{before:?}");
+    let open = &before.open_disputes[0];
+    assert_eq!((open.month.as_str(), open.invoice_id.as_str(), open.currency.as_str()), (JANUARY, "", "EUR"));
+    let answer = AnswerDisputeRequest {
+        company_id: company_id.clone(),
+        dispute_id: open.dispute_id.clone(),
+        credited_micros: 100_000,
+        answer: "Agreed.".into(),
+    };
+    issuing.bills.answer_dispute(Request::new(answer)).await.unwrap();
+
+    let invoice = issuing.issue(UsageUnit::TalkTime).await.unwrap();
+    assert_eq!((invoice.credited_micros, invoice.outstanding_micros), (120_000, 230_000));
+    let issued = overview(&issuing).await;
+    assert!(!issued.uninvoiced_company_ids.contains(&company_id) && issued.open_disputes.is_empty());
+    assert_eq!(
+        (issued.receivables[0].outstanding_micros, issued.receivables[0].overdue_micros),
+        (230_000, 0)
+    );
+    let paid = MarkInvoicePaidRequest { company_id, invoice_id: invoice.invoice_id, ..Default::default() };
+    issuing.bills.mark_invoice_paid(Request::new(paid)).await.unwrap();
+    issuing.kill().await;
+
+    let issuing = world.issuing(2).await.ready().await;
+    let after = overview(&issuing).await;
+    let documents: Vec<_> =
+        after.invoices.iter().map(|it| (it.number.as_str(), it.paid_on.as_str())).collect();
+    assert_eq!(documents, [("NW-000002", ""), ("NW-000001", "2026-02-02")]);
+    assert_eq!((after.receivables.len(), world.check_numbers().await.len()), (0, 2));
     issuing.kill().await;
 }

@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 
+use super::payment::Payment;
 use trunkline_model::facts::{BillingFact, InvoiceLine, IssuedDocument, Recorded};
 use trunkline_model::kernel::Projection;
 use trunkline_model::vocabulary::{CompanyId, Currency, InvoiceId, SellerId, Timestamp};
@@ -36,6 +37,10 @@ pub struct Document {
     pub cancelled: bool,
     /// What they gave back, with VAT, in micro-units.
     pub credited_micros: i64,
+    /// Its payment, once the operator has marked it as paid.
+    pub payment: Option<Payment>,
+    /// How often it was marked as paid or unpaid.
+    pub payment_mark_count: u64,
     /// What they gave back of each line, before VAT.
     credited: BTreeMap<String, i64>,
 }
@@ -74,9 +79,15 @@ impl Projection for Documents {
     type Event = Recorded<BillingFact>;
 
     fn fold(&mut self, event: &Self::Event) {
-        let issued_at = event.meta.occurred_at;
+        self.apply(&event.fact, event.meta.occurred_at);
+    }
+}
+
+impl Documents {
+    /// Folds a fact that need not be recorded yet.
+    pub(crate) fn apply(&mut self, fact: &BillingFact, issued_at: Timestamp) {
         // Without its text there is nothing to show: so were the samples of the first schemas, and nothing else.
-        let document = match &event.fact {
+        let document = match fact {
             BillingFact::InvoiceIssued {
                 invoice_id,
                 company_id,
@@ -105,6 +116,15 @@ impl Projection for Documents {
                 net_micros: total.micros.saturating_neg(),
                 ..issued(invoice_id, company_id, Some(corrects), *number, issued_at, says, total.currency)
             },
+            BillingFact::InvoicePaymentMarked { invoice_id, number, paid_on, reference, .. } => {
+                let invoice = self.documents.get_mut(invoice_id);
+                if let Some(invoice) = invoice.filter(|it| it.payment_mark_count < *number) {
+                    let payment = Payment { paid_on: paid_on.clone(), reference: reference.clone() };
+                    invoice.payment = (!paid_on.is_empty()).then_some(payment);
+                    invoice.payment_mark_count = *number;
+                }
+                return;
+            }
             _ => return,
         };
         self.take(document);
@@ -134,6 +154,8 @@ fn issued(
         credit_notes: Vec::new(),
         cancelled: false,
         credited_micros: 0,
+        payment: None,
+        payment_mark_count: 0,
         credited: BTreeMap::new(),
     }
 }

@@ -9,6 +9,7 @@ mod credited;
 mod documents;
 mod draft;
 mod items;
+mod payment;
 #[cfg(test)]
 mod tests;
 mod vat;
@@ -18,6 +19,7 @@ pub use credited::{ALREADY_CREDITED, CARRIED_SUFFIX};
 pub use documents::{Document, Documents};
 pub use draft::{Draft, InvoiceInputs, Problem, Settled, draft};
 pub use items::{issued_terms, tariff_items_of_contact, unreproducible_lines};
+pub use payment::{Payment, mark_paid};
 
 use crate::costs::CostError;
 use crate::invoice::InvoiceError;
@@ -128,6 +130,12 @@ pub enum Refused {
     /// Nothing of this contact is on the line.
     #[error("the line has no item of this contact")]
     UnknownContact,
+    /// A month is disputed before its first day.
+    #[error("{0} has not begun")]
+    MonthNotBegun(Month),
+    /// The day of a payment is no date, or is in the future.
+    #[error("paid_on: expected a day up to today, as 2026-12-24, not `{0}`")]
+    PaidOn(String),
     /// The company has too many open disputes.
     #[error("the company has {0} open disputes, which is the most")]
     TooManyDisputes(usize),

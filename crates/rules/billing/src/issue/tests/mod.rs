@@ -1,7 +1,9 @@
 mod corrected;
 mod details;
 mod figures;
+mod payments;
 mod properties;
+mod running_disputes;
 
 use expect_test::{Expect, expect};
 
@@ -134,7 +136,11 @@ impl Desk {
 
     fn issue(&mut self, of: &str, at: i64) -> Result<Document, Refused> {
         let invoice_id = self.next_id();
-        let decision = issue(&self.books(), &company(), month(of), &invoice_id, Timestamp(at));
+        let mut decision = issue(&self.books(), &company(), month(of), &invoice_id, Timestamp(at));
+        if let Ok(Decision::Decided(_, facts)) = &mut decision {
+            let (documents, disputes) = (self.documents.clone(), self.disputes.clone());
+            credit_granted(&documents, &disputes, facts, || self.next_id(), Timestamp(at))?;
+        }
         self.settle(at, decision).map(|it| self.document(&it))
     }
 
@@ -454,7 +460,7 @@ fn a_dispute_keeps_its_evidence_and_is_answered_once() {
     desk.record(MARCH, talk("b", MARCH + DAY, 3));
     let invoice = desk.issue("2026-03", APRIL).unwrap();
     let about = |contact: &str, claim: &str, cents: i64| DisputeClaim {
-        invoice_id: invoice.invoice_id.clone(),
+        target: DisputeTarget::Invoice(invoice.invoice_id.clone()),
         line_id: "ctr_aurora/1/talk_time".to_owned(),
         contact_id: (!contact.is_empty()).then(|| id(contact)),
         claim: claim.to_owned(),

@@ -1,0 +1,42 @@
+//! Payment marks, outstanding amounts and due days.
+
+use super::*;
+
+fn mark(desk: &mut Desk, invoice_id: &InvoiceId, paid_on: Option<&str>) -> Result<Document, Refused> {
+    let payment = paid_on.map(|day| Payment { paid_on: day.to_owned(), reference: " 212 ".to_owned() });
+    let decision = mark_paid(&desk.documents, &company(), invoice_id, payment.as_ref(), Timestamp(MAY));
+    desk.settle(MAY, decision).map(|it| desk.document(&it))
+}
+
+#[test]
+fn an_invoice_is_outstanding_until_it_is_marked_as_paid_and_again_when_the_mark_is_removed() {
+    let mut desk = Desk::new(simple());
+    let invoice = desk.issue("2026-03", APRIL).unwrap();
+    // Due on 15 April, which ends at midnight in Berlin.
+    let overdue = [APRIL + 15 * DAY - 1, APRIL + 15 * DAY].map(|at| invoice.overdue(Timestamp(at)));
+    assert_eq!((invoice.outstanding_micros(), overdue), (11_900_000, [false, true]));
+    let note = desk.credit(&invoice, 0, 100, "one").unwrap();
+    let of = &invoice.invoice_id;
+    assert_eq!((desk.document(of).outstanding_micros(), note.outstanding_micros()), (10_710_000, 0));
+
+    let paid = mark(&mut desk, of, Some("")).unwrap();
+    assert_eq!(paid.payment, Some(Payment { paid_on: "2026-05-01".to_owned(), reference: "212".to_owned() }));
+    assert_eq!((paid.outstanding_micros(), paid.overdue(Timestamp(MAY))), (0, false));
+    assert_eq!(mark(&mut desk, of, Some("2026-05-01")).unwrap().payment_mark_count, 1);
+    let unpaid = mark(&mut desk, of, None).unwrap();
+    assert_eq!((unpaid.outstanding_micros(), unpaid.payment_mark_count), (10_710_000, 2));
+}
+
+#[test]
+fn only_a_standing_invoice_is_paid_and_not_in_the_future() {
+    let mut desk = Desk::new(simple());
+    let invoice = desk.issue("2026-03", APRIL).unwrap();
+    for day in ["2026-05-02", "2026-02-30", "20260401", "yesterday"] {
+        let expected = format!("paid_on: expected a day up to today, as 2026-12-24, not `{day}`");
+        refused(mark(&mut desk, &invoice.invoice_id, Some(day)), &expected);
+    }
+    let note = desk.cancel(&invoice, MAY).unwrap();
+    refused(mark(&mut desk, &invoice.invoice_id, Some("")), "NW-000001 is cancelled");
+    refused(mark(&mut desk, &note.invoice_id, Some("")), "NW-000002 is a credit note");
+    refused(mark(&mut desk, &id("inv_none"), Some("")), "no such invoice");
+}
