@@ -26,6 +26,7 @@ use std::sync::Arc;
 
 use parking_lot::Mutex;
 use tonic::service::Routes;
+use trunkline_proto::reporting::v1::intraday_service_server::IntradayServiceServer;
 use trunkline_proto::reporting::v1::reporting_service_server::ReportingServiceServer;
 use trunkline_runtime::event_log::{LogError, SharedLog};
 use trunkline_runtime::grpc::ServeError;
@@ -114,7 +115,9 @@ pub async fn run(
     let reports = ReportingApi::new(book.clone(), log, clock, config.clone(), published, awaited);
     let source = Arc::new(exports::ReportSource::new(reports.clone(), book.clone(), platform.clock.clone()));
     let exports = exports::start(&config.exports, source, &platform, component.clone(), &shutdown).await?;
-    let routes = Routes::new(ReportingServiceServer::new(reports)).add_service(exports);
+    let routes = Routes::new(ReportingServiceServer::new(reports.clone()))
+        .add_service(IntradayServiceServer::new(reports))
+        .add_service(exports);
     let active = Mutex::new(ActiveStore::new(store, catch_up, folds));
     let hosted = HostedReports {
         platform: platform.clone(),

@@ -104,6 +104,9 @@ const TABLE: &[(&str, &[Row])] = &[
             "CreateExport", "ListExports", "GetExportFile", "DeleteExport", "CreateSchedule", "ListSchedules", "DeleteSchedule",
         ]),
     ]),
+    ("trunkline.reporting.v1.IntradayService", &[
+        (&[Gateway], &["GetIntraday", "ListAbandonedContacts", "GetTodayFigures", "GetContactParties"]),
+    ]),
     ("trunkline.reporting.v1.ReportingService", &[
         (&[Gateway], &[
             "ListIntervals", "GetReport", "ListTerms", "WatchLive", "ListContacts", "GetContact", "ListCallbacks", "ListVoicemails",

@@ -1,8 +1,10 @@
 //! Exports and schedules as they are kept on disk. Fields are added, never renamed: an older file stays readable.
 
+use prost::Message;
 use serde::{Deserialize, Serialize};
 use trunkline_exports::{Attempts, Format, Frequency, Schedule};
 use trunkline_model::vocabulary::Timestamp;
+use trunkline_proto::reporting::v1::ListContactsRequest;
 use trunkline_reporting_rules::{Period, PeriodError, Step, StepSpan};
 
 /// A table that can be exported.
@@ -40,9 +42,18 @@ pub(super) struct ExportRequest {
     pub(super) time_zone: String,
     /// A word of [`Format`].
     pub(super) format: String,
+    /// An encoded `ListContactsRequest` with the company and both times set; empty for all rows.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub(super) filter: Vec<u8>,
 }
 
 impl ExportRequest {
+    /// # Errors
+    /// When the stored filter is damaged.
+    pub(super) fn filter(&self) -> Result<Option<ListContactsRequest>, prost::DecodeError> {
+        (!self.filter.is_empty()).then(|| ListContactsRequest::decode(self.filter.as_slice())).transpose()
+    }
+
     pub(super) fn format(&self) -> Format {
         Format::parse(&self.format).unwrap_or(Format::Csv)
     }
@@ -59,7 +70,8 @@ impl ExportRequest {
     pub(super) fn file_name(&self) -> String {
         let company = self.company_id.trim_start_matches("cmp_");
         let period = self.period.replace("..", "_to_");
-        format!("{company}-{}-{period}.{}", self.what.as_str(), self.format().extension())
+        let filtered = if self.filter.is_empty() { "" } else { "-filtered" };
+        format!("{company}-{}-{period}{filtered}.{}", self.what.as_str(), self.format().extension())
     }
 }
 
@@ -193,6 +205,7 @@ impl ScheduleRecord {
             period: period.to_owned(),
             time_zone: self.time_zone.clone(),
             format: self.format.clone(),
+            filter: Vec::new(),
         };
         let mails = self.recipients.iter().cloned().map(Destination::Mail);
         let target = (!self.target.is_empty()).then(|| Destination::Target(self.target.clone()));

@@ -149,7 +149,7 @@ fn write(
     let table = tables::table(order.what, zone);
     let mut file = TableFile::create(path, order.format(), table).map_err(|error| in_words(&error))?;
     for day in &days {
-        write_day(source, &company_id, order.what, day, &mut file, progress)?;
+        write_day(source, &company_id, order, day, &mut file, progress)?;
         if progress.cancelled.load(Ordering::Relaxed) {
             return Err("the export was cancelled".to_owned());
         }
@@ -177,7 +177,7 @@ fn in_words(error: &WriteError) -> String {
 fn write_day(
     source: &dyn Source,
     company_id: &CompanyId,
-    what: ExportTable,
+    order: &ExportRequest,
     day: &StepSpan,
     file: &mut TableFile,
     progress: &Progress,
@@ -199,9 +199,15 @@ fn write_day(
         }
     };
     let range = (day.from, day.to);
-    let walked = match what {
-        ExportTable::Contacts => source.contacts(company_id, range, &mut |it| put(tables::contact(it))),
-        ExportTable::Intervals => source.intervals(company_id, range, &mut |it| put(tables::interval(it))),
+    let filter = order.filter().map_err(|error| error_chain(&error))?;
+    let walked = match order.what {
+        ExportTable::Contacts => {
+            source.contacts(company_id, range, filter.as_ref(), &mut |it| put(tables::contact(it)))
+        }
+        ExportTable::Intervals => source.intervals(company_id, range, &mut |it| {
+            let selected = filter.as_ref().is_none_or(|filter| filter.queue_id == it.queue_id);
+            if selected { put(tables::interval(it)) } else { ControlFlow::Continue(()) }
+        }),
         ExportTable::Timesheets => {
             source.timesheets(company_id, range, &mut |it| put(tables::timesheet(&day.label, it)))
         }

@@ -6,6 +6,7 @@ use std::sync::Arc;
 use std::sync::atomic::Ordering;
 
 use futures::Stream;
+use prost::Message;
 use tokio::sync::mpsc;
 use tonic::{Request, Response, Status};
 use trunkline_exports::{Format, State, mail_address};
@@ -14,8 +15,8 @@ use trunkline_proto::reporting::v1::export_service_server::ExportService;
 use trunkline_proto::reporting::v1::{
     CreateExportRequest, CreateExportResponse, CreateScheduleRequest, CreateScheduleResponse,
     DeleteExportRequest, DeleteExportResponse, DeleteScheduleRequest, DeleteScheduleResponse, Export,
-    ExportDelivery, GetExportFileRequest, GetExportFileResponse, ListExportsRequest, ListExportsResponse,
-    ListSchedulesRequest, ListSchedulesResponse, Schedule,
+    ExportDelivery, GetExportFileRequest, GetExportFileResponse, ListContactsRequest, ListExportsRequest,
+    ListExportsResponse, ListSchedulesRequest, ListSchedulesResponse, Schedule,
 };
 use trunkline_reporting_rules::{Period, Step};
 use trunkline_runtime::error_chain;
@@ -64,6 +65,40 @@ impl ExportApi {
             let words = ExportTable::ALL.map(ExportTable::as_str).join(", ");
             invalid("UNKNOWN_TABLE", format!("what: expected one of {words}"))
         })
+    }
+
+    /// Checks a filter, limits it to the period, and encodes it. One that selects everything gives no bytes.
+    async fn filter(
+        &self,
+        filter: ListContactsRequest,
+        company_id: &str,
+        what: ExportTable,
+        period: &Period,
+    ) -> Result<Vec<u8>, Status> {
+        let none = ListContactsRequest::default();
+        let mut filter = ListContactsRequest {
+            company_id: String::new(),
+            page_size: 0,
+            page_token: String::new(),
+            ..filter
+        };
+        if filter == none {
+            return Ok(Vec::new());
+        }
+        let by_queue = ListContactsRequest { queue_id: String::new(), ..filter.clone() } == none;
+        if !(what == ExportTable::Contacts || (what == ExportTable::Intervals && by_queue)) {
+            return Err(invalid(
+                "MALFORMED_FILTER",
+                "filter: contacts take every filter, intervals only queue_id",
+            ));
+        }
+        company_id.clone_into(&mut filter.company_id);
+        filter.from_ms = filter.from_ms.max(period.from.0);
+        filter.to_ms = if filter.to_ms == 0 { period.to.0 } else { filter.to_ms.min(period.to.0) };
+        let source = self.source.clone();
+        let checked =
+            tokio::task::spawn_blocking(move || source.check(&filter).map(|()| filter.encode_to_vec()));
+        checked.await.map_err(|error| Status::internal(error.to_string()))?
     }
 
     fn zone(&self, named: String) -> String {
@@ -128,9 +163,13 @@ impl ExportService for ExportApi {
             (Self::what(&it.what)?, format_of(&it.format)?, self.zone(it.time_zone));
         let now = self.desk.clock().now();
         let period = Period::parse(&it.period, &time_zone, now)
-            .and_then(|period| period.steps(Step::Day).map(|_| period.name))
+            .and_then(|period| period.steps(Step::Day).map(|_| period))
             .map_err(|error| invalid("INVALID_PERIOD", error.to_string()))?;
-        let order = ExportRequest { company_id, what, period, time_zone, format };
+        let filter = match it.filter {
+            Some(filter) => self.filter(filter, &company_id, what, &period).await?,
+            None => Vec::new(),
+        };
+        let order = ExportRequest { company_id, what, period: period.name, time_zone, format, filter };
         let record = self.ask(move |desk| desk.create(order, &it.command_id)).await?;
         Ok(Response::new(CreateExportResponse { export: Some(self.shown(&record, None)) }))
     }
@@ -231,7 +270,7 @@ impl ExportService for ExportApi {
         let company_id = self.company(&request.into_inner().company_id)?;
         let schedules = self.ask(move |desk| Ok(desk.schedules(&company_id))).await?;
         let schedules = schedules.into_iter().map(|(it, last)| schedule_answer(it, last.as_ref())).collect();
-        Ok(Response::new(ListSchedulesResponse { schedules }))
+        Ok(Response::new(ListSchedulesResponse { schedules, mail_configured: self.targets.mails() }))
     }
 
     async fn delete_schedule(
@@ -296,6 +335,7 @@ impl ExportApi {
         Export {
             export_id: it.export_id.clone(),
             what: order.what.as_str().to_owned(),
+            filtered: !order.filter.is_empty(),
             period: order.period.clone(),
             time_zone: order.time_zone.clone(),
             format: order.format.clone(),

@@ -9,8 +9,8 @@ use trunkline_directory_rules::AgentNumbers;
 use trunkline_model::vocabulary::{CompanyId, ContactId, Millis, Timestamp};
 use trunkline_proto::reporting::v1::reporting_service_server::ReportingService;
 use trunkline_proto::reporting::v1::{
-    ContactRecord, IntervalCell, ListIntervalsRequest, ListTermsRequest, ListTimesheetsRequest, TermState,
-    TimesheetLine,
+    ContactRecord, IntervalCell, ListContactsRequest, ListIntervalsRequest, ListTermsRequest,
+    ListTimesheetsRequest, TermState, TimesheetLine,
 };
 use trunkline_reporting_rules::Verdict;
 use trunkline_runtime::clock::Clock;
@@ -34,11 +34,15 @@ pub(crate) trait Source: Send + Sync + 'static {
     /// The operator's time zone, an IANA name.
     fn time_zone(&self) -> String;
 
-    /// The contacts that arrived, in this order.
+    /// Refuses a filter that the list of contacts refuses.
+    fn check(&self, filter: &ListContactsRequest) -> Result<(), Status>;
+
+    /// The contacts that arrived and pass the filter, in the order of arrival.
     fn contacts(
         &self,
         company_id: &CompanyId,
         range: (Timestamp, Timestamp),
+        filter: Option<&ListContactsRequest>,
         each: RowSink<'_, ContactRecord>,
     ) -> Result<(), SourceError>;
 
@@ -110,18 +114,33 @@ impl Source for ReportSource {
         operator.map_or_else(|| "UTC".to_owned(), |it| it.time_zone.clone())
     }
 
+    fn check(&self, filter: &ListContactsRequest) -> Result<(), Status> {
+        self.reports.wanted(filter).map(drop)
+    }
+
     fn contacts(
         &self,
         company_id: &CompanyId,
         (from, to): (Timestamp, Timestamp),
+        filter: Option<&ListContactsRequest>,
         each: RowSink<'_, ContactRecord>,
     ) -> Result<(), SourceError> {
-        let wanted = ContactFilter { from: Some(from), to: Some(to), ..ContactFilter::default() };
+        let mut wanted = ContactFilter { from: Some(from), to: Some(to), ..ContactFilter::default() };
+        if let Some(filter) = filter {
+            if to.0 <= filter.from_ms || filter.to_ms <= from.0 {
+                return Ok(());
+            }
+            wanted = self.reports.wanted(filter).map_err(|status| status.message().to_owned())?;
+            // A figure also counts contacts that arrived before its period. They go with the first day.
+            wanted.from = if filter.from_ms < from.0 { Some(from) } else { wanted.from };
+            wanted.to = Some(to.min(Timestamp(filter.to_ms)));
+        }
+        let now = self.clock.now();
         let (past, mut rows) = {
             let book = self.book.lock();
             let (past, records) = book.whole()?;
             let ours = records.filter(|it| it.company_id.as_ref() == Some(company_id));
-            let ours = ours.filter(|it| (from..to).contains(&it.arrived_at));
+            let ours = ours.filter(|it| wanted.matches(it, book.work_of(&it.contact_id), now));
             let rows =
                 ours.map(|it| ((it.arrived_at, it.contact_id.clone()), Some(book.folder(&it.contact_id))));
             (past, rows.collect::<Vec<((Timestamp, ContactId), Option<StoredContact>)>>())

@@ -15,7 +15,7 @@ use super::report::{EVER, bad_period, optional};
 use crate::store::ContactFilter;
 
 impl ReportingApi {
-    pub(super) fn wanted(&self, request: &ListContactsRequest) -> Result<ContactFilter, Status> {
+    pub(crate) fn wanted(&self, request: &ListContactsRequest) -> Result<ContactFilter, Status> {
         let mut wanted = plain_filters(request)?;
         let book = self.book.lock();
         let company_id = self.known_company(&book, &request.company_id)?;

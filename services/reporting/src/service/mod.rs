@@ -6,6 +6,7 @@ mod audio_quality;
 mod contacts;
 mod desk;
 mod filters;
+mod intraday;
 mod live;
 mod report;
 mod snapshot;

@@ -44,6 +44,8 @@ impl Snapshot {
         now: Timestamp,
     ) -> Result<Self, Status> {
         let (past, records) = book.whole().map_err(|error| unreadable(&error))?;
+        let records =
+            records.filter(|record| record.history.queues.iter().any(|it| it.company_id == company_id));
         let here = records.map(|record| stays(record, &book.reporting.agents.handlings, now));
         let wanted = |it: &CountedVisit| it.company_id == company_id && within(range, it.measured.entered_at);
         let here = here.filter(|stays| stays.iter().any(wanted));

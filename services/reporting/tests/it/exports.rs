@@ -265,3 +265,50 @@ async fn what_cannot_be_exported_or_delivered_is_refused_at_once() {
     assert!(exports(&mut exporter).await.is_empty() && schedules(&mut exporter).await.is_empty());
     running.stop().await;
 }
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_filtered_export_has_the_contacts_of_the_filtered_list() {
+    use trunkline_model::vocabulary::ContactEndCause;
+    use trunkline_proto::reporting::v1::ListContactsRequest;
+
+    let dir = tempfile::tempdir().unwrap();
+    let log = open_log(dir.path());
+    let mut logs = LogWriters::open(&log).await;
+    logs.call(1, 10_000).await;
+    for (number, at) in [(2, 60_000), (3, 24 * 3_600_000)] {
+        let call = call(number);
+        logs.contacts.write(at, [call.arrived(), call.requested()]).await;
+        logs.contacts.write(at + 9_000, [call.abandoned(), call.ended(ContactEndCause::Abandoned)]).await;
+    }
+    let running = Running::start(&log, dir.path(), 500).await;
+    let mut client = client(&running);
+    let filtered =
+        |filter| CreateExportRequest { period: "2026-01".to_owned(), filter: Some(filter), ..order() };
+    let none = ListContactsRequest::default;
+    for (filter, expected) in [
+        (ListContactsRequest { outcome: "answered".to_owned(), ..none() }, [true, false, false]),
+        (ListContactsRequest { figure: "abandoned".to_owned(), ..none() }, [false, true, true]),
+        (
+            ListContactsRequest { from_ms: START + 30_000, to_ms: START + 90_000, ..none() },
+            [false, true, false],
+        ),
+    ] {
+        let export_id =
+            client.create_export(filtered(filter)).await.unwrap().into_inner().export.unwrap().export_id;
+        let ready = newest(&mut client, "ready").await;
+        assert_eq!((&ready.export_id, ready.filtered), (&export_id, true));
+        let text =
+            String::from_utf8(file(&mut client, company().as_str(), &export_id).await.unwrap().1).unwrap();
+        assert_eq!([1, 2, 3].map(|it| text.contains(call(it).contact_id.as_str())), expected, "{text}");
+        assert_eq!(ready.row_count, expected.iter().filter(|it| **it).count() as u64);
+    }
+    let unknown = filtered(ListContactsRequest { outcome: "lost".to_owned(), ..none() });
+    let of_terms = CreateExportRequest {
+        what: "terms".to_owned(),
+        ..filtered(ListContactsRequest { waited_ms_min: 1, ..none() })
+    };
+    for request in [unknown, of_terms] {
+        assert_eq!(client.create_export(request).await.unwrap_err().code(), tonic::Code::InvalidArgument);
+    }
+    running.stop().await;
+}

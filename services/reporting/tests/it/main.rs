@@ -9,6 +9,7 @@ mod audio_quality;
 mod deliveries;
 mod desk;
 mod exports;
+mod intraday;
 mod periods;
 mod rebuild;
 mod reports;

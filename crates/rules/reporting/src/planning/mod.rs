@@ -2,5 +2,7 @@
 
 pub(crate) mod erlang;
 pub(crate) mod forecast;
+pub(crate) mod intraday;
 pub(crate) mod service_level;
 pub(crate) mod staffing;
+pub(crate) mod today;

@@ -1,0 +1,217 @@
+//! A day by quarter-hour: contacts forecast and offered, agents needed and present.
+
+use std::collections::BTreeSet;
+
+use tonic::Status;
+use trunkline_model::facts::Queue;
+use trunkline_model::vocabulary::{AgentId, CompanyId, Millis, QueueId, TermPeriod, Timestamp};
+use trunkline_proto::reporting::v1::{GetIntradayRequest, GetIntradayResponse, IntradayInterval};
+use trunkline_reporting_rules::{
+    DayForecast, FORECAST_WEEK_COUNT, IntervalLoad, Period, Quarter, Scope, ServiceCounts, ServiceTarget,
+    Step, StepSpan, time_on_duty,
+};
+use trunkline_runtime::grpc::{RejectionKind, status_of};
+
+use super::counts_answer;
+use crate::service::live::serves;
+use crate::service::report::bad_period;
+use crate::service::{ReportingApi, unreadable};
+
+const HOUR_MS: i64 = 3_600_000;
+/// The service level that agents are computed for where the agreement names none.
+const USUAL_BASIS_POINTS: u32 = 8_000;
+const ADDED_AGENT_COUNT_MAX: u32 = 10_000;
+
+/// The queues that a request is about, as they were defined on its day.
+struct QueueSelection {
+    company_id: CompanyId,
+    /// Empty for all queues of the company.
+    queues: Vec<QueueId>,
+    target: ServiceTarget,
+    threshold: Millis,
+    /// The agents who can serve one of the queues.
+    qualified: BTreeSet<AgentId>,
+    signed_in_count: u32,
+}
+
+pub(super) fn answer(
+    reports: &ReportingApi,
+    request: &GetIntradayRequest,
+) -> Result<GetIntradayResponse, Status> {
+    if request.added_agent_count.unsigned_abs() > ADDED_AGENT_COUNT_MAX {
+        let message =
+            format!("added_agent_count: expected -{ADDED_AGENT_COUNT_MAX} to {ADDED_AGENT_COUNT_MAX}");
+        return Err(status_of(RejectionKind::InvalidArgument, "MALFORMED_STAFFING", message));
+    }
+    let now = reports.clock.now();
+    let zone = if request.time_zone.is_empty() { reports.time_zone() } else { request.time_zone.clone() };
+    let day = day_of(&request.date, &zone, now)?;
+    let selection = QueueSelection::of(reports, request, now.min(day.to - Millis(1)))?;
+    let (intervals, counts, total) = selection.count(reports, &day)?;
+    let mut forecast = DayForecast::default();
+    for week in 1..=FORECAST_WEEK_COUNT as i64 {
+        let noon = day.from + Millis((12 - week * 7 * 24) * HOUR_MS);
+        let earlier = Period::holding(TermPeriod::Day, noon, &zone).map_err(|error| bad_period(&error))?;
+        let (intervals, counts, _) = selection.count(reports, &earlier)?;
+        forecast.add_day(&intervals, &counts);
+    }
+    let staffed =
+        if request.without_staffing { Vec::new() } else { selection.staffed(reports, &intervals, now)? };
+    let target_basis_points = selection.target.basis_points.unwrap_or(USUAL_BASIS_POINTS);
+    let needed = |load: Option<IntervalLoad>| {
+        load.and_then(|it| it.needed_agents(target_basis_points)).unwrap_or_default()
+    };
+    let agent_count = selection.signed_in_count.saturating_add_signed(request.added_agent_count);
+    let interval = |(index, (span, counts)): (usize, (&StepSpan, &ServiceCounts))| {
+        let forecast_numerator = forecast.offered_sum(span);
+        let expected =
+            IntervalLoad::new(forecast_numerator, forecast.week_count(), forecast.aht(), selection.threshold);
+        let offered =
+            IntervalLoad::new(counts.offered_count, 1, total.aht().or(forecast.aht()), selection.threshold);
+        IntradayInterval {
+            from_ms: span.from.0,
+            counts: Some(counts_answer(counts)),
+            forecast_numerator,
+            forecast_agent_count: needed(expected),
+            needed_agent_count: needed(offered),
+            staffed_ms: staffed.get(index).map_or(0, |it| it.0),
+            expected_basis_points: expected
+                .filter(|_| now < span.to)
+                .and_then(|it| it.service_level(agent_count)),
+        }
+    };
+    Ok(GetIntradayResponse {
+        intervals: intervals.iter().zip(&counts).enumerate().map(interval).collect(),
+        total: Some(counts_answer(&total)),
+        target_basis_points,
+        threshold_ms: selection.threshold.0,
+        forecast_week_count: forecast.week_count(),
+        signed_in_agent_count: selection.signed_in_count,
+    })
+}
+
+fn day_of(date: &str, zone: &str, now: Timestamp) -> Result<Period, Status> {
+    let day = if date.is_empty() {
+        Period::holding(TermPeriod::Day, now, zone)
+    } else {
+        Period::parse(date, zone, now)
+    };
+    let day = day.map_err(|error| bad_period(&error))?;
+    if day.to.since(day.from) > Millis(25 * HOUR_MS) {
+        let message = "date: expected one day, as 2026-12-24";
+        return Err(status_of(RejectionKind::InvalidArgument, "MALFORMED_PERIOD", message));
+    }
+    Ok(day)
+}
+
+/// The place of the quarter-hour that holds an instant.
+fn index_of(intervals: &[StepSpan], at: Timestamp) -> Option<usize> {
+    let index = intervals.partition_point(|it| it.to <= at);
+    intervals.get(index).filter(|it| it.from <= at).map(|_| index)
+}
+
+impl QueueSelection {
+    fn of(reports: &ReportingApi, request: &GetIntradayRequest, at: Timestamp) -> Result<Self, Status> {
+        let book = reports.book.lock();
+        let company_id = reports.known_company(&book, &request.company_id)?;
+        let (definitions, directory) = (&book.reporting.definitions, &book.directory);
+        let versions = definitions.agreements.terms(&company_id, at).into_iter();
+        let terms: Vec<_> = versions.filter_map(|mut it| it.pop()).map(|it| it.term).collect();
+        let term = terms.iter().find(|it| it.name == request.term);
+        if term.is_none() && !request.term.is_empty() {
+            let message = format!("{company_id} had no term of this name on that day");
+            return Err(status_of(RejectionKind::NotFound, "UNKNOWN_TERM", message));
+        }
+        let queues = term.map(|it| it.queues.clone()).unwrap_or_default();
+        let target = term
+            .and_then(ServiceTarget::of_term)
+            .unwrap_or_else(|| ServiceTarget::of(&terms, queues.first()));
+        let threshold = match (target.definition.threshold_ms, queues.as_slice()) {
+            (own, _) if own > Millis::ZERO => Some(own),
+            (_, [queue_id]) => definitions.service_level_threshold(&company_id, queue_id, at),
+            _ => definitions.company_threshold(&company_id, at),
+        };
+        // An imported day lies before the first definitions. Today's skills stand in for it.
+        let at = if directory.company(&company_id, at).is_some() { at } else { reports.clock.now() };
+        let selected =
+            |it: &&Queue| it.company_id == company_id && (queues.is_empty() || queues.contains(&it.queue_id));
+        let defined: Vec<&Queue> = directory.queues(at).filter(selected).collect();
+        let agents = directory
+            .agents(at)
+            .filter(|agent| defined.iter().any(|queue| serves(agent, queue, directory, at)));
+        let qualified: BTreeSet<AgentId> = agents.map(|it| it.agent_id.clone()).collect();
+        let sheets = book.reporting.agents.sheets();
+        let signed_in =
+            qualified.iter().filter(|it| sheets.get(*it).is_some_and(|sheet| sheet.session.is_some()));
+        let signed_in_count = u32::try_from(signed_in.count()).unwrap_or(u32::MAX);
+        Ok(Self {
+            company_id,
+            queues,
+            target,
+            threshold: threshold.unwrap_or_default(),
+            qualified,
+            signed_in_count,
+        })
+    }
+
+    /// The quarter-hours of a day, the counts of each, and their total.
+    fn count(
+        &self,
+        reports: &ReportingApi,
+        day: &Period,
+    ) -> Result<(Vec<StepSpan>, Vec<ServiceCounts>, ServiceCounts), Status> {
+        let intervals = day.steps(Step::QuarterHour).map_err(|error| bad_period(&error))?;
+        let (mut counts, mut total) =
+            (vec![ServiceCounts::default(); intervals.len()], ServiceCounts::default());
+        let scope = Scope { queues: &self.queues, agent_id: None };
+        reports.snapshot(self.company_id.as_str(), (day.from, day.to))?.each(|stays| {
+            for counted in scope.count(stays) {
+                if let Some(index) = index_of(&intervals, counted.wait.entered_at) {
+                    counts[index].add(&counted, &self.target.definition);
+                    total.add(&counted, &self.target.definition);
+                }
+            }
+        })?;
+        Ok((intervals, counts, total))
+    }
+
+    /// The agents' time on duty in each quarter-hour.
+    fn staffed(
+        &self,
+        reports: &ReportingApi,
+        intervals: &[StepSpan],
+        now: Timestamp,
+    ) -> Result<Vec<Millis>, Status> {
+        let mut staffed = vec![Millis::ZERO; intervals.len()];
+        let mut add = |at: Timestamp, agent_id: &AgentId, quarter: &Quarter| {
+            if let Some(index) = index_of(intervals, at) {
+                staffed[index] = staffed[index]
+                    + time_on_duty(quarter, &self.company_id, self.qualified.contains(agent_id));
+            }
+        };
+        let until = intervals.last().map_or(now, |it| now.min(it.to));
+        let past = {
+            let book = reports.book.lock();
+            let (past, _) = book.whole().map_err(|error| unreadable(&error))?;
+            for ((at, agent_id), quarter) in book.unstored(past.as_ref()) {
+                add(*at, agent_id, quarter);
+            }
+            for (agent_id, sheet) in book.reporting.agents.sheets() {
+                for (at, quarter) in sheet.unbooked(until) {
+                    add(at, agent_id, &quarter);
+                }
+            }
+            past
+        };
+        if let Some(past) = past {
+            for interval in intervals {
+                for (agent_id, quarter) in
+                    past.quarters(interval.from, interval.to).map_err(|error| unreadable(&error))?
+                {
+                    add(interval.from, &agent_id, &quarter);
+                }
+            }
+        }
+        Ok(staffed)
+    }
+}
