@@ -8,7 +8,7 @@ use trunkline_model::facts::{
     Team, Trunk, WrapUpCode, WrapUpMode,
 };
 use trunkline_model::vocabulary::{
-    Announcement, Channel, ChannelRule, CountedWhen, LEVEL_MAX, Millis, QueuePlan, RecordingRule,
+    AlertKind, Announcement, Channel, ChannelRule, CountedWhen, LEVEL_MAX, Millis, QueuePlan, RecordingRule,
     ServiceLevel, Share, SkillLevel, Term, TermMetric, TermPeriod, Timestamp, Treatment,
 };
 
@@ -27,6 +27,7 @@ facts! {
     AudioStored { sha256, samples }
     PassKeyMinted { secret | minted_at as minted_at_ms }
     PassEnded { pass_id | expires_at as expires_at_ms }
+    AlertsAcknowledged { kind, queue_ids, agent_ids, author | expires_at as expires_at_ms }
     PersonSignedOut { login | signed_out_at as signed_out_at_ms }
     TrafficMoved { shares, percent_per_minute, at_once, author | moved_at as moved_at_ms }
     ;
@@ -72,6 +73,7 @@ fn version_of(fact: &DirectoryFact) -> u32 {
     let plain_tariff =
         |it: &Tariff| !it.credits_include_top_up && !it.prices.iter().any(|it| it.bands_count_free);
     match fact {
+        DirectoryFact::AlertsAcknowledged { .. } => 16,
         DirectoryFact::TeamDefined(_)
         | DirectoryFact::PromptDefined(_)
         | DirectoryFact::RevisionCommented { .. }
@@ -327,6 +329,20 @@ values!(DefinitionKind as wire::DefinitionKind [
     Operator, Company, Skill, Calendar, Queue, Flow, Number, Agent, Contract, ApiKey, BlocklistEntry,
     Person, Script, Team, Prompt
 ]);
+
+values!(AlertKind as wire::AlertKind [
+    LongWait, QueueStopped, ServiceLevel, Unreachable, LongBreak
+]);
+
+/// The kind of alert that a request names.
+pub fn alert_kind(number: i32) -> Option<AlertKind> {
+    Field::from_wire(number, "kind").ok()
+}
+
+/// The number of a kind of alert, for answers.
+pub fn alert_kind_number(kind: AlertKind) -> i32 {
+    kind.to_wire()
+}
 
 /// The number of a recording rule, for answers.
 pub fn recording_rule(rule: RecordingRule) -> i32 {

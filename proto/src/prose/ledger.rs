@@ -85,6 +85,9 @@ pub(super) fn directory(fact: &Fact) -> String {
         }
         Fact::PassKeyMinted { .. } => "passes are signed with a new key".to_owned(),
         Fact::PassEnded { .. } => "a person signed out".to_owned(),
+        Fact::AlertsAcknowledged { kind, queue_ids, agent_ids, .. } => {
+            format!("alerts acknowledged: {} of {kind:?}", queue_ids.len() + agent_ids.len())
+        }
         Fact::PersonSignedOut { .. } => "all sessions of a person ended".to_owned(),
         Fact::TrafficMoved { shares, percent_per_minute, at_once, .. } => {
             let shares: Vec<_> = shares.iter().map(|it| format!("{} {} %", it.site, it.percent)).collect();

@@ -4,6 +4,7 @@
 //! `trunkline_directory_rules`; the owner appends each revision to the directory log as one outcome.
 
 mod access;
+mod alerts;
 mod audit;
 pub mod document;
 mod owner;

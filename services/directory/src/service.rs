@@ -12,6 +12,7 @@ use trunkline_model::vocabulary::{Millis, Timestamp};
 use trunkline_proto::audit::v1::audit_service_server::AuditServiceServer;
 use trunkline_proto::directory::v1 as pb;
 use trunkline_proto::directory::v1::access_service_server::AccessServiceServer;
+use trunkline_proto::directory::v1::alert_service_server::AlertServiceServer;
 use trunkline_proto::directory::v1::directory_service_server::{DirectoryService, DirectoryServiceServer};
 use trunkline_proto::directory::v1::traffic_service_server::TrafficServiceServer;
 use trunkline_runtime::audit::{AUDITED, AuditTrail, describe_changes};
@@ -23,6 +24,7 @@ use trunkline_runtime::shutdown::Shutdown;
 use trunkline_runtime::{lease, telemetry};
 
 use crate::access::{Access, AccessRequest};
+use crate::alerts::AlertApi;
 use crate::audit::{self, AuditDoor, Auditor};
 use crate::document::{Document, PlacedProblem};
 use crate::owner;
@@ -86,11 +88,13 @@ pub async fn run(
     let api = Api { gate: gate.clone(), platform: platform.clone(), trail: trail.clone() };
     let access = Access { gate: gate.clone(), platform: platform.clone(), audit: door.clone() };
     let sites = Sites { gate: gate.clone(), platform: platform.clone(), trail: trail.clone() };
+    let alerts = AlertApi { gate: gate.clone(), clock: platform.clock.clone() };
     let auditor = Auditor { log: platform.log.clone(), door: door.clone() };
     let mut routes = Routes::builder();
     routes
         .add_service(DirectoryServiceServer::new(api).max_decoding_message_size(grpc::MESSAGE_BYTES_MAX))
         .add_service(AccessServiceServer::new(access))
+        .add_service(AlertServiceServer::new(alerts))
         .add_service(TrafficServiceServer::new(sites))
         .add_service(AuditServiceServer::new(auditor));
     let own = owner::run(&platform, ttl, &address, &gate, &shutdown);

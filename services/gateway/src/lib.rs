@@ -1,14 +1,16 @@
 //! The edge: REST/JSON from the annotations of the schemas, gRPC passthrough, API keys, people and their roles, the portal.
 //!
 //! What it serves is read from the schemas when it starts ([`surface`]): an RPC with a `google.api.http` annotation and a
-//! permission can be called, every other one cannot. It holds no state but a fold of the directory, for keys and people.
+//! permission can be called, every other one cannot. It holds no state but a fold of the directory, for keys, people and alerts.
 //!
 //! A key of one company sees `/v1/companies/{its company}/…` and nothing else; whatever else it asks for, there or not,
 //! is the same 404. Each role and key has a set of permissions ([`roles`]).
 
 mod api;
 mod auth;
+mod directory_copy;
 mod edge;
+mod floor;
 mod page;
 mod problem;
 mod server;
@@ -29,14 +31,13 @@ use http::{HeaderValue, Request};
 use parking_lot::Mutex;
 use prost_reflect::DynamicMessage;
 use serde::Deserialize;
-use tonic::Status;
+use tonic::{Status, Streaming};
 use trunkline_model::vocabulary::{LogName, Millis};
 use trunkline_runtime::audit::AuditTrail;
 use trunkline_runtime::config::within;
 use trunkline_runtime::health::Component;
 use trunkline_runtime::host::projection::{ProjectionHost, Shared};
 use trunkline_runtime::host::sources::Sources;
-use trunkline_runtime::keys::Keys;
 use trunkline_runtime::network::Network;
 use trunkline_runtime::platform::Platform;
 use trunkline_runtime::session_token::LIFE_MAX;
@@ -51,11 +52,16 @@ use auth::principal::Principal;
 use auth::providers::Provider;
 use auth::rate_limit::Rates;
 use auth::session::SignIns;
+use auth::supervision::{self, Admitted, SupervisorScopes};
+use directory_copy::DirectoryCopy;
+use floor::FloorCache;
 use surface::{Route, Service};
 use upstream::Upstreams;
 
 /// The largest request body taken, in bytes.
 pub const BODY_BYTES_MAX: usize = 1024 * 1024;
+/// The same for a configuration, which may list thousands of agents.
+const DOCUMENT_BYTES_MAX: usize = 4 * 1024 * 1024;
 
 /// Section `gateway`.
 #[derive(Debug, Clone, PartialEq, Eq, Deserialize)]
@@ -155,8 +161,8 @@ pub enum GatewayError {
 struct Gateway {
     surface: Surface,
     openapi: Bytes,
-    upstreams: Upstreams,
-    keys: Shared<Keys>,
+    upstreams: Arc<Upstreams>,
+    keys: Shared<DirectoryCopy>,
     /// Ready while `keys` follows the directory.
     following: Component,
     platform: Platform,
@@ -164,6 +170,8 @@ struct Gateway {
     sign_ins: SignIns,
     audit: Audit,
     serving_agents: ServingAgents,
+    scopes: SupervisorScopes,
+    floor: FloorCache,
     session_lasts: Millis,
     proxies: Vec<Network>,
     public_address: String,
@@ -185,17 +193,45 @@ impl Gateway {
         &self,
         visitor: &Principal,
         route: &Route,
-        request: DynamicMessage,
+        mut request: DynamicMessage,
         traceparent: &str,
     ) -> Result<DynamicMessage, Status> {
-        if route.service == Service::Gateway {
-            return api::display_names::answer(self, visitor, route, &request).await;
+        let scope = visitor.scope.as_deref();
+        let admitted = match scope {
+            Some(scope) => supervision::admit(&self.upstreams, scope, route, &mut request).await?,
+            None => Admitted::Whole,
+        };
+        let mut answer = match route.service {
+            Service::Gateway if route.rpc.parent_service().name() == "FloorService" => {
+                Box::pin(floor::answer(self, scope, route, &request)).await?
+            }
+            Service::Gateway => api::display_names::answer(self, visitor, route, &request).await?,
+            _ => {
+                let mut answer =
+                    self.upstreams.call(route, &request, traceparent, visitor.credential.as_ref()).await?;
+                self.audit.call(&visitor.actor, route, &request, Some(&answer));
+                self.cover(&visitor.caller, &mut answer);
+                answer
+            }
+        };
+        if let Some(scope) = scope.filter(|_| admitted == Admitted::Filtered) {
+            supervision::filter(scope, &mut answer);
         }
-        let mut answer =
-            self.upstreams.call(route, &request, traceparent, visitor.credential.as_ref()).await?;
-        self.audit.call(&visitor.actor, route, &request, Some(&answer));
-        self.cover(&visitor.caller, &mut answer);
         Ok(answer)
+    }
+
+    /// Opens the stream of an admitted request of any protocol.
+    async fn open(
+        &self,
+        visitor: &Principal,
+        route: &Route,
+        request: &mut DynamicMessage,
+        traceparent: &str,
+    ) -> Result<Streaming<DynamicMessage>, Status> {
+        if let Some(scope) = &visitor.scope {
+            supervision::admit(&self.upstreams, scope, route, request).await?;
+        }
+        self.upstreams.open(route, request, traceparent, visitor.credential.as_ref()).await
     }
 }
 
@@ -211,7 +247,7 @@ pub async fn run(
 ) -> Result<(), GatewayError> {
     let platform = platform.for_service("gateway");
     let surface = Surface::of_schemas()?;
-    let keys = Shared::<Keys>::default();
+    let keys = Shared::<DirectoryCopy>::default();
     let following = platform.health.component("gateway/directory");
     let fold = ProjectionHost {
         log: platform.log.clone(),
@@ -234,7 +270,7 @@ pub async fn run(
     let providers: Result<Vec<_>, _> = config.providers.iter().map(provider).collect();
     let gateway = Arc::new(Gateway {
         openapi: Bytes::from(api::openapi::document(&surface).to_string()),
-        upstreams: Upstreams::new(&platform, Duration::from_millis(config.request_ms_max)),
+        upstreams: Arc::new(Upstreams::new(&platform, Duration::from_millis(config.request_ms_max))),
         surface,
         keys,
         following,
@@ -242,6 +278,8 @@ pub async fn run(
         sign_ins: SignIns::default(),
         audit: Audit::new(trail),
         serving_agents: ServingAgents::default(),
+        scopes: SupervisorScopes::default(),
+        floor: FloorCache::default(),
         session_lasts: Millis(config.session_ms_max),
         proxies: config.networks().map_err(refused)?,
         public_address: config.public_address.clone(),
@@ -276,5 +314,5 @@ async fn anything_else(state: State<Arc<Gateway>>, request: Request<Body>) -> Re
     if page::is_view(&request) {
         return page::index(request.into_parts().0.headers).await;
     }
-    api::rest::handle(state, request).await
+    Box::pin(api::rest::handle(state, request)).await
 }

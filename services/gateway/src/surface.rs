@@ -48,6 +48,7 @@ impl Service {
         let service = rpc.parent_service();
         match service.package_name() {
             "trunkline.directory.v1" if service.name() == "NameService" => Some(Service::Gateway),
+            "trunkline.floor.v1" => Some(Service::Gateway),
             "trunkline.agent_state.v1" => Some(Service::AgentState),
             // The process that owns the directory owns the audit log too.
             "trunkline.audit.v1" => Some(Service::Directory),
@@ -286,6 +287,15 @@ impl Route {
     /// Whether its path names the one company that it is about.
     pub(crate) fn company_scoped(&self) -> bool {
         self.template.starts_with(COMPANY_SCOPE)
+    }
+
+    /// The largest request that it takes, in bytes.
+    pub(crate) fn body_bytes_max(&self) -> usize {
+        if self.template.starts_with("/v1/directory") {
+            crate::DOCUMENT_BYTES_MAX
+        } else {
+            crate::BODY_BYTES_MAX
+        }
     }
 
     /// The fields its path binds.

@@ -16,8 +16,8 @@ use super::{
     WrapUpCode,
 };
 use crate::vocabulary::{
-    AgentId, Announcement, CalendarId, Cell, ChannelRule, Clause, CompanyId, ContactId, ContractId,
-    Destination, FlowId, FlowStep, LogName, Millis, OperatorId, PhoneNumber, QueueId, QueuePlan,
+    AgentId, AlertKind, Announcement, CalendarId, Cell, ChannelRule, Clause, CompanyId, ContactId,
+    ContractId, Destination, FlowId, FlowStep, LogName, Millis, OperatorId, PhoneNumber, QueueId, QueuePlan,
     RecordingRule, Share, SiteId, SkillId, SkillLevel, TeamId, Term, Timestamp,
 };
 
@@ -84,6 +84,14 @@ facts! {
         PersonSignedOut {
             login: String,
             signed_out_at: Timestamp,
+        },
+        /// A supervisor acknowledged alerts of the floor.
+        AlertsAcknowledged {
+            kind: AlertKind,
+            queue_ids: Vec<QueueId>,
+            agent_ids: Vec<AgentId>,
+            author: String,
+            expires_at: Timestamp,
         },
         /// Sites take other shares of new calls, and of agents' phones.
         TrafficMoved {
@@ -519,6 +527,7 @@ impl DirectoryFact {
             | Self::RevisionCommented { .. }
             | Self::AudioStored { .. }
             | Self::PassKeyMinted { .. }
+            | Self::AlertsAcknowledged { .. }
             | Self::PassEnded { .. }
             | Self::PersonSignedOut { .. }
             | Self::TrafficMoved { .. } => None,

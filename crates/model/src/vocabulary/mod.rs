@@ -1,6 +1,7 @@
 //! The words that all modules share: ids, time, exact money, phone numbers, causes.
 
 mod agent_phones;
+mod alert;
 mod cause;
 mod channel;
 mod country;
@@ -17,6 +18,7 @@ mod term;
 mod time;
 
 pub use agent_phones::{AgentPhones, Phone, device_id};
+pub use alert::AlertKind;
 pub use cause::{ContactEndCause, Party};
 pub use channel::{CAPACITY_MAX, Channel, ChannelRule, Channels, ChannelsError};
 pub use country::{country, iban_holds, vat_id_fault};

@@ -225,6 +225,7 @@ pub(super) fn fields(fact: &DirectoryFact) -> Vec<Field> {
         ],
         DirectoryFact::PassKeyMinted { .. }
         | DirectoryFact::PassEnded { .. }
+        | DirectoryFact::AlertsAcknowledged { .. }
         | DirectoryFact::PersonSignedOut { .. }
         | DirectoryFact::TrafficMoved { .. }
         | DirectoryFact::RevisionApplied { .. }

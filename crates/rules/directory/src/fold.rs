@@ -490,6 +490,7 @@ impl Directory {
             DirectoryFact::PassKeyMinted { .. }
             | DirectoryFact::RevisionCommented { .. }
             | DirectoryFact::PassEnded { .. }
+            | DirectoryFact::AlertsAcknowledged { .. }
             | DirectoryFact::PersonSignedOut { .. } => {}
             DirectoryFact::TrafficMoved { shares, percent_per_minute, at_once, moved_at, .. } => {
                 let before = self.traffic.as_ref();

@@ -59,6 +59,8 @@ permissions! {
     AgentsSkills = "agents.skills",
     /// Pause, drain and replan queues, and move or assign waiting contacts.
     QueuesControl = "queues.control",
+    /// Acknowledge the alerts of the floor.
+    AlertsAcknowledge = "alerts.acknowledge",
     /// Listen in on calls and take them over.
     CallsMonitor = "calls.monitor",
     /// Read staffing and timesheets.
@@ -161,6 +163,7 @@ impl Grant {
                     AgentsForce,
                     AgentsSkills,
                     QueuesControl,
+                    AlertsAcknowledge,
                     CallsMonitor,
                     WorkforceRead,
                     StatusRead,

@@ -66,6 +66,9 @@ const TABLE: &[(&str, &[Row])] = &[
             "PlanAgentImport", "ChangeAgentSkills", "StoreAudio", "GetAudio", "TryFlow",
         ]),
     ]),
+    ("trunkline.directory.v1.AlertService", &[
+        (&[Gateway], &["AcknowledgeAlerts"]),
+    ]),
     ("trunkline.directory.v1.DirectoryService", &[
         (&[Gateway], &["PlanDirectory", "ApplyDirectory", "ListPlannedRevisions", "WithdrawRevision", "EndPass"]),
     ]),
@@ -75,6 +78,10 @@ const TABLE: &[(&str, &[Row])] = &[
     ]),
     ("trunkline.directory.v1.TrafficService", &[
         (&[Gateway], &["GetTraffic", "MoveTraffic"]),
+    ]),
+    ("trunkline.floor.v1.FloorService", &[
+        // The gateway answers these itself.
+        (&[], &["ListAlerts", "GetFloorFigures", "GetRoster"]),
     ]),
     ("trunkline.media.v1.CallService", &[
         (&[Gateway], &["TransferCall", "ConsultCall", "JoinCall", "HandOverCall", "ResumeCall", "RecordCall", "ListenToCall", "TakeOverCall"]),

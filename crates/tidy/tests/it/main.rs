@@ -27,6 +27,7 @@ const LAYERS: &[(&str, &[&str])] = &[
     ("crates/rules/agent-state", BELOW_RULES),
     ("crates/rules/billing", BELOW_RULES),
     ("crates/rules/directory", &["trunkline-model"]),
+    ("crates/rules/gateway", BELOW_RULES),
     ("crates/rules/media", BELOW_RULES),
     ("crates/rules/reporting", BELOW_RULES),
     ("crates/rules/routing", BELOW_RULES),

@@ -57,5 +57,16 @@ pub fn teams() -> Vec<Sample<DirectoryFact>> {
             DirectoryFact::RevisionCommented { comment: "Holiday hours".to_owned() },
             "the author commented on the revision",
         ),
+        (
+            "",
+            DirectoryFact::AlertsAcknowledged {
+                kind: trunkline_model::vocabulary::AlertKind::LongBreak,
+                queue_ids: Vec::new(),
+                agent_ids: vec![id("agt_anna")],
+                author: "sven".to_owned(),
+                expires_at: super::NOON,
+            },
+            "alerts acknowledged: 1 of LongBreak",
+        ),
     ]
 }

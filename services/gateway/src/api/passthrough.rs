@@ -17,6 +17,7 @@ use trunkline_runtime::grpc::{RejectionKind, status_of};
 use trunkline_runtime::telemetry::Span;
 use trunkline_runtime::telemetry::names::attribute;
 
+use crate::Gateway;
 use crate::api::stream_guard;
 use crate::api::stream_guard::StreamItem;
 use crate::auth::principal::Principal;
@@ -24,7 +25,6 @@ use crate::auth::roles::{Access, Reach, access, reach};
 use crate::problem::Problem;
 use crate::surface::Route;
 use crate::upstream::codec::DynamicCodec;
-use crate::{BODY_BYTES_MAX, Gateway};
 
 /// Whether a request is gRPC.
 pub(crate) fn grpc(headers: &HeaderMap) -> bool {
@@ -65,7 +65,7 @@ pub(crate) async fn handle(gateway: &Arc<Gateway>, request: Request<Body>, span:
                 answer.map(tonic::Response::new).map_err(|status| outward(route, status))
             });
             let mut server = Grpc::new(DynamicCodec::decoding(route.rpc.input()))
-                .max_decoding_message_size(BODY_BYTES_MAX);
+                .max_decoding_message_size(route.body_bytes_max());
             // The deadline of the upstream bounds the call; this one bounds a client that sends its message slowly.
             let time_max = gateway.receive_time_max + gateway.upstreams.time_max(route.long_running);
             match tokio::time::timeout(time_max, server.unary(call, request)).await {
@@ -90,8 +90,7 @@ async fn stream(
     let call = tower::service_fn(|request: tonic::Request<DynamicMessage>| async {
         let mut message = request.into_inner();
         may_ask(gateway, &visitor, route, &mut message)?;
-        let key = visitor.credential.as_ref();
-        let opened = gateway.upstreams.open(route, &message, &span.traceparent(), key).await;
+        let opened = gateway.open(&visitor, route, &mut message, &span.traceparent()).await;
         let messages = opened.map_err(|status| outward(route, status))?;
         gateway.audit.call(&visitor.actor, route, &message, None);
         let state = (Arc::clone(gateway), Arc::clone(&visitor), Some(messages));
@@ -106,8 +105,8 @@ async fn stream(
             Some((told, (gateway, visitor, rest)))
         })))
     });
-    let mut server =
-        Grpc::new(DynamicCodec::decoding(route.rpc.input())).max_decoding_message_size(BODY_BYTES_MAX);
+    let mut server = Grpc::new(DynamicCodec::decoding(route.rpc.input()))
+        .max_decoding_message_size(route.body_bytes_max());
     let time_max = gateway.receive_time_max + gateway.upstreams.time_max(route.long_running);
     match tokio::time::timeout(time_max, server.server_streaming(call, request)).await {
         Ok(response) => response,

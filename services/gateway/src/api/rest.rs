@@ -79,14 +79,16 @@ async fn rest(gateway: &Arc<Gateway>, request: Request<Body>, span: &Span) -> Re
     span.set(attribute::HTTP_ROUTE, &route.template);
     let body = match route.body {
         BodyRule::None => Bytes::new(),
-        BodyRule::Whole | BodyRule::Field(_) => receive(gateway, &head.headers, body).await?,
+        BodyRule::Whole | BodyRule::Field(_) => {
+            receive_up_to(route.body_bytes_max(), gateway, &head.headers, body).await?
+        }
     };
     let mut message = transcode::request(route, &bound, head.uri.query().unwrap_or_default(), &body)?;
     gateway.admit(&visitor, route, &mut message)?;
-    let (service, key) = (route.service.name(), visitor.credential.as_ref());
+    let service = route.service.name();
     if route.streams() {
         events::resume(&mut message, &head.headers)?;
-        let opened = gateway.upstreams.open(route, &message, &span.traceparent(), key).await;
+        let opened = gateway.open(&visitor, route, &mut message, &span.traceparent()).await;
         let messages = opened.map_err(|status| Problem::of(service, &status))?;
         let Some(content) = &route.content else {
             return Ok(events::response(gateway, route, visitor, messages));
@@ -120,28 +122,33 @@ fn may_use(caller: &Caller, route: &Route, bound: &Bound) -> Access {
 
 /// The body, whole, which must be JSON.
 pub(crate) async fn receive(gateway: &Gateway, headers: &HeaderMap, body: Body) -> Result<Bytes, Problem> {
+    receive_up_to(BODY_BYTES_MAX, gateway, headers, body).await
+}
+
+async fn receive_up_to(
+    bytes_max: usize,
+    gateway: &Gateway,
+    headers: &HeaderMap,
+    body: Body,
+) -> Result<Bytes, Problem> {
     let too_large = || {
-        let detail = format!("the body is larger than {BODY_BYTES_MAX} bytes");
+        let detail = format!("the body is larger than {bytes_max} bytes");
         Problem::new(StatusCode::PAYLOAD_TOO_LARGE, "BODY_TOO_LARGE", detail)
     };
     let length = headers.get(CONTENT_LENGTH).and_then(|length| length.to_str().ok()?.parse::<u64>().ok());
-    if length.is_some_and(|length| length > BODY_BYTES_MAX as u64) {
+    if length.is_some_and(|length| length > bytes_max as u64) {
         return Err(too_large());
     }
-    let bytes = match tokio::time::timeout(
-        gateway.receive_time_max,
-        axum::body::to_bytes(body, BODY_BYTES_MAX),
-    )
-    .await
-    {
-        Ok(Ok(bytes)) => bytes,
-        // The two ways this fails are the limit and a client that went away; the second never sees the answer.
-        Ok(Err(_)) => return Err(too_large()),
-        Err(_) => {
-            let detail = "the body did not arrive in time";
-            return Err(Problem::new(StatusCode::REQUEST_TIMEOUT, "BODY_TOO_SLOW", detail));
-        }
-    };
+    let bytes =
+        match tokio::time::timeout(gateway.receive_time_max, axum::body::to_bytes(body, bytes_max)).await {
+            Ok(Ok(bytes)) => bytes,
+            // The two ways this fails are the limit and a client that went away; the second never sees the answer.
+            Ok(Err(_)) => return Err(too_large()),
+            Err(_) => {
+                let detail = "the body did not arrive in time";
+                return Err(Problem::new(StatusCode::REQUEST_TIMEOUT, "BODY_TOO_SLOW", detail));
+            }
+        };
     let kind = headers.get(CONTENT_TYPE).map(|kind| kind.to_str().unwrap_or_default());
     let json = kind.is_some_and(|kind| {
         kind.split(';').next().is_some_and(|kind| kind.trim().eq_ignore_ascii_case("application/json"))

@@ -11,6 +11,7 @@ use trunkline_runtime::session_token::PassKind;
 
 use crate::Gateway;
 use crate::auth::principal::Principal;
+use crate::auth::supervision;
 
 /// How often a silent stream looks whether its client may still listen.
 const LOOK_EVERY: Duration = Duration::from_secs(1);
@@ -29,7 +30,7 @@ pub(crate) enum StreamItem {
 enum AccessCheck {
     Yes,
     SignedOut,
-    /// Role or companies of the person are others now.
+    /// The role, the companies or the scope of the person have changed.
     Changed,
 }
 
@@ -52,6 +53,9 @@ pub(crate) async fn next(
             (AccessCheck::Yes, None) => {}
             (AccessCheck::Yes, Some(Ok(Some(mut message)))) => {
                 gateway.cover(&visitor.caller, &mut message);
+                if let Some(scope) = &visitor.scope {
+                    supervision::filter(scope, &mut message);
+                }
                 return StreamItem::Message(message);
             }
             (AccessCheck::Yes, Some(Ok(None))) => return StreamItem::End,
@@ -73,6 +77,11 @@ fn still(gateway: &Gateway, visitor: &Principal) -> AccessCheck {
     };
     match (caller, &visitor.caller) {
         (None, _) => AccessCheck::SignedOut,
+        (Some(Caller::Person(person)), _)
+            if gateway.scopes.of(keys.directory(), &person, now) != visitor.scope =>
+        {
+            AccessCheck::Changed
+        }
         (Some(Caller::Person(now)), Caller::Person(before))
             if (now.role, &now.companies, &now.agent_id)
                 == (before.role, &before.companies, &before.agent_id) =>

@@ -10,3 +10,4 @@ pub(crate) mod providers;
 pub(crate) mod rate_limit;
 pub(crate) mod roles;
 pub(crate) mod session;
+pub(crate) mod supervision;

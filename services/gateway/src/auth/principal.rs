@@ -1,10 +1,12 @@
 //! Identifies the client of a request: by an API key, or by the cookie of a person who signed in.
 
 use std::net::{IpAddr, SocketAddr};
+use std::sync::Arc;
 
 use http::header::{AUTHORIZATION, COOKIE};
 use http::{Extensions, HeaderMap, HeaderValue, Method, StatusCode};
 use prost_reflect::DynamicMessage;
+use trunkline_gateway_rules::SupervisorScope;
 use trunkline_model::facts::Role;
 use trunkline_model::vocabulary::Timestamp;
 use trunkline_runtime::keys::{Caller, Keys};
@@ -37,6 +39,8 @@ pub(crate) struct Principal {
     pub(crate) credential: Option<HeaderValue>,
     /// The session token of a person, and its text.
     pub(crate) pass: Option<(SessionToken, String)>,
+    /// The scope of a supervisor who is limited to teams or companies.
+    pub(crate) scope: Option<Arc<SupervisorScope>>,
 }
 
 impl Gateway {
@@ -63,7 +67,7 @@ impl Gateway {
             let actor = Actor::key(name, self.address(extensions, headers));
             self.audit.key_used(&actor, now);
             let credential = headers.get(AUTHORIZATION).cloned();
-            return Ok(Principal { caller, actor, credential, pass: None });
+            return Ok(Principal { caller, actor, credential, pass: None, scope: None });
         };
         let Some((pass, person)) = keys.person(PassKind::SignedIn, text, now) else {
             return Err(Problem::signed_out());
@@ -78,6 +82,7 @@ impl Gateway {
             caller: Caller::Person(person.clone().into()),
             credential: word.and_then(|word| HeaderValue::try_from(word).ok()),
             pass: Some((pass, text.to_owned())),
+            scope: self.scopes.of(keys.directory(), person, now),
         })
     }
 

@@ -399,7 +399,14 @@ fn told(gateway: &Gateway, caller: &Caller, key: Option<&str>, expires_at: Times
         Caller::Company(_) => (Role::Reader, key.unwrap_or_default(), "", None),
         Caller::Person(it) => (it.role, it.name.as_str(), it.language.as_str(), it.agent_id.as_ref()),
     };
+    let scope = match caller {
+        Caller::Person(person) => gateway.scopes.of(keys.directory(), person, now),
+        Caller::Operator | Caller::Company(_) => None,
+    };
+    let permissions =
+        caller.grant().permissions.iter().filter(|it| scope.as_ref().is_none_or(|scope| scope.allows(**it)));
     let companies = keys.companies(caller, now).into_iter();
+    let companies = companies.filter(|(id, _)| scope.as_ref().is_none_or(|scope| scope.covers(id)));
     let companies: Vec<_> =
         companies.map(|(id, name)| json!({ "companyId": id, "companyName": name })).collect();
     json!({
@@ -407,7 +414,8 @@ fn told(gateway: &Gateway, caller: &Caller, key: Option<&str>, expires_at: Times
         "scope": if caller.of_client() { "company" } else { "operator" },
         "companies": companies,
         "role": role.as_str(),
-        "permissions": caller.grant().permissions.iter().map(|it| it.as_str()).collect::<Vec<_>>(),
+        "permissions": permissions.map(|it| it.as_str()).collect::<Vec<_>>(),
+        "limited": scope.is_some(),
         "requestMsMax": gateway.upstreams.time_max(false).as_millis() as u64,
         "longRequestMsMax": gateway.upstreams.time_max(true).as_millis() as u64,
         "name": name,

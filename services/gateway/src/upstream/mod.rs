@@ -1,6 +1,7 @@
 //! The connections to the services behind the gateway.
 
 pub(crate) mod codec;
+mod floor;
 pub(crate) mod media_nodes;
 
 use std::collections::BTreeMap;

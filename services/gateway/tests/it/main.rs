@@ -7,6 +7,7 @@ mod support;
 mod audit;
 mod edge;
 mod files;
+mod floor;
 mod grpc;
 mod permissions;
 mod providers;

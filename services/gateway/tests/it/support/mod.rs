@@ -437,7 +437,8 @@ impl Scene {
         let endpoints = Endpoints {
             reporting: serve(
                 Routes::new(ReportingServiceServer::new(reporting))
-                    .add_service(ExportServiceServer::new(crate::files::Files)),
+                    .add_service(ExportServiceServer::new(crate::files::Files))
+                    .add_service(intraday_service_server::IntradayServiceServer::new(crate::floor::Figures)),
                 &shutdown,
             ),
             agent_state: vec![voter(follower)],

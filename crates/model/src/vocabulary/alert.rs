@@ -1,0 +1,19 @@
+//! The causes of the floor's alerts.
+
+/// The cause of an alert, in order of urgency: callers before agents.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+#[allow(missing_docs, reason = "meanings stand once, in proto/trunkline/directory/v1/alerts.proto")]
+pub enum AlertKind {
+    LongWait,
+    QueueStopped,
+    ServiceLevel,
+    Unreachable,
+    LongBreak,
+}
+
+impl AlertKind {
+    /// Whether it is about queues; otherwise it is about agents.
+    pub const fn about_queues(self) -> bool {
+        matches!(self, Self::LongWait | Self::QueueStopped | Self::ServiceLevel)
+    }
+}

@@ -1,0 +1,55 @@
+//! The gateway's fold of the directory log, and values that are derived from it.
+
+use std::ops::Deref;
+use std::sync::Arc;
+
+use trunkline_directory_rules::Directory;
+use trunkline_gateway_rules::Acknowledgements;
+use trunkline_model::kernel::Projection;
+use trunkline_model::vocabulary::Timestamp;
+use trunkline_runtime::host::sources::Input;
+use trunkline_runtime::keys::Keys;
+
+/// The configuration with its keys and people, and the acknowledgements of alerts.
+#[derive(Default)]
+pub(crate) struct DirectoryCopy {
+    keys: Keys,
+    pub(crate) acknowledgements: Acknowledgements,
+}
+
+impl Deref for DirectoryCopy {
+    type Target = Keys;
+
+    fn deref(&self) -> &Keys {
+        &self.keys
+    }
+}
+
+impl Projection for DirectoryCopy {
+    type Event = Input;
+
+    fn fold(&mut self, input: &Input) {
+        self.keys.fold(input);
+        if let Input::Directory(_, delivered) = input {
+            delivered.outcome.facts.iter().for_each(|fact| self.acknowledgements.fold(fact));
+        }
+    }
+}
+
+/// A value that is computed from the configuration, and holds until that changes.
+pub(crate) struct Derived<T> {
+    revision: u64,
+    /// When the next planned revision takes effect.
+    until: Option<Timestamp>,
+    pub(crate) value: Arc<T>,
+}
+
+impl<T> Derived<T> {
+    pub(crate) fn new(directory: &Directory, now: Timestamp, value: Arc<T>) -> Self {
+        Self { revision: directory.revision(), until: directory.next_change_after(now), value }
+    }
+
+    pub(crate) fn holds(&self, directory: &Directory, now: Timestamp) -> bool {
+        self.revision == directory.revision() && self.until.is_none_or(|until| now < until)
+    }
+}

@@ -1,0 +1,142 @@
+//! Gathers the states of queues and agents, and has the rules decide which alerts there are.
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use tonic::Status;
+use trunkline_gateway_rules::{
+    AgentActivity, AgentStatus, Alert, AlertRules, AlertSubject, Breach, QueueLevel, QueueStatus, Roster,
+    SupervisorScope, group,
+};
+use trunkline_model::vocabulary::{AgentId, CompanyId, IdError, SiteId, TeamId, Timestamp};
+use trunkline_proto::agent_state::v1::{self as agent_state, AgentView};
+use trunkline_proto::common::v1::Channel;
+use trunkline_proto::convert::alert_kind_number;
+use trunkline_proto::floor::v1 as pb;
+use trunkline_proto::reporting::v1::{QueueToday, ServiceLevelRatio};
+use trunkline_proto::routing::v1::QueueView;
+use trunkline_runtime::grpc::{RejectionKind, status_of};
+
+use super::{figures, roster, text};
+use crate::Gateway;
+
+/// A service that takes longer holds up no alerts of the others. It is named as unavailable.
+const SOURCE_TIME_MAX: Duration = Duration::from_secs(3);
+
+pub(super) async fn list(
+    gateway: &Gateway,
+    scope: Option<&SupervisorScope>,
+    request: &pb::ListAlertsRequest,
+) -> Result<pb::ListAlertsResponse, Status> {
+    let company_id: Option<CompanyId> = optional(&request.company_id)?;
+    let (team_id, site_id): (Option<TeamId>, Option<SiteId>) =
+        (optional(&request.team_id)?, optional(&request.site_id)?);
+    let (for_agents, for_queues) = (Arc::clone(&gateway.upstreams), Arc::clone(&gateway.upstreams));
+    let (agents, queues, today) = tokio::join!(
+        in_time(gateway.floor.agents.get(Duration::ZERO, async move { for_agents.agents().await })),
+        in_time(gateway.floor.queues.get(Duration::ZERO, async move { for_queues.queues().await })),
+        in_time(figures(gateway)),
+    );
+    let sources =
+        [("agent-state", agents.is_none()), ("routing", queues.is_none()), ("reporting", today.is_none())];
+    let unavailable_services =
+        sources.iter().filter(|(_, away)| *away).map(|(name, _)| (*name).to_owned()).collect();
+
+    let roster = roster(gateway);
+    let covers = |id: &str| scope.is_none_or(|scope| scope.covers(id));
+    let company_shown = |id: &str| covers(id) && company_id.as_ref().is_none_or(|it| it.as_str() == id);
+    let queues = queues.iter().flat_map(|it| it.iter()).filter(|it| company_shown(&it.company_id));
+    let companies = today.iter().flat_map(|it| &it.companies).filter(|it| company_shown(&it.company_id));
+    let agents = agents.iter().flat_map(|it| it.iter()).filter(|it| covers(&it.agent_id));
+    let agents = agents.filter_map(|it| agent_status(it, &roster));
+    let agents = agents.filter(|it| site_id.is_none() || it.site_id == site_id);
+    let shown = |breach: &Breach| match &breach.subject {
+        AlertSubject::Queue(queue_id) => team_id
+            .as_ref()
+            .is_none_or(|team_id| roster.queues.get(queue_id).is_some_and(|it| it.teams.contains(team_id))),
+        AlertSubject::Agent(agent_id) => roster.agents.get(agent_id).is_some_and(|agent| {
+            let serves = company_id.as_ref().is_none_or(|it| roster.profile(agent).companies.contains(it));
+            serves && (team_id.is_none() || agent.team_id == team_id)
+        }),
+    };
+
+    let (keys, now) = (gateway.keys.read(), gateway.platform.clock.now());
+    let rules = AlertRules::new(keys.directory(), now);
+    let mut breaches: Vec<Breach> = queues.filter_map(|it| rules.of_queue(&queue_status(it)?)).collect();
+    breaches.extend(companies.flat_map(|it| &it.queues).filter_map(|it| rules.of_level(&queue_level(it)?)));
+    breaches.extend(agents.filter_map(|it| rules.of_agent(&it)));
+    breaches.retain(shown);
+    let alerts = group(breaches, &keys.acknowledgements, now).iter().map(alert_answer).collect();
+    Ok(pb::ListAlertsResponse { alerts, unavailable_services })
+}
+
+async fn in_time<T>(asked: impl Future<Output = Result<T, Status>>) -> Option<T> {
+    tokio::time::timeout(SOURCE_TIME_MAX, asked).await.ok()?.ok()
+}
+
+fn optional<T: std::str::FromStr<Err = IdError>>(text: &str) -> Result<Option<T>, Status> {
+    let malformed =
+        |error: IdError| status_of(RejectionKind::InvalidArgument, "MALFORMED_ID", error.to_string());
+    (!text.is_empty()).then(|| text.parse().map_err(malformed)).transpose()
+}
+
+fn queue_status(queue: &QueueView) -> Option<QueueStatus> {
+    Some(QueueStatus {
+        queue_id: queue.queue_id.parse().ok()?,
+        waiting_since: (queue.longest_waiting_since_ms > 0)
+            .then_some(Timestamp(queue.longest_waiting_since_ms)),
+        stopped_since: queue.switched.as_ref().map(|it| Timestamp(it.since_ms)),
+    })
+}
+
+fn queue_level(queue: &QueueToday) -> Option<QueueLevel> {
+    let pair = |ratio: Option<ServiceLevelRatio>| ratio.map_or((0, 0), |it| (it.numerator, it.denominator));
+    Some(QueueLevel {
+        queue_id: queue.queue_id.parse().ok()?,
+        today: pair(queue.counts?.service_level),
+        recent: pair(queue.recent),
+        target_basis_points: queue.target_basis_points,
+    })
+}
+
+/// `None` for a state that raises no alert.
+fn agent_status(agent: &AgentView, roster: &Roster) -> Option<AgentStatus> {
+    use agent_state::AgentActivity as Wire;
+    let voice = i32::from(Channel::from(trunkline_model::vocabulary::Channel::Voice));
+    let takes_calls = agent.channels.is_empty() || agent.channels.iter().any(|it| it.channel == voice);
+    let activity = match agent.activity() {
+        Wire::Unspecified | Wire::SignedOut => return None,
+        _ if agent.lost => AgentActivity::Unreachable,
+        Wire::Ready if takes_calls && !agent.reachable => AgentActivity::Unreachable,
+        Wire::NotReady => AgentActivity::NotReady(agent.reason.clone()),
+        _ => return None,
+    };
+    let agent_id: AgentId = agent.agent_id.parse().ok()?;
+    let site_id = agent.site_id.parse().ok().or_else(|| roster.agents.get(&agent_id)?.site_id.clone());
+    Some(AgentStatus { agent_id, site_id, activity, since: Timestamp(agent.since_ms) })
+}
+
+fn alert_answer(alert: &Alert) -> pb::Alert {
+    let subject = |breach: &Breach| {
+        let (queue_id, agent_id) = match &breach.subject {
+            AlertSubject::Queue(queue_id) => (queue_id.to_string(), String::new()),
+            AlertSubject::Agent(agent_id) => (String::new(), agent_id.to_string()),
+        };
+        pb::AlertSubject {
+            queue_id,
+            agent_id,
+            since_ms: breach.since.0,
+            limit_ms: breach.limit.0,
+            level_basis_points: breach.level_basis_points,
+            target_basis_points: breach.target_basis_points,
+            recent: breach.recent,
+        }
+    };
+    pb::Alert {
+        kind: alert_kind_number(alert.kind),
+        subjects: alert.breaches.iter().map(subject).collect(),
+        site_id: text(alert.site_id.as_ref()),
+        acknowledged_by: text(alert.acknowledgement.as_ref().map(|it| &it.author)),
+        acknowledged_until_ms: alert.acknowledgement.as_ref().map_or(0, |it| it.expires_at.0),
+    }
+}

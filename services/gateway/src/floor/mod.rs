@@ -1,0 +1,127 @@
+//! Answers `FloorService`: joins the directory with what agent-state, routing and reporting know now
+//! (docs/adr/0041-alerts-and-supervisor-scope.md).
+
+mod alerts;
+mod polled;
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use parking_lot::Mutex;
+use prost::Message;
+use prost_reflect::DynamicMessage;
+use tonic::Status;
+use trunkline_gateway_rules::{Roster, SupervisorScope};
+use trunkline_model::vocabulary::SkillLevel;
+use trunkline_proto::agent_state::v1::AgentView;
+use trunkline_proto::common::v1::Channel;
+use trunkline_proto::floor::v1 as pb;
+use trunkline_proto::reporting::v1::GetTodayFiguresResponse;
+use trunkline_proto::routing::v1::QueueView;
+
+use self::polled::Polled;
+use crate::Gateway;
+use crate::directory_copy::Derived;
+use crate::surface::Route;
+
+const STATES_FRESH_FOR: Duration = Duration::from_millis(400);
+const FIGURES_FRESH_FOR: Duration = Duration::from_secs(5);
+/// Figures up to this age are served while newer ones are computed.
+const FIGURES_AGE_MAX: Duration = Duration::from_secs(15);
+
+/// What all requests about the floor share.
+pub(crate) struct FloorCache {
+    agents: Polled<Vec<AgentView>>,
+    queues: Polled<Vec<QueueView>>,
+    figures: Polled<GetTodayFiguresResponse>,
+    roster: Mutex<Option<Derived<Roster>>>,
+}
+
+impl Default for FloorCache {
+    fn default() -> Self {
+        Self {
+            agents: Polled::new(STATES_FRESH_FOR),
+            queues: Polled::new(STATES_FRESH_FOR),
+            figures: Polled::new(FIGURES_FRESH_FOR),
+            roster: Mutex::default(),
+        }
+    }
+}
+
+/// Answers an admitted request.
+///
+/// # Errors
+/// INVALID_ARGUMENT for a malformed filter, or the status of reporting when it has no figures.
+pub(crate) async fn answer(
+    gateway: &Gateway,
+    scope: Option<&SupervisorScope>,
+    route: &Route,
+    request: &DynamicMessage,
+) -> Result<DynamicMessage, Status> {
+    let internal = |error: prost::DecodeError| Status::internal(error.to_string());
+    let answer = match route.rpc.name() {
+        "ListAlerts" => {
+            let request = request.transcode_to().map_err(internal)?;
+            Box::pin(alerts::list(gateway, scope, &request)).await?.encode_to_vec()
+        }
+        "GetFloorFigures" => {
+            let pb::GetFloorFiguresRequest { by_agent } = request.transcode_to().map_err(internal)?;
+            let today = figures(gateway).await?;
+            let (companies, agents) = if by_agent {
+                (Vec::new(), today.agents.clone())
+            } else {
+                (today.companies.clone(), Vec::new())
+            };
+            pb::GetFloorFiguresResponse { companies, agents }.encode_to_vec()
+        }
+        "GetRoster" => roster_answer(&roster(gateway)).encode_to_vec(),
+        other => return Err(Status::unimplemented(other)),
+    };
+    DynamicMessage::decode(route.rpc.output(), answer.as_slice()).map_err(internal)
+}
+
+async fn figures(gateway: &Gateway) -> Result<Arc<GetTodayFiguresResponse>, Status> {
+    let upstreams = Arc::clone(&gateway.upstreams);
+    gateway.floor.figures.get(FIGURES_AGE_MAX, async move { upstreams.today().await }).await
+}
+
+fn roster(gateway: &Gateway) -> Arc<Roster> {
+    let mut cached = gateway.floor.roster.lock();
+    let (keys, now) = (gateway.keys.read(), gateway.platform.clock.now());
+    let directory = keys.directory();
+    let valid = cached.take().filter(|it| it.holds(directory, now));
+    let roster = valid.unwrap_or_else(|| Derived::new(directory, now, Arc::new(Roster::of(directory, now))));
+    Arc::clone(&cached.insert(roster).value)
+}
+
+fn text(id: Option<&impl ToString>) -> String {
+    id.map(ToString::to_string).unwrap_or_default()
+}
+
+fn roster_answer(roster: &Roster) -> pb::GetRosterResponse {
+    let skills = |skills: &[SkillLevel]| -> Vec<pb::RosterSkill> {
+        skills
+            .iter()
+            .map(|it| pb::RosterSkill { skill_id: it.skill_id.to_string(), level: it.level.into() })
+            .collect()
+    };
+    let agents = roster.agents.iter().map(|(agent_id, it)| pb::RosterAgent {
+        agent_id: agent_id.to_string(),
+        team_id: text(it.team_id.as_ref()),
+        site_id: text(it.site_id.as_ref()),
+        extension: it.extension.clone(),
+        profile_index: u32::try_from(it.profile_index).unwrap_or(u32::MAX),
+    });
+    let profiles = roster.profiles.iter().map(|it| pb::SkillProfile {
+        skills: skills(&it.skills),
+        company_ids: it.companies.iter().map(ToString::to_string).collect(),
+    });
+    let queues = roster.queues.iter().map(|(queue_id, it)| pb::RosterQueue {
+        queue_id: queue_id.to_string(),
+        company_id: it.company_id.to_string(),
+        channel: Channel::from(it.channel).into(),
+        skills: skills(&it.skills),
+        team_ids: it.teams.iter().map(ToString::to_string).collect(),
+    });
+    pb::GetRosterResponse { agents: agents.collect(), profiles: profiles.collect(), queues: queues.collect() }
+}
