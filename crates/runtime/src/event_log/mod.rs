@@ -6,8 +6,8 @@
 //! decides which record counts. A writer begins an epoch with a *fence record* (sequence 0, no payload). Once it is
 //! durable, every record that an older owner appends after it is void for all readers.
 //!
-//! There are two implementations, the embedded log and Kafka; both must pass the cases of `contract` (cargo feature
-//! `tests/it/event_log/contract`). Services use the typed layer [`crate::facts`].
+//! There are two implementations, the embedded log and Kafka; both must pass the cases in
+//! `tests/it/event_log/contract`. Services use the typed layer [`crate::facts`].
 
 pub mod archive;
 pub mod embedded;

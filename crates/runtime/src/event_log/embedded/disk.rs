@@ -1,4 +1,4 @@
-//! The file operations of the embedded log. With the feature `contract`, tests can make each of them fail.
+//! The file operations of the embedded log. With the feature `fault-injection`, tests can make each of them fail.
 
 use std::fs::{File, OpenOptions};
 use std::io;
