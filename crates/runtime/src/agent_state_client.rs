@@ -125,7 +125,7 @@ macro_rules! calls {
 calls! {
     /// Begins a session.
     sign_in(SignInRequest) -> SignInResponse;
-    /// The session's desktop is there.
+    /// The heartbeat of the session's desktop.
     keep_session(KeepSessionRequest) -> KeepSessionResponse;
     /// Ends a session.
     sign_out(SignOutRequest) -> SignOutResponse;
@@ -153,7 +153,7 @@ calls! {
     register_device(RegisterDeviceRequest) -> RegisterDeviceResponse;
     /// A device can no longer be called.
     unregister_device(UnregisterDeviceRequest) -> UnregisterDeviceResponse;
-    /// What the machine needs of the directory.
+    /// The part of the directory that the state machine needs.
     define_roster(DefineRosterRequest) -> DefineRosterResponse;
     /// Holds agents for offers.
     reserve_agents(ReserveAgentsRequest) -> ReserveAgentsResponse;
@@ -313,9 +313,9 @@ pub fn undecided(status: &Status) -> bool {
 }
 
 enum RetryAction {
-    /// It leads and has no room for so long.
+    /// The leader is overloaded, and asks for this pause.
     Wait(Duration),
-    /// It is the leader's answer.
+    /// The leader's final answer.
     GiveUp,
     /// This one leads.
     Follow(String),

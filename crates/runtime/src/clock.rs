@@ -18,11 +18,11 @@ use trunkline_model::vocabulary::{Millis, Timestamp};
 /// was set forward is noticed.
 const LOOK_AGAIN: Duration = Duration::from_secs(1);
 
-/// While the machine's clock is behind the time told, the time told loses one part in so many: an hour in three days, and
-/// too little to matter for a lease.
+/// While the machine's clock is behind this one, this one runs slower by one part in so many: an hour in three days, too little to
+/// matter for a lease.
 const CATCH_UP_PARTS: i64 = 64;
 
-/// Tells the wall time and waits for it. Cheap to clone.
+/// Reads the wall time and sleeps until a time. Cheap to clone.
 #[derive(Clone)]
 pub struct Clock(Source);
 
@@ -49,7 +49,7 @@ impl Clock {
         Self(Source::System(Arc::new(Mutex::new(steady)), offset))
     }
 
-    /// The same machine's clock as one that has told nothing yet: what it says was not lifted by what others have seen.
+    /// A new clock on the same machine, whose readings are not raised by earlier ones.
     pub fn afresh(&self) -> Self {
         match &self.0 {
             Source::System(_, offset) => Self::shifted(*offset),
@@ -133,7 +133,7 @@ impl ManualClock {
     }
 }
 
-/// The last time told that was the machine's, or that was asked for, and when.
+/// The last reading that was the machine's or was requested, and when it was taken.
 #[derive(Debug)]
 struct Steady {
     at: Timestamp,
@@ -141,7 +141,7 @@ struct Steady {
 }
 
 impl Steady {
-    /// What to tell when the machine's clock says `wall`: that, unless it is behind.
+    /// The reading when the machine's clock shows `wall`: the same, unless that would go back.
     fn tell(&mut self, wall: Timestamp, now: Instant) -> Timestamp {
         let elapsed = now.saturating_duration_since(self.since).as_millis();
         let elapsed = i64::try_from(elapsed).unwrap_or(i64::MAX);

@@ -23,7 +23,7 @@ use serde::de::DeserializeOwned;
 use reader::Reader;
 use value::{Node, Origin, Value};
 
-/// What every environment variable of ours begins with.
+/// The prefix of Trunkline's environment variables.
 const PREFIX: &str = "TRUNKLINE_";
 
 /// Why the configuration is refused, as one sentence. The caller exits with code 64.
@@ -85,7 +85,7 @@ impl Settings {
         Self::default()
     }
 
-    /// Adds a TOML file over what is there.
+    /// Layers a TOML file over the earlier sources.
     ///
     /// # Errors
     /// When the file cannot be read or is not TOML.
@@ -95,7 +95,7 @@ impl Settings {
         self.file_text(&path.display().to_string(), &text)
     }
 
-    /// Adds a TOML document called `name` over what is there.
+    /// Layers a TOML document called `name` over the earlier sources.
     ///
     /// # Errors
     /// When it is not TOML, or has values outside sections.
@@ -109,8 +109,8 @@ impl Settings {
         Ok(self)
     }
 
-    /// Adds the variables `TRUNKLINE_<SECTION>__<KEY>` over what is there, as [`std::env::vars_os`] gives them; further
-    /// `__` go deeper. Others are not ours.
+    /// Adds the variables `TRUNKLINE_<SECTION>__<KEY>` over the earlier sources, as [`std::env::vars_os`] gives them; further `__`
+    /// go deeper. Other variables are ignored.
     ///
     /// # Errors
     /// When a name is not of that form or a value is not UTF-8.
@@ -119,7 +119,7 @@ impl Settings {
         variables: impl IntoIterator<Item = (T, T)>,
     ) -> Result<Self, ConfigError> {
         let named = variables.into_iter().filter_map(|(name, text)| {
-            // A name that is not UTF-8 is not one of ours.
+            // No Trunkline variable has a name that is not UTF-8.
             let name = name.into().into_string().ok()?;
             (name.starts_with(PREFIX) && name.contains("__")).then(|| (name, text.into()))
         });
@@ -139,7 +139,7 @@ impl Settings {
         Ok(self)
     }
 
-    /// Adds flags of the form `section.key=value` over what is there.
+    /// Adds flags of the form `section.key=value` over the earlier sources.
     ///
     /// # Errors
     /// When a flag is not of that form.

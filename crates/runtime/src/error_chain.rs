@@ -4,7 +4,7 @@ use std::error::Error;
 
 /// An error with everything that caused it, on one line: `could not open the log: could not read s-0: permission denied`.
 ///
-/// A cause whose text the error above it ends with already is not said twice.
+/// A cause is left out if the error above it already ends with its text.
 pub fn error_chain(error: &dyn Error) -> String {
     let mut text = error.to_string();
     let mut source = error.source();

@@ -200,8 +200,7 @@ impl<F: WireFact> FactReader<F> {
     /// The next record that counts; waits for it at the end. Cancel-safe.
     ///
     /// # Errors
-    /// [`LogError::Gap`], [`LogError::Undecodable`] and whatever the log says. The reader then stands still: a later
-    /// call says the same again.
+    /// [`LogError::Gap`], [`LogError::Undecodable`] and the log's errors. The reader then stops: later calls return the same error.
     pub async fn next(&mut self) -> Result<Delivered<F>, LogError> {
         loop {
             if let Some(delivered) = self.step().await? {

@@ -139,8 +139,8 @@ async fn with_addresses(mut request: Request) -> Request {
 /// A connection to `host:port`, made when first used and again when lost. Requests have [`DEADLINE_DEFAULT`] unless they
 /// carry a shorter one ([`tonic::Request::set_timeout`]).
 ///
-/// An address that is none gives a channel on which every request fails with UNAVAILABLE; configuration refuses such
-/// addresses before ([`address_error`]).
+/// An invalid address gives a channel on which every request fails with UNAVAILABLE; configuration refuses such addresses before
+/// ([`address_error`]).
 pub fn channel(address: &str) -> Channel {
     channel_with_deadline(address, DEADLINE_DEFAULT)
 }
@@ -214,7 +214,7 @@ pub fn address_error(address: &str) -> Option<String> {
     uri_of(address).is_none().then(|| format!("`{address}` is not an address of the form host:port"))
 }
 
-/// Why the rules said no, as far as a caller acts on it. Closed: a new kind is a decision about the wire.
+/// The class of a rejection, as far as a client acts on it. Closed: a new kind changes the wire contract.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub enum RejectionKind {
     /// It does not exist, or the caller may not know that it does.
@@ -269,7 +269,7 @@ impl RejectionKind {
 
 /// A rejection of a service's rules that can go over the wire. Its `Display` is the message.
 pub trait Refusal: std::fmt::Display {
-    /// What a caller does about it.
+    /// The class of the rejection.
     fn kind(&self) -> RejectionKind;
     /// The machine-readable reason, upper snake case, as `OFFER_EXPIRED`. Part of the contract: never changed.
     fn reason(&self) -> &'static str;

@@ -194,7 +194,7 @@ impl Guard {
         if sockets.is_some_and(|(client, own)| self.keyless(client, own)) {
             return Ok(None);
         }
-        // Health has no schema of ours.
+        // The health service is not in Trunkline's schemas.
         let Some(kind) = self.rpcs.get(path) else { return Ok(None) };
         let needs = match (&self.secured, kind) {
             (Some(secured), kind) => secured.needs(path, *kind, link)?,
@@ -271,7 +271,7 @@ impl Secured {
     }
 }
 
-/// Every RPC of ours, by path.
+/// Every Trunkline RPC, by path.
 pub(crate) fn schemas() -> BTreeMap<String, Kind> {
     let kind = |Options { http, permission, .. }| {
         let Some(Http { put, post, delete, patch }) = http else { return Kind::Internal };

@@ -119,7 +119,7 @@ impl Component {
         self.health.put(self.name, State::Remarking(remark.into()));
     }
 
-    /// Whether it said last that it is ready.
+    /// Whether its last report was "ready".
     pub fn is_ready(&self) -> bool {
         let components = self.health.0.components.lock();
         matches!(components.get(self.name), Some(State::Ready | State::Remarking(_)))

@@ -14,7 +14,7 @@ use trunkline_model::vocabulary::{CompanyId, Millis, Timestamp};
 use crate::host::sources::Input;
 use crate::session_token::{PassKind, SessionToken, SessionTokens};
 
-/// The longest key that is looked at, in bytes.
+/// The longest key that is accepted, in bytes.
 const KEY_BYTES_MAX: usize = 512;
 /// For how long a service takes a gateway's word.
 const VOUCHED_FOR: Millis = Millis(60_000);
@@ -100,7 +100,7 @@ impl Keys {
         self.directory.operator(at).is_some_and(|operator| operator.agents_unnamed)
     }
 
-    /// What companies read in place of agents.
+    /// The pseudonymous numbers that client companies see in place of agents.
     pub fn agent_numbers(&self) -> &AgentNumbers {
         &self.agent_numbers
     }

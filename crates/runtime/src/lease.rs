@@ -31,7 +31,7 @@ const HOLDER_KEY: &str = "trunkline-lease-holder";
 const LEFT_KEY: &str = "trunkline-lease-left-ms";
 /// The shortest time to live asked for.
 const TTL_MIN: Millis = Millis(30);
-/// Between two tries for a lease that lapses soon, should have lapsed by now, or of which it is not said when.
+/// The pause between two attempts for a lease that expires soon, should have expired, or has no known expiry.
 const PAUSE_SOON: Millis = Millis(100);
 /// The least time given to one call about a lease, so that a short lease does not make every answer a late one.
 const CALL_TIME_MIN: Millis = Millis(250);
@@ -55,7 +55,7 @@ pub enum AcquireError {
     Held {
         /// The holder, if agent-state named it.
         holder: Option<NodeId>,
-        /// For how long yet unless it is renewed, when it was said.
+        /// The time left unless it is renewed, if agent-state gave it.
         left: Option<Millis>,
     },
     /// It would be granted, but this side's clock is wrong: it is ahead of agent-state's by so much.
@@ -83,7 +83,7 @@ pub enum LeaseError {
     Refused {
         /// What.
         resource: String,
-        /// What agent-state said.
+        /// Agent-state's status.
         #[source]
         source: Box<Status>,
     },
@@ -95,7 +95,7 @@ pub struct Candidate<'a> {
     pub client: &'a AgentStateClient,
     /// When.
     pub clock: &'a Clock,
-    /// What is wanted, as `routing/0`.
+    /// The resource, as `routing/0`.
     pub resource: &'a str,
     /// The node that asks for the lease.
     pub holder: &'a NodeId,
@@ -167,7 +167,7 @@ impl Candidate<'_> {
         }
     }
 
-    /// Asks until it is granted. `denied` is told of every refusal but the last.
+    /// Asks until it is granted. `denied` gets every refusal but the last.
     ///
     /// # Errors
     /// When shutdown begins, or agent-state finds the request itself wrong.
@@ -296,9 +296,8 @@ impl Tenure {
     /// Resolves when a renewal was refused, the lease ran out unrenewed (unless doubt lasts), or it was given back.
     /// Cancel-safe.
     ///
-    /// The time is looked at whenever this is polled. Polled before what is done under the lease, it lets nothing be
-    /// done when the lease is over: not even by a process that was stopped for longer than its lease lasts, whose timers
-    /// have not gone off yet.
+    /// The time is checked at every poll. Polled before the work under the lease, it stops that work once the lease has expired,
+    /// even in a process that was suspended past the TTL and whose timers have not fired yet.
     pub async fn over(&self) {
         let mut state = self.0.state.subscribe();
         // The sender lives in `self`: the channel cannot close while we wait.
@@ -448,8 +447,8 @@ fn call_time_max(ttl: Millis) -> Duration {
     Duration::from_millis(Millis(ttl.0 / 3).max(CALL_TIME_MIN).0.unsigned_abs()).min(CALL_TIME_MAX)
 }
 
-/// By how much a clock that said `sent_at` is too far ahead of agent-state, which said afterwards when a lease of that
-/// length ends; 0 when it does not say.
+/// By how much a clock that read `sent_at` is too far ahead of agent-state, judged by the expiry that agent-state granted; 0 without
+/// one.
 fn ahead(sent_at: Timestamp, expires_at_ms: i64, ttl: Millis) -> Option<Millis> {
     let theirs = Timestamp(expires_at_ms) - ttl;
     let by = sent_at.since(theirs);

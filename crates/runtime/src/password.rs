@@ -4,13 +4,13 @@ use argon2::Argon2;
 use argon2::password_hash::phc::PasswordHash;
 use argon2::password_hash::{PasswordHasher, PasswordVerifier};
 
-/// The longest password that is looked at, in bytes.
+/// The longest password that is accepted, in bytes.
 pub const PASSWORD_BYTES_MAX: usize = 1_000;
 
 /// A shorter one is guessed too soon, in characters.
 const CHARACTERS_MIN: usize = 8;
 
-/// Why a password is not taken, in words.
+/// Why a password is refused, as a sentence.
 pub fn too_weak(password: &str) -> Option<String> {
     let weak = password.chars().count() < CHARACTERS_MIN || password.len() > PASSWORD_BYTES_MAX;
     weak.then(|| {

@@ -31,7 +31,7 @@ pub struct Platform {
     pub data_dir: PathBuf,
     /// The id under which this process holds leases.
     pub node_id: NodeId,
-    /// What the process says of itself.
+    /// The readiness of the process.
     pub health: Health,
     /// Where the services answer.
     pub endpoints: Endpoints,

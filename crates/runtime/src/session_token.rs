@@ -51,7 +51,7 @@ pub struct SessionToken {
     pub pass_id: String,
     /// The person's login; empty in a gateway's token.
     pub login: String,
-    /// From when it counts.
+    /// The start of its validity.
     pub minted_at: Timestamp,
     /// Until when, exclusive.
     pub expires_at: Timestamp,

@@ -166,7 +166,7 @@ impl Drop for TaskEnd {
     }
 }
 
-/// Groups that end one after the other: what takes work in first, what others stand on last.
+/// Groups that stop one after the other: those that accept work first, those that others depend on last.
 #[derive(Clone, Default)]
 pub struct Drain(Vec<(&'static str, Shutdown)>);
 

@@ -125,7 +125,7 @@ impl Notes {
             }
             Err(error) => {
                 tracing::warn!(%error, "an audited action could not be written to disk, and waits in memory");
-                // Half a note may stand there: what follows begins behind the last whole one.
+                // A torn note may be at the end: the next write starts after the last whole one.
                 let _ = file.set_len(self.end).and_then(|()| file.seek(SeekFrom::Start(self.end)));
                 false
             }
@@ -170,7 +170,7 @@ impl Notes {
         if let Some(file) = &mut self.file {
             match file.set_len(0).and_then(|()| file.seek(SeekFrom::Start(0))) {
                 Ok(_) => (self.read_to, self.end) = (0, 0),
-                // What is sent again is written once.
+                // An entry that is sent again is still written once.
                 Err(error) => tracing::warn!(%error, "could not empty the file of audited actions"),
             }
         }

@@ -34,7 +34,7 @@ pub enum Verdict {
         /// The epoch that superseded it.
         current: Epoch,
     },
-    /// It was there before; it has no effect.
+    /// A duplicate; it has no effect.
     Duplicate,
     /// What should have come before it is missing. The reader must stop.
     Gap {
@@ -81,7 +81,7 @@ impl FenceState {
         verdict
     }
 
-    /// What [`FenceState::judge`] would say.
+    /// The verdict of [`FenceState::judge`], without changing the state.
     pub fn verdict(&self, record: &Record) -> Verdict {
         match self.lane(&record.lane) {
             Some(lane) if record.epoch < lane.epoch => Verdict::Void { current: lane.epoch },

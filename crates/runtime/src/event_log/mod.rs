@@ -62,7 +62,7 @@ impl Record {
 /// A record with its place.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Stored {
-    /// Where it stands in its partition.
+    /// Its position in its partition.
     pub position: Position,
     /// What was appended.
     pub record: Record,
@@ -149,8 +149,8 @@ pub trait RecordStream: Send {
     /// When a record is damaged, when what comes next was deleted, or when the log closes.
     async fn next(&mut self) -> Result<Stored, LogError>;
 
-    /// How soon it is to learn of what comes, from now on; [`Pace::Prompt`] at first. Nothing is passed over or told twice. A log
-    /// that tells a reader for nothing has no need of it.
+    /// Sets how soon the reader gets new records; [`Pace::Prompt`] at first. No record is skipped or repeated. A log that notifies
+    /// readers at no cost ignores it.
     fn pace(&mut self, _: Pace) {}
 }
 
@@ -184,7 +184,7 @@ pub enum LogError {
     TooLarge {
         /// The log.
         log: LogName,
-        /// Of the record, in bytes.
+        /// The size of the record, in bytes.
         size: usize,
         /// Accepted, in bytes.
         size_max: usize,
@@ -216,7 +216,7 @@ pub enum LogError {
         cell: Cell,
         /// The damaged file.
         file: String,
-        /// Where in it.
+        /// The offset in the file.
         offset: u64,
         /// What does not fit.
         reason: String,
@@ -231,7 +231,7 @@ pub enum LogError {
         /// The lane.
         lane: String,
     },
-    /// A reader wants to go on behind a record that this log does not have: another log, or one that lost its end.
+    /// A reader resumes after a record that this log does not have: it is another log, or one that lost its end.
     #[error("log {log}/{cell} has no record at {position}; it ends {}", end.map_or("empty".to_owned(), |p| format!("at {p}")))]
     NoSuchPosition {
         /// The log.
@@ -276,7 +276,7 @@ pub enum LogError {
         log: LogName,
         /// The partition.
         cell: Cell,
-        /// Where the reader stood.
+        /// The reader's position.
         after: Position,
     },
     /// A record of the current epoch is missing: the sequence of its lane has a hole.

@@ -10,7 +10,7 @@ use trunkline_model::vocabulary::{Cell, Epoch, LogName, Position};
 
 use super::{FenceState, LaneState, LogError, ReadFrom, SharedLog, Stored, Verdict};
 
-/// How many records behind the fence are looked at first, and how many times more each time that does not do.
+/// How many records before the fence are read first, and the factor by which that grows when it is not enough.
 const FIRST: u64 = 1_024;
 const TIMES: u64 = 8;
 
@@ -25,7 +25,7 @@ pub struct Fenced<'a> {
     pub lane: &'a str,
     /// The epoch that the fence record began.
     pub epoch: Epoch,
-    /// Where that stands.
+    /// Its position.
     pub at: Position,
 }
 
@@ -52,7 +52,7 @@ pub async fn last(log: &SharedLog, fenced: Fenced<'_>) -> Result<Option<Stored>,
     }
 }
 
-/// The same for an owner that goes on: `before` is where its last record stands, and how far its lane had come there.
+/// The same for an owner that continues under a new epoch: `before` is the position of its last record, with its lane's state there.
 ///
 /// # Errors
 /// As of [`last`].

@@ -23,7 +23,7 @@ pub struct AppendTicket {
     observer: Option<Observer>,
 }
 
-/// Told once what a ticket resolved to.
+/// Called once with the result of a ticket.
 type Observer = Box<dyn FnOnce(&Result<Position, LogError>) + Send + Sync>;
 
 /// The log's end of an [`AppendTicket`]. Dropped unused, it resolves the ticket to [`LogError::Closed`].
@@ -43,7 +43,7 @@ impl AppendTicket {
         self
     }
 
-    /// The same ticket, which tells `observer` what it resolves to, when its holder sees it.
+    /// The same ticket, which passes its result to `observer` when its holder sees it.
     pub(crate) fn observed(
         mut self,
         observer: impl FnOnce(&Result<Position, LogError>) + Send + Sync + 'static,

@@ -115,9 +115,9 @@ impl std::fmt::Display for IdleReason {
 /// each lease, and begins again with a new one whenever it ends or the lease is lost. The lease is given back unless it
 /// was lost.
 ///
-/// `stand_by` folds the logs to where they end. `idle` is told why this process does not serve, also when it was told so before;
-/// that it serves is for the tenure to say. What a tenure or a standby fails with is logged here, once, with its causes; a
-/// standby that keeps failing is logged when it begins to.
+/// `stand_by` folds the logs to their ends. `idle` gets the reason why this process does not serve, possibly repeatedly; the tenure
+/// itself reports that it serves. Errors of a tenure or a standby are logged here, once, with their causes; a standby that keeps
+/// failing is logged the first time.
 pub async fn hold<S, B, R, E>(
     platform: &Platform,
     seat: &OwnerSpec,

@@ -39,13 +39,13 @@ impl<P> Shared<P> {
 
 /// The inputs of a projection: its log, source partitions and state.
 pub struct ProjectionHost<P> {
-    /// Where it reads.
+    /// The log to read.
     pub log: SharedLog,
     /// Which partitions.
     pub sources: Vec<(LogName, Cell)>,
-    /// Where queries read.
+    /// The state that queries read.
     pub state: Shared<P>,
-    /// What it says of itself.
+    /// Its readiness.
     pub component: Component,
     /// When it ends.
     pub shutdown: Shutdown,

@@ -35,7 +35,7 @@ pub enum Input {
     Audit(Cell, Delivered<AuditFact>),
 }
 
-/// How far one partition was read, and what is known of its lanes there: what a reader needs to go on.
+/// How far one partition was read, and the state of its lanes there: all that a reader needs to resume.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Mark {
     /// The last record read.
@@ -153,7 +153,7 @@ impl Sources {
     /// The next record of any of them; waits while all are at their ends. Cancel-safe.
     ///
     /// # Errors
-    /// What the partition that failed said; it says the same when asked again.
+    /// The error of the partition that failed; later calls return it again.
     pub async fn next(&mut self) -> Result<Input, LogError> {
         let waiting: Vec<_> = self.readers.iter_mut().map(Reader::next).collect();
         if waiting.is_empty() {

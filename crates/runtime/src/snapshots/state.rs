@@ -18,7 +18,7 @@ use crate::event_log::{LogError, ReadFrom, SharedLog};
 use crate::host::sources::{Marks, Sources};
 
 const MAGIC: &[u8; 8] = b"TRKSNP01";
-/// Of the text and the digest that stand before the content, in bytes.
+/// The length of magic and digest, in bytes.
 const PREFIX_LEN: usize = 40;
 
 /// The header that precedes the state in a snapshot.

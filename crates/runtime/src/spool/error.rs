@@ -21,9 +21,9 @@ pub enum SpoolError {
         log: LogName,
         /// The partition.
         cell: Cell,
-        /// What waits.
+        /// The bytes in the spool.
         bytes: u64,
-        /// What may wait.
+        /// The limit of the spool, in bytes.
         bytes_max: u64,
     },
     /// The disk refused, or gave back something else than was written.

@@ -48,7 +48,7 @@ struct Unsettled {
     reply: oneshot::Sender<Result<(), SpoolError>>,
 }
 
-/// Where records go that come now.
+/// The destination of new records.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 enum Mode {
     /// To the log.

@@ -98,7 +98,7 @@ pub struct SpoolState {
     pub record_count: u64,
     /// Their size by [`Record::size`].
     pub bytes: u64,
-    /// What may wait at most.
+    /// The limit of the spool, in bytes.
     pub bytes_max: u64,
     /// Why each partition is spooled.
     reasons: BTreeMap<(LogName, Cell), String>,
@@ -129,7 +129,7 @@ impl Spool {
         }))
     }
 
-    /// What waits now.
+    /// The present backlog.
     pub fn state(&self) -> SpoolState {
         self.0.state.borrow().clone()
     }

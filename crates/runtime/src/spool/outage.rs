@@ -11,7 +11,7 @@ use super::{Lane, Spool, SpoolError};
 pub(super) enum Cause {
     /// The log takes its time: a record has waited for so long.
     Slow(Duration),
-    /// The log failed a record, and said this.
+    /// The log failed a record with this error.
     Failed(String),
 }
 
@@ -51,7 +51,7 @@ impl Outage {
         self.record_count += 1;
     }
 
-    /// Why it goes on. That the log fails is said once.
+    /// Updates the reason of the outage. A failure of the log is logged once.
     pub fn explain(&mut self, spool: &Spool, lane: &Lane, cause: &Cause) {
         spool.explain(lane, cause.reason(lane));
         if let (Cause::Failed(reason), false) = (cause, self.warned) {
@@ -84,7 +84,7 @@ impl SpoolUsage {
         Self { spool, record_count: 0, bytes: 0 }
     }
 
-    /// What was found on disk.
+    /// The outage for records that were found on disk at the start.
     pub fn found(spool: Spool, record_count: u64, bytes: u64) -> Self {
         spool.hold_found(record_count, bytes);
         Self { spool, record_count, bytes }

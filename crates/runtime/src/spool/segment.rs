@@ -16,7 +16,7 @@ use crate::event_log::{
 /// The end of the name of a segment that is being removed.
 const RETIRED: &str = "retired";
 
-/// A segment is of one partition; which one is said by its name and its folder, so that it need not have all the others.
+/// A segment belongs to one partition, which its name and folder identify, so it needs no files for the others.
 const CELL: Cell = Cell(0);
 
 /// Where the segments of one partition are.

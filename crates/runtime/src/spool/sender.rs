@@ -74,7 +74,7 @@ pub(super) struct LaneSender {
 }
 
 impl LaneSender {
-    /// A line into a log that has the lane up to `acked_to` and takes what comes behind it.
+    /// A sender to a log that has the lane up to `acked_to`.
     pub fn open(log: SharedLog, lane: Lane, acked_to: u64) -> Self {
         Self {
             lane,
@@ -140,7 +140,7 @@ impl LaneSender {
                 SendResult::Taken
             }
             Err(LogError::Overloaded { .. }) => self.later(now),
-            // What is under way fails as well, and says why.
+            // The records in flight fail as well, and have the reason.
             Err(LogError::Interrupted { .. }) if !self.in_flight.is_empty() => self.later(now),
             Err(error @ LogError::TooLarge { .. }) => SendResult::TooLarge(error),
             Err(error) => SendResult::Failed(error),

@@ -33,7 +33,7 @@ pub(super) enum Written {
 pub(super) struct Store {
     options: SpoolOptions,
     lane: Lane,
-    /// Of the next segment.
+    /// The number of the next segment.
     number: u32,
     reels: VecDeque<SpoolSegment>,
     making: Option<JoinHandle<Result<SpoolSegment, SpoolError>>>,
@@ -109,7 +109,7 @@ impl Store {
                 self.pending.push_back((sequence, ticket));
                 Ok(Written::Taken)
             }
-            // Something is under way to the disk, then: there is room when it is there.
+            // A write is in flight then, and there is room once it is done.
             Err(LogError::Overloaded { .. }) => Ok(Written::Later),
             Err(error) => Err(SpoolError::disk("write", &reel.dir)(error.into())),
         }

@@ -17,8 +17,8 @@ use crate::facts::{FactReader, TRACEPARENT};
 /// The one writer of a lane in one epoch, which goes on while the log cannot be written. Many may append at the same time;
 /// each appender's facts keep their order.
 ///
-/// A record that is acknowledged is durable in the log or in the spool, and comes to be in the log behind all that were
-/// acknowledged before it.
+/// A record that is acknowledged is durable in the log or in the spool, and reaches the log after all that were acknowledged before
+/// it.
 pub struct SpooledWriter<F> {
     lane: Lane,
     record_bytes_max: usize,

@@ -23,7 +23,7 @@ use trunkline_model::saved_records;
 use super::lazy_download::{LazyDownload, Source};
 use crate::event_log::archive::{PlaceError, Snapshots};
 
-/// Of a part, before compression.
+/// The size of a part before compression, in bytes.
 const PART_BYTES: u64 = 4 << 20;
 
 /// The manifest of one copy.

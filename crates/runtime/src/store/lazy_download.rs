@@ -19,7 +19,7 @@ use redb::backends::FileBackend;
 use redb::{BackendError, StorageBackend};
 use tokio::sync::Notify;
 
-/// The pause after a part that could not be had.
+/// The pause after a failed download of a part.
 const PAUSE: Duration = Duration::from_secs(1);
 
 /// Where the parts of a file come from. All have the same size but the last.
@@ -33,7 +33,7 @@ pub(crate) trait Source: Send + 'static {
     /// Downloads a part. Blocks. `None` when it is damaged or permanently missing.
     ///
     /// # Errors
-    /// In words, when it cannot be had now.
+    /// A message, when it is unavailable now.
     fn part(&self, nth: u64) -> Result<Option<Vec<u8>>, String>;
 }
 
@@ -50,7 +50,7 @@ pub(crate) struct LazyDownload {
 
 struct Parts {
     missing: BTreeSet<u64>,
-    /// Those that a reader waits for.
+    /// The parts that a reader waits for.
     wanted: VecDeque<u64>,
 }
 
@@ -223,7 +223,7 @@ impl LazyDownload {
 
     /// Waits for no part behind this length: the file becomes shorter.
     fn shorten(&self, len: u64, file: &FileBackend) -> Result<(), BackendError> {
-        // The part in which the file ends is there before, so that it makes the file no longer.
+        // The part with the new end is downloaded first, so that it cannot extend the file later.
         self.need(len.saturating_sub(1)..len);
         let mut parts = self.parts.lock();
         parts.missing.split_off(&len.div_ceil(self.part_bytes));

@@ -69,17 +69,17 @@ impl Counter {
 }
 
 impl Gauge {
-    /// It is `value` now.
+    /// Sets the value.
     pub fn set(&self, value: i64) {
         self.0.store(value, Ordering::Relaxed);
     }
 
-    /// It changes by `by`.
+    /// Adds `by`.
     pub fn add(&self, by: i64) {
         self.0.fetch_add(by, Ordering::Relaxed);
     }
 
-    /// What it is.
+    /// The value.
     pub fn value(&self) -> i64 {
         self.0.load(Ordering::Relaxed)
     }

@@ -99,9 +99,8 @@ struct SpanSink {
 }
 
 impl Telemetry {
-    /// Starts telemetry for the service `name`. `instance` tells processes apart, as a node id.
-    /// To be called inside a tokio runtime. Without an endpoint spans still have ids, so that facts can be told
-    /// together, but go nowhere.
+    /// Starts telemetry for the service `name`. `instance` tells processes apart, as a node id. To be called inside a tokio runtime.
+    /// Without an endpoint spans still have ids, so that facts can be correlated, but go nowhere.
     ///
     /// # Errors
     /// When the exporter cannot be built from the endpoint. An unreachable collector is not an error.
@@ -165,8 +164,8 @@ impl Telemetry {
         self.shared.registry.histogram(name, labels)
     }
 
-    /// Sends every ended span on, and waits for it at most `time_max` a service. Later spans go on as before.
-    /// Says so in the log when some could not be sent.
+    /// Exports every ended span, waiting at most `time_max` for each service. Later spans are exported as before. Logs when some
+    /// could not be sent.
     pub async fn flush(&self) {
         let Some(sink) = &self.shared.spans else { return };
         let providers: Vec<_> = {

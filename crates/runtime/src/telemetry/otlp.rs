@@ -21,7 +21,7 @@ pub struct TelemetryError {
 /// A collector, and how it is reached. The library reads the variables for headers and compression itself.
 pub(super) struct Collector {
     endpoint: String,
-    /// What the settings say; a variable goes over it.
+    /// The timeout of the settings; an environment variable overrides it.
     time_max: Option<Duration>,
     tls: Option<ClientTlsConfig>,
 }

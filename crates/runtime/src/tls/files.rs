@@ -11,7 +11,7 @@ use tokio_rustls::rustls::pki_types::{CertificateDer, PrivateKeyDer};
 use tokio_rustls::rustls::server::WebPkiClientVerifier;
 use tokio_rustls::rustls::{ClientConfig, RootCertStore, ServerConfig};
 
-/// The files are looked at when a connection is made, and no more often than this.
+/// The files are checked when a connection is made, and no more often than this.
 const LOOK_EVERY: Duration = Duration::from_secs(1);
 /// The protocol of gRPC.
 const PROTOCOL: &[u8] = b"h2";
@@ -76,7 +76,7 @@ impl Files {
         Ok(Self { dir: dir.to_owned(), seen })
     }
 
-    /// What the files say now; what they said before when they are being changed.
+    /// The present content of the files; the previous one while they are being changed.
     pub fn current(&self) -> Current {
         let mut seen = self.seen.lock();
         if seen.looked_at.elapsed() >= LOOK_EVERY {

@@ -183,7 +183,7 @@ impl Tls {
         Ok(TokioIo::new(TlsConnection::Secured(Box::new(secured.into()), Arc::default())))
     }
 
-    /// What tonic connects with.
+    /// The connector for tonic.
     pub(crate) fn connector(
         self,
         service: Identity,

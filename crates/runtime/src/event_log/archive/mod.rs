@@ -86,7 +86,7 @@ pub trait ArchiveStore: Send + Sync + 'static {
     async fn remove(&self, path: &str) -> Result<(), PlaceError>;
 }
 
-/// Why a place did not do what it was asked.
+/// Why a request to an [`ArchiveStore`] failed.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum PlaceError {
     /// There is no such file.
@@ -97,7 +97,7 @@ pub enum PlaceError {
     Failed {
         /// What was attempted.
         action: &'static str,
-        /// What the system or the service said.
+        /// The error of the system or the storage service.
         reason: String,
     },
 }

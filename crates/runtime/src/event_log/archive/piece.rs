@@ -15,11 +15,11 @@ use crate::error_chain;
 use crate::event_log::{Record, Stored};
 
 const MAGIC: &[u8; 8] = b"TRKARC01";
-/// Of the text and the length that stand before the head, in bytes.
+/// The length of magic and head length, in bytes.
 const PREFIX_LEN: usize = 12;
 /// A piece is full when its records have this size, in bytes. A reader holds two pieces in memory.
 const BYTES_MIN: u64 = 4 << 20;
-/// The most that a head may promise, in bytes: a full piece, and the largest record a log takes behind it.
+/// The largest content that a head may declare, in bytes: a full piece plus the largest record.
 const BYTES_MAX: u64 = BYTES_MIN + (65 << 20);
 
 /// A piece that is being filled.

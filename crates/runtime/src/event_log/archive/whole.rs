@@ -255,7 +255,7 @@ impl RecordStream for WholeStream {
                 },
                 State::Coming(coming) => {
                     let (log, cell) = (self.source.name, self.source.cell);
-                    // It ends early only together with the process.
+                    // The download task ends early only when the process does.
                     match coming.await.unwrap_or(Err(LogError::Closed { log, cell })) {
                         Ok(part) => self.begin(part),
                         Err(error) => self.state = State::Failed(error),

@@ -8,7 +8,7 @@ use std::path::Path;
 /// The file system under the log.
 #[derive(Debug, Default)]
 pub struct Disk {
-    /// What goes wrong, for tests.
+    /// Injected faults, for tests.
     #[cfg(feature = "fault-injection")]
     pub faults: super::Faults,
 }

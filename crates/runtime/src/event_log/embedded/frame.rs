@@ -22,9 +22,9 @@ use trunkline_model::vocabulary::{Epoch, Position};
 
 use crate::event_log::{Record, Stored};
 
-/// Of a frame's header, in bytes.
+/// The length of a frame's header, in bytes.
 pub const HEADER_LEN: usize = 40;
-/// What a disk writes whole or not at all, in bytes.
+/// The unit that a disk writes atomically, in bytes.
 const SECTOR_LEN: u64 = 512;
 /// Frames start at multiples of this, in bytes.
 const ALIGNMENT: usize = 8;
@@ -32,11 +32,11 @@ const ALIGNMENT: usize = 8;
 /// The decoded header of a frame.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Header {
-    /// Of lane, headers and payload, in bytes.
+    /// The length of lane, headers and payload, in bytes.
     pub body_len: u32,
     /// How much of the segment was durable when this was written, in bytes.
     pub synced: u32,
-    /// Where the record stands in its partition.
+    /// The record's position in its partition.
     pub position: u64,
     epoch: u64,
     sequence: u64,
@@ -44,13 +44,13 @@ pub struct Header {
 }
 
 impl Header {
-    /// Of the whole frame, in bytes.
+    /// The length of the whole frame, in bytes.
     pub fn frame_len(&self) -> usize {
         frame_len(self.body_len as usize)
     }
 }
 
-/// Of the frame of a record, in bytes.
+/// The length of a record's frame, in bytes.
 pub fn frame_len_of(record: &Record) -> usize {
     frame_len(body_len(record))
 }
@@ -141,7 +141,7 @@ pub fn body_holds(header: &Header, plain: &[u8]) -> bool {
     crc32c::crc32c_append(header.crc, body).to_le_bytes() == *crc
 }
 
-/// The record of a frame whose checksums hold; `None` when its parts do not fit together, which no writer of ours does.
+/// The record of a frame whose checksums hold; `None` when its parts do not fit together, which the log's writer never produces.
 pub fn decode(header: &Header, plain: &[u8]) -> Option<Stored> {
     let mut rest = plain.get(HEADER_LEN..HEADER_LEN + header.body_len as usize)?;
     let lane = take_text(&mut rest)?;

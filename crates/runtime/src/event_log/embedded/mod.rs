@@ -230,7 +230,7 @@ impl EmbeddedLog {
 
 #[cfg(feature = "fault-injection")]
 impl EmbeddedLog {
-    /// What goes wrong in a partition.
+    /// The injected faults of a partition.
     ///
     /// # Panics
     /// When there is no such partition.

@@ -94,7 +94,7 @@ pub struct PartitionReport {
     pub bytes: u64,
     /// The unfinished end that was cut off.
     pub torn: Option<TornTail>,
-    /// Why the partition takes nothing, if so.
+    /// Why the partition is quarantined, if it is.
     pub quarantined: Option<LogError>,
 }
 
@@ -141,7 +141,7 @@ pub fn take_lock(dir: &Path) -> Result<File, OpenError> {
 /// Gives the lock back. To close the file is not enough: a child that is being started has it open too, for as long as it
 /// takes to become another program.
 pub fn let_go(lock: &File) {
-    // What fails here ends with the process.
+    // If this fails, the lock ends with the process.
     let _ = rustix::fs::flock(lock, FlockOperation::Unlock);
 }
 

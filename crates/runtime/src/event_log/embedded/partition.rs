@@ -280,7 +280,7 @@ impl Partition {
         }
     }
 
-    /// What the operating system said, as an error of this partition.
+    /// An I/O error as an error of this partition.
     pub fn io_error(&self, action: &'static str, error: &std::io::Error) -> LogError {
         LogError::Io { log: self.log, cell: self.cell, action, reason: error.to_string() }
     }

@@ -31,7 +31,7 @@ pub fn mark(dir: &Path, damage: &Damage) -> io::Result<()> {
     fs::File::open(dir)?.sync_all()
 }
 
-/// What the marker says, when there is one.
+/// The content of the quarantine marker, if there is one.
 pub fn marked(dir: &Path) -> io::Result<Option<Damage>> {
     let text = match fs::read_to_string(path(dir)) {
         Err(error) if error.kind() == io::ErrorKind::NotFound => return Ok(None),

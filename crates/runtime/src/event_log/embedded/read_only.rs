@@ -159,8 +159,8 @@ struct PollingStream {
 }
 
 impl PollingStream {
-    /// The next record, or `None` at the end as it is now. What looks like damage is looked at again: the writer may be
-    /// in the middle of the frame.
+    /// The next record, or `None` at the end as it is now. Apparent damage is read again: the writer may be in the middle of the
+    /// frame.
     async fn look(&mut self) -> Result<Option<Stored>, LogError> {
         if self.awaited && !segment::path(&self.cursor.dir, 0).exists() {
             return Ok(None);

@@ -10,7 +10,7 @@ use super::segment::{self, Damage, SurveyError};
 
 /// The file, in the directory of a partition.
 const FILE: &str = "BEGIN";
-/// Of the file's form.
+/// The version of the file's format.
 const VERSION: &str = "1";
 
 /// The position of the first record that the partition has to have.

@@ -80,7 +80,7 @@ pub fn create(disk: &Disk, dir: &Path, log: LogName, cell: Cell, base: u64) -> i
 pub struct Damage {
     /// Which file, as a path below the partition.
     pub file: String,
-    /// Where in it.
+    /// The offset in the file.
     pub offset: u64,
     /// What does not fit.
     pub reason: String,

@@ -25,7 +25,7 @@ pub struct Cursor {
     pub dir: PathBuf,
     /// The segment, by the position of its first record.
     pub base: u64,
-    /// Where in it, in bytes.
+    /// The offset in the segment, in bytes.
     pub offset: u64,
     /// The position of the record there.
     pub next: u64,
@@ -37,7 +37,7 @@ pub struct Cursor {
 
 /// The result of decoding at a cursor.
 pub enum Step {
-    /// A record; the cursor stands behind it.
+    /// A record; the cursor is after it.
     Record(Stored),
     /// Less than a frame; it needs this many bytes.
     Short(usize),
@@ -150,7 +150,7 @@ impl FileStream {
         Ok(stream)
     }
 
-    /// What comes next was deleted.
+    /// The error when retention has deleted the next record.
     fn gone(&self) -> LogError {
         let after = Position(self.cursor.next.saturating_sub(1));
         LogError::Gone { log: self.cursor.log, cell: self.cursor.cell, after }

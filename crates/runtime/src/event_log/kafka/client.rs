@@ -23,7 +23,7 @@ const PROPAGATION: Duration = Duration::from_secs(2);
 const PAUSE_MIN: Duration = Duration::from_millis(50);
 const PAUSE_MAX: Duration = Duration::from_millis(400);
 
-/// How long a broker may take to say that it is there.
+/// The timeout of a probe of the brokers.
 const PROBE_TIME_MAX: Duration = Duration::from_secs(2);
 
 /// What the client of questions may say at once. Each word takes a microsecond.
@@ -51,7 +51,7 @@ struct ClientError {
 }
 
 impl ErrorRecorder {
-    /// Of a client that shows this token, if any.
+    /// For a client that authenticates with this token, if any.
     pub fn with_token(token: Option<TokenFile>) -> Self {
         Self { said: Arc::default(), token }
     }
@@ -170,7 +170,7 @@ impl MetadataClient {
         })
     }
 
-    /// What the client last complained of, as `: words`.
+    /// The client's last error, as `: text`.
     pub fn complaint(&self) -> String {
         self.client().voice.last()
     }
@@ -326,7 +326,7 @@ pub fn passes(error: &KafkaError) -> bool {
                 | Code::KafkaStorageError
                 | Code::NodeUpdate
                 | Code::DestroyBroker
-                // Of the group that is never joined.
+                // Concerns the consumer group, which is never joined.
                 | Code::GroupAuthorizationFailed
                 | Code::CoordinatorNotAvailable
                 | Code::NotCoordinator

@@ -52,7 +52,7 @@ pub async fn seek(
     }
 }
 
-/// A topic is there from now on. Says whether that was news.
+/// Marks a topic as present. Returns whether it was missing.
 pub fn came(missing: &watch::Sender<Missing>, log: LogName) -> bool {
     missing.send_if_modified(|missing| missing.remove(&log))
 }

@@ -49,9 +49,9 @@ pub enum KafkaOpenError {
     /// No broker answered in time.
     #[error("no kafka broker of {brokers} answered: {reason}")]
     Unreachable {
-        /// Those tried first.
+        /// The bootstrap brokers.
         brokers: String,
-        /// What the client said.
+        /// The client's error.
         reason: String,
     },
     /// Topics are missing or not as they must be.
@@ -60,12 +60,12 @@ pub enum KafkaOpenError {
         /// What is wrong, gravest first.
         findings: Vec<Finding>,
     },
-    /// The topics belong to another cluster of ours.
+    /// The topics belong to another Trunkline cluster.
     #[error(
         "the topics {prefix}… belong to cluster {found}, this is cluster {expected}; give one of them another prefix"
     )]
     OtherCluster {
-        /// Of their names.
+        /// The prefix of their names.
         prefix: String,
         /// The cluster that made them.
         found: String,
@@ -163,8 +163,8 @@ impl KafkaLog {
         identity::read(options, &asker).await
     }
 
-    /// Why nothing can be written or read now, in words; `None` when nothing is known to be wrong. A record that waits
-    /// for its acknowledgement is trouble after `stalled_after`. Asks a broker, and takes two seconds when none answers.
+    /// Why nothing can be written or read now; `None` when nothing is known to be wrong. A record that waits for its acknowledgement
+    /// counts as stalled after `stalled_after`. Asks a broker, and takes two seconds when none answers.
     pub async fn trouble(&self, stalled_after: Duration) -> Option<String> {
         for partition in self.partitions.iter() {
             if let Some(waits) = partition.oldest_wait().filter(|waits| *waits >= stalled_after) {
@@ -252,7 +252,7 @@ impl KafkaLog {
     }
 }
 
-/// Looks for appends that wait for too long, for as long as the log is there.
+/// Fails overdue appends, for as long as the log is open.
 async fn expire(partitions: Weak<Vec<Arc<Partition>>>, deadline: Duration) {
     let pause = (deadline / 20).clamp(Duration::from_millis(20), Duration::from_millis(500));
     loop {

@@ -33,7 +33,7 @@ pub(super) const OVERHEAD_BYTES: usize = 64 * 1024;
 pub struct KafkaOptions {
     /// Brokers to begin with, as `HOST:PORT,HOST:PORT`.
     pub brokers: String,
-    /// The cluster of ours that the topics belong to: one line of text, minted once. Topics of another are refused.
+    /// The Trunkline cluster that the topics belong to: one line of text, minted once. Topics of another are refused.
     pub cluster: String,
     /// Partitions a topic.
     pub cells: u32,
@@ -130,12 +130,12 @@ impl KafkaOptions {
         mechanism.is_some_and(|mechanism| mechanism == "OAUTHBEARER")
     }
 
-    /// What each client of ours reports to.
+    /// Records the errors of a client.
     pub(super) fn voice(&self) -> ErrorRecorder {
         ErrorRecorder::with_token(self.token())
     }
 
-    /// What every client of ours has in common.
+    /// The settings that all clients share.
     pub(super) fn client(&self) -> ClientConfig {
         let mut config = ClientConfig::new();
         config

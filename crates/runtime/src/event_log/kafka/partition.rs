@@ -38,7 +38,7 @@ const CROWD: usize = 32;
 /// How long a record may wait for its acknowledgement before the broker counts as slow.
 const SLOW_AFTER: Duration = Duration::from_millis(10);
 
-/// What an append is called in an error.
+/// The name of an append in errors.
 const APPEND: &str = "append to the end";
 
 /// How long a stopping process waits for acknowledgements: long enough for a reachable broker, not for one that is down. A
@@ -233,7 +233,7 @@ impl Partition {
         let mut state = self.state();
         match state.in_flight.front() {
             Some(first) if first.number == number => {}
-            // Of a producer that was given up.
+            // A report from a producer that was replaced.
             _ => return,
         }
         let Some(acknowledged) = state.in_flight.pop_front() else { return };
@@ -254,7 +254,7 @@ impl Partition {
         first.is_some_and(|first| first.number <= number) && last.is_some_and(|last| number <= last.number)
     }
 
-    /// What the producer last complained of.
+    /// The producer's last error.
     fn complaint(&self) -> String {
         let state = self.state();
         state.line.as_ref().map_or_else(String::new, |line| line.client().context().voice.last())

@@ -26,12 +26,12 @@ const LISTEN: Duration = Duration::from_secs(2);
 const LISTEN_YOUNG: Duration = Duration::from_millis(50);
 const YOUNG_FOR: Duration = Duration::from_secs(10);
 
-/// Where a producer reports to.
+/// The receiver of a producer's delivery reports.
 #[derive(Default)]
 pub struct Reports {
     /// Set once, when the producer gets its partition.
     partition: OnceLock<Weak<Partition>>,
-    /// What the producer complained of.
+    /// The producer's errors.
     pub voice: ErrorRecorder,
 }
 

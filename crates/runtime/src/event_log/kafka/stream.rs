@@ -21,9 +21,9 @@ const READ: &str = "read the records";
 /// Between two looks of a reader that is in no hurry.
 const LOOK_EVERY: Duration = Duration::from_millis(100);
 
-/// A consumer that cannot go on by itself is replaced no more often than this. One that the brokers do not let in reads its
-/// certificate when it is made, and that may have been renewed. One that was told once that its topic is not there, as by a broker
-/// that has just started, does not ask again for minutes.
+/// A consumer that cannot go on by itself is replaced no more often than this. One that the brokers refuse reads its certificate
+/// when it is made, and that may have been renewed. One that got "unknown topic" once, as from a broker that has just started, does
+/// not ask again for minutes.
 const REPLACED_EVERY: Duration = Duration::from_secs(10);
 
 /// A consumer that begins at an offset.
@@ -60,7 +60,7 @@ pub struct KafkaStream {
     closed: watch::Receiver<bool>,
     /// The offset that must come next, or one behind it.
     next: u64,
-    /// The broker said that it has nothing at `next`; why is to be asked.
+    /// The broker has nothing at `next`; the reason must be looked up.
     displaced: bool,
     /// Once a record could not be taken, every later call says so again: nothing is skipped.
     stopped: Option<LogError>,
@@ -104,7 +104,7 @@ impl KafkaStream {
         }
     }
 
-    /// Another consumer goes on where this one is.
+    /// Replaces the consumer by a new one at the same offset.
     fn replace(&mut self, pace: Pace) {
         self.consumer_made_at = Instant::now();
         match consumer(&self.options, &self.topic, self.cell, self.next, pace) {
@@ -214,7 +214,7 @@ impl RecordStream for KafkaStream {
         }
     }
 
-    /// The client cannot be told another pace: another consumer goes on where this one is.
+    /// The pace of a consumer is fixed, so a new one continues at the same offset.
     fn pace(&mut self, pace: Pace) {
         if pace == self.pace {
             return;

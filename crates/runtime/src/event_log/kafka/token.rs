@@ -13,7 +13,7 @@ use serde::Deserialize;
 /// The setting that names the file. Not one of librdkafka's.
 pub const FILE: &str = "sasl.oauthbearer.token.file";
 
-/// After this time a token that does not tell its end is read again.
+/// After this time a token without an expiry is read again.
 const READ_AGAIN: Duration = Duration::from_secs(300);
 
 /// A file with a token.

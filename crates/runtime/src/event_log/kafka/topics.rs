@@ -39,7 +39,7 @@ pub struct Finding {
     pub grave: bool,
     /// The topic.
     pub topic: String,
-    /// What is wrong and, where it can be told, what to do about it.
+    /// The problem and, if known, its remedy.
     pub words: String,
 }
 
@@ -60,9 +60,9 @@ pub fn sentence(findings: &[Finding]) -> String {
 #[derive(Debug, Clone, Default)]
 struct TopicDescription {
     partitions: usize,
-    /// Of the partition that has the fewest.
+    /// The replica count of the partition that has the fewest.
     replicas: usize,
-    /// Empty when the brokers do not tell: a process may run without the right to DescribeConfigs.
+    /// Empty when the brokers refuse to describe it: a process may run without the right to DescribeConfigs.
     config: BTreeMap<String, String>,
 }
 
@@ -205,7 +205,7 @@ async fn settle(
     }
 }
 
-/// What is wrong with the topics; what an operator expects beyond the necessary is looked at when `shape` is given.
+/// The problems of the topics. With `shape`, the operator's expectations beyond the necessary are checked too.
 pub async fn examine(
     options: &KafkaOptions,
     asker: &MetadataClient,
@@ -273,7 +273,7 @@ fn necessities(
     }
 }
 
-/// What an operator asked for.
+/// The findings where a topic differs from what the operator asked for.
 fn expectations(shape: &TopicShape, found: &TopicDescription, say: &mut impl FnMut(bool, String)) {
     let (replicas, wanted) = (found.replicas, shape.replication_factor);
     if (replicas as u64) < u64::from(wanted) {
@@ -303,7 +303,7 @@ impl TopicDescription {
         self.config.get(name)?.parse().ok()
     }
 
-    /// What a topic like this one is made with.
+    /// The settings with which to create a topic like this one.
     fn shape(&self) -> TopicShape {
         let replicas = u32::try_from(self.replicas).unwrap_or(u32::MAX).max(1);
         let min_insync = self.number("min.insync.replicas").and_then(|min| u32::try_from(min).ok());
@@ -316,7 +316,7 @@ impl TopicDescription {
     }
 }
 
-/// Every topic of ours that is there.
+/// Every Trunkline topic that exists.
 async fn describe(
     options: &KafkaOptions,
     metadata: &Metadata,

@@ -34,7 +34,7 @@ pub fn headers(record: &Record) -> OwnedHeaders {
         .fold(own, |headers, (name, value)| headers.insert(Header { key: name, value: Some(value) }))
 }
 
-/// The record in a message, or why it is none of ours.
+/// The record in a message, or why Trunkline cannot have written it.
 pub fn record(message: &impl Message) -> Result<Record, String> {
     let Some(headers) = message.headers() else { return Err("it has no headers".to_owned()) };
     let own = |nth: usize, name: &str| {
@@ -74,7 +74,7 @@ mod tests {
             lane: "media/nod_x".to_owned(),
             epoch: Epoch(u64::MAX),
             sequence: 7,
-            // A header named as one of ours stays one of the caller's: place decides, not name.
+            // A caller's header keeps its role even with a reserved name: the position decides.
             headers: vec![(EPOCH.to_owned(), String::new()), ("traceparent".to_owned(), "00-ab".to_owned())],
             payload: Bytes::from_static(b"\0payload"),
         }
