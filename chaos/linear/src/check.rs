@@ -15,7 +15,7 @@ use std::hash::Hash;
 use crate::explain::UnplacedOperation;
 use crate::history::{Operation, OperationResult};
 
-/// Configurations that the search of one key may visit, unless said otherwise.
+/// Configurations that the search of one key may visit, by default.
 pub const CONFIGURATION_COUNT_MAX: usize = 2_000_000;
 
 /// The sequential specification: the replies of one machine that runs one operation at a time.

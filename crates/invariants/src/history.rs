@@ -9,19 +9,19 @@ use trunkline_model::vocabulary::{Cell, LogName, Position};
 /// All records that count, of each log by cell and position.
 #[derive(Debug, Clone, Default)]
 pub struct History {
-    /// Of the directory log.
+    /// A record of the directory log.
     pub directory: Vec<(Cell, Delivered<DirectoryFact>)>,
-    /// Of the contacts log.
+    /// A record of the contacts log.
     pub contacts: Vec<(Cell, Delivered<ContactFact>)>,
-    /// Of the routing log.
+    /// A record of the routing log.
     pub routing: Vec<(Cell, Delivered<RoutingFact>)>,
-    /// Of the agents log.
+    /// A record of the agents log.
     pub agents: Vec<(Cell, Delivered<AgentFact>)>,
-    /// Of the billing log.
+    /// A record of the billing log.
     pub billing: Vec<(Cell, Delivered<BillingFact>)>,
-    /// Of the reports log.
+    /// A record of the reports log.
     pub reports: Vec<(Cell, Delivered<ReportFact>)>,
-    /// Of the audit log.
+    /// A record of the audit log.
     pub audit: Vec<(Cell, Delivered<AuditFact>)>,
 }
 

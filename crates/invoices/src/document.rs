@@ -17,7 +17,7 @@ pub struct Document {
     pub issued_on: Date,
     /// What the document is about: usually a month (BG-14).
     pub period: Period,
-    /// Of every amount, unless said otherwise (BT-5).
+    /// Of every amount, by default (BT-5).
     pub currency: Currency,
     /// The operator (BG-4).
     pub seller: Party,

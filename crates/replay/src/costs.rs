@@ -1,7 +1,7 @@
 //! Costs in a table, as people save it: a carrier's bill, postage, licences.
 //!
 //! The table needs the names of its columns, in any order and above any others: the day and the amount. Currency, price, reference,
-//! description and rate may stand beside. Every row must be read: money that is passed over would be lost.
+//! description and rate may stand beside. Every row must be read: money that is skipped would be lost.
 
 use jiff::civil::Date;
 

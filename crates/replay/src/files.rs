@@ -1,4 +1,4 @@
-//! The files of one log together: which kind they are, their rows, and what has to be passed over.
+//! The files of one log together: which kind they are, their rows, and what has to be skipped.
 
 use std::collections::HashMap;
 use std::hash::{DefaultHasher, Hash, Hasher};

@@ -67,7 +67,7 @@ pub struct Log {
     pub not_offered: usize,
     /// Visits to a queue of which the log tells too little to count them: most began before it, or ended after it.
     pub cut_off: usize,
-    /// What was passed over.
+    /// What was skipped.
     pub unread: Unread,
     /// Repeated rows, which count once.
     pub repeated: usize,

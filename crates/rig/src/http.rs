@@ -24,7 +24,7 @@ pub enum RestError {
     /// The server was not reached or broke off.
     #[error("could not {attempt} {path}: {error}")]
     Network {
-        /// What was attempted.
+        /// The operation that failed.
         attempt: String,
         /// Which path.
         path: String,

@@ -23,7 +23,7 @@ pub const LEADER_KEY: &str = "trunkline-leader";
 pub const OVERLOADED: &str = "OVERLOADED";
 /// The metadata key under which it says after how many milliseconds there is room again.
 pub const AGAIN_AFTER_KEY: &str = "trunkline-again-after-ms";
-/// How long a call is tried altogether, unless said otherwise.
+/// How long a call is tried altogether, by default.
 pub const CALL_TIME_MAX: Duration = Duration::from_secs(5);
 /// How long one attempt of it may take.
 const ATTEMPT_TIME_MAX: Duration = Duration::from_secs(2);

@@ -144,7 +144,7 @@ impl<F: WireFact> FactReader<F> {
     /// saved [`FenceState`].
     ///
     /// # Errors
-    /// [`LogError::Cut`] when the partition lacks its beginning. Else as of [`crate::event_log::EventLog::read`], and of
+    /// [`LogError::Cut`] when the partition lacks its beginning. Otherwise as [`crate::event_log::EventLog::read`], and of
     /// [`FactReader::next`] for what is read before `from`.
     pub async fn open(log: &SharedLog, cell: Cell, from: ReadFrom) -> Result<Self, LogError> {
         event_log::whole(log, F::LOG, cell).await?;
@@ -257,8 +257,8 @@ impl<F: WireFact> FactReader<F> {
     /// Folds the writer's own log up to the fence record it has just made durable, and checks that this fence holds.
     ///
     /// # Errors
-    /// [`LogError::Fenced`] when a newer owner, or an earlier use of the same epoch, stands before the fence: this
-    /// writer must not decide anything. Else as of [`FactReader::next`].
+    /// [`LogError::Fenced`] when a newer owner, or an earlier use of the same epoch, precedes the fence: this writer must
+    /// not decide anything. Otherwise as [`FactReader::next`].
     pub async fn catch_up(
         &mut self,
         writer: &FactWriter<F>,

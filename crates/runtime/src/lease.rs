@@ -20,7 +20,7 @@ use crate::clock::Clock;
 use crate::grpc;
 use crate::shutdown::Shutdown;
 
-/// How long a lease lasts without renewal, unless said otherwise.
+/// How long a lease lasts without renewal, by default.
 pub const TTL_DEFAULT: Millis = Millis(3_000);
 /// The reason in agent-state's rejection when another process holds the lease.
 pub const LEASE_HELD: &str = "LEASE_HELD";

@@ -29,7 +29,8 @@ pub type Partition = (LogName, Cell);
 
 /// A contact that ended leaves memory when all logs are so much behind it: until then they speak of it.
 const CLOSED_AFTER: Millis = Millis::from_secs(30);
-/// Contacts leave memory together, each time after so much time of the logs: the last chunk of each company and day is written anew.
+/// Contacts leave memory together, each time after so much time of the logs: the last chunk of each company and day is written
+/// again.
 const CLOSED_EVERY: Millis = Millis::from_secs(60);
 /// Work for a contact that never came is forgotten after so much time of the logs.
 const ORPHANED_AFTER: Millis = Millis::from_secs(3_600);

@@ -131,8 +131,8 @@ pub async fn run(
     Ok(())
 }
 
-/// The book as stored, if the logs have all that it was folded from. Otherwise they are not the logs it was folded
-/// from, and it begins anew.
+/// The book as stored, if the logs have all that it was folded from. Otherwise they are not the logs it was folded from,
+/// and it starts over.
 async fn up_to_date(
     log: &SharedLog,
     store: Store,

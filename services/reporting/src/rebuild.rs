@@ -1,4 +1,4 @@
-//! Builds a store anew while the one before it answers: one of an older version, or one in which something cannot be read.
+//! Rebuilds a store while the one before it answers: one of an older version, or one in which something cannot be read.
 //!
 //! The new store is a file of its own beside the old one. It is folded from the logs like any other, also over restarts. When it
 //! has caught up, it takes the old one's place. Stores of the same version are compared first.

@@ -247,7 +247,7 @@ async fn a_standby_that_begins_with_a_snapshot_knows_what_one_that_reads_everyth
     let file = std::fs::read(snapshot(&scene)).unwrap();
     std::fs::remove_file(snapshot(&scene)).unwrap();
     let from_start = scene.standby().await;
-    // A damaged one is passed over.
+    // A damaged one is skipped.
     std::fs::write(snapshot(&scene), &file[..file.len() - 1]).unwrap();
     let from_damaged = scene.standby().await;
     let known = |warm: &WarmStandby| (warm.router().state_hash(), warm.backlog_len());

@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use tokio::sync::watch;
 
-/// How often what is shown is drawn anew while nothing changes.
+/// How often what is shown is drawn again while nothing changes.
 const PAUSE: Duration = Duration::from_secs(1);
 /// Changes that come closer together are drawn at once.
 const FRAME: Duration = Duration::from_millis(100);

@@ -70,7 +70,7 @@ impl RoutingGoesOn {
         }
     }
 
-    /// Whether a reservation for the contact that was passed over was under way.
+    /// Whether a reservation for the contact that was skipped was under way.
     fn under_way(&self, violation: &Violation, history: &History) -> bool {
         let Ok(contact_id) = ContactId::parse(&violation.subject) else { return false };
         let of = |it: &&(Cell, Delivered<RoutingFact>)| {

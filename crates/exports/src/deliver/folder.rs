@@ -17,7 +17,7 @@ pub enum FolderError {
     Io {
         /// What was to be written.
         path: PathBuf,
-        /// What the system said.
+        /// The system's error.
         #[source]
         source: io::Error,
     },

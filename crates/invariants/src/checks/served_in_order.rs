@@ -230,7 +230,7 @@ fn sorted(required_skills: &[Clause]) -> Vec<Clause> {
     skills
 }
 
-/// What excuses that a contact was passed over.
+/// What excuses that a contact was skipped.
 struct Reasons<'a> {
     reoffer: BTreeMap<&'a QueueId, Millis>,
     leases: BTreeMap<&'a NodeId, Vec<(Timestamp, bool)>>,

@@ -39,7 +39,7 @@ impl Place {
 /// How many different causes are kept.
 const CAUSES_MAX: usize = 5;
 
-/// The lines that were passed over.
+/// The lines that were skipped.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct Unread {
     /// How many.

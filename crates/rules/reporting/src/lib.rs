@@ -63,11 +63,11 @@ use trunkline_model::vocabulary::{AgentId, CompanyId, Timestamp};
 /// Everything that is counted in one process.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub struct Reporting {
-    /// Of the contacts log.
+    /// A record of the contacts log.
     pub contacts: Contacts,
-    /// Of the agents log.
+    /// A record of the agents log.
     pub agents: Agents,
-    /// Of the directory log.
+    /// A record of the directory log.
     pub definitions: Definitions,
 }
 

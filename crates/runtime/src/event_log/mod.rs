@@ -218,7 +218,7 @@ pub enum LogError {
         file: String,
         /// The offset in the file.
         offset: u64,
-        /// What does not fit.
+        /// The mismatch.
         reason: String,
     },
     /// An earlier append of the lane failed; until a fence record begins a new epoch, anything else would leave a gap.
@@ -338,7 +338,7 @@ pub enum LogError {
         log: LogName,
         /// The partition.
         cell: Cell,
-        /// What was attempted.
+        /// The operation that failed.
         action: &'static str,
         /// The underlying error.
         reason: String,

@@ -35,8 +35,8 @@ pub struct Fenced<'a> {
 /// it: an owner that stays for long begins a new epoch now and then, so that this is never far.
 ///
 /// # Errors
-/// [`LogError::Fenced`] when a newer owner, or an earlier use of the same epoch, stands before the fence: its owner must not
-/// append anything. [`LogError::Gap`] when the log itself has one. Else as of [`super::EventLog::read`].
+/// [`LogError::Fenced`] when a newer owner, or an earlier use of the same epoch, precedes the fence: its owner must not append
+/// anything. [`LogError::Gap`] when the log itself has one. Otherwise as [`super::EventLog::read`].
 pub async fn last(log: &SharedLog, fenced: Fenced<'_>) -> Result<Option<Stored>, LogError> {
     let mut back = FIRST;
     loop {

@@ -19,19 +19,19 @@ use crate::facts::FactReader;
 #[derive(Debug, Clone, PartialEq)]
 #[allow(clippy::large_enum_variant, reason = "passed on one at a time")]
 pub enum Input {
-    /// Of the directory log.
+    /// A record of the directory log.
     Directory(Cell, Delivered<DirectoryFact>),
-    /// Of the contacts log.
+    /// A record of the contacts log.
     Contacts(Cell, Delivered<ContactFact>),
-    /// Of the routing log.
+    /// A record of the routing log.
     Routing(Cell, Delivered<RoutingFact>),
-    /// Of the agents log.
+    /// A record of the agents log.
     Agents(Cell, Delivered<AgentFact>),
-    /// Of the billing log.
+    /// A record of the billing log.
     Billing(Cell, Delivered<BillingFact>),
-    /// Of the reports log.
+    /// A record of the reports log.
     Reports(Cell, Delivered<ReportFact>),
-    /// Of the audit log.
+    /// A record of the audit log.
     Audit(Cell, Delivered<AuditFact>),
 }
 

@@ -1,9 +1,9 @@
 //! Snapshots of folded states, beside the archive. A process that starts begins from a snapshot and reads only what came
 //! since.
 //!
-//! A snapshot makes a start fast and never makes it correct: one that is missing, damaged, of another version or of
-//! another log is passed over, and the process folds the whole history. One process takes them ([`extend`]); no
-//! lease holder is disturbed.
+//! A snapshot makes a start fast and never makes it correct: one that is missing, damaged, of another version or of another
+//! log is skipped, and the process folds the whole history. One process takes them ([`extend`]); no lease holder is
+//! disturbed.
 //!
 //! ```text
 //! <place>/<cluster>/snapshots/<fold>-<cell>.v<version>

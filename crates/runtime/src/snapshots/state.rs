@@ -141,7 +141,7 @@ async fn sealed(
 /// last one came that this process took or tried to keep.
 ///
 /// # Errors
-/// When a log cannot be read, or in words when the snapshot cannot be kept.
+/// When a log cannot be read, or a message when the snapshot cannot be kept.
 pub async fn extend<F: Fold>(
     log: &SharedLog,
     cell: Cell,

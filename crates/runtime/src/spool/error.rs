@@ -29,7 +29,7 @@ pub enum SpoolError {
     /// The disk refused, or gave back something else than was written.
     #[error("could not {action} the spool in {}", dir.display())]
     Disk {
-        /// What was attempted.
+        /// The operation that failed.
         action: &'static str,
         /// The spool segment's directory.
         dir: PathBuf,
@@ -43,7 +43,7 @@ pub enum SpoolError {
     Unfit {
         /// Where.
         dir: PathBuf,
-        /// What does not fit.
+        /// The mismatch.
         reason: String,
     },
     /// The writer ended before the record was durable; it may be or not.

@@ -19,7 +19,7 @@ const LATER_PAUSE: Duration = Duration::from_millis(5);
 
 /// The state of a lane's sender.
 enum SenderState {
-    /// It takes the record behind the last one sent.
+    /// It takes the record after the last one sent.
     Open,
     /// The lane is being taken up again: nothing is sent until the log has acknowledged the fence record.
     Reopening,
@@ -129,7 +129,7 @@ impl LaneSender {
         }
     }
 
-    /// Sends the record behind the last one sent.
+    /// Sends the record after the last one sent.
     pub fn send(&mut self, record: Record, now: Instant) -> SendResult {
         assert!(record.sequence == self.sent_to + 1, "a hole would stop every reader of the log");
         let (sequence, size) = (record.sequence, record.size() as u64);

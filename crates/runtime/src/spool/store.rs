@@ -99,7 +99,7 @@ impl Store {
         room && self.making.is_none()
     }
 
-    /// Writes the record behind the last one written.
+    /// Writes the record after the last one written.
     pub fn write(&mut self, record: Record) -> Result<Written, SpoolError> {
         let Some(reel) = self.reels.back_mut() else { return Ok(Written::Later) };
         let sequence = record.sequence;

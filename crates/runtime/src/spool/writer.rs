@@ -55,8 +55,8 @@ impl<F: WireFact> SpooledWriter<F> {
     /// Folds the writer's own log up to its fence record, and checks that this fence holds.
     ///
     /// # Errors
-    /// [`LogError::Fenced`] when a newer owner, or an earlier use of the same epoch, stands before the fence: this writer
-    /// must not decide anything. Else as of [`FactReader::next`].
+    /// [`LogError::Fenced`] when a newer owner, or an earlier use of the same epoch, precedes the fence: this writer must not
+    /// decide anything. Otherwise as [`FactReader::next`].
     pub async fn catch_up(
         &self,
         reader: &mut FactReader<F>,

@@ -66,7 +66,7 @@ impl FileCopies {
     /// Uploads a file. Nothing may write to it meanwhile.
     ///
     /// # Errors
-    /// In words, when the file cannot be read or the place takes nothing. The copy before this one is still there.
+    /// A message, when the file cannot be read or the place takes nothing. The copy before this one is still there.
     pub async fn upload(&mut self, path: &Path) -> Result<UploadedCopy, String> {
         let (snapshots, name) = (self.snapshots.clone(), self.name.clone());
         let lists = snapshots.lists(&name).await?;
@@ -104,7 +104,7 @@ impl Snapshots {
     /// Starts the download of the newest copy to `path`, which must not exist. `None` when the archive has no copy.
     ///
     /// # Errors
-    /// In words, when the copies cannot be looked at, or the file cannot be made.
+    /// A message, when the copies cannot be looked at, or the file cannot be made.
     pub(crate) async fn fetch_file(
         &self,
         name: &str,

@@ -14,7 +14,7 @@ pub enum StoreError<S: Schema> {
     /// The database refused.
     #[error("could not {action} the {}", S::NAME)]
     Database {
-        /// What was attempted.
+        /// The operation that failed.
         action: &'static str,
         /// The database's error.
         #[source]

@@ -137,8 +137,8 @@ impl LazyDownload {
         Ok(download)
     }
 
-    /// Resolves when a part turned out to be damaged: the store has to be built anew. Never when another file has taken the place
-    /// of this one, because then that has happened. Cancel-safe.
+    /// Resolves when a part turned out to be damaged: the store has to be rebuilt. Never when another file has taken the place of
+    /// this one, because then that has happened. Cancel-safe.
     pub async fn damaged(&self) {
         self.damaged.notified().await;
         if !self.is_in_place() {

@@ -113,7 +113,7 @@ mod tests {
         assert_eq!(whole(chunk(1, 0, b"ab", false)), None);
         assert_eq!(whole(chunk(1, 2, b"cd", false)), None);
         assert_eq!(whole(chunk(1, 4, b"e", true)), Some(b"abcde".to_vec()));
-        // One that begins anew, one that leaves a hole, and one of another leader.
+        // One that starts over, one that leaves a hole, and one of another leader.
         assert_eq!(whole(chunk(1, 0, b"ab", false)), None);
         assert_eq!(whole(chunk(1, 0, b"xy", false)), None);
         assert!(receiver.add(chunk(1, 3, b"z", true)).is_err());

@@ -44,7 +44,7 @@ pub enum StoreError {
     /// The operating system refused.
     #[error("could not {action} {}", path.display())]
     Io {
-        /// What was attempted.
+        /// The operation that failed.
         action: &'static str,
         /// On what.
         path: PathBuf,
@@ -72,7 +72,7 @@ pub enum StoreError {
     StateDamaged {
         /// Where.
         path: PathBuf,
-        /// What does not fit.
+        /// The mismatch.
         reason: String,
     },
     /// The state database failed by itself.

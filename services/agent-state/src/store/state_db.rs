@@ -91,8 +91,8 @@ impl StateDb {
         BYTES_FLOOR + AMPLIFICATION_MAX * state_bytes as u64
     }
 
-    /// The same rows in a database made anew: sled gives nothing back to the file system by itself. A crash in between
-    /// leaves none, or one without rows, and the state is rebuilt from the snapshot and the log.
+    /// The same rows in a database made again: sled gives nothing back to the file system by itself. A crash in between leaves
+    /// none, or one without rows, and the state is rebuilt from the snapshot and the log.
     ///
     /// # Errors
     /// When the old one cannot be removed or the new one not be written.

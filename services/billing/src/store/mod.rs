@@ -1,4 +1,4 @@
-//! The ledger on disk: everything that billing knows of the past, in one file. It is disposable: it is built anew from the logs when it
+//! The ledger on disk: everything that billing knows of the past, in one file. It is disposable: it is rebuilt from the logs when it
 //! is lost, damaged, or of another version or cluster.
 //!
 //! The store keeps **facts**, by company and time, and an answer folds those that it needs: a month of a company is a small

@@ -66,7 +66,7 @@ pub struct ReportingApi {
 }
 
 impl ReportingApi {
-    /// Refuses while reports are computed anew and no earlier ones are there.
+    /// Refuses while reports are computed again and no earlier ones are there.
     fn complete(&self) -> Result<(), Status> {
         let Some(progress) = self.awaited.as_ref().and_then(CatchUp::progress) else { return Ok(()) };
         let message = format!("reports are computed anew: {progress}");

@@ -1,4 +1,4 @@
-//! The store on disk. It is disposable: it is built anew from the logs when it is lost, damaged or of another version
+//! The store on disk. It is disposable: it is rebuilt from the logs when it is lost, damaged or of another version
 //! (`rebuild.rs`).
 //!
 //! A checkpoint writes everything that changed, and how far each log was read, in one transaction. The store therefore always

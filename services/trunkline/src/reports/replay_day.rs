@@ -20,7 +20,7 @@ pub(crate) struct ReplayDayArgs {
     ///
     /// Rotated files may be given together in any order, and may be compressed by gzip. Exports of a database or a spreadsheet are
     /// read by the names of their columns, with commas, semicolons, tabs or | between the fields. Lines that cannot be read are
-    /// passed over and reported.
+    /// skipped and reported.
     #[arg(required = true, value_name = "FILE")]
     files: Vec<PathBuf>,
     #[command(flatten)]

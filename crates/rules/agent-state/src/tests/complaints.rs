@@ -284,7 +284,7 @@ fn a_chat_does_not_stay_with_an_agent_whose_desktop_is_gone_and_a_call_does() {
     assert_eq!(world.does("ben"), Activity::SignedOut);
 }
 
-/// Prevents: more at once than an agent serves, and a place that became free and was not filled: the fourth chat was passed over, and
+/// Prevents: more at once than an agent serves, and a place that became free and was not filled: the fourth chat was skipped, and
 /// the fifth taken.
 #[test]
 fn a_slot_that_is_free_is_filled_at_once_by_whoever_is_first_and_by_nobody_else() {

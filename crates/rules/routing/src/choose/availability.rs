@@ -24,7 +24,7 @@ pub(crate) enum Availability {
 impl Availability {
     pub(crate) const COUNT: usize = 4;
 
-    /// Why an agent this near was passed over, though it could serve the contact.
+    /// Why an agent this near was skipped, though it could serve the contact.
     pub(crate) fn reason(self) -> PassedOverReason {
         match self {
             Self::Available => PassedOverReason::RanksBehind,

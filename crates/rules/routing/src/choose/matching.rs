@@ -8,11 +8,11 @@
 //!   for it.
 //! - **D, nothing is left.** After a turn, no available agent could serve a contact that still seeks one,
 //!   unless the contact's company may have no more agents (`shares.rs`).
-//! - **E, order.** The turn goes through the contacts in the order of service. The first contact that can be
-//!   served gets the agent whom its selection puts first (`selection.rs`); then the next contact has its
-//!   turn. A contact is passed over only when no available agent can serve it, or by the claim of another
-//!   company (`shares.rs`). A contact that is its agent's next comes before all others (`wanted.rs`). Where
-//!   several phones ring for a contact, every contact gets a first agent before any contact gets a second.
+//! - **E, order.** The turn goes through the contacts in the order of service. The first contact that can be served gets
+//!   the agent whom its selection puts first (`selection.rs`); then the next contact has its turn. A contact is skipped
+//!   only when no available agent can serve it, or by the claim of another company (`shares.rs`). A contact that is its
+//!   agent's next comes before all others (`wanted.rs`). Where several phones ring for a contact, every contact gets a
+//!   first agent before any contact gets a second.
 //!
 //! Rule D holds before each input. So a new pair has at least one side that the input changed: a contact that
 //! seeks an agent now, or an agent who is available now. These are *fresh*. A turn looks only at the *fronts*

@@ -12,7 +12,7 @@ pub(crate) struct PendingReservation {
     pub wish: ReservationRequest,
     /// The number of the contact's queue visit.
     pub visit: u32,
-    /// Why the other agents were passed over, as of the turn that made the reservation request.
+    /// Why the other agents were skipped, as of the turn that made the reservation request.
     pub passed_over: Vec<PassedOver>,
     /// How the contacts of the company stood in that turn.
     pub claim: Claim,

@@ -44,7 +44,7 @@ const ABOUT_CONTACT: [&str; 8] = [
 pub(crate) struct MatchedPair {
     pub contact_id: ContactId,
     pub agent_id: AgentId,
-    /// Why the other agents were passed over.
+    /// Why the other agents were skipped.
     pub passed_over: Vec<PassedOver>,
     /// How the contacts of the company stood before the pair was made.
     pub claim: Claim,
@@ -214,7 +214,7 @@ impl Router {
     }
 }
 
-/// Why the agents other than `chosen` were passed over, for at most [`PASSED_OVER_MAX`] agents.
+/// Why the agents other than `chosen` were skipped, for at most [`PASSED_OVER_MAX`] agents.
 ///
 /// First come agents who missed the contact. Then come those who are available or lack a phone, in the order
 /// of selection; then those who are busy or not ready, by preference and id; last those who lack a skill.

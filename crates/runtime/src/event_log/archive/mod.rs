@@ -95,7 +95,7 @@ pub enum PlaceError {
     /// Anything else.
     #[error("could not {action} it: {reason}")]
     Failed {
-        /// What was attempted.
+        /// The operation that failed.
         action: &'static str,
         /// The error of the system or the storage service.
         reason: String,

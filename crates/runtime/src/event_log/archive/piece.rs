@@ -115,7 +115,7 @@ impl Piece {
     /// Reads a file and checks everything in it.
     ///
     /// # Errors
-    /// What does not fit.
+    /// The mismatch.
     pub fn read(file: &Bytes, cluster: &str, log: LogName, cell: Cell, first: u64) -> Result<Self, String> {
         let damaged = || "it is damaged".to_owned();
         if !file.starts_with(MAGIC) {

@@ -161,7 +161,7 @@ impl Source {
         }
     }
 
-    /// The piece behind the last one read.
+    /// The piece after the last one read.
     async fn next(&self, link: &Link) -> Result<Option<(Piece, Link)>, LogError> {
         let (mut pieces, place) = (link.pieces.clone(), link.place + 1);
         if place >= pieces.len() {

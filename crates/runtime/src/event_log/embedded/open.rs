@@ -50,7 +50,7 @@ pub enum OpenError {
     NoLog {
         /// The directory.
         dir: PathBuf,
-        /// What does not fit.
+        /// The mismatch.
         reason: String,
     },
     /// The options contradict each other or the limits of the format.
@@ -64,7 +64,7 @@ pub enum OpenError {
     /// The operating system refused.
     #[error("could not {action} {}", path.display())]
     Io {
-        /// What was attempted.
+        /// The operation that failed.
         action: &'static str,
         /// On what.
         path: PathBuf,

@@ -82,7 +82,7 @@ pub struct Damage {
     pub file: String,
     /// The offset in the file.
     pub offset: u64,
-    /// What does not fit.
+    /// The mismatch.
     pub reason: String,
 }
 

@@ -37,7 +37,7 @@ pub struct KafkaOptions {
     pub cluster: String,
     /// Partitions a topic.
     pub cells: u32,
-    /// Stands before the name of the log in the name of its topic: `trunkline.` makes `trunkline.contacts`.
+    /// precedes the name of the log in the name of its topic: `trunkline.` makes `trunkline.contacts`.
     pub topic_prefix: String,
     /// The largest record taken, by [`Record::size`](crate::event_log::Record::size), in bytes. At most 64 MiB.
     pub record_bytes_max: usize,

@@ -23,7 +23,7 @@ pub const PAYLOAD_LEN_MAX: usize = 64 << 20;
 pub enum Record {
     /// This replica's vote.
     Vote(Vote),
-    /// An entry, at the index behind the last one.
+    /// An entry, at the index after the last one.
     Entry(Entry),
     /// Entries from this index on are forgotten: another leader has others.
     Truncate(u64),

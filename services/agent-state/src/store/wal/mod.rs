@@ -45,7 +45,7 @@ pub enum WalError {
     /// The operating system refused.
     #[error("could not {action} {}", path.display())]
     Io {
-        /// What was attempted.
+        /// The operation that failed.
         action: &'static str,
         /// On what.
         path: PathBuf,
@@ -60,7 +60,7 @@ pub enum WalError {
         path: PathBuf,
         /// Where in it.
         offset: u64,
-        /// What does not fit.
+        /// The mismatch.
         reason: String,
     },
     /// It was found damaged before, and the mark has not been removed.

@@ -16,8 +16,8 @@ use crate::store::failure::Failure;
 
 /// Bytes written before one sync, about; what waits beyond is the next group.
 const GROUP_BYTES_MAX: usize = 4 << 20;
-/// Zeros kept behind the last record, at most: a sync of bytes that the file has room for need not write its length down too,
-/// and is done sooner. A segment has them only while it is written.
+/// Zeros kept after the last record, at most: a sync of bytes that the file has room for need not write its length down too, and is
+/// done sooner. A segment has them only while it is written.
 const ROOM_MAX: u64 = 1 << 20;
 const ROOM_MIN: u64 = 4 << 10;
 
@@ -227,7 +227,7 @@ impl Writer {
         Ok(())
     }
 
-    /// Leaves nothing behind the last record, and makes that durable.
+    /// Leaves nothing after the last record, and makes that durable.
     fn finish_file(&mut self) -> Result<(), WalError> {
         let path = segment_path(&self.dir, self.number);
         self.file.set_len(self.len).map_err(io_error("cut", &path))?;
