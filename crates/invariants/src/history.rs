@@ -43,7 +43,7 @@ pub struct LocatedFact<'a, F> {
     pub place: RecordLocation,
     /// Its id, stream, times and causes.
     pub meta: &'a Meta,
-    /// What it says.
+    /// The fact.
     pub fact: &'a F,
 }
 

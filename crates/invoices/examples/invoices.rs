@@ -29,7 +29,7 @@ fn main() {
             std::fs::write(&path, bytes).unwrap();
             println!("{}", path.display());
         };
-        // There is none of what is not issued.
+        // A draft has no XML.
         if let Ok(xml) = ubl::write(document, Profile::XRechnung) {
             write(".xml", xml.into_bytes());
         }

@@ -17,7 +17,7 @@ pub struct Document {
     pub issued_on: Date,
     /// What the document is about: usually a month (BG-14).
     pub period: Period,
-    /// Of every amount, by default (BT-5).
+    /// The currency of every amount, unless another is named (BT-5).
     pub currency: Currency,
     /// The operator (BG-4).
     pub seller: Party,
@@ -156,7 +156,7 @@ pub struct Line {
     pub contract_version: Option<u32>,
     /// How much was used (BT-129).
     pub quantity: Decimal,
-    /// Of what (BT-130).
+    /// The unit of the quantity (BT-130).
     pub unit: Unit,
     /// The price (BT-146) of `per` units. Not negative.
     pub price: Decimal,
@@ -222,7 +222,7 @@ pub enum Effect {
 pub struct Share {
     /// In percent.
     pub percent: Decimal,
-    /// Of this.
+    /// The base amount.
     pub of: Amount,
 }
 
@@ -255,11 +255,11 @@ pub enum VatCategory {
 /// Sums of a document. All follow from its lines, adjustments and what was paid.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct Totals {
-    /// Of the lines (BT-106).
+    /// The sum of the lines (BT-106).
     pub lines: Amount,
-    /// Of the document's allowances (BT-107).
+    /// The sum of the document's allowances (BT-107).
     pub allowances: Amount,
-    /// Of the document's charges (BT-108).
+    /// The sum of the document's charges (BT-108).
     pub charges: Amount,
     /// Before VAT (BT-109).
     pub net: Amount,
@@ -273,7 +273,7 @@ pub struct Totals {
     pub payable: Amount,
 }
 
-/// What is taxed in one way.
+/// The VAT breakdown for one category and rate.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct VatTotal {
     /// The way.
@@ -311,7 +311,7 @@ pub struct Payment {
 /// A bank account.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Account {
-    /// Of the holder (BT-85).
+    /// The name of the account holder (BT-85).
     pub holder: String,
     /// The IBAN, or another number where there are none (BT-84).
     pub number: String,

@@ -56,7 +56,7 @@ pub(crate) fn amount(amount: Amount, currency: Currency) -> String {
     text
 }
 
-/// Peppol allows one note, so all that is said in words is one.
+/// Peppol allows one note, so all notes are joined.
 pub(crate) fn note(document: &Document) -> String {
     let definitions = document.definitions.iter().map(|it| format!("{}: {}", it.term, it.meaning));
     let tax = document.tax_currency.iter().map(|it| it.rate.clone());

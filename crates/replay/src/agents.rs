@@ -33,7 +33,7 @@ struct Served<'a> {
 /// Callers by the date on which they waited: from when, until when, for which kind.
 type Waiting<'a> = BTreeMap<&'a str, Vec<(Timestamp, Timestamp, &'a str)>>;
 
-/// The agents of a log. Where it does not tell when they were there, their conversations do.
+/// The agents of a log. Where it has no sign-ins, presence is inferred from their conversations.
 pub(crate) fn agents(told: &LogContent) -> Agents<'_> {
     let (mut served, waiting) = served(&told.calls);
     for (name, kinds) in &told.serves {

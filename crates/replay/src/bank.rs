@@ -20,7 +20,7 @@ use crate::table::values::{RowError, clock, seconds, whole};
 /// How much earlier than they came calls of priority 2 are queued.
 pub const HEAD_START: Millis = Millis::from_secs(90);
 const OUTCOMES: [&str; 3] = ["AGENT", "HANG", "PHANTOM"];
-/// Of an answered call that reached no agent.
+/// The agent field of an answered call that reached no agent.
 const NO_SERVER: &str = "NO_SERVER";
 
 /// Where in a row what is needed stands.

@@ -1,7 +1,7 @@
-//! How good what callers were told of their wait was: a p80 is good when 80 % wait no longer.
+//! The accuracy of announced waits: a p80 is accurate when 80 % of the callers wait no longer.
 //!
-//! A caller who gave up would have waited longer, no log tells how much: it counts as long as it waited (Kaplan and Meier
-//! 1958, over the wait as a part of what was told).
+//! An abandoned call is censored: it counts as long as it waited (Kaplan and Meier 1958, over the wait as a share of the announced
+//! one).
 
 use trunkline_model::vocabulary::Millis;
 use trunkline_routing_rules::ExpectedWait;
@@ -9,20 +9,20 @@ use trunkline_routing_rules::ExpectedWait;
 use crate::day::End;
 use crate::patience::Patience;
 
-/// A wait that is as long as was told.
+/// A wait exactly as long as announced.
 const WHOLE: i64 = 1_000_000;
 
-/// What came of what was told.
+/// How actual waits compare with the announced ones.
 #[derive(Debug, Clone, Copy, Default, PartialEq)]
 pub struct Calibration {
-    /// Calls that had to wait and were told how long.
+    /// Calls that had to wait and got an estimate.
     pub told: usize,
     /// The part of them that waited no longer than p50, p80 and p95.
     pub within: [f64; 3],
 }
 
 impl Calibration {
-    /// Of what each call was told and what became of it.
+    /// Computes it from each call's estimate and outcome.
     pub fn of<'a>(calls: impl IntoIterator<Item = (&'a Option<ExpectedWait>, &'a End)>) -> Self {
         let calls: Vec<(ExpectedWait, Millis, bool)> = calls
             .into_iter()

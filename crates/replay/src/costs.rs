@@ -38,7 +38,7 @@ pub struct Cost {
     pub currency: String,
     /// The price that passes it on.
     pub price: String,
-    /// What tells it from others.
+    /// Its unique reference.
     pub reference: String,
     /// What it was for.
     pub description: String,

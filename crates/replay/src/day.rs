@@ -31,7 +31,7 @@ pub struct Shift {
 pub struct Agent {
     /// As the log calls it.
     pub name: String,
-    /// What it can do, by name.
+    /// Its skills, by name.
     pub skills: Vec<String>,
     /// When it is there, in order.
     pub shifts: Vec<Shift>,
@@ -128,7 +128,7 @@ pub fn play_and_tell(day: &Day, mut tell: impl FnMut(usize, ExpectedWait)) -> Ve
     let mut cell = Cell::new(day, first);
     let mut heard = Vec::new();
     while let Some(next) = events.peek().map(|Reverse((at, _))| *at) {
-        // What routing waits for itself comes first.
+        // The router's own timers come first.
         if let Some(due) = cell.next_timeout().filter(|due| *due < next) {
             cell.passes(due, &mut heard);
         } else if let Some(Reverse((at, event))) = events.pop() {

@@ -12,11 +12,11 @@ pub const THRESHOLD: Millis = Millis::from_secs(20);
 pub struct Counts {
     /// All.
     pub offered: u64,
-    /// Those that were answered.
+    /// The answered calls.
     pub answered: u64,
-    /// Those that gave up.
+    /// The abandoned calls.
     pub abandoned: u64,
-    /// Those that their queue sent elsewhere.
+    /// The calls that overflowed.
     pub flowed_out: u64,
     /// Those that no agent came for and that did not give up.
     pub left: u64,
@@ -55,7 +55,7 @@ impl Counts {
         }
     }
 
-    /// Of all calls.
+    /// Counts all calls.
     pub fn of<'a>(calls: impl IntoIterator<Item = (&'a Call, &'a End)>) -> Self {
         let mut counts = Self::default();
         calls.into_iter().for_each(|(call, end)| counts.add(call, end));

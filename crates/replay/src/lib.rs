@@ -4,9 +4,8 @@
 //! with the times they were there. The router is the one that runs in production; agent-state, media nodes and logs are
 //! played by [`cell`], which grants what it is asked for and connects at once. Nothing here waits or reads a clock.
 //!
-//! What a log does not tell has to be assumed, and is said: see [`log`] for what is inferred, [`patience`] for how long
-//! callers would have waited who did not have to; [`bank`] and [`queue_log`] for the logs that can be read, and [`text`] for the
-//! forms in which files of them come.
+//! What a log lacks is assumed, and the output lists the assumptions. See [`log`] for what is inferred, [`patience`] for how long
+//! answered callers would have waited, [`bank`] and [`queue_log`] for the supported logs, and [`text`] for their encodings.
 //!
 //! [`cdr`] reads the CDRs of other products, [`import`] turns them into facts, and [`costs`] reads what is passed on to clients.
 

@@ -1,6 +1,6 @@
 //! A call log as a [`Day`], whatever it was written by.
 //!
-//! Assumed, as no call log tells it:
+//! Assumed, because no call log records it:
 //!
 //! - a kind of call is a queue, and an agent can serve the kinds it was seen to serve anywhere in the log;
 //! - where the log does not tell when an agent was there: from its first conversation of a date to the end of its last, but for
@@ -26,7 +26,7 @@ use crate::table::fault::{Fault, Unread};
 use crate::table::notation::Notation;
 use crate::table::text::Text;
 
-/// What a log was written by.
+/// The product that wrote a log.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub enum Source {
     /// See [`crate::bank`].
@@ -36,10 +36,10 @@ pub enum Source {
     QueueLog,
 }
 
-/// A log as a day, and what it tells of how that day went.
+/// A log as a day to replay, with the outcomes that it recorded.
 #[derive(Debug, Clone, Default)]
 pub struct Log {
-    /// What it was written by.
+    /// The product that wrote it.
     pub source: Source,
     /// The day, as long as the log is.
     pub day: Day,
@@ -55,7 +55,7 @@ pub struct Log {
     pub open: Vec<(Timestamp, Timestamp)>,
     /// When agents were there, all of them together.
     pub present: Vec<Shift>,
-    /// Of so many agents the log does not tell when they were there, and their conversations have to.
+    /// The number of agents whose presence is inferred from their conversations.
     pub inferred_count: usize,
     /// So many agents let calls ring, and are taken to be away then.
     pub missed_count: usize,
@@ -188,7 +188,7 @@ impl Log {
         log
     }
 
-    /// The calls with nothing but what the log tells: one of which it tells no conversation has talked for no time.
+    /// The calls with recorded values only: one without a recorded conversation has no talk time.
     pub fn calls_as_told(&self) -> Vec<Call> {
         let calls = self.day.calls.iter().zip(&self.talks);
         calls.map(|(call, talk)| Call { talk: talk.unwrap_or(Millis::ZERO), ..call.clone() }).collect()

@@ -1,4 +1,4 @@
-//! How long callers who were answered would have waited: a log tells it only of those who gave up.
+//! How long callers who were answered would have waited: a log shows the patience of abandoning callers only.
 //!
 //! The Kaplan–Meier estimate (Kaplan and Meier 1958): of those who waited for at least so long, the part that gave up just
 //! then. Callers who were answered count among those who waited, and then no more. A mean of the times of those who gave up would

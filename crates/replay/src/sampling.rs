@@ -1,4 +1,4 @@
-//! What is drawn for calls of which the log does not tell it.
+//! Samples the durations that a log lacks.
 
 use std::collections::BTreeMap;
 

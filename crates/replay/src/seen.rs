@@ -1,4 +1,4 @@
-//! What logs of every kind tell, before anything is assumed.
+//! The content of a log of any kind, before anything is assumed.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -31,7 +31,7 @@ pub(crate) struct LoggedCall {
     pub at: Timestamp,
     pub waited: Millis,
     pub outcome: Outcome,
-    /// Of an answered call, where the log tells which agent it had.
+    /// The conversation of an answered call, if the log names its agent.
     pub talk: Option<Talk>,
 }
 
@@ -56,7 +56,7 @@ pub(crate) struct Presence {
     pub missed: Vec<Shift>,
 }
 
-/// Everything a log tells.
+/// Everything that a log records.
 #[derive(Debug, Default)]
 pub(crate) struct LogContent {
     pub calls: Vec<LoggedCall>,

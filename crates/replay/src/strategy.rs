@@ -6,7 +6,7 @@ use trunkline_model::vocabulary::{Millis, Preset, SelectionStrategy, Step};
 use crate::day::{Agent, Day, Shift};
 use crate::log::Log;
 
-/// What is different. What is not said stays as it is.
+/// The changes to try. Absent keys stay as they are.
 #[derive(Debug, Clone, Default, PartialEq, Deserialize)]
 #[serde(deny_unknown_fields, default)]
 pub struct Strategy {

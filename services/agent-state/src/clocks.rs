@@ -25,8 +25,8 @@ const ROUND: Duration = Duration::from_secs(1);
 const ROUND_SOON: Duration = Duration::from_millis(100);
 /// How long the rest is waited for then, once a majority has answered: a voter that says nothing must not hold up a start.
 const GRACE: Duration = Duration::from_millis(50);
-/// How long a replica that has just started waits for a majority to tell its clocks. Then it may stand for election all the same:
-/// voters of an older version tell nothing, and without a majority no leader is elected anyway.
+/// How long a replica that has just started waits for the clocks of a majority. Then it may stand for election anyway: voters of an
+/// older version report no clock, and without a majority no leader is elected.
 const UNHEARD_AFTER: Duration = Duration::from_secs(2);
 /// The longest a sleeper goes without looking at the time again.
 const LOOK_AGAIN: Duration = Duration::from_secs(1);
@@ -63,7 +63,7 @@ pub enum Trust {
     Alone,
     /// It was not compared since the start.
     Waits,
-    /// Fewer than a majority told their clocks in time.
+    /// Fewer than a majority reported their clocks in time.
     Unheard,
     /// It agrees with the others.
     Agrees {
@@ -111,7 +111,7 @@ pub struct Clocks(Arc<Shared>);
 struct Shared {
     afresh: ClockFactory,
     skew_max: Millis,
-    /// What commands are stamped by. It never goes back, so it is replaced when what it told was wrong.
+    /// The clock that stamps commands. It never goes back, so it is replaced after a wrong reading.
     told: watch::Sender<Clock>,
     trust: watch::Sender<Trust>,
     /// A comparison is wanted now.
@@ -129,7 +129,7 @@ impl Clocks {
         Self(Arc::new(Shared { afresh, skew_max, told, trust, wanted: Notify::new() }))
     }
 
-    /// What the machine's clock says, whatever was told before. This is what voters compare.
+    /// The machine's clock, regardless of earlier readings. This is what voters compare.
     pub fn wall(&self) -> Timestamp {
         (self.0.afresh)().now()
     }
@@ -159,7 +159,7 @@ impl Clocks {
         jumped(at, millis(since.elapsed()), now, self.0.skew_max)
     }
 
-    /// From now on tells no time before `at`, the time of the machine. Returns by how much the time told was moved on.
+    /// Gives no reading before `at`, the state machine's time, from now on. Returns by how much the clock was moved.
     pub fn not_before(&self, at: Timestamp) -> Millis {
         let moved = self.0.told.borrow().not_before(at);
         if moved > Millis::ZERO {
@@ -382,7 +382,7 @@ mod tests {
         let clock = Clock::system();
         let clocks = Clocks::new(clock.clone(), Arc::new(Clock::system), SKEW_MAX);
         round(&clocks, 2, Some(clocks.wall().0), Duration::ZERO);
-        // As if the machine's clock had been an hour ahead for a moment: what is told goes on from there.
+        // As if the machine's clock had been an hour ahead for a moment: readings continue from there.
         let hour = Millis(3_600_000);
         clock.not_before(clocks.wall() + hour);
         clocks.0.told.send_replace(clock);

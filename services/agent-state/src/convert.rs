@@ -56,7 +56,7 @@ pub enum DoorError {
         /// Why.
         problem: &'static str,
     },
-    /// What an agent serves cannot be.
+    /// The agent's channels are invalid.
     #[error("agents.channels of {agent_id}: {source}")]
     Channels {
         /// The agent.
@@ -346,7 +346,7 @@ fn said(session_id: &str, sequence: u64) -> Result<CommandSequence, DoorError> {
 /// The ids that a question names, each once.
 ///
 /// # Errors
-/// When one of them is none.
+/// When one of them is invalid.
 pub fn ids<T: std::str::FromStr<Err = IdError> + Ord>(
     texts: &[String],
     field: &'static str,
@@ -418,7 +418,7 @@ pub fn answers(answers: Vec<WishAnswer>) -> Vec<api::ReservationAnswer> {
     answers.into_iter().map(answer).collect()
 }
 
-/// A reply that does not belong to the action: a bug, told as one.
+/// A reply that does not belong to the action: a bug, reported as one.
 pub fn unexpected(done: &CommandResult) -> Status {
     tracing::error!(?done, "reply does not belong to the command");
     Status::internal("reply does not belong to the command")

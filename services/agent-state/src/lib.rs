@@ -151,7 +151,7 @@ pub async fn run_by(
     // Connections outlive their server for as long as a call on them does, and hold on to the data.
     closing.begin();
     consensus.stop().await;
-    // openraft may be heard first of what it was told second.
+    // openraft may report a consequence before the store reports its cause.
     match (ended, failure.seen()) {
         (Err(AgentStateError::Stopped(_)), Some(error)) => Err(AgentStateError::Failed(error)),
         (ended, _) => ended,
@@ -217,7 +217,7 @@ async fn leave(consensus: &Consensus, shutdown: &Shutdown, closing: &Shutdown) -
     std::future::pending().await
 }
 
-/// Leads while this replica is the leader, and tells how it stands; never ends but with an error.
+/// Leads while this replica is the leader, and reports its health. Ends only with an error.
 async fn watch(
     config: &Config,
     consensus: &Consensus,

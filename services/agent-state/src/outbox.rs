@@ -33,7 +33,7 @@ pub const LANE: &str = "agents";
 const TAKE_COUNT_MAX: usize = 1024;
 /// How long non-urgent facts may be held back for batching, so that the log's readers are woken once for all of them.
 const HELD_MAX: Duration = Duration::from_millis(25);
-/// The pause before the state is told again what is published.
+/// The pause before the published index is proposed again.
 const TELL_AGAIN: Duration = Duration::from_millis(500);
 
 /// Why publishing ended.
@@ -131,7 +131,7 @@ impl Outbox {
         leading: &Leading,
         mut applied: watch::Receiver<u64>,
     ) -> Result<(), OutboxError> {
-        // Behind what this leader has published, whether or not the state has been told yet.
+        // After what this leader has published, whether or not the state has recorded that yet.
         let mut behind = 0;
         let mut held_until = None;
         loop {
@@ -237,7 +237,7 @@ fn index_in(cell: Cell, stored: &Stored) -> Result<u64, OutboxError> {
 
 const AGENTS: trunkline_model::vocabulary::LogName = trunkline_model::vocabulary::LogName::Agents;
 
-/// What tells the state that everything up to a Raft index is in the log.
+/// The command that records that everything up to a Raft index is in the log.
 fn advance(leading: &Leading, through: u64) -> Logged {
     Logged::OutboxAdvance(api::OutboxAdvance {
         command_id: leading.command_id(),

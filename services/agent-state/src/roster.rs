@@ -147,7 +147,7 @@ impl DeviceOwners {
         self.users = users;
     }
 
-    /// What agent-state is to be told next: a phone is registered for its new agent, and removed from the old one.
+    /// The next command for agent-state: register a phone for its new agent, or remove it from the old one.
     pub fn next(&self, command_id: impl Fn() -> String) -> Option<[Logged; 2]> {
         let Move { from, to, device_id: old, device } = self.moves.last()?;
         Some([

@@ -29,7 +29,7 @@ pub struct Service {
     pub mint: IdGenerator,
     /// Spans and metrics.
     pub telemetry: Telemetry,
-    /// What contacts can come to.
+    /// The wrap-up codes.
     pub codes: Codes,
     /// How many cells the logs have.
     pub cell_count: u32,
@@ -84,8 +84,8 @@ impl Service {
         answer
     }
 
-    /// Makes sure that the state here may be told: a majority confirms that there is no newer one, unless that is good enough.
-    /// Gives where the leader answers, when it is another replica.
+    /// Makes sure that the local state may be served: a majority confirms that there is no newer one, unless a stale read is
+    /// allowed. Returns the leader's address when it is another replica.
     async fn confirmed(&self, stale_ok: bool) -> Result<Option<String>, Status> {
         match self.consensus.standing().leader.elsewhere() {
             other if stale_ok => Ok(other),

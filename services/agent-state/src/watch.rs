@@ -37,7 +37,7 @@ struct Watcher {
     only: BTreeSet<AgentId>,
     /// The index of the last message; `None` before the first.
     told: Option<u64>,
-    /// Where the caller has got to by another stream; nothing older is told.
+    /// The index that the client reached on another stream; nothing older is sent.
     after_index: u64,
     /// Messages of one index that are not sent yet.
     waiting: VecDeque<api::WatchAgentsResponse>,
@@ -46,7 +46,7 @@ struct Watcher {
 /// The messages for one who watches.
 ///
 /// # Errors
-/// When an id is none, or this replica does not lead and that is not good enough.
+/// When an id is invalid, or this replica does not lead and stale reads are not allowed.
 pub fn watch(
     consensus: &Consensus,
     shutdown: &Shutdown,
@@ -118,7 +118,7 @@ impl Watcher {
         }
     }
 
-    /// Whether what this replica tells may be stale. A leader that no majority answers does not know whether it still is one.
+    /// Whether this replica's state may be stale. A leader that no majority answers does not know whether it still is one.
     ///
     /// # Errors
     /// When it does not lead and that is not good enough.

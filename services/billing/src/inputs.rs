@@ -19,7 +19,7 @@ pub(crate) const DIRECTORY: Cell = Cell(0);
 /// So much work is priced in one record, and what the last of its causes ended besides.
 pub(crate) const WORK_COUNT_MAX: usize = 128;
 
-/// A reader behind a mark, or from the start when there is none.
+/// A reader after a mark, or from the start without one.
 pub(crate) async fn reader<F: WireFact>(
     log: &SharedLog,
     cell: Cell,

@@ -59,7 +59,7 @@ impl LedgerLog {
         Ok(Self { fold, cell, store: store.clone(), reader, proof, consumed: BTreeMap::new() })
     }
 
-    /// Reads up to a position, which must be in the log. Tells how far it is.
+    /// Reads up to a position, which must be in the log. Reports its progress.
     pub async fn read_to(&mut self, end: Position, tell: impl Fn(Position)) -> Result<(), Stopped> {
         loop {
             let (mut records, mut fact_count) = (Vec::new(), 0);
@@ -98,7 +98,7 @@ impl LedgerLog {
         Ok(next)
     }
 
-    /// A fact that stands behind a place tells this log from others.
+    /// The fact after a position distinguishes this log from others.
     fn note(&mut self, before: Option<Position>, record: &Delivered<BillingFact>) {
         if let Some(first) = record.outcome.facts.first() {
             self.proof = Some((before, first.meta.event_id.clone()));

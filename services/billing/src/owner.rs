@@ -59,7 +59,7 @@ pub(crate) async fn run(
         if let Err(Stopped::Store(error)) = &ended
             && !matches!(error, StoreError::Replaced)
         {
-            // The database does not go on after a failure. What this says is said again at the next attempt.
+            // redb must be reopened after a failure. The next attempt reports a failure of this.
             let _ = store.run(|store| store.reopen()).await;
         }
         ended

@@ -158,7 +158,7 @@ fn refused(error: &InvoiceError) -> Status {
     status_of(kind, reason, error.to_string())
 }
 
-/// A number that is not whole is not told.
+/// An incomplete sum is never served.
 fn caught_up(view: &View) -> Result<(), Status> {
     match view.behind() {
         None => Ok(()),

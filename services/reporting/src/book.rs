@@ -45,7 +45,7 @@ const QUARTER_COUNT_MAX: usize = 10_000;
 pub struct Watermark {
     /// The last record read.
     pub position: Position,
-    /// What its reader knew there.
+    /// The reader's fencing state there.
     pub fence: FenceState,
     /// When the newest fact happened; `None` when no record had one.
     pub newest_at: Option<Timestamp>,

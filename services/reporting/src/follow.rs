@@ -1,4 +1,4 @@
-//! Follows a partition: reads, folds, and tells when it has caught up.
+//! Follows a partition: reads, folds, and reports when it has caught up.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -141,7 +141,7 @@ async fn read<F: Folded + Traced>(
     }
 }
 
-/// What is traced of a fact that was folded as it came. A rebuild tells nothing again.
+/// The spans of a fact that was folded live. A rebuild emits none.
 pub trait Traced: LogFact {
     /// Traces what reporting did with the fact.
     fn tell(_: &Telemetry, _: &ReportState, _: &Recorded<Self>) {}

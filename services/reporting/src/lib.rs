@@ -92,13 +92,13 @@ pub async fn run(
     .await??;
     let published = publisher::up_to_date(&platform.log, &config, published).await?;
     let (store, mut book) = up_to_date(&platform.log, store, book).await?;
-    // A book that begins with nothing tells nothing until it has everything.
+    // A book that starts empty answers nothing until it has caught up.
     let anew = book.watermarks.is_empty();
     let rebuilt = rebuild_path(&path);
     if anew {
         let _ = std::fs::remove_file(rebuilt);
     } else if rebuilt.exists() {
-        // An earlier process has begun to build it anew.
+        // An earlier process began a rebuild.
         store.file.rebuild().request();
     }
     let partitions = partitions(&platform.log, &config);

@@ -1,9 +1,8 @@
 //! Rebuilds a store while the one before it answers: one of an older version, or one in which something cannot be read.
 //!
-//! The new store is a file of its own beside the old one. It is folded from the logs like any other, also over restarts. When it
-//! has caught up, it takes the old one's place. Stores of the same version are compared first.
-//! The logs are the truth: where the two
-//! differ, the difference is told and the new store counts. A published figure that differs is published again, with its cause.
+//! The new store is a file of its own beside the old one. It is folded from the logs like any other, also over restarts. When it has
+//! caught up, it takes the old one's place. Stores of the same version are compared first. The logs are the truth: where the two
+//! differ, the difference is logged and the new store counts. A published figure that differs is published again, with its cause.
 
 use std::collections::BTreeMap;
 use std::path::Path;
@@ -90,14 +89,14 @@ impl Sums {
     }
 }
 
-/// Tells what differs between two stores.
+/// Logs the differences between two stores.
 async fn compare(old: &SharedBook, new: &SharedBook) -> Result<(), StoreError> {
     for count in 1..=COMPARED_COUNT {
         let (one, other) = (old.clone(), new.clone());
         let compared = tokio::task::spawn_blocking(move || {
             let until = [&one, &other].map(|it| it.lock().reporting.contacts.newest_at());
             let until = until.into_iter().min().flatten().unwrap_or_default() - SETTLED_AFTER;
-            // What the old one cannot tell any more is the reason for the new one.
+            // Damage in the old store is the reason for the rebuild, and no error.
             let before = sums(&one, until).ok();
             sums(&other, until).map(|after| (before, after))
         });

@@ -16,17 +16,17 @@ use crate::service::measured_leg;
 
 /// Records read for one story, at most; a longer story is cut at the end.
 pub const CHAPTER_COUNT_MAX: usize = 2_000;
-/// So many positions further on, a record is read by the same stream; others are asked for anew.
+/// So many positions further on, a record is read by the same stream; others get a new stream.
 const READ_ON_MAX: u64 = 200;
 
-/// What the logs tell of a contact.
+/// A contact's history, from the logs.
 #[derive(Debug, Default)]
 pub struct ContactStory {
     /// Its facts, in order of time, then of the flow.
     pub lines: Vec<FactLine>,
     /// What agents wrote about it, in order of time.
     pub notes: Vec<Note>,
-    /// What it came to, as the last agent said.
+    /// Its wrap-up code, as the last agent chose it.
     pub wrap_up_code: String,
     /// Its recording and consultation after the last fact.
     pub call: CallState,

@@ -62,7 +62,7 @@ impl EffectQueue {
         matches!(self.steps.front(), Some(Step::Durable(_, since)) if since.elapsed() > BEHIND_MAX)
     }
 
-    /// Does what stands on nothing any more.
+    /// Runs the effects whose facts are durable.
     pub(crate) fn advance(&mut self, effects: &mut Effects) {
         while let Some(Step::Do(_)) = self.steps.front() {
             if let Some(Step::Do(deed)) = self.steps.pop_front() {

@@ -100,7 +100,7 @@ impl Effects {
                 }
             }
             drop(spans);
-            // The owner may have ended: then the next one asks anew.
+            // The owner may have ended: then the next one asks again.
             let _ = answers.send(Input::ReservationsAnswered { answers: answered }).await;
         });
     }
@@ -159,7 +159,7 @@ impl Effects {
     /// Tells the media node that the contact leaves its queue, once; the router tells it again.
     pub(crate) fn turn_away(&mut self, command: TurnAwayCommand, traceparent: String) {
         let WayOut { reason, to } = &command.way_out;
-        // The end, and an overflow into another queue, are said as ever.
+        // An end and an overflow into another queue are sent as usual.
         let (queue_id, to) = match to {
             Destination::Queue(queue_id) if *reason == FlowOutReason::Overflowed => {
                 (queue_id.to_string(), None)

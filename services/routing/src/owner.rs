@@ -139,7 +139,7 @@ struct Owner<'a> {
 }
 
 impl Owner<'_> {
-    /// Tells the router one thing and puts everything it says into line.
+    /// Gives the router one input and queues all its outputs.
     async fn give(&mut self, input: Input) -> Result<(), LogError> {
         let answered: Vec<_> = match &input {
             Input::ReservationsAnswered { answers } => answers.iter().map(|(id, _)| id.clone()).collect(),
@@ -197,7 +197,7 @@ impl Owner<'_> {
         Ok(())
     }
 
-    /// Appends one outcome; what stands on it comes behind it in the line. Waits for the disk only when the log is full.
+    /// Appends one outcome; the effects that depend on it queue after it. Waits for the disk only when the log is full.
     async fn append(&mut self, outcome: Outcome<RoutingFact>) -> Result<(), LogError> {
         loop {
             match self.writer.append(&outcome) {

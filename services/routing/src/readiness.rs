@@ -27,7 +27,7 @@ enum State {
 }
 
 impl Readiness {
-    /// None of the cells has said anything yet.
+    /// No cell has reported yet.
     pub(crate) fn new(component: Component, cells: impl Iterator<Item = Cell>) -> Self {
         let starting = |cell| (cell, State::NotReady("starting".to_owned()));
         let cells = Mutex::new(cells.map(starting).collect());
@@ -55,7 +55,7 @@ impl Readiness {
     }
 
     fn say(&self, cell: Cell, state: State) {
-        // Held while the component is told, so that the last word of two cells is the last one told.
+        // Held while the component is updated, so that concurrent reports of two cells end with the later one.
         let mut cells = self.0.cells.lock();
         cells.insert(cell, state);
         let mut reasons = cells.values().filter_map(|state| match state {

@@ -42,7 +42,7 @@ pub(crate) enum QueueQuery {
 pub(crate) enum QueueCommand {
     /// To be carried out; answered once that is durable.
     Order(SupervisorCommand, oneshot::Sender<Result<u32, OrderRefused>>),
-    /// To be told of changes.
+    /// Subscribes to changes.
     Watch(oneshot::Sender<Watched>),
 }
 
@@ -84,7 +84,7 @@ impl OwnerHandle {
                 status_of(RejectionKind::ResourceExhausted, "OVERLOADED", message)
             }
         })?;
-        // The owner drops the question with its tenure. What it was told before that, or has no time to answer, may be done.
+        // The owner drops the request with its tenure. A command that got no answer may still have been carried out.
         let answered = tokio::time::timeout(ANSWER_TIME_MAX, answer).await;
         let late = |_| {
             let message =

@@ -22,7 +22,7 @@ pub(crate) fn queues(router: &Router, company_id: Option<&CompanyId>) -> Vec<pb:
     views.collect()
 }
 
-/// One queue, without who waits there; `None` when there is none.
+/// One queue without its waiting contacts; `None` when it is not defined.
 pub(crate) fn queue(router: &Router, queue_id: &QueueId) -> Option<pb::QueueView> {
     let board = router.queue_board(queue_id)?;
     Some(pb::QueueView {

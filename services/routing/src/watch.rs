@@ -22,7 +22,7 @@ use trunkline_runtime::grpc::{RejectionKind, status_of};
 
 use crate::views;
 
-/// How long changes are collected before they are told.
+/// How long changes are collected before they are sent.
 const COLLECTED_FOR: Duration = Duration::from_millis(250);
 /// How long a board is kept after its last watcher left: a client that was cut off comes back and gets what it missed.
 const KEPT_FOR: Duration = Duration::from_secs(60);
@@ -100,7 +100,7 @@ impl QueuePublisher {
         Watched { board, versions, heard: None }
     }
 
-    /// Sees whether there is something to tell, after an input.
+    /// Checks for changes to send, after an input.
     pub(crate) fn heed(&mut self, router: &Router) {
         if self.due.is_none() && self.board.is_some() && router.queues_changed() {
             self.due = Some(self.looked_at + COLLECTED_FOR);
@@ -147,13 +147,13 @@ struct Watcher {
     cells: Vec<Watched>,
     /// Only this company's queues; all when empty.
     company_id: String,
-    /// Whether everything is told next.
+    /// Whether the next message is a full snapshot.
     whole: bool,
     /// Messages of one look that are not sent yet.
     waiting: VecDeque<pb::WatchQueuesResponse>,
 }
 
-/// The messages for one who watches, from behind a position that an earlier stream told.
+/// The messages for one watcher, after a position from an earlier stream.
 ///
 /// # Errors
 /// When that is no position.
@@ -166,7 +166,7 @@ pub(crate) fn stream(
         let message = format!("`{after_position}` is no position that was told from here");
         status_of(RejectionKind::InvalidArgument, "MALFORMED_POSITION", message)
     })?;
-    // Of another owner's versions nothing is known here, and so everything is told.
+    // The versions of another owner are unknown here, so the watcher gets a full snapshot.
     for (cell, (epoch, version)) in cells.iter_mut().zip(&after) {
         let known = *epoch == cell.board.epoch.0 && *version <= cell.board.told().version;
         cell.heard = known.then_some(*version);

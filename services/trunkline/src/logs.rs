@@ -15,7 +15,7 @@ use crate::Failure;
 const PAUSE: Duration = Duration::from_secs(1);
 /// How often the log is looked at.
 const LOOK: Duration = Duration::from_millis(500);
-/// A record may wait for its acknowledgement this long before it is said that the log takes none.
+/// A record may wait for its acknowledgement this long before the log counts as stalled.
 const STALLED_AFTER: Duration = Duration::from_millis(1_500);
 
 /// A log open for writing.

@@ -94,7 +94,7 @@ fn measure(
     let (from, to) = match offset(item) {
         None => (*first, *last),
         Some(offset) if item.occurred_at == *last => (*first + offset, *last),
-        // What was cut names its last instant.
+        // An item that was split names its last instant.
         Some(offset) => (*first + offset, item.occurred_at + Millis(1)),
     };
     let within = |pair: &[Timestamp]| Millis(pair[1].min(to).since(pair[0].max(from)).0.max(0));

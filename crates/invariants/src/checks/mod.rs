@@ -41,7 +41,7 @@ pub struct Violation {
     pub place: Option<RecordLocation>,
     /// Its subject, as the text of an id.
     pub subject: String,
-    /// What is wrong, in words.
+    /// The violation, as a sentence.
     pub message: String,
 }
 
@@ -56,7 +56,7 @@ impl Violation {
         Self { invariant, place: Some(place), subject: subject.to_string(), message: message.into() }
     }
 
-    /// Of the whole.
+    /// A violation without a single record as its place.
     pub fn of(invariant: &'static str, subject: impl fmt::Display, message: impl Into<String>) -> Self {
         Self { invariant, place: None, subject: subject.to_string(), message: message.into() }
     }

@@ -127,7 +127,7 @@ impl<'a> OpenCallback<'a> {
     }
 }
 
-/// What is not defined any more.
+/// The retired definitions.
 fn retired(history: &History) -> BTreeSet<&str> {
     let keys = history.directory_facts().filter_map(|seen| match seen.fact {
         DirectoryFact::DefinitionRetired { key, .. } => Some(key.as_str()),

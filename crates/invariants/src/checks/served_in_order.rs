@@ -54,7 +54,7 @@ struct Waiting<'a> {
     /// Since when it could be offered; `None` while it has a live offer.
     free_since: Option<Timestamp>,
     refused_at: Option<Timestamp>,
-    /// Its last offer said that it is not there.
+    /// Its last offer was refused because the contact is gone.
     gone: bool,
     /// It waits for one agent.
     wants_one: bool,
@@ -230,7 +230,7 @@ fn sorted(required_skills: &[Clause]) -> Vec<Clause> {
     skills
 }
 
-/// What excuses that a contact was skipped.
+/// The valid reasons for skipping a contact.
 struct Reasons<'a> {
     reoffer: BTreeMap<&'a QueueId, Millis>,
     leases: BTreeMap<&'a NodeId, Vec<(Timestamp, bool)>>,

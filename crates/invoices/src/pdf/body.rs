@@ -11,7 +11,7 @@ use crate::{Adjustment, Amount, Decimal, Effect, Kind, Line, Vat, VatCategory, V
 
 /// Where the totals begin.
 const TOTALS: f32 = 278.0;
-/// Of the sum to pay, in points.
+/// The font size of the amount due, in points.
 const TOTAL_SIZE: f32 = 11.0;
 
 /// The columns of the table of lines.

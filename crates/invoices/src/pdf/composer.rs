@@ -9,12 +9,12 @@ use crate::{Amount, Document, Kind, Language};
 // Margins by DIN 5008.
 pub(super) const LEFT: f32 = 70.87;
 pub(super) const RIGHT: f32 = WIDTH - 56.7;
-/// Of the second and later pages.
+/// The top margin of the second and later pages.
 const TOP: f32 = 84.0;
 pub(super) const BOTTOM: f32 = 762.0;
 /// Room for the sum at the end of a page.
 const CARRIED: f32 = 22.0;
-/// What is higher than this may be parted.
+/// A block higher than this may be split across pages.
 const WHOLE: f32 = 130.0;
 
 // The colours of the portal.
@@ -24,7 +24,7 @@ pub(super) const HAIR: [u8; 3] = [0xc8, 0xd3, 0xd9];
 pub(super) const TINT: [u8; 3] = [0xed, 0xf2, 0xf4];
 pub(super) const BLUE: [u8; 3] = [0x1f, 0x6f, 0x9f];
 
-/// Of the lines, in points.
+/// The font size of the lines, in points.
 pub(super) const LINE_SIZE: f32 = 9.0;
 
 pub(super) const fn plain(size: f32) -> Style {

@@ -8,7 +8,7 @@ use crate::{Kind, Party};
 const FACTS: f32 = 354.3;
 /// Where the first line of the recipient stands in the window of an envelope, by form B of DIN 5008.
 const RECIPIENT: f32 = 179.0;
-/// What is below the window.
+/// The top of the summary, below the address window.
 const SUMMARY: f32 = 264.0;
 
 impl Composer<'_> {

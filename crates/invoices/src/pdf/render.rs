@@ -77,7 +77,7 @@ pub(super) fn render(
     pdf.set_outline(outline(sheet));
     pdf.set_tag_tree(tree(sheet, &identifiers, words.tag));
 
-    // Amounts finer than two places can't be told in EN 16931. Such a document is for people alone.
+    // Amounts finer than two places cannot be expressed in EN 16931. Such a document is for people alone.
     let xml = cii::write(document).ok();
     let hybrid = xml.is_some();
     if let Some(xml) = xml {

@@ -8,7 +8,7 @@ use super::call::{Call, Outcome, Segment};
 
 /// CDRs have whole seconds, so instants that are this close may be the same.
 const ROUNDING: Millis = Millis::from_secs(1);
-/// Rows with one id that are further apart than this are two calls: some exports number the calls of each day anew.
+/// Rows with one id that are further apart than this are two calls: some exports number the calls of each day from the start.
 const ID_GAP_MAX: Millis = Millis::from_secs(900);
 
 /// What one row, or one visit of an event log, says about a call.

@@ -55,7 +55,7 @@ impl Times {
 struct Member {
     /// All queues it is in anywhere in the log.
     serves: BTreeSet<String>,
-    /// A line tells when it came or went.
+    /// The log records when it signed in or out.
     told: bool,
     /// Such a line has come.
     placed: bool,

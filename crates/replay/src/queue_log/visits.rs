@@ -1,4 +1,4 @@
-//! Visits to queues, from the lines that tell of them.
+//! Queue visits, from their log lines.
 
 use trunkline_model::vocabulary::{Millis, Timestamp};
 

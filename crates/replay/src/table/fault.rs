@@ -44,7 +44,7 @@ const CAUSES_MAX: usize = 5;
 pub struct Unread {
     /// How many.
     pub count: usize,
-    /// Of how many lines, without empty ones.
+    /// The number of lines, without empty ones.
     pub lines: usize,
     /// The first line of each cause, for the first five causes, and how many lines have it.
     pub causes: Vec<(Fault, usize)>,

@@ -68,7 +68,7 @@ mod tests {
         let (sender, requests) = mpsc::unbounded();
         let mut sent = taken_along(requests);
         let send = |entry, committed| sender.unbounded_send(request(entry, committed)).unwrap();
-        // What says nothing of it is none of our business.
+        // A message without a commit index is ignored.
         send(None, None);
         assert_eq!(of(sent.next().await), Some((None, None)));
         send(Some(1), None);

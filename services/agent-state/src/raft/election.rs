@@ -176,7 +176,7 @@ impl Consensus {
         self.wal.memory().last_log_id().map_or((0, 0), |id| (id.leader_id.term, id.index))
     }
 
-    /// Whether the leader this replica follows has not been heard of for so long that it is none.
+    /// Whether this replica's leader has been silent for so long that it counts as gone.
     pub(super) fn lost(&self) -> bool {
         self.pulse.silent() > 2 * self.timing.silent_max
     }
@@ -191,15 +191,15 @@ impl Consensus {
     }
 }
 
-/// Whether those of so many other voters who told, and one that stands with this end of its log, are a majority that misses a
-/// leader and has no more of the log.
+/// Whether a candidate with this last log id and the other voters that replied form a majority that misses a leader and has no
+/// longer log.
 fn wanted_by_majority<'a>(
     told: impl Iterator<Item = &'a PeerReport>,
     others: usize,
     silent_max: Duration,
     own: (u64, u64),
 ) -> bool {
-    // Voters of a version that does not tell decide all the same, by their votes.
+    // Voters of a version without this reply still decide by their votes.
     let misses = |it: &&PeerReport| it.silent.is_none_or(|silent| silent >= silent_max && it.log_end <= own);
     (told.filter(misses).count() + 1) * 2 > others + 1
 }

@@ -41,7 +41,7 @@ pub struct Identity {
     pub node_id: u64,
     /// Whether it belongs to a formed cluster.
     pub formed: bool,
-    /// What else it told; nothing when it is of a version that does not.
+    /// Its further details; empty for a version that reports none.
     pub told: Option<PeerReport>,
 }
 
@@ -52,11 +52,11 @@ pub struct PeerReport {
     pub offset: Millis,
     /// Its term.
     pub term: u64,
-    /// What it is in that term.
+    /// Its role in that term.
     pub role: Role,
     /// The leader, as far as it knows.
     pub leader: Option<u64>,
-    /// For how long it has heard of no leader; `None` when it is of a version that does not tell.
+    /// For how long it has heard of no leader; `None` when it is of a version that does not report it.
     pub silent: Option<Duration>,
     /// Term and index of the last entry of its log.
     pub log_end: (u64, u64),

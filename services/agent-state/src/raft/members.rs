@@ -85,7 +85,7 @@ pub enum ChangeError {
     /// There are enough.
     #[error("the cluster has {0} voters already, which is the most there may be")]
     Full(usize),
-    /// Those that would vote could decide nothing.
+    /// The resulting voters would have no quorum.
     #[error("of the {count} voters there would be, {answering} answer and {} must", count / 2 + 1)]
     Minority {
         /// How many there would be.

@@ -103,7 +103,7 @@ pub struct ReplicaStatus {
     pub leader: Leader,
     /// The replica that leads, as far as this one knows.
     pub leader_id: Option<u64>,
-    /// What this replica is in the current term.
+    /// This replica's role in the current term.
     pub role: Role,
     /// The current term.
     pub term: u64,

@@ -43,8 +43,7 @@ const DEADLINE_MIN: Duration = Duration::from_millis(500);
 /// A connection that has been silent for this long is reopened.
 const GIVEN_UP_AFTER: Duration = Duration::from_secs(2);
 
-/// How long a voter may leave everything unanswered before a line says so: a message that is late, or a restart that is
-/// over at once, is nothing to tell.
+/// How long a voter may be silent before that is logged. A late message or a quick restart is not worth a line.
 const SILENT_AFTER: Duration = Duration::from_secs(2);
 
 /// The result of an append request.
@@ -295,7 +294,7 @@ struct Voter {
     /// When it answered last; when it was asked first, if it never did.
     since: Instant,
     answered: bool,
-    /// Whether a line said that it does not answer.
+    /// Whether its silence was logged.
     told: bool,
 }
 
@@ -315,7 +314,7 @@ impl Voter {
         Self { since: now, answered: false, told: false }
     }
 
-    /// Takes an answer, or that there was none, into account; gives what is to be said, once.
+    /// Records an answer or its absence. Returns the line to log, once.
     fn note(&mut self, answered: bool, now: Instant) -> Option<ReachabilityChange> {
         let silent = now.saturating_duration_since(self.since);
         let silent_ms = u64::try_from(silent.as_millis()).unwrap_or(u64::MAX);
@@ -363,7 +362,7 @@ mod tests {
             (9_000, false, None),
             (10_000, true, Some(ReachabilityChange::Answers { silent_ms: 10_000 })),
             (10_100, true, None),
-            // One message that is late is nothing to tell.
+            // One late message is not logged.
             (10_300, false, None),
             (10_400, true, None),
             (12_399, false, None),

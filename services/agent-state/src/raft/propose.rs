@@ -46,7 +46,7 @@ pub enum ProposeError {
     /// Too many commands wait.
     #[error("too many commands wait")]
     Overloaded {
-        /// After how long there is room again, as far as can be told.
+        /// The estimated time until there is room again.
         again_after: Duration,
     },
     /// This replica must not lead.
@@ -348,7 +348,7 @@ impl Writer {
     async fn in_vain(&self) {
         let mut metrics = self.raft.metrics();
         let silent = async {
-            // Also without a change: silence is none.
+            // The quorum is checked on timeouts too, because silence changes no metric.
             while !matches!(tokio::time::timeout(QUORUM_LOOK_EVERY, metrics.changed()).await, Ok(Err(_))) {
                 if self.quorum.silent(&metrics.borrow_and_update()) {
                     return;

@@ -19,7 +19,7 @@ use trunkline_runtime::grpc::{RejectionKind, status_of};
 use super::message::Chunk;
 use crate::store::raft_types::{Raft, SnapshotMeta, TypeConfig, Vote};
 
-/// How long the disk is waited for. A leader that has heard nothing by then sends the snapshot anew.
+/// How long the disk is waited for. A leader that has heard nothing by then sends the snapshot again.
 const VOTE_TIME_MAX: Duration = Duration::from_secs(2);
 
 /// Receives a snapshot in chunks. Cheap to clone; clones share their state.
@@ -57,7 +57,7 @@ impl Receiver {
             return Ok(Ok(SnapshotResponse::new(own)));
         };
         let mut metrics = raft.metrics();
-        // What it tells of its vote is as of the disk.
+        // The vote in its metrics is the durable one.
         let followed = metrics.wait_until(|metrics| metrics.vote >= vote);
         if !matches!(tokio::time::timeout(VOTE_TIME_MAX, followed).await, Ok(Ok(_))) {
             return Err(Status::unavailable("this replica does not follow the sender yet"));

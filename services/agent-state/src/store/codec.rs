@@ -255,7 +255,7 @@ impl<T: Wire + Ord> Wire for BTreeSet<T> {
     }
 }
 
-/// Its rules; what could not be said is not read.
+/// Its rules. An invalid combination fails to decode.
 impl Wire for Channels {
     fn put(&self, out: &mut Vec<u8>) {
         self.rules().cloned().collect::<Vec<ChannelRule>>().put(out);
@@ -287,7 +287,7 @@ impl Wire for OutboxFact {
     }
 }
 
-/// In version 1 an agent could only become not ready, and the arm was not said.
+/// In version 1 an agent could only become not ready, and the variant was not stored.
 impl Wire for NextPresence {
     fn put(&self, out: &mut Vec<u8>) {
         match self {

@@ -66,7 +66,7 @@ pub struct View {
     pub membership: StoredMembership,
     /// Which agents changed lately.
     pub feed: Feed,
-    /// What changed and is not in the database yet.
+    /// The keys that changed since the last checkpoint.
     pub(super) unkept: DirtyKeys,
 }
 

@@ -103,7 +103,7 @@ pub fn changes(state: &State, touched: &DirtyKeys) -> Vec<(Vec<u8>, Option<Vec<u
 /// The state that rows make up.
 ///
 /// # Errors
-/// When a row is not one of ours, or the head is missing in a state that has other rows; when a newer program wrote them.
+/// When a row is invalid, the head is missing although there are other rows, or a newer program wrote them.
 pub fn state(rows: impl IntoIterator<Item = Row>) -> Result<State, CodecError> {
     let mut state = State::default();
     let (mut headed, mut empty) = (false, true);

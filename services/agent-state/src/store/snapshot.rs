@@ -16,7 +16,7 @@ use super::{StoreError, io_error, rows};
 use crate::store::raft_types::{LogId, SnapshotMeta, to_json};
 
 const MAGIC: &[u8; 8] = b"TKSNAP\x01\n";
-/// How often the names are listed anew because one vanished; each time another writer finished a whole snapshot meanwhile.
+/// How often the names are listed again because one vanished; each time another writer finished a whole snapshot meanwhile.
 const LOOKS_MAX: u32 = 100;
 
 /// The state as bytes, for a snapshot on disk or on the wire.

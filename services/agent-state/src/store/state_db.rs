@@ -80,7 +80,7 @@ impl StateDb {
         Ok((state_db, found))
     }
 
-    /// How large it is on disk, in bytes; 0 when that cannot be told.
+    /// How large it is on disk, in bytes; 0 when that is unknown.
     pub fn size_on_disk(&self) -> u64 {
         self.db.size_on_disk().unwrap_or_default()
     }

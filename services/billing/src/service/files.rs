@@ -24,7 +24,7 @@ use crate::print::{Print, explain};
 
 /// Stands for the id of what is not issued.
 const PREVIEW: &str = "preview";
-/// Of one part, in bytes.
+/// The size of one part, in bytes.
 const PART_LEN: usize = 64 * 1024;
 
 /// What a file is made of.
@@ -35,7 +35,7 @@ struct FileContent {
     currency: Option<Currency>,
     month: String,
     item_source: ItemSource,
-    /// What the file is called, without what tells its form.
+    /// The file's name without its extension.
     name: String,
     /// The English names of its lines, by id, for the files of items.
     line_names: BTreeMap<String, String>,
@@ -266,7 +266,7 @@ impl BillingApi {
         Ok(page)
     }
 
-    /// What a cost was for; empty of any other item.
+    /// The description of a cost; empty for any other item.
     async fn cost(&self, item_id: &str) -> Result<String, Status> {
         let Ok(item_id) = ItemId::parse(item_id) else { return Ok(String::new()) };
         let known = self.ask(move |store, _| store.measured([item_id]).map(Ok)).await?;

@@ -104,7 +104,7 @@ pub(super) fn invoice(text: &str) -> Result<InvoiceId, Status> {
     InvoiceId::parse(text).map_err(|error| bad_id(&error))
 }
 
-/// Documents are told as soon as all of them are here.
+/// Documents are served once all of them are read back.
 pub(super) fn read_back(view: &View) -> Result<(), Status> {
     caught_up(view)?;
     if view.orders.is_some() {
@@ -256,7 +256,7 @@ pub(super) async fn list(
     let shelf = bills.shelf(&company_id).await?;
     let mut documents = shelf.documents.of_company(&company_id).rev().peekable();
     if let Some(last) = last {
-        // Behind it; an id that is none of the company's gives nothing.
+        // The page starts after it; an id of another company gives an empty page.
         documents.by_ref().find(|it| it.invoice_id == last);
     }
     let invoices: Vec<Invoice> = documents

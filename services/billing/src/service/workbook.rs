@@ -17,7 +17,7 @@ use trunkline_proto::billing::v1::{DownloadInvoiceResponse, RatedItem};
 
 use super::rows;
 
-/// Of one part, in bytes.
+/// The size of one part, in bytes.
 const PART_LEN: usize = 64 * 1024;
 /// An exact amount has no end; a spreadsheet computes with so many places.
 const PLACES: u8 = 9;

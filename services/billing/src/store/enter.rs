@@ -21,7 +21,7 @@ use super::{Store, StoreError, Waiting, bad_row, failed};
 pub(crate) struct ReadPosition {
     /// The last record read, with the lanes there.
     pub mark: Mark,
-    /// A fact that stands behind a position: it tells whether a log is the one that was folded.
+    /// The fact after a position, which shows whether a log is the one that was folded.
     pub proof: Option<(Option<Position>, EventId)>,
 }
 

@@ -86,7 +86,7 @@ pub(super) struct ExportQueue {
     clock: Clock,
     mint: IdGenerator,
     state: Mutex<State>,
-    /// Told whenever something may be due.
+    /// Notified whenever something may be due.
     pub(super) changed: Notify,
 }
 

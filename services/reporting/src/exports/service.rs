@@ -376,7 +376,7 @@ fn delivery_answer(it: &super::record::Delivery) -> ExportDelivery {
     }
 }
 
-/// The worst that can be said of an export, and why.
+/// The most severe status of an export, with its reason.
 fn standing(it: &ExportRecord) -> (&'static str, &str) {
     let of = |wanted: &str| it.deliveries.iter().find(|it| delivery_state(&it.attempts.state) == wanted);
     match &it.outcome {

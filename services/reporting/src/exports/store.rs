@@ -72,7 +72,7 @@ impl ExportStore {
         Ok(Self { dir: dir.to_owned() })
     }
 
-    /// Everything of a kind. A damaged file stays where it is, for a person, and is told.
+    /// Everything of a kind. A damaged file stays where it is, for a person, and is logged.
     pub(super) fn all<T: StoredItem>(&self) -> Result<Vec<T>, ShelfError> {
         let folder = self.dir.join(T::FOLDER);
         let mut all = Vec::new();

@@ -1,8 +1,7 @@
 //! Publishes the figures of complete days and months, and publishes them again when a late fact changes one.
 //!
-//! The owner of a cell writes the lane `reports/<cell>` under the lease of that name. `domain::reporting::publish` decides;
-//! here the figures are fetched and the facts written. Every process folds the reports log, so that each can tell what was
-//! published.
+//! The owner of a cell writes the lane `reports/<cell>` under the lease of that name. `trunkline_reporting_rules` decides; here the
+//! figures are fetched and the facts written. Every process folds the reports log, so that each can tell what was published.
 //!
 //! A *round* measures all periods that may be due at one moment of the source, and hears of every fact up to that moment. Its
 //! outcomes name that moment. After a restart the owner hears again what came since the round before the last one, because the
@@ -171,7 +170,7 @@ pub(crate) async fn up_to_date(
 ) -> Result<Revisions, StoreError> {
     for cell in (0..log.cell_count()).map(Cell).filter(|cell| config.serves(*cell)) {
         let Some((position, _)) = published.mark(cell)?.read else { continue };
-        // A topic that is missing is told where it is needed.
+        // A missing topic is reported where it is needed.
         let end = log.end(LogName::Reports, cell).await.unwrap_or(Some(position));
         if end < Some(position) {
             tracing::warn!(%cell, stored = %position, "published figures are ahead of their log, reading it again");

@@ -116,7 +116,7 @@ impl FigureSource for SharedBook {
     }
 }
 
-/// What the store gave; what it did not give is told here.
+/// The store's result; an error is logged here.
 pub(super) fn readable<T>(read: Result<T, StoreError>) -> Option<T> {
     let told = |error: &StoreError| {
         tracing::warn!(error = error_chain(error), "figures wait for the report store");

@@ -22,7 +22,7 @@ use super::answers::figures_answer;
 use super::snapshot::Snapshot;
 use crate::book::ReportState;
 
-/// How often counts are made at most, and told at least.
+/// How often counts are computed at most, and sent at least.
 const MADE_EVERY: Duration = Duration::from_millis(250);
 const TOLD_EVERY: Duration = Duration::from_secs(10);
 /// Waiting contacts in one message.

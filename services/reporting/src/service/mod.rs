@@ -47,7 +47,7 @@ use crate::rows::StoredContact;
 use crate::store::StoreError;
 use crate::story::{self, ContactStory};
 
-/// Contacts or messages on a page when nothing is said, and at most.
+/// Contacts or messages on a page by default, and at most.
 const PAGE_SIZE_DEFAULT: usize = 100;
 const PAGE_SIZE_MAX: usize = 1_000;
 
@@ -61,7 +61,7 @@ pub struct ReportingApi {
     backlogs: agent_desk::BacklogCache,
     config: ReportingConfig,
     published: Revisions,
-    /// Set when the book began with nothing: it tells nothing until it has everything.
+    /// Set when the book started empty: it answers nothing until it has caught up.
     awaited: Option<CatchUp>,
 }
 

@@ -88,7 +88,7 @@ impl ReportingApi {
                     sums.entry(agent_id.clone()).or_default().merge(quarter);
                 }
             }
-            // What goes on was not booked yet.
+            // Ongoing activities are not booked yet.
             for (agent_id, sheet) in agents.sheets() {
                 for (_, quarter) in sheet.unbooked(now.min(to)).range(from..to) {
                     sums.entry(agent_id.clone()).or_default().merge(quarter);

@@ -25,7 +25,7 @@ pub(super) struct HeadRow {
     /// Lines, those that are gone included.
     #[prost(uint32, tag = "1")]
     pub line_count: u32,
-    /// Of these, gone.
+    /// How many of them were deleted.
     #[prost(uint32, tag = "2")]
     pub gone_count: u32,
     /// The latest beginning of a visit, in milliseconds since the beginning of the day.

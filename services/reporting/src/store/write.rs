@@ -56,9 +56,9 @@ pub struct Recalled {
 /// The digests of one contact.
 #[derive(Debug, Clone, Copy, Default)]
 pub struct Digest {
-    /// Of its record.
+    /// The digest of its record.
     pub record: SetHash,
-    /// Of the work for it.
+    /// The digest of the work for it.
     pub work: SetHash,
 }
 
@@ -75,9 +75,9 @@ impl Digest {
 pub struct Applied {
     /// The contacts of `late` that are in the store.
     pub late: Vec<ContactId>,
-    /// Of each closed contact, in their order.
+    /// The digest of each closed contact, in their order.
     pub closed: Vec<Digest>,
-    /// Of each orphan, in their order.
+    /// The digest of each orphan, in their order.
     pub orphans: Vec<Digest>,
 }
 

@@ -107,7 +107,7 @@ struct Player<'a> {
     caller: PhoneNumber,
     now: Timestamp,
     contact: Contact,
-    /// Of legs to numbers outside.
+    /// Numbers the legs to external numbers.
     serial: u32,
     /// Whether the caller lets the question pass that it just heard.
     silent: bool,

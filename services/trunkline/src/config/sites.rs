@@ -198,7 +198,7 @@ async fn show(cluster: &ClusterArgs, json: bool) -> Result<(), Failure> {
     Ok(())
 }
 
-/// What there is to say of a site.
+/// One site's row.
 #[derive(Debug, Default, PartialEq, Eq)]
 struct Row {
     site: String,

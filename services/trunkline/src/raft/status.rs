@@ -22,14 +22,14 @@ const ROUND_COUNT_ALL: usize = 10;
 /// The pause between two rounds: while commands come in, voters are rarely at one index at one instant.
 const PAUSE: Duration = Duration::from_millis(25);
 
-/// What one voter told.
+/// One voter's status.
 struct Voter {
     address: String,
     /// Or why there is no answer.
     told: Result<(u64, PeerReport), String>,
 }
 
-/// What all of them told.
+/// The status of all voters.
 pub(super) struct Status {
     voters: Vec<Voter>,
     /// The members, as the best-informed voter reports them; empty when none answered.
@@ -95,7 +95,7 @@ impl Status {
         }
     }
 
-    /// The member that should answer at an address and whose own answer there is none of.
+    /// The member that should answer at an address but did not.
     fn missing_at(&self, address: &str) -> Option<u64> {
         let answers = |node_id| self.voters.iter().any(|it| it.told.as_ref().is_ok_and(|it| it.0 == node_id));
         self.members.iter().find(|it| it.address == address && !answers(it.node_id)).map(|it| it.node_id)
@@ -106,7 +106,7 @@ impl Status {
         self.voters.iter().filter_map(|it| Some(it.told.as_ref().ok()?.1.feature_level)).collect()
     }
 
-    /// How many vote at each site, of those that tell theirs.
+    /// The number of voters at each site, among those that report a site.
     pub(super) fn voters_by_site(&self) -> BTreeMap<String, usize> {
         let mut sites = BTreeMap::new();
         for (node_id, told) in self.voters.iter().filter_map(|it| it.told.as_ref().ok()) {
@@ -117,7 +117,7 @@ impl Status {
         sites
     }
 
-    /// How many vote at each site; `None` unless all that vote tell theirs.
+    /// The number of voters at each site; `None` unless all voters report theirs.
     fn sites(&self) -> Option<BTreeMap<&str, usize>> {
         let mut sites = BTreeMap::new();
         let told = self.voters.iter().filter_map(|it| it.told.as_ref().ok());

@@ -13,7 +13,7 @@
 use crate::store::codec::{self, CodecError, Wire};
 use crate::store::raft_types::{Entry, LogId, Vote};
 
-/// Of the part before the payload, in bytes.
+/// The length of the header, in bytes.
 pub const HEADER_LEN: usize = 16;
 /// The largest payload, in bytes: a snapshot of the directory's roster fits many times.
 pub const PAYLOAD_LEN_MAX: usize = 64 << 20;

@@ -119,7 +119,7 @@ impl Drop for WriterThread {
     fn drop(&mut self) {
         let _ = self.stop.send(Job::Stop);
         if let Some(handle) = self.handle.take() {
-            // It has nothing to say beyond what its callers were told.
+            // The writer's errors have reached its callers already.
             let _ = handle.join();
         }
     }

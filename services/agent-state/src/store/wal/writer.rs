@@ -56,8 +56,7 @@ pub struct Writer {
     head: Memory,
     /// Segments, oldest first, with the index behind their last entry; the last is the newest.
     segments: Vec<(u64, u64)>,
-    /// Of the first failure, what callers are told. After it nothing is written: what a failed sync left on the disk is not
-    /// known.
+    /// The first failure, as callers get it. After it nothing is written: a failed sync leaves the disk in an unknown state.
     failed: Option<String>,
     /// Where it is kept.
     failure: Failure,

@@ -45,7 +45,7 @@ fn clock(ms: i64) -> String {
     format!("{}:{:02}:{:02}{part}", seconds / 3_600, seconds / 60 % 60, seconds % 60)
 }
 
-/// What tells a line from the others of its month.
+/// The name that distinguishes a line within its month.
 fn name(line: &BillLine) -> String {
     let band = match line.kind {
         LineKind::Time(band) | LineKind::Pieces(band) if band > 0 => format!(", band {}", band + 1),
