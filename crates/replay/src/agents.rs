@@ -4,8 +4,8 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use trunkline_model::vocabulary::{Millis, Timestamp};
 
+use crate::content::{LogContent, LoggedCall, without};
 use crate::day::{Agent, Shift};
-use crate::seen::{LogContent, LoggedCall, without};
 
 /// An agent who leaves a caller waiting for longer than this is not there.
 const AWAY_AFTER: Millis = Millis::from_secs(30);

@@ -10,7 +10,7 @@
 
 use trunkline_model::vocabulary::{Millis, Timestamp};
 
-use crate::seen::{LoggedCall, Outcome, Talk};
+use crate::content::{LoggedCall, Outcome, Talk};
 use crate::table::datetime::date;
 use crate::table::fault::Place;
 use crate::table::notation::Notation;

@@ -6,8 +6,8 @@ use std::sync::Arc;
 
 use trunkline_model::vocabulary::Timestamp;
 
+use crate::content::{LogContent, LoggedCall};
 use crate::log::Source;
-use crate::seen::{LogContent, LoggedCall};
 use crate::table::fault::{Fault, Place, Unread};
 use crate::table::notation::{Evidence, Notation};
 use crate::table::rows::{Field, Rows, SEPARATORS};

@@ -14,6 +14,7 @@ pub mod bank;
 pub mod calibration;
 pub mod cdr;
 mod cell;
+mod content;
 pub mod costs;
 pub mod day;
 mod files;
@@ -24,7 +25,6 @@ pub mod patience;
 pub mod queue_log;
 pub mod random;
 mod sampling;
-mod seen;
 pub mod strategy;
 pub mod table;
 

@@ -18,10 +18,10 @@ use std::collections::{BTreeMap, BTreeSet};
 use trunkline_model::vocabulary::{Millis, QueuePlan, Timestamp};
 
 use crate::agents::{Agents, agents};
+use crate::content::{LogContent, Outcome};
 use crate::day::{Call, Day, End, Queue, Shift};
 use crate::files::Files;
 use crate::sampling::DurationSampler;
-use crate::seen::{LogContent, Outcome};
 use crate::table::fault::{Fault, Unread};
 use crate::table::notation::Notation;
 use crate::table::text::Text;

@@ -5,8 +5,8 @@ use std::collections::BTreeMap;
 use trunkline_model::kernel::Rng;
 use trunkline_model::vocabulary::Millis;
 
+use crate::content::{LoggedCall, Outcome};
 use crate::patience::Patience;
-use crate::seen::{LoggedCall, Outcome};
 
 /// With fewer callers of a kind who gave up, all kinds together say how long they would have waited.
 const GAVE_UP_MIN: usize = 100;

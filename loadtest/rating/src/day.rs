@@ -5,7 +5,7 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use serde_json::json;
-use trunkline_billing::alone::price_all;
+use trunkline_billing::offline::price_all;
 use trunkline_model::facts::{ContactFact, DirectoryFact, Outcome};
 use trunkline_model::samples::{FactRecorder, revision};
 use trunkline_model::vocabulary::{Cell, ContactEndCause, Epoch};

@@ -64,7 +64,7 @@ impl StoreService for HostedLedger {
         }
         let (store, mut count) = (self.store(), 0);
         for cell in (0..self.platform.log.cell_count()).map(Cell) {
-            let marks = store.hand(cell).ok()?.unwrap_or_default().marks.0;
+            let marks = store.open_work(cell).ok()?.unwrap_or_default().marks.0;
             count +=
                 marks.iter().filter(|((_, of), _)| *of == cell).map(|(_, it)| it.position.0 + 1).sum::<u64>();
         }
@@ -121,12 +121,12 @@ async fn fold(platform: &Platform, view: &SharedView, cell: Cell, store: &Store)
     }
     if let Some(decided) = ledger.consumed(LogName::Agents) {
         while let Some(next) = inputs.agents.next_to(decided).await? {
-            let work = inputs.at_work.fold(&next.outcome);
+            let work = inputs.engagements.fold(&next.outcome);
             wait(&terms, cell, &mut ledger, store, work).await?;
         }
     }
-    let hand = inputs.hand(&directory);
-    store.run(move |store| store.keep(cell, hand)).await?;
+    let open_work = inputs.open_work(&directory);
+    store.run(move |store| store.save_open_work(cell, open_work)).await?;
     drop(Figures::open(log, cell, view, store).await);
     Ok(())
 }

@@ -11,7 +11,7 @@ use trunkline_runtime::event_log::{LogError, Pace, ReadFrom, SharedLog};
 use trunkline_runtime::facts::FactReader;
 use trunkline_runtime::host::sources::{Mark, Marks};
 
-use crate::at_work::AtWork;
+use crate::engagements::SharedEngagements;
 use crate::store::OpenWork;
 
 /// Everything of the directory is in this partition.
@@ -42,31 +42,35 @@ pub(crate) struct Inputs {
     pub contacts: FactReader<ContactFact>,
     talks: Talks,
     pub agents: FactReader<AgentFact>,
-    pub at_work: AtWork,
+    pub engagements: SharedEngagements,
 }
 
 impl Inputs {
     /// Resumes from the saved open work.
-    pub async fn open(log: &SharedLog, cell: Cell, hand: OpenWork) -> Result<Self, LogError> {
-        let mark = |name: LogName| hand.marks.0.get(&(name, cell));
+    pub async fn open(log: &SharedLog, cell: Cell, open_work: OpenWork) -> Result<Self, LogError> {
+        let mark = |name: LogName| open_work.marks.0.get(&(name, cell));
         Ok(Self {
             cell,
             contacts: reader(log, cell, mark(LogName::Contacts)).await?,
             agents: reader(log, cell, mark(LogName::Agents)).await?,
-            talks: hand.talks,
-            at_work: AtWork::new(hand.engagements),
+            talks: open_work.talks,
+            engagements: SharedEngagements::new(open_work.engagements),
         })
     }
 
     /// The open work, with how far the logs were read.
-    pub fn hand(&self, directory: &FactReader<DirectoryFact>) -> OpenWork {
+    pub fn open_work(&self, directory: &FactReader<DirectoryFact>) -> OpenWork {
         let marks = [
             ((LogName::Contacts, self.cell), mark_of(&self.contacts)),
             ((LogName::Agents, self.cell), mark_of(&self.agents)),
             ((LogName::Directory, DIRECTORY), mark_of(directory)),
         ];
         let marks: BTreeMap<_, _> = marks.into_iter().filter_map(|(of, mark)| Some((of, mark?))).collect();
-        OpenWork { talks: self.talks.clone(), engagements: self.at_work.lock().clone(), marks: Marks(marks) }
+        OpenWork {
+            talks: self.talks.clone(),
+            engagements: self.engagements.lock().clone(),
+            marks: Marks(marks),
+        }
     }
 
     /// The records that were taken into account.
@@ -102,7 +106,7 @@ impl Inputs {
 
     /// The work that a record of agents ended, and what is there behind it by now.
     pub fn worked(&mut self, first: Delivered<AgentFact>) -> Result<Vec<Work>, LogError> {
-        burst(&mut self.agents, first, |outcome| self.at_work.fold(outcome))
+        burst(&mut self.agents, first, |outcome| self.engagements.fold(outcome))
     }
 }
 

@@ -221,15 +221,15 @@ fn decide(
         let decision = issue(&folio.books(terms, *without_figures), company_id, *month, &mint.invoice(), now);
         let decision = decision.and_then(|mut decision| {
             if let Decision::Decided(_, facts) = &mut decision {
-                let CompanyDocuments { documents, disputes } = &folio.shelf;
+                let CompanyDocuments { documents, disputes } = &folio.docs;
                 credit_granted(documents, disputes, facts, || mint.invoice(), now)?;
             }
             Ok(decision)
         });
         return Ok(decision.map(|it| (it.map(IssuerResult::Document), folio.settling)));
     }
-    let shelf = store.shelf(company_id)?;
-    let (documents, disputes) = (&shelf.documents, &shelf.disputes);
+    let docs = store.company_documents(company_id)?;
+    let (documents, disputes) = (&docs.documents, &docs.disputes);
     let document = |it: Decision<_>| it.map(IssuerResult::Document);
     let dispute = |it: Decision<_>| it.map(IssuerResult::Dispute);
     let decision = match order {
@@ -245,7 +245,7 @@ fn decide(
             mark_paid(documents, company_id, invoice_id, payment.as_ref(), now).map(document)
         }
         IssuerCommand::Object(objection) => {
-            open_dispute(store, terms, &shelf, company_id, objection, &mint.dispute(), now)?.map(dispute)
+            open_dispute(store, terms, &docs, company_id, objection, &mint.dispute(), now)?.map(dispute)
         }
         IssuerCommand::Answer { dispute_id, credited_micros, answer: words } => {
             let note = mint.invoice();

@@ -3,15 +3,15 @@
 //! Billing owns the lane `billing/<cell>` of the billing log in each cell, and the lane `billing/documents` for what it issues. Its
 //! state is the fold of that log and of its inputs. The past of it is on disk ([`store`]), and a restart goes on from there.
 
-pub mod alone;
-mod at_work;
 mod config;
+mod engagements;
 mod figures;
 mod hosting;
 mod inputs;
 mod issued;
 mod issuer;
 mod ledger_log;
+pub mod offline;
 mod owner;
 mod price;
 mod print;
@@ -53,7 +53,7 @@ pub enum BillingError {
     Store(#[from] StoreError),
     /// The owner of a cell ended.
     #[error("could not price: {0}")]
-    Alone(String),
+    Offline(String),
     /// A task that blocks ended by a panic.
     #[error("could not finish a blocking task")]
     Task(#[from] tokio::task::JoinError),

@@ -91,10 +91,10 @@ pub(crate) async fn own(
     // Nothing is left to fold: this checks that the fence holds.
     ledger.reader.catch_up(&writer, fence, |_| {}).await?;
 
-    let hand = store.run(move |store| store.hand(cell)).await?.unwrap_or_default();
-    let known = hand.marks.0.get(&(LogName::Directory, DIRECTORY)).map(|it| it.position);
+    let open_work = store.run(move |store| store.open_work(cell)).await?.unwrap_or_default();
+    let known = open_work.marks.0.get(&(LogName::Directory, DIRECTORY)).map(|it| it.position);
     let directory = reader(log, DIRECTORY, None).await?;
-    let mut inputs = Inputs::open(log, cell, hand).await?;
+    let mut inputs = Inputs::open(log, cell, open_work).await?;
     let (terms, looks_back) = (Terms::default(), BTreeMap::new());
     let mut owner =
         Owner { platform, cell, view, store, writer, ledger, directory, terms, known, looks_back };
@@ -103,7 +103,7 @@ pub(crate) async fn own(
     tracing::info!(%cell, %epoch, "billing is owned");
 
     view.lock().fell_behind(cell, "prices what happened before");
-    view.lock().at_work.insert(cell, inputs.at_work.clone());
+    view.lock().engagements.insert(cell, inputs.engagements.clone());
     let mut kept_at = Instant::now();
     if let Some(end) = log.end(LogName::Contacts, cell).await? {
         while let Some(delivered) = inputs.contacts.next_to(end).await? {
@@ -231,8 +231,8 @@ impl Owner<'_> {
     }
 
     async fn keep(&mut self, inputs: &mut Inputs) -> Result<(), StoreError> {
-        let (cell, hand) = (self.cell, inputs.hand(&self.directory));
-        self.store.run(move |store| store.keep(cell, hand)).await
+        let (cell, open_work) = (self.cell, inputs.open_work(&self.directory));
+        self.store.run(move |store| store.save_open_work(cell, open_work)).await
     }
 
     /// All work that ended in the logs up to here is in the ledger.

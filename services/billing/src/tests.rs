@@ -1,8 +1,8 @@
 mod costs;
 mod explaining;
 mod issuing;
-mod keeping;
 mod measures;
+mod recovery;
 mod releasing;
 
 use std::collections::{BTreeMap, BTreeSet};

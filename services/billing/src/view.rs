@@ -9,7 +9,7 @@ use trunkline_billing_rules::{Ledger, Terms, going_on};
 use trunkline_model::vocabulary::{Cell, CompanyId, Timestamp};
 use trunkline_runtime::health::Component;
 
-use crate::at_work::AtWork;
+use crate::engagements::SharedEngagements;
 use crate::issued::IssuerRequest;
 use crate::release::Releasing;
 use crate::store::Store;
@@ -21,7 +21,7 @@ pub(crate) struct View {
     /// As far as the owner who read the directory last.
     pub terms: Arc<Terms>,
     /// The agents' engagements in each cell.
-    pub at_work: BTreeMap<Cell, AtWork>,
+    pub engagements: BTreeMap<Cell, SharedEngagements>,
     /// Where the issuer takes orders, while it does.
     pub orders: Option<mpsc::Sender<IssuerRequest>>,
     /// Where the owner of each cell takes decisions about suspended work, while it does.
@@ -42,7 +42,7 @@ impl SharedView {
         let view = View {
             store,
             terms: Arc::default(),
-            at_work: BTreeMap::new(),
+            engagements: BTreeMap::new(),
             orders: None,
             releases: BTreeMap::new(),
             behind,
@@ -60,8 +60,8 @@ impl SharedView {
 impl View {
     /// The work for a company that goes on at `now`, as a book of its own behind the ledger.
     pub fn going_on(&self, company_id: &CompanyId, now: Timestamp) -> Ledger {
-        let at_work: Vec<_> = self.at_work.values().map(AtWork::lock).collect();
-        going_on(&self.terms, at_work.iter().map(|it| &**it), company_id, now)
+        let engagements: Vec<_> = self.engagements.values().map(SharedEngagements::lock).collect();
+        going_on(&self.terms, engagements.iter().map(|it| &**it), company_id, now)
     }
 
     /// A cell is behind, and why.

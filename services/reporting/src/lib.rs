@@ -56,7 +56,7 @@ pub enum ReportingError {
     Log(#[from] LogError),
     /// Exports cannot be kept.
     #[error("could not keep exports")]
-    Exports(#[from] exports::ShelfError),
+    Exports(#[from] exports::ExportStoreError),
     /// gRPC cannot be served.
     #[error("could not serve reports")]
     Serve(#[from] ServeError),

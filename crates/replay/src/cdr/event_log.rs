@@ -6,10 +6,10 @@ use trunkline_model::vocabulary::Timestamp;
 use super::call::{Attendance, Handling, Outcome, Segment};
 use super::legs::Leg;
 use super::{CallRecords, Options};
+use crate::content::{self, LoggedCall, without};
 use crate::day::Shift;
 use crate::files::Files;
 use crate::log::Source;
-use crate::seen::{self, LoggedCall, without};
 use crate::table::fault::Fault;
 use crate::table::text::Text;
 use crate::table::values::RowError;
@@ -76,12 +76,12 @@ fn instant(at: Timestamp) -> jiff::Timestamp {
 
 fn leg(visit: &LoggedCall, queued_at: Timestamp) -> Leg {
     let outcome = match (visit.outcome, &visit.talk) {
-        (seen::Outcome::GaveUp, _) => Outcome::Abandoned,
-        (seen::Outcome::FlowedOut, _) => Outcome::FlowedOut,
-        (seen::Outcome::Answered, None) => {
+        (content::Outcome::GaveUp, _) => Outcome::Abandoned,
+        (content::Outcome::FlowedOut, _) => Outcome::FlowedOut,
+        (content::Outcome::Answered, None) => {
             Outcome::Answered(Handling { unmeasured: true, ..Handling::default() })
         }
-        (seen::Outcome::Answered, Some(talk)) => Outcome::Answered(Handling {
+        (content::Outcome::Answered, Some(talk)) => Outcome::Answered(Handling {
             agent: talk.server.clone(),
             unmeasured: talk.length.is_none(),
             ring: talk.rang,

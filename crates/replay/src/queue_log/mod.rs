@@ -24,7 +24,7 @@ use trunkline_model::vocabulary::{Millis, Timestamp};
 
 use self::presence::Members;
 use self::visits::Visits;
-use crate::seen::LogContent;
+use crate::content::LogContent;
 use crate::table::datetime::event_time;
 use crate::table::fault::Place;
 use crate::table::notation::Notation;

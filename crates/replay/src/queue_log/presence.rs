@@ -14,8 +14,8 @@ use std::collections::BTreeSet;
 use trunkline_model::vocabulary::{Millis, Timestamp};
 
 use super::{By, Event, QueueEvent};
+use crate::content::Presence;
 use crate::day::Shift;
-use crate::seen::Presence;
 
 /// The shortest time: what happens at an instant happens before or after it.
 const MOMENT: Millis = Millis(1);

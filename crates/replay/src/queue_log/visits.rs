@@ -3,7 +3,7 @@
 use trunkline_model::vocabulary::{Millis, Timestamp};
 
 use super::{By, Event, QueueEvent};
-use crate::seen::{LoggedCall, Outcome, Talk};
+use crate::content::{LoggedCall, Outcome, Talk};
 use crate::table::fault::Place;
 
 /// One call in one queue.

@@ -24,8 +24,8 @@ async fn find(
     company_id: &CompanyId,
     dispute_id: &DisputeId,
 ) -> Result<wire::Dispute, Status> {
-    let shelf = bills.shelf(company_id).await?;
-    let dispute = shelf.disputes.get(company_id, dispute_id);
+    let docs = bills.company_documents(company_id).await?;
+    let dispute = docs.disputes.get(company_id, dispute_id);
     dispute.map(shown).ok_or_else(|| refused(&Refused::UnknownDispute))
 }
 
@@ -79,8 +79,8 @@ pub(super) async fn list(
         text => Some(invoice(text)?),
     };
     read_back(&bills.view.lock())?;
-    let shelf = bills.shelf(&company_id).await?;
-    let disputes = shelf.disputes.of_company(&company_id).rev();
+    let docs = bills.company_documents(&company_id).await?;
+    let disputes = docs.disputes.of_company(&company_id).rev();
     let mut disputes: Vec<&Dispute> = disputes
         .filter(|it| invoice_id.as_ref().is_none_or(|id| it.objection.target.invoice_id() == Some(id)))
         .collect();

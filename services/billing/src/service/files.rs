@@ -116,8 +116,8 @@ fn write(
 async fn issued(bills: &BillingApi, company_id: &CompanyId, invoice_id: &str) -> Result<FileContent, Status> {
     let invoice_id = invoice(invoice_id)?;
     read_back(&bills.view.lock())?;
-    let shelf = bills.shelf(company_id).await?;
-    let found = shelf.documents.get(company_id, &invoice_id);
+    let docs = bills.company_documents(company_id).await?;
+    let found = docs.documents.get(company_id, &invoice_id);
     let found = found.ok_or_else(|| refused(&Refused::UnknownInvoice))?;
     let says = IssuedDocument::clone(&found.says);
     Ok(FileContent {

@@ -50,9 +50,9 @@ impl BillingApi {
     /// Has a document issued, and shows it.
     async fn document(&self, company_id: &CompanyId, order: IssuerCommand) -> Result<Invoice, Status> {
         let done = self.order(company_id, order).await?;
-        let shelf = self.shelf(company_id).await?;
+        let docs = self.company_documents(company_id).await?;
         let document = match &done {
-            IssuerResult::Document(invoice_id) => shelf.documents.get(company_id, invoice_id),
+            IssuerResult::Document(invoice_id) => docs.documents.get(company_id, invoice_id),
             IssuerResult::Dispute(_) | IssuerResult::Recorded(_) => None,
         };
         document
@@ -61,9 +61,9 @@ impl BillingApi {
     }
 
     /// Everything that was issued to a company.
-    pub(super) async fn shelf(&self, company_id: &CompanyId) -> Result<CompanyDocuments, Status> {
+    pub(super) async fn company_documents(&self, company_id: &CompanyId) -> Result<CompanyDocuments, Status> {
         let company_id = company_id.clone();
-        self.ask(move |store, _| store.shelf(&company_id).map(Ok)).await
+        self.ask(move |store, _| store.company_documents(&company_id).map(Ok)).await
     }
 }
 
@@ -253,8 +253,8 @@ pub(super) async fn list(
             return Err(not_billable(&InvoiceError::UnknownCompany));
         }
     }
-    let shelf = bills.shelf(&company_id).await?;
-    let mut documents = shelf.documents.of_company(&company_id).rev().peekable();
+    let docs = bills.company_documents(&company_id).await?;
+    let mut documents = docs.documents.of_company(&company_id).rev().peekable();
     if let Some(last) = last {
         // The page starts after it; an id of another company gives an empty page.
         documents.by_ref().find(|it| it.invoice_id == last);
@@ -275,8 +275,8 @@ pub(super) async fn get(
 ) -> Result<GetInvoiceResponse, Status> {
     let (company_id, invoice_id) = (company(&request.company_id)?, invoice(&request.invoice_id)?);
     read_back(&bills.view.lock())?;
-    let shelf = bills.shelf(&company_id).await?;
-    let document = shelf.documents.get(&company_id, &invoice_id);
+    let docs = bills.company_documents(&company_id).await?;
+    let document = docs.documents.get(&company_id, &invoice_id);
     let document = document.ok_or_else(|| refused(&Refused::UnknownInvoice))?;
     Ok(GetInvoiceResponse {
         invoice: Some(answer(document, requested_language(&request.language)?, bills.clock.now())),

@@ -109,11 +109,11 @@ pub(super) async fn list(
             let (present, filter) = (bills.present(&company_id, &request.month)?, of.clone());
             let source = source.clone();
             let items = bills.ask(move |store, terms| {
-                let shelf = store.shelf(&company_id)?;
+                let docs = store.company_documents(&company_id)?;
                 let invoice = match &source {
-                    ItemSource::Month => shelf.documents.invoice_of(&company_id, &present.month.to_string()),
+                    ItemSource::Month => docs.documents.invoice_of(&company_id, &present.month.to_string()),
                     ItemSource::Preview => None,
-                    ItemSource::Invoice(invoice_id) => shelf.documents.get(&company_id, invoice_id),
+                    ItemSource::Invoice(invoice_id) => docs.documents.get(&company_id, invoice_id),
                 };
                 let terms = invoice.map_or(Cow::Borrowed(terms), |it| issued_terms(terms, it));
                 let past = present.past(store, &terms)?;

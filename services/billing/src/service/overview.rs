@@ -26,15 +26,15 @@ pub(super) async fn get(
         let mut overview = GetBillingOverviewResponse { month: month.to_string(), ..Default::default() };
         let (from, to) = month.bounds(terms.time_zone()).unwrap_or_default();
         for (company_id, _) in terms.companies() {
-            let shelf = store.shelf(company_id)?;
-            let all = shelf.disputes.of_company(company_id);
+            let docs = store.company_documents(company_id)?;
+            let all = docs.disputes.of_company(company_id);
             let open: Vec<&Dispute> = all.filter(|it| it.state == DisputeState::Open).collect();
             let listed = |it: &&Document| {
                 let disputed = open.iter().any(|of| of.objection.target.invoice_id() == Some(&it.invoice_id));
                 it.says.month == overview.month || it.outstanding_micros() > 0 || disputed
             };
             let documents: Vec<&Document> =
-                shelf.documents.of_company(company_id).rev().filter(listed).collect();
+                docs.documents.of_company(company_id).rev().filter(listed).collect();
             overview.invoices.extend(documents.into_iter().map(|it| wire::Invoice {
                 lines: Vec::new(),
                 balance: Vec::new(),
@@ -43,7 +43,7 @@ pub(super) async fn get(
             let open =
                 open.into_iter().map(|it| wire::Dispute { evidence: Vec::new(), ..disputes::shown(it) });
             overview.open_disputes.extend(open);
-            let invoiced = shelf.documents.invoice_of(company_id, &overview.month).is_some();
+            let invoiced = docs.documents.invoice_of(company_id, &overview.month).is_some();
             if !invoiced && !terms.contracts_in(company_id, from, to).is_empty() {
                 overview.uninvoiced_company_ids.push(company_id.to_string());
             }

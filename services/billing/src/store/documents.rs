@@ -47,26 +47,26 @@ impl Store {
     ///
     /// # Errors
     /// When the store cannot be read.
-    pub fn shelf(&self, company_id: &CompanyId) -> Result<CompanyDocuments, StoreError> {
+    pub fn company_documents(&self, company_id: &CompanyId) -> Result<CompanyDocuments, StoreError> {
         let read = self.reading()?;
-        let mut shelf = CompanyDocuments::default();
+        let mut docs = CompanyDocuments::default();
         let series = read.open_table(SERIES).map_err(failed("read"))?;
         for row in series.iter().map_err(failed("read"))? {
             let (seller_id, last) = row.map_err(failed("read"))?;
             if let Ok(seller_id) = SellerId::parse(seller_id.value()) {
-                shelf.documents.reach(&seller_id, last.value());
+                docs.documents.reach(&seller_id, last.value());
             }
         }
         let companies = read.open_table(COMPANIES).map_err(failed("read"))?;
-        let Some(row) = companies.get(company_id.as_str()).map_err(failed("read"))? else { return Ok(shelf) };
+        let Some(row) = companies.get(company_id.as_str()).map_err(failed("read"))? else { return Ok(docs) };
         let (number, _, _, _) = row.value();
         let documents = read.open_table(DOCUMENTS).map_err(failed("read"))?;
         for row in documents.range((number, 0, 0)..(number + 1, 0, 0)).map_err(failed("read"))? {
             let (_, row) = row.map_err(failed("read"))?;
             let recorded = fact_of(row.value()).map_err(bad_row("an issued document"))?;
-            shelf.documents.fold(&recorded);
-            shelf.disputes.fold(&recorded);
+            docs.documents.fold(&recorded);
+            docs.disputes.fold(&recorded);
         }
-        Ok(shelf)
+        Ok(docs)
     }
 }

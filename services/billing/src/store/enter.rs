@@ -12,7 +12,7 @@ use trunkline_runtime::host::sources::{Mark, Marks};
 use super::documents::put_document;
 use super::rows::{fact_of, fact_row, state_of, state_row};
 use super::settled::unsettle;
-use super::tables::{COMPANIES, FIGURES, ITEMS, Key, MARKS, META, TOTALS_KEY, number_of, shelf};
+use super::tables::{COMPANIES, FIGURES, ITEMS, Key, MARKS, META, TOTALS_KEY, number_of, table_of};
 use super::waiting::UnpricedTables;
 use super::{Store, StoreError, Waiting, bad_row, failed};
 
@@ -203,7 +203,7 @@ fn revision_of(row: &[u8]) -> Result<u32, StoreError> {
 struct LedgerTransaction<'t> {
     write: &'t WriteTransaction,
     items: Table<'t, &'static str, (u8, u32, i64)>,
-    shelves: BTreeMap<EntryKind, Table<'t, Key, &'static [u8]>>,
+    entry_tables: BTreeMap<EntryKind, Table<'t, Key, &'static [u8]>>,
     companies: Companies<'t>,
     waits: UnpricedTables<'t>,
     totals: Totals,
@@ -212,14 +212,14 @@ struct LedgerTransaction<'t> {
 impl<'t> LedgerTransaction<'t> {
     fn open(write: &'t WriteTransaction) -> Result<Self, StoreError> {
         let totals = totals_of(&write.open_table(META).map_err(failed("read"))?)?;
-        let mut shelves = BTreeMap::new();
+        let mut entry_tables = BTreeMap::new();
         for kind in super::tables::KINDS {
-            shelves.insert(kind, write.open_table(shelf(kind)).map_err(failed("write"))?);
+            entry_tables.insert(kind, write.open_table(table_of(kind)).map_err(failed("write"))?);
         }
         Ok(Self {
             write,
             items: write.open_table(ITEMS).map_err(failed("write"))?,
-            shelves,
+            entry_tables,
             companies: Companies::open(write)?,
             waits: UnpricedTables::open(write)?,
             totals,
@@ -267,8 +267,8 @@ impl<'t> LedgerTransaction<'t> {
             self.waits.remove((number, ended_at, item_id))?;
         }
         let place = (number, entry.from.0, item_id);
-        if let Some(shelf) = self.shelves.get_mut(&entry.kind) {
-            shelf.insert(place, fact_row(recorded).as_slice()).map_err(failed("write"))?;
+        if let Some(entry_table) = self.entry_tables.get_mut(&entry.kind) {
+            entry_table.insert(place, fact_row(recorded).as_slice()).map_err(failed("write"))?;
         }
         let found = (number_of(entry.kind), number, entry.from.0);
         self.items.insert(item_id, found).map_err(failed("write"))?;
@@ -282,8 +282,8 @@ impl<'t> LedgerTransaction<'t> {
     }
 
     fn forget_unrated(&mut self, place: (u32, i64, &str)) -> Result<(), StoreError> {
-        let Some(shelf) = self.shelves.get_mut(&EntryKind::Unrated) else { return Ok(()) };
-        let row = shelf.remove(place).map_err(failed("write"))?.map(|it| it.value().to_vec());
+        let Some(entry_table) = self.entry_tables.get_mut(&EntryKind::Unrated) else { return Ok(()) };
+        let row = entry_table.remove(place).map_err(failed("write"))?.map(|it| it.value().to_vec());
         let Some(row) = row else { return Ok(()) };
         let mut alone = Ledger::default();
         alone.fold(&fact_of(&row).map_err(bad_row(place.2))?);

@@ -6,7 +6,7 @@ use trunkline_model::vocabulary::Cell;
 use trunkline_runtime::host::sources::Marks;
 
 use super::rows::{RowError, state_of, state_row};
-use super::tables::HAND;
+use super::tables::OPEN_WORK;
 use super::{Store, StoreError, bad_row, failed};
 
 /// The open work of a cell.
@@ -25,10 +25,10 @@ impl Store {
     ///
     /// # Errors
     /// When the database refuses.
-    pub fn keep(&self, cell: Cell, hand: OpenWork) -> Result<(), StoreError> {
-        let row = state_row(&((hand.talks, hand.engagements), hand.marks.to_bytes()));
+    pub fn save_open_work(&self, cell: Cell, open_work: OpenWork) -> Result<(), StoreError> {
+        let row = state_row(&((open_work.talks, open_work.engagements), open_work.marks.to_bytes()));
         self.write(|write| {
-            let mut table = write.open_table(HAND).map_err(failed("write"))?;
+            let mut table = write.open_table(OPEN_WORK).map_err(failed("write"))?;
             table.insert(cell.to_string().as_str(), row.as_slice()).map_err(failed("write"))?;
             Ok(())
         })
@@ -38,15 +38,15 @@ impl Store {
     ///
     /// # Errors
     /// When the store cannot be read.
-    pub fn hand(&self, cell: Cell) -> Result<Option<OpenWork>, StoreError> {
+    pub fn open_work(&self, cell: Cell) -> Result<Option<OpenWork>, StoreError> {
         let read = self.reading()?;
-        let table = read.open_table(HAND).map_err(failed("read"))?;
+        let table = read.open_table(OPEN_WORK).map_err(failed("read"))?;
         let Some(row) = table.get(cell.to_string().as_str()).map_err(failed("read"))? else {
             return Ok(None);
         };
         let ((talks, engagements), marks): ((Talks, Engagements), Vec<u8>) =
-            state_of(row.value()).map_err(bad_row("the work in hand"))?;
-        let marks = Marks::from_bytes(&marks).ok_or(RowError::State).map_err(bad_row("the work in hand"))?;
+            state_of(row.value()).map_err(bad_row("the open work"))?;
+        let marks = Marks::from_bytes(&marks).ok_or(RowError::State).map_err(bad_row("the open work"))?;
         Ok(Some(OpenWork { talks, engagements, marks }))
     }
 }

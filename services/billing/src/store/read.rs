@@ -11,7 +11,7 @@ use trunkline_runtime::host::sources::{Mark, Marks};
 
 use super::enter::{CompanyState, Totals, mark_name, totals_of};
 use super::rows::{RowError, fact_of, state_of};
-use super::tables::{COMPANIES, FIGURES, ITEMS, KINDS, MARKS, META, number_of, shelf};
+use super::tables::{COMPANIES, FIGURES, ITEMS, KINDS, MARKS, META, number_of, table_of};
 use super::{ReadPosition, Store, StoreError, bad_row, failed};
 
 /// How an item stands.
@@ -46,7 +46,7 @@ impl Store {
         for kind in KINDS {
             // Measured work is found by its beginning, and counts when it went on later.
             let from = if kind == EntryKind::Measured { from.saturating_sub(known.longest) } else { from };
-            let entries = read.open_table(shelf(kind)).map_err(failed("read"))?;
+            let entries = read.open_table(table_of(kind)).map_err(failed("read"))?;
             for row in
                 entries.range((known.number, from, "")..(known.number, to, "")).map_err(failed("read"))?
             {
@@ -95,7 +95,7 @@ impl Store {
     ) -> Result<BTreeMap<ItemId, MeasuredWork>, StoreError> {
         let read = self.reading()?;
         let items = read.open_table(ITEMS).map_err(failed("read"))?;
-        let entries = read.open_table(shelf(EntryKind::Measured)).map_err(failed("read"))?;
+        let entries = read.open_table(table_of(EntryKind::Measured)).map_err(failed("read"))?;
         let mut found = BTreeMap::new();
         for item_id in item_ids {
             let place = items.get(item_id.as_str()).map_err(failed("read"))?.map(|it| it.value());
@@ -123,7 +123,7 @@ impl Store {
         let companies = read.open_table(COMPANIES).map_err(failed("read"))?;
         let Some(row) = companies.get(company_id.as_str()).map_err(failed("read"))? else { return Ok(None) };
         let number = row.value().0;
-        let entries = read.open_table(shelf(EntryKind::Released)).map_err(failed("read"))?;
+        let entries = read.open_table(table_of(EntryKind::Released)).map_err(failed("read"))?;
         for row in
             entries.range((number, i64::MIN, "")..(number + 1, i64::MIN, "")).map_err(failed("read"))?
         {

@@ -13,7 +13,7 @@ pub const SETTLINGS_KEY: &str = "settlings";
 /// How far each fold has read its logs.
 pub const MARKS: TableDefinition<&str, &[u8]> = TableDefinition::new("marks");
 /// The work that goes on, by log and cell.
-pub const HAND: TableDefinition<&str, &[u8]> = TableDefinition::new("hand");
+pub const OPEN_WORK: TableDefinition<&str, &[u8]> = TableDefinition::new("hand");
 /// Number, last fact of its stream, longest work and end of the last settled month, in milliseconds.
 pub const COMPANIES: TableDefinition<&str, (u32, u64, i64, i64)> = TableDefinition::new("companies");
 
@@ -44,7 +44,7 @@ pub const SERIES: TableDefinition<&str, u64> = TableDefinition::new("series");
 pub const SETTLED: TableDefinition<(u32, &str), &[u8]> = TableDefinition::new("settled");
 
 /// The table of a kind of entry.
-pub const fn shelf(kind: EntryKind) -> BytesTable {
+pub const fn table_of(kind: EntryKind) -> BytesTable {
     match kind {
         EntryKind::Priced => PRICED,
         EntryKind::Measured => MEASURED,
@@ -79,9 +79,9 @@ impl Schema for LedgerSchema {
 
     fn create_tables(write: &WriteTransaction) -> Result<(), TableError> {
         write.open_table(MARKS)?;
-        write.open_table(HAND)?;
+        write.open_table(OPEN_WORK)?;
         write.open_table(COMPANIES)?;
-        for table in KINDS.map(shelf).into_iter().chain([SUSPENDED, UNCHARGED]) {
+        for table in KINDS.map(table_of).into_iter().chain([SUSPENDED, UNCHARGED]) {
             write.open_table(table)?;
         }
         write.open_table(ITEMS)?;

@@ -67,17 +67,17 @@ impl<'t> UnpricedTables<'t> {
             return Ok(());
         }
         let suspended = contradictory || it.parts.iter().any(|it| it.suspended.is_some());
-        let shelf = if suspended { &mut self.suspended } else { &mut self.uncharged };
+        let entry_table = if suspended { &mut self.suspended } else { &mut self.uncharged };
         let row: Row = (it.cell, it.work.clone(), it.parts.clone());
-        shelf.insert(key, state_row(&row).as_slice()).map_err(failed("write"))?;
+        entry_table.insert(key, state_row(&row).as_slice()).map_err(failed("write"))?;
         self.count(number, &it.parts, Count::merge)
     }
 
     /// Takes work out.
     pub fn remove(&mut self, key: (u32, i64, &str)) -> Result<(), StoreError> {
         let mut parts = Vec::new();
-        for shelf in [&mut self.suspended, &mut self.uncharged] {
-            let row = shelf.remove(key).map_err(failed("write"))?;
+        for entry_table in [&mut self.suspended, &mut self.uncharged] {
+            let row = entry_table.remove(key).map_err(failed("write"))?;
             let row: Option<Result<Row, _>> = row.map(|it| state_of(it.value()));
             parts.extend(row.transpose().map_err(bad_row(key.2))?.into_iter().flat_map(|it| it.2));
         }
@@ -163,9 +163,9 @@ impl Store {
         let (number, _, _, _) = row.value();
         let mut found: Vec<Waiting> = Vec::new();
         for table in [SUSPENDED, UNCHARGED].into_iter().take(if all { 2 } else { 1 }) {
-            let shelf = read.open_table(table).map_err(failed("read"))?;
+            let entry_table = read.open_table(table).map_err(failed("read"))?;
             let from = (number, after.0.0, after.1.as_str());
-            let rows = shelf.range(from..(number + 1, i64::MIN, "")).map_err(failed("read"))?;
+            let rows = entry_table.range(from..(number + 1, i64::MIN, "")).map_err(failed("read"))?;
             let behind = rows.filter(|row| !matches!(row, Ok((key, _)) if key.value() == from));
             for row in behind.take(count_max) {
                 let (key, row) = row.map_err(failed("read"))?;

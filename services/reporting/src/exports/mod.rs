@@ -5,7 +5,7 @@
 //! | `service.rs` | answers requests |
 //! | `desk.rs` | what is asked for and what is due next |
 //! | `runner.rs` | writes and delivers what is due |
-//! | `record.rs`, `shelf.rs` | exports and schedules as they are kept on disk |
+//! | `record.rs`, `store.rs` | exports and schedules as they are kept on disk |
 //! | `source.rs`, `tables.rs` | where rows come from, and the columns of each table |
 //! | `targets.rs` | folders, buckets and mail server of the settings |
 //!
@@ -33,7 +33,7 @@ pub use config::ExportsConfig;
 use queue::ExportQueue;
 use service::ExportApi;
 pub(crate) use source::{ReportSource, Source};
-pub(crate) use store::ShelfError;
+pub(crate) use store::ExportStoreError;
 use targets::Targets;
 
 /// Takes up the exports that an earlier process left, and returns the service that answers for them. Files are written
@@ -44,8 +44,8 @@ pub(crate) async fn start(
     platform: &Platform,
     caught_up: Component,
     shutdown: &Shutdown,
-) -> Result<ExportServiceServer<ExportApi>, ShelfError> {
-    let targets = Arc::new(Targets::new(config).map_err(ShelfError::Settings)?);
+) -> Result<ExportServiceServer<ExportApi>, ExportStoreError> {
+    let targets = Arc::new(Targets::new(config).map_err(ExportStoreError::Settings)?);
     let (dir, limits) = (platform.data_dir.join("reporting").join("exports"), config.limits());
     let (clock, mint) = (platform.clock.clone(), platform.mint.clone());
     let desk = tokio::task::spawn_blocking(move || ExportQueue::open(&dir, limits, clock, mint)).await??;

@@ -15,7 +15,7 @@ use trunkline_runtime::clock::Clock;
 use trunkline_runtime::id_generator::IdGenerator;
 
 use super::record::{Delivery, Destination, ExportRecord, ExportRequest, Outcome, ScheduleRecord};
-use super::store::{ExportStore, ShelfError};
+use super::store::{ExportStore, ExportStoreError};
 
 /// Exports of one company that may wait.
 const WAITING_COUNT_MAX: usize = 10;
@@ -50,7 +50,7 @@ pub(super) enum Refusal {
     #[error("the export is not ready")]
     NotReady,
     #[error(transparent)]
-    Disk(#[from] ShelfError),
+    Disk(#[from] ExportStoreError),
 }
 
 /// How far a file is written, and whether its writer is to stop.
@@ -81,7 +81,7 @@ struct State {
 
 /// The state, and the directory that has it.
 pub(super) struct ExportQueue {
-    shelf: ExportStore,
+    store: ExportStore,
     limits: Limits,
     clock: Clock,
     mint: IdGenerator,
@@ -96,13 +96,13 @@ impl ExportQueue {
         limits: Limits,
         clock: Clock,
         mint: IdGenerator,
-    ) -> Result<Self, ShelfError> {
-        let shelf = ExportStore::open(dir)?;
-        let exports = shelf.all::<ExportRecord>()?.into_iter().map(|it| (it.export_id.clone(), it));
-        let schedules = shelf.all::<ScheduleRecord>()?.into_iter().map(|it| (it.schedule_id.clone(), it));
+    ) -> Result<Self, ExportStoreError> {
+        let store = ExportStore::open(dir)?;
+        let exports = store.all::<ExportRecord>()?.into_iter().map(|it| (it.export_id.clone(), it));
+        let schedules = store.all::<ScheduleRecord>()?.into_iter().map(|it| (it.schedule_id.clone(), it));
         let state = State { exports: exports.collect(), schedules: schedules.collect(), ..State::default() };
-        shelf.sweep(|name| state.exports.get(name).is_some_and(ExportRecord::ready))?;
-        Ok(Self { shelf, limits, clock, mint, state: Mutex::new(state), changed: Notify::new() })
+        store.sweep(|name| state.exports.get(name).is_some_and(ExportRecord::ready))?;
+        Ok(Self { store, limits, clock, mint, state: Mutex::new(state), changed: Notify::new() })
     }
 
     fn state(&self) -> MutexGuard<'_, State> {
@@ -133,7 +133,7 @@ impl ExportQueue {
         command_id: &str,
         schedule_id: Option<String>,
         to: Vec<Destination>,
-    ) -> Result<ExportRecord, ShelfError> {
+    ) -> Result<ExportRecord, ExportStoreError> {
         let record = ExportRecord {
             export_id: format!("{}_{}", ExportId::PREFIX, self.mint.name()),
             command_id: command_id.to_owned(),
@@ -145,7 +145,7 @@ impl ExportQueue {
             schedule_id,
             deliveries: to.into_iter().map(|to| Delivery { to, attempts: Default::default() }).collect(),
         };
-        self.shelf.put(&record)?;
+        self.store.put(&record)?;
         state.exports.insert(record.export_id.clone(), record.clone());
         Ok(record)
     }
@@ -165,7 +165,7 @@ impl ExportQueue {
         if !record.ready() {
             return Err(Refusal::NotReady);
         }
-        Ok((record.clone(), self.shelf.file(export_id)))
+        Ok((record.clone(), self.store.file(export_id)))
     }
 
     /// Deletes an export. Its writer stops at its next row.
@@ -179,13 +179,13 @@ impl ExportQueue {
         Ok(())
     }
 
-    fn forget(&self, state: &mut State, export_id: &str) -> Result<(), ShelfError> {
+    fn forget(&self, state: &mut State, export_id: &str) -> Result<(), ExportStoreError> {
         if let Some(progress) = state.running.get(export_id) {
             progress.cancelled.store(true, Ordering::Relaxed);
         }
-        self.shelf.remove::<ExportRecord>(export_id)?;
+        self.store.remove::<ExportRecord>(export_id)?;
         state.exports.remove(export_id);
-        self.shelf.remove_file(export_id)
+        self.store.remove_file(export_id)
     }
 
     /// Adds a schedule, whose id and next time are still empty.
@@ -205,7 +205,7 @@ impl ExportQueue {
         }
         record.schedule_id = format!("{}_{}", ScheduleId::PREFIX, self.mint.name());
         advance(&mut record, self.clock.now().0);
-        self.shelf.put(&record)?;
+        self.store.put(&record)?;
         state.schedules.insert(record.schedule_id.clone(), record.clone());
         self.changed.notify_one();
         Ok(record)
@@ -229,7 +229,7 @@ impl ExportQueue {
         if !known {
             return Err(Refusal::UnknownSchedule);
         }
-        self.shelf.remove::<ScheduleRecord>(schedule_id)?;
+        self.store.remove::<ScheduleRecord>(schedule_id)?;
         state.schedules.remove(schedule_id);
         Ok(())
     }
@@ -250,11 +250,11 @@ impl ExportQueue {
 
     /// Where the file of an export is, and where it is written.
     pub(super) fn places(&self, export_id: &str) -> (PathBuf, PathBuf) {
-        (self.shelf.file(export_id), self.shelf.partial(export_id))
+        (self.store.file(export_id), self.store.partial(export_id))
     }
 
     /// Deletes what has been kept long enough, asks for what schedules want, and says what to write and deliver now.
-    pub(super) fn due(&self) -> Result<Due, ShelfError> {
+    pub(super) fn due(&self) -> Result<Due, ExportStoreError> {
         let (now, mut state) = (self.clock.now().0, self.state());
         self.expire(&mut state, now)?;
         self.ask_for_scheduled(&mut state, now)?;
@@ -291,7 +291,7 @@ impl ExportQueue {
     }
 
     /// Deletes settled exports that are too old, too many or too large together. Those with deliveries to come stay.
-    fn expire(&self, state: &mut State, now: i64) -> Result<(), ShelfError> {
+    fn expire(&self, state: &mut State, now: i64) -> Result<(), ExportStoreError> {
         let mut bytes: u64 = state.exports.values().map(ExportRecord::byte_count).sum();
         let mut counts: BTreeMap<&str, usize> = BTreeMap::new();
         for record in state.exports.values() {
@@ -312,7 +312,7 @@ impl ExportQueue {
 
     /// Asks for the exports of schedules that are due. One that was missed, because no process ran, comes late; the next one
     /// waits until it is written.
-    fn ask_for_scheduled(&self, state: &mut State, now: i64) -> Result<(), ShelfError> {
+    fn ask_for_scheduled(&self, state: &mut State, now: i64) -> Result<(), ExportStoreError> {
         let busy: BTreeSet<String> = state
             .exports
             .values()
@@ -331,7 +331,7 @@ impl ExportQueue {
                 }
             }
             advance(&mut schedule, this);
-            self.shelf.put(&schedule)?;
+            self.store.put(&schedule)?;
             state.schedules.insert(schedule.schedule_id.clone(), schedule);
         }
         Ok(())
@@ -342,12 +342,12 @@ impl ExportQueue {
         &self,
         export_id: &str,
         result: Option<Result<Written, String>>,
-    ) -> Result<(), ShelfError> {
+    ) -> Result<(), ExportStoreError> {
         let mut state = self.state();
         state.running.remove(export_id);
         let Some(mut record) = state.exports.get(export_id).cloned() else {
             // Deleted meanwhile.
-            return self.shelf.remove_file(export_id);
+            return self.store.remove_file(export_id);
         };
         let Some(result) = result else { return Ok(()) };
         record.finished_at_ms = self.clock.now().0;
@@ -355,7 +355,7 @@ impl ExportQueue {
             Ok(Written { row_count, byte_count }) => Outcome::Ready { row_count, byte_count },
             Err(reason) => Outcome::Failed { reason },
         };
-        self.shelf.put(&record)?;
+        self.store.put(&record)?;
         state.exports.insert(export_id.to_owned(), record);
         self.changed.notify_one();
         Ok(())
@@ -367,7 +367,7 @@ impl ExportQueue {
         export_id: &str,
         place: usize,
         outcome: Result<(), Failure>,
-    ) -> Result<(), ShelfError> {
+    ) -> Result<(), ExportStoreError> {
         let mut state = self.state();
         state.delivering.remove(&(export_id.to_owned(), place));
         self.changed.notify_one();
@@ -375,7 +375,7 @@ impl ExportQueue {
         if let Some(delivery) = record.deliveries.get_mut(place) {
             delivery.attempts = delivery.attempts.after(outcome, self.clock.now().0);
         }
-        self.shelf.put(record)
+        self.store.put(record)
     }
 }
 

@@ -126,7 +126,7 @@ async fn deliver_one(desk: Arc<ExportQueue>, targets: Arc<Targets>, record: Expo
 /// Takes something down. What the disk refuses is lost at a restart, and then done again.
 async fn note(
     desk: Arc<ExportQueue>,
-    what: impl FnOnce(&ExportQueue) -> Result<(), super::store::ShelfError> + Send + 'static,
+    what: impl FnOnce(&ExportQueue) -> Result<(), super::store::ExportStoreError> + Send + 'static,
 ) {
     match tokio::task::spawn_blocking(move || what(&desk)).await {
         Ok(Ok(())) => {}

@@ -11,7 +11,7 @@ use super::record::{ExportRecord, ScheduleRecord};
 
 /// Why exports cannot be kept.
 #[derive(Debug, thiserror::Error)]
-pub enum ShelfError {
+pub enum ExportStoreError {
     /// The disk refused.
     #[error("could not {action} {}", path.display())]
     Io {
@@ -58,13 +58,13 @@ impl StoredItem for ScheduleRecord {
     }
 }
 
-fn failed(action: &'static str, path: &Path) -> impl FnOnce(io::Error) -> ShelfError {
+fn failed(action: &'static str, path: &Path) -> impl FnOnce(io::Error) -> ExportStoreError {
     let path = path.to_owned();
-    move |source| ShelfError::Io { action, path, source }
+    move |source| ExportStoreError::Io { action, path, source }
 }
 
 impl ExportStore {
-    pub(super) fn open(dir: &Path) -> Result<Self, ShelfError> {
+    pub(super) fn open(dir: &Path) -> Result<Self, ExportStoreError> {
         for folder in [ExportRecord::FOLDER, ScheduleRecord::FOLDER, "files"] {
             let path = dir.join(folder);
             fs::create_dir_all(&path).map_err(failed("make", &path))?;
@@ -73,7 +73,7 @@ impl ExportStore {
     }
 
     /// Everything of a kind. A damaged file stays where it is, for a person, and is logged.
-    pub(super) fn all<T: StoredItem>(&self) -> Result<Vec<T>, ShelfError> {
+    pub(super) fn all<T: StoredItem>(&self) -> Result<Vec<T>, ExportStoreError> {
         let folder = self.dir.join(T::FOLDER);
         let mut all = Vec::new();
         for entry in fs::read_dir(&folder).map_err(failed("read", &folder))? {
@@ -93,14 +93,14 @@ impl ExportStore {
     }
 
     /// Keeps one, in place of what has its id.
-    pub(super) fn put<T: StoredItem>(&self, it: &T) -> Result<(), ShelfError> {
+    pub(super) fn put<T: StoredItem>(&self, it: &T) -> Result<(), ExportStoreError> {
         let path = self.dir.join(T::FOLDER).join(format!("{}.json", it.id()));
         let write = || trunkline_runtime::files::write_atomically(&path, serde_json::to_vec_pretty(it)?);
         write().map_err(failed("write", &path))
     }
 
     /// Forgets one. Whatever is gone already is gone.
-    pub(super) fn remove<T: StoredItem>(&self, id: &str) -> Result<(), ShelfError> {
+    pub(super) fn remove<T: StoredItem>(&self, id: &str) -> Result<(), ExportStoreError> {
         remove(&self.dir.join(T::FOLDER).join(format!("{id}.json")))
     }
 
@@ -115,13 +115,13 @@ impl ExportStore {
     }
 
     /// Deletes the file of an export.
-    pub(super) fn remove_file(&self, export_id: &str) -> Result<(), ShelfError> {
+    pub(super) fn remove_file(&self, export_id: &str) -> Result<(), ExportStoreError> {
         remove(&self.partial(export_id))?;
         remove(&self.file(export_id))
     }
 
     /// Deletes files that no export has, such as what a killed process was writing.
-    pub(super) fn sweep(&self, known: impl Fn(&str) -> bool) -> Result<(), ShelfError> {
+    pub(super) fn sweep(&self, known: impl Fn(&str) -> bool) -> Result<(), ExportStoreError> {
         let folder = self.dir.join("files");
         for entry in fs::read_dir(&folder).map_err(failed("read", &folder))? {
             let entry = entry.map_err(failed("read", &folder))?;
@@ -133,7 +133,7 @@ impl ExportStore {
     }
 }
 
-fn remove(path: &Path) -> Result<(), ShelfError> {
+fn remove(path: &Path) -> Result<(), ExportStoreError> {
     match fs::remove_file(path) {
         Err(error) if error.kind() != io::ErrorKind::NotFound => Err(failed("delete", path)(error)),
         _ => Ok(()),

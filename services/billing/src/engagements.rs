@@ -8,9 +8,9 @@ use trunkline_model::facts::{AgentFact, Outcome};
 
 /// The fold of the agents log of a cell.
 #[derive(Clone, Default)]
-pub(crate) struct AtWork(Arc<Mutex<Engagements>>);
+pub(crate) struct SharedEngagements(Arc<Mutex<Engagements>>);
 
-impl AtWork {
+impl SharedEngagements {
     /// The fold as it was kept.
     pub fn new(engagements: Engagements) -> Self {
         Self(Arc::new(Mutex::new(engagements)))

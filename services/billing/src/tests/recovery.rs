@@ -43,8 +43,8 @@ async fn work_that_goes_on_over_a_restart_is_measured_from_its_beginning() {
     let again = world.own_with(2, &store);
     again.until_items(1).await;
     again.kill().await;
-    let hand = store.hand(Cell(0)).unwrap().unwrap();
-    let contacts = hand.marks.0.get(&(LogName::Contacts, Cell(0))).map(|it| it.position);
+    let open_work = store.open_work(Cell(0)).unwrap().unwrap();
+    let contacts = open_work.marks.0.get(&(LogName::Contacts, Cell(0))).map(|it| it.position);
     assert!(contacts > Some(Position(1)), "{contacts:?}");
 
     world.contacts.write(160_000, [call.disconnected(), call.ended(ContactEndCause::Completed)]).await;

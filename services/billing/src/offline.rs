@@ -33,7 +33,7 @@ pub async fn price_all(platform: &Platform, path: &Path, epoch: Epoch) -> Result
     loop {
         tokio::select! {
             ended = &mut owner => {
-                ended.map_err(|error| BillingError::Alone(error.to_string()))?;
+                ended.map_err(|error| BillingError::Offline(error.to_string()))?;
                 break;
             }
             () = tokio::time::sleep(Duration::from_millis(100)) => {
