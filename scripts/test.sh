@@ -73,7 +73,9 @@ rust_tests() {
         END { print good + 0, bad + 0, skipped }' "$1"
 }
 closing_line() { awk '/^[0-9]+ passed, [0-9]+ failed$/ { good = $1; bad = $3 } END { print good + 0, bad + 0, 0 }' "$1"; }
-node_tests() { awk 'NF == 3 { sum[$2] += $3 } END { print sum["pass"] + 0, sum["fail"] + sum["cancelled"], sum["skipped"] + 0 }' "$1"; }
+playwright_tests() {
+    awk '$1 ~ /^[0-9]+$/ { sum[$2] = $1 } END { print sum["passed"] + 0, sum["failed"] + sum["did"], sum["skipped"] + 0 }' "$1"
+}
 vitest_tests() {
     awk '$1 == "Tests" { for (i = 3; i <= NF; i++) sum[$i] = $(i - 1) } END { print sum["passed"] + 0, sum["failed"] + 0, sum["skipped"] + 0 }' "$1"
 }
@@ -187,7 +189,7 @@ run_steps() {
     # These follow each other: smoke runs and chaos compare times, some of them to milliseconds.
     if wanted browser; then
         need_command chromium chromium
-        step 'browser' node_tests services/gateway/web/check --demo "$(target)/debug/trunkline-loadtest"
+        step 'browser' playwright_tests services/gateway/web/check --demo "$(target)/debug/trunkline-loadtest"
     fi
     if wanted smoke; then
         step 'smoke' one_test smoke embedded

@@ -1,0 +1,99 @@
+// Each page in both languages, themes and widths: no error, no breach of the content policy, no finding of axe, nothing cut off.
+import type { Page } from '@playwright/test';
+
+import type { Api } from './support/api';
+import { expectAccessible } from './support/axe';
+import { AURORA, lastInvoice } from './support/figures';
+import { expect, test } from './support/fixtures';
+
+/** An address, and a control that opens a dialog there. */
+type View = string | [at: string, opener: string];
+
+async function clientPages(api: Api): Promise<View[]> {
+  const { invoice, from, to } = await lastInvoice(api);
+  const { items } = await api.get('/v1/companies/{company_id}/items', { ...AURORA, month: invoice.month, pageSize: 1 });
+  const { contactId, lineId, itemId } = items[0]!;
+  const { disputes } = await api.get('/v1/companies/{company_id}/disputes', AURORA);
+  return [
+    '/cmp_aurora',
+    '/cmp_aurora/live',
+    `/cmp_aurora/reports?from=${from}&to=${to}`,
+    [`/cmp_aurora/calls?from=${to}&to=${to}&outcome=abandoned`, '.range button'],
+    `/cmp_aurora/calls/${contactId}`,
+    `/cmp_aurora/invoices/${invoice.month}?line=${encodeURIComponent(lineId)}&item=${itemId}`,
+    '/cmp_aurora/invoices',
+    '/cmp_aurora/disputes',
+    `/cmp_aurora/disputes/${disputes[0]?.disputeId}`,
+    '/cmp_aurora/exports',
+    '/cmp_aurora/agreement',
+    '/cmp_aurora/wall',
+    '/cmp_borealis/calls',
+  ];
+}
+
+const STAFF_PAGES: View[] = [
+  '/floor',
+  '/queues/que_aurora-bookings',
+  '/intraday',
+  '/desk?agent=agt_hugo',
+  '/admin/configuration',
+  ['/admin/keys', '.heading button'],
+  '/admin/audit',
+  '/admin/billing',
+  '/margin',
+];
+
+const PAGES = [
+  ['sign-in', null, async () => ['/', '/welcome#pass-none']],
+  ['client', 'manager', clientPages],
+  ['staff', 'administrator', async () => STAFF_PAGES],
+] as const;
+
+/** Where axe looks. Two views cover both languages, themes and widths. */
+const VIEWS = [
+  ['en', { width: 390, colorScheme: 'light' }],
+  ['ru', { width: 1440, colorScheme: 'dark' }],
+] as const;
+
+/** Makes the page say whether its requests have ended, streams apart, and none has followed them. */
+const watchRequests = (page: Page) =>
+  page.addInitScript(() => {
+    const { fetch } = window;
+    let [openCount, endedAt] = [0, 0];
+    Object.assign(window, { settled: () => openCount === 0 && performance.now() - endedAt > 200 });
+    window.fetch = (...of) => {
+      openCount++;
+      return fetch(...of).finally(() => ([openCount, endedAt] = [openCount - 1, performance.now()]));
+    };
+  });
+
+for (const [language, view] of VIEWS) {
+  for (const [name, visitor, list] of PAGES) {
+    test(`the ${name} pages are accessible in ${language}`, async ({ cluster, signIn }) => {
+      test.slow();
+      const page = await signIn(visitor, '/nowhere', { language, prepare: watchRequests });
+      const heading = page.locator('h1').first();
+      await heading.waitFor();
+      for (const [at = '', opener] of (await list(cluster)).map((it) => [it].flat())) {
+        await test.step(at, async () => {
+          await page.goto(at);
+          // An empty page passes every check.
+          await heading.waitFor();
+          await page.waitForFunction(() => (window as unknown as { settled: () => boolean }).settled());
+          await expect(page.locator('html')).toHaveAttribute('lang', language);
+          // Names are the same in every language.
+          const title = await heading.innerText();
+          if (!/^(Trunkline|Aurora)/.test(title)) expect(/[а-яё]/i.test(title), title).toBe(language === 'ru');
+          if (visitor === 'manager')
+            expect(await page.locator('body').innerText()).not.toMatch(/\b(agt|que|cmp|ctr)_|undefined|NaN/);
+          await expectAccessible(page, view);
+          if (opener && language === 'en') {
+            await page.locator(opener).first().click();
+            await page.getByRole('dialog').waitFor();
+            await expectAccessible(page, view);
+          }
+        });
+      }
+    });
+  }
+}
