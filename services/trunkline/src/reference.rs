@@ -45,7 +45,7 @@ fn sections() -> impl IntoIterator<Item = Section> {
         "gateway.providers" "ProviderConfig" in "../../gateway/src/auth/providers/config.rs"
             = trunkline_gateway::ProviderConfig;
         "media" "MediaConfig" in "../../media/src/config.rs" = trunkline_media::MediaConfig;
-        "media.plane" "PlaneConfig" in "../../media/src/plane/mod.rs" = trunkline_media::plane::PlaneConfig;
+        "media.plane" "PlaneConfig" in "../../media/src/plane/config.rs" = trunkline_media::plane::PlaneConfig;
         "media.recordings" "RecordingsConfig" in "../../media/src/recording/store.rs"
             = trunkline_media::RecordingsConfig;
         "media.sip_tls" "SipTlsConfig" in "../../media/src/sip/tls.rs" = trunkline_media::SipTlsConfig;

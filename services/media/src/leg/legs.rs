@@ -48,7 +48,8 @@ impl Session {
     /// `advertised` is the address in our descriptions.
     pub fn new(media: LegMedia, advertised: IpAddr, mint: &IdGenerator, codecs: Vec<Codec>) -> Self {
         let address = SocketAddr::new(advertised, media.local.port());
-        let (id, keys) = (mint.random() >> 2, Suite::ALL.map(|suite| new_key(suite, mint)));
+        let (id, keys) =
+            (crate::plane::new_session_id(mint.random()), Suite::ALL.map(|suite| new_key(suite, mint)));
         Self { media, address, id, version: 1, codecs, keys, offered: None, mint: mint.clone(), agreed: None }
     }
 
@@ -178,23 +179,9 @@ impl Session {
         }
     }
 
-    /// What the media plane has to know about the other side. While that side holds us, media sends it nothing.
+    /// What the media plane has to know about the other side. While that side holds us, media sends it only RTCP.
     pub fn remote(&self) -> Option<RemoteMedia> {
-        let agreed = self.agreed?;
-        let mut address = agreed.remote;
-        if agreed.held() {
-            address.set_ip(match address {
-                SocketAddr::V4(_) => IpAddr::from([0, 0, 0, 0]),
-                SocketAddr::V6(_) => IpAddr::from([0u16; 8]),
-            });
-        }
-        Some(RemoteMedia {
-            address,
-            codec: agreed.codec,
-            payload_type: agreed.payload_type,
-            telephone_event: agreed.telephone_event,
-            keys: agreed.keys,
-        })
+        Some(RemoteMedia::negotiated(self.agreed.as_ref()?, self.id))
     }
 }
 

@@ -1,11 +1,11 @@
 //! Decides from which address a leg takes audio, and where it sends audio: symmetric RTP (RFC 4961) without RTP bleed
 //! (RFC 7362 §5).
 
-use std::net::SocketAddr;
+use std::net::{IpAddr, SocketAddr};
 use std::time::{Duration, Instant};
 
 /// How many valid packets in a row make an unsignalled source the leg's peer.
-pub const STRANGER_COUNT: u32 = 3;
+pub const PROBATION_COUNT: u32 = 3;
 
 /// The rules for each leg:
 ///
@@ -13,19 +13,24 @@ pub const STRANGER_COUNT: u32 = 3;
 /// 2. The first valid packet from exactly that address latches it. From then on, packets from other sources are
 ///    dropped.
 /// 3. Until a source is latched, and while the window after signalling is open, another source can latch. It has to
-///    send [`STRANGER_COUNT`] valid packets in a row, with one SSRC and a sequence that rises by one to three. A
+///    send [`PROBATION_COUNT`] valid packets in a row, with one SSRC and a sequence that rises by one to three. A
 ///    phone behind a NAT does this. The packets before the last of them are dropped.
-/// 4. After the window, only the signalled address can latch.
-/// 5. Only signalling ends a latch: a new address starts again at rule 1. The same address changes nothing.
+/// 4. After the window, rule 3 holds only for sources with the IP address that the signalling came from.
+/// 5. Only signalling ends a latch: a new address starts again at rule 1. The same address changes nothing, except at the
+///    end of a hold, during which a NAT may have forgotten its mapping.
 ///
-/// A valid packet is RTP with an agreed payload type. The caller of [`Latch::judge`] checks that first.
+/// A valid packet is RTP with an agreed payload type. The caller of [`Latch::check_source`] checks that first.
 #[derive(Debug, Clone)]
 pub struct Latch {
     signalled: Option<SocketAddr>,
+    /// The IP address that the signalling came from.
+    pub signalling_ip: Option<IpAddr>,
     latched: Option<SocketAddr>,
+    /// The source that was latched before a hold. It counts as signalled.
+    previous: Option<SocketAddr>,
     window: Duration,
     window_ends: Option<Instant>,
-    stranger: Option<CandidateSource>,
+    candidate: Option<CandidateSource>,
 }
 
 #[derive(Debug, Clone, Copy)]
@@ -50,7 +55,15 @@ pub enum Verdict {
 impl Latch {
     /// A leg without a signalled address drops every packet.
     pub fn new(window: Duration) -> Self {
-        Self { signalled: None, latched: None, window, window_ends: None, stranger: None }
+        Self {
+            signalled: None,
+            signalling_ip: None,
+            latched: None,
+            previous: None,
+            window,
+            window_ends: None,
+            candidate: None,
+        }
     }
 
     /// Signalling named the other side's address. An unspecified address or port 0 means that it has none now.
@@ -58,23 +71,34 @@ impl Latch {
         let address = Some(address).filter(|a| !a.ip().is_unspecified() && a.port() != 0);
         if address != self.signalled {
             let window_ends = address.and_then(|_| now.checked_add(self.window));
-            *self = Self { signalled: address, window_ends, ..Self::new(self.window) };
+            *self = Self {
+                signalled: address,
+                signalling_ip: self.signalling_ip,
+                window_ends,
+                ..Self::new(self.window)
+            };
         }
     }
 
+    /// A hold has ended: the window opens again.
+    pub fn reopen(&mut self, now: Instant) {
+        self.previous = self.latched.take().or(self.previous);
+        self.window_ends = now.checked_add(self.window);
+    }
+
     /// Checks the source of one valid packet.
-    pub fn judge(&mut self, now: Instant, source: SocketAddr, ssrc: u32, sequence: u16) -> Verdict {
+    pub fn check_source(&mut self, now: Instant, source: SocketAddr, ssrc: u32, sequence: u16) -> Verdict {
         let Some(signalled) = self.signalled else { return Verdict::Drop };
         if let Some(latched) = self.latched {
             return if source == latched { Verdict::Accept } else { Verdict::Drop };
         }
-        if source == signalled {
+        if source == signalled || Some(source) == self.previous {
             return self.lock(source);
         }
-        if self.window_ends.is_none_or(|end| now >= end) {
+        if self.window_ends.is_none_or(|end| now >= end) && self.signalling_ip != Some(source.ip()) {
             return Verdict::Drop;
         }
-        let count = match self.stranger {
+        let count = match self.candidate {
             Some(known)
                 if known.source == source
                     && known.ssrc == ssrc
@@ -84,22 +108,22 @@ impl Latch {
             }
             _ => 1,
         };
-        if count >= STRANGER_COUNT {
+        if count >= PROBATION_COUNT {
             return self.lock(source);
         }
-        self.stranger = Some(CandidateSource { source, ssrc, sequence, count });
+        self.candidate = Some(CandidateSource { source, ssrc, sequence, count });
         Verdict::Drop
     }
 
     fn lock(&mut self, source: SocketAddr) -> Verdict {
         self.latched = Some(source);
-        self.stranger = None;
+        self.candidate = None;
         Verdict::Latched
     }
 
     /// Where audio is sent now. `None` before signalling.
     pub fn target(&self) -> Option<SocketAddr> {
-        self.latched.or(self.signalled)
+        self.latched.or(self.previous).or(self.signalled)
     }
 }
 
@@ -125,6 +149,14 @@ mod tests {
         let mut latch = Latch::new(Duration::from_secs(10));
         let mut got = Vec::new();
         for step in steps.split(',').map(str::trim) {
+            if let Some(ip) = step.strip_prefix("from ") {
+                latch.signalling_ip = ip.parse().ok();
+                continue;
+            }
+            if step == "resume" {
+                latch.reopen(start + Duration::from_secs(60));
+                continue;
+            }
             if let Some(name) = step.strip_prefix("signal ") {
                 latch.signal(start, address(name.chars().next().unwrap()));
                 continue;
@@ -132,7 +164,7 @@ mod tests {
             let (packet, second) = step.split_once('@').unwrap();
             let now = start + Duration::from_secs(second.parse().unwrap());
             let source = address(packet.chars().next().unwrap());
-            got.push(match latch.judge(now, source, 1, packet[1..].parse().unwrap()) {
+            got.push(match latch.check_source(now, source, 1, packet[1..].parse().unwrap()) {
                 Verdict::Accept => 'a',
                 Verdict::Latched => 'L',
                 Verdict::Drop => '.',
@@ -152,7 +184,7 @@ mod tests {
     }
 
     #[test]
-    fn a_stranger_latches_with_the_third_packet_in_a_row_while_the_window_is_open() {
+    fn another_source_latches_with_the_third_packet_in_a_row_while_the_window_is_open() {
         check("signal A, X1@0, X2@0, X3@0, X4@0, S1@0", "..La.");
         check("signal A, X65534@0, X65535@0, X0@0", "..L");
         check("signal A, X1@0, Y1@0, X2@0, Y2@0, X3@0, Y3@0", "......");
@@ -160,13 +192,25 @@ mod tests {
     }
 
     #[test]
-    fn the_signalled_address_wins_over_a_stranger_who_is_being_counted() {
+    fn the_signalled_address_wins_over_a_source_on_probation() {
         check("signal A, X1@0, X2@0, S1@0, X3@0, S2@0", "..L.a");
     }
 
     #[test]
     fn after_the_window_only_the_signalled_address_latches() {
         check("signal A, X1@9, X2@9, X3@10, X4@10, S1@99, S2@99", "....La");
+    }
+
+    #[test]
+    fn after_the_window_a_source_still_latches_from_the_address_of_the_signalling() {
+        check("from 192.0.2.1, signal A, X1@99, X2@99, X3@99, Y1@99, X4@99", "..L.a");
+        check("from 192.0.2.2, signal A, X1@99, X2@99, X3@99, X4@99", "....");
+    }
+
+    #[test]
+    fn after_a_hold_the_same_source_latches_at_once_and_a_new_one_on_probation() {
+        check("signal A, X1@0, X2@0, X3@0, resume, X4@99, Y1@99", "..LL.");
+        check("signal A, X1@0, X2@0, X3@0, resume, Y1@61, Y2@61, Y3@61, X4@61", "..L..L.");
     }
 
     #[test]

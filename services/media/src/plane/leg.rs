@@ -1,234 +1,274 @@
-//! One leg: its two sockets, the address of the other side, the audio it plays, and its counts.
+//! One leg: what it does with the packets that it receives, and what it sends.
 
 use std::collections::VecDeque;
-use std::io::ErrorKind;
 use std::net::SocketAddr;
 use std::ops::Range;
 use std::time::{Duration, Instant};
 
-use mio::net::UdpSocket;
 use tokio::sync::mpsc;
 use tokio::sync::mpsc::error::TrySendError;
+use trunkline_model::facts::LegQuality;
 use trunkline_model::vocabulary::Key;
 
-use super::dtmf::{DtmfDetector, FeatureKeyReader};
-use super::latch::{Latch, Verdict};
-use super::player::{Music, Player};
-use super::relay::{Outlet, Stamp};
-use super::srtp_context::SrtpContext;
-use super::tones::Tones;
+use super::dtmf::{DtmfFrame, DtmfSender, EventDetector, FeatureKeyReader, ToneDetector};
+use super::latch::Verdict;
+use super::outbound::{OutboundStream, Stamp, new_session_id, unix_time};
+use super::player::{MusicPosition, Player};
+use super::rtcp_session::RtcpSession;
+use super::stats::LegStats;
+use super::transport::{Port, Transport};
 use super::{LegHandle, PlaneEvent, PlayEnd, ReceivedAudio, RemoteMedia};
-use crate::wire::Codec;
+use crate::wire::g711::FRAME_LEN;
+use crate::wire::g722::{self, G722};
 use crate::wire::rtp::{HEADER_LEN, Header, PACKET_LEN_MAX, Packet};
 use crate::wire::sdp::TELEPHONE_EVENT;
-use crate::wire::srtp::Refusal;
+use crate::wire::{Codec, rtcp};
 
-/// The counts of a leg. Bytes are payload bytes, without headers.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
-pub struct LegStats {
-    /// Packets received from the peer.
-    pub rtp_received_count: u64,
-    /// Packets sent to the peer.
-    pub rtp_sent_count: u64,
-    /// Payload bytes received.
-    pub received_bytes: u64,
-    /// Payload bytes sent.
-    pub sent_bytes: u64,
-    /// Packets of the peer that were lost: expected less received (RFC 3550 A.3). Never below 0 here.
-    pub lost_count: u64,
-    /// Datagrams on the RTP port that are not RTP.
-    pub invalid_count: u64,
-    /// Packets with a payload type that was not agreed.
-    pub other_payload_count: u64,
-    /// Packets from a source that is not latched.
-    pub other_source_count: u64,
-    /// Key presses that could not be relayed, because the other leg has no telephone-event.
-    pub unmapped_count: u64,
-    /// Packets that were not encrypted with the agreed key.
-    pub unauthentic_count: u64,
-    /// Encrypted packets that came a second time, or much too late.
-    pub replayed_count: u64,
-    /// Packets that the system refused to send.
-    pub send_failed_count: u64,
-    /// Datagrams on the RTCP port.
-    pub rtcp_received_count: u64,
-}
+/// How often a leg checks whether a report or a keepalive is due.
+pub(super) const TICK: Duration = Duration::from_secs(1);
+/// A leg that has sent nothing for this long sends a packet of silence. Peers end a call after some seconds without RTP, and NATs
+/// forget its mapping (RFC 6263).
+const KEEPALIVE_AFTER: Duration = Duration::from_millis(900);
+/// The serial of the DTMF sender among the generators of a stream. No player or mixer has it.
+const DTMF_SERIAL: u64 = u64::MAX;
+/// Where a generator puts its 20 ms in the buffer.
+const FRAME_RANGE: Range<usize> = HEADER_LEN..HEADER_LEN + FRAME_LEN;
 
-/// Counts lost packets over all sources that a peer has had (RFC 3550 A.1, A.3).
-#[derive(Default)]
-struct Tally {
-    source: Option<Run>,
-    lost_before: u64,
-}
+/// The shard's buffer for one packet.
+pub(super) type Buffer = [u8; PACKET_LEN_MAX];
 
-struct Run {
-    ssrc: u32,
-    first: u16,
-    /// The highest sequence number less the first.
-    span: u64,
-    received: u64,
-}
-
-impl Tally {
-    fn count(&mut self, ssrc: u32, sequence: u16) {
-        if let Some(run) = &mut self.source
-            && run.ssrc == ssrc
-        {
-            let highest = run.first.wrapping_add(run.span as u16);
-            let step = sequence.wrapping_sub(highest);
-            if step <= 3_000 {
-                run.span += u64::from(step);
-                run.received += 1;
-                return;
-            }
-            if step >= u16::MAX - 100 {
-                run.received += 1;
-                return;
-            }
-        }
-        self.lost_before = self.lost();
-        self.source = Some(Run { ssrc, first: sequence, span: 0, received: 1 });
-    }
-
-    fn lost(&self) -> u64 {
-        self.lost_before + self.source.as_ref().map_or(0, |run| (run.span + 1).saturating_sub(run.received))
-    }
-}
-
-/// The audio format that the remote side accepts.
-#[derive(Clone, Copy)]
-struct Format {
-    codec: Codec,
-    payload_type: u8,
-    telephone_event: Option<u8>,
-}
-
-/// The content of a received packet.
-#[derive(Clone, Copy)]
+/// The content of a packet.
+#[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum Content {
     Audio(Codec),
     Event,
 }
 
-/// A received packet that lies in a buffer.
-#[derive(Clone, Copy)]
+/// A received packet that lies in the shard's buffer.
 pub(super) struct Inbound {
-    header: Header,
-    content: Content,
-    payload_start: usize,
-    payload_end: usize,
-}
-
-impl Inbound {
-    /// The codec of the audio in the packet, and where it lies.
-    pub(super) fn audio(&self) -> Option<(Codec, Range<usize>)> {
-        match self.content {
-            Content::Audio(codec) => Some((codec, self.payload_start..self.payload_end)),
-            Content::Event => None,
-        }
-    }
+    pub(super) header: Header,
+    pub(super) content: Content,
+    pub(super) payload: Range<usize>,
 }
 
 /// The result of one read.
 pub(super) enum Received {
     /// A packet of the peer. The address is set when this packet latched its source.
     Packet(Inbound, Option<SocketAddr>),
-    /// A datagram that was dropped and counted.
-    Dropped,
+    /// A packet of the peer's stream that the leg cannot use, such as comfort noise.
+    Skipped,
+    /// RTCP, or a datagram that was dropped and counted.
+    Other,
     /// There is nothing more to read now.
     Nothing,
 }
 
 pub(super) struct Leg {
     pub(super) handle: LegHandle,
-    pub(super) rtp: UdpSocket,
-    pub(super) rtcp: UdpSocket,
     pub(super) bridged: Option<LegHandle>,
-    /// The room in which the leg hears others.
-    pub(super) room: Option<u64>,
+    /// The serial of the mixer in which the leg hears others.
+    pub(super) mixer: Option<u64>,
     /// A recording that also gets the peer's audio.
-    pub(super) ear: Option<mpsc::Sender<ReceivedAudio>>,
-    /// Set for an agent that may type commands.
-    pub(super) commands: Option<FeatureKeyReader>,
+    pub(super) tap: Option<mpsc::Sender<ReceivedAudio>>,
+    /// Set for an agent's leg, on which feature keys are read.
+    pub(super) feature_keys: Option<FeatureKeyReader>,
+    pub(super) muted: bool,
+    pub(super) outbound: OutboundStream,
+    transport: Transport,
+    /// `None` until signalling has named the peer.
+    peer: Option<Peer>,
     player: Option<Player>,
-    /// The place where the last music stopped.
-    music: Option<Music>,
-    remote: Option<Format>,
-    /// `None` for plain RTP.
-    secrecy: Option<Box<SrtpContext>>,
-    latch: Latch,
-    outlet: Outlet,
-    keys: DtmfDetector,
-    tones: Tones,
-    tally: Tally,
+    /// Where the last music stopped.
+    music: Option<MusicPosition>,
+    events: EventDetector,
+    tones: ToneDetector,
+    dtmf: DtmfSender,
+    /// The timestamp of the telephone-event that is being sent.
+    event_timestamp: u32,
+    /// The G.722 decoder and encoder, once they are needed.
+    g722: [Option<Box<G722>>; 2],
+    /// Random numbers: for the numbering of packets, the spread of reports, and the CNAME (RFC 7022 §4.2).
+    random: [u64; 3],
     stats: LegStats,
 }
 
+/// The other side of a leg.
+struct Peer {
+    remote: RemoteMedia,
+    rtcp: RtcpSession,
+}
+
 impl Leg {
-    pub(super) fn new(
-        handle: LegHandle,
-        rtp: UdpSocket,
-        rtcp: UdpSocket,
-        window: Duration,
-        random: [u8; 10],
-    ) -> Self {
-        let [a, b, c, d, e, f, g, h, i, j] = random;
+    pub(super) fn new(handle: LegHandle, transport: Transport, random: [u64; 4]) -> Self {
+        let [ssrc, random @ ..] = random;
         Self {
             handle,
-            rtp,
-            rtcp,
             bridged: None,
-            room: None,
-            ear: None,
-            commands: None,
+            mixer: None,
+            tap: None,
+            feature_keys: None,
+            muted: false,
+            outbound: OutboundStream::new(ssrc as u32),
+            transport,
+            peer: None,
             player: None,
             music: None,
-            remote: None,
-            secrecy: None,
-            latch: Latch::new(window),
-            outlet: Outlet::new(
-                u32::from_be_bytes([a, b, c, d]),
-                // In the lower half: a receiver that misses the first packets must not miss a wrap (RFC 3711 §3.3.1).
-                u16::from_be_bytes([e & 0x7f, f]),
-                u32::from_be_bytes([g, h, i, j]),
-            ),
-            keys: DtmfDetector::default(),
-            tones: Tones::default(),
-            tally: Tally::default(),
+            events: EventDetector::default(),
+            tones: ToneDetector::default(),
+            dtmf: DtmfSender::default(),
+            event_timestamp: 0,
+            g722: [None, None],
+            random,
             stats: LegStats::default(),
         }
     }
 
-    pub(super) fn set_remote(&mut self, now: Instant, remote: RemoteMedia) {
-        let RemoteMedia { address, codec, payload_type, telephone_event, keys } = remote;
-        self.latch.signal(now, address);
-        SrtpContext::signal(&mut self.secrecy, keys);
-        self.remote = Some(Format { codec, payload_type, telephone_event });
+    /// Returns whether this is the leg's first peer, from which on it needs [`Leg::tick`].
+    pub(super) fn set_remote(&mut self, now: Instant, remote: RemoteMedia) -> bool {
+        self.transport.signal(now, &remote);
+        let Some(peer) = &mut self.peer else {
+            self.peer = Some(Peer { remote, rtcp: RtcpSession::new(now, unix_time(), self.random[1]) });
+            return true;
+        };
+        if peer.remote.held && !remote.held {
+            self.transport.latch.reopen(now);
+            // Some peers number the packets that they do not send.
+            peer.rtcp.reception.restart();
+        }
+        peer.remote = remote;
+        false
     }
 
-    pub(super) fn stats(&self) -> LegStats {
-        LegStats { lost_count: self.tally.lost(), ..self.stats }
+    pub(super) fn stats(&self, now: Instant) -> LegStats {
+        let quality = self.peer.as_ref().map(|Peer { remote, rtcp }| LegQuality {
+            codec: if remote.g722 { g722::NAME } else { remote.codec.name() }.to_owned(),
+            encrypted: remote.keys.is_some(),
+            ..rtcp.quality(now)
+        });
+        let lost_count = quality.as_ref().map_or(0, |it| it.inbound_lost_count);
+        LegStats { lost_count, quality, ..self.stats.clone() }
+    }
+
+    /// Whether the leg hears music, so that no other leg hears it.
+    pub(super) fn on_hold(&self) -> bool {
+        self.player.as_ref().is_some_and(Player::plays_music)
+    }
+
+    /// Whether the peer has agreed to telephone-events.
+    pub(super) fn takes_events(&self) -> bool {
+        self.peer.as_ref().is_some_and(|peer| peer.remote.telephone_event.is_some())
+    }
+
+    /// Reads one datagram from a port, checks it, and transcodes G.722.
+    pub(super) fn receive(&mut self, now: Instant, port: Port, buffer: &mut Buffer) -> Received {
+        let Some((length, source)) = self.transport.receive(port, buffer) else { return Received::Nothing };
+        let Some(Peer { remote, rtcp }) = &mut self.peer else {
+            self.stats.other_source_count += 1;
+            return Received::Other;
+        };
+        let datagram = &mut buffer[..length];
+        if port == Port::Rtcp || rtcp::is_rtcp(datagram) {
+            let ssrcs = (self.outbound.ssrc, rtcp.reception.ssrc());
+            if let Some(report) = self.transport.open_rtcp((port, source), datagram, ssrcs, &mut self.stats) {
+                rtcp.receive(now, &report, &self.outbound);
+            }
+            return Received::Other;
+        }
+        let Some(length) = self.transport.open_rtp(datagram, &mut self.stats) else { return Received::Other };
+        let Ok(Packet { header, payload, payload_start }) = Packet::parse(&buffer[..length]) else {
+            self.stats.invalid_count += 1;
+            return Received::Other;
+        };
+        let payload = payload_start..payload_start + payload.len();
+        let Some((content, transcoded)) = content_of(remote, header.payload_type) else {
+            self.stats.other_payload_count += 1;
+            if self.transport.latch.target() != Some(source) || rtcp.reception.ssrc() != Some(header.ssrc) {
+                return Received::Other;
+            }
+            rtcp.reception.count(&header);
+            return Received::Skipped;
+        };
+        let latched = match self.transport.latch.check_source(now, source, header.ssrc, header.sequence) {
+            Verdict::Accept => None,
+            Verdict::Latched => Some(source),
+            Verdict::Drop => {
+                self.stats.other_source_count += 1;
+                return Received::Other;
+            }
+        };
+        let newest = rtcp.reception.count(&header);
+        if content != Content::Event {
+            let clock = rtcp.clock(now);
+            rtcp.reception.jitter.update(clock, header.timestamp, header.marker);
+        }
+        self.stats.rtp_received_count += 1;
+        self.stats.received_bytes += payload.len() as u64;
+        if remote.held {
+            return Received::Skipped;
+        }
+        if transcoded {
+            // The decoder has state, so it cannot take a late packet.
+            if !newest {
+                return Received::Other;
+            }
+            let decoder = self.g722[0].get_or_insert_default();
+            buffer[payload.clone()]
+                .iter_mut()
+                .for_each(|code| *code = remote.codec.encode(decoder.decode(*code)));
+        }
+        Received::Packet(Inbound { header, content, payload }, latched)
+    }
+
+    /// Gives a packet of audio to the recording, if there is one.
+    pub(super) fn record(&mut self, now: Instant, packet: &Inbound, buffer: &Buffer) {
+        let (Some(tap), Content::Audio(codec), false) = (&self.tap, packet.content, self.muted) else {
+            return;
+        };
+        let audio = ReceivedAudio {
+            at: now,
+            header: packet.header,
+            codec,
+            payload: buffer[packet.payload.clone()].into(),
+        };
+        // When the recording is too slow, the packet is lost.
+        if let Err(TrySendError::Closed(_)) = tap.try_send(audio) {
+            self.tap = None;
+        }
+    }
+
+    /// The DTMF digit whose press begins in this packet. In a bridge or a mixer, tones pass as audio and are not detected.
+    pub(super) fn detect_dtmf(&mut self, now: Instant, packet: &Inbound, buffer: &Buffer) -> Option<Key> {
+        let payload = &buffer[packet.payload.clone()];
+        match packet.content {
+            Content::Event => self.events.detect(now, &packet.header, payload),
+            Content::Audio(codec)
+                if self.bridged.is_none() && self.mixer.is_none() && !self.takes_events() =>
+            {
+                self.tones.detect(&packet.header, codec, payload).pressed
+            }
+            Content::Audio(_) => None,
+        }
     }
 
     /// Replaces what the leg plays. If a prompt was playing, its end is reported as cut.
     pub(super) fn set_player(&mut self, mut player: Option<Player>, events: &mut VecDeque<PlaneEvent>) {
-        self.music = self.player.as_ref().and_then(Player::left).or(self.music.take());
+        self.music = self.player.as_ref().and_then(Player::position).or(self.music.take());
         if let (Some(player), Some(music)) = (&mut player, &self.music) {
-            player.go_on_from(music);
+            player.resume_from(music);
         }
         let before = std::mem::replace(&mut self.player, player);
         events.extend(before.and_then(|player| player.ended(self.handle, PlayEnd::Cut)));
     }
 
-    /// Sends the packets that are due. Returns when the next one is due.
+    /// Sends the packets of the prompt or music that are due. Returns when the next one is due.
     pub(super) fn play(
         &mut self,
         now: Instant,
         serial: u64,
-        buffer: &mut [u8; PACKET_LEN_MAX],
+        buffer: &mut Buffer,
         events: &mut VecDeque<PlaneEvent>,
     ) -> Option<Instant> {
-        let codec = self.remote.map_or(Codec::Pcmu, |remote| remote.codec);
+        let codec = self.codec();
         loop {
             let player = self.player.as_mut().filter(|player| player.serial == serial)?;
             if player.next_at > now {
@@ -239,207 +279,195 @@ impl Leg {
                 events.extend(player.ended(self.handle, PlayEnd::Finished));
                 return None;
             };
-            let end = HEADER_LEN + frame.len();
-            buffer[HEADER_LEN..end].copy_from_slice(frame);
-            let stamp = self.outlet.played(now, serial);
-            self.send(stamp, Content::Audio(codec), buffer, HEADER_LEN..end);
+            buffer[FRAME_RANGE].copy_from_slice(frame);
+            if !self.dtmf.active() {
+                self.send_frame(now, serial, buffer);
+            }
         }
     }
 
-    /// Sends 20 ms of a room. A prompt or music on the leg is heard instead.
-    pub(super) fn hear(
+    /// Sends 20 ms of a mixer, unless a prompt, music or DTMF is sent instead.
+    pub(super) fn send_mixed(
         &mut self,
         now: Instant,
         serial: u64,
-        heard: &[i16],
-        buffer: &mut [u8; PACKET_LEN_MAX],
+        frame: &[i16; FRAME_LEN],
+        buffer: &mut Buffer,
     ) {
-        let Some(codec) = self.remote.filter(|_| self.player.is_none()).map(|remote| remote.codec) else {
-            return;
-        };
-        let end = HEADER_LEN + heard.len();
-        for (code, sample) in buffer[HEADER_LEN..end].iter_mut().zip(heard) {
-            *code = codec.encode(*sample);
-        }
-        let stamp = self.outlet.played(now, serial);
-        self.send(stamp, Content::Audio(codec), buffer, HEADER_LEN..end);
-    }
-
-    /// Reads one datagram from the RTP port and checks it.
-    pub(super) fn receive(&mut self, now: Instant, buffer: &mut [u8; PACKET_LEN_MAX]) -> Received {
-        let (mut length, source) = loop {
-            match self.rtp.recv_from(buffer) {
-                Ok(datagram) => break datagram,
-                Err(error) if error.kind() == ErrorKind::Interrupted => {}
-                Err(_) => return Received::Nothing,
-            }
-        };
-        if let Some(secrecy) = &mut self.secrecy {
-            match secrecy.open(&mut buffer[..length]) {
-                Ok(plain) => length = plain,
-                Err(refusal) => {
-                    *match refusal {
-                        Refusal::NoRtp => &mut self.stats.invalid_count,
-                        Refusal::WrongTag => &mut self.stats.unauthentic_count,
-                        Refusal::Replayed => &mut self.stats.replayed_count,
-                    } += 1;
-                    return Received::Dropped;
-                }
-            }
-        }
-        let Ok(Packet { header, payload, payload_start }) = Packet::parse(&buffer[..length]) else {
-            self.stats.invalid_count += 1;
-            return Received::Dropped;
-        };
-        let Some(content) = self.content_of(header.payload_type) else {
-            self.stats.other_payload_count += 1;
-            return Received::Dropped;
-        };
-        let settled = match self.latch.judge(now, source, header.ssrc, header.sequence) {
-            Verdict::Accept => None,
-            Verdict::Latched => Some(source),
-            Verdict::Drop => {
-                self.stats.other_source_count += 1;
-                return Received::Dropped;
-            }
-        };
-        self.tally.count(header.ssrc, header.sequence);
-        self.stats.rtp_received_count += 1;
-        self.stats.received_bytes += payload.len() as u64;
-        let payload_end = payload_start + payload.len();
-        Received::Packet(Inbound { header, content, payload_start, payload_end }, settled)
-    }
-
-    /// Gives a packet of audio to the recording, if there is one.
-    pub(super) fn tell(&mut self, now: Instant, packet: &Inbound, buffer: &[u8]) {
-        let (Some(ear), Content::Audio(codec)) = (&self.ear, packet.content) else { return };
-        let Header { ssrc, timestamp, .. } = packet.header;
-        let payload = buffer[packet.payload_start..packet.payload_end].into();
-        // When the recording is too slow, the packet is lost.
-        if let Err(TrySendError::Closed(_)) =
-            ear.try_send(ReceivedAudio { at: now, ssrc, timestamp, codec, payload })
-        {
-            self.ear = None;
-        }
-    }
-
-    /// The key that this packet reports, if it is the first packet of its press.
-    pub(super) fn key(&mut self, now: Instant, packet: &Inbound, buffer: &[u8]) -> Option<Key> {
-        match packet.content {
-            Content::Event => {
-                self.keys.hear(now, &packet.header, &buffer[packet.payload_start..packet.payload_end])
-            }
-            // One that has telephone-events sends its keys in them.
-            Content::Audio(codec)
-                if self.bridged.is_none()
-                    && self.room.is_none()
-                    && self.remote.is_some_and(|remote| remote.telephone_event.is_none()) =>
-            {
-                self.tones.hear(codec, &buffer[packet.payload_start..packet.payload_end])
-            }
-            Content::Audio(_) => None,
-        }
-    }
-
-    /// What a payload type means: the agreed codec, either G.711 codec with its static type (both may follow one
-    /// answer), or telephone-event with the peer's number or ours.
-    fn content_of(&self, payload_type: u8) -> Option<Content> {
-        let remote = self.remote?;
-        if payload_type == remote.payload_type {
-            return Some(Content::Audio(remote.codec));
-        }
-        if remote
-            .telephone_event
-            .is_some_and(|event| payload_type == event || payload_type == TELEPHONE_EVENT)
-        {
-            return Some(Content::Event);
-        }
-        Codec::of_payload_type(payload_type).map(Content::Audio)
-    }
-
-    pub(super) fn drain_rtcp(&mut self, buffer: &mut [u8; PACKET_LEN_MAX]) {
-        loop {
-            match self.rtcp.recv_from(buffer) {
-                Ok(_) => self.stats.rtcp_received_count += 1,
-                Err(error) if error.kind() == ErrorKind::Interrupted => {}
-                Err(_) => return,
-            }
+        if self.player.is_none() && !self.dtmf.active() {
+            let codec = self.codec();
+            buffer[FRAME_RANGE].copy_from_slice(&frame.map(|sample| codec.encode(sample)));
+            self.send_frame(now, serial, buffer);
         }
     }
 
     /// Sends a packet of the other leg to this leg's peer. Overwrites `buffer`, which holds the packet.
-    pub(super) fn relay(&mut self, now: Instant, packet: Inbound, buffer: &mut [u8; PACKET_LEN_MAX]) {
-        let Some(remote) = self.remote.filter(|_| self.player.is_none()) else { return };
-        if matches!(packet.content, Content::Event) && remote.telephone_event.is_none() {
-            self.stats.unmapped_count += 1;
+    pub(super) fn relay(&mut self, now: Instant, packet: &Inbound, buffer: &mut Buffer) {
+        let unmapped = packet.content == Content::Event && !self.takes_events();
+        self.stats.unmapped_count += u64::from(unmapped);
+        if unmapped || self.player.is_some() || self.dtmf.active() {
+            return self.outbound.interrupt_relay();
+        }
+        if !self.ready_to_send() {
             return;
         }
-        let payload = packet.payload_start..packet.payload_end;
+        let Some(stamp) = self.outbound.relayed(now, &packet.header) else { return };
+        let codec = self.codec();
         if let Content::Audio(from) = packet.content
-            && from != remote.codec
+            && from != codec
         {
-            let table = from.table_to(remote.codec);
-            for code in &mut buffer[payload.clone()] {
-                *code = table[usize::from(*code)];
-            }
+            let table = from.table_to(codec);
+            buffer[packet.payload.clone()].iter_mut().for_each(|code| *code = table[usize::from(*code)]);
         }
-        let stamp = self.outlet.relayed(now, &packet.header);
-        self.send(stamp, packet.content, buffer, payload);
+        self.send(now, stamp, packet.content, buffer, packet.payload.clone());
     }
 
-    /// Writes the RTP header in front of the payload, and sends both, encrypted if the leg has keys.
+    /// Queues DTMF digits. Returns whether the caller has to begin calling [`Leg::send_dtmf`].
+    pub(super) fn queue_dtmf(&mut self, keys: &[Key]) -> bool {
+        let idle = !self.dtmf.active();
+        self.dtmf.push(keys);
+        idle && self.dtmf.active()
+    }
+
+    /// Sends the next 20 ms of the queued digits. Returns false when all are sent.
+    pub(super) fn send_dtmf(&mut self, now: Instant, buffer: &mut Buffer) -> bool {
+        let Some(frame) = self.dtmf.next_frame() else { return false };
+        if self.takes_events() {
+            self.send_event(now, frame, buffer);
+        } else {
+            buffer[FRAME_RANGE].copy_from_slice(&frame.audio(self.codec()));
+            self.send_frame(now, DTMF_SERIAL, buffer);
+        }
+        true
+    }
+
+    fn send_event(&mut self, now: Instant, frame: DtmfFrame, buffer: &mut Buffer) {
+        let Some(event) = frame.event() else { return self.outbound.interrupt() };
+        if !self.ready_to_send() {
+            return;
+        }
+        let stamp = self.outbound.generated(now, DTMF_SERIAL);
+        // All packets of an event have the timestamp of its beginning (RFC 4733 §2.5.1.2).
+        if frame.index == 0 {
+            self.event_timestamp = stamp.timestamp;
+        }
+        let payload = HEADER_LEN..HEADER_LEN + event.len();
+        buffer[payload.clone()].copy_from_slice(&event);
+        let stamp = Stamp { timestamp: self.event_timestamp, marker: frame.index == 0, ..stamp };
+        self.send(now, stamp, Content::Event, buffer, payload);
+    }
+
+    /// Sends a keepalive and a report, if they are due.
+    pub(super) fn tick(&mut self, now: Instant, buffer: &mut Buffer) {
+        let idle =
+            self.outbound.sent_at.is_none_or(|at| now.saturating_duration_since(at) >= KEEPALIVE_AFTER);
+        if idle && self.ready_to_send() {
+            let (codec, stamp) = (self.codec(), self.outbound.inserted(now));
+            buffer[FRAME_RANGE].fill(codec.silence());
+            self.send(now, stamp, Content::Audio(codec), buffer, FRAME_RANGE);
+        }
+        if self.peer.as_ref().is_some_and(|peer| peer.rtcp.report_due(now)) {
+            self.send_report(now, false);
+        }
+    }
+
+    /// Ends the leg, with an RTCP BYE to a peer that has sent RTCP itself.
+    pub(super) fn close(mut self, now: Instant) -> LegStats {
+        if self.stats.rtcp_received_count > 0 {
+            self.send_report(now, true);
+        }
+        self.stats(now)
+    }
+
+    fn send_report(&mut self, now: Instant, leaving: bool) {
+        let Some(peer) = &mut self.peer else { return };
+        let report = peer.rtcp.report(now, &self.outbound, &self.stats);
+        let cname = format!("{:016x}{:08x}", self.random[2], self.outbound.ssrc);
+        let sent = self.transport.send_rtcp(report.to_bytes(&cname, leaving));
+        self.stats.send_failed_count += u64::from(sent == Some(false));
+    }
+
+    fn codec(&self) -> Codec {
+        self.peer.as_ref().map_or(Codec::Pcmu, |peer| peer.remote.codec)
+    }
+
+    /// Whether the peer wants RTP now. Call it before a packet is numbered.
+    fn ready_to_send(&mut self) -> bool {
+        let peer =
+            self.peer.as_ref().filter(|peer| !peer.remote.held && self.transport.latch.target().is_some());
+        match peer {
+            None => self.outbound.interrupt(),
+            Some(peer) if self.outbound.sent_at.is_none() => {
+                let session_id = peer.remote.session_id.unwrap_or_else(|| new_session_id(self.random[0]));
+                self.outbound.begin(session_id, unix_time());
+            }
+            Some(_) => {}
+        }
+        peer.is_some()
+    }
+
+    /// Sends the 20 ms of audio that a generator has put into `buffer`.
+    fn send_frame(&mut self, now: Instant, serial: u64, buffer: &mut Buffer) {
+        if self.ready_to_send() {
+            let stamp = self.outbound.generated(now, serial);
+            self.send(now, stamp, Content::Audio(self.codec()), buffer, FRAME_RANGE);
+        }
+    }
+
+    /// Writes the RTP header in front of the payload, and sends both. Audio is in the leg's G.711 codec.
     fn send(
         &mut self,
+        now: Instant,
         stamp: Stamp,
         content: Content,
-        buffer: &mut [u8; PACKET_LEN_MAX],
+        buffer: &mut Buffer,
         payload: Range<usize>,
     ) {
-        let (Some(remote), Some(target)) = (self.remote, self.latch.target()) else { return };
+        let Some(Peer { remote, rtcp }) = &mut self.peer else { return };
+        let Stamp { sequence, timestamp, marker } = stamp;
         let payload_type = match content {
-            Content::Audio(_) => remote.payload_type,
             Content::Event => remote.telephone_event.unwrap_or(TELEPHONE_EVENT),
+            // The encoder has state, so it cannot take a late packet.
+            Content::Audio(_) if remote.g722 && sequence != self.outbound.sequence => {
+                self.outbound.gap_count += 1;
+                return;
+            }
+            Content::Audio(_) => {
+                if remote.g722 {
+                    let encoder = self.g722[1].get_or_insert_default();
+                    let audio = &mut buffer[payload.clone()];
+                    audio.iter_mut().for_each(|code| *code = encoder.encode(remote.codec.decode(*code)));
+                }
+                let clock = rtcp.clock(now);
+                rtcp.departure_jitter.update(clock, timestamp, marker);
+                remote.payload_type
+            }
         };
-        let Stamp { ssrc, sequence, timestamp, marker } = stamp;
-        let header = Header { marker, payload_type, sequence, timestamp, ssrc };
+        let header = Header { marker, payload_type, sequence, timestamp, ssrc: self.outbound.ssrc };
         let start = payload.start - HEADER_LEN;
         buffer[start..payload.start].copy_from_slice(&header.to_bytes());
-        let mut end = payload.end;
-        if let Some(secrecy) = &mut self.secrecy {
-            // A packet that the other leg sent twice goes out once.
-            let Some(sealed) = secrecy.seal(buffer, start..end) else { return };
-            end = sealed;
-        }
-        match self.rtp.send_to(&buffer[start..end], target) {
-            Ok(_) => {
+        match self.transport.send_rtp(buffer, start..payload.end) {
+            Some(true) => {
                 self.stats.rtp_sent_count += 1;
                 self.stats.sent_bytes += payload.len() as u64;
             }
-            Err(_) => self.stats.send_failed_count += 1,
+            Some(false) => self.stats.send_failed_count += 1,
+            None => {}
         }
     }
 }
 
-#[cfg(test)]
-mod tests {
-    use super::Tally;
-
-    #[test]
-    fn lost_is_expected_less_received() {
-        for (what, packets, lost) in [
-            ("nothing", vec![], 0),
-            ("whole", vec![(1, 65_534), (1, 65_535), (1, 0), (1, 1)], 0),
-            ("a hole", vec![(1, 10), (1, 13)], 2),
-            ("a hole filled late", vec![(1, 10), (1, 13), (1, 11)], 1),
-            ("doubled", vec![(1, 10), (1, 10), (1, 11)], 0),
-            ("a new source", vec![(1, 10), (1, 12), (2, 500), (2, 502)], 2),
-            ("a restarted source", vec![(1, 10), (1, 12), (1, 30_000), (1, 30_002)], 2),
-        ] {
-            let mut tally = Tally::default();
-            for (ssrc, sequence) in packets {
-                tally.count(ssrc, sequence);
-            }
-            assert_eq!(tally.lost(), lost, "{what}");
-        }
+/// What a payload type means, and whether it is G.722. Besides the agreed codec, a peer may send any codec that we offer under its
+/// static type, and telephone-event under its own number or ours.
+fn content_of(remote: &RemoteMedia, payload_type: u8) -> Option<(Content, bool)> {
+    if payload_type == remote.payload_type {
+        return Some((Content::Audio(remote.codec), remote.g722));
+    }
+    if remote.telephone_event.is_some_and(|event| payload_type == event || payload_type == TELEPHONE_EVENT) {
+        return Some((Content::Event, false));
+    }
+    match payload_type {
+        g722::PAYLOAD_TYPE => Some((Content::Audio(remote.codec), true)),
+        _ => Codec::of_payload_type(payload_type).map(|codec| (Content::Audio(codec), false)),
     }
 }

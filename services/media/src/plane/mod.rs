@@ -5,121 +5,63 @@
 //! because they only queue a command for the leg's shard. What happens later comes back as a [`PlaneEvent`].
 //!
 //! # Rules
-//! - **Each leg has its own stream.** What a leg sends has that leg's SSRC, sequence and timestamps, whether it is a
-//!   prompt, music or the other leg's audio. A receiver hears one unbroken stream and learns nothing about the other
-//!   leg.
-//! - **Latching** (symmetric RTP, RFC 4961), see [`latch::Latch`]: a leg takes audio from the signalled address, or
-//!   from another source that sends three valid packets in a row soon after signalling. Then it keeps that source
-//!   until signalling names another address.
+//! - **Each leg has its own stream** (`outbound.rs`). What a leg sends has that leg's SSRC, sequence and timestamps,
+//!   whether it is a prompt, music or the other leg's audio. A receiver gets one unbroken stream and learns nothing about
+//!   the other leg. A leg with nothing to send sends a packet of silence each second.
+//! - **Latching** (symmetric RTP, RFC 4961) decides from which address a leg takes audio, see [`latch::Latch`].
 //! - **One thing is heard at a time.** A prompt or music on a leg silences the bridge towards that leg.
-//!   [`MediaPlane::bridge`] ends both.
-//! - **Three legs or more** hear each other in a room, which mixes their audio (see `room.rs`). Two are relayed, which
-//!   costs less.
+//!   [`MediaPlane::bridge`] ends both. A leg that hears music is on hold, so no other leg hears it.
+//! - **Three legs or more** hear each other in a mixer (`mixer.rs`). Two are relayed, which costs less.
+//! - **All audio is G.711** inside the plane. A leg transcodes G.722 as it receives and sends.
 //! - **Every prompt ends once.** Each accepted [`MediaPlane::play`] has exactly one [`PlaneEvent::PlayEnded`], also
 //!   when another prompt, music, stop, bridge or free cuts it.
-//! - **Encryption** is each leg's own (see `secrecy.rs`): a leg with SRTP can hear one with plain RTP. A leg with keys takes and
-//!   sends nothing else.
-//! - **Keys** that are pressed on a leg come back as [`PlaneEvent::KeyPressed`], once for each press (see `keys.rs`, and `tones.rs` for
-//!   sides that send them as tones).
-//!   If the leg is bridged, they go to the other side instead.
-//! - **RTCP** is read and counted on the odd port beside each RTP port, so that peers find no closed port. Its
-//!   content is not used, and none is sent.
+//! - **Encryption** is each leg's own: a leg with SRTP can hear one with plain RTP. A leg with keys takes and sends
+//!   nothing else.
+//! - **DTMF digits** (`dtmf/`) come back as [`PlaneEvent::KeyPressed`], once for each press. In a bridge or a mixer they
+//!   go to the other legs instead.
+//! - **RTCP** ends at each leg (`rtcp_session.rs`). The leg reports about every 5 s, also on hold, and measures its
+//!   quality from the peer's reports.
 //! - **Limits**: a shard has at most [`PlaneConfig::command_count_max`] waiting commands. Another one is refused as
 //!   [`PlaneError::Busy`]. Events that do not fit the channel wait in the shard, at most one for each prompt. Key
 //!   presses are then lost.
 
+mod config;
 mod dtmf;
+mod jitter_buffer;
 pub mod latch;
-pub mod leg;
+mod leg;
 pub mod library;
 mod mixer;
+mod outbound;
 mod player;
 mod ports;
-mod relay;
+mod remote;
+mod rtcp_session;
 mod shard;
 mod srtp_context;
-mod tones;
+mod stats;
+mod transport;
 
 use std::net::{IpAddr, SocketAddr};
-use std::path::PathBuf;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::{Duration, Instant};
 
-use serde::Deserialize;
 use tokio::sync::{mpsc, oneshot};
 use trunkline_media_rules::KeyCommand;
 use trunkline_model::vocabulary::Key;
-use trunkline_runtime::config::within;
 
+pub use self::config::PlaneConfig;
+pub(crate) use self::dtmf::ToneDetector;
+pub use self::library::{BEEP, DEFAULT_MUSIC, Library, LibraryError, RINGING, SILENCE};
+pub use self::mixer::Audience;
+pub use self::outbound::new_session_id;
+use self::ports::Ports;
+pub use self::remote::RemoteMedia;
+use self::shard::{Command, Shard};
+pub use self::stats::LegStats;
 use crate::wire::Codec;
-use crate::wire::sdes::Keys;
-pub use leg::LegStats;
-pub use library::{BEEP, DEFAULT_MUSIC, Library, LibraryError, RINGING, SILENCE};
-pub use mixer::Audience;
-use ports::Ports;
-use shard::{Command, Shard};
-
-/// The settings of the media plane.
-#[derive(Debug, Clone, Deserialize)]
-#[serde(default, deny_unknown_fields)]
-pub struct PlaneConfig {
-    /// The lowest RTP port, which must be even. With 0 the system chooses the ports.
-    pub port_min: u16,
-    /// The highest port, RTCP included. Not used when `port_min` is 0.
-    pub port_max: u16,
-    /// How many threads handle packets, 1 to 64.
-    pub shard_count: usize,
-    /// How many commands may wait for each thread, at least 16.
-    pub command_count_max: usize,
-    /// How many events may wait for the service before they stay in their thread, at least 16.
-    pub event_count_max: usize,
-    /// The directory of the prompts. A prompt is the file `NAME.wav`.
-    pub prompt_dir: PathBuf,
-    /// The directory of the music. The class `default` is every WAV file in it. Another class is a subdirectory, or
-    /// one file with that name.
-    pub music_dir: PathBuf,
-    /// Prompts that must exist when the node starts.
-    pub prompts: Vec<String>,
-    /// Music classes that must exist when the node starts.
-    pub music: Vec<String>,
-    /// How long after signalling a source other than the signalled one may latch, in ms.
-    pub latch_window_ms: u64,
-}
-
-impl Default for PlaneConfig {
-    fn default() -> Self {
-        Self {
-            port_min: 0,
-            port_max: 0,
-            shard_count: 1,
-            command_count_max: 4_096,
-            event_count_max: 4_096,
-            prompt_dir: PathBuf::from("/usr/share/asterisk/sounds/en"),
-            music_dir: PathBuf::from("/usr/share/asterisk/moh"),
-            prompts: Vec::new(),
-            music: vec!["default".to_owned()],
-            latch_window_ms: 10_000,
-        }
-    }
-}
-
-impl PlaneConfig {
-    /// Checks the numbers. [`MediaPlane::start`] checks the files.
-    ///
-    /// # Errors
-    /// One sentence that begins with the name of the wrong setting.
-    pub fn check(&self) -> Result<(), String> {
-        if self.port_min != 0 && (!self.port_min.is_multiple_of(2) || self.port_max <= self.port_min) {
-            let max = self.port_max;
-            return Err(format!("port_min: must be even, and below media.plane.port_max, which is {max}"));
-        }
-        within("shard_count", self.shard_count, 1..=64)?;
-        within("command_count_max", self.command_count_max, 16..=1_000_000)?;
-        within("event_count_max", self.event_count_max, 16..=1_000_000)?;
-        within("latch_window_ms", self.latch_window_ms, 0..=600_000)
-    }
-}
+use crate::wire::rtp::Header;
 
 /// The name of one leg. Never used again while the process runs.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
@@ -135,28 +77,6 @@ pub struct LegMedia {
     pub handle: LegHandle,
     /// The address for the session description. The port is even.
     pub local: SocketAddr,
-}
-
-/// The other side of a leg, as its session description says.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub struct RemoteMedia {
-    /// The signalled address. Nothing is sent while it is unspecified (`0.0.0.0`) or its port is 0.
-    pub address: SocketAddr,
-    /// The agreed codec.
-    pub codec: Codec,
-    /// The other side's payload type for the agreed codec.
-    pub payload_type: u8,
-    /// The other side's payload type for telephone-event (RFC 4733), when agreed.
-    pub telephone_event: Option<u8>,
-    /// The keys of SRTP. `None` for plain RTP.
-    pub keys: Option<Keys>,
-}
-
-impl RemoteMedia {
-    /// A side that uses the static payload type of its codec, without telephone-event and encryption.
-    pub fn new(address: SocketAddr, codec: Codec) -> Self {
-        Self { address, codec, payload_type: codec.payload_type(), telephone_event: None, keys: None }
-    }
 }
 
 /// An event of the media plane.
@@ -202,10 +122,8 @@ pub enum PlaneEvent {
 pub struct ReceivedAudio {
     /// When the packet arrived.
     pub at: Instant,
-    /// The SSRC of its source.
-    pub ssrc: u32,
-    /// When its first sample was taken, on the source's own clock.
-    pub timestamp: u32,
+    /// Its RTP header.
+    pub header: Header,
     /// The codec of its payload.
     pub codec: Codec,
     /// One byte for each sample.
@@ -384,13 +302,13 @@ impl MediaPlane {
         self.send(leg, Command::Music { leg, clips })
     }
 
-    /// Sends every packet of audio from the other side to `ear`, until the leg is freed or the channel closes.
+    /// Sends every packet of audio from the other side to `tap`, until the leg is freed or the channel closes.
     /// Packets that do not fit the channel are lost, because audio never waits.
     ///
     /// # Errors
     /// When the thread is busy.
-    pub fn listen(&self, leg: LegHandle, ear: mpsc::Sender<ReceivedAudio>) -> Result<(), PlaneError> {
-        self.send(leg, Command::Listen { leg, ear: Some(ear) })
+    pub fn listen(&self, leg: LegHandle, tap: mpsc::Sender<ReceivedAudio>) -> Result<(), PlaneError> {
+        self.send(leg, Command::Tap { leg, tap: Some(tap) })
     }
 
     /// Ends what [`MediaPlane::listen`] began.
@@ -398,7 +316,7 @@ impl MediaPlane {
     /// # Errors
     /// When the thread is busy.
     pub fn hear_no_more(&self, leg: LegHandle) -> Result<(), PlaneError> {
-        self.send(leg, Command::Listen { leg, ear: None })
+        self.send(leg, Command::Tap { leg, tap: None })
     }
 
     /// Reads an agent's commands out of the leg's keys, and keeps these keys from the other leg.
@@ -406,7 +324,24 @@ impl MediaPlane {
     /// # Errors
     /// When the thread is busy.
     pub fn read_commands(&self, leg: LegHandle) -> Result<(), PlaneError> {
-        self.send(leg, Command::Keypad { leg })
+        self.send(leg, Command::FeatureKeys { leg })
+    }
+
+    /// While a leg is muted, neither other legs nor a recording get its audio. Its DTMF digits still pass.
+    ///
+    /// # Errors
+    /// When the thread is busy.
+    pub fn mute(&self, leg: LegHandle, muted: bool) -> Result<(), PlaneError> {
+        self.send(leg, Command::Mute { leg, muted })
+    }
+
+    /// Sends DTMF digits to the leg's peer, as telephone-events or else as tones. Each takes 160 ms, during which the peer gets
+    /// no other audio. At most 64 digits wait.
+    ///
+    /// # Errors
+    /// When the thread is busy.
+    pub fn send_dtmf(&self, leg: LegHandle, keys: &[Key]) -> Result<(), PlaneError> {
+        self.send(leg, Command::SendDtmf { leg, keys: keys.to_vec() })
     }
 
     /// Ends the leg's prompt or music.
@@ -440,7 +375,7 @@ impl MediaPlane {
         }
     }
 
-    /// Puts legs into a room, where each is heard by its audience. Ends their prompts, music and earlier bridges.
+    /// Puts legs into a mixer, where each is heard by its audience. Ends their prompts, music and earlier bridges.
     ///
     /// # Errors
     /// When the legs are on different threads, or the thread is busy.
@@ -449,7 +384,7 @@ impl MediaPlane {
         if legs.iter().any(|(leg, _)| leg.shard != first.shard) {
             return Err(PlaneError::DifferentShards);
         }
-        self.send(*first, Command::Connect { legs: legs.to_vec() })
+        self.send(*first, Command::Mix { legs: legs.to_vec() })
     }
 
     /// Ends the leg's bridge.

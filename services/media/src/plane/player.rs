@@ -23,11 +23,11 @@ pub(super) struct Player {
 
 enum Source {
     Prompt { name: String, clip: Arc<Clip>, next: usize },
-    Music(Music),
+    Music(MusicPosition),
 }
 
-/// A place in the music, which starts again after its last clip.
-pub(super) struct Music {
+/// A position in the music, which starts again after its last clip.
+pub(super) struct MusicPosition {
     clips: Arc<[Arc<Clip>]>,
     clip: usize,
     next: usize,
@@ -39,27 +39,31 @@ impl Player {
     }
 
     pub(super) fn music(now: Instant, serial: u64, clips: Arc<[Arc<Clip>]>) -> Self {
-        let music = Music { clips, clip: 0, next: 0 };
+        let music = MusicPosition { clips, clip: 0, next: 0 };
         Self { source: Source::Music(music), next_at: now, sent_count: 0, serial }
     }
 
-    /// Goes on where the leg's last music stopped, if this is the same music.
-    pub(super) fn go_on_from(&mut self, left: &Music) {
+    /// Resumes where the leg's last music stopped, if this is the same music.
+    pub(super) fn resume_from(&mut self, stopped: &MusicPosition) {
         if let Source::Music(music) = &mut self.source
-            && Arc::ptr_eq(&music.clips, &left.clips)
+            && Arc::ptr_eq(&music.clips, &stopped.clips)
         {
-            (music.clip, music.next) = (left.clip, left.next);
+            (music.clip, music.next) = (stopped.clip, stopped.next);
         }
     }
 
-    /// The place where the music stops. `None` for a prompt.
-    pub(super) fn left(&self) -> Option<Music> {
+    /// The position in the music. `None` for a prompt.
+    pub(super) fn position(&self) -> Option<MusicPosition> {
         match &self.source {
-            Source::Music(Music { clips, clip, next }) => {
-                Some(Music { clips: Arc::clone(clips), clip: *clip, next: *next })
+            Source::Music(MusicPosition { clips, clip, next }) => {
+                Some(MusicPosition { clips: Arc::clone(clips), clip: *clip, next: *next })
             }
             Source::Prompt { .. } => None,
         }
+    }
+
+    pub(super) fn plays_music(&self) -> bool {
+        matches!(self.source, Source::Music(_))
     }
 
     /// The payload of the next packet. `None` when the prompt is over. Call this once `next_at` has come.
@@ -73,7 +77,7 @@ impl Player {
                 *next += 1;
                 frame
             }
-            Source::Music(Music { clips, clip, next }) => {
+            Source::Music(MusicPosition { clips, clip, next }) => {
                 if *next >= clips.get(*clip)?.frame_count() {
                     (*clip, *next) = ((*clip + 1) % clips.len(), 0);
                 }
@@ -136,13 +140,13 @@ mod tests {
         let clips: Arc<[Arc<Clip>]> = vec![clip(1_000, 2), clip(-1_000, 2)].into();
         let mut first = Player::music(now, 1, Arc::clone(&clips));
         assert_eq!([(); 3].map(|()| heard(&mut first)), [true, true, false]);
-        let left = first.left().unwrap();
+        let stopped = first.position().unwrap();
         let mut again = Player::music(now, 2, clips);
         let mut other = Player::music(now, 3, vec![clip(1_000, 1)].into());
-        again.go_on_from(&left);
-        other.go_on_from(&left);
+        again.resume_from(&stopped);
+        other.resume_from(&stopped);
         assert_eq!(([(); 2].map(|()| heard(&mut again)), heard(&mut other)), ([false, true], true));
-        assert!(Player::prompt(now, 4, "p".to_owned(), clip(1, 1)).left().is_none());
+        assert!(Player::prompt(now, 4, "p".to_owned(), clip(1, 1)).position().is_none());
     }
 
     #[test]

@@ -11,22 +11,23 @@ use std::time::{Duration, Instant};
 use mio::net::UdpSocket;
 use mio::{Events, Interest, Poll, Token, Waker};
 use tokio::sync::{mpsc, oneshot};
+use trunkline_model::vocabulary::Key;
 
-use super::leg::{Leg, LegStats, Received};
+use super::leg::{Buffer, Content, Inbound, Leg, Received, TICK};
 use super::library::Clip;
 use super::mixer::{Audience, Mixer};
-use super::player::Player;
+use super::player::{FRAME, Player};
 use super::ports::Sockets;
+use super::stats::LegStats;
+use super::transport::{Port, Transport};
 use super::{LegHandle, PlaneError, PlaneEvent, ReceivedAudio, RemoteMedia};
 use crate::wire::rtp::PACKET_LEN_MAX;
 
 const WAKE: Token = Token(0);
-/// Stands for a leg where a room is due. No leg has this number.
-const ROOM: u64 = u64::MAX;
-/// How many packets are read from one leg before the other legs have their turn.
+/// How many packets are read from one port before the other ports have their turn.
 const READ_COUNT_MAX: usize = 64;
 /// How many events may wait before key presses are lost.
-const KEYS_WAITING_MAX: usize = 1_024;
+const PENDING_KEYS_MAX: usize = 1_024;
 /// How long events wait before a full channel is tried again.
 const EVENT_RETRY: Duration = Duration::from_millis(5);
 
@@ -36,11 +37,13 @@ pub(super) enum Command {
     SetRemote { leg: LegHandle, remote: RemoteMedia },
     Play { leg: LegHandle, prompt: String, clip: Arc<Clip> },
     Music { leg: LegHandle, clips: Arc<[Arc<Clip>]> },
-    Listen { leg: LegHandle, ear: Option<mpsc::Sender<ReceivedAudio>> },
+    Tap { leg: LegHandle, tap: Option<mpsc::Sender<ReceivedAudio>> },
     Stop { leg: LegHandle },
-    Keypad { leg: LegHandle },
+    FeatureKeys { leg: LegHandle },
+    Mute { leg: LegHandle, muted: bool },
+    SendDtmf { leg: LegHandle, keys: Vec<Key> },
     Bridge { a: LegHandle, b: LegHandle },
-    Connect { legs: Vec<(LegHandle, Audience)> },
+    Mix { legs: Vec<(LegHandle, Audience)> },
     Unbridge { leg: LegHandle },
     Free { leg: LegHandle, reply: oneshot::Sender<Option<LegStats>> },
     Stats { leg: LegHandle, reply: oneshot::Sender<Option<LegStats>> },
@@ -71,10 +74,10 @@ impl Shard {
             events,
             latch_window,
             legs: HashMap::new(),
-            rooms: HashMap::new(),
-            due: BinaryHeap::new(),
+            mixers: HashMap::new(),
+            timers: BinaryHeap::new(),
             unread: Vec::new(),
-            waiting: VecDeque::new(),
+            pending: VecDeque::new(),
             next_serial: 0,
             buffer: [0; PACKET_LEN_MAX],
         };
@@ -107,21 +110,29 @@ impl Drop for Shard {
     }
 }
 
+/// What is due at a time. The timer of a leg, player or mixer that has ended does nothing.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+enum Timer {
+    Player { leg: u64, serial: u64 },
+    Mixer { serial: u64 },
+    Dtmf { leg: u64 },
+    Tick { leg: u64 },
+}
+
 struct Worker {
     poll: Poll,
     commands: Receiver<Command>,
     events: mpsc::Sender<PlaneEvent>,
     latch_window: Duration,
     legs: HashMap<u64, Leg>,
-    rooms: HashMap<u64, Mixer>,
-    /// When each leg's next packet is due. Entries of prompts and music that have ended are skipped by their serial.
-    due: BinaryHeap<Reverse<(Instant, u64, u64)>>,
-    /// Legs that still have packets to read after their turn.
-    unread: Vec<u64>,
+    mixers: HashMap<u64, Mixer>,
+    timers: BinaryHeap<Reverse<(Instant, Timer)>>,
+    /// Ports that still have packets to read after their turn.
+    unread: Vec<(u64, Port)>,
     /// Events that did not fit the channel, in order.
-    waiting: VecDeque<PlaneEvent>,
+    pending: VecDeque<PlaneEvent>,
     next_serial: u64,
-    buffer: [u8; PACKET_LEN_MAX],
+    buffer: Buffer,
 }
 
 impl Worker {
@@ -137,8 +148,8 @@ impl Worker {
                 }
             }
             let now = Instant::now();
-            for number in std::mem::take(&mut self.unread) {
-                self.read(now, number);
+            for (number, port) in std::mem::take(&mut self.unread) {
+                self.read(now, number, port);
             }
             for event in &ready {
                 match event.token() {
@@ -147,15 +158,14 @@ impl Worker {
                             return;
                         }
                     }
-                    Token(token) if token % 2 == 0 => self.read(now, (token / 2) as u64),
-                    Token(token) => {
-                        if let Some(leg) = self.legs.get_mut(&((token / 2) as u64)) {
-                            leg.drain_rtcp(&mut self.buffer);
-                        }
-                    }
+                    Token(token) => self.read(
+                        now,
+                        (token / 2) as u64,
+                        if token % 2 == 0 { Port::Rtp } else { Port::Rtcp },
+                    ),
                 }
             }
-            self.play_due();
+            self.run_timers();
             self.publish();
         }
     }
@@ -164,9 +174,9 @@ impl Worker {
         if !self.unread.is_empty() {
             return Some(Duration::ZERO);
         }
-        let play = self.due.peek().map(|Reverse((at, ..))| at.saturating_duration_since(Instant::now()));
-        let retry = (!self.waiting.is_empty()).then_some(EVENT_RETRY);
-        play.into_iter().chain(retry).min()
+        let timer = self.timers.peek().map(|Reverse((at, _))| at.saturating_duration_since(Instant::now()));
+        let retry = (!self.pending.is_empty()).then_some(EVENT_RETRY);
+        timer.into_iter().chain(retry).min()
     }
 
     /// Returns false when every handle has been dropped.
@@ -184,8 +194,8 @@ impl Worker {
         match command {
             Command::Add { leg, sockets } => self.add(leg, sockets),
             Command::SetRemote { leg, remote } => {
-                if let Some(leg) = self.legs.get_mut(&leg.number) {
-                    leg.set_remote(now, remote);
+                if self.legs.get_mut(&leg.number).is_some_and(|leg| leg.set_remote(now, remote)) {
+                    self.timers.push(Reverse((now + TICK, Timer::Tick { leg: leg.number })));
                 }
             }
             Command::Play { leg, prompt, clip } => {
@@ -194,28 +204,31 @@ impl Worker {
             Command::Music { leg, clips } => {
                 self.set_player(now, leg, |serial| Player::music(now, serial, clips));
             }
-            Command::Listen { leg, ear } => {
-                if let Some(leg) = self.legs.get_mut(&leg.number) {
-                    leg.ear = ear;
-                }
-            }
-            Command::Keypad { leg } => {
-                if let Some(leg) = self.legs.get_mut(&leg.number) {
-                    leg.commands.get_or_insert_default();
-                }
-            }
-            Command::Stop { leg } => self.silence(leg),
+            Command::Tap { leg, tap } => self.change(leg, |leg| leg.tap = tap),
+            Command::FeatureKeys { leg } => self.change(leg, |leg| {
+                leg.feature_keys.get_or_insert_default();
+            }),
+            Command::Mute { leg, muted } => self.change(leg, |leg| leg.muted = muted),
+            Command::SendDtmf { leg, keys } => self.send_dtmf(now, leg.number, &keys),
+            Command::Stop { leg } => self.stop_player(leg),
             Command::Bridge { a, b } => self.bridge(a, b),
-            Command::Connect { legs } => self.connect(now, &legs),
+            Command::Mix { legs } => self.start_mixer(now, &legs),
             Command::Unbridge { leg } => self.unbridge(leg),
             Command::Free { leg, reply } => {
-                let stats = self.free(leg);
+                self.unbridge(leg);
+                self.stop_player(leg);
                 // The receiver may be gone. The leg is freed in any case.
-                let _ = reply.send(stats);
+                let _ = reply.send(self.legs.remove(&leg.number).map(|leg| leg.close(now)));
             }
             Command::Stats { leg, reply } => {
-                let _ = reply.send(self.legs.get(&leg.number).map(Leg::stats));
+                let _ = reply.send(self.legs.get(&leg.number).map(|leg| leg.stats(now)));
             }
+        }
+    }
+
+    fn change(&mut self, leg: LegHandle, change: impl FnOnce(&mut Leg)) {
+        if let Some(leg) = self.legs.get_mut(&leg.number) {
+            change(leg);
         }
     }
 
@@ -226,11 +239,12 @@ impl Worker {
         let registered = registry
             .register(&mut rtp, Token(token), Interest::READABLE)
             .and_then(|()| registry.register(&mut rtcp, Token(token + 1), Interest::READABLE));
-        let mut random = [0; 10];
-        let filled = getrandom::fill(&mut random);
+        let mut random = [[0; 8]; 4];
+        let filled = getrandom::fill(random.as_flattened_mut());
         match (registered, filled) {
             (Ok(()), Ok(())) => {
-                self.legs.insert(handle.number, Leg::new(handle, rtp, rtcp, self.latch_window, random));
+                let transport = Transport::new(rtp, rtcp, self.latch_window);
+                self.legs.insert(handle.number, Leg::new(handle, transport, random.map(u64::from_le_bytes)));
             }
             // The system has no epoll watches or random bytes left. The leg stays unknown, and freeing it reports
             // that.
@@ -243,13 +257,19 @@ impl Worker {
     fn set_player(&mut self, now: Instant, leg: LegHandle, player: impl FnOnce(u64) -> Player) {
         let Some(leg) = self.legs.get_mut(&leg.number) else { return };
         self.next_serial += 1;
-        leg.set_player(Some(player(self.next_serial)), &mut self.waiting);
-        self.due.push(Reverse((now, leg.handle.number, self.next_serial)));
+        leg.set_player(Some(player(self.next_serial)), &mut self.pending);
+        self.timers.push(Reverse((now, Timer::Player { leg: leg.handle.number, serial: self.next_serial })));
     }
 
-    fn silence(&mut self, leg: LegHandle) {
+    fn stop_player(&mut self, leg: LegHandle) {
         if let Some(leg) = self.legs.get_mut(&leg.number) {
-            leg.set_player(None, &mut self.waiting);
+            leg.set_player(None, &mut self.pending);
+        }
+    }
+
+    fn send_dtmf(&mut self, now: Instant, leg: u64, keys: &[Key]) {
+        if self.legs.get_mut(&leg).is_some_and(|leg| leg.queue_dtmf(keys)) {
+            self.timers.push(Reverse((now, Timer::Dtmf { leg })));
         }
     }
 
@@ -257,133 +277,174 @@ impl Worker {
         if a == b || !self.legs.contains_key(&a.number) || !self.legs.contains_key(&b.number) {
             return;
         }
+        for leg in [a, b] {
+            self.unbridge(leg);
+            self.stop_player(leg);
+        }
         for (one, other) in [(a, b), (b, a)] {
-            self.unbridge(one);
-            self.silence(one);
-            if let Some(leg) = self.legs.get_mut(&one.number) {
+            self.change(one, |leg| {
                 leg.bridged = Some(other);
-            }
+                leg.outbound.interrupt();
+            });
         }
     }
 
-    /// Lets legs hear each other in a room of their own.
-    fn connect(&mut self, now: Instant, legs: &[(LegHandle, Audience)]) {
+    fn start_mixer(&mut self, now: Instant, legs: &[(LegHandle, Audience)]) {
         self.next_serial += 1;
         let serial = self.next_serial;
         for (handle, _) in legs {
             self.unbridge(*handle);
-            self.silence(*handle);
-            if let Some(leg) = self.legs.get_mut(&handle.number) {
-                leg.room = Some(serial);
-            }
+            self.stop_player(*handle);
+            self.change(*handle, |leg| leg.mixer = Some(serial));
         }
-        let there = legs.iter().map(|(leg, audience)| (leg.number, *audience));
-        let there = there.filter(|(number, _)| self.legs.contains_key(number));
-        self.rooms.insert(serial, Mixer::new(now, there));
-        self.due.push(Reverse((now, ROOM, serial)));
+        let members = legs.iter().map(|(leg, audience)| (leg.number, *audience));
+        let members = members.filter(|(number, _)| self.legs.contains_key(number));
+        self.mixers.insert(serial, Mixer::new(now, members));
+        self.timers.push(Reverse((now, Timer::Mixer { serial })));
     }
 
-    fn leave_room(&mut self, leg: LegHandle) {
-        let Some(serial) = self.legs.get_mut(&leg.number).and_then(|leg| leg.room.take()) else { return };
-        if let Some(room) = self.rooms.get_mut(&serial)
-            && !room.leave(leg.number)
+    fn leave_mixer(&mut self, leg: LegHandle) {
+        let Some(serial) = self.legs.get_mut(&leg.number).and_then(|leg| leg.mixer.take()) else { return };
+        if let Some(mixer) = self.mixers.get_mut(&serial)
+            && !mixer.leave(leg.number)
         {
-            let alone: Vec<u64> = room.legs().collect();
-            self.rooms.remove(&serial);
+            let alone: Vec<u64> = mixer.legs().collect();
+            self.mixers.remove(&serial);
             for number in alone {
-                self.legs.get_mut(&number).into_iter().for_each(|leg| leg.room = None);
+                self.legs.get_mut(&number).into_iter().for_each(|leg| leg.mixer = None);
             }
         }
     }
 
-    /// Sends to each leg of a room what the others said.
-    fn mix(&mut self, now: Instant, serial: u64) {
-        let Some(room) = self.rooms.get_mut(&serial) else { return };
-        for (number, heard) in room.mix(now) {
+    /// Sends each leg of a mixer the audio of the others. Returns when the next frame is due.
+    fn mix(&mut self, now: Instant, serial: u64) -> Option<Instant> {
+        let mixer = self.mixers.get_mut(&serial)?;
+        for (number, frame) in mixer.mix(now) {
             if let Some(leg) = self.legs.get_mut(&number) {
-                leg.hear(now, serial, &heard, &mut self.buffer);
+                leg.send_mixed(now, serial, &frame, &mut self.buffer);
             }
         }
-        self.due.push(Reverse((room.next_at, ROOM, serial)));
+        Some(mixer.next_at)
     }
 
     fn unbridge(&mut self, leg: LegHandle) {
-        self.leave_room(leg);
-        let other = self.legs.get_mut(&leg.number).and_then(|leg| leg.bridged.take());
-        if let Some(other) = other.and_then(|other| self.legs.get_mut(&other.number)) {
-            other.bridged = None;
+        self.leave_mixer(leg);
+        if let Some(other) = self.legs.get_mut(&leg.number).and_then(|leg| leg.bridged.take()) {
+            self.change(other, |other| other.bridged = None);
         }
     }
 
-    fn free(&mut self, leg: LegHandle) -> Option<LegStats> {
-        self.unbridge(leg);
-        self.silence(leg);
-        let leg = self.legs.remove(&leg.number)?;
-        Some(leg.stats())
-    }
-
-    /// Reads the packets of a leg, and relays them to the leg that it is bridged with.
-    fn read(&mut self, now: Instant, number: u64) {
+    /// Reads the packets of a port, and passes them on.
+    fn read(&mut self, now: Instant, number: u64, port: Port) {
         for _ in 0..READ_COUNT_MAX {
             let Some(leg) = self.legs.get_mut(&number) else { return };
-            match leg.receive(now, &mut self.buffer) {
+            let bridged = leg.bridged;
+            let (packet, latched) = match leg.receive(now, port, &mut self.buffer) {
                 Received::Nothing => return,
-                Received::Dropped => {}
-                Received::Packet(packet, settled) => {
-                    let (bridged, room) = (leg.bridged, leg.room);
-                    leg.tell(now, &packet, &self.buffer);
-                    if let Some(source) = settled {
-                        self.waiting.push_back(PlaneEvent::Latched { leg: leg.handle, source });
-                    }
-                    let told = leg.key(now, &packet, &self.buffer).and_then(|key| match &mut leg.commands {
-                        Some(it) => {
-                            it.press(now, key).map(|command| PlaneEvent::Typed { leg: leg.handle, command })
-                        }
-                        None if bridged.is_some() || room.is_some() => None,
-                        None => Some(PlaneEvent::KeyPressed { leg: leg.handle, key }),
-                    });
-                    if self.waiting.len() < KEYS_WAITING_MAX {
-                        self.waiting.extend(told);
-                    }
-                    if packet.audio().is_none() && leg.commands.as_ref().is_some_and(|it| it.kept) {
-                        continue;
-                    }
-                    if let Some(other) = bridged.and_then(|other| self.legs.get_mut(&other.number)) {
-                        other.relay(now, packet, &mut self.buffer);
-                    }
-                    let room = room.and_then(|room| self.rooms.get_mut(&room));
-                    if let Some((room, (codec, audio))) = room.zip(packet.audio()) {
-                        room.take(number, codec, &self.buffer[audio]);
-                    }
+                Received::Other => continue,
+                Received::Skipped => {
+                    self.skip(bridged);
+                    continue;
                 }
+                Received::Packet(packet, latched) => (packet, latched),
+            };
+            if let Some(source) = latched {
+                self.pending.push_back(PlaneEvent::Latched { leg: leg.handle, source });
+            }
+            leg.record(now, &packet, &self.buffer);
+            let key = leg.detect_dtmf(now, &packet, &self.buffer);
+            let event = key.and_then(|key| match &mut leg.feature_keys {
+                Some(reader) => {
+                    reader.press(now, key).map(|command| PlaneEvent::Typed { leg: leg.handle, command })
+                }
+                None if bridged.is_some() || leg.mixer.is_some() => None,
+                None => Some(PlaneEvent::KeyPressed { leg: leg.handle, key }),
+            });
+            if let Some(event) = event.filter(|_| self.pending.len() < PENDING_KEYS_MAX) {
+                self.pending.push_back(event);
+            }
+            let withheld = match packet.content {
+                Content::Audio(_) => leg.muted,
+                Content::Event => leg.feature_keys.as_ref().is_some_and(|reader| reader.consumed),
+            };
+            if withheld || leg.on_hold() {
+                self.skip(bridged);
+            } else if let Some(other) = bridged {
+                self.relay(now, other.number, &packet, key);
+            } else if let Some(serial) = leg.mixer {
+                self.feed_mixer(now, serial, number, &packet, key);
             }
         }
-        self.unread.push(number);
+        self.unread.push((number, port));
     }
 
-    fn play_due(&mut self) {
+    /// A packet is not relayed to this leg, and is not lost either.
+    fn skip(&mut self, to: Option<LegHandle>) {
+        if let Some(to) = to {
+            self.change(to, |leg| leg.outbound.interrupt_relay());
+        }
+    }
+
+    /// `key` is the digit whose press begins in the packet.
+    fn relay(&mut self, now: Instant, to: u64, packet: &Inbound, key: Option<Key>) {
+        let Some(leg) = self.legs.get_mut(&to) else { return };
+        leg.relay(now, packet, &mut self.buffer);
+        if let Some(key) = key.filter(|_| !leg.takes_events() && !leg.on_hold()) {
+            self.send_dtmf(now, to, &[key]);
+        }
+    }
+
+    fn feed_mixer(&mut self, now: Instant, serial: u64, from: u64, packet: &Inbound, key: Option<Key>) {
+        let Some(mixer) = self.mixers.get_mut(&serial) else { return };
+        if let Content::Audio(codec) = packet.content {
+            mixer.insert(from, &packet.header, codec, &self.buffer[packet.payload.clone()]);
+        }
+        let Some(key) = key else { return };
+        for to in mixer.dtmf_audience(from) {
+            if self.legs.get(&to).is_some_and(|leg| !leg.on_hold()) {
+                self.send_dtmf(now, to, &[key]);
+            }
+        }
+    }
+
+    fn run_timers(&mut self) {
         let now = Instant::now();
-        while let Some(Reverse((at, number, serial))) = self.due.peek().copied() {
+        while let Some(Reverse((at, timer))) = self.timers.peek().copied() {
             if at > now {
                 return;
             }
-            self.due.pop();
-            if number == ROOM {
-                self.mix(now, serial);
-            } else if let Some(leg) = self.legs.get_mut(&number)
-                && let Some(next_at) = leg.play(now, serial, &mut self.buffer, &mut self.waiting)
-            {
-                self.due.push(Reverse((next_at, number, serial)));
+            self.timers.pop();
+            if let Some(next_at) = self.run_timer(now, at, timer) {
+                self.timers.push(Reverse((next_at, timer)));
+            }
+        }
+    }
+
+    /// Returns when the timer is due again.
+    fn run_timer(&mut self, now: Instant, due_at: Instant, timer: Timer) -> Option<Instant> {
+        match timer {
+            Timer::Player { leg, serial } => {
+                self.legs.get_mut(&leg)?.play(now, serial, &mut self.buffer, &mut self.pending)
+            }
+            Timer::Mixer { serial } => self.mix(now, serial),
+            Timer::Dtmf { leg } => {
+                // After a stall, the digits still keep their distance.
+                let next_at = (due_at + FRAME).max(now + FRAME / 2);
+                self.legs.get_mut(&leg)?.send_dtmf(now, &mut self.buffer).then_some(next_at)
+            }
+            Timer::Tick { leg } => {
+                self.legs.get_mut(&leg)?.tick(now, &mut self.buffer);
+                Some(now + TICK)
             }
         }
     }
 
     fn publish(&mut self) {
-        while let Some(event) = self.waiting.pop_front() {
+        while let Some(event) = self.pending.pop_front() {
             match self.events.try_send(event) {
                 Ok(()) => {}
                 Err(mpsc::error::TrySendError::Full(event)) => {
-                    self.waiting.push_front(event);
+                    self.pending.push_front(event);
                     return;
                 }
                 // The service is stopping and reads no more events.

@@ -1,15 +1,13 @@
-//! The encryption of a leg: SRTP in both directions, each with a key of its own.
-
-use std::ops::Range;
+//! The encryption of a leg: SRTP and SRTCP in both directions, each with a key of its own.
 
 use crate::wire::sdes::Keys;
-use crate::wire::srtp::{Opener, Refusal, Sealer};
+use crate::wire::srtp::{Opener, Sealer};
 
 /// A leg's SRTP keys, and the state of both streams under them.
 pub(super) struct SrtpContext {
     keys: Keys,
-    sealer: Sealer,
-    opener: Opener,
+    pub(super) sealer: Sealer,
+    pub(super) opener: Opener,
 }
 
 impl SrtpContext {
@@ -33,15 +31,5 @@ impl SrtpContext {
                 Box::new(Self { keys, sealer, opener })
             }
         });
-    }
-
-    /// Decrypts a datagram of the peer in place. Returns its plain length.
-    pub(super) fn open(&mut self, datagram: &mut [u8]) -> Result<usize, Refusal> {
-        self.opener.open(datagram)
-    }
-
-    /// Encrypts a packet in place. Returns where it ends now, or `None` when it must not be sent.
-    pub(super) fn seal(&mut self, buffer: &mut [u8], packet: Range<usize>) -> Option<usize> {
-        self.sealer.seal(buffer, packet)
     }
 }

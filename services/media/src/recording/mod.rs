@@ -7,6 +7,7 @@
 pub(crate) mod answer;
 mod encryption;
 pub(crate) mod store;
+mod timeline;
 mod track;
 pub(crate) mod voicemail;
 
@@ -114,13 +115,13 @@ impl Recorder {
             };
             for (side, heard) in &mut self.heard {
                 while let Ok(packet) = heard.try_recv() {
-                    self.track.take(*side, &packet);
+                    self.track.insert(*side, &packet);
                 }
             }
             let now = std::time::Instant::now();
             let until = if stopped { now } else { now.checked_sub(LATE_MAX).unwrap_or(now) };
             let cut = began.elapsed() > LENGTH_MAX;
-            let audio = self.track.until(until);
+            let audio = self.track.drain(self.track.position(until), &[Side::Caller, Side::Others]);
             if let Err(error) = self.write(audio, stopped || cut).await {
                 error!(%name, %error, "could not go on recording a conversation");
                 return false;

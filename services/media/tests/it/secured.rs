@@ -95,7 +95,7 @@ async fn a_phone_that_registers_over_tls_is_called_on_its_connection_with_keys_o
     assert!(ringing.value("via").unwrap().starts_with(&format!("SIP/2.0/TLS {tls};")), "{ringing:?}");
     assert_eq!(ringing.value("contact"), Some(format!("<sips:{tls}>").as_str()));
     let offer = body(&ringing);
-    assert!(offer.contains(" RTP/SAVP 0 8 101\r\n") && !offer.contains("RTP/AVP"), "{offer}");
+    assert!(offer.contains(" RTP/SAVP 0 8 9 101\r\n") && !offer.contains("RTP/AVP"), "{offer}");
     assert!(Suite::ALL.iter().all(|suite| offer.contains(suite.name())), "{offer}");
     let caller_key = body(&ok).lines().find_map(|line| line.split_once("inline:").map(|it| it.1.to_owned()));
     assert!(!offer.contains(&caller_key.unwrap()), "each leg has its own key");

@@ -6,7 +6,6 @@
 
 pub(crate) mod answer;
 mod file;
-pub(crate) mod tape;
 
 use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant};
@@ -20,7 +19,7 @@ use trunkline_model::vocabulary::{CompanyId, ContactId, Millis};
 
 pub(crate) use self::file::on_disk;
 use self::file::{Recorded, finish};
-use self::tape::Tape;
+use super::timeline::Timeline;
 use crate::call::message::CallMessage;
 use crate::node::Node;
 use crate::plane::ReceivedAudio;
@@ -67,7 +66,7 @@ impl Recording {
         let begins_at = Instant::now() + Duration::from_millis(TONE_MS.0.unsigned_abs());
         let recorder = Recorder {
             recorded: Some(file),
-            tape: Tape::new(begins_at, LATE_MAX),
+            tape: Timeline::new(begins_at, LATE_MAX),
             loud_at: begins_at,
             loud_until: 0,
             contact,
@@ -106,7 +105,7 @@ impl Node {
 struct Recorder {
     /// The file. `None` during a write, and after one that failed.
     recorded: Option<Recorded>,
-    tape: Tape,
+    tape: Timeline,
     /// When the caller last spoke.
     loud_at: Instant,
     /// The end of the last packet in which the caller spoke, as a sample.

@@ -140,6 +140,10 @@ pub struct Media {
     pub encodings: BTreeMap<u8, (String, u32)>,
     /// The keys in `a=crypto` that media can use, in order.
     pub crypto: Vec<Crypto>,
+    /// The port in `a=rtcp`, and its address if it has one (RFC 3605).
+    pub rtcp: Option<(u16, Option<IpAddr>)>,
+    /// Whether it has `a=rtcp-mux` (RFC 5761).
+    pub rtcp_mux: bool,
 }
 
 /// Reads a description. Skips unknown lines and attributes. Lines may end without CR.
@@ -238,6 +242,8 @@ fn media(line: usize, value: &str) -> Result<Media, SdpError> {
         direction: None,
         encodings: BTreeMap::new(),
         crypto: Vec::new(),
+        rtcp: None,
+        rtcp_mux: false,
     })
 }
 
@@ -254,6 +260,13 @@ fn attribute(session: &mut Session, line: usize, value: &str) -> Result<(), SdpE
         // Lines that media cannot use are passed over (RFC 4568 §7.1.2).
         media.crypto.extend(Crypto::parse(crypto).filter(|_| media.crypto.len() < CRYPTO_COUNT_MAX));
         return Ok(());
+    }
+    media.rtcp_mux |= value.trim() == "rtcp-mux";
+    if let Some(rtcp) = value.strip_prefix("rtcp:") {
+        // The audio works without RTCP, so a line that cannot be read is no error.
+        let mut fields = rtcp.split_whitespace();
+        let port = fields.next().and_then(|port| port.parse().ok());
+        media.rtcp = port.map(|port| (port, fields.nth(2).and_then(|address| address.parse().ok())));
     }
     let Some(mapping) = value.strip_prefix("rtpmap:") else { return Ok(()) };
     let parsed = mapping.trim().split_once(' ').and_then(|(payload_type, encoding)| {

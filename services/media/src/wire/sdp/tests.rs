@@ -21,7 +21,7 @@ fn agreed(result: Result<NegotiatedAudio, SdpError>) -> String {
     match result {
         Ok(it) => format!(
             "{} {} {:?} {} {}{}",
-            it.codec,
+            if it.g722 { g722::NAME } else { it.codec.name() },
             it.payload_type,
             it.telephone_event,
             it.remote,
@@ -81,7 +81,9 @@ fn an_offer_is_answered_or_refused_for_a_named_reason() {
         ("m=video 5000 RTP/AVP 31", "session description: no audio stream is offered".to_owned()),
         (
             "m=audio 4000 UDP/TLS/RTP/SAVPF 0",
-            format!("{line} audio over `UDP/TLS/RTP/SAVPF` is not supported, only RTP/AVP and RTP/SAVP"),
+            format!(
+                "{line} audio over `UDP/TLS/RTP/SAVPF` is not supported, only RTP/AVP(F) and RTP/SAVP(F)"
+            ),
         ),
         (
             "m=audio 4000 RTP/SAVP 0|a=crypto:1 F8_128_HMAC_SHA1_80 inline:eA==",
@@ -89,10 +91,12 @@ fn an_offer_is_answered_or_refused_for_a_named_reason() {
                 "{line} SRTP needs an a=crypto line with AES_CM_128_HMAC_SHA1_80 or AES_CM_128_HMAC_SHA1_32"
             ),
         ),
-        ("m=audio 4000 RTP/AVP 9 18", format!("{line} none of its codecs is PCMU or PCMA")),
+        ("m=audio 4000 RTP/AVP 18 9", "G722 9 None 192.0.2.1:4000 sendrecv".to_owned()),
+        ("m=audio 4000 RTP/AVP 96|a=rtpmap:96 g722/16000", "G722 96 None 192.0.2.1:4000 sendrecv".to_owned()),
+        ("m=audio 4000 RTP/AVP 18", format!("{line} none of its codecs is PCMU, PCMA or G722")),
         (
             "m=audio 4000 RTP/AVP 0|a=rtpmap:0 OPUS/48000",
-            format!("{line} none of its codecs is PCMU or PCMA"),
+            format!("{line} none of its codecs is PCMU, PCMA or G722"),
         ),
         (
             "m=audio 4000 RTP/AVP 0|c=IN IP4 phone.example.com",
@@ -163,6 +167,33 @@ fn an_answer_mirrors_the_media_lines_and_holds_nothing_else_of_the_offer() {
         a=sendrecv
     "]]
     .assert_eq(&text.replace("\r\n", "\n"));
+}
+
+#[test]
+fn an_answer_repeats_the_profile_and_rtcp_goes_where_the_offer_says() {
+    let separate = |address: &str| RtcpRoute::Separate(address.parse().unwrap());
+    let key = crypto(1, Suite::Sha1Tag80, 9);
+    for (profile, lines, route) in [
+        ("RTP/AVP", "", separate("192.0.2.1:4001")),
+        ("RTP/AVP", "a=rtcp:5000", separate("192.0.2.1:5000")),
+        ("RTP/AVP", "a=rtcp:5000 IN IP4 192.0.2.9", separate("192.0.2.9:5000")),
+        ("RTP/AVP", "a=rtcp:9 IN IP4 0.0.0.0", separate("192.0.2.1:9")),
+        ("RTP/AVP", "a=rtcp:none", separate("192.0.2.1:4001")),
+        ("RTP/AVPF", "a=rtcp:5000\r\na=rtcp-mux\r\na=rtcp-fb:* nack", RtcpRoute::Multiplexed),
+        ("RTP/SAVPF", key.as_str(), separate("192.0.2.1:4001")),
+    ] {
+        let offered = parse(format!("{OFFER}m=audio 4000 {profile} 0\r\n{lines}\r\n").as_bytes()).unwrap();
+        let (text, agreed) = answer(&offered, &local(Direction::SendRecv, &[Codec::Pcmu])).unwrap();
+        assert!(
+            text.contains(&format!("m=audio 20000 {profile} 0\r\n")) && !text.contains("rtcp-fb"),
+            "{text}"
+        );
+        assert_eq!(
+            (agreed.rtcp, text.contains("a=rtcp-mux")),
+            (route, route == RtcpRoute::Multiplexed),
+            "{lines}"
+        );
+    }
 }
 
 /// The value of `a=crypto` with a key of one repeated byte.
@@ -243,11 +274,13 @@ fn our_offer_and_a_peers_answer_agree() {
         s=-
         c=IN IP4 198.51.100.7
         t=0 0
-        m=audio 20000 RTP/AVP 8 0 101
+        m=audio 20000 RTP/AVP 8 0 9 101
         a=rtpmap:8 PCMA/8000
         a=rtpmap:0 PCMU/8000
+        a=rtpmap:9 G722/8000
         a=rtpmap:101 telephone-event/8000
         a=fmtp:101 0-15
+        a=rtcp-mux
         a=ptime:20
         a=sendrecv
     "]]
@@ -259,6 +292,8 @@ fn our_offer_and_a_peers_answer_agree() {
             "PCMA 8 Some(101) 192.0.2.1:4000 sendrecv",
         ),
         ("m=audio 4000 RTP/AVP 0|a=recvonly", "PCMU 0 None 192.0.2.1:4000 sendonly"),
+        ("m=audio 4000 RTP/AVP 9", "G722 9 None 192.0.2.1:4000 sendrecv"),
+        ("m=audio 4000 RTP/AVP 9 0", "PCMU 0 None 192.0.2.1:4000 sendrecv"),
         ("m=audio 0 RTP/AVP 0", "session description: no audio stream is offered"),
     ] {
         let body = format!("{OFFER}{}", media.replace('|', "\r\n"));
@@ -334,7 +369,8 @@ proptest! {
             if let Ok((text, agreed)) = answer(&session, &ours) {
                 let again = parse(text.as_bytes()).unwrap();
                 prop_assert_eq!(again.media.len(), session.media.len());
-                prop_assert_eq!(Audio::of(&again).unwrap().codecs, vec![(agreed.codec, agreed.payload_type)]);
+                let read = Audio::of(&again).unwrap().negotiate(&ours).unwrap();
+                prop_assert_eq!((read.codec, read.g722, read.payload_type), (agreed.codec, agreed.g722, agreed.payload_type));
             }
             let _ = accept(&session, &ours);
         }

@@ -35,7 +35,7 @@ fn the_key_stream_is_that_of_rfc_3711_appendix_b_2() {
 
 #[test]
 fn the_session_keys_are_those_of_rfc_3711_appendix_b_3() {
-    let keys = SessionKeys::of(&key(Suite::Sha1Tag80, MASTER));
+    let keys = SessionKeys::rtp(&key(Suite::Sha1Tag80, MASTER));
     assert_eq!(keys.salt.to_be_bytes()[..14], bytes("30CBBC08863D8C85D49DB34A9AE1"));
     let mut block = [Array::from([0; BLOCK_LEN])];
     let expected = Aes128Enc::new_from_slice(&bytes("C61E7A93744F39EE10734AFE3FF7A087")).unwrap();
@@ -61,6 +61,28 @@ fn a_whole_packet_is_encrypted_as_by_libsrtp() {
     assert_eq!(buffer[..plain.len()], plain);
 }
 
+/// The two packets are the output of libsrtp 2.5.0.
+#[test]
+fn rtcp_is_encrypted_as_by_libsrtp_and_opened_once() {
+    let plain = [bytes("81c90007 0a0b0c0d"), (0..24).collect()].concat();
+    let key = key(Suite::Sha1Tag32, MASTER);
+    let (mut sealer, mut opener) = (Sealer::new(&key), Opener::new(&key));
+    for sealed in [
+        "81c900070a0b0c0d f232a6fd652ef4affc0f0750e9e63ca26c7597388b8863fb 80000001 e0d71b969230b4bba883",
+        "81c900070a0b0c0d 97fbe1a388b5817956e00a0926d8d4053c1aeecff01f4aef 80000002 6676d2fbbf6b8621179d",
+    ] {
+        let mut datagram = bytes(sealed);
+        assert_eq!(sealer.seal_rtcp(plain.clone()).unwrap(), datagram);
+        for length in 0..datagram.len() {
+            assert!(opener.open_rtcp(&mut datagram[..length]).is_err(), "cut to {length}");
+        }
+        assert_eq!(opener.open_rtcp(&mut datagram), Ok(plain.len()));
+        assert_eq!(datagram[..plain.len()], plain);
+        assert_eq!(opener.open_rtcp(&mut bytes(sealed)), Err(SrtpError::Replayed));
+    }
+    assert_eq!(opener.open_rtcp(&mut plain.clone()), Err(SrtpError::Unauthentic));
+}
+
 fn packet(ssrc: u32, sequence: u16) -> Vec<u8> {
     let header = Header { marker: false, payload_type: 0, sequence, timestamp: 1, ssrc };
     [&header.to_bytes()[..], &[0x55; 160]].concat()
@@ -80,21 +102,21 @@ fn both_sides_count_the_wraps_of_the_sequence_also_when_packets_are_lost_or_late
     let key = key(Suite::Sha1Tag32, MASTER);
     let (mut sealer, mut opener) = (Sealer::new(&key), Opener::new(&key));
     let mut late = None;
-    for place in 32_000..200_000_u32 {
+    for index in 32_000..200_000_u32 {
         // Every packet around a wrap, and few of the others.
-        let from_wrap = (place + 100) % 65_536;
-        if from_wrap >= 198 && place % 5_000 != 0 {
+        let from_wrap = (index + 100) % 65_536;
+        if from_wrap >= 198 && index % 5_000 != 0 {
             continue;
         }
-        let mut datagram = sealed(&mut sealer, 7, place as u16).unwrap();
-        match place % 3 {
-            0 if from_wrap < 190 => late = Some((place, datagram)),
+        let mut datagram = sealed(&mut sealer, 7, index as u16).unwrap();
+        match index % 3 {
+            0 if from_wrap < 190 => late = Some((index, datagram)),
             1 => {}
             _ => {
-                assert_eq!(opener.open(&mut datagram), Ok(172), "{place}");
-                if let Some((place, mut datagram)) = late.take() {
-                    assert_eq!(opener.open(&mut datagram), Ok(172), "{place} came late");
-                    assert_eq!(datagram[..172], packet(7, place as u16));
+                assert_eq!(opener.open(&mut datagram), Ok(172), "{index}");
+                if let Some((index, mut datagram)) = late.take() {
+                    assert_eq!(opener.open(&mut datagram), Ok(172), "{index} came late");
+                    assert_eq!(datagram[..172], packet(7, index as u16));
                 }
             }
         }
@@ -111,17 +133,17 @@ fn packets_that_are_changed_foreign_repeated_or_plain_are_refused_for_a_named_re
     let mut changed = good.clone();
     changed[20] ^= 1;
     for (what, datagram, expected) in [
-        ("changed", changed, Err(Refusal::WrongTag)),
-        ("foreign", sealed(&mut Sealer::new(&other), 7, 1_000).unwrap(), Err(Refusal::WrongTag)),
-        ("plain", packet(7, 1_000), Err(Refusal::WrongTag)),
-        ("short", good[..14].to_vec(), Err(Refusal::WrongTag)),
-        ("a header alone", good[..12].to_vec(), Err(Refusal::WrongTag)),
-        ("no RTP", b"hello, hello, hello".to_vec(), Err(Refusal::NoRtp)),
-        ("empty", Vec::new(), Err(Refusal::NoRtp)),
+        ("changed", changed, Err(SrtpError::Unauthentic)),
+        ("foreign", sealed(&mut Sealer::new(&other), 7, 1_000).unwrap(), Err(SrtpError::Unauthentic)),
+        ("plain", packet(7, 1_000), Err(SrtpError::Unauthentic)),
+        ("short", good[..14].to_vec(), Err(SrtpError::Unauthentic)),
+        ("a header alone", good[..12].to_vec(), Err(SrtpError::Unauthentic)),
+        ("no RTP", b"hello, hello, hello".to_vec(), Err(SrtpError::Malformed)),
+        ("empty", Vec::new(), Err(SrtpError::Malformed)),
         ("good", good.clone(), Ok(172)),
-        ("repeated", good, Err(Refusal::Replayed)),
+        ("repeated", good, Err(SrtpError::Replayed)),
         ("later", sealed(&mut sealer, 7, 2_000).unwrap(), Ok(172)),
-        ("too old", sealed(&mut Sealer::new(&right), 7, 1_500).unwrap(), Err(Refusal::Replayed)),
+        ("too old", sealed(&mut Sealer::new(&right), 7, 1_500).unwrap(), Err(SrtpError::Replayed)),
     ] {
         let mut opened = datagram.clone();
         assert_eq!(opener.open(&mut opened), expected, "{what}");
@@ -162,7 +184,7 @@ fn with_a_new_key_a_peer_counts_wraps_on_or_again() {
         for sequence in [30_000, 60_000, 20_000] {
             assert_eq!(opener.open(&mut sealed(&mut sealer, 7, sequence).unwrap()), Ok(172));
         }
-        let sent = if goes_on { sealer.sent } else { Window::default() };
+        let sent = if goes_on { sealer.sent } else { ReplayWindow::default() };
         let mut sealer = Sealer { sent, ..Sealer::new(&second) };
         let mut opener = opener.with(&second);
         for sequence in [20_001, 20_002] {

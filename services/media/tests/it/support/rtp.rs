@@ -5,6 +5,7 @@ use std::time::Duration;
 
 use parking_lot::Mutex;
 use trunkline_media::sip::message::Message;
+use trunkline_media::wire::rtcp::is_rtcp;
 use trunkline_media::wire::rtp::{Header, Packet};
 use trunkline_media::wire::sdes::{self, Crypto, Suite};
 use trunkline_media::wire::sdp;
@@ -148,7 +149,7 @@ impl Rtp {
         let mut buffer = [0; 2_000];
         self.socket.set_nonblocking(true).unwrap();
         let packets: Vec<_> = std::iter::from_fn(|| {
-            let (length, _) = self.socket.recv_from(&mut buffer).ok()?;
+            let length = self.receive(&mut buffer).ok()?;
             Some(self.open(&mut buffer[..length]))
         })
         .collect();
@@ -156,10 +157,20 @@ impl Rtp {
         packets.into_iter()
     }
 
+    /// The length of the next datagram that is no RTCP. The reports for another test's socket go to the port after it.
+    fn receive(&self, buffer: &mut [u8]) -> std::io::Result<usize> {
+        loop {
+            let length = self.socket.recv(buffer)?;
+            if !is_rtcp(&buffer[..length]) {
+                return Ok(length);
+            }
+        }
+    }
+
     /// The next packet.
     pub fn hear(&self) -> Vec<u8> {
         let mut buffer = [0; 2_000];
-        let (length, _) = self.socket.recv_from(&mut buffer).expect("audio in time");
+        let length = self.receive(&mut buffer).expect("audio in time");
         self.open(&mut buffer[..length])
     }
 }

@@ -1,4 +1,4 @@
-//! Finds the place of each packet in a recording by the time of its RTP packets. Lost packets so become silence.
+//! Finds the position of each packet in a recording by the time of its RTP packets. Lost packets so become silence.
 
 use std::time::{Duration, Instant};
 
@@ -8,47 +8,49 @@ use crate::wire::g711::CLOCK_HZ;
 /// How far a packet may be ahead of the clock, in samples: 1 s. A sender's clock may run a little fast, or its first
 /// packet was late.
 const EARLY_MAX: i64 = CLOCK_HZ as i64;
-/// The timeline of one recording. A packet's own timestamp decides its place, unless it is too far from the clock.
+
+/// The timeline of one recording. A packet's own timestamp decides its position, unless it is too far from the clock.
 /// Then the clock decides.
-pub(crate) struct Tape {
+pub(super) struct Timeline {
     begins_at: Instant,
     /// How far a packet may be behind the clock, in samples. The network may hold packets back and deliver them all at once.
     late_max: i64,
     last: Option<Placed>,
 }
 
-/// A packet and its place. Other packets of the same source are placed by the difference of their timestamps.
+/// A packet and its position. Other packets of the same source are placed by the difference of their timestamps.
 struct Placed {
     ssrc: u32,
     timestamp: u32,
     position: i64,
 }
 
-impl Tape {
+impl Timeline {
     pub fn new(begins_at: Instant, late_max: Duration) -> Self {
         Self { begins_at, late_max: samples(late_max), last: None }
     }
 
     /// The first sample of a packet, counted from the beginning of the recording. `None` for audio from before that.
-    pub fn place(&mut self, heard: &ReceivedAudio) -> Option<u64> {
-        let passed = match heard.at.checked_duration_since(self.begins_at) {
+    pub fn place(&mut self, audio: &ReceivedAudio) -> Option<u64> {
+        let passed = match audio.at.checked_duration_since(self.begins_at) {
             Some(passed) => samples(passed),
-            None => -samples(self.begins_at.duration_since(heard.at)),
+            None => -samples(self.begins_at.duration_since(audio.at)),
         };
         // The packet's last sample was taken just now.
-        let now = passed - i64::try_from(heard.payload.len()).unwrap_or(i64::MAX);
-        let told = self.last.as_ref().filter(|last| last.ssrc == heard.ssrc).map(|last| {
+        let now = passed - i64::try_from(audio.payload.len()).unwrap_or(i64::MAX);
+        let by_timestamp = self.last.as_ref().filter(|last| last.ssrc == audio.header.ssrc).map(|last| {
             // RFC 3550 timestamps wrap.
-            last.position + i64::from(heard.timestamp.wrapping_sub(last.timestamp) as i32)
+            last.position + i64::from(audio.header.timestamp.wrapping_sub(last.timestamp) as i32)
         });
-        let position = told.filter(|at| (now - self.late_max..=now + EARLY_MAX).contains(at)).unwrap_or(now);
-        self.last = Some(Placed { ssrc: heard.ssrc, timestamp: heard.timestamp, position });
+        let position =
+            by_timestamp.filter(|at| (now - self.late_max..=now + EARLY_MAX).contains(at)).unwrap_or(now);
+        self.last = Some(Placed { ssrc: audio.header.ssrc, timestamp: audio.header.timestamp, position });
         u64::try_from(position).ok()
     }
 }
 
 /// How many samples a time has.
-pub(crate) fn samples(span: Duration) -> i64 {
+pub(super) fn samples(span: Duration) -> i64 {
     i64::try_from(span.as_micros() * u128::from(CLOCK_HZ) / 1_000_000).unwrap_or(i64::MAX)
 }
 
@@ -56,16 +58,19 @@ pub(crate) fn samples(span: Duration) -> i64 {
 mod tests {
     use super::*;
     use crate::wire::Codec;
+    use crate::wire::rtp::Header;
 
     /// Packets of 20 ms. Each has its source, its timestamp, and its arrival in ms since the beginning.
     fn placed(packets: &[(u32, u32, i64)]) -> Vec<Option<u64>> {
         let begins_at = Instant::now() + Duration::from_secs(60);
-        let mut tape = Tape::new(begins_at, Duration::from_secs(30));
+        let mut timeline = Timeline::new(begins_at, Duration::from_secs(30));
         let place = |(ssrc, timestamp, ms): &(u32, u32, i64)| {
             let span = Duration::from_millis(ms.unsigned_abs());
             let at = if *ms < 0 { begins_at - span } else { begins_at + span };
             let payload = vec![0; 160].into();
-            tape.place(&ReceivedAudio { at, ssrc: *ssrc, timestamp: *timestamp, codec: Codec::Pcmu, payload })
+            let header =
+                Header { marker: false, payload_type: 0, sequence: 0, timestamp: *timestamp, ssrc: *ssrc };
+            timeline.place(&ReceivedAudio { at, header, codec: Codec::Pcmu, payload })
         };
         packets.iter().map(place).collect()
     }

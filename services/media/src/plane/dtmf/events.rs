@@ -21,25 +21,25 @@ use crate::wire::rtp::Header;
 
 /// Two presses are at least this far apart: a tone and the pause after it last 40 ms each or longer (ITU-T Q.24).
 /// This limits how many keys a peer can report.
-const APART_MIN: Duration = Duration::from_millis(40);
+const INTERVAL_MIN: Duration = Duration::from_millis(40);
 
 /// Detects DTMF digits by tracking the latest packets of a key press.
 #[derive(Debug, Default)]
-pub(super) struct DtmfDetector(Option<Run>);
+pub(in crate::plane) struct EventDetector(Option<KeyPress>);
 
 #[derive(Debug)]
-struct Run {
+struct KeyPress {
     ssrc: u32,
     event: u8,
     timestamp: u32,
     duration: u16,
     ended: bool,
-    told_at: Instant,
+    reported_at: Instant,
 }
 
-impl DtmfDetector {
+impl EventDetector {
     /// Reads a telephone-event. Returns the key if this is the first packet of its press.
-    pub(super) fn hear(&mut self, now: Instant, header: &Header, payload: &[u8]) -> Option<Key> {
+    pub(in crate::plane) fn detect(&mut self, now: Instant, header: &Header, payload: &[u8]) -> Option<Key> {
         let [event, flags, high, low, ..] = *payload else { return None };
         let (ended, duration) = (flags & 0x80 != 0, u16::from_be_bytes([high, low]));
         let key = Key::of_event(event)?;
@@ -52,34 +52,34 @@ impl DtmfDetector {
                 last.duration = if later == 0 { last.duration.max(duration) } else { last.duration };
                 return None;
             }
-            let goes_on = later == u32::from(last.duration) || duration > last.duration;
-            let same = stream && !last.ended && last.event == event && !header.marker && goes_on;
-            if same || now.saturating_duration_since(last.told_at) < APART_MIN {
-                let told_at = last.told_at;
-                self.0 = Some(Run { ssrc, event, timestamp, duration, ended, told_at });
+            let continues = later == u32::from(last.duration) || duration > last.duration;
+            let same = stream && !last.ended && last.event == event && !header.marker && continues;
+            if same || now.saturating_duration_since(last.reported_at) < INTERVAL_MIN {
+                let reported_at = last.reported_at;
+                self.0 = Some(KeyPress { ssrc, event, timestamp, duration, ended, reported_at });
                 return None;
             }
         }
-        self.0 = Some(Run { ssrc, event, timestamp, duration, ended, told_at: now });
+        self.0 = Some(KeyPress { ssrc, event, timestamp, duration, ended, reported_at: now });
         Some(key)
     }
 }
 
 /// Reads an agent's feature codes from the DTMF digits of its leg.
 #[derive(Debug, Default)]
-pub(super) struct FeatureKeyReader {
+pub(in crate::plane) struct FeatureKeyReader {
     keys: FeatureKeys,
     pressed_at: Option<Instant>,
     /// Whether the latest press belongs to a command. None of its packets is relayed then.
-    pub(super) kept: bool,
+    pub(in crate::plane) consumed: bool,
 }
 
 impl FeatureKeyReader {
     /// Takes a press. Returns the command that it completes.
-    pub(super) fn press(&mut self, now: Instant, key: Key) -> Option<KeyCommand> {
+    pub(in crate::plane) fn press(&mut self, now: Instant, key: Key) -> Option<KeyCommand> {
         let pause = now.saturating_duration_since(self.pressed_at.replace(now).unwrap_or(now));
         let pressed = self.keys.press(key, Millis(i64::try_from(pause.as_millis()).unwrap_or(i64::MAX)));
-        self.kept = pressed != FeatureKeyMatch::Passes;
+        self.consumed = pressed != FeatureKeyMatch::Passes;
         match pressed {
             FeatureKeyMatch::Command(command) => Some(command),
             FeatureKeyMatch::Passes | FeatureKeyMatch::Kept => None,
@@ -95,17 +95,17 @@ mod tests {
     type Packet = (bool, u32, u8, bool, u16);
 
     /// The keys that are reported when one packet comes every 20 ms.
-    fn told(packets: &[Packet]) -> String {
-        let (mut keys, mut now, mut told) = (DtmfDetector::default(), Instant::now(), String::new());
+    fn reported(packets: &[Packet]) -> String {
+        let (mut keys, mut now, mut reported) = (EventDetector::default(), Instant::now(), String::new());
         for (marker, timestamp, event, end, duration) in packets {
             let header =
                 Header { marker: *marker, payload_type: 101, sequence: 0, timestamp: *timestamp, ssrc: 1 };
             let [high, low] = duration.to_be_bytes();
             let payload = [*event, if *end { 0x8a } else { 0x0a }, high, low];
-            told.extend(keys.hear(now, &header, &payload).map(Key::as_str));
+            reported.extend(keys.detect(now, &header, &payload).map(Key::as_str));
             now += Duration::from_millis(20);
         }
-        told
+        reported
     }
 
     /// The packets of one press that begins at `at`, as in RFC 4733 §2.6.
@@ -115,29 +115,29 @@ mod tests {
     }
 
     #[test]
-    fn each_press_is_told_once() {
+    fn each_press_is_reported_once() {
         let twice = [press(1, 1_000), press(1, 5_000), press(11, 9_000)].concat();
-        assert_eq!(told(&twice), "11#");
-        assert_eq!(told(&press(5, u32::MAX - 100)), "5");
+        assert_eq!(reported(&twice), "11#");
+        assert_eq!(reported(&press(5, u32::MAX - 100)), "5");
         // Across the wrap of the timestamp.
-        assert_eq!(told(&[press(5, u32::MAX - 100), press(6, 3_000)].concat()), "56");
+        assert_eq!(reported(&[press(5, u32::MAX - 100), press(6, 3_000)].concat()), "56");
     }
 
     #[test]
-    fn whatever_of_a_press_is_lost_or_comes_late_it_is_told_once() {
+    fn whatever_of_a_press_is_lost_or_comes_late_it_is_reported_once() {
         let whole = [press(7, 1_000), press(8, 5_000)].concat();
         for lost in 0..8 {
             let kept = whole.iter().enumerate().filter(|(at, _)| at % 8 != lost);
             let kept: Vec<Packet> = kept.map(|(_, packet)| *packet).collect();
-            assert_eq!(told(&kept), "78", "without the packets {lost}");
+            assert_eq!(reported(&kept), "78", "without the packets {lost}");
         }
         // Only one end packet of each press arrives, then all ends of the first press are lost.
-        assert_eq!(told(&[whole[7], whole[0], whole[1], whole[15]]), "78");
-        assert_eq!(told(&[&whole[..5], &whole[8..]].concat()), "78");
+        assert_eq!(reported(&[whole[7], whole[0], whole[1], whole[15]]), "78");
+        assert_eq!(reported(&[&whole[..5], &whole[8..]].concat()), "78");
         // The next press overtakes an end packet.
         let mut late = whole.clone();
         late.swap(7, 9);
-        assert_eq!(told(&late), "78");
+        assert_eq!(reported(&late), "78");
     }
 
     #[test]
@@ -148,31 +148,31 @@ mod tests {
             (false, 66_535, 3, false, 160),
             (false, 66_535, 3, true, 320),
         ];
-        assert_eq!(told(&long), "3");
+        assert_eq!(reported(&long), "3");
         let grows: Vec<Packet> =
             (0..6).map(|n| (n == 0, 160 * u32::from(n), 3, n == 5, 160 * (n + 1))).collect();
-        assert_eq!(told(&grows), "3");
+        assert_eq!(reported(&grows), "3");
     }
 
     #[test]
     fn a_stream_that_begins_anew_is_heard_wherever_its_time_begins() {
-        let mut keys = DtmfDetector::default();
+        let mut keys = EventDetector::default();
         let begun = Instant::now();
-        let told =
+        let reported =
             [(1, 70_000, 0), (2, 1_000, 100), (2, 1_000, 120), (3, 1_000, 200)].map(|(ssrc, at, ms)| {
                 let header = Header { marker: true, payload_type: 101, sequence: 0, timestamp: at, ssrc };
-                keys.hear(begun + Duration::from_millis(ms), &header, &[5, 0x0a, 0, 160]).is_some()
+                keys.detect(begun + Duration::from_millis(ms), &header, &[5, 0x0a, 0, 160]).is_some()
             });
-        assert_eq!(told, [true, true, false, true]);
+        assert_eq!(reported, [true, true, false, true]);
     }
 
     #[test]
-    fn what_is_no_key_or_comes_faster_than_anybody_presses_is_not_told() {
-        assert_eq!(told(&press(16, 1_000)), "");
+    fn what_is_no_key_or_comes_faster_than_a_keypad_allows_is_not_reported() {
+        assert_eq!(reported(&press(16, 1_000)), "");
         let header = Header { marker: true, payload_type: 101, sequence: 0, timestamp: 0, ssrc: 1 };
-        assert_eq!(DtmfDetector::default().hear(Instant::now(), &header, &[1, 0]), None);
+        assert_eq!(EventDetector::default().detect(Instant::now(), &header, &[1, 0]), None);
         // One key every 20 ms: at most every second one is reported.
         let flood: Vec<Packet> = (0..100).map(|n| (true, n * 160, (n % 10) as u8, true, 160)).collect();
-        assert!(told(&flood).len() <= 51, "{}", told(&flood));
+        assert!(reported(&flood).len() <= 51, "{}", reported(&flood));
     }
 }

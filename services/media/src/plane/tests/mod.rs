@@ -1,8 +1,11 @@
+mod peers;
+
 use std::net::UdpSocket;
 
 use super::*;
+use crate::wire::rtcp::is_rtcp;
 use crate::wire::rtp::{Header, Packet};
-use crate::wire::sdes::{Key, Suite};
+use crate::wire::sdes::{Key, Keys, Suite};
 use crate::wire::srtp::{Opener, Sealer};
 use crate::wire::wav;
 
@@ -99,12 +102,41 @@ impl Peer {
         self.socket.send_to(datagram, self.leg).unwrap();
     }
 
-    fn hear(&self) -> (Header, Vec<u8>) {
+    /// The next datagram from the leg. The RTCP of another test's leg may come to this port too.
+    fn datagram(&self) -> Vec<u8> {
         let mut buffer = [0; 2_000];
-        let (length, source) = self.socket.recv_from(&mut buffer).expect("a packet");
-        assert_eq!(source, self.leg);
-        let packet = Packet::parse(&buffer[..length]).unwrap();
+        loop {
+            let (length, source) = self.socket.recv_from(&mut buffer).expect("a packet");
+            if source == self.leg {
+                return buffer[..length].to_vec();
+            }
+        }
+    }
+
+    /// The next RTP packet.
+    fn packet(&self) -> (Header, Vec<u8>) {
+        let datagram = std::iter::repeat_with(|| self.datagram()).find(|it| !is_rtcp(it)).unwrap();
+        let packet = Packet::parse(&datagram).unwrap();
         (packet.header, packet.payload.to_vec())
+    }
+
+    /// The next RTP packet that is no keepalive.
+    fn hear(&self) -> (Header, Vec<u8>) {
+        let keepalive = |(header, payload): &(Header, Vec<u8>)| {
+            let silence = Codec::of_payload_type(header.payload_type).map(Codec::silence);
+            header.marker && payload.iter().all(|code| Some(*code) == silence)
+        };
+        std::iter::repeat_with(|| self.packet()).take(20).find(|it| !keepalive(it)).expect("audio")
+    }
+
+    /// The next digit that arrives as tones.
+    fn next_tones(&self) -> &'static str {
+        let mut detector = ToneDetector::default();
+        let mut packets = std::iter::repeat_with(|| self.hear()).take(500);
+        let key = packets.find_map(|(header, payload)| {
+            detector.detect(&header, Codec::of_payload_type(header.payload_type).unwrap(), &payload).pressed
+        });
+        key.expect("a digit").as_str()
     }
 }
 
@@ -119,33 +151,28 @@ async fn two_peers_hear_each_other_exactly_whatever_their_codecs() {
         fixture.plane.stats(b).await.unwrap(); // commands run in order, so the bridge stands now
         let said: Vec<Vec<u8>> =
             (0..20_u8).map(|n| (0..160).map(|i: u8| i.wrapping_mul(7).wrapping_add(n)).collect()).collect();
-        let (ear_a, ear_b) = (peer_a.socket.try_clone().unwrap(), peer_b.socket.try_clone().unwrap());
-        for (from, to, speaker, listener) in
-            [(left, right, &mut peer_a, ear_b), (right, left, &mut peer_b, ear_a)]
-        {
+        let check = |from: Codec, to: Codec, speaker: &mut Peer, listener: &Peer| {
             let mut before: Option<Header> = None;
             for payload in &said {
                 speaker.say(payload);
-                let mut buffer = [0; 2_000];
-                let (length, _) = listener.recv_from(&mut buffer).expect("a packet");
-                let heard = Packet::parse(&buffer[..length]).unwrap();
-                let expected: Vec<u8> = payload
-                    .iter()
-                    .map(|code| if from == to { *code } else { to.encode(from.decode(*code)) })
-                    .collect();
-                assert_eq!(heard.payload, expected, "{left} to {right}");
-                assert_eq!(heard.header.payload_type, to.payload_type());
-                assert_ne!(heard.header.ssrc, speaker.header.ssrc);
-                if let Some(before) = before.replace(heard.header) {
-                    assert_eq!(heard.header.sequence, before.sequence.wrapping_add(1));
-                    assert_eq!(heard.header.timestamp, before.timestamp.wrapping_add(160));
-                    assert_eq!(heard.header.ssrc, before.ssrc);
+                let (header, heard) = listener.hear();
+                let transcode = |code: &u8| if from == to { *code } else { to.encode(from.decode(*code)) };
+                assert_eq!(heard, payload.iter().map(transcode).collect::<Vec<u8>>(), "{left} to {right}");
+                assert_eq!(header.payload_type, to.payload_type());
+                assert_ne!(header.ssrc, speaker.header.ssrc);
+                // A marker follows a keepalive, which a stalled test gets.
+                if let Some(before) = before.replace(header).filter(|_| !header.marker) {
+                    assert_eq!(header.sequence, before.sequence.wrapping_add(1));
+                    assert_eq!(header.timestamp, before.timestamp.wrapping_add(160));
+                    assert_eq!(header.ssrc, before.ssrc);
                 }
             }
-        }
+        };
+        check(left, right, &mut peer_a, &peer_b);
+        check(right, left, &mut peer_b, &peer_a);
         let stats = fixture.plane.free(a).await.unwrap();
-        assert_eq!((stats.rtp_received_count, stats.rtp_sent_count, stats.lost_count), (20, 20, 0));
-        assert_eq!((stats.received_bytes, stats.sent_bytes), (3_200, 3_200));
+        assert_eq!((stats.rtp_received_count, stats.received_bytes, stats.lost_count), (20, 3_200, 0));
+        assert!(stats.rtp_sent_count >= 20 && stats.sent_bytes == 160 * stats.rtp_sent_count, "{stats:?}");
     }
 }
 
@@ -164,7 +191,6 @@ async fn a_prompt_is_one_marked_run_of_20_ms_packets_and_ends_once() {
         assert!(payload[silence_from..].iter().all(|code| *code == Codec::Pcma.silence()));
     }
     assert_eq!(fixture.play_ended().await, ("short".to_owned(), 98, PlayEnd::Finished));
-    assert_eq!(fixture.plane.stats(leg).await.unwrap().rtp_sent_count, 5);
 }
 
 #[tokio::test]
@@ -234,11 +260,11 @@ async fn a_phone_without_telephone_events_presses_keys_by_tones() {
 }
 
 #[tokio::test]
-async fn digits_keep_their_bytes_and_take_the_listeners_payload_type() {
+async fn relayed_digits_take_the_listeners_payload_type_or_become_tones() {
     let fixture = Fixture::new();
     let (a, mut peer_a) = fixture.leg(Codec::Pcmu, Some(101));
     let (b, mut peer_b) = fixture.leg(Codec::Pcma, Some(97));
-    let (c, mut peer_c) = fixture.leg(Codec::Pcma, None);
+    let (c, peer_c) = fixture.leg(Codec::Pcma, None);
     fixture.plane.bridge(a, b).unwrap();
     fixture.plane.stats(a).await.unwrap();
     peer_a.say_as(101, &[5, 0x8a, 3, 0x20]);
@@ -246,13 +272,11 @@ async fn digits_keep_their_bytes_and_take_the_listeners_payload_type() {
     assert_eq!((header.payload_type, payload.as_slice()), (97, &[5, 0x8a, 3, 0x20][..]));
     peer_b.say_as(101, &[6, 0x8a, 3, 0x20]); // with our number for telephone-event
     assert_eq!(peer_a.hear().0.payload_type, 101);
-    fixture.plane.bridge(a, c).unwrap();
-    fixture.plane.stats(a).await.unwrap();
-    peer_a.say_as(101, &[7, 0x8a, 3, 0x20]);
-    peer_a.say(&[9; 160]);
-    assert_eq!(peer_c.hear().0.payload_type, 8);
-    peer_c.say(&[9; 160]);
-    peer_a.hear();
+    let (d, mut peer_d) = fixture.leg(Codec::Pcmu, Some(101));
+    fixture.plane.bridge(d, c).unwrap();
+    fixture.plane.stats(d).await.unwrap();
+    peer_d.say_as(101, &[7, 0x8a, 3, 0x20]);
+    assert_eq!(peer_c.next_tones(), "7");
     assert_eq!(fixture.plane.free(c).await.unwrap().unmapped_count, 1);
 }
 
@@ -267,7 +291,7 @@ async fn what_is_no_audio_of_the_peer_is_dropped_and_counted() {
     peer_a.send(&[]);
     peer_a.send(b"GET / HTTP/1.1\r\n\r\n");
     peer_a.send(&[0x80, 200, 0, 1, 0, 0, 0, 0, 0, 0, 0, 0, 0]);
-    peer_a.say_as(9, &[2; 160]);
+    peer_a.say_as(18, &[2; 160]);
     let mut stranger = Peer::new(peer_a.leg, Codec::Pcmu);
     for _ in 0..10 {
         stranger.say(&[3; 160]);
@@ -281,7 +305,8 @@ async fn what_is_no_audio_of_the_peer_is_dropped_and_counted() {
     };
     assert_eq!((stats.rtp_received_count, stats.invalid_count, stats.other_payload_count), (1, 3, 1));
     assert_eq!(peer_b.hear().1, [1; 160]);
-    assert_eq!(fixture.plane.free(b).await.unwrap().rtp_sent_count, 1);
+    peer_a.say(&[4; 160]);
+    assert_eq!(peer_b.hear().1, [4; 160], "nothing came between");
 }
 
 #[tokio::test]
@@ -293,7 +318,7 @@ async fn audio_goes_to_where_the_peer_really_is_once_it_is_settled() {
     let remote = RemoteMedia::new(signalled.local_addr().unwrap(), Codec::Pcmu);
     fixture.plane.set_remote(leg.handle, remote).unwrap();
     fixture.plane.stats(leg.handle).await.unwrap();
-    for _ in 0..latch::STRANGER_COUNT {
+    for _ in 0..latch::PROBATION_COUNT {
         behind_nat.say(&[1; 160]);
     }
     let source = behind_nat.address();
@@ -409,9 +434,11 @@ async fn an_encrypted_leg_drops_and_counts_what_is_plain_foreign_or_repeated() {
     let mut plain = plain;
     for n in 0..20 {
         plain.say(&[n; 160]);
-        let mut buffer = [0; 2_000];
-        let (length, _) = peer.socket.recv_from(&mut buffer).unwrap();
-        assert_eq!(opener.open(&mut buffer[..length]), Ok(172));
-        assert_eq!(buffer[12..172], [n; 160]);
+        let mut opened = std::iter::repeat_with(|| {
+            let mut datagram = peer.datagram();
+            assert_eq!(opener.open(&mut datagram), Ok(172));
+            datagram
+        });
+        assert_eq!(opened.find(|it| it[12] != Codec::Pcmu.silence()).unwrap()[12..172], [n; 160]);
     }
 }
