@@ -26,6 +26,7 @@
 //! [`Neighbours`] which node failed, [`Phones`] where agents are called, and [`RoutingOwners`] which routing owner media
 //! obeys.
 
+pub mod browser;
 mod contact;
 mod destinations;
 mod dialling;
