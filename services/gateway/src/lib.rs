@@ -9,6 +9,7 @@
 mod api;
 mod auth;
 mod directory_copy;
+mod call_button;
 mod edge;
 mod floor;
 mod page;
@@ -298,6 +299,8 @@ fn router(gateway: Arc<Gateway>) -> Router {
     Router::new()
         .route("/", get(page::index))
         .route("/assets/{*name}", get(page::asset))
+        .route("/call/{flow_id}", get(call_button::document))
+        .route("/call/{flow_id}/button", get(call_button::describe).post(call_button::connect))
         .route("/openapi.json", get(api::rest::openapi))
         .route("/session", get(auth::session::get).post(auth::session::post).delete(auth::session::delete))
         .route("/session/ways", get(auth::session::ways))

@@ -19,6 +19,8 @@ use tonic::{Code, Request, Response, Status, Streaming};
 use trunkline_proto::directory::v1::access_service_client::AccessServiceClient;
 use trunkline_proto::directory::v1::directory_service_client::DirectoryServiceClient;
 use trunkline_proto::directory::v1::{AdmitPersonRequest, EndPassRequest, SetPasswordRequest};
+use trunkline_proto::media::v1::ConnectVisitorRequest;
+use trunkline_proto::media::v1::phone_service_client::PhoneServiceClient;
 use trunkline_proto::reporting::v1::reporting_service_client::ReportingServiceClient;
 use trunkline_proto::reporting::v1::{GetReportRequest, GetReportResponse};
 use trunkline_runtime::agent_state_client::AgentStateClient;
@@ -228,6 +230,22 @@ impl Upstreams {
             async move { AccessServiceClient::new(channel).admit_person(request).await }
         };
         self.directory(ask).await.map(|answer| answer.login)
+    }
+
+    /// Connects the visitor of a call button, and returns the SDP answer. A button's visitors go to the same node first, so that
+    /// its limits hold for the cluster.
+    ///
+    /// # Errors
+    /// As of [`Upstreams::call`].
+    pub(crate) async fn connect_visitor(&self, visitor: ConnectVisitorRequest) -> Result<String, Status> {
+        let ask = |channel: Channel, time_max: Duration| {
+            let mut request = Request::new(visitor.clone());
+            request.set_timeout(time_max);
+            async move { PhoneServiceClient::new(channel).connect_visitor(request).await }
+        };
+        let asked =
+            tokio::time::timeout(self.time_max, self.media.ask(&visitor.flow_id, ask, self.time_max)).await;
+        asked.unwrap_or_else(|_| Err(Status::deadline_exceeded("no answer in time"))).map(|it| it.answer)
     }
 
     /// Asks the directory something that is no route.
