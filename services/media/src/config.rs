@@ -10,6 +10,7 @@ use trunkline_runtime::network::Network;
 use crate::plane::PlaneConfig;
 use crate::recording::store::RecordingsConfig;
 use crate::sip::tls::SipTlsConfig;
+use crate::webrtc::config::WebrtcConfig;
 
 /// The settings of a media node.
 #[derive(Debug, Clone, Deserialize)]
@@ -32,6 +33,8 @@ pub struct MediaConfig {
     pub sip_tls: SipTlsConfig,
     /// Ports, prompts and music.
     pub plane: PlaneConfig,
+    /// Browser phones and call buttons.
+    pub webrtc: WebrtcConfig,
     /// The networks that calls may come from, such as `10.1.0.0/16`. An INVITE from another network is refused with
     /// 403.
     pub trunks: Vec<String>,
@@ -93,6 +96,7 @@ impl Default for MediaConfig {
             ipv6: None,
             sip_tls: SipTlsConfig::default(),
             plane: PlaneConfig::default(),
+            webrtc: WebrtcConfig::default(),
             trunks: vec!["127.0.0.0/8".to_owned(), "::1/128".to_owned()],
             name_servers: Vec::new(),
             trunk_password_dir: PathBuf::new(),
@@ -123,6 +127,7 @@ impl MediaConfig {
     /// One sentence that begins with the name of the wrong setting.
     pub fn check(&self) -> Result<(), String> {
         self.plane.check().map_err(|reason| format!("plane.{reason}"))?;
+        self.webrtc.check().map_err(|reason| format!("webrtc.{reason}"))?;
         self.networks()?;
         self.lookup_networks()?;
         self.recordings.check().map_err(|reason| format!("recordings.{reason}"))?;

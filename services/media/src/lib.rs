@@ -44,6 +44,7 @@ mod recording;
 mod registrar;
 mod service;
 pub mod sip;
+mod webrtc;
 pub mod wire;
 
 pub use crate::node::sites::describe_node;
@@ -53,3 +54,4 @@ pub use node::followed_state::{KnownAgents, KnownContacts};
 pub use recording::store::RecordingsConfig;
 pub use service::{Media, run};
 pub use sip::tls::SipTlsConfig;
+pub use webrtc::config::{BrowserCodec, WebrtcConfig};

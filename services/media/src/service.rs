@@ -15,6 +15,7 @@ use trunkline_model::vocabulary::Millis;
 use trunkline_proto::media::v1::call_service_server::CallServiceServer;
 use trunkline_proto::media::v1::contact_service_server::ContactServiceServer;
 use trunkline_proto::media::v1::media_service_server::MediaServiceServer;
+use trunkline_proto::media::v1::phone_service_server::PhoneServiceServer;
 use trunkline_proto::media::v1::recording_service_server::RecordingServiceServer;
 use trunkline_proto::media::v1::sip_relay_service_server::SipRelayServiceServer;
 use trunkline_proto::media::v1::voicemail_service_server::VoicemailServiceServer;
@@ -51,6 +52,8 @@ use crate::sip::digest::Guard;
 use crate::sip::outbound::{FlowKey, SipRelayApi};
 use crate::sip::stack::{Stack, StackConfig};
 use crate::sip::tls::Certificates;
+use crate::webrtc::BrowserPhones;
+use crate::webrtc::service::PhoneApi;
 
 /// How long contacts have to end after the grace period.
 const LAST_WORDS: Duration = Duration::from_secs(2);
@@ -81,6 +84,7 @@ pub async fn run(
 /// A media node with an open SIP port. It refuses every call until [`Media::serve`] runs.
 pub struct Media {
     node: Arc<Node>,
+    browsers: Arc<BrowserPhones>,
     token: CancellationToken,
 }
 
@@ -138,8 +142,13 @@ impl Media {
         let passwords = Guard::new(secret);
         let node = Node::new(config, platform, stack, plane, agent_state, audio, passwords, recordings);
         let node = Arc::new(node);
-        let known = Arc::downgrade(&node);
+        let browsers = BrowserPhones::start(&node, &token).map_err(MediaError::Config)?;
+        let requests = browsers.intercept(requests);
+        let (known, known_browsers) = (Arc::downgrade(&node), Arc::downgrade(&browsers));
         node.stack.admit(move |invite, source| {
+            if known_browsers.upgrade().is_some_and(|browsers| browsers.admits(invite)) {
+                return true;
+            }
             let node = known.upgrade();
             node.is_some_and(|node| phone_calls::caller(&node, invite, source, node.now()).is_some())
         });
@@ -151,7 +160,7 @@ impl Media {
         node.platform.health.component("media").not_ready("has no lease yet");
         tokio::spawn(dispatch::requests(Arc::clone(&node), requests));
         tokio::spawn(dispatch::audio(Arc::clone(&node), events));
-        Ok(Self { node, token })
+        Ok(Self { node, browsers, token })
     }
 
     /// The address on which the node listens for SIP.
@@ -169,7 +178,7 @@ impl Media {
     /// # Errors
     /// When a log cannot be read, the gRPC port fails, or the lease can never be granted.
     pub async fn serve(self, listener: std::net::TcpListener, shutdown: Shutdown) -> Result<(), MediaError> {
-        let Self { node, token } = self;
+        let Self { node, browsers, token } = self;
         let address = listener.local_addr().map(|address| address.to_string()).unwrap_or_default();
         let address = match node.platform.endpoints.media.as_str() {
             "" => address,
@@ -239,11 +248,12 @@ impl Media {
             .add_service(ContactServiceServer::new(ContactApi(Arc::clone(&node))))
             .add_service(CallServiceServer::new(CallApi(Arc::clone(&node))))
             .add_service(SipRelayServiceServer::new(SipRelayApi(node.stack.clone())))
+            .add_service(PhoneServiceServer::new(PhoneApi(Arc::clone(&browsers))))
             .add_service(VoicemailServiceServer::new(VoicemailApi(Arc::clone(&node))))
             .add_service(RecordingServiceServer::new(RecordingApi(Arc::clone(&node))));
         let served = tokio::select! {
             served = node.platform.serve(listener, routes, &followers) => served.map_err(MediaError::from),
-            owned = own(&node, &address, &shutdown) => owned,
+            owned = own(&node, &browsers, &address, &shutdown) => owned,
         };
         followers.drained(Duration::from_secs(1)).await;
         token.cancel();
@@ -252,7 +262,12 @@ impl Media {
 }
 
 /// Takes the lease and serves calls under it, again and again until shutdown.
-async fn own(node: &Arc<Node>, address: &str, shutdown: &Shutdown) -> Result<(), MediaError> {
+async fn own(
+    node: &Arc<Node>,
+    browsers: &BrowserPhones,
+    address: &str,
+    shutdown: &Shutdown,
+) -> Result<(), MediaError> {
     let ready = node.platform.health.component("media");
     let lane = recovery::lane(node);
     let mut why = "has no lease yet".to_owned();
@@ -316,7 +331,7 @@ async fn own(node: &Arc<Node>, address: &str, shutdown: &Shutdown) -> Result<(),
             tokio::select! {
                 biased;
                 () = shutdown.begun() => {
-                    drain(node).await;
+                    tokio::join!(drain(node), browsers.drained());
                     ready.not_ready("shutting down");
                     generation.end().await;
                     lease.release().await;

@@ -91,7 +91,9 @@ pub(crate) fn arrive(node: &Node, transaction: ServerTransaction) -> Arrival {
         let mint = &node.platform.mint;
         let ring_ms = node.config.ring_ms;
         let caller = Caller { number: caller_number.as_ref(), withheld };
-        let found = look_up(&directory, mint, caller, dialled.as_ref(), ring_ms, at);
+        let number = dialled.as_ref().and_then(|dialled| directory.number(dialled, at));
+        let flow_id = node.browsers.visitor_flow(invite.call_id()).or_else(|| Some(number?.flow_id.clone()));
+        let found = look_up(&directory, mint, caller, flow_id, ring_ms, at);
         let shared = directory.companies(at).nth(1).is_some();
         (caller_number, dialled, forwarded_by, found, shared, directory.revision())
     };
@@ -191,7 +193,7 @@ fn look_up(
     directory: &Directory,
     mint: &IdGenerator,
     caller: Caller<'_>,
-    dialled: Option<&PhoneNumber>,
+    flow_id: Option<trunkline_model::vocabulary::FlowId>,
     ring_ms: i64,
     at: Timestamp,
 ) -> DirectoryLookup {
@@ -205,17 +207,15 @@ fn look_up(
         cell: Cell(0),
         shown_as: String::new(),
     };
-    let Some(number) = dialled.and_then(|dialled| directory.number(dialled, at)) else { return unknown() };
-    let Some(company) = directory.company(&number.company_id, at) else { return unknown() };
-    let (company_id, flow_id) = (number.company_id.clone(), number.flow_id.clone());
+    let Some(flow) = flow_id.and_then(|flow_id| directory.flow(&flow_id, at)) else { return unknown() };
+    let Some(company) = directory.company(&flow.company_id, at) else { return unknown() };
+    let (company_id, flow_id) = (flow.company_id.clone(), flow.flow_id.clone());
     if caller.blocked(directory, &company_id, at) {
         let (company_id, flow_id) = (Some(company_id), Some(flow_id));
         let plan = Plan::Refuse { company_id, flow_id, cause: ContactEndCause::Blocked, status: None };
         return DirectoryLookup { plan, cell: company.cell, shown_as: String::new() };
     }
-    let flow = directory.flow(&flow_id, at);
-    let queue = flow.and_then(|flow| directory.queue(&flow.queue_id, at));
-    let (Some(flow), Some(queue)) = (flow, queue) else { return unknown() };
+    let Some(queue) = directory.queue(&flow.queue_id, at) else { return unknown() };
     let service = DestinationResolver::new(directory, at, &|| mint.leg()).service(company, flow, queue);
     let shown_as = shown_as(company, queue);
     let service = Service { ring_ms: Millis(ring_ms), ..service };

@@ -82,6 +82,7 @@ fn know_agents(node: &Node, outcome: &Outcome<AgentFact>) -> Vec<NodeId> {
         gone.extend(neighbours.fold(&fact.fact));
         phones.fold(fact);
         node.home_devices.lock().fold(&node.platform.node_id, fact);
+        node.browsers.fold(fact);
         owners.fold(&fact.fact);
         if let AgentFact::ReservationReleased {
             offer_id,

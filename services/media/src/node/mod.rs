@@ -2,6 +2,7 @@
 //! each contact is reached.
 
 pub(crate) mod agent_lines;
+pub(crate) mod browsers;
 pub(crate) mod crm_lookup;
 pub(crate) mod directory;
 pub(crate) mod follow;
@@ -83,6 +84,7 @@ pub(crate) struct Node {
     /// What this node knows of the operator's trunks.
     pub trunks: Mutex<Trunks>,
     pub draining: AtomicBool,
+    pub browsers: browsers::Browsers,
     /// What this node knows of the other sites.
     pub sites: Mutex<Sites>,
     /// The recordings of conversations.
@@ -143,6 +145,7 @@ impl Node {
             neighbours: Mutex::default(),
             trunks: Mutex::default(),
             draining: AtomicBool::new(false),
+            browsers: browsers::Browsers::default(),
             recordings,
             contacts: Mutex::default(),
             dialogs: Mutex::default(),

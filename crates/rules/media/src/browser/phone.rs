@@ -89,7 +89,7 @@ pub enum PhoneEvent {
         /// Identifies the browser.
         instance: String,
     },
-    /// Audio or a message came from the page.
+    /// A message came from the page, or audio during a call.
     Heard,
     /// The browser closed its connection, as it does on a reload.
     Disconnected,

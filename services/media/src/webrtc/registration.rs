@@ -1,0 +1,94 @@
+//! Keeps a browser phone registered with agent-state, and finds the home node in the URI of one.
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use tokio::sync::{mpsc, watch};
+use trunkline_media_rules::browser::CloseReason;
+use trunkline_model::vocabulary::{AgentId, Millis, NodeId, Timestamp, device_id};
+use trunkline_proto::agent_state::v1::{RegisterDeviceRequest, UnregisterDeviceRequest};
+
+use super::Command;
+use crate::node::Node;
+
+/// How the user part of every browser's URI begins.
+pub(super) const USER_PREFIX: &str = "webrtc-";
+/// A registration outlasts a home node only if no other node is left to remove it.
+const REGISTERED_FOR: Millis = Millis(600_000);
+const RENEW_BEFORE: Millis = Millis(120_000);
+/// How long the agents log has to show a registration before it is sent again. It doubles up to the maximum.
+const RETRY_MIN: Millis = Millis(1_000);
+const RETRY_MAX: Millis = Millis(16_000);
+
+/// A new user part: the time, so that newer phones sort later; 128 random bits, which admit an INVITE; and the home node.
+pub(super) fn new_user(node: &Node) -> String {
+    let (mint, node_id) = (&node.platform.mint, &node.platform.node_id);
+    format!("{USER_PREFIX}{:012x}{:016x}{:016x}.{node_id}", node.now().0, mint.random(), mint.random())
+}
+
+/// The home node of a browser phone. `None` for any other phone.
+fn home_of(uri: &str) -> Option<NodeId> {
+    let user = uri.strip_prefix("sip:")?.strip_prefix(USER_PREFIX)?.split_once('@')?.0;
+    NodeId::parse(user.split_once('.')?.1).ok()
+}
+
+/// The URI of the agent's newest browser phone whose home is another live node.
+pub(super) fn phone_elsewhere(node: &Node, agent_id: &AgentId) -> Option<String> {
+    let live = |home: NodeId| home != node.platform.node_id && !node.neighbours.lock().unheld(&home);
+    node.phones_of(agent_id).into_iter().filter(|uri| home_of(uri).is_some_and(live)).max()
+}
+
+/// Registers and unregisters a phone as `wanted` says, until its sender is dropped.
+pub(super) async fn keep(
+    node: Arc<Node>,
+    agent_id: AgentId,
+    uri: String,
+    mut wanted: watch::Receiver<bool>,
+    commands: mpsc::UnboundedSender<Command>,
+) {
+    let device = device_id(&agent_id, &uri);
+    let (mut sent, mut reported, mut alive) = (false, false, true);
+    let (mut retry_at, mut retry) = (Timestamp(0), RETRY_MIN);
+    while alive {
+        alive = wanted.has_changed().is_ok();
+        let (want, now) = (alive && *wanted.borrow_and_update(), node.now());
+        let expires_at = {
+            let phones = node.phones.read();
+            phones.registered(&agent_id, now).into_iter().find(|it| *it.0 == device).map(|it| it.1.expires_at)
+        };
+        if want && sent && expires_at.is_some_and(|at| now + RENEW_BEFORE < at) {
+            retry = RETRY_MIN;
+        } else if want && (!sent || retry_at <= now) {
+            (sent, retry_at, retry) = (true, now + retry, Millis(retry.0 * 2).min(RETRY_MAX));
+            let request = RegisterDeviceRequest {
+                command_id: String::new(),
+                agent_id: agent_id.to_string(),
+                device_id: device.to_string(),
+                contact_uri: uri.clone(),
+                node_id: node.platform.node_id.to_string(),
+                expires_at_ms: (now + REGISTERED_FOR).0,
+            };
+            if let Err(status) = node.agent_state.register_device(request).await {
+                tracing::warn!(%agent_id, reason = status.message(), "could not register a browser phone");
+            }
+        } else if !want && sent {
+            let request = UnregisterDeviceRequest {
+                command_id: String::new(),
+                agent_id: agent_id.to_string(),
+                device_id: device.to_string(),
+                reason: "browser gone".to_owned(),
+            };
+            sent = node.agent_state.unregister_device(request).await.is_err();
+        }
+        let registered = want && expires_at.is_some();
+        if std::mem::replace(&mut reported, registered) != registered {
+            let _ = commands.send(Command::Registered(registered));
+        }
+        // Two nodes can each accept a browser before the log has told them of the other.
+        if phone_elsewhere(&node, &agent_id).is_some_and(|other| other > uri) {
+            let _ = commands.send(Command::Close(CloseReason::Replaced));
+        }
+        let pause = Duration::from_millis(if want && !registered { 50 } else { 1_000 });
+        let _ = tokio::time::timeout(pause, wanted.changed()).await;
+    }
+}
