@@ -9,7 +9,6 @@
 
 mod cast;
 mod hops;
-pub mod message;
 mod phones;
 mod records;
 mod report;

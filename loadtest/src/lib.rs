@@ -16,6 +16,7 @@ pub mod print;
 pub mod recount;
 pub mod run;
 pub mod sabotage;
+pub mod sip_message;
 pub mod stage;
 pub mod tariffs;
 pub mod withheld;

@@ -17,7 +17,7 @@ enum Command {
     /// Runs a bench and prints one line of JSON for each figure.
     #[command(subcommand)]
     Bench(Bench),
-    /// Runs a cluster with weeks of history, prints links to its portal, and lets sipp play callers and agents until Ctrl-C.
+    /// Runs a cluster with weeks of history, prints links to its portal, and simulates callers and agents until Ctrl-C.
     Demo(RunArgs),
     /// Places calls on an empty cluster, and compares every promise with a recount of sipp's logs. The last line is the
     /// verdict as JSON.

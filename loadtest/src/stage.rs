@@ -20,10 +20,6 @@ use crate::withheld::StallMonitor;
 
 /// Within which what is withheld from a processor is one standstill, in ms.
 const STANDSTILL_MS: i64 = 200;
-/// The pause between two calls that come without end.
-const GENTLE: Duration = Duration::from_secs(6);
-/// After so many of them the phones register again: a registration lasts for an hour.
-const REGISTERED_CALLS: usize = 300;
 
 /// The options of a run.
 #[derive(Debug, Clone)]
@@ -214,42 +210,6 @@ impl Stage {
         });
         evidence.agents = try_join_all(logs).await?;
         evidence.shifts.clone_from(&self.shifts);
-        Ok(())
-    }
-
-    /// Places one call after the other until the future is dropped.
-    ///
-    /// # Errors
-    /// When sipp cannot be started.
-    pub async fn keep_calling(&self) -> Result<(), Failure> {
-        let (mut plan, mut callers) = (self.plan.clone(), JoinSet::new());
-        for count in 1.. {
-            // Another plan each time, so that callers do not repeat themselves.
-            let nth = (count - 1) % plan.calls.len();
-            if nth == 0 {
-                let greeting_ms = |prompt: &str| prompt_ms(&self.options.prompt_dir, prompt);
-                plan = Plan::new(plan.seed.wrapping_add(1), plan.calls.len(), greeting_ms);
-            }
-            let call = plan.calls[nth].clone();
-            let (dir, server) = (self.caller_dir(&call), self.cluster.sip_for(nth));
-            callers.spawn(async move {
-                let called = caller(&server, &dir, call).await.map(drop);
-                // These logs are never read, and there is no end to them.
-                std::fs::remove_dir_all(&dir)?;
-                called
-            });
-            tokio::time::sleep(GENTLE).await;
-            while let Some(joined) = callers.try_join_next() {
-                joined.map_err(Failure::new)??;
-            }
-            if count % REGISTERED_CALLS == 0 {
-                for (agent, phone) in self.phones.iter().enumerate() {
-                    cast(agent, &password(agent), "")
-                        .register(&phone.dir, &self.cluster.sip_for(agent), phone.port)
-                        .await?;
-                }
-            }
-        }
         Ok(())
     }
 }

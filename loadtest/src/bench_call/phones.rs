@@ -13,7 +13,7 @@ use std::time::{Duration, SystemTime, UNIX_EPOCH};
 
 use trunkline_rig::Failure;
 
-use super::message::Message;
+use crate::sip_message::Message;
 
 /// From the INVITE to the 200: long enough that ringing is a fact of its own, as with a person.
 const RINGS_US: i64 = 200_000;

@@ -35,15 +35,22 @@ pub struct Client {
     /// The company.
     pub company: &'static str,
     /// Its queues; a queue that stands twice gets twice the calls.
-    queues: &'static [&'static str],
+    pub queues: &'static [&'static str],
     /// Its wrap-up codes, likewise.
-    results: &'static [&'static str],
+    pub results: &'static [&'static str],
     /// Calls in the busiest hour of a weekday.
     peak: i64,
     /// The service level of an ordinary day in the last month and in other months, in permille.
     levels: [i64; 2],
     /// The agents of the early and of the late shift.
     agents: [&'static [&'static str]; 2],
+}
+
+impl Client {
+    /// The given names of the agents of both shifts.
+    pub fn agent_names(&self) -> Vec<&'static str> {
+        self.agents.concat()
+    }
 }
 
 /// The companies of `deploy/demo/operator.yaml`. Aurora misses its 80 % in the last month, so that its invoice has a credit.
@@ -248,23 +255,6 @@ fn between(least: i64, most: i64, chance: &mut Rng) -> i64 {
 
 fn pick<'a>(choices: &[&'a str], chance: &mut Rng) -> &'a str {
     choices[chance.below(choices.len() as u64) as usize]
-}
-
-/// Adds the history's agents to a document, under the ids that the import gives them, so that the portal has their names.
-pub fn with_agents(document: &str) -> String {
-    let mut agents = "\nagents:\n".to_owned();
-    for client in &CLIENTS {
-        let company = client.company.trim_start_matches("cmp_");
-        for name in client.agents.concat() {
-            let user = name.to_lowercase();
-            let phone = format!("sip_user: {user}, sip_password: demo-{user}");
-            agents.push_str(&format!(
-                "  - {{ id: agt_{company}-{user}, name: {name}, {phone} }}
-"
-            ));
-        }
-    }
-    document.replacen("\nagents:\n", &agents, 1)
 }
 
 #[cfg(test)]

@@ -1,17 +1,22 @@
-//! The demo: one cluster with weeks of history, issued invoices, disputes, and calls that keep coming.
+//! The demo: one cluster with weeks of history, issued invoices, disputes, and a simulated working day.
 
 mod history;
 mod links;
+mod roster;
+mod simulation;
+mod speech;
+mod user_agent;
 
 use std::time::Duration;
 
 use serde_json::{Value, json};
 use trunkline_rig::http::{Rest, int, list, text};
-use trunkline_rig::{Cluster, Failure, clear, interrupted, unix_ms, until};
+use trunkline_rig::{Cluster, ClusterGuard, Failure, clear, interrupted, unix_ms, until};
 
 use self::history::{CLIENTS, Weeks};
+use self::simulation::{Endpoints, Simulation};
 use crate::past;
-use crate::plan::{AGENTS, OPERATOR_KEY};
+use crate::plan::OPERATOR_KEY;
 use crate::print::money;
 use crate::stage::{Options, Stage, say, start};
 
@@ -26,26 +31,37 @@ const READ_TIME_MAX: Duration = Duration::from_secs(600);
 /// # Errors
 /// When the cluster or a call cannot be started, or a process ends.
 pub async fn run(options: Options, keep_calling: bool) -> Result<(), Failure> {
-    let stage = tokio::select! {
+    let (cluster, simulation) = tokio::select! {
         biased;
         () = interrupted() => return Err(Failure::new("interrupted")),
-        stage = Box::pin(prepare(options, keep_calling)) => stage?,
+        prepared = Box::pin(prepare(options, keep_calling)) => prepared?,
     };
     say(if keep_calling { "calls keep coming; Ctrl-C ends it" } else { "still up; Ctrl-C ends it" });
-    let calls =
-        async { if keep_calling { stage.keep_calling().await } else { std::future::pending().await } };
+    let calls = async {
+        match simulation {
+            Some(simulation) => simulation.run().await,
+            None => std::future::pending().await,
+        }
+    };
     tokio::select! {
         biased;
         () = interrupted() => {}
-        failure = stage.cluster.ended() => return Err(failure),
-        called = calls => called?,
+        failure = cluster.ended() => return Err(failure),
+        () = Box::pin(calls) => {}
     }
     say("stopping");
-    stage.cluster.down().await
+    cluster.down().await
 }
 
-async fn prepare(mut options: Options, keep_calling: bool) -> Result<Stage, Failure> {
-    let document = history::with_agents(&std::fs::read_to_string(&options.document)?);
+async fn prepare(
+    mut options: Options,
+    keep_calling: bool,
+) -> Result<(ClusterGuard, Option<Simulation>), Failure> {
+    let endpoints = Endpoints::open().await?;
+    let mut document = roster::with_teams(&std::fs::read_to_string(&options.document)?);
+    if keep_calling {
+        document = roster::with_live_calls(&document, endpoints.carrier());
+    }
     clear(&options.dir)?;
     std::fs::create_dir_all(&options.dir)?;
     options.document = options.dir.join("operator.yaml");
@@ -56,14 +72,23 @@ async fn prepare(mut options: Options, keep_calling: bool) -> Result<Stage, Fail
         _ => vec![("history", "none: calls are imported into an embedded log only".to_owned())],
     };
     let document = options.document.display().to_string();
-    let mut stage = Stage::open(options, cluster).await?;
-    if keep_calling {
-        summary.push(("now", format!("{} agents take sipp's calls for three clients", AGENTS.len())));
+    let (cluster, simulation) = if keep_calling {
+        let simulation = Simulation::start(endpoints, &cluster, &options.prompt_dir, options.seed).await?;
+        summary.extend([
+            ("now", format!("{} of 60 agents are on shift, in three teams", simulation.agent_count())),
+            (
+                "take a call",
+                "open the agent's link, use the browser as phone, and choose Available".to_owned(),
+            ),
+            ("call us", format!("http://{}/call/{}", cluster.http(), roster::CALL_BUTTON_FLOW)),
+        ]);
+        (cluster, Some(simulation))
     } else {
+        let mut stage = Stage::open(options, cluster).await?;
         stage.place_calls().await?;
         stage.close_up().await?;
-    }
-    let cluster = &stage.cluster;
+        (stage.cluster, None)
+    };
     summary.extend([
         ("passwords", "demo-password, for each of the people above".to_owned()),
         ("REST", format!("http://{}/v1/companies, with the bearer key {OPERATOR_KEY}", cluster.http())),
@@ -72,12 +97,12 @@ async fn prepare(mut options: Options, keep_calling: bool) -> Result<Stage, Fail
         ("data", format!("{}, for the commands' --data", cluster.dir.display())),
     ]);
     println!();
-    links::print(cluster).await;
+    links::print(&cluster).await;
     println!();
     for (what, line) in summary {
         println!("{what:<14} {line}");
     }
-    Ok(stage)
+    Ok((cluster, simulation))
 }
 
 /// Imports the history, issues last month's invoices and opens disputes. Gives the lines of the summary.

@@ -10,7 +10,7 @@ use std::time::Duration;
 use parking_lot::Mutex;
 use tokio::net::UdpSocket;
 use tokio::task::JoinHandle;
-use trunkline_loadtest::bench_call::message::Message;
+use trunkline_loadtest::sip_message::Message;
 use trunkline_rig::{AudioProbe, Failure, ReceivedAudio, tone_share};
 
 /// How much of a packet is the tone of a party, when it comes from there.

@@ -1,4 +1,4 @@
-//! The few SIP messages that an agent's phone reads and writes (RFC 3261).
+//! The few SIP messages that the simulated phones read and write (RFC 3261).
 
 use std::fmt::Write as _;
 
@@ -7,23 +7,44 @@ use std::fmt::Write as _;
 pub struct Message<'a> {
     start: &'a str,
     headers: Vec<(&'a str, &'a str)>,
+    body: &'a str,
 }
 
 impl<'a> Message<'a> {
     /// Reads a datagram; `None` when it is no SIP. A header is one line: no process of ours folds them.
     pub fn parse(datagram: &'a [u8]) -> Option<Self> {
         let text = std::str::from_utf8(datagram).ok()?;
-        let head = text.split_once("\r\n\r\n").map_or(text, |(head, _)| head);
+        let (head, body) = text.split_once("\r\n\r\n").unwrap_or((text, ""));
         let mut lines = head.split("\r\n");
         let start = lines.next().filter(|line| line.contains("SIP/2.0"))?;
         let headers =
             lines.filter_map(|line| line.split_once(':').map(|(name, value)| (name.trim(), value.trim())));
-        Some(Self { start, headers: headers.collect() })
+        Some(Self { start, headers: headers.collect(), body })
     }
 
     /// The method of a request; `None` for a response.
     pub fn method(&self) -> Option<&'a str> {
         self.start.split(' ').next().filter(|word| *word != "SIP/2.0")
+    }
+
+    /// The status of a response; `None` for a request.
+    pub fn status(&self) -> Option<u16> {
+        self.start.strip_prefix("SIP/2.0 ")?.split(' ').next()?.parse().ok()
+    }
+
+    /// The user in the URI of a request.
+    pub fn called_user(&self) -> Option<&'a str> {
+        Some(self.start.split_once("sip:")?.1.split_once('@')?.0)
+    }
+
+    /// The RTP port of its session description.
+    pub fn audio_port(&self) -> Option<u16> {
+        self.body.split_once("m=audio ")?.1.split(' ').next()?.parse().ok()
+    }
+
+    /// All headers of a name.
+    pub fn headers(&self, name: &'static str) -> impl Iterator<Item = &'a str> {
+        self.headers.iter().filter(move |(it, _)| it.eq_ignore_ascii_case(name)).map(|(_, value)| *value)
     }
 
     /// The first header of a name.
