@@ -5,31 +5,31 @@
 //! contact has a task of its own. What the contact does is decided in `trunkline_media_rules`, which has no sockets
 //! and no clock.
 //!
-//! A call passes through these files:
+//! Each folder imports only folders above it in this table; a test in `crates/tidy` holds that.
 //!
-//! 1. `sip/` reads the caller's INVITE from the network, and `dispatch.rs` finds out that it is a new call.
-//! 2. `arrival.rs` looks the dialled number up in the directory (`lookup.rs`), and opens ports for the caller's
-//!    audio.
-//! 3. `contact_task.rs` owns the contact from here to its end. It asks the state machine what to do, and records the
-//!    facts (`stream.rs`, `generation.rs`) before it does what depends on them.
-//! 4. `contact_task/effects.rs` answers the caller; `plane/` plays prompts and music.
-//!    A flow's steps may ask a program of the company who calls (`customers.rs`).
-//! 5. Routing offers the contact to an agent: `rpc.rs` brings the offer to the contact, and `ringing.rs` rings the
-//!    agent's phone.
-//! 6. The agent answers: `reservation.rs` asks agent-state to accept the reservation, and `plane/` then connects the
-//!    caller and the agent.
-//! 7. One side hangs up: `contact_task/signalling.rs` reads the BYE, and the contact's last facts are recorded.
+//! | folder | contents |
+//! |---|---|
+//! | `wire/` | formats: RTP, SRTP, SDP, codecs, WAV |
+//! | `plane/` | the audio threads: relay, mixer, player, DTMF |
+//! | `sip/` | the SIP stack: messages, transactions, dialogs, transports |
+//! | `node/` | what all calls share: the followed logs, the leased writer, the registries and the calls' inbox |
+//! | `registrar/`, `recording/` | agents' devices; recordings and voicemail |
+//! | `webrtc/` | browsers, as SIP phones that their home node plays |
+//! | `leg/` | one party's connection: `Leg` and `LegEvent` |
+//! | `call/` | the task of one call. It imports no SIP |
+//! | `intake/`, `failover/` | starting calls: new ones, and those of a failed node |
+//! | `api/` | gRPC: offers from routing, call control, digital contacts |
 //!
-//! An agent transfers its caller or consults others from a desktop (`calls.rs`) or from its phone (`phone_calls.rs`);
-//! `contact_task/consulting.rs` does it. An agent without a caller calls customers (`placing.rs`) and colleagues
-//! (`colleagues.rs`) in the same two ways.
+//! An inbound call goes this way:
 //!
-//! Other entrances: `registrar.rs` registers agents' phones, `desk.rs` opens digital contacts and callbacks, and `voicemail/`
-//! keeps callers' messages, `recordings/` those conversations that a queue has recorded. `service.rs` starts and stops all of
-//! this. When the node takes its lease, `recovery.rs` ends the calls that were lost and goes on with the other contacts.
+//! 1. `intake/dispatch.rs` gets the INVITE from the stack. `intake/arrival.rs` admits it and makes the caller's `Leg`.
+//! 2. The task in `call/` feeds the state machine, records its facts and performs its outputs: answer, prompts, music.
+//! 3. Routing's offer comes through `api/offers.rs`. The state machine says `Dial`, and `leg/dial.rs` rings the agent's devices.
+//! 4. The agent answers, agent-state accepts the reservation (`call/reservation.rs`), and `call/audio.rs` connects the two.
+//! 5. A BYE becomes a `LegEvent` (`leg/requests.rs`) and an input (`call/events.rs`). The last facts are recorded, and the other
+//!    leg is hung up on.
 //!
-//! The modules form layers: a module uses only those below it. `node.rs` is in the middle: it has what all contacts
-//! share, and `letter.rs` has what a contact can be told.
+//! `service.rs` starts and stops all of this.
 
 mod api;
 mod call;

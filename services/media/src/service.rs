@@ -29,7 +29,6 @@ use crate::api::call_control::CallApi;
 use crate::api::contacts::ContactApi;
 use crate::api::offers::MediaApi;
 use crate::call;
-use crate::call::message::CallMessage;
 use crate::config::MediaConfig;
 use crate::error::MediaError;
 use crate::failover::recovery;
@@ -38,10 +37,11 @@ use crate::failover::takeover;
 use crate::intake::dispatch;
 use crate::intake::phone_calls;
 use crate::node::follow;
+use crate::node::inbox::CallMessage;
 use crate::node::sites;
 use crate::node::trunk_monitor;
 use crate::node::writer::PausedWriter;
-use crate::node::{AudioHome, Node};
+use crate::node::{AudioAddress, Node};
 use crate::plane::{DEFAULT_MUSIC, MediaPlane};
 use crate::recording::answer::RecordingApi;
 use crate::recording::store::{self, RecordingStore};
@@ -64,7 +64,7 @@ const PAUSE_MAX: Duration = Duration::from_secs(2);
 /// How many music classes are read before the node takes calls.
 const MUSIC_COUNT_MAX: usize = 8;
 /// How long live contacts wait for the log after their node got another lease. Then they end.
-const STILLED_MAX: Duration = Duration::from_secs(60);
+const WRITER_PAUSE_MAX: Duration = Duration::from_secs(60);
 
 /// Runs a media node until `shutdown` begins and its contacts have ended.
 ///
@@ -135,7 +135,7 @@ impl Media {
             part.copy_from_slice(&platform.mint.random().to_le_bytes());
         }
         let ip = config.rtp_ip.unwrap_or(stack.local().ip());
-        let audio = AudioHome { ip, advertised: stack.advertised().ip() };
+        let audio = AudioAddress { ip, advertised: stack.advertised().ip() };
         let recordings =
             RecordingStore::open(&config.recordings, &platform.data_dir.join("media").join("recordings"));
         let recordings = recordings.map_err(MediaError::Config)?;
@@ -272,7 +272,7 @@ async fn own(
     let lane = recovery::lane(node);
     let mut why = "has no lease yet".to_owned();
     let mut pause = PAUSE_MIN;
-    let (mut stilled, mut first) = (None, true);
+    let (mut paused, mut first) = (None, true);
     loop {
         ready.not_ready(why.as_str());
         let ttl = Millis(node.config.lease_ttl_ms);
@@ -287,7 +287,7 @@ async fn own(
             Err(LeaseError::ShuttingDown { .. }) => return Ok(()),
             Err(error) => return Err(error.into()),
         };
-        still(node, &mut stilled).await;
+        pause_writer(node, &mut paused).await;
         // After a failure, the health text keeps the reason until the next ownership has begun.
         if pause == PAUSE_MIN {
             ready.not_ready("prepares its lane of the contacts log");
@@ -295,9 +295,9 @@ async fn own(
         let begun = tokio::select! {
             biased;
             () = shutdown.begun() => None,
-            begun = recovery::begin(node, &lease, &mut stilled, first) => Some(begun),
+            begun = recovery::begin(node, &lease, &mut paused, first) => Some(begun),
         };
-        let (generation, kept) = match begun {
+        let (writer, kept) = match begun {
             Some(Ok(begun)) => begun,
             None => {
                 lease.release().await;
@@ -319,11 +319,11 @@ async fn own(
             }
         };
         (pause, first) = (PAUSE_MIN, false);
-        node.own(Some(Arc::clone(&generation)));
+        node.set_writer(Some(Arc::clone(&writer)));
         if !kept.is_empty() {
             info!(kept_count = kept.len(), "goes on with the contacts of an earlier run of this node");
         }
-        kept.into_iter().for_each(|arrival| call::start_again(node, &generation, arrival));
+        kept.into_iter().for_each(|arrival| call::start(node, &writer, arrival));
         ready.ready();
         info!(epoch = %lease.epoch, live_count = node.contact_count(), "this media node takes calls");
         let (tenure, mut valid) = (lease.tenure(), true);
@@ -333,11 +333,11 @@ async fn own(
                 () = shutdown.begun() => {
                     tokio::join!(drain(node), browsers.drained());
                     ready.not_ready("shutting down");
-                    generation.end().await;
+                    writer.end().await;
                     lease.release().await;
                     return Ok(());
                 }
-                () = generation.ended.cancelled() => {
+                () = writer.ended.cancelled() => {
                     warn!("this media node gave up its lane: it asks for the lease again");
                     "could not record its facts: asks for its lease again".clone_into(&mut why);
                     break;
@@ -363,7 +363,7 @@ async fn own(
                 }
             }
         }
-        node.own(None);
+        node.set_writer(None);
     }
 }
 
@@ -383,22 +383,22 @@ async fn read_music(node: &Node) {
 
 /// Prepares the ownership before this one for a new lease: live contacts wait until it goes on. Contacts whose facts could not
 /// be stored end now. Their facts would be void, and `recovery::begin` records their ends.
-async fn still(node: &Node, stilled: &mut Option<PausedWriter>) {
-    if let Some(before) = node.previous() {
+async fn pause_writer(node: &Node, paused: &mut Option<PausedWriter>) {
+    if let Some(before) = node.take_previous_writer() {
         if before.ended.is_cancelled() {
             gone(node, LAST_WORDS).await;
             before.end().await;
         } else {
-            *stilled = Some(before.still().await);
+            *paused = Some(before.pause().await);
         }
     }
-    if stilled
+    if paused
         .as_ref()
-        .is_some_and(|it| it.generation.ended.is_cancelled() || it.since.elapsed() > STILLED_MAX)
-        && let Some(PausedWriter { generation, .. }) = stilled.take()
+        .is_some_and(|it| it.writer.ended.is_cancelled() || it.since.elapsed() > WRITER_PAUSE_MAX)
+        && let Some(PausedWriter { writer, .. }) = paused.take()
     {
         warn!("contacts end: their facts could not be stored for too long");
-        generation.ended.cancel();
+        writer.ended.cancel();
         gone(node, LAST_WORDS).await;
     }
 }

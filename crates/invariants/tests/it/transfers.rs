@@ -255,7 +255,7 @@ fn transfer(target: Target, to: NextDestination) -> Input {
 }
 
 fn number(otherwise: NextDestination) -> NextDestination {
-    NextDestination::Outside(Box::new(ExternalNumber {
+    NextDestination::External(Box::new(ExternalNumber {
         leg_id: id("leg_outside"),
         number: phone("+49305550900"),
         trunk_id: None,
@@ -317,7 +317,7 @@ fn a_consultation_is_neither_talk_nor_hold() {
         |it| {
             it.tell(70, ben());
             it.answers(80, "ben");
-            it.tell(110, Input::Resume);
+            it.tell(110, Input::CancelConsultation);
             it.tell(130, Input::CallerBye);
         },
         expect![[r#"
@@ -337,7 +337,7 @@ fn a_caller_left_to_the_colleague_is_the_colleague_s_from_then_on() {
         |it| {
             it.tell(70, ben());
             it.answers(80, "ben");
-            it.tell(110, Input::HandOver);
+            it.tell(110, Input::CompleteTransfer);
             it.tell(170, Input::CallerBye);
         },
         expect![[r#"
@@ -358,7 +358,7 @@ fn three_together_are_two_agents_who_talk() {
         |it| {
             it.tell(70, ben());
             it.answers(80, "ben");
-            it.tell(90, Input::Join);
+            it.tell(90, Input::Conference);
             it.hangs_up(120, "anna");
             it.tell(170, Input::CallerBye);
         },
@@ -399,7 +399,7 @@ fn a_number_outside_that_is_consulted_costs_its_own_time() {
         |it| {
             it.tell(70, call());
             it.tell(80, outside(CallSignal::Answered));
-            it.tell(110, Input::HandOver);
+            it.tell(110, Input::CompleteTransfer);
             it.tell(170, Input::CallerBye);
         },
         expect![[r#"

@@ -30,19 +30,23 @@ impl<'a> DestinationResolver<'a> {
     ///
     /// # Errors
     /// What the directory does not have.
-    pub fn onward(&self, to: &Destination, caller: Option<&str>) -> Result<NextDestination, String> {
+    pub fn resolve_destination(
+        &self,
+        to: &Destination,
+        caller: Option<&str>,
+    ) -> Result<NextDestination, String> {
         let (directory, at) = (self.directory, self.at);
         match to {
             Destination::Flow(flow_id) => {
                 let (company, flow, queue) = self.flow(flow_id)?;
                 Ok(NextDestination::Flow(Box::new(self.service(company, flow, queue))))
             }
-            Destination::Number(it) => Ok(NextDestination::Outside(Box::new(ExternalNumber {
+            Destination::Number(it) => Ok(NextDestination::External(Box::new(ExternalNumber {
                 leg_id: (self.leg)(),
                 number: it.number.clone(),
                 trunk_id: it.trunk_id.clone(),
                 ring_ms: it.ring_ms,
-                otherwise: self.onward(&it.otherwise, caller)?,
+                otherwise: self.resolve_destination(&it.otherwise, caller)?,
             }))),
             Destination::Queue(queue_id) => match directory.queue(queue_id, at) {
                 Some(queue) => Ok(NextDestination::Queue(Box::new(QueueTerms::of(queue)))),
@@ -102,7 +106,9 @@ impl<'a> DestinationResolver<'a> {
     fn closed_to(&self, flow: &Flow) -> Option<Box<NextDestination>> {
         let to = flow.closed_to.as_ref()?;
         let next = Self { closed_count: self.closed_count + 1, ..*self };
-        (next.closed_count <= CLOSED_COUNT_MAX).then(|| next.onward(to, None).ok())?.map(Box::new)
+        (next.closed_count <= CLOSED_COUNT_MAX)
+            .then(|| next.resolve_destination(to, None).ok())?
+            .map(Box::new)
     }
 }
 

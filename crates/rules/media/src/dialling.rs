@@ -1,9 +1,11 @@
-//! Whether an agent may call a customer, and for which queue. The queue's company pays for the call, so it is never guessed.
+//! Whether an agent may call a colleague or a customer, and for which queue. The queue's company pays for the call, so it is never
+//! guessed.
 
+use crate::input::Target;
 use trunkline_directory_rules::Directory;
 use trunkline_model::facts::{Agent, Queue};
 use trunkline_model::vocabulary::{
-    AgentId, CallbackTerms, CalledFirst, CallingHours, Channel, Millis, Owner, PhoneNumber, QueueId,
+    AgentId, CallbackTerms, CalledFirst, CallingHours, Channel, Millis, OfferId, Owner, PhoneNumber, QueueId,
     Timestamp, level_of,
 };
 
@@ -23,18 +25,113 @@ pub enum CallFor {
     Unnamed,
 }
 
-/// Why an agent cannot call a customer.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
+/// An agent's state at agent-state, as far as calls to and from it are concerned.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub enum Availability {
+    /// It has no session.
+    SignedOut,
+    /// It is on a break.
+    NotReady,
+    /// It talks to a colleague.
+    InternalCall,
+    /// It has a caller by this offer, or its phone rings for one.
+    OnCall(OfferId),
+    /// It does wrap-up, or has digital contacts.
+    Working,
+    /// It is ready. Also when agent-state does not answer: it decides later, when routing asks for the agent.
+    Ready,
+}
+
+impl Availability {
+    /// Whether the agent's phone is in use.
+    pub fn on_call(&self) -> bool {
+        matches!(self, Self::InternalCall | Self::OnCall(_))
+    }
+}
+
+/// Why an agent cannot place a call.
+#[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
+#[allow(missing_docs, reason = "the messages say it")]
 pub enum DialRefusal {
-    /// No rule allows the number.
     #[error("no rule of operator.agents_may_call allows this number")]
     NotAllowed,
-    /// The queue does not exist, is not for calls, or needs other skills.
     #[error("the agent serves no such queue for calls")]
     NoQueue,
-    /// Queues of several companies fit.
     #[error("the agent works for several companies: name the queue to call for")]
     SeveralCompanies,
+    #[error("an agent must be signed in and ready to call a customer")]
+    NotReady,
+    #[error("{0} has no registered phone")]
+    NoPhone(AgentId),
+    #[error("{0} is on a call")]
+    Busy(AgentId),
+    #[error("an agent calls neither a queue nor its own phone")]
+    OwnNumber,
+}
+
+impl DialRefusal {
+    /// The SIP status for the phone that dialled.
+    pub const fn sip_status(&self) -> u16 {
+        match self {
+            Self::SeveralCompanies => 485,
+            Self::NoQueue => 404,
+            Self::NotAllowed | Self::NotReady | Self::OwnNumber => 403,
+            Self::NoPhone(_) => 480,
+            Self::Busy(_) => 486,
+        }
+    }
+}
+
+/// An agent that places a call or is called.
+pub struct DialParty<'a> {
+    /// The agent.
+    pub agent_id: &'a AgentId,
+    /// Its state.
+    pub availability: Availability,
+    /// Whether it has a registered device.
+    pub has_device: bool,
+}
+
+impl DialParty<'_> {
+    /// Checks a call to a colleague. Breaks and sessions do not matter for it.
+    ///
+    /// # Errors
+    /// Why the call is refused.
+    pub fn may_call_colleague(&self, colleague: &DialParty<'_>) -> Result<(), DialRefusal> {
+        if self.agent_id == colleague.agent_id {
+            return Err(DialRefusal::OwnNumber);
+        }
+        let check = |party: &DialParty<'_>| match party.has_device {
+            false => Err(DialRefusal::NoPhone(party.agent_id.clone())),
+            true if party.availability.on_call() => Err(DialRefusal::Busy(party.agent_id.clone())),
+            true => Ok(()),
+        };
+        check(self).and_then(|()| check(colleague))
+    }
+
+    /// Checks the agent's state for a call to a customer. A call from a desk waits for the end of a break; on a phone the agent
+    /// would listen to silence meanwhile.
+    ///
+    /// # Errors
+    /// Why the call is refused.
+    pub fn may_call_customer(&self, from_phone: bool) -> Result<(), DialRefusal> {
+        match self.availability {
+            Availability::SignedOut => Err(DialRefusal::NotReady),
+            Availability::NotReady | Availability::InternalCall if from_phone => Err(DialRefusal::NotReady),
+            _ if !self.has_device => Err(DialRefusal::NoPhone(self.agent_id.clone())),
+            _ => Ok(()),
+        }
+    }
+}
+
+/// Resolves what an agent dials: a colleague by its SIP user, a queue by one of its numbers, or an external number.
+pub fn dialled_target(directory: &Directory, user: &str, at: Timestamp) -> Option<Target> {
+    if let Some(agent) = directory.agent_by_sip_user(user, at) {
+        return Some(Target::Agent(agent.agent_id.clone()));
+    }
+    let number = crate::number_plan::typed(directory, user, at)?;
+    let flow = directory.number(&number, at).and_then(|it| directory.flow(&it.flow_id, at));
+    Some(flow.map_or_else(|| Target::Number(number), |flow| Target::Queue(flow.queue_id.clone())))
 }
 
 /// Whether an agent has the skills of a queue, and is in the cell of its company.

@@ -1,13 +1,13 @@
 //! Everything that can happen to a contact, as the media service reports it.
 
-use crate::lost_call::LostCall;
+use crate::failover::lost_call::LostCall;
 use crate::output::LegRef;
 use crate::question::Answer;
 use trunkline_model::facts::{About, CallFailure, ContactFact, FlowOutReason};
 use trunkline_model::vocabulary::{
     AgentId, Announcement, CalendarId, Clause, CompanyId, ContactEndCause, ContactId, Destination, Exit,
-    ExitCause, FlowId, FlowStep, Key, LegId, Millis, NodeId, OfferId, Owner, Party, PhoneNumber, Promise,
-    QueueId, RecordingRule, Timestamp, TrunkId, VoicemailTerms,
+    ExitCause, FlowId, FlowStep, Key, LegId, Millis, MonitorMode, NodeId, OfferId, Owner, Party, PhoneNumber,
+    Promise, QueueId, RecordingRule, Timestamp, TrunkId, VoicemailTerms,
 };
 
 /// One thing that happened.
@@ -69,7 +69,7 @@ pub enum Input {
         to: NextDestination,
     },
     /// The directory no longer has the destination of a way out.
-    LeadsNowhere {
+    ExitMissing {
         /// The queue visit that the contact was to leave.
         visit: u32,
         /// Why the contact was to leave.
@@ -110,23 +110,63 @@ pub enum Input {
         /// What happened to the call.
         signal: CallSignal,
     },
-    /// The agent that has the caller hands it on. The agent's call ends.
+    /// The agent that has the caller makes a blind transfer. The agent's call ends.
     Transfer(Box<Transfer>),
-    /// The agent that has the caller calls another person. The caller waits.
+    /// The agent that has the caller consults a third party. The caller waits.
     Consult(ConsultedParty),
+    /// The agent's phone placed the consultation as a second call, and alternates between its two lines by itself.
+    SecondLine,
+    /// The agent alternates between the caller and the consulted party.
+    Swap,
+    /// The agent, the caller and the consulted party all hear each other.
+    Conference,
+    /// The agent leaves the caller with the consulted party: a warm transfer.
+    CompleteTransfer,
+    /// The agent hangs up on the consulted party, and talks to the caller again.
+    CancelConsultation,
+    /// The agent holds or retrieves the caller from its desk.
+    DeskHold {
+        /// Whether the caller is held.
+        held: bool,
+    },
+    /// A supervisor begins to monitor the conversation, or changes the mode.
+    Monitor {
+        /// The agent that the supervisor is.
+        supervisor_id: AgentId,
+        /// The id for the supervisor's leg.
+        leg_id: LegId,
+        /// Silent monitoring, whisper or barge.
+        mode: MonitorMode,
+    },
+    /// A supervisor's phone answered.
+    MonitorAnswered {
+        /// The supervisor.
+        supervisor_id: AgentId,
+    },
+    /// A supervisor stopped monitoring, or its phone did not answer.
+    MonitorEnded {
+        /// The supervisor.
+        supervisor_id: AgentId,
+    },
     /// A supervisor takes the caller over from its agent.
-    TakeCaller {
+    TakeOver {
         /// The agent that the supervisor is.
         supervisor_id: AgentId,
     },
-    /// The agent brings the caller and the person it called together.
-    Join,
-    /// The agent leaves the caller to the person it called.
-    HandOver,
-    /// The agent hangs up on the person it called, and talks to the caller again.
-    Resume,
-    /// The agent that has the caller wants something of the recording.
-    Recording(RecordingWish),
+    /// An agent's leg broke without a hang-up.
+    DeviceLost {
+        /// The offer that the agent had answered.
+        offer_id: OfferId,
+        /// Whether the device may still reconnect. `false` when its home node has waited for that already.
+        may_return: bool,
+    },
+    /// A device of an agent has registered.
+    DeviceRegistered {
+        /// The agent.
+        agent_id: AgentId,
+    },
+    /// The agent that has the caller begins, pauses or ends the recording.
+    Recording(RecordingAction),
     /// The recording has ended by itself: the disk takes no more, or it is as long as it may be.
     RecordingCut,
     /// A program opened a contact that no call began. Always the first input of such a contact.
@@ -141,10 +181,10 @@ pub enum Input {
     Resumed(Box<ResumedCallback>),
     /// The log has a call whose media node was lost. Always the first input when a node goes on with it.
     TakenOver(Box<TakenOver>),
-    /// A party answered or refused the INVITE of [`Output::Regain`](crate::Output::Regain), or did not answer.
-    Regained {
-        /// The party's line.
-        line: LegRef,
+    /// The result of [`Output::Resume`](crate::Output::Resume).
+    LegResumed {
+        /// The leg.
+        leg: LegRef,
         /// Whether the party answered.
         answered: bool,
     },
@@ -163,7 +203,7 @@ pub enum Input {
     /// The grace period of a shutdown is over.
     Drain,
     /// Agent-state ended the session of the agent that has a digital contact. The contact goes back to its queue.
-    GivenBack {
+    ReservationLost {
         /// The offer by which the agent had the contact.
         offer_id: OfferId,
     },
@@ -315,6 +355,8 @@ pub struct Transfer {
 pub enum ConsultedParty {
     /// A colleague, whom routing reserves.
     Agent(AgentId),
+    /// Any agent of a queue.
+    Queue(Box<QueueTerms>),
     /// An external number.
     Number {
         /// The id for the leg of the call.
@@ -326,7 +368,7 @@ pub enum ConsultedParty {
 
 /// An agent's command for the recording of its conversation.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum RecordingWish {
+pub enum RecordingAction {
     /// One begins.
     Begin,
     /// Nothing is kept of what is said from now on.
@@ -421,7 +463,7 @@ pub enum NextDestination {
     /// To another flow.
     Flow(Box<Service>),
     /// To an external number.
-    Outside(Box<ExternalNumber>),
+    External(Box<ExternalNumber>),
     /// Back to its place in the queue. The caller hangs up and is called back.
     Callback(Box<Promise>),
     /// To voicemail: the caller leaves a message, and the contact ends.

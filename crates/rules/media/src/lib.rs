@@ -1,70 +1,78 @@
-//! The life of one contact, from its arrival to its end, as a state machine without sockets or clocks.
+//! Media's decisions, without sockets or clocks.
 //!
-//! [`Contact`] decides. `LIFECYCLE.md` beside this file draws its states. What happens to the contact comes in as an
-//! [`Input`]; what media has to do comes out as [`Output`]s, in order. A call passes through these files:
+//! [`Contact`] is the state machine of one contact; `LIFECYCLE.md` draws it. Events come in as [`Input`]s, and what media has to do
+//! comes out as [`Output`]s, in order. Outputs name legs by role ([`LegRef`]) and say `Dial`, `HangUp` or `Connect`.
 //!
-//! 1. `contact/mod.rs`: the caller's INVITE arrives. The contact is refused or answered, and the caller hears the
-//!    greeting.
-//! 2. `contact/ivr.rs`: the caller takes the steps of the flow, such as menus.
-//! 3. `contact/mod.rs`, `contact/announcing.rs`: the caller waits in a queue, and hears music and announcements.
-//! 4. `contact/offering.rs`, with `round.rs` and `offer_leg.rs`: routing offers the contact to agents, their phones
-//!    ring, and one agent answers.
-//! 5. `contact/talking.rs`: caller and agent talk, one of them may hold the other, and the contact ends.
+//! | stage or feature | file in `contact/` |
+//! |---|---|
+//! | arrival, greeting, queue | `mod.rs`, `announcements.rs` |
+//! | IVR and DTMF type-ahead | `ivr.rs` |
+//! | offers to agents | `offers.rs` |
+//! | conversation, hold, loss of the agent's device | `conversation.rs`, `agent_line.rs` |
+//! | who may do what, and what an agent sees | `control.rs`, `agent_call.rs` |
+//! | consultation, conference, blind and warm transfer | `consultation.rs`, `transfer.rs` |
+//! | recording; monitoring, whisper, barge | `recording.rs`; `monitoring.rs` |
+//! | queue exits | `exits.rs`, `external.rs`, `callback.rs`, `voicemail.rs` |
+//! | digital contacts; agents' outbound calls | `digital.rs`; `outbound.rs` |
+//! | continuing the call of a failed node | `failover.rs` |
 //!
-//! An agent may consult another party and start a conference (`contact/consulting.rs`), or transfer the caller
-//! (`contact/transferring.rs`). The conversation may be recorded (`contact/recording.rs`), and supervisors may monitor, whisper,
-//! barge or take the caller over (`contact/monitoring.rs`).
-//!
-//! Other ways out of a queue are in `contact/leaving.rs`: to another queue or flow, to an external number (`contact/external.rs`),
-//! to a callback (`contact/callback.rs`) or to voicemail (`contact/voicemail.rs`). Contacts that no call began are in
-//! `contact/opened.rs`. `dialling.rs` says whom an agent may call and for which queue, `contact/placing.rs` how such a call
-//! differs from a callback, and `feature_keys.rs` what an agent's keys mean.
-//!
-//! When a media node fails, another one goes on with its calls (`lost_call.rs`, `contact/failover.rs`).
+//! Decisions before a contact exists are [`admit`], [`Sites`], [`number_plan`] and [`DialParty`]. [`InternalCall`] is a call between
+//! colleagues.
 //!
 //! Four folds tell a media node what it has to know: [`LiveContacts`] which contacts were lost when a node failed,
 //! [`Neighbours`] which node failed, [`Phones`] where agents are called, and [`RoutingOwners`] which routing owner media
 //! obeys.
 
-pub mod browser;
+mod admission;
 mod contact;
 mod destinations;
 mod dialling;
-mod feature_keys;
+mod failover;
+mod feature_codes;
 mod home_devices;
 mod input;
-mod legs;
-mod lost;
-mod lost_call;
-mod neighbours;
+mod internal_call;
+pub mod number_plan;
 mod offer_leg;
 mod output;
 mod owners;
 mod phones;
 mod question;
-mod round;
+mod refusal;
+mod ring_group;
+mod sites;
 mod speech;
 #[cfg(test)]
 mod tests;
 
+pub use admission::{Admission, CallLoad, CallerIdentity, admit};
 pub use contact::{
-    Contact, HANDED_ON_FOR, QUIET, REFUSED, RecordingRefusal, SILENCE_MS_MAX, SupervisorRefusal, TONE_MS,
+    AgentCall, CallControl, CallPhase, CallRole, ConsultationPhase, ConsultationView, Contact,
+    ControlContext, QUIET, REFUSED, RecordingRefusal, SILENCE_MS_MAX, TONE_MS, TRANSFER_WAIT_MAX,
     VOICEMAIL_MS_MIN,
 };
 pub use destinations::{DestinationResolver, shown, shown_as};
-pub use dialling::{CallFor, DialRefusal, placed_terms, queue_to_call_for, queues_to_call_for, serves};
-pub use feature_keys::{FeatureKeyMatch, FeatureKeys, KeyCommand};
+pub use dialling::{
+    Availability, CallFor, DialParty, DialRefusal, dialled_target, placed_terms, queue_to_call_for,
+    queues_to_call_for, serves,
+};
+pub use failover::live_contacts::{
+    DigitalContactState, HAD_BEFORE, LiveContact, LiveContacts, PendingCallback,
+};
+pub use failover::lost_call::{FailoverAction, LostCall, OtherSide, with_dialogs};
+pub use failover::neighbours::Neighbours;
+pub use feature_codes::{FeatureKeyMatch, FeatureKeys, KeyCommand};
 pub use home_devices::{FLOW_LOST, HomeDevice, HomeDevices};
 pub use input::{
     CallSignal, ConsultedParty, ExternalNumber, IncomingCall, Input, NextDestination, Offer, OpenedContact,
-    Plan, QueueTerms, RecordingWish, ReopenedContact, ResumedCallback, Service, TakenOver, Target, Transfer,
-    Voicemail,
+    Plan, QueueTerms, RecordingAction, ReopenedContact, ResumedCallback, Service, TakenOver, Target,
+    Transfer, Voicemail,
 };
-pub use lost::{DigitalContactState, HAD_BEFORE, LiveContact, LiveContacts, PendingCallback};
-pub use lost_call::{FailoverAction, LostCall, OtherSide, with_dialogs};
-pub use neighbours::Neighbours;
-pub use output::{LegRef, Output, with_rtp_counts};
+pub use internal_call::{InternalCall, InternalInput, InternalOutput, InternalParty};
+pub use output::{Endpoint, HangUpCause, LegRef, Output, with_rtp_counts};
 pub use owners::RoutingOwners;
 pub use phones::{Phones, Reservation};
 pub use question::{Answer, Customer, Question};
+pub use refusal::CallRefusal;
+pub use sites::Sites;
 pub use speech::{LANGUAGES, place, texts, wait};

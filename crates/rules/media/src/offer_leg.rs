@@ -3,11 +3,11 @@
 use std::collections::VecDeque;
 
 use crate::input::Offer;
-use crate::output::Output;
+use crate::output::{LegRef, Output};
 use trunkline_model::facts::ReleaseOutcome;
 use trunkline_model::vocabulary::{OfferId, Timestamp};
 
-/// How many ended offers a contact remembers, so that it recognises retries and late answers. This covers several
+/// How many ended offers a contact remembers, so that it recognises retries and late grants. This covers several
 /// rounds of as many phones as may ring at once.
 pub(super) const PAST_OFFER_COUNT_MAX: usize = 256;
 
@@ -30,15 +30,8 @@ pub(super) enum LegState {
 }
 
 impl OfferLeg {
-    /// Ends the agent's leg: CANCEL before the agent's answer, BYE after it.
-    pub fn hang_up(&self) -> Vec<Output> {
-        let offer_id = self.offer.offer_id.clone();
-        match self.state {
-            LegState::Inviting | LegState::Alerting { .. } => vec![Output::CancelAgent { offer_id }],
-            LegState::Accepting => {
-                vec![Output::AckAgent { offer_id: offer_id.clone() }, Output::ByeAgent { offer_id }]
-            }
-        }
+    pub fn hang_up(&self) -> Output {
+        Output::hang_up(LegRef::Agent(self.offer.offer_id.clone()))
     }
 
     pub fn release(&self, outcome: ReleaseOutcome) -> Output {
@@ -65,8 +58,6 @@ struct EndedOffer {
     /// Ends the reservation if agent-state's grant comes after the offer's end. `None` when there is no reservation
     /// to end.
     release: Option<Output>,
-    /// Whether the agent's answer has been dealt with.
-    answered: bool,
 }
 
 impl PastOffers {
@@ -78,29 +69,14 @@ impl PastOffers {
         self.0.iter().any(|past| past.offer_id == *offer_id)
     }
 
-    pub fn push(&mut self, offer_id: OfferId, release: Option<Output>, answered: bool) {
+    pub fn push(&mut self, offer_id: OfferId, release: Option<Output>) {
         if self.knows(&offer_id) {
             return;
         }
         if self.0.len() == PAST_OFFER_COUNT_MAX {
             self.0.pop_front();
         }
-        self.0.push_back(EndedOffer { offer_id, release, answered });
-    }
-
-    /// Ends a call that the agent answered while our CANCEL was on its way. The second time there is nothing left to
-    /// end.
-    pub fn late_answer(&mut self, offer_id: &OfferId) -> Vec<Output> {
-        match self.0.iter_mut().find(|past| past.offer_id == *offer_id) {
-            Some(past) if !past.answered => {
-                past.answered = true;
-                vec![
-                    Output::AckAgent { offer_id: offer_id.clone() },
-                    Output::ByeAgent { offer_id: offer_id.clone() },
-                ]
-            }
-            _ => Vec::new(),
-        }
+        self.0.push_back(EndedOffer { offer_id, release });
     }
 
     /// Releases a reservation that agent-state accepted after the offer's end. Otherwise the agent would stay

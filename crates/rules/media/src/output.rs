@@ -3,46 +3,112 @@
 use crate::question::Question;
 use trunkline_model::facts::{ContactFact, FlowOutReason, ReleaseOutcome};
 use trunkline_model::vocabulary::{
-    AgentId, CompanyId, ContactEndCause, Destination, LegId, Millis, OfferId, PhoneNumber, Timestamp, TrunkId,
+    AgentId, CompanyId, ContactEndCause, Destination, LegId, Millis, MonitorMode, OfferId, PhoneNumber,
+    Timestamp, TrunkId,
 };
 
-/// Identifies a leg of a contact.
+/// Identifies a leg of a contact by its role.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum LegRef {
-    /// The caller's.
+    /// The caller, whether it called or is called back.
     Caller,
-    /// That of the agent with this offer.
+    /// The agent with this offer: the one that has the caller, or a consulted colleague.
     Agent(OfferId),
-    /// The leg of an external number.
-    Outside(LegId),
+    /// An external number.
+    External(LegId),
+    /// A supervisor that monitors the conversation.
+    Supervisor(AgentId),
+}
+
+/// The far end of a leg that media dials.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub enum Endpoint {
+    /// All registered devices of an agent.
+    Agent {
+        /// The agent.
+        agent_id: AgentId,
+        /// The device that routing knows, which the node may not know yet.
+        device_uri: Option<String>,
+        /// The agent asked for this call, so its device may answer by itself.
+        auto_answer: bool,
+    },
+    /// The next connection of the device that an agent lost during the conversation.
+    Reconnect(AgentId),
+    /// A number, through a trunk.
+    Number {
+        /// The number to call.
+        number: PhoneNumber,
+        /// `None` for the operator's first trunk.
+        trunk_id: Option<TrunkId>,
+        /// The called party sees the caller's number. Otherwise it sees the company's.
+        forwarded: bool,
+    },
+}
+
+/// The reason that a party is given when its leg ends.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum HangUpCause {
+    /// None.
+    Normal,
+    /// Another agent answered, so the phone shows no missed call.
+    AnsweredElsewhere,
+    /// The contact ends for this cause.
+    Ended(ContactEndCause),
+    /// The call is refused with this SIP status, for this cause.
+    Refused(u16, ContactEndCause),
 }
 
 /// One thing to do. Media does them in the order in which they come out.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Output {
     /// Append these facts as one outcome. Later outputs wait until the facts are durable, except those that do not
-    /// [stand on them](Output::stands_on_facts).
+    /// [stand on them](Output::needs_durable_facts).
     Record {
         /// When the facts happened.
         at: Timestamp,
         /// The facts, in order. Never empty.
         facts: Vec<ContactFact>,
     },
-    /// Let the caller hear ringing (180).
-    RingCaller,
-    /// Answer the caller (200 with our session description).
-    AnswerCaller,
-    /// Refuse the caller's INVITE.
-    RefuseCaller {
-        /// The SIP status of the refusal.
-        status: u16,
-        /// The cause for the Reason header.
-        cause: ContactEndCause,
+    /// Call a party.
+    Dial {
+        /// The role of the new leg.
+        leg: LegRef,
+        /// Its id in the facts.
+        leg_id: LegId,
+        /// The party.
+        to: Endpoint,
     },
-    /// Hang up on the caller (BYE).
-    ByeCaller {
-        /// The cause for the Reason header.
-        cause: ContactEndCause,
+    /// Tell a party that its call rings (180).
+    Ring(LegRef),
+    /// Complete the setup of a leg: answer the caller, or acknowledge the answer of a dialled phone.
+    Answer(LegRef),
+    /// End a leg in whatever state it is. Does nothing for a leg that has ended.
+    HangUp {
+        /// The leg.
+        leg: LegRef,
+        /// What the party is told.
+        cause: HangUpCause,
+    },
+    /// Continue the leg of a failed media node here. The result comes back as
+    /// [`Input::LegResumed`](crate::Input::LegResumed).
+    Resume(LegRef),
+    /// Connect the audio of exactly these legs. Without any, the caller is disconnected from the others.
+    Connect(Vec<LegRef>),
+    /// Play the ringback tone to a party that waits for another one's answer.
+    Ringback(LegRef),
+    /// Play music to a consulted party while the agent talks to the caller.
+    HoldMusic {
+        /// The consulted party.
+        leg: LegRef,
+        /// The class of the music.
+        class: String,
+    },
+    /// Let a supervisor hear the conversation, and be heard as its mode says.
+    Monitor {
+        /// The supervisor.
+        leg: LegRef,
+        /// Silent monitoring, whisper or barge.
+        mode: MonitorMode,
     },
     /// Play a prompt to the caller, once.
     Play {
@@ -82,40 +148,6 @@ pub enum Output {
         /// The class of the music.
         class: String,
     },
-    /// Invite a party again in its old dialog. Its media node was lost. The answer comes back as
-    /// [`Input::Regained`](crate::Input::Regained).
-    Regain(LegRef),
-    /// Call an agent's phone.
-    InviteAgent {
-        /// The offer that the phone is called for.
-        offer_id: OfferId,
-        /// The agent.
-        agent_id: AgentId,
-        /// The id for the leg of the call.
-        leg_id: LegId,
-        /// The SIP URI to call.
-        device_uri: String,
-    },
-    /// Stop calling an agent's phone: CANCEL, or BYE when the agent's answer is already on its way.
-    CancelAgent {
-        /// The offer that the phone rings for.
-        offer_id: OfferId,
-    },
-    /// Stop calling an agent's phone because another agent answered. The phone shows no missed call.
-    SilenceAgent {
-        /// The offer that the phone rings for.
-        offer_id: OfferId,
-    },
-    /// Acknowledge an agent's answer.
-    AckAgent {
-        /// The offer that the agent answered.
-        offer_id: OfferId,
-    },
-    /// Hang up on an agent (BYE).
-    ByeAgent {
-        /// The offer that the agent answered.
-        offer_id: OfferId,
-    },
     /// Ask agent-state to accept the reservation. The answer comes back as an input.
     RequestAccept {
         /// The offer that the reservation is for.
@@ -126,52 +158,8 @@ pub enum Output {
         token: u64,
     },
     /// Free the caller's leg. The caller has hung up, and the contact goes on.
-    PartCaller,
-    /// Call the caller back, through a trunk.
-    CallBack {
-        /// The id for the leg of the call.
-        leg_id: LegId,
-        /// The caller's number.
-        number: PhoneNumber,
-        /// The trunk to call through. `None` for the operator's first trunk.
-        trunk_id: Option<TrunkId>,
-        /// The offer of the agent that waits for the caller. `None` when the caller is called first.
-        offer_id: Option<OfferId>,
-    },
-    /// End the call to the caller, whether it rings or was answered.
-    HangUpBack {
-        /// The leg of the call.
-        leg_id: LegId,
-    },
-    /// Call an external number, to which the caller is sent.
-    CallOutside {
-        /// The id for the leg of the call.
-        leg_id: LegId,
-        /// The number to call.
-        number: PhoneNumber,
-        /// The trunk to call through. `None` for the operator's first trunk.
-        trunk_id: Option<TrunkId>,
-    },
-    /// Let the caller and an external number hear each other.
-    JoinOutside {
-        /// The leg of the external number.
-        leg_id: LegId,
-    },
-    /// End the call to an external number, whether it rings or was answered.
-    HangUpOutside {
-        /// The leg of the call.
-        leg_id: LegId,
-    },
-    /// Call an external number for an agent. The caller waits.
-    CallAside {
-        /// The id for the leg of the call.
-        leg_id: LegId,
-        /// The number to call.
-        number: PhoneNumber,
-    },
-    /// Connect the audio of exactly these legs.
-    Connect(Vec<LegRef>),
-    /// Tell agent-state that the agent talks to another person while the caller waits. Media repeats this as a hold.
+    DetachCaller,
+    /// Tell agent-state that the agent talks to the consulted party while the caller waits. Media repeats this as a hold.
     Consulting {
         /// The offer that the reservation is for.
         offer_id: OfferId,
@@ -180,25 +168,6 @@ pub enum Output {
         /// The reservation's fencing token.
         token: u64,
     },
-    /// Let an agent hear that the phone of the person it called rings.
-    RingToAgent {
-        /// The offer that the agent answered.
-        offer_id: OfferId,
-    },
-    /// Let caller and agent hear each other.
-    Bridge {
-        /// The offer that the agent answered.
-        offer_id: OfferId,
-    },
-    /// The agent goes from one line of its phone to the other while it consults. Does nothing when the phone has one line.
-    ChangeLine {
-        /// The offer by which the agent has the caller.
-        offer_id: OfferId,
-        /// The music that the caller hears while the agent is on the other line. `None` when the two talk.
-        music: Option<String>,
-    },
-    /// End the bridge between caller and agent.
-    Unbridge,
     /// Tell agent-state whether the contact is on hold. Media repeats this until agent-state answers, and tells it
     /// nothing later before that.
     Hold {
@@ -211,7 +180,8 @@ pub enum Output {
         /// Whether one party holds the other.
         on_hold: bool,
     },
-    /// Tell agent-state that the reservation is over. Media repeats this until agent-state answers.
+    /// Tell agent-state that the reservation is over, and end the agent's leg if it is still up. Media repeats this until
+    /// agent-state answers.
     Release {
         /// The offer that the reservation is for.
         offer_id: OfferId,
@@ -228,8 +198,8 @@ pub enum Output {
         offer_id: OfferId,
     },
     /// Look up where a way out of the queue leads. Media answers at once with [`Input::Leave`](crate::Input::Leave),
-    /// or with [`Input::LeadsNowhere`](crate::Input::LeadsNowhere).
-    LeadOut {
+    /// or with [`Input::ExitMissing`](crate::Input::ExitMissing).
+    ResolveExit {
         /// The queue visit that ends.
         visit: u32,
         /// Why the contact leaves its queue.
@@ -243,6 +213,8 @@ pub enum Output {
         company_id: CompanyId,
         /// Its number within the contact.
         recording: u32,
+        /// Whether it begins paused, as the previous one ended.
+        paused: bool,
     },
     /// Keep nothing of what is said until it goes on.
     PauseRecording {
@@ -259,17 +231,33 @@ pub enum Output {
 }
 
 impl Output {
+    pub(crate) fn hang_up(leg: LegRef) -> Self {
+        Self::HangUp { leg, cause: HangUpCause::Normal }
+    }
+
+    pub(crate) fn hang_up_caller(cause: ContactEndCause) -> Self {
+        Self::HangUp { leg: LegRef::Caller, cause: HangUpCause::Ended(cause) }
+    }
+
+    pub(crate) fn refuse_caller(status: u16, cause: ContactEndCause) -> Self {
+        Self::HangUp { leg: LegRef::Caller, cause: HangUpCause::Refused(status, cause) }
+    }
+
+    pub(crate) fn connect_agent(offer_id: OfferId) -> Self {
+        Self::Connect(vec![LegRef::Caller, LegRef::Agent(offer_id)])
+    }
+
     /// Whether this output has to wait until the facts before it are durable.
     ///
     /// What happens when an agent answers does not wait. The reservation's token fences the question to agent-state,
     /// and agent-state's grant, which is durable, permits the rest.
-    pub fn stands_on_facts(&self) -> bool {
+    pub fn needs_durable_facts(&self) -> bool {
         !matches!(
             self,
             Self::RequestAccept { .. }
-                | Self::AckAgent { .. }
-                | Self::Bridge { .. }
-                | Self::SilenceAgent { .. }
+                | Self::Answer(LegRef::Agent(_))
+                | Self::Connect(_)
+                | Self::HangUp { cause: HangUpCause::AnsweredElsewhere, .. }
                 | Self::Record { .. }
                 | Self::PauseRecording { paused: true }
                 | Self::EndRecording

@@ -86,6 +86,8 @@ const TABLE: &[(&str, &[Row])] = &[
     ("trunkline.media.v1.CallService", &[
         (&[Gateway], &["TransferCall", "ConsultCall", "JoinCall", "HandOverCall", "ResumeCall", "RecordCall", "ListenToCall", "TakeOverCall"]),
         (&[Gateway], &["PlaceCall", "ListCallQueues"]),
+        (&[Gateway], &["GetCall", "WatchCall", "AnswerCall", "MuteCall", "HoldCall", "RetrieveCall", "SendDtmf", "HangUpCall", "SwapCall"]),
+        (&[Gateway], &["StopListening", "GetListening"]),
     ]),
     ("trunkline.media.v1.ContactService", &[
         (&[Gateway], &["OpenContact", "ScheduleCallback", "PromiseCallback", "CloseContact", "TakeContact", "DeclineContact", "CompleteContact"]),

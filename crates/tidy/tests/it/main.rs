@@ -13,7 +13,7 @@ use std::path::{Path, PathBuf};
 const LINE_COUNT_MAX: usize = 600;
 
 /// What the core may depend on.
-const CORE_DEPENDENCIES: &[&str] = &["jiff", "sha2", "thiserror"];
+const CORE_DEPENDENCIES: &[&str] = &["jiff", "phonelib", "sha2", "thiserror"];
 
 /// Crates of the workspace that each crate may name, tests included.
 const LAYERS: &[(&str, &[&str])] = &[

@@ -1,46 +1,40 @@
-//! The call control API for agents' desktops: dial, transfer, consult and conference.
+//! The call control API for desks: dial, answer, hold, mute, DTMF, transfer, consult, conference, record and monitor.
 
 use std::sync::Arc;
 
-use tokio::sync::oneshot;
+use futures::StreamExt;
+use tonic::codegen::BoxStream;
 use tonic::{Request, Response, Status};
-use trunkline_media_rules::{CallFor, DialRefusal, RecordingWish, Target, queues_to_call_for};
-use trunkline_model::vocabulary::{AgentId, ContactId, MonitorMode, PhoneNumber};
-use trunkline_proto::agent_state::v1::{AgentActivity, ListAgentsRequest};
+use trunkline_media_rules::{CallControl, CallFor, DialRefusal, RecordingAction, Target, queues_to_call_for};
+use trunkline_model::vocabulary::{AgentId, Key, MonitorMode, PhoneNumber};
 use trunkline_proto::contacts::v1 as wire;
 use trunkline_proto::media::v1 as api;
 use trunkline_proto::media::v1::call_service_server::CallService;
 use trunkline_runtime::grpc::{RejectionKind, status_of};
 use trunkline_runtime::telemetry;
 
-use crate::api::contacts::{about, not_done, not_opened, refused, text};
-use crate::api::offers::{gone, id};
-use crate::call::message::{CallControl, CallMessage, NotDone};
-use crate::intake::colleagues;
-use crate::intake::opening::CallPlacement;
-use crate::intake::outbound::{NotPlaced, Presence, call_customer};
+use crate::api::call_state::{agent_call, newest_call};
+use crate::api::contacts::{about, command, not_opened, refused, text};
+use crate::api::offers::id;
+use crate::intake::outbound::{self, NotPlaced, OutboundCall};
 use crate::node::Node;
+use crate::node::inbox::{CallMessage, LegControl};
+
+/// How many DTMF digits one request may send.
+const DIGIT_COUNT_MAX: usize = 32;
 
 /// Answers `trunkline.media.v1.CallService`.
 pub(crate) struct CallApi(pub Arc<Node>);
 
 impl CallApi {
-    async fn handle(&self, contact_id: &str, agent_id: &str, handling: CallControl) -> Result<(), Status> {
-        let (contact_id, agent_id): (ContactId, AgentId) = (id(contact_id)?, id(agent_id)?);
-        let contact = self.0.contact(&contact_id).ok_or_else(|| gone(&contact_id))?;
-        let done = handling.to(agent_id, &contact).await.ok_or_else(|| gone(&contact_id))?;
-        done.map_err(|why| not_done(&contact_id, why))
+    async fn control(&self, contact_id: &str, agent_id: &str, it: CallControl) -> Result<(), Status> {
+        let agent_id = id(agent_id)?;
+        command(&self.0, contact_id, |reply| CallMessage::Control { agent_id, command: it, reply }).await
     }
-}
 
-impl CallApi {
-    /// Whether agent-state can reserve an agent for a call. When it does not answer, it decides later.
-    async fn ready(&self, agent_id: String) -> bool {
-        let request = ListAgentsRequest { stale_ok: true, agent_ids: vec![agent_id] };
-        match self.0.agent_state.list_agents(request).await {
-            Ok(listed) => listed.agents.iter().any(|it| it.activity() == AgentActivity::Ready),
-            Err(_) => true,
-        }
+    async fn control_leg(&self, contact_id: &str, agent_id: &str, it: LegControl) -> Result<(), Status> {
+        let agent_id = id(agent_id)?;
+        command(&self.0, contact_id, |reply| CallMessage::LegControl { agent_id, command: it, reply }).await
     }
 }
 
@@ -58,6 +52,14 @@ fn target(queue_id: &str, agent_id: &str, number: &str) -> Result<Target, Status
     }
 }
 
+fn digits(text: &str) -> Result<Vec<Key>, Status> {
+    let keys: Option<Vec<Key>> =
+        text.chars().take(DIGIT_COUNT_MAX + 1).map(|it| it.to_string().parse().ok()).collect();
+    keys.filter(|keys| (1..=DIGIT_COUNT_MAX).contains(&keys.len())).ok_or_else(|| {
+        refused("BAD_DIGITS", format!("digits: expected 1 to {DIGIT_COUNT_MAX} of 0-9, *, # and A-D"))
+    })
+}
+
 fn not_placed(why: NotPlaced) -> Status {
     let (kind, code) = match &why {
         NotPlaced::NotOpened(why) => return not_opened(why),
@@ -66,16 +68,18 @@ fn not_placed(why: NotPlaced) -> Status {
         }
         NotPlaced::Refused(DialRefusal::NoQueue) => (RejectionKind::InvalidArgument, "UNKNOWN_QUEUE"),
         NotPlaced::Refused(DialRefusal::SeveralCompanies) => (RejectionKind::InvalidArgument, "NO_QUEUE"),
-        NotPlaced::NotReady => (RejectionKind::FailedPrecondition, "NOT_READY"),
-        NotPlaced::NoPhone(_) => (RejectionKind::FailedPrecondition, "NOT_REACHABLE"),
-        NotPlaced::Busy(_) => (RejectionKind::FailedPrecondition, "BUSY"),
-        NotPlaced::OwnNumber => (RejectionKind::InvalidArgument, "SAME_AGENT"),
+        NotPlaced::Refused(DialRefusal::NotReady) => (RejectionKind::FailedPrecondition, "NOT_READY"),
+        NotPlaced::Refused(DialRefusal::NoPhone(_)) => (RejectionKind::FailedPrecondition, "NOT_REACHABLE"),
+        NotPlaced::Refused(DialRefusal::Busy(_)) => (RejectionKind::FailedPrecondition, "BUSY"),
+        NotPlaced::Refused(DialRefusal::OwnNumber) => (RejectionKind::InvalidArgument, "SAME_AGENT"),
     };
     status_of(kind, code, why.to_string())
 }
 
 #[tonic::async_trait]
 impl CallService for CallApi {
+    type WatchCallStream = BoxStream<api::WatchCallResponse>;
+
     async fn place_call(
         &self,
         request: Request<api::PlaceCallRequest>,
@@ -83,23 +87,15 @@ impl CallService for CallApi {
         let traceparent = telemetry::extract(&request);
         let it = request.into_inner();
         let agent_id: AgentId = id(&it.agent_id)?;
-        let named = if it.queue_id.is_empty() { CallFor::Unnamed } else { CallFor::Queue(id(&it.queue_id)?) };
+        let queue = if it.queue_id.is_empty() { CallFor::Unnamed } else { CallFor::Queue(id(&it.queue_id)?) };
         let about = about(it.reference, it.subject, String::new(), it.agent_id)?;
-        let (node, from) = (&self.0, CallPlacement::AtDesk);
-        let placed = match target("", &it.to_agent_id, &it.to_number)? {
-            Target::Queue(_) => Err(NotPlaced::OwnNumber),
-            Target::Agent(colleague_id) => {
-                colleagues::call(node, &agent_id, &colleague_id, from).await.map(|()| None)
-            }
-            Target::Number(_) if node.presence(&agent_id).await == Presence::SignedOut => {
-                Err(NotPlaced::NotReady)
-            }
-            Target::Number(number) => {
-                call_customer(node, &agent_id, (number, &named), about, from, &traceparent).await.map(Some)
-            }
-        };
-        let contact_id = placed.map_err(not_placed)?.map(|it| it.to_string()).unwrap_or_default();
-        Ok(Response::new(api::PlaceCallResponse { contact_id }))
+        let target = target("", &it.to_agent_id, &it.to_number)?;
+        let agent = outbound::dial_party(&self.0, &agent_id).await;
+        let call = OutboundCall { target, queue: &queue, about, phone: None, traceparent: &traceparent };
+        let placed = outbound::place(&self.0, &agent, call).await.map_err(not_placed)?;
+        Ok(Response::new(api::PlaceCallResponse {
+            contact_id: placed.map(|it| it.to_string()).unwrap_or_default(),
+        }))
     }
 
     async fn list_call_queues(
@@ -113,14 +109,100 @@ impl CallService for CallApi {
         Ok(Response::new(api::ListCallQueuesResponse { queue_ids }))
     }
 
+    async fn get_call(
+        &self,
+        request: Request<api::GetCallRequest>,
+    ) -> Result<Response<api::GetCallResponse>, Status> {
+        let state = newest_call(&self.0.agent_calls, &request.get_ref().agent_id, false)?;
+        let call = Some(agent_call(&state.borrow()));
+        Ok(Response::new(api::GetCallResponse { call }))
+    }
+
+    async fn watch_call(
+        &self,
+        request: Request<api::WatchCallRequest>,
+    ) -> Result<Response<Self::WatchCallStream>, Status> {
+        let mut state = newest_call(&self.0.agent_calls, &request.get_ref().agent_id, false)?;
+        state.mark_changed();
+        let changes = futures::stream::unfold(state, |mut state| async move {
+            state.changed().await.ok()?;
+            let call = Some(agent_call(&state.borrow_and_update()));
+            Some((Ok(api::WatchCallResponse { call }), state))
+        });
+        Ok(Response::new(changes.boxed()))
+    }
+
+    async fn get_listening(
+        &self,
+        request: Request<api::GetListeningRequest>,
+    ) -> Result<Response<api::GetListeningResponse>, Status> {
+        let state = newest_call(&self.0.agent_calls, &request.get_ref().agent_id, true)?;
+        let call = Some(agent_call(&state.borrow()));
+        Ok(Response::new(api::GetListeningResponse { call }))
+    }
+
+    async fn answer_call(
+        &self,
+        request: Request<api::AnswerCallRequest>,
+    ) -> Result<Response<api::AnswerCallResponse>, Status> {
+        let it = request.into_inner();
+        self.control_leg(&it.contact_id, &it.agent_id, LegControl::Answer).await?;
+        Ok(Response::new(api::AnswerCallResponse {}))
+    }
+
+    async fn mute_call(
+        &self,
+        request: Request<api::MuteCallRequest>,
+    ) -> Result<Response<api::MuteCallResponse>, Status> {
+        let it = request.into_inner();
+        self.control_leg(&it.contact_id, &it.agent_id, LegControl::Mute(it.muted)).await?;
+        Ok(Response::new(api::MuteCallResponse {}))
+    }
+
+    async fn send_dtmf(
+        &self,
+        request: Request<api::SendDtmfRequest>,
+    ) -> Result<Response<api::SendDtmfResponse>, Status> {
+        let it = request.into_inner();
+        self.control_leg(&it.contact_id, &it.agent_id, LegControl::SendDtmf(digits(&it.digits)?)).await?;
+        Ok(Response::new(api::SendDtmfResponse {}))
+    }
+
+    async fn hold_call(
+        &self,
+        request: Request<api::HoldCallRequest>,
+    ) -> Result<Response<api::HoldCallResponse>, Status> {
+        let it = request.into_inner();
+        self.control(&it.contact_id, &it.agent_id, CallControl::Hold(true)).await?;
+        Ok(Response::new(api::HoldCallResponse {}))
+    }
+
+    async fn retrieve_call(
+        &self,
+        request: Request<api::RetrieveCallRequest>,
+    ) -> Result<Response<api::RetrieveCallResponse>, Status> {
+        let it = request.into_inner();
+        self.control(&it.contact_id, &it.agent_id, CallControl::Hold(false)).await?;
+        Ok(Response::new(api::RetrieveCallResponse {}))
+    }
+
+    async fn hang_up_call(
+        &self,
+        request: Request<api::HangUpCallRequest>,
+    ) -> Result<Response<api::HangUpCallResponse>, Status> {
+        let it = request.into_inner();
+        self.control(&it.contact_id, &it.agent_id, CallControl::HangUp).await?;
+        Ok(Response::new(api::HangUpCallResponse {}))
+    }
+
     async fn transfer_call(
         &self,
         request: Request<api::TransferCallRequest>,
     ) -> Result<Response<api::TransferCallResponse>, Status> {
-        let api::TransferCallRequest { contact_id, agent_id, to_queue_id, to_agent_id, to_number, note } =
-            request.into_inner();
-        let (target, note) = (target(&to_queue_id, &to_agent_id, &to_number)?, text("note", note, 0, 200)?);
-        self.handle(&contact_id, &agent_id, CallControl::Transfer { target, note }).await?;
+        let it = request.into_inner();
+        let (target, note) =
+            (target(&it.to_queue_id, &it.to_agent_id, &it.to_number)?, text("note", it.note, 0, 200)?);
+        self.control(&it.contact_id, &it.agent_id, CallControl::Transfer { target, note }).await?;
         Ok(Response::new(api::TransferCallResponse {}))
     }
 
@@ -128,18 +210,27 @@ impl CallService for CallApi {
         &self,
         request: Request<api::ConsultCallRequest>,
     ) -> Result<Response<api::ConsultCallResponse>, Status> {
-        let api::ConsultCallRequest { contact_id, agent_id, to_agent_id, to_number } = request.into_inner();
-        let target = target("", &to_agent_id, &to_number)?;
-        self.handle(&contact_id, &agent_id, CallControl::Consult(target)).await?;
+        let it = request.into_inner();
+        let target = target(&it.to_queue_id, &it.to_agent_id, &it.to_number)?;
+        self.control(&it.contact_id, &it.agent_id, CallControl::Consult(target)).await?;
         Ok(Response::new(api::ConsultCallResponse {}))
+    }
+
+    async fn swap_call(
+        &self,
+        request: Request<api::SwapCallRequest>,
+    ) -> Result<Response<api::SwapCallResponse>, Status> {
+        let it = request.into_inner();
+        self.control(&it.contact_id, &it.agent_id, CallControl::Swap).await?;
+        Ok(Response::new(api::SwapCallResponse {}))
     }
 
     async fn join_call(
         &self,
         request: Request<api::JoinCallRequest>,
     ) -> Result<Response<api::JoinCallResponse>, Status> {
-        let api::JoinCallRequest { contact_id, agent_id } = request.into_inner();
-        self.handle(&contact_id, &agent_id, CallControl::Join).await?;
+        let it = request.into_inner();
+        self.control(&it.contact_id, &it.agent_id, CallControl::Conference).await?;
         Ok(Response::new(api::JoinCallResponse {}))
     }
 
@@ -147,26 +238,35 @@ impl CallService for CallApi {
         &self,
         request: Request<api::HandOverCallRequest>,
     ) -> Result<Response<api::HandOverCallResponse>, Status> {
-        let api::HandOverCallRequest { contact_id, agent_id } = request.into_inner();
-        self.handle(&contact_id, &agent_id, CallControl::HandOver).await?;
+        let it = request.into_inner();
+        self.control(&it.contact_id, &it.agent_id, CallControl::CompleteTransfer).await?;
         Ok(Response::new(api::HandOverCallResponse {}))
+    }
+
+    async fn resume_call(
+        &self,
+        request: Request<api::ResumeCallRequest>,
+    ) -> Result<Response<api::ResumeCallResponse>, Status> {
+        let it = request.into_inner();
+        self.control(&it.contact_id, &it.agent_id, CallControl::CancelConsultation).await?;
+        Ok(Response::new(api::ResumeCallResponse {}))
     }
 
     async fn record_call(
         &self,
         request: Request<api::RecordCallRequest>,
     ) -> Result<Response<api::RecordCallResponse>, Status> {
-        let api::RecordCallRequest { contact_id, agent_id, action } = request.into_inner();
-        let wish = match api::RecordingAction::try_from(action) {
-            Ok(api::RecordingAction::Begin) => RecordingWish::Begin,
-            Ok(api::RecordingAction::Pause) => RecordingWish::Pause,
-            Ok(api::RecordingAction::Resume) => RecordingWish::Resume,
-            Ok(api::RecordingAction::End) => RecordingWish::End,
-            Ok(api::RecordingAction::Unspecified) | Err(_) => {
+        let it = request.into_inner();
+        let action = match it.action() {
+            api::RecordingAction::Begin => RecordingAction::Begin,
+            api::RecordingAction::Pause => RecordingAction::Pause,
+            api::RecordingAction::Resume => RecordingAction::Resume,
+            api::RecordingAction::End => RecordingAction::End,
+            api::RecordingAction::Unspecified => {
                 return Err(refused("NO_ACTION", "the request names no action"));
             }
         };
-        self.handle(&contact_id, &agent_id, CallControl::Record(wish)).await?;
+        self.control(&it.contact_id, &it.agent_id, CallControl::Record(action)).await?;
         Ok(Response::new(api::RecordCallResponse {}))
     }
 
@@ -174,46 +274,32 @@ impl CallService for CallApi {
         &self,
         request: Request<api::ListenToCallRequest>,
     ) -> Result<Response<api::ListenToCallResponse>, Status> {
-        let api::ListenToCallRequest { contact_id, agent_id, heard_by } = request.into_inner();
-        let (contact_id, agent_id): (ContactId, AgentId) = (id(&contact_id)?, id(&agent_id)?);
-        let heard_by = match wire::Listening::try_from(heard_by) {
+        let it = request.into_inner();
+        let mode = match wire::Listening::try_from(it.heard_by) {
             Ok(wire::Listening::Unspecified | wire::Listening::Silent) => MonitorMode::Silent,
             Ok(wire::Listening::ToAgent) => MonitorMode::ToAgent,
             Ok(wire::Listening::ToBoth) => MonitorMode::ToBoth,
             Err(_) => return Err(refused("NO_ACTION", "heard_by is not one of its words")),
         };
-        let contact = self.0.contact(&contact_id).ok_or_else(|| gone(&contact_id))?;
-        let (reply, answer) = oneshot::channel();
-        let sent = contact.send(CallMessage::Listen { agent_id, heard_by, reply }).await;
-        let done = sent.is_ok().then_some(answer).ok_or_else(|| gone(&contact_id))?.await;
-        done.map_err(|_| gone(&contact_id))?.map_err(|why| not_done(&contact_id, why))?;
+        self.control(&it.contact_id, &it.agent_id, CallControl::Monitor(mode)).await?;
         Ok(Response::new(api::ListenToCallResponse {}))
+    }
+
+    async fn stop_listening(
+        &self,
+        request: Request<api::StopListeningRequest>,
+    ) -> Result<Response<api::StopListeningResponse>, Status> {
+        let it = request.into_inner();
+        self.control(&it.contact_id, &it.agent_id, CallControl::StopMonitoring).await?;
+        Ok(Response::new(api::StopListeningResponse {}))
     }
 
     async fn take_over_call(
         &self,
         request: Request<api::TakeOverCallRequest>,
     ) -> Result<Response<api::TakeOverCallResponse>, Status> {
-        let api::TakeOverCallRequest { contact_id, agent_id } = request.into_inner();
-        let (contact_id, supervisor_id): (ContactId, AgentId) = (id(&contact_id)?, id(&agent_id)?);
-        let contact = self.0.contact(&contact_id).ok_or_else(|| gone(&contact_id))?;
-        if !self.ready(agent_id).await {
-            let why = "can be taken over only by a supervisor that is ready for calls";
-            return Err(not_done(&contact_id, NotDone::Refused("NOT_READY", why)));
-        }
-        let (reply, answer) = oneshot::channel();
-        let sent = contact.send(CallMessage::TakeCaller { supervisor_id, reply }).await;
-        let done = sent.is_ok().then_some(answer).ok_or_else(|| gone(&contact_id))?.await;
-        done.map_err(|_| gone(&contact_id))?.map_err(|why| not_done(&contact_id, why))?;
+        let it = request.into_inner();
+        self.control(&it.contact_id, &it.agent_id, CallControl::TakeOver).await?;
         Ok(Response::new(api::TakeOverCallResponse {}))
-    }
-
-    async fn resume_call(
-        &self,
-        request: Request<api::ResumeCallRequest>,
-    ) -> Result<Response<api::ResumeCallResponse>, Status> {
-        let api::ResumeCallRequest { contact_id, agent_id } = request.into_inner();
-        self.handle(&contact_id, &agent_id, CallControl::Resume).await?;
-        Ok(Response::new(api::ResumeCallResponse {}))
     }
 }

@@ -4,7 +4,7 @@
 use std::sync::Arc;
 
 use tonic::{Request, Response, Status};
-use trunkline_media_rules::serves;
+use trunkline_media_rules::{CallControl, CallRefusal, serves};
 use trunkline_model::facts::About;
 use trunkline_model::vocabulary::{
     AgentId, CallbackTerms, CalledFirst, CallingHours, Channel, CompanyId, ContactId, Millis, Owner,
@@ -17,9 +17,9 @@ use trunkline_runtime::guard::may_ask_about;
 use trunkline_runtime::telemetry;
 
 use crate::api::offers::{gone, id};
-use crate::call::message::{ContactAction, NotDone};
 use crate::intake::opening::{NotOpened, OpenRequest, ScheduledCallback};
 use crate::node::Node;
+use crate::node::inbox::{CallMessage, ContactAction, Reply, ask};
 
 const MINUTE: i64 = 60_000;
 const DAY: i64 = 86_400_000;
@@ -99,7 +99,7 @@ impl ContactApi {
     }
 
     /// Keeps an agent from reaching a forbidden number by promising it a callback. A callback needs no rule that allows it.
-    fn not_forbidden(&self, number: &PhoneNumber) -> Result<(), Status> {
+    fn check_not_forbidden(&self, number: &PhoneNumber) -> Result<(), Status> {
         let directory = self.0.directory.read();
         if directory.call_rule(number, self.0.now()) == Some(false) {
             let why = "operator.agents_may_not_call forbids this number";
@@ -113,27 +113,34 @@ impl ContactApi {
         opened.map(|(contact_id, known)| (contact_id.to_string(), known)).map_err(|why| not_opened(&why))
     }
 
-    async fn does(&self, contact_id: &str, deed: ContactAction) -> Result<(), Status> {
-        let contact_id: ContactId = id(contact_id)?;
-        let contact = self.0.contact(&contact_id).ok_or_else(|| gone(&contact_id))?;
-        let done = deed.to(&contact).await.ok_or_else(|| gone(&contact_id))?;
-        done.map_err(|why| not_done(&contact_id, why))
+    async fn act(&self, contact_id: &str, action: ContactAction) -> Result<(), Status> {
+        command(&self.0, contact_id, |reply| CallMessage::Action { action, reply }).await
     }
 }
 
-/// Why a contact refused what an agent or a program wanted.
-pub(crate) fn not_done(contact_id: &ContactId, why: NotDone) -> Status {
-    let (code, why) = match why {
-        NotDone::NotTheirs => ("NOT_THEIRS", "is not offered to this agent, and the agent does not have it"),
-        NotDone::TooLate => ("TOO_LATE", "can no longer go to this agent"),
-        NotDone::IsACall => ("IS_A_CALL", "is a call: it ends when one side hangs up"),
-        NotDone::NotOurs => return gone(contact_id),
-        NotDone::Refused(code, why) => (code, why),
-    };
-    status_of(RejectionKind::FailedPrecondition, code, format!("contact {contact_id} {why}"))
+/// Sends a command to a contact of this node, and waits for its result.
+pub(crate) async fn command(
+    node: &Node,
+    contact_id: &str,
+    message: impl FnOnce(Reply) -> CallMessage,
+) -> Result<(), Status> {
+    let contact_id: ContactId = id(contact_id)?;
+    let contact = node.contact(&contact_id).ok_or_else(|| gone(&contact_id))?;
+    match ask(&contact, message).await {
+        Some(Ok(())) => Ok(()),
+        None | Some(Err(CallRefusal::OtherCompany)) => Err(gone(&contact_id)),
+        Some(Err(why)) => Err(status_of(
+            RejectionKind::FailedPrecondition,
+            why.code(),
+            format!("contact {contact_id} {why}"),
+        )),
+    }
 }
 
-fn arranged(request: &api::ScheduleCallbackRequest, now: Timestamp) -> Result<ScheduledCallback, Status> {
+fn scheduled_callback(
+    request: &api::ScheduleCallbackRequest,
+    now: Timestamp,
+) -> Result<ScheduledCallback, Status> {
     let number =
         PhoneNumber::parse(&request.number).map_err(|error| refused("BAD_NUMBER", error.to_string()))?;
     let due_at = Timestamp(if request.due_at_ms == 0 { now.0 } else { request.due_at_ms });
@@ -192,7 +199,7 @@ impl ContactService for ContactApi {
         may_ask_about(&request, &request.get_ref().company_id)?;
         let traceparent = telemetry::extract(&request);
         let request = request.into_inner();
-        let callback = Some(arranged(&request, self.0.now())?);
+        let callback = Some(scheduled_callback(&request, self.0.now())?);
         let api::ScheduleCallbackRequest { company_id, queue_id, reference, subject, link, author, .. } =
             request;
         let about = about(reference, subject, link, author)?;
@@ -215,8 +222,8 @@ impl ContactService for ContactApi {
             agent_id: if it.own { it.agent_id.clone() } else { String::new() },
             ..api::ScheduleCallbackRequest::default()
         };
-        let callback = arranged(&wanted, self.0.now())?;
-        self.not_forbidden(&callback.number)?;
+        let callback = scheduled_callback(&wanted, self.0.now())?;
+        self.check_not_forbidden(&callback.number)?;
         let callback = Some(callback);
         let about = about(it.reference, it.subject, String::new(), it.agent_id)?;
         let (contact_id, known) =
@@ -230,7 +237,7 @@ impl ContactService for ContactApi {
     ) -> Result<Response<api::CloseContactResponse>, Status> {
         may_ask_about(&request, &request.get_ref().company_id)?;
         let api::CloseContactRequest { company_id, contact_id } = request.into_inner();
-        self.does(&contact_id, ContactAction::Close(id(&company_id)?)).await?;
+        self.act(&contact_id, ContactAction::Close(id(&company_id)?)).await?;
         Ok(Response::new(api::CloseContactResponse {}))
     }
 
@@ -239,7 +246,7 @@ impl ContactService for ContactApi {
         request: Request<api::TakeContactRequest>,
     ) -> Result<Response<api::TakeContactResponse>, Status> {
         let api::TakeContactRequest { contact_id, agent_id } = request.into_inner();
-        self.does(&contact_id, ContactAction::Take(id(&agent_id)?)).await?;
+        self.act(&contact_id, ContactAction::Take(id(&agent_id)?)).await?;
         Ok(Response::new(api::TakeContactResponse {}))
     }
 
@@ -248,7 +255,9 @@ impl ContactService for ContactApi {
         request: Request<api::DeclineContactRequest>,
     ) -> Result<Response<api::DeclineContactResponse>, Status> {
         let api::DeclineContactRequest { contact_id, agent_id } = request.into_inner();
-        self.does(&contact_id, ContactAction::Decline(id(&agent_id)?)).await?;
+        let (agent_id, decline) = (id(&agent_id)?, CallControl::Decline);
+        command(&self.0, &contact_id, |reply| CallMessage::Control { agent_id, command: decline, reply })
+            .await?;
         Ok(Response::new(api::DeclineContactResponse {}))
     }
 
@@ -257,7 +266,7 @@ impl ContactService for ContactApi {
         request: Request<api::CompleteContactRequest>,
     ) -> Result<Response<api::CompleteContactResponse>, Status> {
         let api::CompleteContactRequest { contact_id, agent_id } = request.into_inner();
-        self.does(&contact_id, ContactAction::Complete(id(&agent_id)?)).await?;
+        self.act(&contact_id, ContactAction::Complete(id(&agent_id)?)).await?;
         Ok(Response::new(api::CompleteContactResponse {}))
     }
 }

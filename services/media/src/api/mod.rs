@@ -1,5 +1,6 @@
 //! The gRPC interface: offers from routing, call control and digital contacts.
 
 pub(crate) mod call_control;
+mod call_state;
 pub(crate) mod contacts;
 pub(crate) mod offers;

@@ -2,7 +2,6 @@
 
 use std::sync::Arc;
 
-use tokio::sync::oneshot;
 use tonic::{Request, Response, Status};
 use trunkline_media_rules::Offer;
 use trunkline_model::facts::FlowOutReason;
@@ -18,8 +17,8 @@ use trunkline_proto::media::v1::{
 use trunkline_runtime::grpc::{RejectionKind, status_of};
 use trunkline_runtime::telemetry;
 
-use crate::call::message::{CallMessage, OfferReply};
 use crate::node::Node;
+use crate::node::inbox::{CallMessage, ask};
 
 /// Answers `trunkline.media.v1.MediaService`.
 pub(crate) struct MediaApi(pub Arc<Node>);
@@ -131,13 +130,9 @@ impl MediaService for MediaApi {
             leg_id: self.0.platform.mint.leg(),
             device_uri,
         });
-        let (reply, answer) = oneshot::channel();
-        let letter = CallMessage::Offer { offer, traceparent, reply };
-        contact.send(letter).await.map_err(|_| gone(&contact_id))?;
-        match answer.await {
-            Ok(OfferReply::Taken) => Ok(Response::new(OfferContactResponse {})),
-            Ok(OfferReply::Gone) | Err(_) => Err(gone(&contact_id)),
-        }
+        let live =
+            ask(&contact, |reply| CallMessage::Offer { offer, traceparent, reply }).await == Some(true);
+        live.then(|| Response::new(OfferContactResponse {})).ok_or_else(|| gone(&contact_id))
     }
 
     async fn cancel_offer(
@@ -148,10 +143,7 @@ impl MediaService for MediaApi {
         let (offer_id, contact_id): (OfferId, ContactId) = (id(&offer_id)?, id(&contact_id)?);
         self.check_epoch(cell, routing_epoch)?;
         if let Some(contact) = self.0.contact(&contact_id) {
-            let (reply, answer) = oneshot::channel();
-            if contact.send(CallMessage::CancelOffer { offer_id, reply }).await.is_ok() {
-                let _ = answer.await;
-            }
+            ask(&contact, |reply| CallMessage::CancelOffer { offer_id, reply }).await;
         }
         // When the contact has ended, so has its offer.
         Ok(Response::new(CancelOfferResponse {}))
@@ -172,15 +164,12 @@ impl MediaService for MediaApi {
             request.into_inner();
         let contact_id: ContactId = id(&contact_id)?;
         let reason = flow_out(reason)?;
-        let to = self.0.onward(&sent_to(reason, &queue_id, to)?, None);
+        let to = self.0.resolve_destination(&sent_to(reason, &queue_id, to)?, None);
         let to =
             to.map_err(|missing| status_of(RejectionKind::Unavailable, "UNKNOWN_DESTINATION", missing))?;
         self.check_epoch(cell, routing_epoch)?;
         if let Some(contact) = self.0.contact(&contact_id) {
-            let (reply, answer) = oneshot::channel();
-            if contact.send(CallMessage::Leave { visit, reason, to, reply }).await.is_ok() {
-                let _ = answer.await;
-            }
+            ask(&contact, |reply| CallMessage::Leave { visit, reason, to, reply }).await;
         }
         // When the contact has ended, it is in no queue.
         Ok(Response::new(TurnAwayContactResponse {}))

@@ -1,243 +1,224 @@
-//! A contact's effects on the phones of its caller and its agents, and on their audio.
+//! Performs the outputs of a contact's state machine.
 
-use std::sync::Arc;
+use tracing::{debug, error, warn};
+use trunkline_media_rules::{Endpoint, HangUpCause, Input, LegRef, Output};
+use trunkline_model::vocabulary::{AgentId, CompanyId, LegId, PhoneNumber};
 
-use tracing::{debug, warn};
-use trunkline_media_rules::Input;
-use trunkline_model::vocabulary::{AgentId, ContactEndCause, LegId, OfferId};
+use super::audio::log_refusal;
+use super::reservation::ReservationState;
+use super::{CALLER, ContactTask, Fenced, Role};
+use crate::leg::{AutoAnswer, DialTarget, LegEvent, NumberCall, PhoneCall, is_browser};
+use crate::plane::RINGING;
+use crate::recording::Recording;
 
-use super::ContactTask;
-use crate::call::message::CalledPhone;
-use crate::leg::forking::call_phones;
-use crate::leg::legs::{AgentLeg, Cancel, SDP, Session};
-use crate::leg::ringing::{invitation, next_hop};
-use crate::plane::{DEFAULT_MUSIC, PlaneError};
-use crate::sip::message::{Message, Method};
-use crate::sip::refreshing::Refreshing;
-use crate::sip::stack::Peer;
-
-/// The caller.
 impl ContactTask {
-    pub(super) fn answer_caller(&mut self) {
-        self.caller.answered = true;
-        let description = self.caller.incoming.as_ref().map(|it| it.description.clone()).unwrap_or_default();
-        let invite = self.caller.incoming.as_ref().map(|it| &it.invite);
-        let refreshing = invite.and_then(|invite| Refreshing::asked(invite, self.node.now()));
-        if let Some(dialog) = &mut self.caller.dialog {
-            dialog.refreshing = refreshing;
-        }
-        self.caller.respond(&self.node, 200, |ok| {
-            let ok = ok.with_body(SDP, description);
-            refreshing.into_iter().fold(ok, |ok, it| it.confirm(ok))
-        });
-        self.settle_remote();
-    }
-
-    pub(super) fn refuse_caller(&mut self, status: u16, cause: ContactEndCause) {
-        self.caller.answered = true;
-        self.caller.respond(&self.node, status, |refusal| {
-            let refusal = refusal.with("Reason", reason(cause));
-            if status == 503 { refusal.with("Retry-After", "5") } else { refusal }
-        });
-    }
-
-    pub(super) async fn bye_caller(&mut self, cause: ContactEndCause) {
-        let Some(dialog) = &mut self.caller.dialog else { return };
-        let bye = dialog.request(Method::Bye).with("Reason", reason(cause));
-        if self.caller.settled {
-            self.send_to_caller(bye).await;
-        } else {
-            // RFC 3261 §15: no BYE before the ACK has come, or the wait for it is over.
-            self.caller.bye_waits = Some(bye);
-        }
-    }
-
-    /// Whether the caller holds the other side, and so may send no audio.
-    pub(super) fn caller_holds(&self) -> bool {
-        self.caller.session.as_ref().and_then(|session| session.agreed).is_some_and(|agreed| agreed.held())
-    }
-
-    /// Tells the media plane where the caller receives audio.
-    pub(super) fn settle_remote(&self) {
-        if let Some((session, remote)) = self.caller.session.as_ref().and_then(|s| Some((s, s.remote()?))) {
-            self.said(self.node.plane.set_remote(session.media.handle, remote), "address the caller");
-        }
-    }
-
-    /// Takes the caller's answer out of its ACK. It is there when our 200 carried the offer (RFC 3264 §5, delayed
-    /// offer).
-    pub(super) fn take_late_answer(&mut self, ack: &Message) {
-        let Some(session) = &mut self.caller.session else { return };
-        if session.agreed.is_some() || ack.body.is_empty() {
-            return;
-        }
-        match session.accept(&ack.body) {
-            Ok(()) => self.settle_remote(),
-            Err(()) => self.again.push_back(Input::CallerFailed),
-        }
-    }
-
-    pub(super) async fn music(&mut self, class: &str) {
-        let class = if class.is_empty() { DEFAULT_MUSIC } else { class };
-        if let Some(session) = &self.caller.session {
-            self.said(self.node.plane.music(session.media.handle, class).await, "play music");
-        }
-    }
-}
-
-/// The agents.
-impl ContactTask {
-    pub(super) fn invite_agent(
-        &mut self,
-        offer_id: OfferId,
-        agent_id: &AgentId,
-        leg_id: &LegId,
-        device_uri: String,
-    ) {
-        let unreachable = Input::AgentUnreachable { offer_id: offer_id.clone() };
-        let phones = self.phones_of(agent_id, device_uri);
-        // All phones are offered the same ports, which are near the first one.
-        let near = phones.first().map(|uri| self.node.stack.outlook(uri));
-        let mut session = match self.session_beside(self.caller.session.as_ref(), near.as_ref()) {
-            Ok(session) => session,
-            Err(error) => {
-                warn!(%offer_id, %error, "could not open audio ports for an agent");
-                return self.again.push_back(unreachable);
+    pub(super) async fn perform(&mut self, output: Output) -> Result<(), Fenced> {
+        match output {
+            Output::Record { at, facts } => return self.record(at, facts).await,
+            Output::Dial { leg, leg_id, to } => self.dial(leg, leg_id, &to),
+            Output::Ring(leg) => self.legs.get_mut(&Role::Party(leg)).into_iter().for_each(|leg| leg.ring(false)),
+            Output::Answer(LegRef::Caller) => self.legs.get_mut(&CALLER).into_iter().for_each(|leg| leg.answer()),
+            Output::Answer(leg) => {
+                if let Some(leg) = self.legs.get_mut(&Role::Party(leg)) {
+                    leg.acknowledge().await;
+                }
             }
-        };
-        let user = self.shown_number().unwrap_or("anonymous");
-        let from = format!("\"{}\" <sip:{user}@{}>", self.shown_as, self.node.stack.advertised());
-        let (mut invites, mut calls) = (Vec::new(), Vec::new());
-        for uri in phones {
-            let (invite, local_tag, call_id) = invitation(&self.node, &uri, &from, &mut session);
-            let invite = invite
-                .with("X-Trunkline-Contact", self.stream.contact_id.as_str())
-                .with("X-Trunkline-Offer", offer_id.as_str());
-            let invite = match self.note.as_str() {
-                "" => invite,
-                note => invite.with("Subject", note),
-            };
-            self.node.expect(&call_id, &local_tag, self.outbox.clone());
-            invites.push((invite, uri));
-            calls.push((call_id, local_tag));
+            Output::HangUp { leg, cause } => self.hang_up(&Role::Party(leg), cause).await,
+            Output::Resume(leg) => self.resume(leg),
+            Output::Connect(legs) => self.connect(&legs),
+            Output::Ringback(leg) => self.ringback(&leg).await,
+            Output::Music { class } => self.music(&CALLER, &class).await,
+            Output::HoldMusic { leg, class } => self.music(&Role::Party(leg), &class).await,
+            Output::Monitor { leg, mode } => {
+                self.legs.handle(&Role::Party(leg)).inspect(|leg| self.audio.monitor(*leg, Some(mode)));
+            }
+            Output::DetachCaller => {
+                self.node.detach_contact(&self.stream.contact_id);
+                self.hang_up(&CALLER, HangUpCause::Normal).await;
+                self.play_count = 0;
+            }
+            Output::Play { prompt } => self.play(&prompt).await,
+            Output::Ask { number, question } => self.ask(number, question),
+            Output::Language { language } => self.language = language,
+            Output::Note { text } => self.caller_id.note = text,
+            Output::LeadOut { visit, reason, to } => self.again.push_back(match self.node.onward(&to, self.shown_number()) {
+                Ok(to) => Input::Leave { visit, reason, to },
+                Err(missing) => {
+                    warn!(contact_id = %self.stream.contact_id, missing, "could not find the destination of a way out");
+                    Input::LeadsNowhere { visit, reason }
+                }
+            }),
+            Output::TakeVoicemail { company_id, length_ms_max } => {
+                self.take_voicemail(company_id, length_ms_max).await;
+            }
+            Output::KeepVoicemail => {
+                let voicemail = self.keep_voicemail().await;
+                self.again.push_back(Input::VoicemailKept { voicemail });
+            }
+            Output::RequestAccept { offer_id, agent_id, token } => {
+                self.accepts_pending += 1;
+                let traceparent = self.trace.accepting(&offer_id);
+                self.reservations.accept((offer_id, agent_id, token), &traceparent, self.outbox.clone());
+            }
+            Output::Hold { offer_id, agent_id, token, on_hold } => {
+                let state = if on_hold { ReservationState::OnHold } else { ReservationState::Connected };
+                self.reservations.report((offer_id, agent_id, token), state, self.trace.traceparent());
+            }
+            Output::Consulting { offer_id, agent_id, token } => {
+                let state = ReservationState::Consulting;
+                self.reservations.report((offer_id, agent_id, token), state, self.trace.traceparent());
+            }
+            Output::Release { offer_id, agent_id, token, outcome } => {
+                self.hang_up(&Role::Party(LegRef::Agent(offer_id.clone())), HangUpCause::Normal).await;
+                let state = ReservationState::Over(outcome);
+                self.reservations.report((offer_id, agent_id, token), state, self.trace.traceparent());
+            }
+            Output::BeginRecording { company_id, recording, paused } => {
+                self.begin_recording(&company_id, recording, paused).await;
+            }
+            Output::PauseRecording { paused } => self.audio.pause_recording(paused),
+            Output::EndRecording => self.audio.end_recording(),
+            Output::OfferRefused { offer_id } => debug!(%offer_id, "an offer came after its contact's end"),
+            Output::Closed | Output::Suspended => {
+                self.closed = true;
+                self.legs.hang_up_all(HangUpCause::Normal).await;
+                self.node.remove_contact(&self.stream.contact_id);
+            }
         }
-        debug!(%offer_id, %agent_id, %leg_id, phone_count = calls.len(), "calling an agent's phones");
-        let cancel = Cancel::default();
-        let (node, outbox) = (Arc::clone(&self.node), self.outbox.clone());
-        let called = CalledPhone::Agent(offer_id.clone());
-        tokio::spawn(call_phones(node, invites, called, cancel.clone(), outbox));
-        let agent = AgentLeg {
-            leg_id: leg_id.clone(),
-            session: Some(session),
-            calls,
-            dialog: None,
-            cseq: 1,
-            cancel,
-            finished: false,
-            acked: false,
-        };
-        self.agents.insert(offer_id, agent);
+        Ok(())
     }
 
     /// The caller's number, unless the caller withholds it.
     pub(super) fn shown_number(&self) -> Option<&str> {
-        self.caller_number.as_deref().filter(|_| !self.withheld)
+        self.caller_id.number.as_ref().map(PhoneNumber::reveal)
     }
 
-    /// The phones of an agent: the one that routing names, and all others that are registered.
-    fn phones_of(&self, agent_id: &AgentId, device_uri: String) -> Vec<String> {
-        let others = self.node.phones_of(agent_id).into_iter();
-        let others: Vec<String> = others.filter(|uri| *uri != device_uri).collect();
-        std::iter::once(device_uri).chain(others).collect()
-    }
-
-    /// Opens ports for one more leg. With `other`, the new leg offers that leg's codec first: between two legs of one
-    /// codec the media plane relays audio as it is. `near` is the peer that the leg will lead to.
-    pub(super) fn session_beside(
-        &self,
-        other: Option<&Session>,
-        near: Option<&Peer>,
-    ) -> Result<Session, PlaneError> {
-        Session::towards(&self.node, other, near)
-    }
-
-    /// Stops calling an agent's phone. The phone is told the reason.
-    pub(super) fn cancel_agent(&mut self, offer_id: &OfferId, reason: Option<&'static str>) {
-        if let Some(agent) = self.agents.get_mut(offer_id) {
-            agent.cancel.cancel(reason);
+    fn dial(&mut self, leg: LegRef, leg_id: LegId, to: &Endpoint) {
+        let role = Role::Party(leg.clone());
+        if let (LegRef::Agent(offer_id), Endpoint::Agent { agent_id, .. }) = (&leg, to) {
+            // An agent that is on the line already is not rung: its phone dialled this call, or it monitors it.
+            for from in [Role::Placing, Role::Party(LegRef::Supervisor(agent_id.clone()))] {
+                if self.legs.reassign(&from, role.clone(), leg_id.clone()) {
+                    self.legs.handle(&role).inspect(|leg| self.audio.monitor(*leg, None));
+                    return self.again.push_back(Input::AgentAnswered { offer_id: offer_id.clone() });
+                }
+            }
+        }
+        if let Endpoint::Reconnect(agent_id) = to {
+            self.redial.uris = self.reconnect_uris(agent_id);
+        }
+        let (caller_id, contact_id) = (&self.caller_id, &self.stream.contact_id);
+        let offer_id = if let LegRef::Agent(offer_id) = &leg { Some(offer_id) } else { None };
+        let caller = caller_id.number.as_ref().map_or("anonymous", PhoneNumber::reveal);
+        let (user, note) =
+            if offer_id.is_some() { (caller, caller_id.note.as_str()) } else { ("listen", "") };
+        let phones = |uris, auto_answer| {
+            let (name, contact_id) = (caller_id.name.as_str(), Some(contact_id));
+            DialTarget::Phones(PhoneCall { uris, name, user, contact_id, offer_id, note, auto_answer })
+        };
+        let target = match to {
+            Endpoint::Agent { agent_id, device_uri, auto_answer } => {
+                let others =
+                    self.node.phones_of(agent_id).into_iter().filter(|uri| Some(uri) != device_uri.as_ref());
+                let uris = device_uri.iter().cloned().chain(others).collect();
+                phones(uris, if *auto_answer { AutoAnswer::Requested } else { AutoAnswer::No })
+            }
+            Endpoint::Reconnect(_) => phones(self.redial.uris.clone(), AutoAnswer::Reconnect),
+            Endpoint::Number { number, trunk_id, forwarded } => {
+                let (caller, dialled) = (caller_id.number.as_ref(), caller_id.dialled.as_ref());
+                let (caller_id, diverted_from) =
+                    if *forwarded { (caller, caller.and(dialled)) } else { (dialled, None) };
+                DialTarget::Number(NumberCall {
+                    number,
+                    trunk_id: trunk_id.as_ref(),
+                    caller_id,
+                    diverted_from,
+                })
+            }
+        };
+        if let Err(error) = self.legs.dial(role, leg_id.clone(), target) {
+            // A lost device may not have registered again yet.
+            if !matches!(to, Endpoint::Reconnect(_)) {
+                warn!(%contact_id, %leg_id, %error, "could not dial a party");
+            }
+            let failed = self.input_of(leg, leg_id, &LegEvent::Failed(None));
+            self.again.extend(failed);
         }
     }
 
-    pub(super) async fn ack_agent(&mut self, offer_id: &OfferId) {
-        let Some(agent) = self.agents.get_mut(offer_id) else { return };
-        let Some(dialog) = agent.dialog.as_ref().filter(|_| !agent.acked) else { return };
-        agent.acked = true;
-        let target = next_hop(&self.node, dialog).await;
-        self.node.stack.acknowledge(dialog.ack(agent.cseq), target).await;
+    /// The devices of an agent that are of the kind that it lost.
+    pub(super) fn reconnect_uris(&self, agent_id: &AgentId) -> Vec<String> {
+        self.node
+            .phones_of(agent_id)
+            .into_iter()
+            .filter(|uri| is_browser(uri) == self.redial.browser)
+            .collect()
     }
 
-    pub(super) async fn bye_agent(&mut self, offer_id: &OfferId) {
-        self.refuse_dialled().await;
-        let Some(agent) = self.agents.get_mut(offer_id) else { return };
-        if let Some(mut dialog) = agent.dialog.take() {
-            let target = next_hop(&self.node, &dialog).await;
-            self.node.stack.request(dialog.request(Method::Bye), target).await;
-        }
-        self.free_agent(offer_id).await;
-        if self.second.as_ref().is_some_and(|it| it.offer_id == *offer_id) {
-            self.end_second(487).await;
-        }
+    pub(super) async fn hang_up(&mut self, role: &Role, cause: HangUpCause) {
+        let Some(leg) = self.legs.get(role) else { return };
+        self.redial.browser = leg.is_browser().unwrap_or(self.redial.browser);
+        leg.handle().inspect(|handle| self.audio.remove(*handle));
+        self.legs.hang_up(role, cause).await;
     }
 
-    /// Hangs up on a phone whose answer has no audio that we can use.
-    pub(super) async fn answered_in_vain(&mut self, offer_id: &OfferId) {
-        self.ack_agent(offer_id).await;
-        self.bye_agent(offer_id).await;
-    }
-
-    pub(super) fn bridge(&mut self, offer_id: &OfferId) {
-        let agent = self.agents.get(offer_id).and_then(|agent| agent.session.as_ref());
-        let (Some(caller), Some(agent)) = (&self.caller.session, agent) else { return };
-        let line = agent.media.handle;
-        if let Some(remote) = agent.remote() {
-            self.said(self.node.plane.set_remote(line, remote), "address the agent");
-        }
-        self.said(self.node.plane.bridge(caller.media.handle, line), "bridge");
-        self.with_caller(vec![line]);
-        self.answer_dialled();
-    }
-
-    pub(super) async fn free_agent(&mut self, offer_id: &OfferId) {
-        let Some(agent) = self.agents.get_mut(offer_id) else { return };
-        agent.calls.iter().for_each(|(call_id, local_tag)| self.node.unexpect(call_id, local_tag));
-        if let Some(session) = agent.session.take() {
-            self.node.free(session.media.handle).await;
+    /// A browser whose home node has failed too is not invited: its dialog ended with that node.
+    fn resume(&mut self, leg: LegRef) {
+        let role = Role::Party(leg.clone());
+        let agent_id = self.engine.talks_with().filter(|_| matches!(leg, LegRef::Agent(_)));
+        let gone = agent_id
+            .zip(self.legs.get(&role))
+            .is_some_and(|(id, it)| it.browser_gone(&self.node.phones_of(id)));
+        if gone || !self.legs.resume(&role) {
+            self.again.push_back(Input::LegResumed { leg, answered: false });
         }
     }
 
-    /// Closes every port of the contact.
-    pub(super) async fn free(&mut self) {
-        self.refuse_dialled().await;
-        if let Some(session) = self.caller.session.take() {
-            self.node.free(session.media.handle).await;
+    /// Connects legs. A phone that has dialled is answered now.
+    fn connect(&mut self, legs: &[LegRef]) {
+        if legs.is_empty() {
+            self.caller().inspect(|caller| self.audio.disconnect(*caller));
+            return;
         }
-        self.free_outside().await;
-        self.end_second(487).await;
-        self.end_listeners().await;
-        for offer_id in self.agents.keys().cloned().collect::<Vec<_>>() {
-            self.free_agent(&offer_id).await;
+        let with_caller = legs.first() == Some(&LegRef::Caller);
+        let mut handles = Vec::with_capacity(legs.len());
+        for party in legs {
+            let role = if with_caller { Role::Party(party.clone()) } else { self.consulting_line(party) };
+            let Some(leg) = self.legs.get_mut(&role) else { return };
+            leg.answer();
+            let Some(handle) = leg.handle() else { return };
+            if self.node.config.feature_keys && matches!(party, LegRef::Agent(_)) {
+                log_refusal(self.node.plane.read_commands(handle), "read an agent's feature codes");
+            }
+            handles.push(handle);
+        }
+        self.audio.connect(handles, with_caller);
+    }
+
+    /// A phone plays the ringback tone of its second call itself.
+    async fn ringback(&mut self, leg: &LegRef) {
+        let role = self.consulting_line(leg);
+        let in_band = !matches!(role, Role::SecondLine(_));
+        self.legs.get_mut(&role).into_iter().for_each(|leg| leg.ring(in_band));
+        if in_band {
+            self.music(&role, RINGING).await;
         }
     }
 
-    /// Logs what the plane could not do; the call goes on without it.
-    pub(super) fn said(&self, done: Result<(), PlaneError>, what: &str) {
-        if let Err(error) = done {
-            warn!(contact_id = %self.stream.contact_id, what, %error, "the media plane refused");
+    pub(super) async fn music(&mut self, role: &Role, class: &str) {
+        if let Some(leg) = self.legs.handle(role) {
+            self.audio.music(leg, class).await;
         }
     }
-}
 
-/// The Reason header (RFC 3326).
-fn reason(cause: ContactEndCause) -> String {
-    format!("Q.850;cause={};text=\"{}\"", cause.q850(), cause.as_str())
+    async fn begin_recording(&mut self, company_id: &CompanyId, number: u32, paused: bool) {
+        let (contact_id, outbox) = (&self.stream.contact_id, self.outbox.clone());
+        match Recording::begin(&self.node, company_id, contact_id, number, outbox).await {
+            Ok(recording) => self.audio.start_recording(recording, number, paused),
+            Err(error) => {
+                error!(%contact_id, %error, "could not begin to record a conversation");
+                self.again.push_back(Input::RecordingCut);
+            }
+        }
+    }
 }

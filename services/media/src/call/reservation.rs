@@ -3,9 +3,10 @@
 //! Media tells agent-state one thing at a time about a reservation, and repeats it until agent-state has decided.
 //! Otherwise a hold could arrive after its end, and the agent would stay on hold for the rest of the call.
 
+use std::collections::BTreeMap;
 use std::time::Duration;
 
-use tokio::sync::{mpsc, watch};
+use tokio::sync::watch;
 use tonic::Status;
 use tracing::info;
 use trunkline_model::facts::ReleaseOutcome;
@@ -15,23 +16,23 @@ use trunkline_runtime::agent_state_client::{AgentStateClient, undecided};
 use trunkline_runtime::grpc::reason_of;
 use trunkline_runtime::id_generator::IdGenerator;
 
-use crate::call::message::CallMessage;
 use crate::node::Node;
+use crate::node::inbox::{CallMessage, Inbox};
 
 /// The reason of agent-state's refusal when the lease was lost.
 const STALE_EPOCH: &str = "STALE_EPOCH";
 /// The pause between two attempts.
 const PAUSE: Duration = Duration::from_millis(500);
 
-/// A reservation, as agent-state knows it.
-#[derive(Debug, Clone)]
-pub(crate) struct Reservation {
-    pub offer_id: OfferId,
-    pub agent_id: AgentId,
-    /// The reservation's fencing token.
-    pub token: u64,
-    /// The epoch of this node's lease.
-    pub epoch: watch::Receiver<Epoch>,
+/// A reservation as agent-state knows it: the offer, the agent and the fencing token.
+pub(crate) type Reservation = (OfferId, AgentId, u64);
+
+/// The reservation of a call that a failed node had.
+pub(crate) struct InheritedReservation {
+    pub reservation: Reservation,
+    pub from: NodeId,
+    /// Whether one party holds the other.
+    pub on_hold: bool,
 }
 
 /// The state of a reservation.
@@ -41,7 +42,7 @@ pub(crate) enum ReservationState {
     Connected,
     /// One party holds the other.
     OnHold,
-    /// The agent talks to another person while the caller waits.
+    /// The agent talks to the consulted party while the caller waits.
     Consulting,
     /// The reservation has ended.
     Over(ReleaseOutcome),
@@ -49,60 +50,96 @@ pub(crate) enum ReservationState {
 
 /// The state of a reservation, and the trace that it belongs to. When the state changes several times during an
 /// attempt, agent-state is told only the latest.
-pub(crate) type ReservationUpdate = (ReservationState, String);
+type ReservationUpdate = (ReservationState, String);
 
-impl Node {
+/// Talks to agent-state about the reservations of one contact, under this node's lease.
+pub(crate) struct Reservations {
+    client: AgentStateClient,
+    mint: IdGenerator,
+    node_id: NodeId,
+    epoch: watch::Receiver<Epoch>,
+    /// The accepted reservations that agent-state was told about, with the channel for further changes.
+    reported: BTreeMap<OfferId, watch::Sender<ReservationUpdate>>,
+}
+
+impl Reservations {
+    pub fn new(node: &Node, epoch: watch::Receiver<Epoch>) -> Self {
+        let (client, mint, node_id) =
+            (node.agent_state.clone(), node.platform.mint.clone(), node.platform.node_id.clone());
+        Self { client, mint, node_id, epoch, reported: BTreeMap::new() }
+    }
+
     /// Asks agent-state to accept the reservation, and tells the contact the answer. An error counts as a refusal,
     /// after which the contact releases the reservation.
-    pub fn accept(
-        &self,
-        reservation: Reservation,
-        traceparent: &str,
-        contact: mpsc::Sender<CallMessage>,
-    ) -> impl Future<Output = ()> + Send + 'static {
-        let client = self.agent_state.with_traceparent(traceparent);
-        let Reservation { offer_id, agent_id, token, epoch } = reservation;
+    pub fn accept(&self, (offer_id, agent_id, token): Reservation, traceparent: &str, contact: Inbox) {
+        let client = self.client.with_traceparent(traceparent);
         let request = api::AcceptReservationRequest {
             command_id: String::new(),
             agent_id: agent_id.to_string(),
             offer_id: offer_id.to_string(),
             token,
-            node_id: self.platform.node_id.to_string(),
-            media_epoch: epoch.borrow().0,
+            node_id: self.node_id.to_string(),
+            media_epoch: self.epoch.borrow().0,
         };
-        async move {
+        tokio::spawn(async move {
             let answer = client.accept_reservation(request).await;
             if let Err(status) = &answer {
                 info!(%offer_id, reason = status.message(), "agent-state did not accept an agent's answer");
             }
             let _ = contact.send(CallMessage::Accept { offer_id, granted: answer.is_ok() }).await;
+        });
+    }
+
+    /// Tells agent-state the state of a reservation, after all it was told about that reservation before.
+    pub fn report(&mut self, reservation: Reservation, state: ReservationState, traceparent: String) {
+        let offer_id = reservation.0.clone();
+        let updates = match self.reported.remove(&offer_id) {
+            Some(updates) => {
+                updates.send_replace((state, traceparent));
+                updates
+            }
+            None => self.spawn_reporter(reservation, (state, traceparent), None),
+        };
+        if !matches!(state, ReservationState::Over(_)) {
+            self.reported.insert(offer_id, updates);
         }
     }
 
-    /// Tells agent-state the state of an accepted reservation: first `word`, then what the returned channel is sent.
-    /// Ends with the reservation, or when the channel closes. The reservation of a lost node, `from`, is taken over before.
-    pub fn report(
+    /// Takes over the reservation of a failed node, and reports its state.
+    pub fn inherit(
+        &mut self,
+        InheritedReservation { reservation, from, on_hold }: InheritedReservation,
+        traceparent: String,
+    ) {
+        let state = if on_hold { ReservationState::OnHold } else { ReservationState::Connected };
+        let offer_id = reservation.0.clone();
+        let updates = self.spawn_reporter(reservation, (state, traceparent), Some(from));
+        self.reported.insert(offer_id, updates);
+    }
+
+    /// Reports `first`, then what the returned channel is sent. Ends with the reservation, or when the channel closes.
+    fn spawn_reporter(
         &self,
         reservation: Reservation,
-        word: ReservationUpdate,
+        first: ReservationUpdate,
         from: Option<NodeId>,
     ) -> watch::Sender<ReservationUpdate> {
-        let (words, mut heard) = watch::channel(word);
-        let (client, mint) = (self.agent_state.clone(), self.platform.mint.clone());
-        let own = self.platform.node_id.clone();
+        let (updates, mut latest) = watch::channel(first);
+        let (client, mint) = (self.client.clone(), self.mint.clone());
+        let (own, mut epoch) = (self.node_id.clone(), self.epoch.clone());
         tokio::spawn(async move {
             if let Some(from) = from {
-                keep(&client, &mint, reservation.clone(), &from, &own).await;
+                take_over(&client, &mint, reservation.clone(), epoch.clone(), &from, &own).await;
             }
             let node_id = own.to_string();
-            let Reservation { offer_id, agent_id, token, mut epoch } = reservation;
+            let (offer_id, agent_id, token) = reservation;
             // The first update is always sent: agent-state accepts a colleague or a supervisor as consulting, and a lost
             // node may have left any state. Agent-state ignores a state that it already has.
-            let mut told = None;
+            let mut reported = None;
             loop {
-                let (standing, traceparent) = heard.borrow_and_update().clone();
+                let (state, traceparent) = latest.borrow_and_update().clone();
                 let client = client.with_traceparent(&traceparent);
-                if let ReservationState::Over(outcome) = standing {
+                if let ReservationState::Over(outcome) = state {
                     let request = |command_id, epoch: Epoch| api::ReleaseReservationRequest {
                         command_id,
                         agent_id: agent_id.to_string(),
@@ -113,53 +150,48 @@ impl Node {
                         epoch: epoch.0,
                     };
                     let attempt = |command_id, epoch| client.release_reservation(request(command_id, epoch));
-                    return insist("release", &offer_id, &mint, &mut epoch, attempt).await;
+                    return retry("release", &offer_id, &mint, &mut epoch, attempt).await;
                 }
-                if told != Some(standing) {
+                if reported != Some(state) {
                     let request = |command_id, epoch: Epoch| api::HoldReservationRequest {
                         command_id,
                         agent_id: agent_id.to_string(),
                         offer_id: offer_id.to_string(),
                         token,
-                        on_hold: standing != ReservationState::Connected,
-                        consulting: standing == ReservationState::Consulting,
+                        on_hold: state != ReservationState::Connected,
+                        consulting: state == ReservationState::Consulting,
                         node_id: node_id.clone(),
                         media_epoch: epoch.0,
                     };
                     let attempt = |command_id, epoch| client.hold_reservation(request(command_id, epoch));
-                    insist("hold", &offer_id, &mint, &mut epoch, attempt).await;
-                    told = Some(standing);
+                    retry("hold", &offer_id, &mint, &mut epoch, attempt).await;
+                    reported = Some(state);
                 }
-                if heard.changed().await.is_err() {
+                if latest.changed().await.is_err() {
                     return;
                 }
             }
         });
-        words
-    }
-
-    /// Tells agent-state that a reservation has ended.
-    pub fn release(&self, reservation: Reservation, outcome: ReleaseOutcome, traceparent: String) {
-        drop(self.report(reservation, (ReservationState::Over(outcome), traceparent), None));
+        updates
     }
 
     /// Keeps an agent that is reserved for a live contact, when this node has another lease than before. If agent-state has
     /// released the agent meanwhile, the conversation goes on without the reservation.
-    pub async fn take_over(&self, reservation: Reservation) {
-        let own = &self.platform.node_id;
-        keep(&self.agent_state, &self.platform.mint, reservation, own, own).await;
+    pub async fn keep(&self, reservation: Reservation) {
+        take_over(&self.client, &self.mint, reservation, self.epoch.clone(), &self.node_id, &self.node_id)
+            .await;
     }
 }
 
 /// Takes over the reservation that `from` had. If agent-state has released the agent meanwhile, nothing changes.
-async fn keep(
+async fn take_over(
     client: &AgentStateClient,
     mint: &IdGenerator,
-    reservation: Reservation,
+    (offer_id, agent_id, token): Reservation,
+    mut epoch: watch::Receiver<Epoch>,
     from: &NodeId,
     own: &NodeId,
 ) {
-    let Reservation { offer_id, agent_id, token, mut epoch } = reservation;
     let request = |command_id, epoch: Epoch| api::TakeOverReservationRequest {
         command_id,
         agent_id: agent_id.to_string(),
@@ -170,12 +202,12 @@ async fn keep(
         media_epoch: epoch.0,
     };
     let attempt = |command_id, epoch| client.take_over_reservation(request(command_id, epoch));
-    insist("take over", &offer_id, mint, &mut epoch, attempt).await;
+    retry("take over", &offer_id, mint, &mut epoch, attempt).await;
 }
 
 /// Repeats one request, with the same command id, until agent-state has decided about it. A request under a lease that was
 /// lost is decided when this node has another one.
-async fn insist<A, F>(
+async fn retry<A, F>(
     what: &'static str,
     offer_id: &OfferId,
     mint: &IdGenerator,

@@ -12,7 +12,7 @@ use crate::recording::voicemail::{HEARD_COUNT_MAX, Recording};
 impl ContactTask {
     /// Plays a tone to the caller, and records what the caller says after it.
     pub(super) async fn take_voicemail(&mut self, company_id: CompanyId, length_ms_max: Millis) {
-        let Some(leg) = self.caller.session.as_ref().map(|session| session.media.handle) else {
+        let Some(leg) = self.caller() else {
             return self.again.push_back(Input::VoicemailOver);
         };
         let path = self.node.voicemail_path(&self.stream.contact_id);
@@ -25,7 +25,7 @@ impl ContactTask {
             }
         };
         let (ear, heard) = mpsc::channel(HEARD_COUNT_MAX);
-        self.said(self.node.plane.listen(leg, ear), "listen to a caller");
+        super::audio::log_refusal(self.node.plane.listen(leg, ear), "listen to a caller");
         self.play(BEEP).await;
         self.recording = Some(Recording::begin(file, path, heard, self.outbox.clone()));
     }

@@ -17,14 +17,14 @@ use trunkline_runtime::snapshots;
 use trunkline_runtime::spool::{SpoolError, SpooledWriter};
 use trunkline_runtime::telemetry::names::span;
 
+use crate::call::CallStart;
 use crate::call::fact_stream::FactStream;
-use crate::call::message::CallMessage;
-use crate::call::reservation::Reservation;
+use crate::call::reservation::{ReservationState, Reservations};
 use crate::failover::lost_calls::{Lost, Next, hang_up};
 use crate::failover::resumed::resume;
-use crate::intake::arrival::Arrival;
 use crate::node::Node;
 use crate::node::followed_state::{KnownAgents, KnownContacts};
+use crate::node::inbox::CallMessage;
 use crate::node::writer::{LeasedWriter, PausedWriter};
 
 /// The lane of this node's facts. Its lease has the same name.
@@ -32,35 +32,35 @@ pub(crate) fn lane(node: &Node) -> String {
     format!("media/{}", node.platform.node_id)
 }
 
-/// Opens the lane under a new lease. The contacts of `stilled` go on. Returns the other contacts that go on: calls, callers that
+/// Opens the lane under a new lease. The contacts of `paused` go on. Returns the other contacts that go on: calls, callers that
 /// wait for a callback, and digital contacts. Every contact that cannot go on ends once, as lost. Calls go on only in the `first`
 /// ownership of this run: a later one finds calls that this run has hung up on.
 ///
 /// # Errors
 /// When the log cannot be read or written, or when the spool of an earlier ownership cannot be drained. The spool is drained
-/// before the new fence: behind that fence its facts would be void. `stilled` stays as it is.
+/// before the new fence: behind that fence its facts would be void. `paused` stays as it is.
 pub(crate) async fn begin(
     node: &Arc<Node>,
     lease: &Lease,
-    stilled: &mut Option<PausedWriter>,
+    paused: &mut Option<PausedWriter>,
     first: bool,
-) -> Result<(Arc<LeasedWriter>, Vec<Arrival>), SpoolError> {
+) -> Result<(Arc<LeasedWriter>, Vec<CallStart>), SpoolError> {
     let lane = lane(node);
     let log = &node.platform.log;
     for cell in (0..log.cell_count()).map(Cell) {
         node.spool.drain(log, LogName::Contacts, cell, &lane).await?;
     }
     let mut writers = Vec::new();
-    match fence(node, lease, &lane, &mut writers, stilled.is_some(), first).await {
+    match fence(node, lease, &lane, &mut writers, paused.is_some(), first).await {
         Ok(RecoveredState { kept, moved }) => {
             for contact in moved.iter().filter_map(|contact_id| node.contact(contact_id)) {
                 tokio::spawn(async move { drop(contact.send(CallMessage::TakenOver).await) });
             }
-            let generation = match stilled.take() {
-                Some(stilled) => stilled.go_on(lease, writers, &moved),
+            let writer = match paused.take() {
+                Some(paused) => paused.resume(lease, writers, &moved),
                 None => Arc::new(LeasedWriter::new(lease, writers)),
             };
-            Ok((generation, kept))
+            Ok((writer, kept))
         }
         Err(error) => {
             for writer in &writers {
@@ -75,7 +75,7 @@ pub(crate) async fn begin(
 #[derive(Default)]
 struct RecoveredState {
     /// Contacts that go on.
-    kept: Vec<Arrival>,
+    kept: Vec<CallStart>,
     /// Contacts that this node knows, and that another node has taken over.
     moved: BTreeSet<ContactId>,
 }
@@ -123,21 +123,17 @@ async fn fence(
             if first && voicemail.is_none() && resumed.is_none() {
                 let from = &node.platform.node_id;
                 match (Lost { contact_id: &contact_id, live: &contact, from, at }).next(node) {
-                    Next::GoOn(arrival, _) => {
+                    Next::Continue(arrival, _) => {
                         calls.insert(contact_id);
                         left.kept.push(*arrival);
                         continue;
                     }
-                    Next::End(dialogs) => {
-                        let node = Arc::clone(node);
-                        tokio::spawn(async move {
-                            for dialog in &dialogs {
-                                hang_up(&node, dialog).await;
-                            }
-                        });
-                    }
+                    Next::End(dialogs) => hang_up(node, dialogs),
                     Next::Leave => {}
                 }
+            }
+            if first {
+                hang_up(node, contact.stranded_dialogs(node.now()));
             }
             let facts = match &resumed {
                 Some(_) => contact.closed(&contact_id, at),
@@ -151,7 +147,7 @@ async fn fence(
             if !outcome.facts.is_empty() {
                 writer.append(&outcome).await?;
             }
-            left.kept.extend(resumed.map(|arrival| Arrival { stream, ..arrival }));
+            left.kept.extend(resumed.map(|arrival| CallStart { stream, ..arrival }));
         }
     }
     if lost_count > 0 {
@@ -175,20 +171,23 @@ async fn settle_reservations(
         let mut reader = marks.reader::<AgentFact>(log, cell).await?;
         reader.fold_to_end(|delivered| known.fold(&delivered.outcome)).await?;
     }
-    let mut kept = Vec::new();
+    let (mut reservations, mut kept) =
+        (Reservations::new(node, watch::Sender::new(lease.epoch).subscribe()), Vec::new());
     for (offer_id, held) in known.phones.reservations_of(&node.platform.node_id) {
+        let reservation = (offer_id, held.agent_id, held.token);
         if calls.contains(&held.contact_id) {
             continue;
-        }
-        let lives = lives(&held.contact_id);
-        let epoch = watch::Sender::new(lease.epoch).subscribe();
-        let reservation = Reservation { offer_id, agent_id: held.agent_id, token: held.token, epoch };
-        match lives {
-            true => kept.push(node.take_over(reservation)),
-            false => node.release(reservation, ReleaseOutcome::MediaLost, String::new()),
+        } else if lives(&held.contact_id) {
+            kept.push(reservation);
+        } else {
+            reservations.report(
+                reservation,
+                ReservationState::Over(ReleaseOutcome::MediaLost),
+                String::new(),
+            );
         }
     }
     // All at once: agent-state waits for some seconds only.
-    futures::future::join_all(kept).await;
+    futures::future::join_all(kept.into_iter().map(|it| reservations.keep(it))).await;
     Ok(())
 }

@@ -4,12 +4,11 @@ use trunkline_media_rules::{
     DestinationResolver, DigitalContactState, HAD_BEFORE, Input, LiveContact, PendingCallback,
     ReopenedContact, ResumedCallback, Service, shown_as,
 };
-use trunkline_model::vocabulary::{ContactId, FlowId, Owner, QueueId, Timestamp};
+use trunkline_model::vocabulary::{ContactId, FlowId, Owner, PhoneNumber, QueueId, Timestamp};
 
 use crate::call::fact_stream::FactStream;
 use crate::call::trace::Trace;
-use crate::intake::arrival::{Arrival, OtherLeg};
-use crate::leg::legs::CallerLeg;
+use crate::call::{CallStart, CallerId};
 use crate::node::Node;
 use crate::node::directory::service_without_flow;
 
@@ -20,7 +19,7 @@ pub(crate) fn resume(
     contact_id: &ContactId,
     live: &LiveContact,
     at: Timestamp,
-) -> Option<Arrival> {
+) -> Option<CallStart> {
     let Some(kept) = live.kept().cloned() else { return reopen(node, contact_id, live, at) };
     let (service, shown_as) = service_of(node, kept.flow_id.as_ref(), &kept.queue_id, at)?;
     let PendingCallback { visit, enqueued_at, promise, promised_at, called_count, missed_count, .. } = kept;
@@ -37,7 +36,7 @@ pub(crate) fn resume(
         missed_count,
     };
     let first = Input::Resumed(Box::new(resumed));
-    Some(Arrival { first, caller_number, shown_as, ..behind(node, contact_id, live, at) })
+    Some(behind(node, contact_id, live, first, (caller_number, shown_as)))
 }
 
 /// What the directory said last about the flow and the queue that a contact came through, and what agents' phones show.
@@ -64,8 +63,8 @@ pub(crate) fn service_of(
 }
 
 /// Goes on with a digital contact. For [`HAD_BEFORE`] it waits for the agent that had it.
-fn reopen(node: &Node, contact_id: &ContactId, live: &LiveContact, at: Timestamp) -> Option<Arrival> {
-    let DigitalContactState { queue_id, visit, enqueued_at, agent_id } = live.written()?;
+fn reopen(node: &Node, contact_id: &ContactId, live: &LiveContact, at: Timestamp) -> Option<CallStart> {
+    let DigitalContactState { queue_id, visit, enqueued_at, agent_id } = live.digital()?;
     let (service, shown_as) = {
         let directory = node.directory.read();
         let queue = directory.last_queue(&queue_id, at)?;
@@ -79,31 +78,25 @@ fn reopen(node: &Node, contact_id: &ContactId, live: &LiveContact, at: Timestamp
         enqueued_at,
         owner: agent_id.map(|agent_id| Owner { agent_id, until: at + HAD_BEFORE }),
     };
-    Some(Arrival {
-        first: Input::Reopened(Box::new(reopened)),
-        shown_as,
-        ..behind(node, contact_id, live, at)
-    })
+    Some(behind(node, contact_id, live, Input::Reopened(Box::new(reopened)), (None, shown_as)))
 }
 
-/// What both kinds have in common. The caller of this function sets the first input.
-fn behind(node: &Node, contact_id: &ContactId, live: &LiveContact, at: Timestamp) -> Arrival {
+/// Continues a contact behind its last fact, with the caller's number and the name that agents' phones show.
+pub(crate) fn behind(
+    node: &Node,
+    contact_id: &ContactId,
+    live: &LiveContact,
+    first: Input,
+    (number, name): (Option<PhoneNumber>, String),
+) -> CallStart {
     if let (Some(about), Some(company_id)) = (live.about(), &live.company_id) {
         node.references.lock().name(company_id, &about.reference, contact_id);
     }
-    Arrival {
-        stream: FactStream::behind(contact_id, live),
-        company_id: None,
-        first: Input::Tick,
-        caller: CallerLeg::away(),
-        caller_number: None,
-        withheld: false,
-        withheld_numbers: Default::default(),
-        dialled: live.dialled.clone(),
-        trace: Trace::begin(&node.platform.telemetry, contact_id, &live.traceparent),
-        at,
-        shown_as: String::new(),
-        begun: None,
-        other: OtherLeg::default(),
-    }
+    // What the IVR or an agent noted about a caller goes on with the call.
+    let note =
+        live.about().filter(|_| matches!(first, Input::TakenOver(_))).map_or("", |it| it.subject.as_str());
+    let note = note.chars().filter(|it| !it.is_control()).collect();
+    let caller_id = CallerId { number, dialled: live.dialled.clone(), name, note };
+    let trace = Trace::begin(&node.platform.telemetry, contact_id, &live.traceparent);
+    CallStart::new(FactStream::behind(contact_id, live), first, node.now(), trace, caller_id)
 }

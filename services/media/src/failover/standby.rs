@@ -16,10 +16,10 @@ use trunkline_runtime::facts::{FactReader, FactWriter};
 use trunkline_runtime::shutdown::Shutdown;
 use trunkline_runtime::snapshots;
 
-use crate::call::message::CallMessage;
 use crate::failover::recovery::lane;
 use crate::node::Node;
 use crate::node::followed_state::KnownContacts;
+use crate::node::inbox::CallMessage;
 
 /// The followers of all cells.
 #[derive(Clone)]
@@ -103,7 +103,7 @@ async fn follow(
             delivered = reader.next() => {
                 let delivered = delivered?;
                 known.fold(&delivered);
-                tell_contacts(node, &delivered);
+                notify_contacts(node, &delivered);
             }
         }
     }
@@ -124,7 +124,7 @@ async fn begin_epoch(
 
 /// Another node writes about a contact of this node: it has taken the contact over, because this node seemed lost. The
 /// contact ends here, without a word to anyone.
-fn tell_contacts(node: &Arc<Node>, delivered: &Delivered<ContactFact>) {
+fn notify_contacts(node: &Arc<Node>, delivered: &Delivered<ContactFact>) {
     if delivered.lane == lane(node) {
         return;
     }

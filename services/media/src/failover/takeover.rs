@@ -5,7 +5,7 @@
 //!    not be asked.
 //! 3. Agent-state gives the lease to the first node that asks for it.
 //! 4. That node fences the lane of the lost one, so that nothing counts which the lost node may still write.
-//! 5. It invites the parties of each call again, and the call goes on (`lost_calls.rs`, `contact_task/regaining.rs`).
+//! 5. It invites the parties of each call again, and the call goes on (`lost_calls.rs`, `leg/reinvite.rs`).
 //! 6. It gives the lease back as soon as every call is in its own lane.
 
 use std::collections::BTreeMap;
@@ -109,7 +109,7 @@ async fn take_over(node: Arc<Node>, standby: Standby, from: NodeId) {
         }
         tokio::time::sleep(ASKED_AGAIN).await;
     }
-    let Some(generation) = node.open() else { return };
+    let Some(writer) = node.admitting_writer() else { return };
     let lane = format!("media/{from}");
     let Some(lease) = ask_for(&node, &lane).await else { return };
     let lanes = standby.fence(&lane, lease.epoch).await;
@@ -118,16 +118,14 @@ async fn take_over(node: Arc<Node>, standby: Standby, from: NodeId) {
         let at = live.lost_at(lease.previous_renewed_at);
         let lost = Lost { contact_id: &contact_id, live: &live, from: &from, at };
         match lost.next(&node) {
-            Next::Leave => {}
-            Next::GoOn(arrival, claimed) => {
-                call::start_again(&node, &generation, *arrival);
+            Next::Leave => hang_up(&node, live.stranded_dialogs(node.now())),
+            Next::Continue(arrival, claimed) => {
+                call::start(&node, &writer, *arrival);
                 under_way.push(claimed);
             }
             Next::End(dialogs) => {
-                end(&node, &generation, &lost).await;
-                for dialog in &dialogs {
-                    hang_up(&node, dialog).await;
-                }
+                end(&node, &writer, &lost).await;
+                hang_up(&node, dialogs);
             }
         }
     }
@@ -156,11 +154,11 @@ async fn ask_for(node: &Node, lane: &str) -> Option<Lease> {
 }
 
 /// Records the end of a call that cannot go on.
-async fn end(node: &Node, generation: &LeasedWriter, lost: &Lost<'_>) {
+async fn end(node: &Node, writer: &LeasedWriter, lost: &Lost<'_>) {
     let mut stream = FactStream::behind(lost.contact_id, lost.live);
     let (cell, traceparent) = (lost.live.cell, &lost.live.traceparent);
     let facts = lost.live.lost(lost.contact_id, lost.at, None).into_iter();
     let recorded = facts.map(|fact| stream.next(node, lost.at, traceparent.clone(), fact)).collect();
     // On an error, `record` has logged it. The contact then waits for the next owner of its lane.
-    drop(generation.record(cell, recorded).await);
+    drop(writer.record(cell, recorded).await);
 }

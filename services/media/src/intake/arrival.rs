@@ -1,250 +1,88 @@
-//! A contact's arrival: the inputs that its task starts with, and how media derives them from a caller's INVITE.
+//! Reads a caller's INVITE into what its contact starts with.
 
-use tokio::sync::oneshot;
+use std::sync::Arc;
+
 use trunkline_directory_rules::Directory;
-use trunkline_media_rules::{DestinationResolver, IncomingCall, Input, Plan, Service, shown_as};
+use trunkline_media_rules::{Admission, CallerIdentity, IncomingCall, Input, Plan, admit, number_plan};
 use trunkline_model::facts::NumberPlan;
-use trunkline_model::vocabulary::{
-    AgentId, Cell, CompanyId, ContactEndCause, Millis, NodeId, OfferId, PhoneNumber, Timestamp,
-};
-use trunkline_runtime::id_generator::IdGenerator;
+use trunkline_model::vocabulary::{ContactEndCause, Millis, PhoneNumber, Timestamp};
 use trunkline_runtime::telemetry::names::attribute;
 
 use crate::call::fact_stream::FactStream;
 use crate::call::trace::Trace;
-use crate::leg::dialled::Dialled;
-use crate::leg::legs::{AgentLeg, CODECS, CallerLeg, Incoming, OutsideLeg, Session, audio_near};
-use crate::node::Node;
-use crate::node::numbers;
-use crate::sip::dialog::Dialog;
+use crate::call::{CALLER, CallStart, CallerId};
+use crate::leg::Leg;
+use crate::node::{Node, numbers};
 use crate::sip::fields::{NameAddr, Uri, param};
 use crate::sip::message::Message;
 use crate::sip::privacy::WithheldNumbers;
-use crate::sip::stack::{Peer, ServerTransaction};
-
-/// The inputs with which a contact's task starts.
-pub(crate) struct Arrival {
-    /// The contact's id and cell, and the number of its next fact.
-    pub stream: FactStream,
-    /// The company whose room on this node the contact takes. `None` when no caller is on a line.
-    pub company_id: Option<CompanyId>,
-    /// The contact's first input: a caller's INVITE, a request to open a contact, or the end of an earlier ownership.
-    pub first: Input,
-    pub caller: CallerLeg,
-    pub caller_number: Option<PhoneNumber>,
-    /// Whether the caller does not want its number to be shown (RFC 3325 §7).
-    pub withheld: bool,
-    /// What no fact may contain; empty unless the caller withholds its number.
-    pub withheld_numbers: WithheldNumbers,
-    pub dialled: Option<PhoneNumber>,
-    pub trace: Trace,
-    pub at: Timestamp,
-    /// `Company: Queue`, for the agent's phone.
-    pub shown_as: String,
-    /// Told when the contact's first facts are in the log.
-    pub begun: Option<oneshot::Sender<()>>,
-    /// The other side of the call, if it is on the line already.
-    pub other: OtherLeg,
-}
-
-/// The leg that the caller of a lost node talks to, or the call of an agent that has dialled the caller.
-#[derive(Default)]
-pub(crate) struct OtherLeg {
-    pub agent: Option<(OfferId, AgentLeg)>,
-    pub outside: Option<OutsideLeg>,
-    /// The agent's reservation.
-    pub reserved: Option<InheritedReservation>,
-    pub dialled: Option<Box<Dialled>>,
-}
-
-/// A reservation that the lost node had.
-pub(crate) struct InheritedReservation {
-    pub offer_id: OfferId,
-    pub agent_id: AgentId,
-    pub token: u64,
-    pub from: NodeId,
-    /// Whether one party holds the other.
-    pub on_hold: bool,
-}
-
-/// The result of the directory lookup for a call.
-struct DirectoryLookup {
-    plan: Plan,
-    cell: Cell,
-    shown_as: String,
-}
+use crate::sip::stack::ServerTransaction;
 
 /// Looks up what the contact's first decision needs: the caller, the dialled number's flow and queue, and ports for
 /// the audio.
-pub(crate) fn arrive(node: &Node, transaction: ServerTransaction) -> Arrival {
-    let ServerTransaction { request: invite, source, arrived_at: at, responder, .. } = transaction;
+pub(crate) fn arrive(node: &Arc<Node>, transaction: ServerTransaction) -> CallStart {
+    let (invite, at) = (&transaction.request, transaction.arrived_at);
     let contact_id = node.platform.mint.contact();
     let trace = Trace::begin(&node.platform.telemetry, &contact_id, "");
-    let withheld = withholds(&invite);
-    let (caller_number, dialled, forwarded_by, found, shared, directory_revision) = {
-        let directory = node.directory.read();
-        let trunk = numbers::trunk_at(&directory, &node.trunks.lock(), source.address.ip(), at);
-        let plan = trunk.and_then(|trunk| trunk.number_plan.as_ref());
-        let dialled = dialled(&invite, plan, &directory, at);
-        let caller_number = calling(&invite, plan, dialled.as_ref());
-        let forwarded_by = forwarded_by(&invite, plan, dialled.as_ref());
-        let mint = &node.platform.mint;
-        let ring_ms = node.config.ring_ms;
-        let caller = Caller { number: caller_number.as_ref(), withheld };
-        let number = dialled.as_ref().and_then(|dialled| directory.number(dialled, at));
-        let flow_id = node.browsers.visitor_flow(invite.call_id()).or_else(|| Some(number?.flow_id.clone()));
-        let found = look_up(&directory, mint, caller, flow_id, ring_ms, at);
-        let shared = directory.companies(at).nth(1).is_some();
-        (caller_number, dialled, forwarded_by, found, shared, directory.revision())
-    };
-    let DirectoryLookup { mut plan, cell, shown_as } = found;
-    let to_tag = node.stack.unique();
-    let dialog = Dialog::of_caller(&invite, &to_tag, source.clone());
-    let withheld_numbers = if withheld { WithheldNumbers::of(&invite) } else { WithheldNumbers::default() };
+    let withheld = withholds(invite);
+    let directory = node.directory.read();
+    let trunk = numbers::trunk_at(&directory, &node.trunks.lock(), transaction.source.address.ip(), at);
+    let number_plan = trunk.and_then(|trunk| trunk.number_plan.as_ref());
+    let dialled = dialled(invite, number_plan, &directory, at);
+    let caller = calling(invite, number_plan, dialled.as_ref());
+    let forwarded_by = forwarded_by(invite, number_plan, dialled.as_ref());
+    let number = dialled.as_ref().and_then(|it| directory.number(it, at));
+    let flow_id = node.browsers.visitor_flow(invite.call_id()).or_else(|| Some(number?.flow_id.clone()));
+    let identity = CallerIdentity { number: caller.as_ref(), withheld };
+    let Admission { mut plan, cell, shown_as } =
+        admit(&directory, identity, flow_id.as_ref(), &|| node.platform.mint.leg(), at);
+    let directory_revision = directory.revision();
+    drop(directory);
+    let withheld_numbers = withheld.then(|| WithheldNumbers::of(invite));
     // Some carriers build the Call-ID from the caller's number.
-    let call_id = Some(invite.call_id()).filter(|it| !withheld_numbers.appear_in(it)).unwrap_or_default();
-    let sip_call_id: String = call_id.chars().take(200).collect();
-    trace.note(attribute::SIP_CALL_ID, call_id);
-    let (mut session, mut description) = (None, String::new());
-    if let Plan::Serve(service) = &plan {
-        let refuse = |cause, status| Plan::Refuse {
-            company_id: Some(service.company_id.clone()),
-            flow_id: service.flow_id.clone(),
-            cause,
-            status,
-        };
-        if !node.room_for(&service.company_id, shared) {
-            plan = refuse(ContactEndCause::Overloaded, None);
-        } else if dialog.is_none() {
-            plan = refuse(ContactEndCause::SignallingFailed, Some(400));
-        } else {
-            match describe(node, &invite, &source) {
-                Ok((ours, text)) => (session, description) = (Some(ours), text),
-                Err(status) => {
-                    let overloaded = status == 503;
-                    let cause = if overloaded {
-                        ContactEndCause::Overloaded
-                    } else {
-                        ContactEndCause::SignallingFailed
-                    };
-                    plan = refuse(cause, Some(status));
-                }
+    let reveals = withheld_numbers.as_ref().is_some_and(|it| it.appear_in(invite.call_id()));
+    let sip_call_id: String = invite.call_id().chars().take(if reveals { 0 } else { 200 }).collect();
+    trace.note(attribute::SIP_CALL_ID, &sip_call_id);
+    let mut leg = Leg::from_caller(node, transaction, withheld_numbers);
+    let mut company_id = None;
+    if let Plan::Serve(service) = &mut plan {
+        service.ring_ms = Millis(node.config.ring_ms);
+        let opened =
+            if node.admits(&service.company_id) { leg.open_audio(None).map_err(Some) } else { Err(None) };
+        match opened {
+            Ok(()) => company_id = Some(service.company_id.clone()),
+            Err(status) => {
+                let overloaded = status.is_none_or(|status| status == 503);
+                let cause =
+                    if overloaded { ContactEndCause::Overloaded } else { ContactEndCause::SignallingFailed };
+                let (company_id, flow_id) = (Some(service.company_id.clone()), service.flow_id.clone());
+                plan = Plan::Refuse { company_id, flow_id, cause, status };
             }
         }
     }
-    let caller = CallerLeg {
-        incoming: Some(Incoming { invite, responder, to_tag, description }),
-        dialog,
-        session,
-        answered: false,
-        settled: false,
-        bye_waits: None,
-        play_count: 0,
-        ringing: None,
-    };
-    let company_id = match &plan {
-        Plan::Serve(service) => Some(service.company_id.clone()),
-        Plan::Refuse { .. } => None,
-    };
+    // Clients read the number in lists, reports and exports. A withheld one goes no further than the blocklist.
+    let caller = caller.filter(|_| !withheld);
+    let caller_id =
+        CallerId { number: caller.clone(), dialled: dialled.clone(), name: shown_as, ..CallerId::default() };
     let invited = IncomingCall {
         contact_id: contact_id.clone(),
         node_id: node.platform.node_id.clone(),
-        leg_id: node.platform.mint.leg(),
+        leg_id: leg.leg_id.clone(),
         sip_call_id,
-        // Clients read it in lists, reports and exports. Where the caller withholds its number, only this node knows it.
-        caller: caller_number.clone().filter(|_| !withheld),
-        dialled: dialled.clone(),
+        caller,
+        dialled,
         forwarded_by,
         directory_revision,
         plan,
     };
-    Arrival {
-        stream: FactStream::new(contact_id, cell),
-        company_id,
-        first: Input::Invited(Box::new(invited)),
-        caller,
-        caller_number,
-        withheld,
-        withheld_numbers,
-        dialled,
-        trace,
+    let start = CallStart::new(
+        FactStream::new(contact_id, cell),
+        Input::Invited(Box::new(invited)),
         at,
-        shown_as,
-        begun: None,
-        other: OtherLeg::default(),
-    }
-}
-
-/// A caller, as far as the blocklist is concerned.
-struct Caller<'a> {
-    number: Option<&'a PhoneNumber>,
-    /// Whether the caller does not want its number to be shown. A trusted trunk may tell it all the same.
-    withheld: bool,
-}
-
-impl Caller<'_> {
-    fn blocked(&self, directory: &Directory, company_id: &CompanyId, at: Timestamp) -> bool {
-        self.number.is_some_and(|number| directory.blocked(number, Some(company_id), at))
-            || (self.withheld && directory.withheld_blocked(Some(company_id), at))
-    }
-}
-
-fn look_up(
-    directory: &Directory,
-    mint: &IdGenerator,
-    caller: Caller<'_>,
-    flow_id: Option<trunkline_model::vocabulary::FlowId>,
-    ring_ms: i64,
-    at: Timestamp,
-) -> DirectoryLookup {
-    let unknown = || DirectoryLookup {
-        plan: Plan::Refuse {
-            company_id: None,
-            flow_id: None,
-            cause: ContactEndCause::UnknownNumber,
-            status: None,
-        },
-        cell: Cell(0),
-        shown_as: String::new(),
-    };
-    let Some(flow) = flow_id.and_then(|flow_id| directory.flow(&flow_id, at)) else { return unknown() };
-    let Some(company) = directory.company(&flow.company_id, at) else { return unknown() };
-    let (company_id, flow_id) = (flow.company_id.clone(), flow.flow_id.clone());
-    if caller.blocked(directory, &company_id, at) {
-        let (company_id, flow_id) = (Some(company_id), Some(flow_id));
-        let plan = Plan::Refuse { company_id, flow_id, cause: ContactEndCause::Blocked, status: None };
-        return DirectoryLookup { plan, cell: company.cell, shown_as: String::new() };
-    }
-    let Some(queue) = directory.queue(&flow.queue_id, at) else { return unknown() };
-    let service = DestinationResolver::new(directory, at, &|| mint.leg()).service(company, flow, queue);
-    let shown_as = shown_as(company, queue);
-    let service = Service { ring_ms: Millis(ring_ms), ..service };
-    DirectoryLookup { plan: Plan::Serve(Box::new(service)), cell: company.cell, shown_as }
-}
-
-/// Opens ports for the caller's audio, and writes the body of our 200.
-///
-/// # Errors
-/// The status to refuse the call with: 503 without free ports, 488 when we share no codec or encryption with the caller.
-fn describe(node: &Node, invite: &Message, source: &Peer) -> Result<(Session, String), u16> {
-    let home = audio_near(node, &invite.body, source);
-    let media = node.plane.allocate(home.ip).map_err(|error| {
-        tracing::warn!(%error, "could not open audio ports for a caller");
-        503u16
-    })?;
-    let mut session = Session::new(media, home.advertised, &node.platform.mint, CODECS.to_vec());
-    let description = match invite.body.is_empty() {
-        true => Ok(session.offer_over(source.transport)),
-        false => session.answer(&invite.body),
-    };
-    match description {
-        Ok(description) => Ok((session, description)),
-        Err(()) => {
-            let (plane, leg) = (node.plane.clone(), media.handle);
-            tokio::spawn(async move { drop(plane.free(leg).await) });
-            Err(488)
-        }
-    }
+        trace,
+        caller_id,
+    );
+    CallStart { company_id, legs: vec![(CALLER, leg)], ..start }
 }
 
 /// The caller's number: the identity that a trusted trunk asserts (RFC 3325), else From.
@@ -309,34 +147,9 @@ fn dialled(
     at: Timestamp,
 ) -> Option<PhoneNumber> {
     let to = invite.value("to").and_then(NameAddr::parse).map(|to| to.uri);
-    let ours = |uri: &str| ours(uri, plan, directory, at);
+    let ours = |uri: &str| number_plan::defined(directory, plan, &numbers::subscriber(uri)?, at);
     let other = |uri: &str| numbers::of_uri(plan, uri, None).filter(PhoneNumber::is_e164);
     invite.uri().and_then(ours).or_else(|| ours(&to?)).or_else(|| invite.uri().and_then(other))
-}
-
-/// The defined number that a URI means. One without its country's code is understood if a single defined number has these
-/// digits behind a code.
-fn ours(uri: &str, plan: Option<&NumberPlan>, directory: &Directory, at: Timestamp) -> Option<PhoneNumber> {
-    let defined = |number: &PhoneNumber| directory.number(number, at).is_some();
-    if let Some(number) = numbers::of_uri(plan, uri, None).filter(defined) {
-        return Some(number);
-    }
-    let user = Uri::parse(uri)?.user;
-    let digits: String =
-        user.split(';').next()?.chars().filter(|it| !matches!(it, '-' | '.' | ' ')).collect();
-    if let Some(number) = PhoneNumber::parse(&format!("+{digits}")).ok().filter(defined) {
-        return Some(number);
-    }
-    let national = digits.strip_prefix('0').unwrap_or(&digits);
-    if national.starts_with('0') || !national.bytes().all(|it| it.is_ascii_digit()) {
-        return None;
-    }
-    let fits = |number: &PhoneNumber| {
-        // A country's code has one to three digits (ITU-T E.164 §6.2.1), behind the `+`.
-        number.reveal().strip_suffix(national).is_some_and(|code| (2..=4).contains(&code.len()))
-    };
-    let mut found = directory.numbers(at).map(|it| &it.number).filter(|number| fits(number));
-    found.next().filter(|_| found.next().is_none()).cloned()
 }
 
 #[cfg(test)]
@@ -412,6 +225,7 @@ mod tests {
     fn callers_who_withhold_their_number_hear_busy_where_the_blocklist_says_so() {
         use trunkline_model::facts::{BlocklistEntry, DirectoryFact};
         use trunkline_model::kernel::Decider;
+        use trunkline_model::vocabulary::CompanyId;
 
         let company_id = CompanyId::parse("cmp_a").unwrap();
         let entry =
@@ -431,7 +245,7 @@ mod tests {
         ] {
             let invite = invite(headers);
             let number = calling(&invite, None, None);
-            let caller = Caller { number: number.as_ref(), withheld: withholds(&invite) };
+            let caller = CallerIdentity { number: number.as_ref(), withheld: withholds(&invite) };
             let other = CompanyId::parse("cmp_b").unwrap();
             let found = [&company_id, &other].map(|it| caller.blocked(&directory, it, Timestamp(1)));
             assert_eq!(found, [blocked, false], "{headers}");

@@ -7,11 +7,10 @@ use trunkline_model::vocabulary::Millis;
 use trunkline_runtime::telemetry::names;
 
 use crate::call;
-use crate::call::message::{CallMessage, INBOX_LEN_MAX};
 use crate::intake::arrival;
 use crate::intake::phone_calls;
-use crate::leg::dialled::forward;
 use crate::node::Node;
+use crate::node::inbox::{CallMessage, LegSignal};
 use crate::plane::PlaneEvent;
 use crate::registrar::{self, dialog_owner};
 use crate::sip::message::{Message, Method};
@@ -36,7 +35,9 @@ fn take(node: &Arc<Node>, transaction: ServerTransaction) {
     if let Some(local_tag) = request.to_tag() {
         match node.in_dialog(request.call_id(), &local_tag) {
             // A full inbox drops the transaction, and the request is answered 500.
-            Some(contact) => drop(contact.try_send(CallMessage::Request(transaction))),
+            Some(contact) => {
+                drop(contact.try_send(CallMessage::Leg(LegSignal::Request(Box::new(transaction)))))
+            }
             None => match dialog_owner(node, &transaction) {
                 Some(owner) => node.stack.forward(transaction, owner),
                 None => transaction.responder.respond(Message::response(request, 481, "trunkline")),
@@ -50,7 +51,7 @@ fn take(node: &Arc<Node>, transaction: ServerTransaction) {
             None => invite(node, transaction),
         },
         Some(Method::Options) => {
-            let answer = match node.open() {
+            let answer = match node.admitting_writer() {
                 Some(_) => answer(200).with("Accept", "application/sdp"),
                 None => unavailable(request),
             };
@@ -63,7 +64,7 @@ fn take(node: &Arc<Node>, transaction: ServerTransaction) {
 
 /// A caller calls: a contact begins.
 fn invite(node: &Arc<Node>, transaction: ServerTransaction) {
-    let Some(generation) = node.open() else {
+    let Some(writer) = node.admitting_writer() else {
         return transaction.responder.respond(unavailable(&transaction.request));
     };
     if let Some(site) = node.site_of_call(&transaction.request, node.now()) {
@@ -73,18 +74,7 @@ fn invite(node: &Arc<Node>, transaction: ServerTransaction) {
         return transaction.responder.respond(Message::response(&transaction.request, 503, "trunkline"));
     }
     transaction.responder.respond(Message::response(&transaction.request, 100, ""));
-    let (outbox, inbox) = mpsc::channel(INBOX_LEN_MAX);
-    let signals = transaction.signals;
-    let transaction = ServerTransaction { signals: mpsc::unbounded_channel().1, ..transaction };
-    let arrival = arrival::arrive(node, transaction);
-    if let Some(dialog) = &arrival.caller.dialog {
-        node.expect(&dialog.call_id, &dialog.local_tag, outbox.clone());
-    }
-    if let Some(session) = &arrival.caller.session {
-        node.listen(session.media.handle, &outbox);
-    }
-    tokio::spawn(forward(signals, outbox.clone(), CallMessage::Invite));
-    call::start(node, generation, arrival, inbox, outbox);
+    call::start(node, &writer, arrival::arrive(node, transaction));
 }
 
 fn unavailable(request: &Message) -> Message {
@@ -99,18 +89,18 @@ pub(crate) async fn audio(node: Arc<Node>, mut events: mpsc::Receiver<PlaneEvent
                 if let Some(contact) = node.listener(leg) {
                     let played_ms = Millis(i64::try_from(played_ms).unwrap_or(i64::MAX));
                     // The contact must learn of this even when its inbox is full. The wait ends when it reads.
-                    let _ = contact.send(CallMessage::Played { played_ms }).await;
+                    let _ = contact.send(CallMessage::Played { leg, played_ms }).await;
                 }
             }
             // A key is lost when the contact's inbox is full: the caller presses faster than the contact reads.
             PlaneEvent::KeyPressed { leg, key } => {
                 if let Some(contact) = node.listener(leg) {
-                    let _ = contact.try_send(CallMessage::Key(key));
+                    let _ = contact.try_send(CallMessage::Dtmf { leg, key });
                 }
             }
             PlaneEvent::Typed { leg, command } => {
-                if let Some((_, contact)) = node.agent_lines.lock().on(leg) {
-                    let _ = contact.try_send(CallMessage::Typed { line: leg, command });
+                if let Some(contact) = node.listener(leg) {
+                    let _ = contact.try_send(CallMessage::FeatureCode { leg, command });
                 }
             }
             PlaneEvent::Latched { .. } => {}

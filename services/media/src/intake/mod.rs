@@ -1,9 +1,7 @@
 //! Starts the task of a new contact, and brings later requests to it.
 
 pub(crate) mod arrival;
-pub(crate) mod colleagues;
 pub(crate) mod dispatch;
 pub(crate) mod opening;
 pub(crate) mod outbound;
 pub(crate) mod phone_calls;
-pub(crate) mod targets;

@@ -10,19 +10,17 @@ use trunkline_model::vocabulary::{
     CallbackTerms, Channel, CompanyId, ContactId, Owner, PhoneNumber, Promise, QueueId, Timestamp,
 };
 
-use crate::call;
 use crate::call::fact_stream::FactStream;
-use crate::call::message::ContactAction;
 use crate::call::trace::Trace;
-use crate::intake::arrival::{Arrival, OtherLeg};
-use crate::leg::dialled::Dialled;
-use crate::leg::legs::CallerLeg;
+use crate::call::{self, CallStart, CallerId, Role};
+use crate::leg::Leg;
 use crate::node::Node;
 use crate::node::directory::service_without_flow;
+use crate::node::inbox::{CallMessage, ContactAction, ask};
 
 /// Contacts without a caller on a line that one node may have. Each costs a task but no ports, so there may be more
 /// of them than callers.
-pub(crate) const AWAY_COUNT_MAX: usize = 50_000;
+pub(crate) const DETACHED_COUNT_MAX: usize = 50_000;
 
 /// A contact to open.
 pub(crate) struct OpenRequest {
@@ -48,7 +46,7 @@ pub(crate) enum CallPlacement {
     /// From a desktop: the agent's phone has to be called.
     AtDesk,
     /// From the phone, with this call.
-    ByPhone(Box<Dialled>),
+    ByPhone(Box<Leg>),
 }
 
 /// Why a contact is not opened.
@@ -83,7 +81,7 @@ impl Node {
         order: OpenRequest,
         traceparent: &str,
     ) -> Result<(ContactId, bool), NotOpened> {
-        let generation = self.open().ok_or(NotOpened::Closed)?;
+        let writer = self.admitting_writer().ok_or(NotOpened::Closed)?;
         let OpenRequest { company_id, queue_id, about, mut callback } = order;
         let (first, dialled): (fn(_) -> Input, _) = match callback.as_mut().and_then(|it| it.placed.take()) {
             None => (Input::Opened, None),
@@ -120,23 +118,19 @@ impl Node {
                 directory_revision: directory.revision(),
                 callback: promise.clone(),
             };
-            Arrival {
-                stream: FactStream::new(contact_id.clone(), company.cell),
-                company_id: None,
-                first: first(Box::new(opened)),
-                caller: CallerLeg::away(),
-                caller_number: promise.map(|promise| promise.number),
-                withheld: false,
-                withheld_numbers: Default::default(),
-                dialled: number_of(&directory, company, queue, at),
-                trace: Trace::begin(&self.platform.telemetry, &contact_id, traceparent),
-                at,
-                shown_as,
+            let (number, own) =
+                (promise.map(|promise| promise.number), number_of(&directory, company, queue, at));
+            let caller_id = CallerId { number, dialled: own, name: shown_as, ..CallerId::default() };
+            let stream = FactStream::new(contact_id.clone(), company.cell);
+            let trace = Trace::begin(&self.platform.telemetry, &contact_id, traceparent);
+            let legs = dialled.map(|leg| (Role::Placing, *leg)).into_iter().collect();
+            CallStart {
+                legs,
                 begun: Some(begun),
-                other: OtherLeg { dialled, ..OtherLeg::default() },
+                ..CallStart::new(stream, first(Box::new(opened)), at, trace, caller_id)
             }
         };
-        if self.away_count() >= AWAY_COUNT_MAX {
+        if self.detached_count() >= DETACHED_COUNT_MAX {
             return Err(NotOpened::Full);
         }
         let known = {
@@ -144,16 +138,16 @@ impl Node {
             let mut references = self.references.lock();
             let known = references.name(&company_id, &about.reference, &contact_id);
             if known.is_none() {
-                call::start_away(self, &generation, arrival);
+                call::start(self, &writer, arrival);
             }
             known
         };
         if let Some(known) = known {
             // The contact's first facts may still be on their way to the log: it answers once they are there.
-            return match self.contact(&known) {
-                Some(contact) if ContactAction::Nothing.to(&contact).await.is_some() => Ok((known, true)),
-                _ => Err(NotOpened::Closed),
-            };
+            let contact = self.contact(&known).ok_or(NotOpened::Closed)?;
+            let synced =
+                ask(&contact, |reply| CallMessage::Action { action: ContactAction::Sync, reply }).await;
+            return synced.map(|_| (known, true)).ok_or(NotOpened::Closed);
         }
         // The sender is dropped when the contact's facts could not be recorded.
         told.await.map_err(|_| NotOpened::Closed)?;

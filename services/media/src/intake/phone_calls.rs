@@ -6,17 +6,14 @@
 use std::sync::Arc;
 
 use tracing::info;
-use trunkline_media_rules::{CallFor, Target};
+use trunkline_media_rules::{Availability, CallFor, Target, dialled_target};
 use trunkline_model::facts::{About, Agent};
 use trunkline_model::vocabulary::{AgentId, OfferId, Timestamp};
 
-use crate::call::message::CallMessage;
-use crate::intake::colleagues;
-use crate::intake::opening::CallPlacement;
-use crate::intake::outbound::{self, NotPlaced, Presence};
-use crate::intake::targets::target_named;
-use crate::leg::dialled::Dialled;
+use crate::intake::outbound::{self, NotPlaced, OutboundCall};
+use crate::leg::Leg;
 use crate::node::Node;
+use crate::node::inbox::CallMessage;
 use crate::node::sites::{ANSWER_TIME_MAX, describe_node};
 use crate::registrar;
 use crate::sip::fields::Uri;
@@ -39,14 +36,18 @@ pub(crate) fn take(node: &Arc<Node>, transaction: ServerTransaction, agent: &Age
         Some((digits, typed)) => (CallFor::Number(digits.to_owned()), typed),
         None => (CallFor::Unnamed, user.as_str()),
     };
-    let Some(target) = target_named(node, typed, *arrived_at) else {
+    let Some(target) = dialled_target(&node.directory.read(), typed, *arrived_at) else {
         return responder.respond(Message::response(request, 404, "trunkline"));
     };
     responder.respond(Message::response(request, 100, ""));
     let agent_id = agent.agent_id.clone();
-    if let Some(owner) = node.agent_lines.lock().call_of(&agent_id) {
+    if let Some(call) = node.agent_calls.occupying(&agent_id).pop() {
         // A full inbox drops the transaction, and the call is answered 500.
-        return drop(owner.try_send(CallMessage::PhoneCalls { transaction, agent_id, target }));
+        return drop(call.inbox.try_send(CallMessage::SecondCall {
+            invite: Box::new(transaction),
+            agent_id,
+            target,
+        }));
     }
     let (node, request, responder) = (Arc::clone(node), request.clone(), responder.clone());
     tokio::spawn(async move {
@@ -68,29 +69,17 @@ async fn first_call(
     target: Target,
     named: &CallFor,
 ) -> Result<(), NotPlaced> {
-    let presence = node.presence(agent_id).await;
-    if let Presence::OnCall(offer_id) = &presence
+    let agent = outbound::dial_party(node, agent_id).await;
+    if let Availability::OnCall(offer_id) = &agent.availability
         && let Some(moved) = to_callers_node(node, &transaction, offer_id).await
     {
         transaction.responder.respond(moved);
         return Ok(());
     }
-    let Some(dialled) = Dialled::take(node, transaction, None).await else { return Ok(()) };
-    let (line, from) = (dialled.session.media.handle, CallPlacement::ByPhone(Box::new(dialled)));
-    let placed = match (target, presence) {
-        (Target::Queue(_), _) => Err(NotPlaced::OwnNumber),
-        (Target::Agent(colleague_id), _) => colleagues::call(node, agent_id, &colleague_id, from).await,
-        // The agent would listen to silence until the call is given up.
-        (Target::Number(_), Presence::SignedOut | Presence::NotReady) => Err(NotPlaced::NotReady),
-        (Target::Number(number), _) => {
-            let about = About { author: agent_id.to_string(), ..About::default() };
-            outbound::call_customer(node, agent_id, (number, named), about, from, "").await.map(drop)
-        }
-    };
-    if placed.is_err() {
-        node.free(line).await;
-    }
-    placed
+    let Some(leg) = Leg::from_phone(node, transaction, None).await else { return Ok(()) };
+    let about = About { author: agent_id.to_string(), ..About::default() };
+    let call = OutboundCall { target, queue: named, about, phone: Some(leg), traceparent: "" };
+    outbound::place(node, &agent, call).await.map(drop)
 }
 
 /// The response that sends a phone's second call to the node that has its caller (RFC 3261 §21.3.3). A phone sends all its

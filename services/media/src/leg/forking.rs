@@ -6,10 +6,10 @@ use std::sync::Arc;
 use tokio::sync::mpsc;
 use trunkline_model::vocabulary::Millis;
 
-use crate::call::message::{CallMessage, CalledPhone, PhoneSignal};
-use crate::leg::legs::{ANSWERED_ELSEWHERE, Cancel};
 use crate::leg::ringing::{Callee, call_phone, hang_up_late};
+use crate::leg::session::{ANSWERED_ELSEWHERE, Cancel};
 use crate::node::Node;
+use crate::node::inbox::{CallMessage, CalledPhone, PhoneSignal};
 use crate::sip::message::Message;
 use crate::sip::outbound::Binding;
 
@@ -83,6 +83,9 @@ pub(crate) async fn call_phones(
                     let _ = contact.send(CallMessage::Phone { called: called.clone(), signal, at }).await;
                 }
                 ringing.insert(nth);
+            }
+            PhoneSignal::Answerable(_) => {
+                let _ = contact.send(CallMessage::Phone { called: called.clone(), signal, at }).await;
             }
             PhoneSignal::Trying | PhoneSignal::Early(_) => {}
             // Two phones were answered at the same moment.

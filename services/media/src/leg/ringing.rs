@@ -5,9 +5,9 @@ use std::sync::Arc;
 use tokio::sync::mpsc;
 use trunkline_model::vocabulary::{Millis, Timestamp};
 
-use crate::call::message::{CallMessage, CalledPhone, PhoneSignal};
-use crate::leg::legs::{Cancel, SDP, Session};
+use crate::leg::session::{Cancel, SDP, Session};
 use crate::node::Node;
+use crate::node::inbox::{CallMessage, CalledPhone, PhoneSignal};
 use crate::registrar::locate;
 pub(crate) use crate::registrar::next_hop;
 use crate::sip::dialog::Dialog;
@@ -16,7 +16,7 @@ use crate::sip::message::{Message, Method, Start};
 use crate::sip::outbound::{Binding, contact_of};
 use crate::sip::refreshing::{self, Refreshing};
 use crate::sip::reliable::{self, Early};
-use crate::sip::stack::Peer;
+use crate::sip::stack::{ClientTransaction, Peer};
 use crate::sip::trunks::account::Account;
 
 /// An INVITE that begins a dialog, with its From tag and its Call-ID. `from` has no tag yet.
@@ -138,12 +138,20 @@ pub(crate) async fn call_phone(
                 if !std::mem::replace(&mut provisional, true) {
                     if cancelled {
                         node.stack.cancel(&call.request, target.clone(), cancel.reason()).await;
-                    } else if matches!(called, CalledPhone::Outside(_)) {
+                    } else if matches!(called, CalledPhone::External(_)) {
                         tell(PhoneSignal::Trying, now).await;
                     }
                 }
                 if !response.body.is_empty() && !cancelled && !std::mem::replace(&mut heard_early, true) {
                     tell(PhoneSignal::Early(response.body.clone()), now).await;
+                }
+                let talk = response.list("allow-events").iter().any(|it| it.eq_ignore_ascii_case("talk"));
+                if talk
+                    && matches!(called, CalledPhone::Agent(_))
+                    && let Some(dialog) = Dialog::of_agent(&call.request, &response, target.clone())
+                {
+                    // The NOTIFY goes the way of the INVITE.
+                    tell(PhoneSignal::Answerable(Box::new(dialog.on_its_flow())), now).await;
                 }
                 if response.status() != Some(100) && !cancelled && !std::mem::replace(&mut alerted, true) {
                     tell(PhoneSignal::Alerting, now).await;
@@ -232,8 +240,17 @@ async fn redirect(node: &Node, invite: &mut Message, response: &Message, before:
 
 /// Acknowledges an answer that came too late, and hangs up.
 pub(crate) async fn hang_up_late(node: &Node, mut dialog: Dialog) {
-    let target = next_hop(node, &dialog).await;
-    node.stack.acknowledge(dialog.ack_invite(), target.clone()).await;
-    let bye = dialog.request(Method::Bye);
-    node.stack.request(bye, target).await;
+    node.stack.acknowledge(dialog.ack_invite(), next_hop(node, &dialog).await).await;
+    bye(node, &mut dialog, None).await;
+}
+
+/// Ends a dialog. `reason` is the value of the Reason header (RFC 3326).
+pub(crate) async fn bye(node: &Node, dialog: &mut Dialog, reason: Option<String>) {
+    let bye = reason.into_iter().fold(dialog.request(Method::Bye), |bye, reason| bye.with("Reason", reason));
+    send(node, dialog, bye).await;
+}
+
+/// Sends a request inside a dialog.
+pub(crate) async fn send(node: &Node, dialog: &Dialog, request: Message) -> ClientTransaction {
+    node.stack.request(request, next_hop(node, dialog).await).await
 }

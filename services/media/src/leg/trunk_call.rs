@@ -7,10 +7,10 @@ use tracing::info;
 use trunkline_model::facts::Trunk;
 use trunkline_model::vocabulary::Millis;
 
-use crate::call::message::{CallMessage, CalledPhone, PhoneSignal};
-use crate::leg::legs::Cancel;
 use crate::leg::ringing::{Callee, REDIRECT_COUNT_MAX, call_phone, hang_up_late};
+use crate::leg::session::Cancel;
 use crate::node::Node;
+use crate::node::inbox::{CallMessage, CalledPhone, PhoneSignal};
 use crate::sip::message::{Message, Start};
 use crate::sip::stack::Peer;
 
@@ -44,14 +44,14 @@ enum Attempt {
 }
 
 /// A call to an external number.
-pub(crate) struct CallThrough {
+pub(crate) struct TrunkCall {
     pub node: Arc<Node>,
     pub called: CalledPhone,
     pub cancel: Cancel,
     pub contact: mpsc::Sender<CallMessage>,
 }
 
-impl CallThrough {
+impl TrunkCall {
     /// Calls the number, and tells the contact. `invite` is the request for the first route. A trunk with several servers is tried at
     /// each of them.
     pub async fn run(self, invite: Message, routes: Vec<Route>) {
@@ -137,7 +137,7 @@ impl CallThrough {
                     continue;
                 }
                 // Early media may be the ringing of the number too.
-                PhoneSignal::Alerting | PhoneSignal::Early(_) => {
+                PhoneSignal::Alerting | PhoneSignal::Answerable(_) | PhoneSignal::Early(_) => {
                     (rang, deadline) = (true, None);
                     (false, false)
                 }

@@ -6,6 +6,9 @@ use parking_lot::Mutex;
 use trunkline_model::facts::{AgentFact, Recorded};
 use trunkline_model::vocabulary::{AgentId, FlowId, Timestamp};
 
+/// The reason with which a live home node unregisters a browser.
+pub(crate) const BROWSER_GONE: &str = "browser gone";
+
 /// The state that `webrtc` shares with the rest of the node.
 #[derive(Default)]
 pub(crate) struct Browsers {

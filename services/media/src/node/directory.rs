@@ -10,10 +10,15 @@ impl Node {
     /// The way to a destination, now.
     ///
     /// # Errors
-    /// As of [`DestinationResolver::onward`].
-    pub fn onward(&self, to: &Destination, caller: Option<&str>) -> Result<NextDestination, String> {
+    /// As of [`DestinationResolver::resolve_destination`].
+    pub fn resolve_destination(
+        &self,
+        to: &Destination,
+        caller: Option<&str>,
+    ) -> Result<NextDestination, String> {
         let directory = self.directory.read();
-        DestinationResolver::new(&directory, self.now(), &|| self.platform.mint.leg()).onward(to, caller)
+        DestinationResolver::new(&directory, self.now(), &|| self.platform.mint.leg())
+            .resolve_destination(to, caller)
     }
 }
 

@@ -14,9 +14,10 @@ use trunkline_runtime::shutdown::Shutdown;
 use trunkline_runtime::snapshots;
 use trunkline_runtime::spool::SpoolState;
 
-use crate::call::message::CallMessage;
 use crate::node::Node;
+use crate::node::browsers::BROWSER_GONE;
 use crate::node::followed_state::KnownAgents;
+use crate::node::inbox::CallMessage;
 
 /// Reads both logs to their ends, and keeps following them. From then on, `gone` is told of each media node whose lease runs
 /// out.
@@ -43,7 +44,7 @@ pub(crate) async fn logs(
     *node.routing_owners.lock() = known.owners;
     for cell in (0..log.cell_count()).map(Cell) {
         let mut agents = marks.reader::<AgentFact>(log, cell).await?;
-        agents.fold_to_end(|delivered| drop(know_agents(node, &delivered.outcome))).await?;
+        agents.fold_to_end(|delivered| drop(fold_agents(node, &delivered.outcome))).await?;
         // No call waits for this log: an offer says where the agent is called, and a new routing owner's commands
         // carry its epoch.
         agents.pace(Pace::Unhurried);
@@ -73,7 +74,7 @@ async fn follow_directory(node: Arc<Node>, mut reader: FactReader<DirectoryFact>
 
 /// Folds one record of the agents log: where agents are called, which routing owner media obeys, and which media nodes hold
 /// their leases. Returns the nodes whose leases have run out.
-fn know_agents(node: &Node, outcome: &Outcome<AgentFact>) -> Vec<NodeId> {
+fn fold_agents(node: &Node, outcome: &Outcome<AgentFact>) -> Vec<NodeId> {
     let mut phones = node.phones.write();
     let mut owners = node.routing_owners.lock();
     let mut neighbours = node.neighbours.lock();
@@ -84,6 +85,16 @@ fn know_agents(node: &Node, outcome: &Outcome<AgentFact>) -> Vec<NodeId> {
         node.home_devices.lock().fold(&node.platform.node_id, fact);
         node.browsers.fold(fact);
         owners.fold(&fact.fact);
+        // A home node that gives a browser up ends its call with a BYE, which this fact must not overtake.
+        if let AgentFact::DeviceRegistered { agent_id, .. } | AgentFact::DeviceUnregistered { agent_id, .. } =
+            &fact.fact
+            && !matches!(&fact.fact, AgentFact::DeviceUnregistered { reason, .. } if reason == BROWSER_GONE)
+        {
+            for call in node.agent_calls.occupying(agent_id) {
+                let changed = CallMessage::DevicesChanged(agent_id.clone());
+                tokio::spawn(async move { drop(call.inbox.send(changed).await) });
+            }
+        }
         if let AgentFact::ReservationReleased {
             offer_id,
             contact_id,
@@ -93,8 +104,8 @@ fn know_agents(node: &Node, outcome: &Outcome<AgentFact>) -> Vec<NodeId> {
             && let Some(contact) = node.contact(contact_id)
         {
             // The phone of a call's agent hangs up by itself. For a digital contact only this fact tells that the agent is gone.
-            let given_back = CallMessage::GivenBack { offer_id: offer_id.clone() };
-            tokio::spawn(async move { drop(contact.send(given_back).await) });
+            let lost = CallMessage::ReservationLost { offer_id: offer_id.clone() };
+            tokio::spawn(async move { drop(contact.send(lost).await) });
         }
     }
     gone
@@ -116,7 +127,7 @@ async fn follow_agents(
         match delivered {
             Ok(delivered) => {
                 // The receiver is gone when the node stops.
-                know_agents(&node, &delivered.outcome).into_iter().for_each(|it| drop(gone.send(it)));
+                fold_agents(&node, &delivered.outcome).into_iter().for_each(|it| drop(gone.send(it)));
             }
             Err(error) => return stop(&node, "agents", &error, &shutdown),
         }

@@ -1,12 +1,14 @@
 //! The state that all contacts of a media node share: its settings and clients, its copy of the directory, its phones, and where
 //! each contact is reached.
 
-pub(crate) mod agent_lines;
+pub(crate) mod agent_calls;
+pub(crate) mod availability;
 pub(crate) mod browsers;
 pub(crate) mod crm_lookup;
 pub(crate) mod directory;
 pub(crate) mod follow;
 pub(crate) mod followed_state;
+pub(crate) mod inbox;
 pub(crate) mod numbers;
 pub(crate) mod queue_position;
 pub(crate) mod references;
@@ -26,7 +28,7 @@ use tokio::sync::mpsc;
 use tonic::transport::Channel;
 use tracing::warn;
 use trunkline_directory_rules::Directory;
-use trunkline_media_rules::{HomeDevices, Neighbours, Phones, RoutingOwners};
+use trunkline_media_rules::{HomeDevices, Neighbours, Phones, RoutingOwners, Sites};
 use trunkline_model::facts::ContactFact;
 use trunkline_model::vocabulary::{AgentId, CompanyId, ContactId, Timestamp};
 use trunkline_runtime::agent_state_client::AgentStateClient;
@@ -34,17 +36,15 @@ use trunkline_runtime::platform::Platform;
 use trunkline_runtime::spool::{Spool, SpoolOptions};
 use trunkline_runtime::telemetry::names;
 
-use crate::call::message::CallMessage;
 use crate::config::MediaConfig;
-use crate::node::agent_lines::AgentLines;
+use crate::node::agent_calls::AgentCalls;
 use crate::node::crm_lookup::CrmLookup;
+use crate::node::inbox::CallMessage;
 use crate::node::references::References;
 use crate::node::registry::ContactRegistry;
-use crate::node::sites::Sites;
 use crate::node::writer::LeasedWriter;
 use crate::plane::{LegHandle, LegStats, MediaPlane};
 use crate::recording::store::RecordingStore;
-use crate::sip::dialog::Dialog;
 use crate::sip::digest::Guard;
 use crate::sip::stack::Stack;
 use crate::sip::trunks::Trunks;
@@ -74,7 +74,7 @@ pub(crate) struct Node {
     pub phones: RwLock<Phones>,
     /// The devices whose home node this is.
     pub home_devices: Mutex<HomeDevices>,
-    pub agent_lines: Mutex<AgentLines>,
+    pub agent_calls: AgentCalls,
     /// Checks the passwords of agents' phones, and knows the nonces in use.
     pub passwords: Mutex<Guard>,
     /// The newest owner of each routing partition. Media refuses commands of older ones.
@@ -89,7 +89,7 @@ pub(crate) struct Node {
     pub sites: Mutex<Sites>,
     /// The recordings of conversations.
     pub recordings: RecordingStore,
-    /// Programs of companies that say who calls.
+    /// The companies' CRM lookups.
     pub customers: CrmLookup,
     /// The processes of routing.
     pub routing: Vec<Channel>,
@@ -100,10 +100,10 @@ pub(crate) struct Node {
     listeners: Mutex<BTreeMap<LegHandle, mpsc::Sender<CallMessage>>>,
     /// The names that contacts have in the systems they come from.
     pub references: Mutex<References>,
-    /// The ownership under which new contacts begin.
-    generation: Mutex<Option<Arc<LeasedWriter>>>,
-    /// The ownership before that, until its contacts have ended.
-    before: Mutex<Option<Arc<LeasedWriter>>>,
+    /// The writer under which new contacts begin.
+    writer: Mutex<Option<Arc<LeasedWriter>>>,
+    /// The writer before that, until its contacts have ended.
+    previous_writer: Mutex<Option<Arc<LeasedWriter>>>,
 }
 
 impl Node {
@@ -130,6 +130,7 @@ impl Node {
             spool: Spool::new(spool, &platform.telemetry),
             customers: CrmLookup::new(allowed, config.lookup_token_dir.clone()),
             routing: queue_position::channels(&platform.endpoints.routing),
+            sites: Mutex::new(Sites::new(config.site.clone())),
             config,
             platform,
             audio,
@@ -139,7 +140,7 @@ impl Node {
             directory: RwLock::default(),
             phones: RwLock::default(),
             home_devices: Mutex::default(),
-            agent_lines: Mutex::default(),
+            agent_calls: AgentCalls::default(),
             passwords: Mutex::new(passwords),
             routing_owners: Mutex::default(),
             neighbours: Mutex::default(),
@@ -151,9 +152,8 @@ impl Node {
             dialogs: Mutex::default(),
             listeners: Mutex::default(),
             references: Mutex::default(),
-            sites: Mutex::default(),
-            generation: Mutex::default(),
-            before: Mutex::default(),
+            writer: Mutex::default(),
+            previous_writer: Mutex::default(),
         }
     }
 
@@ -176,29 +176,29 @@ impl Node {
         registered.into_iter().map(|(_, phone)| phone.contact_uri.clone()).collect()
     }
 
-    /// The ownership under which new contacts begin. `None` without a lease.
-    pub fn generation(&self) -> Option<Arc<LeasedWriter>> {
-        self.generation.lock().clone().filter(|generation| !generation.ended.is_cancelled())
+    /// The writer under which new contacts begin. `None` without a lease.
+    pub fn writer(&self) -> Option<Arc<LeasedWriter>> {
+        self.writer.lock().clone().filter(|writer| !writer.ended.is_cancelled())
     }
 
-    /// The ownership under which a contact may begin now. Also `None` while the node drains, while its lease is in
+    /// The writer under which a contact may begin now. Also `None` while the node drains, while its lease is in
     /// doubt, and while the spool is so full that the rest of its room is kept for the ends of contacts that are
     /// live.
-    pub fn open(&self) -> Option<Arc<LeasedWriter>> {
+    pub fn admitting_writer(&self) -> Option<Arc<LeasedWriter>> {
         let closed = self.draining.load(Ordering::Acquire) || self.spool.short_of_room();
-        self.generation().filter(|generation| !closed && generation.tenure().valid(self.now()))
+        self.writer().filter(|writer| !closed && writer.tenure().valid(self.now()))
     }
 
-    /// Begins an ownership. With `None`, the node takes no more contacts.
-    pub fn own(&self, generation: Option<Arc<LeasedWriter>>) {
-        if let Some(before) = std::mem::replace(&mut *self.generation.lock(), generation) {
-            *self.before.lock() = Some(before);
+    /// Sets the writer of a new lease. With `None`, the node takes no more contacts.
+    pub fn set_writer(&self, writer: Option<Arc<LeasedWriter>>) {
+        if let Some(before) = std::mem::replace(&mut *self.writer.lock(), writer) {
+            *self.previous_writer.lock() = Some(before);
         }
     }
 
-    /// Takes out the ownership before this one, whose contacts may still be live.
-    pub fn previous(&self) -> Option<Arc<LeasedWriter>> {
-        self.before.lock().take()
+    /// Takes out the writer before this one, whose contacts may still be live.
+    pub fn take_previous_writer(&self) -> Option<Arc<LeasedWriter>> {
+        self.previous_writer.lock().take()
     }
 
     pub fn contact_count(&self) -> usize {
@@ -206,13 +206,14 @@ impl Node {
     }
 
     /// How many contacts have no caller on a line.
-    pub fn away_count(&self) -> usize {
-        self.contacts.lock().away_count()
+    pub fn detached_count(&self) -> usize {
+        self.contacts.lock().detached_count()
     }
 
-    /// Whether the node takes one more contact of a company. `shared` when the cluster serves other companies too.
-    pub fn room_for(&self, company_id: &CompanyId, shared: bool) -> bool {
-        self.contacts.lock().room_for(company_id, self.config.contact_count_max, shared)
+    /// Whether the node has capacity for one more call of a company.
+    pub fn admits(&self, company_id: &CompanyId) -> bool {
+        let shared = self.directory.read().companies(self.now()).nth(1).is_some();
+        self.contacts.lock().admits(company_id, self.config.contact_count_max, shared)
     }
 
     pub fn contact(&self, contact_id: &ContactId) -> Option<mpsc::Sender<CallMessage>> {
@@ -229,39 +230,36 @@ impl Node {
     }
 
     /// Requests inside this dialog go to `contact` from now on.
-    pub fn expect(&self, call_id: &str, local_tag: &str, contact: mpsc::Sender<CallMessage>) {
+    pub fn route_dialog(&self, call_id: &str, local_tag: &str, contact: mpsc::Sender<CallMessage>) {
         self.dialogs.lock().insert((call_id.to_owned(), local_tag.to_owned()), contact);
     }
 
-    pub fn unexpect(&self, call_id: &str, local_tag: &str) {
+    pub fn unroute_dialog(&self, call_id: &str, local_tag: &str) {
         self.dialogs.lock().remove(&(call_id.to_owned(), local_tag.to_owned()));
     }
 
     /// A contact begins.
-    pub fn meet(
+    pub fn insert_contact(
         &self,
         contact_id: ContactId,
         company_id: Option<CompanyId>,
         contact: mpsc::Sender<CallMessage>,
     ) {
-        if self.contacts.lock().meet(contact_id, company_id, contact) {
+        if self.contacts.lock().insert(contact_id, company_id, contact) {
             self.platform.telemetry.gauge(names::CONTACTS_LIVE, &[]).add(1);
         }
     }
 
     /// The caller of a contact has hung up, and the contact goes on: media will call back.
-    pub fn part(&self, contact_id: &ContactId) {
-        self.contacts.lock().part(contact_id);
+    pub fn detach_contact(&self, contact_id: &ContactId) {
+        self.contacts.lock().detach(contact_id);
     }
 
     /// A contact is over.
-    pub fn forget(&self, contact_id: &ContactId, caller: Option<&Dialog>) {
+    pub fn remove_contact(&self, contact_id: &ContactId) {
         self.references.lock().forget(contact_id);
-        if self.contacts.lock().forget(contact_id).is_some() {
+        if self.contacts.lock().remove(contact_id) {
             self.platform.telemetry.gauge(names::CONTACTS_LIVE, &[]).add(-1);
-        }
-        if let Some(caller) = caller {
-            self.unexpect(&caller.call_id, &caller.local_tag);
         }
     }
 
@@ -270,18 +268,14 @@ impl Node {
         self.listeners.lock().get(&leg).cloned()
     }
 
-    /// Tells a contact from now on what becomes of its caller's audio.
-    pub fn listen(self: &Arc<Self>, leg: LegHandle, contact: &mpsc::Sender<CallMessage>) {
+    /// Sends the media plane's events of a leg to a call from now on.
+    pub fn listen(&self, leg: LegHandle, contact: &mpsc::Sender<CallMessage>) {
         self.listeners.lock().insert(leg, contact.clone());
-        if self.config.media_timeout_ms > 0 {
-            tokio::spawn(watch_audio(Arc::clone(self), leg, contact.clone()));
-        }
     }
 
     /// Closes a leg's ports.
     pub async fn free(&self, leg: LegHandle) {
         self.listeners.lock().remove(&leg);
-        self.agent_lines.lock().end(leg);
         match self.plane.free(leg).await {
             Ok(stats) => self.meter_audio(&stats),
             Err(error) => warn!(%error, "could not free a leg"),
@@ -323,9 +317,12 @@ impl Node {
 }
 
 /// Tells a contact when its caller has sent no audio for `media_timeout_ms`.
-async fn watch_audio(node: Arc<Node>, leg: LegHandle, contact: mpsc::Sender<CallMessage>) {
+pub(crate) async fn watch_audio(node: Arc<Node>, leg: LegHandle, contact: mpsc::Sender<CallMessage>) {
     let silence_max = Duration::from_millis(node.config.media_timeout_ms);
     let mut heard = 0;
+    if silence_max.is_zero() {
+        return;
+    }
     loop {
         tokio::time::sleep(silence_max).await;
         let Ok(stats) = node.plane.stats(leg).await else { return };

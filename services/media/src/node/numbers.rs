@@ -1,12 +1,10 @@
-//! Telephone numbers as trunks and phones write them.
-//!
-//! A number that cannot be read is kept as it came. It never becomes another country's: `84951234567` is a number in
-//! Moscow or one in Vietnam, and only the trunk's number plan can tell.
+//! Finds the trunk of an incoming call, and reads the numbers in its URIs by that trunk's number plan.
 
 use std::net::IpAddr;
 
 use trunkline_directory_rules::Directory;
-use trunkline_model::facts::{NumberPlan, Rewrite, Trunk};
+use trunkline_media_rules::number_plan;
+use trunkline_model::facts::{NumberPlan, Trunk};
 use trunkline_model::vocabulary::{PhoneNumber, Timestamp};
 
 use crate::sip::fields::Uri;
@@ -28,177 +26,16 @@ pub(crate) fn trunk_at<'a>(
     there.or_else(found).or_else(|| trunks.first().filter(|_| trunks.len() == 1).filter(named))
 }
 
+/// The user part of a URI with all parameters, as a number plan reads it.
+pub(crate) fn subscriber(uri: &str) -> Option<String> {
+    Uri::parse(uri).map(|uri| format!("{};{}", uri.user, uri.params))
+}
+
 /// The number in a URI. `home` is a number of the country that the call came to, for trunks without a number plan.
 pub(crate) fn of_uri(
     plan: Option<&NumberPlan>,
     uri: &str,
     home: Option<&PhoneNumber>,
 ) -> Option<PhoneNumber> {
-    let parsed = Uri::parse(uri)?;
-    let context = parsed.user.split(';').chain(parsed.params.split(';')).find_map(|part| {
-        let (name, context) = part.split_once('=')?;
-        (name.eq_ignore_ascii_case("phone-context") && context.starts_with('+')).then_some(context)
-    });
-    let digits = digits(&parsed.user)?;
-    if let Some(context) = context.filter(|_| !digits.starts_with('+')) {
-        // RFC 3966 §5.1.5: a local number is complete with its context. Some carriers leave the 0 of the area code in.
-        let local = digits.strip_prefix('0').unwrap_or(&digits);
-        return PhoneNumber::parse(&format!("{context}{local}")).ok();
-    }
-    read(plan, &digits, home)
-}
-
-/// The number that the digits mean, or the digits themselves.
-fn read(plan: Option<&NumberPlan>, digits: &str, home: Option<&PhoneNumber>) -> Option<PhoneNumber> {
-    let Some(plan) = plan else { return without_plan(digits, home) };
-    let rewritten = rewrite(&plan.incoming, digits);
-    let digits = rewritten.as_deref().unwrap_or(digits);
-    if digits.starts_with('+') {
-        return PhoneNumber::parse(digits).ok();
-    }
-    let behind = |prefix: &str| digits.strip_prefix(prefix).filter(|_| !prefix.is_empty());
-    let country = &plan.country;
-    let abroad = behind(&plan.international_prefix).map(|rest| format!("+{rest}"));
-    let national = behind(&plan.national_prefix).map(|rest| format!("+{country}{rest}"));
-    let whole = digits.starts_with(country.as_str()).then(|| format!("+{digits}"));
-    let bare = Some(format!("+{country}{digits}"));
-    let written = [abroad.clone(), national.clone(), whole, bare];
-    let valid = written.into_iter().flatten().find(|number| exists(number));
-    // A prefix says clearly what is meant, also for numbers that no list has.
-    let number = valid.or(abroad).or(national);
-    number.and_then(|number| PhoneNumber::parse(&number).ok()).or_else(|| PhoneNumber::as_sent(digits))
-}
-
-/// Without a plan, only a number with `+`, `00`, or the country code of the number that was called is clear.
-fn without_plan(digits: &str, home: Option<&PhoneNumber>) -> Option<PhoneNumber> {
-    if digits.starts_with('+') {
-        return PhoneNumber::parse(digits).ok();
-    }
-    let abroad = digits.strip_prefix("00").and_then(|rest| PhoneNumber::parse(&format!("+{rest}")).ok());
-    let code = home.and_then(country_code);
-    let ours = code.filter(|code| digits.starts_with(code.as_str()));
-    let ours = ours.and_then(|_| PhoneNumber::parse(&format!("+{digits}")).ok());
-    abroad.or(ours).or_else(|| PhoneNumber::as_sent(digits))
-}
-
-/// How a trunk writes a number.
-pub(crate) fn written(plan: Option<&NumberPlan>, number: &PhoneNumber) -> String {
-    let number = number.reveal();
-    let Some(plan) = plan else { return number.to_owned() };
-    if let Some(rewritten) = rewrite(&plan.outgoing, number) {
-        return rewritten;
-    }
-    match number.strip_prefix('+') {
-        Some(digits) if plan.national => match digits.strip_prefix(plan.country.as_str()) {
-            Some(rest) => format!("{}{rest}", plan.national_prefix),
-            None => format!("{}{digits}", plan.international_prefix),
-        },
-        _ => number.to_owned(),
-    }
-}
-
-/// A number that an agent dials on its phone, as people dial on the operator's first trunk.
-pub(crate) fn typed(directory: &Directory, user: &str, at: Timestamp) -> Option<PhoneNumber> {
-    let digits = digits(user)?;
-    let plan = directory.trunk(None, at).and_then(|trunk| trunk.number_plan.as_ref());
-    let home = directory.numbers(at).next().map(|it| &it.number);
-    read(plan, &digits, home).filter(PhoneNumber::is_e164)
-}
-
-/// The digits of a user part, with a leading `+` if there is one. `None` for a name.
-fn digits(user: &str) -> Option<String> {
-    let user = user.split(';').next()?;
-    let digits: String = user.chars().filter(|it| !matches!(it, '-' | '.' | ' ' | '(' | ')')).collect();
-    let plain = digits.strip_prefix('+').unwrap_or(&digits);
-    (!plain.is_empty() && plain.bytes().all(|it| it.is_ascii_digit())).then_some(digits)
-}
-
-fn rewrite(rules: &[Rewrite], digits: &str) -> Option<String> {
-    rules.iter().find_map(|rule| Some(format!("{}{}", rule.to, digits.strip_prefix(rule.from.as_str())?)))
-}
-
-/// Whether the country has numbers like this one.
-fn exists(number: &str) -> bool {
-    phonelib::is_valid_phone_number(number)
-}
-
-/// The country code of a number with its `+`.
-fn country_code(number: &PhoneNumber) -> Option<String> {
-    phonelib::extract_country(number.reveal()).map(|country| country.prefix.to_string())
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    fn plan(country: &str, national: &str, international: &str) -> NumberPlan {
-        NumberPlan {
-            country: country.to_owned(),
-            national_prefix: national.to_owned(),
-            international_prefix: international.to_owned(),
-            national: false,
-            incoming: Vec::new(),
-            outgoing: Vec::new(),
-        }
-    }
-
-    fn rule(from: &str, to: &str) -> Vec<Rewrite> {
-        vec![Rewrite { from: from.to_owned(), to: to.to_owned() }]
-    }
-
-    #[test]
-    fn a_number_is_read_as_its_trunk_writes_it_and_never_becomes_another_country_s() {
-        let (russia, germany) = (plan("7", "8", "810"), plan("49", "0", "00"));
-        let (italy, america) = (plan("39", "", "00"), plan("1", "1", "011"));
-        let short = NumberPlan { incoming: rule("9", "+79"), ..russia.clone() };
-        for (plan, uri, number) in [
-            (Some(&russia), "sip:84951234567@x", "+74951234567"),
-            (Some(&russia), "sip:74951234567@x", "+74951234567"),
-            (Some(&russia), "sip:4951234567@x", "+74951234567"),
-            (Some(&russia), "sip:+84901234567@x", "+84901234567"),
-            (Some(&russia), "sip:810493023125100@x", "+493023125100"),
-            (Some(&short), "sip:9161234567@x", "+79161234567"),
-            (Some(&germany), "sip:03023125100@x", "+493023125100"),
-            (Some(&germany), "sip:0074951234567@x", "+74951234567"),
-            (Some(&germany), "sip:493023125100@x", "+493023125100"),
-            (Some(&italy), "sip:0698765432@x", "+390698765432"),
-            (Some(&america), "sip:12125550100@x", "+12125550100"),
-            (Some(&america), "sip:2125550100@x", "+12125550100"),
-            (None, "sip:+4930123456@x", "+4930123456"),
-            (None, "sip:4930123456@x:5060", "+4930123456"),
-            (None, "sip:004930123456@x", "+4930123456"),
-            (None, "tel:+49-30-123456", "+4930123456"),
-            (None, "sip:%2B4930123456;npdi@x", "+4930123456"),
-            (None, "sip:3023125100;phone-context=+49@x;user=phone", "+493023125100"),
-            (None, "sip:03023125100;phone-context=+49@x;user=phone", "+493023125100"),
-            // Kept as they came.
-            (None, "sip:84951234567@x", "84951234567"),
-            (None, "sip:0301234567@x", "0301234567"),
-            (Some(&germany), "sip:1001@x", "1001"),
-        ] {
-            let home = PhoneNumber::parse("+493023125100").unwrap();
-            let read = of_uri(plan, uri, Some(&home)).map(|number| number.reveal().to_owned());
-            assert_eq!(read.as_deref(), Some(number), "{uri}");
-        }
-        for uri in ["sip:anna@x", "sip:x", "mailto:x"] {
-            assert_eq!(of_uri(None, uri, None), None, "{uri}");
-        }
-    }
-
-    #[test]
-    fn a_number_is_sent_as_its_trunk_wants_it() {
-        let russia = NumberPlan { national: true, ..plan("7", "8", "810") };
-        let own = NumberPlan { outgoing: rule("+7800", "*800"), ..plan("7", "8", "810") };
-        for (plan, number, sent) in [
-            (None, "+74951234567", "+74951234567"),
-            (Some(&russia), "+74951234567", "84951234567"),
-            (Some(&russia), "+493023125100", "810493023125100"),
-            (Some(&own), "+78001234567", "*8001234567"),
-            (Some(&own), "+74951234567", "+74951234567"),
-        ] {
-            assert_eq!(written(plan, &PhoneNumber::parse(number).unwrap()), sent, "{number}");
-        }
-        let kept = PhoneNumber::as_sent("84951234567").unwrap();
-        assert_eq!(written(Some(&russia), &kept), "84951234567", "it is called back as it came");
-    }
+    number_plan::parse(plan, &subscriber(uri)?, home)
 }

@@ -1,4 +1,4 @@
-//! The ownership of this node's lane in the contacts log. It begins when a lease is granted, and ends when facts can no
+//! The writer of this node's lane in the contacts log. It begins when a lease is granted, and ends when facts can no
 //! longer be stored. When the lease was lost, it goes on under the next one, with all contacts that no other node has taken
 //! over meanwhile.
 
@@ -26,7 +26,7 @@ const HELD_MAX: Duration = Duration::from_millis(20);
 pub(crate) struct LeasedWriter {
     /// One lane for each cell, in order.
     lanes: Vec<Lane>,
-    /// Cancelled when this ownership ends. Nothing more is recorded then, and every contact under it ends.
+    /// Cancelled when this writer ends. Nothing more is recorded then, and every contact under it ends.
     pub ended: CancellationToken,
     tenure: RwLock<Tenure>,
     epoch: watch::Sender<Epoch>,
@@ -44,26 +44,26 @@ struct Lane {
 
 /// A writer that is paused between two leases. Contacts that want to record a fact wait. When this is dropped, they end.
 pub(crate) struct PausedWriter {
-    pub generation: Arc<LeasedWriter>,
+    pub writer: Arc<LeasedWriter>,
     pub since: Instant,
     lanes: Vec<OwnedRwLockWriteGuard<SpooledWriter<ContactFact>>>,
 }
 
 impl PausedWriter {
     /// Lets the contacts go on under a new lease.
-    pub fn go_on(
+    pub fn resume(
         self,
         lease: &Lease,
         writers: Vec<SpooledWriter<ContactFact>>,
         moved: &BTreeSet<ContactId>,
     ) -> Arc<LeasedWriter> {
-        let Self { generation, lanes, .. } = self;
+        let Self { writer, lanes, .. } = self;
         let moved = moved.iter().map(ToString::to_string);
-        generation.moved.write().extend(moved);
-        *generation.tenure.write() = lease.tenure();
-        generation.epoch.send_replace(lease.epoch);
+        writer.moved.write().extend(moved);
+        *writer.tenure.write() = lease.tenure();
+        writer.epoch.send_replace(lease.epoch);
         lanes.into_iter().zip(writers).for_each(|(mut lane, writer)| *lane = writer);
-        generation
+        writer
     }
 }
 
@@ -86,27 +86,27 @@ impl LeasedWriter {
         self.tenure.read().clone()
     }
 
-    /// The epoch of the lease, which fences older ownerships. It changes when another lease is granted.
+    /// The epoch of the lease, which fences older writers. It changes when another lease is granted.
     pub fn epoch(&self) -> watch::Receiver<Epoch> {
         self.epoch.subscribe()
     }
 
     /// Waits until everything sent is durable, and ends the writers. What is not in the log stays in the spool.
-    pub async fn still(self: &Arc<Self>) -> PausedWriter {
+    pub async fn pause(self: &Arc<Self>) -> PausedWriter {
         let mut lanes = Vec::new();
         for lane in &self.lanes {
             let writer = Arc::clone(&lane.writer).write_owned().await;
             writer.end().await;
             lanes.push(writer);
         }
-        PausedWriter { generation: Arc::clone(self), since: Instant::now(), lanes }
+        PausedWriter { writer: Arc::clone(self), since: Instant::now(), lanes }
     }
 
     /// Records the facts of one decision. Returns when they are durable, in the log or in this node's spool. Many
     /// contacts record at the same time, and their facts become durable in groups.
     ///
     /// # Errors
-    /// When the facts cannot be made durable. This ownership ends then.
+    /// When the facts cannot be made durable. This writer ends then.
     pub async fn record(&self, cell: Cell, facts: Vec<Recorded<ContactFact>>) -> Result<(), SpoolError> {
         let appended = match self.lanes.get(cell.0 as usize) {
             Some(lane) => lane.append(facts, &self.moved).await,
@@ -135,15 +135,15 @@ impl LeasedWriter {
         if !first {
             return;
         }
-        let generation = Arc::clone(self);
+        let writer = Arc::clone(self);
         tokio::spawn(async move {
             tokio::time::sleep(HELD_MAX).await;
-            // On an error, `record` has logged it and ended this ownership.
-            drop(generation.record(cell, Vec::new()).await);
+            // On an error, `record` has logged it and ended this writer.
+            drop(writer.record(cell, Vec::new()).await);
         });
     }
 
-    /// Ends this ownership, and returns when it writes nothing more. The next ownership drains the spool.
+    /// Ends this writer, and returns when it writes nothing more. The next writer drains the spool.
     pub async fn end(&self) {
         self.ended.cancel();
         for lane in &self.lanes {

@@ -22,8 +22,8 @@ use trunkline_model::vocabulary::{CompanyId, ContactId};
 use self::encryption::EncryptingWriter;
 use self::store::RecordingName;
 use self::track::{Side, Track};
-use crate::call::message::CallMessage;
 use crate::node::Node;
+use crate::node::inbox::CallMessage;
 use crate::plane::ReceivedAudio;
 use crate::recording::voicemail::on_disk;
 

@@ -230,7 +230,7 @@ async fn of_dead_nodes(node: &Node) -> Vec<Device> {
     let own = &node.platform.node_id;
     let absent: BTreeSet<String> =
         node.neighbours.lock().absent().filter(|it| *it != own).map(NodeId::to_string).collect();
-    if absent.is_empty() || node.open().is_none() {
+    if absent.is_empty() || node.admitting_writer().is_none() {
         return Vec::new();
     }
     let mut devices = registered_where(node, |home, _, phone| {

@@ -48,11 +48,6 @@ impl Refreshing {
         invite.with("Session-Expires", format!("{};refresher=uas", INTERVAL.0 / 1_000))
     }
 
-    /// What a request asks for, if the other side makes the refreshes.
-    pub fn by_them(request: &Message, now: Timestamp) -> Option<Self> {
-        Self::asked(request, now).filter(|it| it.theirs)
-    }
-
     /// The interval for the next attempt, after the other side wanted a longer one (422).
     pub fn longer(refusal: &Message) -> Option<Millis> {
         refusal.value("min-se")?.split(';').next()?.trim().parse().ok().map(Millis::from_secs)

@@ -143,7 +143,7 @@ impl PhoneService for PhoneApi {
             let count_max = node.config.webrtc.connection_count_max;
             let mut registry = self.0.registry.lock();
             let full = registry.by_user.len() >= count_max || registry.visitors.live_count() >= count_max / 4;
-            if full || node.open().is_none() {
+            if full || node.admitting_writer().is_none() {
                 return Err(self.refuse(Unavailable, "NO_ROOM", "this media node takes no more visitors"));
             }
             // The limits come before the offer is read, so that malformed offers count against an address too.

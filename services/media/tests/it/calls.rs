@@ -150,7 +150,7 @@ async fn refused_calls_say_why_and_leave_their_two_facts() {
     }
     let mut unheard = caller.invite("4930111111", SALES, "refused-488");
     unheard.body =
-        b"v=0\r\no=- 1 1 IN IP4 127.0.0.1\r\ns=-\r\nc=IN IP4 127.0.0.1\r\nt=0 0\r\nm=audio 4 RTP/AVP 9\r\n"
+        b"v=0\r\no=- 1 1 IN IP4 127.0.0.1\r\ns=-\r\nc=IN IP4 127.0.0.1\r\nt=0 0\r\nm=audio 4 RTP/AVP 18\r\n"
             .to_vec();
     caller.send(&unheard).await;
     assert_eq!(caller.answer(Method::Invite).await.status(), Some(488));

@@ -35,6 +35,11 @@ pub(super) struct Call {
     pub(super) kept: Option<WaitingAgent>,
     /// Whether caller and agent hear each other.
     pub(super) bridged: bool,
+    /// The offer by which they were connected.
+    pub(super) connected: Option<OfferId>,
+    /// The agent that waits for the next callback call, and the leg of the last one.
+    pub(super) hears_ringback: Option<OfferId>,
+    pub(super) callback_leg: Option<LegId>,
 }
 
 impl Call {
@@ -51,6 +56,9 @@ impl Call {
             ringing: BTreeSet::new(),
             kept: None,
             bridged: false,
+            connected: None,
+            hears_ringback: None,
+            callback_leg: None,
         }
     }
 
@@ -83,7 +91,7 @@ impl Call {
 
     /// Whether the contact continues without a caller on the line, because a callback is pending.
     pub(super) fn away(&self) -> bool {
-        self.contact.outlives_its_node()
+        self.contact.survives_failover()
     }
 
     /// The caller sends a DTMF digit soon, which may lead somewhere.

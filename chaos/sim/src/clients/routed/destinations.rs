@@ -34,7 +34,7 @@ pub(super) fn onward(
     match to {
         Destination::Queue(queue_id) => NextDestination::Queue(Box::new(terms(directory, &queue_id, now))),
         Destination::Flow(flow_id) => NextDestination::Flow(Box::new(service(directory, &flow_id, now))),
-        Destination::Number(it) => NextDestination::Outside(Box::new(ExternalNumber {
+        Destination::Number(it) => NextDestination::External(Box::new(ExternalNumber {
             leg_id: LegId::from_name(&format!("x{:016x}", chance.next())).expect("letters and digits"),
             number: it.number,
             trunk_id: it.trunk_id,

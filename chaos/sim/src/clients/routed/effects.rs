@@ -1,7 +1,7 @@
 //! Carries out the effects that the contacts of a media node request.
 
 use trunkline_agent_state_rules::Action;
-use trunkline_media_rules::{Input, Output, Voicemail};
+use trunkline_media_rules::{Endpoint, HangUpCause, Input, LegRef, Output, Voicemail};
 use trunkline_model::facts::ReleaseOutcome;
 use trunkline_model::vocabulary::{AgentId, ContactId, Epoch, Millis, NodeId, OfferId};
 
@@ -37,7 +37,7 @@ impl Tenant<'_> {
                 let facts = call.recorded(at, now, facts);
                 call.waits_for = self.lane.append(outcome(self.epoch, facts), turn);
             }
-            Output::AnswerCaller => call.plan(now + Millis(50), Input::CallerAcked),
+            Output::Answer(LegRef::Caller) => call.plan(now + Millis(50), Input::CallerAcked),
             Output::Play { .. } => {
                 call.plan(now + Millis(300), Input::PromptFinished { played_ms: Millis(300) });
             }
@@ -47,16 +47,20 @@ impl Tenant<'_> {
                 let voicemail = Some(Voicemail { recorded_ms, byte_count, sha256 });
                 call.handle(now, Input::VoicemailKept { voicemail });
             }
-            Output::InviteAgent { offer_id, agent_id, .. } => {
+            Output::Dial { leg: LegRef::Agent(offer_id), to: Endpoint::Agent { agent_id, .. }, .. } => {
                 // In the probe who has served already leaves the call to the others.
                 let served = turn.sight.served.contains(&agent_id);
                 call.ring(now + if served { HESITATES } else { Millis::ZERO }, &offer_id, eager, turn.chance);
             }
-            Output::SilenceAgent { .. } if turn.has(Bug::LosersRingOn) => {}
-            Output::CancelAgent { offer_id } | Output::SilenceAgent { offer_id } => {
-                call.silence(now, &offer_id, turn.chance);
-            }
-            Output::Bridge { offer_id } => {
+            Output::HangUp { cause: HangUpCause::AnsweredElsewhere, .. } if turn.has(Bug::LosersRingOn) => {}
+            Output::HangUp { leg: LegRef::Agent(offer_id), .. } => call.silence(now, &offer_id, turn.chance),
+            Output::Connect(legs) => {
+                let [LegRef::Caller, LegRef::Agent(offer_id)] = &legs[..] else { return None };
+                // The two are connected again after each hold.
+                if call.connected.replace(offer_id.clone()).as_ref() == Some(offer_id) {
+                    return None;
+                }
+                let offer_id = offer_id.clone();
                 call.lets_go(&offer_id);
                 call.talk(now, &offer_id, eager, turn.chance);
                 let token = call.tokens.get(&offer_id).copied().unwrap_or_default();
@@ -66,41 +70,41 @@ impl Tenant<'_> {
                 let to = onward(&turn.sight.defined, to, &call.number, now, turn.chance);
                 call.handle(now, Input::Leave { visit, reason, to });
             }
-            Output::PartCaller => call.part_caller(),
-            Output::CallBack { leg_id, offer_id, .. } => {
+            Output::DetachCaller => call.part_caller(),
+            Output::Ringback(LegRef::Agent(offer_id)) => call.hears_ringback = Some(offer_id),
+            Output::Dial { leg: LegRef::Caller, leg_id, .. } => {
                 turn.effects.push(Effect::CalledBack { contact_id: contact_id.clone() });
-                call.call_back(now, &leg_id, offer_id, turn.chance);
+                let waiting = call.hears_ringback.take();
+                call.call_back(now, &leg_id, waiting, turn.chance);
+                call.callback_leg = Some(leg_id);
             }
-            Output::HangUpBack { leg_id } => {
-                call.hang_up(&leg_id);
+            Output::HangUp { leg: LegRef::Caller, cause: HangUpCause::Normal } => {
+                if let Some(leg_id) = call.callback_leg.take() {
+                    call.hang_up(&leg_id);
+                }
                 call.part_caller();
             }
-            Output::CallOutside { leg_id, .. } => call.call_outside(now, &leg_id, turn.chance),
-            Output::HangUpOutside { leg_id } => call.hang_up(&leg_id),
+            Output::Dial { leg: LegRef::External(leg_id), .. } => call.call_outside(now, &leg_id, turn.chance),
+            Output::HangUp { leg: LegRef::External(leg_id), .. } => call.hang_up(&leg_id),
             Output::RequestAccept { .. } | Output::Hold { .. } | Output::Release { .. } => {
                 return self.ask(call, output, turn);
             }
             // Audio and the remote ends of dialogs, which the simulation does not model.
-            Output::RingCaller
-            // No node takes calls over here.
-            | Output::Regain(_)
-            | Output::RefuseCaller { .. }
-            | Output::ByeCaller { .. }
+            Output::Ring(_)
+            | Output::Answer(_)
+            | Output::HangUp { .. }
+            | Output::Ringback(_)
             | Output::Music { .. }
+            // No node takes calls over here, no agent consults, and no supervisor monitors.
+            | Output::Resume(_)
+            | Output::Dial { .. }
+            | Output::HoldMusic { .. }
+            | Output::Monitor { .. }
+            | Output::Consulting { .. }
             // No flow here has steps.
             | Output::Ask { .. }
             | Output::Language { .. }
             | Output::Note { .. }
-            | Output::AckAgent { .. }
-            | Output::ByeAgent { .. }
-            | Output::RingToAgent { .. }
-            | Output::Connect(_)
-            // No agent consults anybody here.
-            | Output::CallAside { .. }
-            | Output::ChangeLine { .. }
-            | Output::Consulting { .. }
-            | Output::JoinOutside { .. }
-            | Output::Unbridge
             | Output::OfferRefused { .. }
             | Output::BeginRecording { .. }
             | Output::PauseRecording { .. }

@@ -187,7 +187,7 @@ impl Node {
             }
             call.tick(turn.now);
             let mut over = false;
-            let free = |call: &Call| call.outputs.front().is_some_and(|it| !it.stands_on_facts());
+            let free = |call: &Call| call.outputs.front().is_some_and(|it| !it.needs_durable_facts());
             while !over && (free(call) || tenure.lane.durable(call.waits_for)) {
                 let Some(output) = call.outputs.pop_front() else { break };
                 over = output == Output::Closed;

@@ -4,8 +4,8 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use trunkline_agent_state_rules::{Action, Reservation};
 use trunkline_media_rules::{
-    Contact, FailoverAction, Input, LiveContact, LiveContacts, OtherSide, Output, ResumedCallback, TakenOver,
-    with_dialogs,
+    Contact, FailoverAction, Input, LegRef, LiveContact, LiveContacts, OtherSide, Output, ResumedCallback,
+    TakenOver, with_dialogs,
 };
 use trunkline_model::facts::UNCONFIRMED_GRACE;
 use trunkline_model::facts::{ContactFact, Outcome, ReleaseOutcome, SipDialog};
@@ -146,8 +146,10 @@ impl Cluster {
             Output::Release { offer_id, agent_id, token, outcome } => {
                 self.release(agent_id, offer_id, token, outcome)
             }
-            Output::Bridge { .. } => drop(self.bridged.insert(contact_id.clone())),
-            Output::LeadOut { visit, reason, to } => {
+            Output::Connect(legs) if matches!(legs[..], [LegRef::Caller, LegRef::Agent(_)]) => {
+                self.bridged.insert(contact_id.clone());
+            }
+            Output::ResolveExit { visit, reason, to } => {
                 let to = setup::onward(&self.directory, to);
                 self.input(contact_id, Input::Leave { visit, reason, to });
             }
@@ -230,8 +232,8 @@ impl Cluster {
             };
             return self.start_contact(id, Input::Resumed(Box::new(resumed)));
         }
-        let call = match contact.fate(self.now) {
-            FailoverAction::GoesOn(call) if self.now.since(lost_at) <= LAPSES_AFTER + UNCONFIRMED_GRACE => {
+        let call = match contact.failover_action(self.now) {
+            FailoverAction::Continue(call) if self.now.since(lost_at) <= LAPSES_AFTER + UNCONFIRMED_GRACE => {
                 *call
             }
             _ => return self.record(lost_at, contact.lost(id, lost_at, None)),

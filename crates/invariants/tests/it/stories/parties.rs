@@ -2,8 +2,8 @@
 
 use trunkline_agent_state_rules::{Action, Activity, WrapUpDraft};
 use trunkline_media_rules::{
-    CallSignal, ConsultedParty, HANDED_ON_FOR, IncomingCall, Input, OpenedContact, Output, Plan, Target,
-    Transfer, placed_terms,
+    CallSignal, ConsultedParty, Endpoint, HangUpCause, IncomingCall, Input, LegRef, OpenedContact, Output,
+    Plan, TRANSFER_WAIT_MAX, Target, Transfer, placed_terms,
 };
 use trunkline_model::facts::{About, CallFailure};
 use trunkline_model::samples::{id, phone};
@@ -66,10 +66,12 @@ impl Cluster {
         let (soon, rung) = (self.now + Millis(50), self.now + self.random.secs(1, 8));
         let roll = self.random.index(100);
         match output {
-            Output::AnswerCaller => call.pending.push((soon, Input::CallerAcked)),
+            Output::Answer(LegRef::Caller) => call.pending.push((soon, Input::CallerAcked)),
             Output::Play { .. } => call.pending.push((soon, Input::PromptFinished { played_ms: Millis(50) })),
-            Output::Regain(line) => call.pending.push((soon, Input::Regained { line, answered: roll < 92 })),
-            Output::InviteAgent { offer_id, .. } => {
+            Output::Resume(line) => {
+                call.pending.push((soon, Input::LegResumed { leg: line, answered: roll < 92 }))
+            }
+            Output::Dial { leg: LegRef::Agent(offer_id), .. } => {
                 call.pending.push((soon, Input::AgentAlerting { offer_id: offer_id.clone() }));
                 match roll {
                     0..88 => call.pending.push((rung, Input::AgentAnswered { offer_id })),
@@ -77,22 +79,19 @@ impl Cluster {
                     _ => {}
                 }
             }
-            Output::CallBack { leg_id, .. }
-            | Output::CallAside { leg_id, .. }
-            | Output::CallOutside { leg_id, .. } => {
+            Output::Dial { leg_id, to: Endpoint::Number { .. }, .. } => {
                 let signal =
                     if roll < 70 { CallSignal::Answered } else { CallSignal::Failed(CallFailure::Busy) };
                 call.pending.push((rung, Input::Called { leg_id, signal }));
                 call.caller_on_line |= roll < 70;
                 call.decides_at = call.decides_at.max(rung + Millis(1_000));
             }
-            Output::PartCaller => call.caller_on_line = false,
-            Output::HangUpBack { leg_id: ended } => {
+            Output::DetachCaller => call.caller_on_line = false,
+            Output::HangUp { leg: LegRef::Caller, cause: HangUpCause::Normal } => {
                 call.caller_on_line = false;
-                call.pending
-                    .retain(|(_, it)| !matches!(it, Input::Called { leg_id, .. } if *leg_id == ended));
+                call.pending.retain(|(_, it)| !matches!(it, Input::Called { .. }));
             }
-            Output::CancelAgent { offer_id: ended } | Output::SilenceAgent { offer_id: ended } => {
+            Output::HangUp { leg: LegRef::Agent(ended), .. } => {
                 call.pending
                     .retain(|(_, it)| !matches!(it, Input::AgentAnswered { offer_id } if *offer_id == ended));
             }
@@ -112,9 +111,9 @@ impl Cluster {
             (None, ..) => None,
             (Some((agent_id, queue_id)), None, _) => self.agent_step(contact_id, agent_id, queue_id),
             (_, Some(false), 0..70) => None,
-            (_, Some(_), 0..30) => Some(Input::Join),
-            (_, Some(_), 30..55 | 70..76) => Some(Input::HandOver),
-            (_, Some(_), 55..70 | 76..84) => Some(Input::Resume),
+            (_, Some(_), 0..30) => Some(Input::Conference),
+            (_, Some(_), 30..55 | 70..76) => Some(Input::CompleteTransfer),
+            (_, Some(_), 55..70 | 76..84) => Some(Input::CancelConsultation),
             (_, Some(_), 84..92) => Some(Input::CallerBye),
             (_, Some(_), _) => self.agent_hangs_up(contact_id),
         };
@@ -140,7 +139,7 @@ impl Cluster {
             }
             52..58 if queue_id == sales => Some(transfer(Target::Queue(support.clone()), support, None)),
             58..63 => {
-                let owner = Owner { agent_id: colleague.clone()?, until: self.now + HANDED_ON_FOR };
+                let owner = Owner { agent_id: colleague.clone()?, until: self.now + TRANSFER_WAIT_MAX };
                 Some(transfer(Target::Agent(colleague?), queue_id, Some(owner)))
             }
             63..80 => Some(Input::Consult(ConsultedParty::Agent(colleague?))),
@@ -148,7 +147,7 @@ impl Cluster {
                 leg_id: self.node.new_leg(),
                 number: phone("+4940555123"),
             })),
-            83..88 => Some(Input::TakeCaller { supervisor_id: colleague? }),
+            83..88 => Some(Input::TakeOver { supervisor_id: colleague? }),
             _ => {
                 let draft = WrapUpDraft { code: self.random.one_of(&CODES).to_owned(), note: String::new() };
                 self.send(Event::Request(Action::SaveWrapUpDraft { agent_id, offer_id: None, draft }));

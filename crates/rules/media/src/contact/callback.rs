@@ -7,7 +7,7 @@
 use super::{AfterPrompt, Call, Contact, IvrResult, Phase, Timer, Timers};
 use crate::input::{CallSignal, Offer, ResumedCallback, Service};
 use crate::offer_leg::release;
-use crate::output::Output;
+use crate::output::{Endpoint, LegRef, Output};
 use trunkline_model::facts::{CallFailure, ContactFact, FlowOutReason, ReleaseOutcome};
 use trunkline_model::vocabulary::{
     AgentId, CalledFirst, CallerDigest, ContactEndCause, ContactId, LegId, OfferId, Party, Promise, Timestamp,
@@ -65,15 +65,15 @@ impl Contact {
         self.call.as_ref().and_then(|call| call.callback.as_ref())
     }
 
-    /// Whether the contact outlives its media node: it is written, or its caller waits for a callback and is not on
+    /// Whether the contact outlives its media node: it is digital, or its caller waits for a callback and is not on
     /// the line.
-    pub fn outlives_its_node(&self) -> bool {
+    pub fn survives_failover(&self) -> bool {
         let promised = self.is_away() && self.placed_by().is_none();
-        (promised || self.is_written()) && !matches!(self.phase, Phase::Over)
+        (promised || self.is_digital()) && !matches!(self.phase, Phase::Over)
     }
 
     /// Whether a promised callback is still owed: the caller has not been connected, on the line or not.
-    pub(super) fn keeps_promise(&self) -> bool {
+    pub(super) fn has_pending_callback(&self) -> bool {
         let waits =
             matches!(self.phase, Phase::Queued { .. } | Phase::Promised(_) | Phase::CallingBack { .. });
         self.promised().is_some() && (waits || self.is_promised())
@@ -130,7 +130,7 @@ impl Contact {
         call.callback = Some(Callback { called_count, on_line: true, ..Callback::new(promise, now, None) });
         if prompt.is_empty() {
             self.record(now, facts);
-            self.outputs.push_back(Output::ByeCaller { cause: ContactEndCause::FlowedOut });
+            self.outputs.push_back(Output::hang_up_caller(ContactEndCause::FlowedOut));
             return self.hung_up(now, place);
         }
         facts.push(ContactFact::PromptStarted { contact_id, prompt: prompt.clone() });
@@ -142,7 +142,7 @@ impl Contact {
     }
 
     /// The caller does not hear the end of the last prompt: it hung up, or media hangs up for this cause.
-    pub(super) fn hung_up_promised(&mut self, now: Timestamp, cause: Option<ContactEndCause>) {
+    pub(super) fn hung_up_with_callback(&mut self, now: Timestamp, cause: Option<ContactEndCause>) {
         match (std::mem::take(&mut self.phase), &self.call) {
             (
                 Phase::Prompting { service, prompt, since, then: AfterPrompt::Back { visit, enqueued_at } },
@@ -150,7 +150,7 @@ impl Contact {
             ) => {
                 let (contact_id, played_ms) = (call.contact_id.clone(), now.since(since));
                 self.record(now, vec![ContactFact::PromptFinished { contact_id, prompt, played_ms }]);
-                self.outputs.extend(cause.map(|cause| Output::ByeCaller { cause }));
+                self.outputs.extend(cause.map(Output::hang_up_caller));
                 self.hung_up(now, QueuePlace { service, visit, enqueued_at });
             }
             (other, _) => self.phase = other,
@@ -162,7 +162,7 @@ impl Contact {
         if let Some(callback) = self.call.as_mut().and_then(|call| call.callback.as_mut()) {
             callback.on_line = false;
         }
-        self.outputs.push_back(Output::PartCaller);
+        self.outputs.push_back(Output::DetachCaller);
         self.queue_again(now, place, now);
     }
 
@@ -190,7 +190,7 @@ impl Contact {
         self.begin_visit(now, service, visit + 1, enqueued_at);
     }
 
-    pub(super) fn may_be_called(&mut self, now: Timestamp) {
+    pub(super) fn callback_due(&mut self, now: Timestamp) {
         match std::mem::take(&mut self.phase) {
             Phase::Promised(place) => self.queue_again(now, place, now),
             other => self.phase = other,
@@ -249,7 +249,7 @@ impl Contact {
     }
 
     /// Gives the offered agent back, and calls the caller. The caller then waits at the front of the queue.
-    pub(super) fn call_before(&mut self, now: Timestamp, offer: Offer) {
+    pub(super) fn call_caller_first(&mut self, now: Timestamp, offer: Offer) {
         let Some(call) = &self.call else { return };
         let withdrawn = ContactFact::OfferWithdrawn {
             contact_id: call.contact_id.clone(),
@@ -258,7 +258,7 @@ impl Contact {
             by: Party::System,
         };
         let released = release(&offer, ReleaseOutcome::CallerGone);
-        self.past.push(offer.offer_id, None, true);
+        self.past.push(offer.offer_id, None);
         if let Some((place, since)) = self.leave_place() {
             let mut facts = vec![withdrawn];
             facts.extend(self.flowed_out(now, &place, since, FlowOutReason::CallbackBegun));
@@ -271,7 +271,7 @@ impl Contact {
     pub(super) fn agent_waits(&mut self, now: Timestamp, offer: Offer, facts: Vec<ContactFact>) {
         let offer_id = offer.offer_id.clone();
         if let Some((place, visit_since)) = self.leave_place() {
-            self.outputs.push_back(Output::RingToAgent { offer_id });
+            self.outputs.push_back(Output::Ringback(LegRef::Agent(offer_id)));
             self.call_back(now, place, Some(WaitingAgent { offer, visit_since }), facts);
         }
     }
@@ -293,8 +293,8 @@ impl Contact {
         facts.push(ContactFact::CallbackBegun { contact_id, leg_id: leg_id.clone(), attempt });
         self.record(now, facts);
         self.timers.set(Timer::RingLimit, until);
-        let offer_id = waits.as_ref().map(|it| it.offer.offer_id.clone());
-        self.outputs.push_back(Output::CallBack { leg_id: leg_id.clone(), number, trunk_id, offer_id });
+        let to = Endpoint::Number { number, trunk_id, forwarded: false };
+        self.outputs.push_back(Output::Dial { leg: LegRef::Caller, leg_id: leg_id.clone(), to });
         self.phase = Phase::CallingBack { place, leg_id, since: now, waits };
     }
 
@@ -348,16 +348,17 @@ impl Contact {
             waited_ms: now.since(visit_since),
         };
         // Talk time counts from here, as with every contact.
-        self.outputs.push_back(Output::Bridge { offer_id: offer.offer_id.clone() });
+        self.outputs.push_back(Output::connect_agent(offer.offer_id.clone()));
         self.record(now, vec![answered, connected]);
         let place = QueuePlace { service, visit, enqueued_at };
-        self.phase = Phase::Talking { place, offer, since: now, held_by: Vec::new(), aside: None };
+        self.talk(place, offer, now, Vec::new());
         self.record_by_rule(now);
     }
 
     /// The caller did not answer. The waiting agent is free, and the contact tries again later or ends.
     pub(super) fn not_reached(&mut self, now: Timestamp, reason: CallFailure) {
-        let Some((place, mut facts, effects)) = self.give_call_up(now, reason, FlowOutReason::CallbackFailed)
+        let Some((place, mut facts, effects)) =
+            self.cancel_callback_call(now, reason, FlowOutReason::CallbackFailed)
         else {
             return;
         };
@@ -378,7 +379,7 @@ impl Contact {
 
     /// Ends a call to the caller. Returns the contact's place, the facts to record, and the effects to have after
     /// them.
-    pub(super) fn give_call_up(
+    pub(super) fn cancel_callback_call(
         &mut self,
         now: Timestamp,
         reason: CallFailure,
@@ -394,25 +395,16 @@ impl Contact {
         self.timers.cancel(&Timer::RingLimit);
         let contact_id = self.call.as_ref()?.contact_id.clone();
         let rang_ms = now.since(since);
-        let mut facts =
-            vec![ContactFact::CallbackFailed { contact_id, leg_id: leg_id.clone(), reason, rang_ms }];
-        let mut effects = vec![Output::HangUpBack { leg_id }];
+        let mut facts = vec![ContactFact::CallbackFailed { contact_id, leg_id, reason, rang_ms }];
+        let mut effects = vec![Output::hang_up(LegRef::Caller)];
         if let Some(WaitingAgent { offer, visit_since }) = waits {
             facts.extend(self.flowed_out(now, &place, visit_since, left));
-            effects.push(Output::ByeAgent { offer_id: offer.offer_id.clone() });
+            effects.push(Output::hang_up(LegRef::Agent(offer.offer_id.clone())));
             // Agent and caller did not talk, so there is nothing to wrap up.
             effects.push(release(&offer, ReleaseOutcome::CallerGone));
-            self.past.push(offer.offer_id, None, true);
+            self.past.push(offer.offer_id, None);
         }
         Some((place, facts, effects))
-    }
-
-    /// The offer of the agent that hears the caller's phone ring.
-    pub fn waiting_agent(&self) -> Option<&OfferId> {
-        match &self.phase {
-            Phase::CallingBack { waits: Some(waits), .. } => Some(&waits.offer.offer_id),
-            _ => None,
-        }
     }
 
     /// Whether the agent of this offer hears the caller's phone ring.
@@ -422,25 +414,25 @@ impl Contact {
 
     /// The node stops. The promise stands: the node's next run keeps it, also to a caller who is still on the line.
     pub(super) fn suspend(&mut self, now: Timestamp) {
-        self.hung_up_promised(now, Some(ContactEndCause::Drained));
+        self.hung_up_with_callback(now, Some(ContactEndCause::Drained));
         if matches!(self.phase, Phase::Over) {
             return;
         }
         let on_line = !self.is_away();
         if let Some((_, facts, effects)) =
-            self.give_call_up(now, CallFailure::TakenBack, FlowOutReason::Drained)
+            self.cancel_callback_call(now, CallFailure::TakenBack, FlowOutReason::Drained)
         {
             self.record(now, facts);
             self.outputs.extend(effects);
         }
         self.end_round(now);
-        let mut facts = self.fall_silent(now);
+        let mut facts = self.stop_announcements(now);
         if let Some((place, since)) = self.leave_place() {
             facts.extend(self.flowed_out(now, &place, since, FlowOutReason::Drained));
             self.record(now, facts);
         }
         if on_line {
-            self.outputs.extend([Output::ByeCaller { cause: ContactEndCause::Drained }, Output::PartCaller]);
+            self.outputs.extend([Output::hang_up_caller(ContactEndCause::Drained), Output::DetachCaller]);
         }
         self.timers = Timers::default();
         self.phase = Phase::Over;
@@ -476,9 +468,9 @@ impl Contact {
             caller_digest,
             callback: Some(callback),
             owner,
-            written: false,
+            digital: false,
             transferred: false,
-            walked: IvrResult::default(),
+            ivr: IvrResult::default(),
         });
         self.queue_again(now, QueuePlace { service, visit, enqueued_at }, now.max(promised_at));
     }

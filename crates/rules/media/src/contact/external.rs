@@ -3,7 +3,7 @@
 use super::callback::QueuePlace;
 use super::{Contact, End, Phase, Timer};
 use crate::input::{CallSignal, ExternalNumber};
-use crate::output::Output;
+use crate::output::{Endpoint, LegRef, Output};
 use trunkline_model::facts::{CallFailure, ContactFact};
 use trunkline_model::vocabulary::{ContactEndCause, LegId, Party, Timestamp};
 
@@ -18,15 +18,15 @@ pub(super) enum Stage {
 
 impl Contact {
     /// Calls a number after `facts`. The caller hears ringing.
-    pub(super) fn call_outside(
+    pub(super) fn dial_external(
         &mut self,
         now: Timestamp,
         place: QueuePlace,
-        outside: Box<ExternalNumber>,
+        external: Box<ExternalNumber>,
         mut facts: Vec<ContactFact>,
     ) {
         let Some(call) = &self.call else { return };
-        let ExternalNumber { leg_id, number, trunk_id, ring_ms, .. } = (*outside).clone();
+        let ExternalNumber { leg_id, number, trunk_id, ring_ms, .. } = (*external).clone();
         facts.push(ContactFact::OutsideCalled {
             contact_id: call.contact_id.clone(),
             company_id: place.service.company_id.clone(),
@@ -35,16 +35,18 @@ impl Contact {
         });
         self.record(now, facts);
         self.timers.set(Timer::RingLimit, now + ring_ms);
-        self.outputs.push_back(Output::CallOutside { leg_id, number, trunk_id });
-        self.phase = Phase::Outside { place, outside, stage: Stage::Ringing(now) };
+        let (leg, to) =
+            (LegRef::External(leg_id.clone()), Endpoint::Number { number, trunk_id, forwarded: true });
+        self.outputs.extend([Output::Ringback(LegRef::Caller), Output::Dial { leg, leg_id, to }]);
+        self.phase = Phase::External { place, external, stage: Stage::Ringing(now) };
     }
 
     /// The number answered, refused or hung up.
-    pub(super) fn outside(&mut self, now: Timestamp, called: &LegId, signal: CallSignal) {
-        let (Phase::Outside { place, outside, stage }, Some(call)) = (&mut self.phase, &self.call) else {
+    pub(super) fn external_signal(&mut self, now: Timestamp, called: &LegId, signal: CallSignal) {
+        let (Phase::External { place, external, stage }, Some(call)) = (&mut self.phase, &self.call) else {
             return;
         };
-        if outside.leg_id != *called {
+        if external.leg_id != *called {
             return;
         }
         match (signal, *stage) {
@@ -61,9 +63,10 @@ impl Contact {
                 };
                 self.timers.cancel(&Timer::RingLimit);
                 self.record(now, vec![connected]);
-                self.outputs.push_back(Output::JoinOutside { leg_id: called.clone() });
+                self.outputs
+                    .push_back(Output::Connect(vec![LegRef::Caller, LegRef::External(called.clone())]));
             }
-            (CallSignal::Failed(reason), Stage::Ringing(_)) => self.outside_failed(now, reason),
+            (CallSignal::Failed(reason), Stage::Ringing(_)) => self.external_failed(now, reason),
             (CallSignal::HungUp, Stage::Talking(_)) => {
                 self.end(now, End { cause: ContactEndCause::FlowedOut, by: Party::Outside, flow_out: None });
             }
@@ -72,35 +75,35 @@ impl Contact {
     }
 
     /// The number did not answer: the contact goes on to the next destination of its plan.
-    pub(super) fn outside_failed(&mut self, now: Timestamp, reason: CallFailure) {
+    pub(super) fn external_failed(&mut self, now: Timestamp, reason: CallFailure) {
         match (std::mem::take(&mut self.phase), &self.call) {
-            (Phase::Outside { place, outside, stage: Stage::Ringing(since) }, Some(call)) => {
-                let leg_id = outside.leg_id.clone();
+            (Phase::External { place, external, stage: Stage::Ringing(since) }, Some(call)) => {
+                let leg_id = external.leg_id.clone();
                 let (contact_id, rang_ms) = (call.contact_id.clone(), now.since(since));
                 self.timers.cancel(&Timer::RingLimit);
                 let failed =
                     ContactFact::OutsideFailed { contact_id, leg_id: leg_id.clone(), reason, rang_ms };
                 self.record(now, vec![failed]);
-                self.outputs.push_back(Output::HangUpOutside { leg_id });
+                self.outputs.push_back(Output::hang_up(LegRef::External(leg_id)));
                 self.outputs.push_back(Output::Music { class: place.service.music.clone() });
-                self.go_on(now, place, outside.otherwise, Vec::new());
+                self.go_on(now, place, external.otherwise, Vec::new());
             }
             (other, _) => self.phase = other,
         }
     }
 
     /// The facts and effects that end the call to the number, when the contact ends.
-    pub(super) fn end_outside(
+    pub(super) fn end_external(
         &self,
         now: Timestamp,
         place: QueuePlace,
-        outside: ExternalNumber,
+        external: ExternalNumber,
         stage: Stage,
         by: Party,
     ) -> (Vec<ContactFact>, Vec<Output>) {
-        let (Some(call), leg_id) = (&self.call, outside.leg_id) else { return Default::default() };
+        let (Some(call), leg_id) = (&self.call, external.leg_id) else { return Default::default() };
         let contact_id = call.contact_id.clone();
-        let hang_up = (by != Party::Outside).then(|| Output::HangUpOutside { leg_id: leg_id.clone() });
+        let hang_up = (by != Party::Outside).then(|| Output::hang_up(LegRef::External(leg_id.clone())));
         match stage {
             Stage::Ringing(since) => {
                 let (reason, rang_ms) = (CallFailure::TakenBack, now.since(since));
@@ -117,7 +120,7 @@ impl Contact {
                     talked_ms: now.since(since),
                     by,
                 };
-                (vec![disconnected], std::iter::once(Output::Unbridge).chain(hang_up).collect())
+                (vec![disconnected], std::iter::once(Output::Connect(Vec::new())).chain(hang_up).collect())
             }
         }
     }

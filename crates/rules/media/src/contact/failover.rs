@@ -1,12 +1,13 @@
 //! A call whose media node was lost goes on at another one, or at the node's next run. The parties are invited again in
-//! their old dialogs. A party that does not answer ends the call.
+//! their old dialogs. If the agent does not answer, the caller waits for its device (`agent_line.rs`). Any other party that
+//! does not answer ends the call.
 
 use super::callback::QueuePlace;
 use super::external::Stage;
 use super::recording::Recordings;
 use super::{Call, Contact, End, IvrResult, Phase};
+use crate::failover::lost_call::{LostCall, OtherSide};
 use crate::input::{ExternalNumber, NextDestination, Offer, TakenOver};
-use crate::lost_call::{LostCall, OtherSide};
 use crate::output::{LegRef, Output};
 use trunkline_model::facts::{ContactFact, FlowOutReason};
 use trunkline_model::vocabulary::{CallerDigest, ContactEndCause, Millis, Party, Timestamp};
@@ -19,32 +20,32 @@ impl Contact {
         }
         let TakenOver { contact_id, node_id, service, call, token, lost_at, interrupted } = taken;
         let LostCall { visit, enqueued_at, priority, language, caller, leg_id, .. } = call;
-        let LostCall { recording_count, recorded, other, .. } = call;
+        let LostCall { recording_count, recorded, paused, other, .. } = call;
         let company_id = service.company_id.clone();
         let call = Call {
             contact_id,
             node_id,
             leg_id,
-            walked: IvrResult::again(caller.clone(), priority, &service.queue),
+            ivr: IvrResult::again(caller.clone(), priority, &service.queue),
             caller_digest: caller.map(|caller| CallerDigest::of(&company_id, &caller)),
             company_id: Some(company_id),
             callback: None,
             owner: None,
-            written: false,
+            digital: false,
             transferred: false,
         };
         let requested = call.queue_requested_again(&service, visit + 1, enqueued_at);
         self.call = Some(call);
-        self.recordings = Recordings::after(recording_count);
+        self.recordings = Recordings::after(recording_count, paused);
         // The parties are invited before anything is recorded: they hear nothing until they answer.
-        self.outputs.push_back(Output::Regain(LegRef::Caller));
+        self.outputs.push_back(Output::Resume(LegRef::Caller));
         match &other {
             OtherSide::Queue => {}
             OtherSide::Agent { offer_id, .. } => {
-                self.outputs.push_back(Output::Regain(LegRef::Agent(offer_id.clone())));
+                self.outputs.push_back(Output::Resume(LegRef::Agent(offer_id.clone())));
             }
-            OtherSide::Outside { leg_id, .. } => {
-                self.outputs.push_back(Output::Regain(LegRef::Outside(leg_id.clone())));
+            OtherSide::External { leg_id, .. } => {
+                self.outputs.push_back(Output::Resume(LegRef::External(leg_id.clone())));
             }
         }
         self.record(lost_at, interrupted);
@@ -60,21 +61,22 @@ impl Contact {
             OtherSide::Agent { offer_id, agent_id, leg_id, since, held_by, .. } => {
                 let audio = match held_by.contains(&Party::Agent) {
                     true => Output::Music { class: service.music.clone() },
-                    false => Output::Bridge { offer_id: offer_id.clone() },
+                    false => Output::connect_agent(offer_id.clone()),
                 };
                 let offer =
                     Offer { offer_id, agent_id, token, visit, expires_at: since, leg_id, device_uri: None };
                 let place = QueuePlace { service, visit, enqueued_at };
-                self.phase = Phase::Talking { place, offer, since, held_by, aside: None };
+                self.talk(place, offer, since, held_by);
                 // Before the audio: nothing is kept of what is said while the recording is paused.
-                if let Some(paused) = recorded {
-                    self.record_again(now, paused);
+                if recorded {
+                    self.continue_recording(now);
                 }
                 self.outputs.push_back(audio);
             }
-            OtherSide::Outside { leg_id, number, since, .. } => {
-                self.outputs.push_back(Output::JoinOutside { leg_id: leg_id.clone() });
-                let outside = ExternalNumber {
+            OtherSide::External { leg_id, number, since, .. } => {
+                self.outputs
+                    .push_back(Output::Connect(vec![LegRef::Caller, LegRef::External(leg_id.clone())]));
+                let external = ExternalNumber {
                     leg_id,
                     number,
                     trunk_id: None,
@@ -83,25 +85,28 @@ impl Contact {
                 };
                 let place = QueuePlace { service, visit, enqueued_at };
                 self.phase =
-                    Phase::Outside { place, outside: Box::new(outside), stage: Stage::Talking(since) };
+                    Phase::External { place, external: Box::new(external), stage: Stage::Talking(since) };
             }
         }
     }
 
     /// A party that was invited again has answered, or has not.
-    pub(super) fn regained(&mut self, now: Timestamp, line: &LegRef, answered: bool) {
+    pub(super) fn leg_resumed(&mut self, now: Timestamp, leg: &LegRef, answered: bool) {
         let Some(call) = &self.call else { return };
-        let (leg_id, party, agent_id) = match (line, &self.phase) {
+        let (leg_id, party, agent_id) = match (leg, &self.phase) {
             (_, Phase::New | Phase::Over) => return,
             (LegRef::Caller, _) => (call.leg_id.clone(), Party::Caller, None),
             (LegRef::Agent(offer_id), Phase::Talking { offer, .. }) if offer.offer_id == *offer_id => {
+                if !answered {
+                    return self.device_lost(now, offer_id, true);
+                }
                 (offer.leg_id.clone(), Party::Agent, Some(offer.agent_id.clone()))
             }
-            (LegRef::Outside(leg_id), Phase::Outside { outside, .. }) if outside.leg_id == *leg_id => {
+            (LegRef::External(leg_id), Phase::External { external, .. }) if external.leg_id == *leg_id => {
                 (leg_id.clone(), Party::Outside, None)
             }
             // The contact has gone on without this party.
-            (LegRef::Agent(_) | LegRef::Outside(_), _) => return,
+            (LegRef::Agent(_) | LegRef::External(_) | LegRef::Supervisor(_), _) => return,
         };
         if !answered {
             let (cause, flow_out) = (ContactEndCause::MediaLost, Some(FlowOutReason::MediaLost));

@@ -1,9 +1,11 @@
 //! The IVR: a caller hears prompts, chooses from DTMF menus and enters digits. The contact then goes to the flow's queue, or
 //! where a step leads. A survey may follow the conversation; it is a flow as well.
 
+use std::collections::VecDeque;
+
 use super::callback::QueuePlace;
-use super::consulting::disconnected;
-use super::{Contact, Phase, Timer};
+use super::consultation::disconnected;
+use super::{AfterPrompt, Contact, Phase, Timer};
 use crate::input::{NextDestination, QueueTerms, Service};
 use crate::output::Output;
 use crate::question::{Answer, Customer, Question};
@@ -22,6 +24,10 @@ const STEPS_TAKEN_MAX: u32 = 200;
 const ANSWER_WITHIN: Millis = Millis(2_000);
 /// What agents read about a caller has at most so many characters.
 const NOTE_LEN_MAX: usize = 200;
+/// How many DTMF digits are kept for later questions. Further ones are dropped.
+const TYPE_AHEAD_COUNT_MAX: usize = 64;
+/// A digit that follows the previous one within this time belongs to the same input.
+const INTER_DIGIT_TIME: Millis = Millis(2_000);
 
 /// A caller's progress through the IVR steps of a flow.
 #[derive(Debug)]
@@ -43,7 +49,7 @@ enum IvrActivity {
     /// The caller is to press a key. `keys` is what it has pressed.
     Listening { keys: String, tries: u32 },
     /// Media finds something out.
-    Asking { number: u32 },
+    Resolving { number: u32 },
 }
 
 /// The data that IVR steps have collected for a contact.
@@ -65,6 +71,18 @@ pub(super) struct IvrResult {
     dialled: Option<PhoneNumber>,
     /// Whether the caller's agent has hung up, and a survey follows.
     surveyed: bool,
+    /// Digits that the caller pressed while no step asked (RFC 4730 §3.5).
+    type_ahead: VecDeque<Key>,
+    /// Set when an input ended at its maximum length, while the caller may still be typing it.
+    overrun: Option<Overrun>,
+}
+
+/// The rest of an input that is dropped, so that it does not answer the next question.
+#[derive(Debug, Clone, Copy)]
+struct Overrun {
+    until: Timestamp,
+    /// Whether digits are dropped besides the closing `#`. After an input of fixed length they are type-ahead.
+    digits: bool,
 }
 
 impl IvrResult {
@@ -90,6 +108,16 @@ impl IvrResult {
     pub fn cause(&self, cause: ContactEndCause) -> ContactEndCause {
         let left = matches!(cause, ContactEndCause::FlowedOut | ContactEndCause::LeftInFlow);
         if self.surveyed && left { ContactEndCause::Completed } else { cause }
+    }
+
+    /// Whether a key is the rest of an input that has ended.
+    fn overruns(&mut self, now: Timestamp, key: Key) -> bool {
+        let Some(overrun) = self.overrun.take().filter(|it| now <= it.until) else { return false };
+        let closes = key.as_str() == "#";
+        if overrun.digits && !closes {
+            self.overrun = Some(Overrun { until: now + INTER_DIGIT_TIME, ..overrun });
+        }
+        closes || overrun.digits
     }
 
     fn number(&self, of: NumberOf) -> &str {
@@ -125,7 +153,7 @@ impl IvrSession {
 
 impl Contact {
     /// Takes the steps of a flow, after `facts`.
-    pub(super) fn walk(
+    pub(super) fn start_ivr(
         &mut self,
         now: Timestamp,
         service: Box<Service>,
@@ -133,111 +161,118 @@ impl Contact {
         enqueued_at: Option<Timestamp>,
         facts: Vec<ContactFact>,
     ) {
-        let doing = IvrActivity::Asking { number: 0 };
+        let doing = IvrActivity::Resolving { number: 0 };
         self.take_step(now, IvrSession { service, visit, enqueued_at, step: 0, doing }, facts);
     }
 
-    fn take_step(&mut self, now: Timestamp, walk: IvrSession, facts: Vec<ContactFact>) {
+    fn take_step(&mut self, now: Timestamp, session: IvrSession, facts: Vec<ContactFact>) {
         let Some(call) = &mut self.call else { return };
-        call.walked.count += 1;
-        let step = walk.step().filter(|_| call.walked.count <= STEPS_TAKEN_MAX).cloned();
-        let Some(step) = step else { return self.own_queue(now, walk, facts) };
-        let digits = call.walked.digits.clone();
+        call.ivr.count += 1;
+        let step = session.step().filter(|_| call.ivr.count <= STEPS_TAKEN_MAX).cloned();
+        let Some(step) = step else { return self.own_queue(now, session, facts) };
+        let digits = call.ivr.digits.clone();
         match step.act {
-            StepAction::Say { prompt } => self.say_step(now, walk, prompt, 0, facts),
-            StepAction::Menu(asking) | StepAction::Digits { asking, .. } => {
-                self.say_step(now, walk, asking.prompt, asking.tries, facts);
+            StepAction::Say { prompt } => self.play_step(now, session, prompt, 0, facts),
+            StepAction::Menu(collect) | StepAction::Digits { asking: collect, .. } => {
+                // A caller who has typed the answer ahead does not hear the question. A stray key costs no try.
+                let menu = session.step().is_some_and(|it| matches!(it.act, StepAction::Menu(_)));
+                let leads = |key: &Key| step.ways.iter().any(|way| way.when == key.as_str());
+                if menu && !call.ivr.type_ahead.front().is_some_and(leads) {
+                    call.ivr.type_ahead.clear();
+                }
+                let prompt = if call.ivr.type_ahead.is_empty() { collect.prompt } else { String::new() };
+                self.play_step(now, session, prompt, collect.tries, facts);
             }
             StepAction::Hours { calendar_id } => {
-                self.ask(now, walk, Question::Hours(calendar_id), Millis::ZERO, facts);
+                self.ask(now, session, Question::Hours(calendar_id), Millis::ZERO, facts);
             }
             StepAction::Lookup { url, wait_ms } => {
-                self.ask(now, walk, Question::Customer { url, wait_ms, digits }, wait_ms, facts);
+                self.ask(now, session, Question::Customer { url, wait_ms, digits }, wait_ms, facts);
             }
             StepAction::Language { language } => {
-                call.walked.language.clone_from(&language);
+                call.ivr.language.clone_from(&language);
                 self.outputs.push_back(Output::Language { language });
-                self.step_taken(now, walk, "", "", facts);
+                self.step_taken(now, session, "", "", facts);
             }
             StepAction::Priority { by } => {
-                call.walked.priority = call.walked.priority.saturating_add(by);
-                self.step_taken(now, walk, "", "", facts);
+                call.ivr.priority = call.ivr.priority.saturating_add(by);
+                self.step_taken(now, session, "", "", facts);
             }
             StepAction::Number { of } => {
-                let number = call.walked.number(of).to_owned();
-                self.step_taken(now, walk, &number, "", facts);
+                let number = call.ivr.number(of).to_owned();
+                self.step_taken(now, session, &number, "", facts);
             }
         }
     }
 
     /// Plays a step's prompt after `facts`. Without one, the step goes on at once.
-    fn say_step(
+    fn play_step(
         &mut self,
         now: Timestamp,
-        mut walk: IvrSession,
+        mut session: IvrSession,
         prompt: String,
         tries: u32,
         mut facts: Vec<ContactFact>,
     ) {
         let Some(call) = &self.call else { return };
         if prompt.is_empty() {
-            return self.listen(now, walk, String::new(), tries, facts);
+            return self.listen(now, session, String::new(), tries, facts);
         }
         let contact_id = call.contact_id.clone();
         facts.push(ContactFact::PromptStarted { contact_id, prompt: prompt.clone() });
         self.record(now, facts);
         self.outputs.push_back(Output::Play { prompt: prompt.clone() });
-        walk.doing = IvrActivity::Saying { prompt, since: now, tries };
-        self.phase = Phase::Stepping(Box::new(walk));
+        session.doing = IvrActivity::Saying { prompt, since: now, tries };
+        self.phase = Phase::Ivr(Box::new(session));
     }
 
     /// Waits for the caller's next key, after `facts`. A step that asks for none is over.
     fn listen(
         &mut self,
         now: Timestamp,
-        mut walk: IvrSession,
+        mut session: IvrSession,
         keys: String,
         tries: u32,
         facts: Vec<ContactFact>,
     ) {
-        let Some(wait_ms) = walk.step().and_then(|it| it.act.asking()).map(|it| it.wait_ms) else {
-            return self.step_taken(now, walk, "", "", facts);
+        let Some(wait_ms) = session.step().and_then(|it| it.act.asking()).map(|it| it.wait_ms) else {
+            return self.step_taken(now, session, "", "", facts);
         };
         self.record(now, facts);
-        if !matches!(walk.doing, IvrActivity::Listening { .. }) {
+        if !matches!(session.doing, IvrActivity::Listening { .. }) {
             self.outputs.push_back(Output::Music { class: QUIET.to_owned() });
         }
         self.timers.set(Timer::Step, now + wait_ms);
-        walk.doing = IvrActivity::Listening { keys, tries };
-        self.phase = Phase::Stepping(Box::new(walk));
+        session.doing = IvrActivity::Listening { keys, tries };
+        self.phase = Phase::Ivr(Box::new(session));
     }
 
     fn ask(
         &mut self,
         now: Timestamp,
-        mut walk: IvrSession,
+        mut session: IvrSession,
         question: Question,
         wait_ms: Millis,
         facts: Vec<ContactFact>,
     ) {
         let Some(call) = &self.call else { return };
-        let number = call.walked.count;
+        let number = call.ivr.count;
         self.record(now, facts);
         if wait_ms > Millis::ZERO {
             self.outputs.push_back(Output::Music { class: QUIET.to_owned() });
         }
         self.timers.set(Timer::Step, now + wait_ms + ANSWER_WITHIN);
         self.outputs.push_back(Output::Ask { number, question });
-        walk.doing = IvrActivity::Asking { number };
-        self.phase = Phase::Stepping(Box::new(walk));
+        session.doing = IvrActivity::Resolving { number };
+        self.phase = Phase::Ivr(Box::new(session));
     }
 
     /// Takes the caller out of its step, which the next function decides about.
     fn leave_step(&mut self) -> Option<IvrSession> {
         match std::mem::take(&mut self.phase) {
-            Phase::Stepping(walk) => {
+            Phase::Ivr(session) => {
                 self.timers.cancel(&Timer::Step);
-                Some(*walk)
+                Some(*session)
             }
             other => {
                 self.phase = other;
@@ -247,155 +282,204 @@ impl Contact {
     }
 
     /// The prompt of a step is over.
-    pub(super) fn step_said(&mut self, now: Timestamp, played_ms: Millis) {
+    pub(super) fn step_prompt_ended(&mut self, now: Timestamp, played_ms: Millis) {
         // The end of a prompt that a key cut short comes later, and means nothing.
-        if !matches!(&self.phase, Phase::Stepping(walk) if matches!(walk.doing, IvrActivity::Saying { .. })) {
+        if !matches!(&self.phase, Phase::Ivr(session) if matches!(session.doing, IvrActivity::Saying { .. }))
+        {
             return;
         }
-        let Some(walk) = self.leave_step() else { return };
-        let (IvrActivity::Saying { prompt, tries, .. }, Some(call)) = (&walk.doing, &self.call) else {
+        let Some(session) = self.leave_step() else { return };
+        let (IvrActivity::Saying { prompt, tries, .. }, Some(call)) = (&session.doing, &self.call) else {
             return;
         };
         let (contact_id, tries) = (call.contact_id.clone(), *tries);
         let said = ContactFact::PromptFinished { contact_id, prompt: prompt.clone(), played_ms };
-        self.listen(now, walk, String::new(), tries, vec![said]);
+        self.listen(now, session, String::new(), tries, vec![said]);
     }
 
     /// The caller pressed no key in time, or media did not answer.
-    pub(super) fn step_over(&mut self, now: Timestamp) {
-        let Some(walk) = self.leave_step() else { return };
-        match (&walk.doing, walk.step().map(|it| &it.act)) {
+    pub(super) fn step_timed_out(&mut self, now: Timestamp) {
+        let Some(session) = self.leave_step() else { return };
+        match (&session.doing, session.step().map(|it| &it.act)) {
             (IvrActivity::Listening { keys, .. }, Some(StepAction::Digits { count_min, .. }))
                 if keys.len() >= *count_min as usize =>
             {
                 let keys = keys.clone();
-                self.typed(now, walk, &keys, Vec::new());
+                self.typed(now, session, &keys, Vec::new());
             }
             (IvrActivity::Listening { tries, .. }, _) => {
                 let tries = *tries;
-                self.ask_again(now, walk, tries, Vec::new());
+                self.reprompt(now, session, tries, Vec::new());
             }
-            (IvrActivity::Asking { .. }, Some(StepAction::Lookup { wait_ms, .. })) => {
+            (IvrActivity::Resolving { .. }, Some(StepAction::Lookup { wait_ms, .. })) => {
                 let reason = format!("no answer within {} ms", wait_ms.0);
-                self.lookup_failed(now, walk, reason);
+                self.lookup_failed(now, session, reason);
             }
-            _ => self.own_queue(now, walk, Vec::new()),
+            _ => self.own_queue(now, session, Vec::new()),
         }
     }
 
-    /// Returns whether the caller is in a step.
+    /// Whether a step waits for DTMF digits now.
+    fn collects_digits(&self) -> bool {
+        let Phase::Ivr(session) = &self.phase else { return false };
+        matches!(session.doing, IvrActivity::Listening { .. } | IvrActivity::Saying { tries: 1.., .. })
+    }
+
+    /// Gives the digits that were typed ahead to the steps that ask for them. They never reach a queue's exit keys.
+    pub(super) fn replay_type_ahead(&mut self, now: Timestamp) {
+        while self.collects_digits()
+            && let Some(key) = self.call.as_mut().and_then(|call| call.ivr.type_ahead.pop_front())
+        {
+            self.step_key(now, key);
+        }
+        if let (Some(call), false) =
+            (&mut self.call, matches!(self.phase, Phase::Ivr(_) | Phase::Prompting { .. }))
+        {
+            call.ivr.type_ahead.clear();
+        }
+    }
+
+    /// Takes a key for the IVR. Returns `false` when the caller is not in the IVR.
     pub(super) fn step_key(&mut self, now: Timestamp, key: Key) -> bool {
-        let Phase::Stepping(walk) = &self.phase else { return false };
-        let (mut keys, tries) = match &walk.doing {
-            IvrActivity::Saying { tries, .. } if *tries > 0 => (String::new(), *tries),
-            IvrActivity::Listening { keys, tries } => (keys.clone(), *tries),
-            // Nothing is asked.
-            IvrActivity::Saying { .. } | IvrActivity::Asking { .. } => return true,
+        let collects = self.collects_digits();
+        let Some(call) = &mut self.call else { return false };
+        if call.ivr.overruns(now, key) {
+            return true;
+        }
+        let (mut keys, tries) = match &self.phase {
+            Phase::Ivr(session) if collects => match &session.doing {
+                IvrActivity::Listening { keys, tries } => (keys.clone(), *tries),
+                IvrActivity::Saying { tries, .. } => (String::new(), *tries),
+                IvrActivity::Resolving { .. } => return true,
+            },
+            Phase::Ivr(_) | Phase::Prompting { then: AfterPrompt::Queue { .. }, .. } => {
+                if call.ivr.type_ahead.len() < TYPE_AHEAD_COUNT_MAX {
+                    call.ivr.type_ahead.push_back(key);
+                }
+                return true;
+            }
+            _ => return false,
         };
-        let Some(walk) = self.leave_step() else { return true };
-        let Some(act) = walk.step().map(|it| it.act.clone()) else { return true };
-        let cut = self.call.as_ref().and_then(|call| walk.cut(&call.contact_id, now)).into_iter().collect();
+        let Some(session) = self.leave_step() else { return true };
+        let Some(act) = session.step().map(|it| it.act.clone()) else { return true };
+        let cut =
+            self.call.as_ref().and_then(|call| session.cut(&call.contact_id, now)).into_iter().collect();
         match (act, key.as_str()) {
             (StepAction::Digits { count_min, .. }, "#") if keys.len() >= count_min as usize => {
-                self.typed(now, walk, &keys, cut);
+                self.typed(now, session, &keys, cut);
             }
-            (StepAction::Digits { .. }, "#") => self.ask_again(now, walk, tries, cut),
+            (StepAction::Digits { .. }, "#") => self.reprompt(now, session, tries, cut),
             // The caller begins anew.
-            (StepAction::Digits { .. }, "*") => self.listen(now, walk, String::new(), tries, cut),
-            (StepAction::Digits { count_max, .. }, digit) => {
+            (StepAction::Digits { .. }, "*") => self.listen(now, session, String::new(), tries, cut),
+            (StepAction::Digits { count_min, count_max, .. }, digit) => {
                 keys.push_str(digit);
-                match keys.len() >= count_max as usize {
-                    true => self.typed(now, walk, &keys, cut),
-                    false => self.listen(now, walk, keys, tries, cut),
+                if keys.len() < count_max as usize {
+                    self.listen(now, session, keys, tries, cut);
+                } else if let Some(call) = &mut self.call {
+                    call.ivr.overrun =
+                        Some(Overrun { until: now + INTER_DIGIT_TIME, digits: count_min < count_max });
+                    while call
+                        .ivr
+                        .type_ahead
+                        .front()
+                        .copied()
+                        .is_some_and(|next| call.ivr.overruns(now, next))
+                    {
+                        call.ivr.type_ahead.pop_front();
+                    }
+                    self.typed(now, session, &keys, cut);
                 }
             }
             (_, pressed) => {
-                let leads = walk.step().is_some_and(|it| it.ways.iter().any(|way| way.when == pressed));
+                let leads = session.step().is_some_and(|it| it.ways.iter().any(|way| way.when == pressed));
                 match leads {
-                    true => self.step_taken(now, walk, pressed, "", cut),
-                    false => self.ask_again(now, walk, tries, cut),
+                    true => self.step_taken(now, session, pressed, "", cut),
+                    false => self.reprompt(now, session, tries, cut),
                 }
             }
         }
         true
     }
 
-    fn ask_again(&mut self, now: Timestamp, walk: IvrSession, tries: u32, facts: Vec<ContactFact>) {
-        let prompt = walk.step().map(|it| it.act.prompt().to_owned()).unwrap_or_default();
+    fn reprompt(&mut self, now: Timestamp, session: IvrSession, tries: u32, facts: Vec<ContactFact>) {
+        let prompt = session.step().map(|it| it.act.prompt().to_owned()).unwrap_or_default();
+        // What was typed behind a wrong answer is wrong too.
+        self.call.iter_mut().for_each(|call| call.ivr.type_ahead.clear());
         match tries {
-            0 | 1 => self.step_taken(now, walk, StepAction::NOTHING, "", facts),
-            tries => self.say_step(now, walk, prompt, tries - 1, facts),
+            0 | 1 => self.step_taken(now, session, StepAction::NOTHING, "", facts),
+            tries => self.play_step(now, session, prompt, tries - 1, facts),
         }
     }
 
-    fn typed(&mut self, now: Timestamp, walk: IvrSession, digits: &str, facts: Vec<ContactFact>) {
-        let secret = walk.step().is_none_or(|it| matches!(it.act, StepAction::Digits { secret: true, .. }));
+    fn typed(&mut self, now: Timestamp, session: IvrSession, digits: &str, facts: Vec<ContactFact>) {
+        let secret =
+            session.step().is_none_or(|it| matches!(it.act, StepAction::Digits { secret: true, .. }));
         let Some(call) = &mut self.call else { return };
-        digits.clone_into(&mut call.walked.digits);
-        if let Some(step) = walk.step().filter(|_| !secret) {
-            call.walked.notes.push(format!("{}: {digits}", step.name));
+        digits.clone_into(&mut call.ivr.digits);
+        if let Some(step) = session.step().filter(|_| !secret) {
+            call.ivr.notes.push(format!("{}: {digits}", step.name));
         }
-        self.step_taken(now, walk, "", if secret { "" } else { digits }, facts);
+        self.step_taken(now, session, "", if secret { "" } else { digits }, facts);
     }
 
     pub(super) fn answered(&mut self, now: Timestamp, number: u32, answer: Answer) {
-        let asked = |walk: &IvrSession| matches!(walk.doing, IvrActivity::Asking { number: asked } if asked == number);
-        if !matches!(&self.phase, Phase::Stepping(walk) if asked(walk)) {
+        let asked = |session: &IvrSession| matches!(session.doing, IvrActivity::Resolving { number: asked } if asked == number);
+        if !matches!(&self.phase, Phase::Ivr(session) if asked(session)) {
             return;
         }
-        let Some(walk) = self.leave_step() else { return };
+        let Some(session) = self.leave_step() else { return };
         match answer {
-            Answer::Way(Some(to)) => self.out_of_flow(now, walk, *to, Vec::new()),
-            Answer::Way(None) => self.own_queue(now, walk, Vec::new()),
+            Answer::Way(Some(to)) => self.exit_flow(now, session, *to, Vec::new()),
+            Answer::Way(None) => self.own_queue(now, session, Vec::new()),
             Answer::Hours { open } => {
                 self.step_taken(
                     now,
-                    walk,
+                    session,
                     if open { StepAction::OPEN } else { StepAction::CLOSED },
                     "",
                     Vec::new(),
                 );
             }
-            Answer::Customer(Err(reason)) => self.lookup_failed(now, walk, reason),
+            Answer::Customer(Err(reason)) => self.lookup_failed(now, session, reason),
             Answer::Customer(Ok(Customer { answer, note, language, priority })) => {
                 let Some(call) = &mut self.call else { return };
-                call.walked.priority = call.walked.priority.saturating_add(priority);
+                call.ivr.priority = call.ivr.priority.saturating_add(priority);
                 if !note.is_empty() {
-                    call.walked.notes.push(note);
+                    call.ivr.notes.push(note);
                 }
                 if !language.is_empty() {
-                    call.walked.language.clone_from(&language);
+                    call.ivr.language.clone_from(&language);
                     self.outputs.push_back(Output::Language { language });
                 }
-                self.step_taken(now, walk, &answer, "", Vec::new());
+                self.step_taken(now, session, &answer, "", Vec::new());
             }
         }
     }
 
-    fn lookup_failed(&mut self, now: Timestamp, walk: IvrSession, reason: String) {
+    fn lookup_failed(&mut self, now: Timestamp, session: IvrSession, reason: String) {
         if let Some(call) = &mut self.call {
-            call.walked.failure = reason;
+            call.ivr.failure = reason;
         }
-        self.step_taken(now, walk, StepAction::FAILED, "", Vec::new());
+        self.step_taken(now, session, StepAction::FAILED, "", Vec::new());
     }
 
     /// Something came out of a step: the contact goes on where that leads.
     fn step_taken(
         &mut self,
         now: Timestamp,
-        mut walk: IvrSession,
+        mut session: IvrSession,
         outcome: &str,
         digits: &str,
         mut facts: Vec<ContactFact>,
     ) {
-        let (Some(step), Some(call)) = (walk.step().cloned(), &mut self.call) else { return };
+        let (Some(step), Some(call)) = (session.step().cloned(), &mut self.call) else { return };
         // Whose number it is stands with the contact's arrival already.
         let told = if matches!(step.act, StepAction::Number { .. }) { "" } else { outcome };
-        let language = std::mem::take(&mut call.walked.language);
-        let failure = std::mem::take(&mut call.walked.failure);
-        facts.extend(walk.service.flow_id.clone().map(|flow_id| ContactFact::FlowStepTaken {
+        let language = std::mem::take(&mut call.ivr.language);
+        let failure = std::mem::take(&mut call.ivr.failure);
+        facts.extend(session.service.flow_id.clone().map(|flow_id| ContactFact::FlowStepTaken {
             contact_id: call.contact_id.clone(),
-            company_id: walk.service.company_id.clone(),
+            company_id: session.service.company_id.clone(),
             flow_id,
             step: step.name.clone(),
             outcome: told.to_owned(),
@@ -405,52 +489,52 @@ impl Contact {
         }));
         match step.way(outcome) {
             StepTarget::Step(name) => {
-                let steps = &walk.service.steps;
+                let steps = &session.service.steps;
                 // The directory refuses a way to a step that is not there. Behind the last one comes the queue.
-                walk.step = steps.iter().position(|it| it.name == *name).unwrap_or(steps.len());
-                self.take_step(now, walk, facts);
+                session.step = steps.iter().position(|it| it.name == *name).unwrap_or(steps.len());
+                self.take_step(now, session, facts);
             }
-            StepTarget::To(Destination::Queue(queue_id)) if *queue_id == walk.service.queue.queue_id => {
-                self.own_queue(now, walk, facts);
+            StepTarget::To(Destination::Queue(queue_id)) if *queue_id == session.service.queue.queue_id => {
+                self.own_queue(now, session, facts);
             }
-            StepTarget::To(to) => self.ask(now, walk, Question::Way(to.clone()), Millis::ZERO, facts),
+            StepTarget::To(to) => self.ask(now, session, Question::Way(to.clone()), Millis::ZERO, facts),
         }
     }
 
     /// Goes on to the queue of the flow.
-    fn own_queue(&mut self, now: Timestamp, walk: IvrSession, facts: Vec<ContactFact>) {
-        let queue = Box::new(walk.service.queue.clone());
-        self.out_of_flow(now, walk, NextDestination::Queue(queue), facts);
+    fn own_queue(&mut self, now: Timestamp, session: IvrSession, facts: Vec<ContactFact>) {
+        let queue = Box::new(session.service.queue.clone());
+        self.exit_flow(now, session, NextDestination::Queue(queue), facts);
     }
 
-    fn out_of_flow(
+    fn exit_flow(
         &mut self,
         now: Timestamp,
-        walk: IvrSession,
+        session: IvrSession,
         to: NextDestination,
         mut facts: Vec<ContactFact>,
     ) {
         let Some(call) = &mut self.call else { return };
-        if let Some(note) = call.walked.note() {
+        if let Some(note) = call.ivr.note() {
             let about = About { channel: Channel::Voice, subject: note.clone(), ..About::default() };
             facts.push(ContactFact::ContactDescribed { contact_id: call.contact_id.clone(), about });
             self.outputs.push_back(Output::Note { text: note });
         }
-        let IvrSession { service, visit, enqueued_at, .. } = walk;
+        let IvrSession { service, visit, enqueued_at, .. } = session;
         let enqueued_at = enqueued_at.unwrap_or(now);
-        self.go_on_without_music(now, QueuePlace { service, visit: visit - 1, enqueued_at }, to, facts);
+        self.route_from_silence(now, QueuePlace { service, visit: visit - 1, enqueued_at }, to, facts);
     }
 
     /// The step in which the caller may press keys now.
-    pub fn step_that_asks(&self) -> Option<&FlowStep> {
-        let Phase::Stepping(walk) = &self.phase else { return None };
-        walk.step().filter(|it| it.act.asking().is_some())
+    pub fn collecting_step(&self) -> Option<&FlowStep> {
+        let Phase::Ivr(session) = &self.phase else { return None };
+        session.step().filter(|it| it.act.asking().is_some())
     }
 
     /// Whether a survey follows when the caller's agent hangs up.
     pub(super) fn surveys(&self) -> bool {
-        matches!(&self.phase, Phase::Talking { place, aside: None, .. } if place.service.survey.is_some())
-            && !self.is_written()
+        matches!(&self.phase, Phase::Talking { place, consultation: None, .. } if place.service.survey.is_some())
+            && !self.is_digital()
     }
 
     /// The agent has hung up, and the caller goes through the survey.
@@ -464,9 +548,9 @@ impl Contact {
         let mut facts =
             vec![disconnected(&call.contact_id, &place.service, &offer, now.since(since), Party::Agent)];
         facts.extend(recorded);
-        (call.owner, call.transferred, call.callback, call.walked.surveyed) = (None, true, None, true);
-        self.outputs.push_back(Output::Unbridge);
-        self.go_on_without_music(now, place, NextDestination::Flow(survey), facts);
-        self.let_go(offer);
+        (call.owner, call.transferred, call.callback, call.ivr.surveyed) = (None, true, None, true);
+        self.outputs.push_back(Output::Connect(Vec::new()));
+        self.route_from_silence(now, place, NextDestination::Flow(survey), facts);
+        self.release_agent(offer);
     }
 }

@@ -1,39 +1,45 @@
 //! The contact's state machine. `LIFECYCLE.md` draws its states, which are the variants of [`Phase`].
 
-mod announcing;
+mod agent_call;
+mod agent_line;
+mod announcements;
 mod callback;
-mod consulting;
+mod consultation;
+mod control;
+mod conversation;
+mod digital;
+mod exits;
 mod external;
 mod failover;
 mod ivr;
-mod leaving;
 mod monitoring;
-mod offering;
-mod opened;
-mod placing;
+mod offers;
+mod outbound;
 mod recording;
-mod talking;
-mod transferring;
+mod transfer;
 mod voicemail;
 
 use std::collections::VecDeque;
 
-use self::announcing::AnnouncementSchedule;
+pub use self::agent_call::{AgentCall, CallPhase, CallRole, ConsultationPhase, ConsultationView};
+use self::agent_line::AgentLine;
+use self::announcements::AnnouncementSchedule;
 use self::callback::{Callback, QueuePlace, WaitingAgent};
-use self::consulting::Consultation;
-pub use self::consulting::HANDED_ON_FOR;
+use self::consultation::Consultation;
+pub use self::consultation::TRANSFER_WAIT_MAX;
+pub use self::control::{CallControl, ControlContext};
+pub use self::exits::REFUSED;
 use self::external::Stage;
 pub use self::ivr::QUIET;
 use self::ivr::{IvrResult, IvrSession};
-pub use self::leaving::REFUSED;
-pub use self::monitoring::SupervisorRefusal;
+use self::monitoring::Supervisor;
 pub use self::recording::RecordingRefusal;
 use self::recording::Recordings;
 pub use self::voicemail::{SILENCE_MS_MAX, TONE_MS, VOICEMAIL_MS_MIN};
 use crate::input::{ExternalNumber, IncomingCall, Input, Offer, Plan, Service};
 use crate::offer_leg::PastOffers;
-use crate::output::Output;
-use crate::round::Round;
+use crate::output::{LegRef, Output};
+use crate::ring_group::RingGroup;
 use trunkline_model::facts::{CallFailure, ContactFact, FlowOutReason, OfferFailure};
 use trunkline_model::kernel::{Engine, Timers};
 use trunkline_model::vocabulary::{
@@ -44,8 +50,8 @@ use trunkline_model::vocabulary::{
 /// One contact. The same inputs at the same times give the same outputs.
 ///
 /// Facts come out before the effects that depend on them. The exception is an agent's answer: the ACK, the bridge and
-/// the end of the other phones' ringing depend on agent-state's grant alone. After [`Output::Closed`] only the ends
-/// of crossing messages come out: a late answer is acknowledged and hung up on, a late grant is released.
+/// the end of the other phones' ringing depend on agent-state's grant alone. After [`Output::Closed`] only the
+/// release of a late grant comes out.
 #[derive(Debug, Default)]
 pub struct Contact {
     outputs: VecDeque<Output>,
@@ -54,6 +60,7 @@ pub struct Contact {
     phase: Phase,
     past: PastOffers,
     recordings: Recordings,
+    supervisors: Vec<Supervisor>,
 }
 
 /// The state that a contact has in every phase.
@@ -69,11 +76,11 @@ struct Call {
     /// The agent that the contact waits for first.
     owner: Option<Owner>,
     /// Whether this is a digital contact: an agent reads it, and it never has a line.
-    written: bool,
+    digital: bool,
     /// Whether an agent has transferred the caller. A queue then admits the contact however full it is.
     transferred: bool,
     /// What the steps of flows left.
-    walked: IvrResult,
+    ivr: IvrResult,
 }
 
 #[derive(Debug, Default)]
@@ -86,7 +93,7 @@ enum Phase {
     /// The caller hears a prompt.
     Prompting { service: Box<Service>, prompt: String, since: Timestamp, then: AfterPrompt },
     /// The caller takes the steps of a flow.
-    Stepping(Box<IvrSession>),
+    Ivr(Box<IvrSession>),
     /// The contact waits in a queue. A caller on the line hears music.
     Queued {
         service: Box<Service>,
@@ -96,7 +103,7 @@ enum Phase {
         /// The time that the wait counts from: the beginning of the contact's first visit.
         enqueued_at: Timestamp,
         /// The agents' phones that ring.
-        round: Round,
+        round: RingGroup,
         /// The announcements that the caller hears over the music.
         announcing: AnnouncementSchedule,
     },
@@ -105,17 +112,18 @@ enum Phase {
     /// Media calls the caller back. `waits` is the agent that already waits on the line.
     CallingBack { place: QueuePlace, leg_id: LegId, since: Timestamp, waits: Option<WaitingAgent> },
     /// An external number rings, or talks to the caller.
-    Outside { place: QueuePlace, outside: Box<ExternalNumber>, stage: Stage },
+    External { place: QueuePlace, external: Box<ExternalNumber>, stage: Stage },
     /// The caller leaves a message. `end` is set once the message is being written to disk; the contact ends when
     /// that is done.
     Voicemail { place: QueuePlace, end: Option<End> },
-    /// Caller and agent talk. `aside` is another person whom the agent has called.
+    /// Caller and agent talk. `consultation` is the third party that the agent has called.
     Talking {
         place: QueuePlace,
         offer: Offer,
         since: Timestamp,
         held_by: Vec<Party>,
-        aside: Option<Box<Consultation>>,
+        line: AgentLine,
+        consultation: Option<Box<Consultation>>,
     },
     /// The contact has ended.
     Over,
@@ -146,6 +154,7 @@ enum Timer {
     RingLimit,
     VoicemailLimit,
     ConsultationLimit,
+    Reconnect,
     Step,
 }
 
@@ -169,22 +178,23 @@ impl Engine for Contact {
                 Timer::OfferExpiry(offer_id) => self.offer_expired(now, &offer_id),
                 Timer::WaitLimit => self.waited_too_long(now),
                 Timer::Announcement => self.announce(now),
-                Timer::CallBack => self.may_be_called(now),
+                Timer::CallBack => self.callback_due(now),
                 Timer::VoicemailLimit => self.voicemail_over(now),
-                Timer::ConsultationLimit => self.not_consulted(now, CallFailure::Unanswered),
-                Timer::Step => self.step_over(now),
+                Timer::ConsultationLimit => self.consultation_failed(now, CallFailure::Unanswered),
+                Timer::Reconnect => self.requeue_caller(now),
+                Timer::Step => self.step_timed_out(now),
                 Timer::RingLimit => {
                     self.not_reached(now, CallFailure::Unanswered);
-                    self.outside_failed(now, CallFailure::Unanswered);
+                    self.external_failed(now, CallFailure::Unanswered);
                 }
             }
         }
         match input {
             Input::Invited(invited) => self.invited(now, *invited),
             Input::CallerAcked | Input::Tick => {}
-            Input::CallerBye if self.is_promised() => self.hung_up_promised(now, None),
+            Input::CallerBye if self.is_promised() => self.hung_up_with_callback(now, None),
             Input::CallerFailed | Input::MediaTimeout if self.is_promised() => {
-                self.hung_up_promised(now, Some(ContactEndCause::SignallingFailed));
+                self.hung_up_with_callback(now, Some(ContactEndCause::SignallingFailed));
             }
             Input::CallerBye => {
                 self.end(now, End { cause: self.cause_if_left(), by: Party::Caller, flow_out: None });
@@ -194,22 +204,32 @@ impl Engine for Contact {
                 let cause = ContactEndCause::SignallingFailed;
                 self.end(now, End { cause, by: Party::System, flow_out: None });
             }
+            Input::Direction { by: Party::Agent, held } => self.phone_hold(now, held),
             Input::Direction { by, held } => self.direction(now, by, held),
+            Input::DeskHold { held } => self.desk_hold(now, held),
+            Input::DeviceLost { offer_id, may_return } => self.device_lost(now, &offer_id, may_return),
+            Input::DeviceRegistered { agent_id } => self.redial(&agent_id),
+            Input::AgentAnswered { offer_id } if self.reconnects(&offer_id) => self.reconnected(now),
+            Input::Monitor { supervisor_id, leg_id, mode } => self.monitor(now, supervisor_id, leg_id, mode),
+            Input::MonitorAnswered { supervisor_id } => self.monitor_answered(now, &supervisor_id),
+            Input::MonitorEnded { supervisor_id } => self.end_monitoring(now, &supervisor_id),
+            Input::SecondLine => self.second_line(),
+            Input::Swap => self.swap(now),
             Input::Key(key) => self.key_pressed(now, key),
             Input::VoicemailOver => self.voicemail_over(now),
             Input::VoicemailKept { voicemail } => self.voicemail_kept(now, voicemail),
             Input::PromptFinished { played_ms } if matches!(self.phase, Phase::Queued { .. }) => {
                 self.announced(now, played_ms);
             }
-            Input::PromptFinished { played_ms } if matches!(self.phase, Phase::Stepping(_)) => {
-                self.step_said(now, played_ms);
+            Input::PromptFinished { played_ms } if matches!(self.phase, Phase::Ivr(_)) => {
+                self.step_prompt_ended(now, played_ms);
             }
             Input::PromptFinished { played_ms } => self.prompt_finished(now, played_ms),
             Input::Answered { number, answer } => self.answered(now, number, answer),
             Input::Offer(offer) => self.offer(now, *offer),
             Input::CancelOffer { offer_id } => self.cancel_offer(now, &offer_id),
             Input::Leave { visit, reason, to } => self.leave(now, visit, reason, to),
-            Input::LeadsNowhere { visit, reason } => self.leads_nowhere(now, visit, reason),
+            Input::ExitMissing { visit, reason } => self.exit_missing(now, visit, reason),
             Input::AgentAlerting { offer_id } => self.agent_alerting(now, &offer_id),
             Input::AgentAnswered { offer_id } => self.agent_answered(now, &offer_id),
             Input::AgentRefused { offer_id, status } => self.agent_refused(now, &offer_id, status),
@@ -219,38 +239,40 @@ impl Engine for Contact {
             Input::AgentBye { offer_id } => self.agent_bye(now, &offer_id),
             Input::Called { leg_id, signal } => {
                 self.callback(now, &leg_id, signal);
-                self.outside(now, &leg_id, signal);
-                self.number_aside(now, &leg_id, signal);
+                self.external_signal(now, &leg_id, signal);
+                self.consulted_number(now, &leg_id, signal);
             }
             Input::Transfer(transfer) => self.transfer(now, *transfer),
             Input::Consult(consult) => self.consult(now, consult),
-            Input::TakeCaller { supervisor_id } => self.take_caller(now, supervisor_id),
-            Input::Join => self.join(now),
-            Input::HandOver => self.hand_over(now),
-            Input::Resume => self.resume(now, Party::Agent),
-            Input::Recording(wish) => self.recording_wish(now, wish),
+            Input::TakeOver { supervisor_id } => self.take_over(now, supervisor_id),
+            Input::Conference => self.join(now),
+            Input::CompleteTransfer => self.complete_transfer(now),
+            Input::CancelConsultation => self.cancel_consultation(now, Party::Agent),
+            Input::Recording(action) => self.control_recording(now, action),
             Input::RecordingCut => self.recording_over(now, RecordingEnd::Cut),
             Input::Resumed(resumed) => self.resumed(now, *resumed),
             Input::Opened(opened) => self.opened(now, *opened, None),
             Input::Placed(opened) => self.placed(now, *opened),
             Input::Reopened(reopened) => self.reopened(now, *reopened),
             Input::TakenOver(taken) => self.taken_over(now, *taken),
-            Input::Regained { line, answered } => self.regained(now, &line, answered),
+            Input::LegResumed { leg, answered } => self.leg_resumed(now, &leg, answered),
             Input::AcceptGranted { offer_id } => self.accept_granted(now, &offer_id),
             Input::AcceptRefused { offer_id } => {
                 self.offer_failed(now, &offer_id, OfferFailure::ReservationRefused);
             }
-            Input::GivenBack { offer_id } => self.given_back(now, &offer_id),
-            Input::Closed => self.taken_back(now),
-            Input::Drain if self.is_written() => self.put_away(now),
-            Input::Drain if self.placed_by().is_some() => self.taken_back(now),
-            Input::Drain if self.keeps_promise() => self.suspend(now),
+            Input::ReservationLost { offer_id } => self.requeue_digital(now, &offer_id),
+            Input::Closed => self.withdraw(now),
+            Input::Drain if self.is_digital() => self.suspend_digital(now),
+            Input::Drain if self.placed_by().is_some() => self.withdraw(now),
+            Input::Drain if self.has_pending_callback() => self.suspend(now),
             Input::Drain => {
                 let flow_out = Some(FlowOutReason::Drained);
                 self.end(now, End { cause: ContactEndCause::Drained, by: Party::System, flow_out });
             }
         }
-        self.end_if_placed_in_vain(now);
+        self.replay_type_ahead(now);
+        self.end_unanswered_outbound(now);
+        self.dismiss_supervisors(now);
     }
 
     fn poll(&mut self) -> Option<Output> {
@@ -266,7 +288,14 @@ impl Engine for Contact {
 impl Contact {
     /// Whether the caller talks to an agent or to an external number.
     pub fn is_connected(&self) -> bool {
-        matches!(self.phase, Phase::Talking { .. } | Phase::Outside { .. })
+        matches!(self.phase, Phase::Talking { .. } | Phase::External { .. })
+    }
+
+    /// Begins the conversation between the caller and an agent.
+    fn talk(&mut self, place: QueuePlace, offer: Offer, since: Timestamp, held_by: Vec<Party>) {
+        let line = AgentLine::new(held_by.contains(&Party::Agent));
+        self.timers.cancel(&Timer::Reconnect);
+        self.phase = Phase::Talking { place, offer, since, held_by, line, consultation: None };
     }
 
     fn invited(&mut self, now: Timestamp, invited: IncomingCall) {
@@ -290,7 +319,7 @@ impl Contact {
         };
         let both = company_id.as_ref().zip(caller.as_ref());
         let caller_digest = both.map(|(company_id, caller)| CallerDigest::of(company_id, caller));
-        let walked = IvrResult::between(caller.clone(), dialled.clone());
+        let ivr = IvrResult::between(caller.clone(), dialled.clone());
         let arrived = ContactFact::ContactArrived {
             contact_id: contact_id.clone(),
             company_id: company_id.clone(),
@@ -311,9 +340,9 @@ impl Contact {
             caller_digest,
             callback: None,
             owner: None,
-            written: false,
+            digital: false,
             transferred: false,
-            walked,
+            ivr,
         };
         match plan {
             Plan::Refuse { cause, status, .. } => {
@@ -322,7 +351,7 @@ impl Contact {
                 self.call = Some(call);
                 self.phase = Phase::Over;
                 self.record(now, vec![arrived, ended]);
-                self.outputs.extend([Output::RefuseCaller { status, cause }, Output::Closed]);
+                self.outputs.extend([Output::refuse_caller(status, cause), Output::Closed]);
             }
             Plan::Serve(service) => {
                 let mut facts = vec![arrived];
@@ -334,7 +363,7 @@ impl Contact {
                     self.timers.set(Timer::Answer, now + service.ring_ms);
                     self.phase = Phase::Ringing(service);
                     self.record(now, facts);
-                    self.outputs.push_back(Output::RingCaller);
+                    self.outputs.push_back(Output::Ring(LegRef::Caller));
                 } else {
                     self.answer_with(now, service, facts);
                 }
@@ -360,7 +389,7 @@ impl Contact {
             dialog: None,
         });
         let then = AfterPrompt::Queue { visit: 1, enqueued_at: None };
-        self.begin_flow(now, service, facts, Some(Output::AnswerCaller), then);
+        self.begin_flow(now, service, facts, Some(Output::Answer(LegRef::Caller)), then);
     }
 
     /// Begins a flow after `facts`, open or closed as the calendar says. `answer` is the output that answers the
@@ -385,7 +414,7 @@ impl Contact {
         if prompt.is_empty() {
             self.record(now, facts);
             self.outputs.extend(answer);
-            return self.behind_prompt(now, service, then, Vec::new());
+            return self.after_prompt(now, service, then, Vec::new());
         }
         facts
             .push(ContactFact::PromptStarted { contact_id: call.contact_id.clone(), prompt: prompt.clone() });
@@ -399,13 +428,13 @@ impl Contact {
             (Phase::Prompting { service, prompt, then, .. }, Some(call)) => {
                 let contact_id = call.contact_id.clone();
                 let finished = ContactFact::PromptFinished { contact_id, prompt, played_ms };
-                self.behind_prompt(now, service, then, vec![finished]);
+                self.after_prompt(now, service, then, vec![finished]);
             }
             (other, _) => self.phase = other,
         }
     }
 
-    fn behind_prompt(
+    fn after_prompt(
         &mut self,
         now: Timestamp,
         service: Box<Service>,
@@ -418,11 +447,11 @@ impl Contact {
                 facts.push(call.ended(cause, Party::System, None));
                 self.phase = Phase::Over;
                 self.record(now, facts);
-                self.outputs.extend([Output::ByeCaller { cause }, Output::Closed]);
+                self.outputs.extend([Output::hang_up_caller(cause), Output::Closed]);
             }
             AfterPrompt::Back { visit, enqueued_at } => {
                 self.record(now, facts);
-                self.outputs.push_back(Output::ByeCaller { cause: ContactEndCause::FlowedOut });
+                self.outputs.push_back(Output::hang_up_caller(ContactEndCause::FlowedOut));
                 self.hung_up(now, QueuePlace { service, visit, enqueued_at });
             }
             AfterPrompt::Elsewhere { visit, enqueued_at } => {
@@ -433,7 +462,7 @@ impl Contact {
                 self.take_voicemail(now, QueuePlace { service, visit, enqueued_at }, length_ms_max, facts);
             }
             AfterPrompt::Queue { visit, enqueued_at } if !service.steps.is_empty() => {
-                self.walk(now, service, visit, enqueued_at, facts);
+                self.start_ivr(now, service, visit, enqueued_at, facts);
             }
             AfterPrompt::Queue { visit, enqueued_at } => {
                 let enqueued_at = enqueued_at.unwrap_or(now);
@@ -457,7 +486,7 @@ impl Contact {
         if let Some(at) = announcing.next_at() {
             self.timers.set(Timer::Announcement, at);
         }
-        let round = Round::default();
+        let round = RingGroup::default();
         self.phase = Phase::Queued { service, visit, since: now, enqueued_at, round, announcing };
     }
 
@@ -483,7 +512,7 @@ impl Call {
             company_id: service.company_id.clone(),
             queue_id: service.queue.queue_id.clone(),
             visit,
-            priority: self.walked.priority_in(&service.queue),
+            priority: self.ivr.priority_in(&service.queue),
             enqueued_at,
             required_skills: service.queue.required_skills.clone(),
             caller_digest: self.caller_digest,
@@ -506,7 +535,7 @@ impl Call {
         ContactFact::ContactEnded {
             contact_id: self.contact_id.clone(),
             company_id: self.company_id.clone(),
-            cause: self.walked.cause(cause),
+            cause: self.ivr.cause(cause),
             by,
             sip_status,
             rtp_received_count: 0,

@@ -1,10 +1,10 @@
 //! The recording of a conversation: by the rule of its queue, or because the agent asks for it.
 //!
 //! A recording goes on while the caller talks to agents, also when they transfer the caller to each other. It ends when the
-//! caller goes to a queue or to a number outside.
+//! caller goes to a queue or to an external number. The next recording continues it: if it ended paused, that one begins paused.
 
 use super::{Contact, Phase};
-use crate::input::RecordingWish;
+use crate::input::RecordingAction;
 use crate::output::Output;
 use trunkline_model::facts::ContactFact;
 use trunkline_model::vocabulary::{Party, RecordingEnd, RecordingRule, Timestamp};
@@ -15,12 +15,21 @@ pub(super) struct Recordings {
     /// How many there have been. The last one has this number.
     count: u32,
     live: Option<LiveRecording>,
+    /// Whether the last recording is paused, or ended paused.
+    paused: bool,
+    /// Whether the last recording runs at an agent's request, and no agent has ended it.
+    requested: bool,
 }
 
 impl Recordings {
     /// None goes on, and there have been this many.
-    pub fn after(count: u32) -> Self {
-        Self { count, live: None }
+    pub fn after(count: u32, paused: bool) -> Self {
+        Self { count, paused, ..Self::default() }
+    }
+
+    /// Whether the recording in progress is paused. `None` without one.
+    pub fn state(&self) -> Option<bool> {
+        self.live.map(|_| self.paused)
     }
 }
 
@@ -28,19 +37,19 @@ impl Recordings {
 #[derive(Debug, Clone, Copy)]
 struct LiveRecording {
     since: Timestamp,
-    paused: bool,
 }
 
-/// Why an agent cannot have what it wants of a recording.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+/// Why an agent's command for the recording is refused. The text continues "contact …".
+#[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
+#[allow(missing_docs, reason = "the messages say it")]
 pub enum RecordingRefusal {
-    /// The queue is never recorded.
+    #[error("is of a queue that is not recorded")]
     NeverRecorded,
-    /// A recording goes on already.
+    #[error("is being recorded already")]
     Recorded,
-    /// No recording goes on.
+    #[error("is not being recorded")]
     NotRecorded,
-    /// The queue is always recorded: the agent can only pause.
+    #[error("is of a queue that is always recorded: the recording can only be paused")]
     AlwaysRecorded,
 }
 
@@ -48,60 +57,63 @@ impl Contact {
     /// The rule of the queue that the agent had the caller from. `None` when nothing can be recorded now.
     fn recording_rule(&self) -> Option<RecordingRule> {
         match &self.phase {
-            Phase::Talking { place, .. } if !self.is_written() => Some(place.service.queue.recording),
+            Phase::Talking { place, .. } if !self.is_digital() => Some(place.service.queue.recording),
             _ => None,
         }
     }
 
     /// Why an agent cannot have this. `None` when it can.
-    pub fn refuses_recording(&self, wish: RecordingWish) -> Option<RecordingRefusal> {
+    pub fn recording_refusal(&self, action: RecordingAction) -> Option<RecordingRefusal> {
         let rule = self.recording_rule().unwrap_or_default();
-        match (wish, self.recordings.live.is_some()) {
-            (RecordingWish::Begin, _) if rule == RecordingRule::Never => {
+        match (action, self.recordings.live.is_some()) {
+            (RecordingAction::Begin, _) if rule == RecordingRule::Never => {
                 Some(RecordingRefusal::NeverRecorded)
             }
-            (RecordingWish::Begin, true) => Some(RecordingRefusal::Recorded),
-            (RecordingWish::Begin, false) => None,
+            (RecordingAction::Begin, true) => Some(RecordingRefusal::Recorded),
+            (RecordingAction::Begin, false) => None,
             (_, false) => Some(RecordingRefusal::NotRecorded),
-            (RecordingWish::End, true) if rule == RecordingRule::Always => {
+            (RecordingAction::End, true) if rule == RecordingRule::Always => {
                 Some(RecordingRefusal::AlwaysRecorded)
             }
             (_, true) => None,
         }
     }
 
-    /// Caller and agent have begun to talk.
+    /// The caller has begun to talk to an agent: applies the rule of that agent's queue.
     pub(super) fn record_by_rule(&mut self, now: Timestamp) {
-        if self.recording_rule() == Some(RecordingRule::Always) {
-            self.begin_recording(now, Party::System);
-        }
-    }
-
-    /// The conversation was recorded until its media node was lost: the next recording begins, paused as the last one was.
-    pub(super) fn record_again(&mut self, now: Timestamp, paused: bool) {
         match self.recording_rule() {
-            None | Some(RecordingRule::Never) => return,
-            Some(RecordingRule::Always) => self.begin_recording(now, Party::System),
-            Some(RecordingRule::OnRequest) => self.begin_recording(now, Party::Agent),
-        }
-        if paused {
-            self.pause_recording(now, true);
+            None => {}
+            Some(RecordingRule::Never) => self.recording_over(now, RecordingEnd::Over),
+            Some(RecordingRule::OnRequest) if !self.recordings.requested => {}
+            Some(_) => self.continue_recording(now),
         }
     }
 
-    pub(super) fn recording_wish(&mut self, now: Timestamp, wish: RecordingWish) {
-        if self.refuses_recording(wish).is_some() {
+    /// Begins the next recording, paused if the last one was.
+    pub(super) fn continue_recording(&mut self, now: Timestamp) {
+        match self.recording_rule() {
+            None | Some(RecordingRule::Never) => {}
+            Some(RecordingRule::Always) => self.begin_recording(now, Party::System, self.recordings.paused),
+            Some(RecordingRule::OnRequest) => self.begin_recording(now, Party::Agent, self.recordings.paused),
+        }
+    }
+
+    pub(super) fn control_recording(&mut self, now: Timestamp, action: RecordingAction) {
+        if self.recording_refusal(action).is_some() {
             return;
         }
-        match wish {
-            RecordingWish::Begin => self.begin_recording(now, Party::Agent),
-            RecordingWish::Pause => self.pause_recording(now, true),
-            RecordingWish::Resume => self.pause_recording(now, false),
-            RecordingWish::End => self.recording_over(now, RecordingEnd::Stopped),
+        match action {
+            RecordingAction::Begin => self.begin_recording(now, Party::Agent, false),
+            RecordingAction::Pause => self.pause_recording(now, true),
+            RecordingAction::Resume => self.pause_recording(now, false),
+            RecordingAction::End => {
+                self.recording_over(now, RecordingEnd::Stopped);
+                (self.recordings.paused, self.recordings.requested) = (false, false);
+            }
         }
     }
 
-    fn begin_recording(&mut self, now: Timestamp, by: Party) {
+    fn begin_recording(&mut self, now: Timestamp, by: Party, paused: bool) {
         let (Phase::Talking { place, .. }, Some(call), None) =
             (&self.phase, &self.call, self.recordings.live)
         else {
@@ -115,16 +127,18 @@ impl Contact {
             recording,
             by,
         };
-        self.recordings =
-            Recordings { count: recording, live: Some(LiveRecording { since: now, paused: false }) };
-        self.record(now, vec![started]);
-        self.outputs.push_back(Output::BeginRecording { company_id, recording });
+        let pause =
+            paused.then(|| ContactFact::RecordingPaused { contact_id: call.contact_id.clone(), recording });
+        let (live, requested) = (Some(LiveRecording { since: now }), by == Party::Agent);
+        self.recordings = Recordings { count: recording, live, paused, requested };
+        self.record(now, std::iter::once(started).chain(pause).collect());
+        self.outputs.push_back(Output::BeginRecording { company_id, recording, paused });
     }
 
     fn pause_recording(&mut self, now: Timestamp, paused: bool) {
         let recording = self.recordings.count;
-        let (Some(live), Some(call)) = (&mut self.recordings.live, &self.call) else { return };
-        if std::mem::replace(&mut live.paused, paused) == paused {
+        let (Some(_), Some(call)) = (self.recordings.live, &self.call) else { return };
+        if std::mem::replace(&mut self.recordings.paused, paused) == paused {
             return;
         }
         let contact_id = call.contact_id.clone();

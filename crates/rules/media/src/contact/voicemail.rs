@@ -53,7 +53,7 @@ impl Contact {
 
     /// Holds the end of a contact back until the caller's message is on disk. Returns the end when the contact has no
     /// message: it ends now.
-    pub(super) fn behind_voicemail(&mut self, end: End) -> Option<End> {
+    pub(super) fn defer_end_for_voicemail(&mut self, end: End) -> Option<End> {
         let Phase::Voicemail { end: later, .. } = &mut self.phase else { return Some(end) };
         if later.is_none() {
             *later = Some(end);
@@ -82,7 +82,7 @@ impl Contact {
                 self.timers = Timers::default();
                 self.record(now, left.into_iter().chain([ended]).collect());
                 if end.by != Party::Caller {
-                    self.outputs.push_back(Output::ByeCaller { cause: end.cause });
+                    self.outputs.push_back(Output::hang_up_caller(end.cause));
                 }
                 self.outputs.push_back(Output::Closed);
             }

@@ -32,13 +32,13 @@ fn said(played_ms: i64) -> Input {
 /// A key that leads nowhere, such as a callback for a caller without a number, is answered with a tone.
 #[test]
 fn a_caller_hears_that_its_key_leads_nowhere_and_keeps_waiting() {
-    let nowhere = || Input::LeadsNowhere { visit: 1, reason: FlowOutReason::ExitKey };
+    let nowhere = || Input::ExitMissing { visit: 1, reason: FlowOutReason::ExitKey };
     check_told(
         vec![],
         &[(1_000, nowhere()), (1_500, nowhere()), (2_000, said(1_000))],
         expect![[r#"
             @0 ContactArrived {caller: Some(+…11), dialled: Some(+…22), , sip_call_id: "abc", flow_id: Some(flw_main), directory_revision: 7, forwarded_by: None} + LegAnswered {leg_id: leg_caller, party: Caller, agent_id: None}
-              > AnswerCaller
+              > Answer(Caller)
             @0 ContactQueueRequested {visit: 1, priority: 1, enqueued_at: @0, required_skills: [skl_sales]}
               > Music {class: "default"}
             @1000 PromptStarted {prompt: "refused"}
@@ -68,7 +68,7 @@ fn what_is_said_is_said_again_and_the_music_goes_on_behind_it() {
         ],
         expect![[r#"
             @0 ContactArrived {caller: Some(+…11), dialled: Some(+…22), , sip_call_id: "abc", flow_id: Some(flw_main), directory_revision: 7, forwarded_by: None} + LegAnswered {leg_id: leg_caller, party: Caller, agent_id: None}
-              > AnswerCaller
+              > Answer(Caller)
             @0 ContactQueueRequested {visit: 1, priority: 1, enqueued_at: @0, required_skills: [skl_sales]}
               > Music {class: "default"}
             @30000 PromptStarted {prompt: "press_one"}
@@ -102,16 +102,16 @@ fn an_answer_bridges_at_once_whatever_is_being_said() {
         ],
         expect![[r#"
             @0 ContactArrived {caller: Some(+…11), dialled: Some(+…22), , sip_call_id: "abc", flow_id: Some(flw_main), directory_revision: 7, forwarded_by: None} + LegAnswered {leg_id: leg_caller, party: Caller, agent_id: None}
-              > AnswerCaller
+              > Answer(Caller)
             @0 ContactQueueRequested {visit: 1, priority: 1, enqueued_at: @0, required_skills: [skl_sales]}
               > Music {class: "default"}
-              > InviteAgent {offer_id: ofr_1, leg_id: leg_agent-1, device_uri: "sip:anna@127.0.0.1:5070"}
+              > Dial {leg: Agent(ofr_1), leg_id: leg_agent-1, to: Agent {device_uri: Some("sip:anna@127.0.0.1:5070")}}
             @1000 PromptStarted {prompt: "sorry"}
               > Play {prompt: "sorry"}
             @1500 LegAnswered {leg_id: leg_agent-1, party: Agent, agent_id: Some(agt_anna)}
               > RequestAccept {offer_id: ofr_1, token: 101}
-              > AckAgent {offer_id: ofr_1}
-              > Bridge {offer_id: ofr_1}
+              > Answer(Agent(ofr_1))
+              > Connect([Caller, Agent(ofr_1)])
             @1600 PromptFinished {prompt: "sorry", played_ms: 600ms} + ContactConnected {visit: 1, offer_id: ofr_1, leg_id: leg_agent-1, waited_ms: 1600ms}
         "#]],
     );
@@ -125,15 +125,15 @@ fn a_key_works_while_it_is_said_and_whoever_leaves_has_heard_its_beginning() {
             to_end,
             expect![[r#"
                 @0 ContactArrived {caller: Some(+…11), dialled: Some(+…22), , sip_call_id: "abc", flow_id: Some(flw_main), directory_revision: 7, forwarded_by: None} + LegAnswered {leg_id: leg_caller, party: Caller, agent_id: None}
-                  > AnswerCaller
+                  > Answer(Caller)
                 @0 ContactQueueRequested {visit: 1, priority: 1, enqueued_at: @0, required_skills: [skl_sales]}
                   > Music {class: "default"}
                 @1000 PromptStarted {prompt: "press_one"}
                   > Play {prompt: "press_one"}
                 @1700 KeyPressed {visit: 1, key: 1}
-                  > LeadOut {visit: 1, reason: ExitKey, to: End {prompt: ""}}
+                  > ResolveExit {visit: 1, reason: ExitKey, to: End {prompt: ""}}
                 @1800 PromptFinished {prompt: "press_one", played_ms: 800ms} + ContactFlowedOut {visit: 1, waited_ms: 1800ms, reason: ExitKey} + ContactEnded {cause: FlowedOut, by: System, sip_status: None}
-                  > ByeCaller {cause: FlowedOut}
+                  > HangUp {leg: Caller, cause: Ended(FlowedOut)}
                   > Closed
             "#]],
         ),
@@ -141,13 +141,13 @@ fn a_key_works_while_it_is_said_and_whoever_leaves_has_heard_its_beginning() {
             Input::CallerBye,
             expect![[r#"
                 @0 ContactArrived {caller: Some(+…11), dialled: Some(+…22), , sip_call_id: "abc", flow_id: Some(flw_main), directory_revision: 7, forwarded_by: None} + LegAnswered {leg_id: leg_caller, party: Caller, agent_id: None}
-                  > AnswerCaller
+                  > Answer(Caller)
                 @0 ContactQueueRequested {visit: 1, priority: 1, enqueued_at: @0, required_skills: [skl_sales]}
                   > Music {class: "default"}
                 @1000 PromptStarted {prompt: "press_one"}
                   > Play {prompt: "press_one"}
                 @1700 KeyPressed {visit: 1, key: 1}
-                  > LeadOut {visit: 1, reason: ExitKey, to: End {prompt: ""}}
+                  > ResolveExit {visit: 1, reason: ExitKey, to: End {prompt: ""}}
                 @1800 PromptFinished {prompt: "press_one", played_ms: 800ms} + ContactAbandoned {visit: 1, waited_ms: 1800ms} + ContactEnded {cause: Abandoned, by: Caller, sip_status: None}
                   > Closed
             "#]],
@@ -184,7 +184,7 @@ fn another_queue_says_its_own_from_when_the_contact_came_there() {
         ],
         expect![[r#"
             @0 ContactArrived {caller: Some(+…11), dialled: Some(+…22), , sip_call_id: "abc", flow_id: Some(flw_main), directory_revision: 7, forwarded_by: None} + LegAnswered {leg_id: leg_caller, party: Caller, agent_id: None}
-              > AnswerCaller
+              > Answer(Caller)
             @0 ContactQueueRequested {visit: 1, priority: 1, enqueued_at: @0, required_skills: [skl_sales]}
               > Music {class: "default"}
             @1000 PromptStarted {prompt: "press_one"}

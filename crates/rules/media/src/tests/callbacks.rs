@@ -94,21 +94,21 @@ fn who_is_called_back_keeps_its_place_and_talks_to_the_agent_who_waited_for_it()
         ],
         expect![[r#"
             @0 ContactFlowedOut {visit: 1, waited_ms: 5000ms, reason: CallbackPromised} + CallbackPromised {visit: 1, number: +…11, time_zone: "Europe/Berlin", terms: CallbackTerms {prompt: "", first: Agent, attempts_max: 2, retry_ms: 60000ms, ring_ms: 30000ms, within_ms: 3600000ms, hours: CallingHours {from_minute: 0, until_minute: 1440}, trunk_id: Some(trk_carrier)}}
-              > ByeCaller {cause: FlowedOut}
-              > PartCaller
+              > HangUp {leg: Caller, cause: Ended(FlowedOut)}
+              > DetachCaller
             @0 ContactQueueRequested {visit: 2, priority: 1, enqueued_at: @-5000, required_skills: [skl_sales], , keeps_place: true}
-              > InviteAgent {offer_id: ofr_1, leg_id: leg_agent-1, device_uri: "sip:anna@127.0.0.1:5070"}
+              > Dial {leg: Agent(ofr_1), leg_id: leg_agent-1, to: Agent {device_uri: Some("sip:anna@127.0.0.1:5070")}}
             @605000 LegAnswered {leg_id: leg_agent-1, party: Agent, agent_id: Some(agt_anna)}
               > RequestAccept {offer_id: ofr_1, token: 101}
-              > AckAgent {offer_id: ofr_1}
-              > RingToAgent {offer_id: ofr_1}
+              > Answer(Agent(ofr_1))
+              > Ringback(Agent(ofr_1))
             @605010 CallbackBegun {leg_id: leg_1-1, attempt: 1}
-              > CallBack {leg_id: leg_1-1, number: +…11, trunk_id: Some(trk_carrier), offer_id: Some(ofr_1)}
-              > Bridge {offer_id: ofr_1}
+              > Dial {leg: Caller, leg_id: leg_1-1, to: Number {number: +…11, trunk_id: Some(trk_carrier), forwarded: false}}
+              > Connect([Caller, Agent(ofr_1)])
             @612000 LegAnswered {leg_id: leg_1-1, party: Caller, agent_id: None} + ContactConnected {visit: 2, offer_id: ofr_1, leg_id: leg_agent-1, waited_ms: 612000ms}
             @700000 ContactDisconnected {offer_id: ofr_1, talked_ms: 88000ms, by: Caller} + ContactEnded {cause: Completed, by: Caller, sip_status: None}
-              > Unbridge
-              > ByeAgent {offer_id: ofr_1}
+              > Connect([])
+              > HangUp {leg: Agent(ofr_1)}
               > Release {offer_id: ofr_1, token: 101, outcome: Completed}
               > Closed
         "#]],
@@ -129,19 +129,19 @@ fn who_is_called_first_waits_at_the_front_of_the_queue() {
         ],
         expect![[r#"
             @0 ContactFlowedOut {visit: 1, waited_ms: 5000ms, reason: CallbackPromised} + CallbackPromised {visit: 1, number: +…11, time_zone: "Europe/Berlin", terms: CallbackTerms {prompt: "", first: Caller, attempts_max: 2, retry_ms: 60000ms, ring_ms: 30000ms, within_ms: 3600000ms, hours: CallingHours {from_minute: 0, until_minute: 1440}, trunk_id: Some(trk_carrier)}}
-              > ByeCaller {cause: FlowedOut}
-              > PartCaller
+              > HangUp {leg: Caller, cause: Ended(FlowedOut)}
+              > DetachCaller
             @0 ContactQueueRequested {visit: 2, priority: 1, enqueued_at: @-5000, required_skills: [skl_sales], , keeps_place: true}
             @600000 OfferWithdrawn {offer_id: ofr_1, by: System} + ContactFlowedOut {visit: 2, waited_ms: 600000ms, reason: CallbackBegun} + CallbackBegun {leg_id: leg_1-1, attempt: 1}
-              > CallBack {leg_id: leg_1-1, number: +…11, trunk_id: Some(trk_carrier), offer_id: None}
+              > Dial {leg: Caller, leg_id: leg_1-1, to: Number {number: +…11, trunk_id: Some(trk_carrier), forwarded: false}}
               > Release {offer_id: ofr_1, token: 101, outcome: CallerGone}
             @606000 LegAnswered {leg_id: leg_1-1, party: Caller, agent_id: None} + ContactQueueRequested {visit: 3, priority: 1, enqueued_at: @-5000, required_skills: [skl_sales], , keeps_place: true}
               > Music {class: "default"}
-              > InviteAgent {offer_id: ofr_2, leg_id: leg_agent-2, device_uri: "sip:anna@127.0.0.1:5070"}
+              > Dial {leg: Agent(ofr_2), leg_id: leg_agent-2, to: Agent {device_uri: Some("sip:anna@127.0.0.1:5070")}}
             @608000 LegAnswered {leg_id: leg_agent-2, party: Agent, agent_id: Some(agt_anna)}
               > RequestAccept {offer_id: ofr_2, token: 102}
-              > AckAgent {offer_id: ofr_2}
-              > Bridge {offer_id: ofr_2}
+              > Answer(Agent(ofr_2))
+              > Connect([Caller, Agent(ofr_2)])
             @608010 ContactConnected {visit: 3, offer_id: ofr_2, leg_id: leg_agent-2, waited_ms: 2010ms}
         "#]],
     );
@@ -166,31 +166,31 @@ fn who_does_not_answer_is_called_as_often_as_was_promised_and_no_agent_is_kept()
         ],
         expect![[r#"
             @0 ContactFlowedOut {visit: 1, waited_ms: 5000ms, reason: CallbackPromised} + CallbackPromised {visit: 1, number: +…11, time_zone: "Europe/Berlin", terms: CallbackTerms {prompt: "", first: Agent, attempts_max: 2, retry_ms: 60000ms, ring_ms: 30000ms, within_ms: 3600000ms, hours: CallingHours {from_minute: 0, until_minute: 1440}, trunk_id: Some(trk_carrier)}}
-              > ByeCaller {cause: FlowedOut}
-              > PartCaller
+              > HangUp {leg: Caller, cause: Ended(FlowedOut)}
+              > DetachCaller
             @0 ContactQueueRequested {visit: 2, priority: 1, enqueued_at: @-5000, required_skills: [skl_sales], , keeps_place: true}
-              > InviteAgent {offer_id: ofr_1, leg_id: leg_agent-1, device_uri: "sip:anna@127.0.0.1:5070"}
+              > Dial {leg: Agent(ofr_1), leg_id: leg_agent-1, to: Agent {device_uri: Some("sip:anna@127.0.0.1:5070")}}
             @11000 LegAnswered {leg_id: leg_agent-1, party: Agent, agent_id: Some(agt_anna)}
               > RequestAccept {offer_id: ofr_1, token: 101}
-              > AckAgent {offer_id: ofr_1}
-              > RingToAgent {offer_id: ofr_1}
+              > Answer(Agent(ofr_1))
+              > Ringback(Agent(ofr_1))
             @11010 CallbackBegun {leg_id: leg_1-1, attempt: 1}
-              > CallBack {leg_id: leg_1-1, number: +…11, trunk_id: Some(trk_carrier), offer_id: Some(ofr_1)}
+              > Dial {leg: Caller, leg_id: leg_1-1, to: Number {number: +…11, trunk_id: Some(trk_carrier), forwarded: false}}
             @41010 CallbackFailed {leg_id: leg_1-1, reason: Unanswered, rang_ms: 30000ms} + ContactFlowedOut {visit: 2, waited_ms: 41010ms, reason: CallbackFailed}
-              > HangUpBack {leg_id: leg_1-1}
-              > ByeAgent {offer_id: ofr_1}
+              > HangUp {leg: Caller}
+              > HangUp {leg: Agent(ofr_1)}
               > Release {offer_id: ofr_1, token: 101, outcome: CallerGone}
             @101010 ContactQueueRequested {visit: 3, priority: 1, enqueued_at: @-5000, required_skills: [skl_sales], , keeps_place: true}
-              > InviteAgent {offer_id: ofr_2, leg_id: leg_agent-2, device_uri: "sip:anna@127.0.0.1:5070"}
+              > Dial {leg: Agent(ofr_2), leg_id: leg_agent-2, to: Agent {device_uri: Some("sip:anna@127.0.0.1:5070")}}
             @103000 LegAnswered {leg_id: leg_agent-2, party: Agent, agent_id: Some(agt_anna)}
               > RequestAccept {offer_id: ofr_2, token: 102}
-              > AckAgent {offer_id: ofr_2}
-              > RingToAgent {offer_id: ofr_2}
+              > Answer(Agent(ofr_2))
+              > Ringback(Agent(ofr_2))
             @103010 CallbackBegun {leg_id: leg_1-2, attempt: 2}
-              > CallBack {leg_id: leg_1-2, number: +…11, trunk_id: Some(trk_carrier), offer_id: Some(ofr_2)}
+              > Dial {leg: Caller, leg_id: leg_1-2, to: Number {number: +…11, trunk_id: Some(trk_carrier), forwarded: false}}
             @104000 CallbackFailed {leg_id: leg_1-2, reason: Busy, rang_ms: 990ms} + ContactFlowedOut {visit: 3, waited_ms: 2990ms, reason: CallbackFailed} + ContactEnded {cause: NotReached, by: System, sip_status: None}
-              > HangUpBack {leg_id: leg_1-2}
-              > ByeAgent {offer_id: ofr_2}
+              > HangUp {leg: Caller}
+              > HangUp {leg: Agent(ofr_2)}
               > Release {offer_id: ofr_2, token: 102, outcome: CallerGone}
               > Closed
         "#]],
@@ -220,43 +220,43 @@ fn what_fails_on_our_side_is_no_attempt() {
         &script,
         expect![[r#"
             @0 ContactFlowedOut {visit: 1, waited_ms: 5000ms, reason: CallbackPromised} + CallbackPromised {visit: 1, number: +…11, time_zone: "Europe/Berlin", terms: CallbackTerms {prompt: "", first: Agent, attempts_max: 2, retry_ms: 60000ms, ring_ms: 30000ms, within_ms: 3600000ms, hours: CallingHours {from_minute: 0, until_minute: 1440}, trunk_id: Some(trk_carrier)}}
-              > ByeCaller {cause: FlowedOut}
-              > PartCaller
+              > HangUp {leg: Caller, cause: Ended(FlowedOut)}
+              > DetachCaller
             @0 ContactQueueRequested {visit: 2, priority: 1, enqueued_at: @-5000, required_skills: [skl_sales], , keeps_place: true}
-              > InviteAgent {offer_id: ofr_1, leg_id: leg_agent-1, device_uri: "sip:anna@127.0.0.1:5070"}
+              > Dial {leg: Agent(ofr_1), leg_id: leg_agent-1, to: Agent {device_uri: Some("sip:anna@127.0.0.1:5070")}}
             @1000 LegAnswered {leg_id: leg_agent-1, party: Agent, agent_id: Some(agt_anna)}
               > RequestAccept {offer_id: ofr_1, token: 101}
-              > AckAgent {offer_id: ofr_1}
-              > RingToAgent {offer_id: ofr_1}
+              > Answer(Agent(ofr_1))
+              > Ringback(Agent(ofr_1))
             @1010 CallbackBegun {leg_id: leg_1-1, attempt: 1}
-              > CallBack {leg_id: leg_1-1, number: +…11, trunk_id: Some(trk_carrier), offer_id: Some(ofr_1)}
+              > Dial {leg: Caller, leg_id: leg_1-1, to: Number {number: +…11, trunk_id: Some(trk_carrier), forwarded: false}}
             @2000 CallbackFailed {leg_id: leg_1-1, reason: Unreachable, rang_ms: 990ms} + ContactFlowedOut {visit: 2, waited_ms: 2000ms, reason: CallbackFailed}
-              > HangUpBack {leg_id: leg_1-1}
-              > ByeAgent {offer_id: ofr_1}
+              > HangUp {leg: Caller}
+              > HangUp {leg: Agent(ofr_1)}
               > Release {offer_id: ofr_1, token: 101, outcome: CallerGone}
             @62000 ContactQueueRequested {visit: 3, priority: 1, enqueued_at: @-5000, required_skills: [skl_sales], , keeps_place: true}
-              > InviteAgent {offer_id: ofr_2, leg_id: leg_agent-2, device_uri: "sip:anna@127.0.0.1:5070"}
+              > Dial {leg: Agent(ofr_2), leg_id: leg_agent-2, to: Agent {device_uri: Some("sip:anna@127.0.0.1:5070")}}
             @101000 LegAnswered {leg_id: leg_agent-2, party: Agent, agent_id: Some(agt_anna)}
               > RequestAccept {offer_id: ofr_2, token: 102}
-              > AckAgent {offer_id: ofr_2}
-              > RingToAgent {offer_id: ofr_2}
+              > Answer(Agent(ofr_2))
+              > Ringback(Agent(ofr_2))
             @101010 CallbackBegun {leg_id: leg_1-2, attempt: 2}
-              > CallBack {leg_id: leg_1-2, number: +…11, trunk_id: Some(trk_carrier), offer_id: Some(ofr_2)}
+              > Dial {leg: Caller, leg_id: leg_1-2, to: Number {number: +…11, trunk_id: Some(trk_carrier), forwarded: false}}
             @102000 CallbackFailed {leg_id: leg_1-2, reason: Unreachable, rang_ms: 990ms} + ContactFlowedOut {visit: 3, waited_ms: 40000ms, reason: CallbackFailed}
-              > HangUpBack {leg_id: leg_1-2}
-              > ByeAgent {offer_id: ofr_2}
+              > HangUp {leg: Caller}
+              > HangUp {leg: Agent(ofr_2)}
               > Release {offer_id: ofr_2, token: 102, outcome: CallerGone}
             @162000 ContactQueueRequested {visit: 4, priority: 1, enqueued_at: @-5000, required_skills: [skl_sales], , keeps_place: true}
-              > InviteAgent {offer_id: ofr_3, leg_id: leg_agent-3, device_uri: "sip:anna@127.0.0.1:5070"}
+              > Dial {leg: Agent(ofr_3), leg_id: leg_agent-3, to: Agent {device_uri: Some("sip:anna@127.0.0.1:5070")}}
             @201000 LegAnswered {leg_id: leg_agent-3, party: Agent, agent_id: Some(agt_anna)}
               > RequestAccept {offer_id: ofr_3, token: 103}
-              > AckAgent {offer_id: ofr_3}
-              > RingToAgent {offer_id: ofr_3}
+              > Answer(Agent(ofr_3))
+              > Ringback(Agent(ofr_3))
             @201010 CallbackBegun {leg_id: leg_1-3, attempt: 3}
-              > CallBack {leg_id: leg_1-3, number: +…11, trunk_id: Some(trk_carrier), offer_id: Some(ofr_3)}
+              > Dial {leg: Caller, leg_id: leg_1-3, to: Number {number: +…11, trunk_id: Some(trk_carrier), forwarded: false}}
             @202000 CallbackFailed {leg_id: leg_1-3, reason: Refused, rang_ms: 990ms} + ContactFlowedOut {visit: 4, waited_ms: 40000ms, reason: CallbackFailed}
-              > HangUpBack {leg_id: leg_1-3}
-              > ByeAgent {offer_id: ofr_3}
+              > HangUp {leg: Caller}
+              > HangUp {leg: Agent(ofr_3)}
               > Release {offer_id: ofr_3, token: 103, outcome: CallerGone}
             @262000 ContactQueueRequested {visit: 5, priority: 1, enqueued_at: @-5000, required_skills: [skl_sales], , keeps_place: true}
         "#]],
@@ -276,19 +276,19 @@ fn an_agent_who_hangs_up_while_the_phone_rings_ends_the_call_and_not_the_promise
         ],
         expect![[r#"
             @0 ContactFlowedOut {visit: 1, waited_ms: 5000ms, reason: CallbackPromised} + CallbackPromised {visit: 1, number: +…11, time_zone: "Europe/Berlin", terms: CallbackTerms {prompt: "", first: Agent, attempts_max: 2, retry_ms: 60000ms, ring_ms: 30000ms, within_ms: 3600000ms, hours: CallingHours {from_minute: 0, until_minute: 1440}, trunk_id: Some(trk_carrier)}}
-              > ByeCaller {cause: FlowedOut}
-              > PartCaller
+              > HangUp {leg: Caller, cause: Ended(FlowedOut)}
+              > DetachCaller
             @0 ContactQueueRequested {visit: 2, priority: 1, enqueued_at: @-5000, required_skills: [skl_sales], , keeps_place: true}
-              > InviteAgent {offer_id: ofr_1, leg_id: leg_agent-1, device_uri: "sip:anna@127.0.0.1:5070"}
+              > Dial {leg: Agent(ofr_1), leg_id: leg_agent-1, to: Agent {device_uri: Some("sip:anna@127.0.0.1:5070")}}
             @11000 LegAnswered {leg_id: leg_agent-1, party: Agent, agent_id: Some(agt_anna)}
               > RequestAccept {offer_id: ofr_1, token: 101}
-              > AckAgent {offer_id: ofr_1}
-              > RingToAgent {offer_id: ofr_1}
+              > Answer(Agent(ofr_1))
+              > Ringback(Agent(ofr_1))
             @11010 CallbackBegun {leg_id: leg_1-1, attempt: 1}
-              > CallBack {leg_id: leg_1-1, number: +…11, trunk_id: Some(trk_carrier), offer_id: Some(ofr_1)}
+              > Dial {leg: Caller, leg_id: leg_1-1, to: Number {number: +…11, trunk_id: Some(trk_carrier), forwarded: false}}
             @12000 CallbackFailed {leg_id: leg_1-1, reason: TakenBack, rang_ms: 990ms} + ContactFlowedOut {visit: 2, waited_ms: 12000ms, reason: CallbackFailed}
-              > HangUpBack {leg_id: leg_1-1}
-              > ByeAgent {offer_id: ofr_1}
+              > HangUp {leg: Caller}
+              > HangUp {leg: Agent(ofr_1)}
               > Release {offer_id: ofr_1, token: 101, outcome: CallerGone}
             @72000 ContactQueueRequested {visit: 3, priority: 1, enqueued_at: @-5000, required_skills: [skl_sales], , keeps_place: true}
         "#]],
@@ -306,8 +306,8 @@ fn nobody_is_sent_away_who_is_not_there_and_the_promise_has_an_end() {
         &[(1_000, away(2)), (61_000, Input::Tick), (3_600_000, Input::Tick)],
         expect![[r#"
             @0 ContactFlowedOut {visit: 1, waited_ms: 5000ms, reason: CallbackPromised} + CallbackPromised {visit: 1, number: +…11, time_zone: "Europe/Berlin", terms: CallbackTerms {prompt: "", first: Agent, attempts_max: 2, retry_ms: 60000ms, ring_ms: 30000ms, within_ms: 3600000ms, hours: CallingHours {from_minute: 0, until_minute: 1440}, trunk_id: Some(trk_carrier)}}
-              > ByeCaller {cause: FlowedOut}
-              > PartCaller
+              > HangUp {leg: Caller, cause: Ended(FlowedOut)}
+              > DetachCaller
             @0 ContactQueueRequested {visit: 2, priority: 1, enqueued_at: @-5000, required_skills: [skl_sales], , keeps_place: true}
             @1000 ContactFlowedOut {visit: 2, waited_ms: 1000ms, reason: NobodySignedIn}
             @61000 ContactQueueRequested {visit: 3, priority: 1, enqueued_at: @-5000, required_skills: [skl_sales], , keeps_place: true}
@@ -327,8 +327,8 @@ fn nobody_is_called_at_night() {
         &[(1_799_999, Input::Tick), (1_800_000, Input::Tick)],
         expect![[r#"
             @0 ContactFlowedOut {visit: 1, waited_ms: 5000ms, reason: CallbackPromised} + CallbackPromised {visit: 1, number: +…11, time_zone: "Europe/Berlin", terms: CallbackTerms {prompt: "", first: Agent, attempts_max: 2, retry_ms: 60000ms, ring_ms: 30000ms, within_ms: 3600000ms, hours: CallingHours {from_minute: 90, until_minute: 1200}, trunk_id: Some(trk_carrier)}}
-              > ByeCaller {cause: FlowedOut}
-              > PartCaller
+              > HangUp {leg: Caller, cause: Ended(FlowedOut)}
+              > DetachCaller
             @1800000 ContactQueueRequested {visit: 2, priority: 1, enqueued_at: @-5000, required_skills: [skl_sales], , keeps_place: true}
         "#]],
     );
@@ -337,12 +337,12 @@ fn nobody_is_called_at_night() {
         CallbackTerms { hours, ..terms() },
         &[],
         expect![[r#"
-        @0 ContactFlowedOut {visit: 1, waited_ms: 5000ms, reason: CallbackPromised} + CallbackPromised {visit: 1, number: +…11, time_zone: "Europe/Berlin", terms: CallbackTerms {prompt: "", first: Agent, attempts_max: 2, retry_ms: 60000ms, ring_ms: 30000ms, within_ms: 3600000ms, hours: CallingHours {from_minute: 480, until_minute: 1200}, trunk_id: Some(trk_carrier)}}
-          > ByeCaller {cause: FlowedOut}
-          > PartCaller
-        @0 ContactEnded {cause: NotReached, by: System, sip_status: None}
-          > Closed
-    "#]],
+            @0 ContactFlowedOut {visit: 1, waited_ms: 5000ms, reason: CallbackPromised} + CallbackPromised {visit: 1, number: +…11, time_zone: "Europe/Berlin", terms: CallbackTerms {prompt: "", first: Agent, attempts_max: 2, retry_ms: 60000ms, ring_ms: 30000ms, within_ms: 3600000ms, hours: CallingHours {from_minute: 480, until_minute: 1200}, trunk_id: Some(trk_carrier)}}
+              > HangUp {leg: Caller, cause: Ended(FlowedOut)}
+              > DetachCaller
+            @0 ContactEnded {cause: NotReached, by: System, sip_status: None}
+              > Closed
+        "#]],
     );
 }
 
@@ -356,7 +356,7 @@ fn a_caller_may_hang_up_before_the_last_word_is_over() {
             @0 ContactFlowedOut {visit: 1, waited_ms: 5000ms, reason: CallbackPromised} + CallbackPromised {visit: 1, number: +…11, time_zone: "Europe/Berlin", terms: CallbackTerms {prompt: "later", first: Agent, attempts_max: 2, retry_ms: 60000ms, ring_ms: 30000ms, within_ms: 3600000ms, hours: CallingHours {from_minute: 0, until_minute: 1440}, trunk_id: Some(trk_carrier)}} + PromptStarted {prompt: "later"}
               > Play {prompt: "later"}
             @2000 PromptFinished {prompt: "later", played_ms: 2000ms}
-              > PartCaller
+              > DetachCaller
             @2000 ContactQueueRequested {visit: 2, priority: 1, enqueued_at: @-5000, required_skills: [skl_sales], , keeps_place: true}
         "#]],
     );
@@ -367,8 +367,8 @@ fn a_caller_may_hang_up_before_the_last_word_is_over() {
             @0 ContactFlowedOut {visit: 1, waited_ms: 5000ms, reason: CallbackPromised} + CallbackPromised {visit: 1, number: +…11, time_zone: "Europe/Berlin", terms: CallbackTerms {prompt: "later", first: Agent, attempts_max: 2, retry_ms: 60000ms, ring_ms: 30000ms, within_ms: 3600000ms, hours: CallingHours {from_minute: 0, until_minute: 1440}, trunk_id: Some(trk_carrier)}} + PromptStarted {prompt: "later"}
               > Play {prompt: "later"}
             @3000 PromptFinished {prompt: "later", played_ms: 2980ms}
-              > ByeCaller {cause: FlowedOut}
-              > PartCaller
+              > HangUp {leg: Caller, cause: Ended(FlowedOut)}
+              > DetachCaller
             @3000 ContactQueueRequested {visit: 2, priority: 1, enqueued_at: @-5000, required_skills: [skl_sales], , keeps_place: true}
         "#]],
     );
@@ -379,8 +379,8 @@ fn a_caller_may_hang_up_before_the_last_word_is_over() {
             @0 ContactFlowedOut {visit: 1, waited_ms: 5000ms, reason: CallbackPromised} + CallbackPromised {visit: 1, number: +…11, time_zone: "Europe/Berlin", terms: CallbackTerms {prompt: "later", first: Agent, attempts_max: 2, retry_ms: 60000ms, ring_ms: 30000ms, within_ms: 3600000ms, hours: CallingHours {from_minute: 0, until_minute: 1440}, trunk_id: Some(trk_carrier)}} + PromptStarted {prompt: "later"}
               > Play {prompt: "later"}
             @2000 PromptFinished {prompt: "later", played_ms: 2000ms}
-              > ByeCaller {cause: SignallingFailed}
-              > PartCaller
+              > HangUp {leg: Caller, cause: Ended(SignallingFailed)}
+              > DetachCaller
             @2000 ContactQueueRequested {visit: 2, priority: 1, enqueued_at: @-5000, required_skills: [skl_sales], , keeps_place: true}
         "#]],
     );
@@ -398,8 +398,8 @@ fn a_node_that_stops_leaves_the_promise_to_who_comes_next() {
             @0 ContactFlowedOut {visit: 1, waited_ms: 5000ms, reason: CallbackPromised} + CallbackPromised {visit: 1, number: +…11, time_zone: "Europe/Berlin", terms: CallbackTerms {prompt: "later", first: Agent, attempts_max: 2, retry_ms: 60000ms, ring_ms: 30000ms, within_ms: 3600000ms, hours: CallingHours {from_minute: 0, until_minute: 1440}, trunk_id: Some(trk_carrier)}} + PromptStarted {prompt: "later"}
               > Play {prompt: "later"}
             @1000 PromptFinished {prompt: "later", played_ms: 1000ms}
-              > ByeCaller {cause: Drained}
-              > PartCaller
+              > HangUp {leg: Caller, cause: Ended(Drained)}
+              > DetachCaller
             @1000 ContactQueueRequested {visit: 2, priority: 1, enqueued_at: @-5000, required_skills: [skl_sales], , keeps_place: true}
             @1000 ContactFlowedOut {visit: 2, waited_ms: 0ms, reason: Drained}
               > Suspended
@@ -410,17 +410,17 @@ fn a_node_that_stops_leaves_the_promise_to_who_comes_next() {
         &[(600_000, offer_in(2, 1, 620_000)), (606_000, reached(1)), (607_000, Input::Drain)],
         expect![[r#"
             @0 ContactFlowedOut {visit: 1, waited_ms: 5000ms, reason: CallbackPromised} + CallbackPromised {visit: 1, number: +…11, time_zone: "Europe/Berlin", terms: CallbackTerms {prompt: "", first: Caller, attempts_max: 2, retry_ms: 60000ms, ring_ms: 30000ms, within_ms: 3600000ms, hours: CallingHours {from_minute: 0, until_minute: 1440}, trunk_id: Some(trk_carrier)}}
-              > ByeCaller {cause: FlowedOut}
-              > PartCaller
+              > HangUp {leg: Caller, cause: Ended(FlowedOut)}
+              > DetachCaller
             @0 ContactQueueRequested {visit: 2, priority: 1, enqueued_at: @-5000, required_skills: [skl_sales], , keeps_place: true}
             @600000 OfferWithdrawn {offer_id: ofr_1, by: System} + ContactFlowedOut {visit: 2, waited_ms: 600000ms, reason: CallbackBegun} + CallbackBegun {leg_id: leg_1-1, attempt: 1}
-              > CallBack {leg_id: leg_1-1, number: +…11, trunk_id: Some(trk_carrier), offer_id: None}
+              > Dial {leg: Caller, leg_id: leg_1-1, to: Number {number: +…11, trunk_id: Some(trk_carrier), forwarded: false}}
               > Release {offer_id: ofr_1, token: 101, outcome: CallerGone}
             @606000 LegAnswered {leg_id: leg_1-1, party: Caller, agent_id: None} + ContactQueueRequested {visit: 3, priority: 1, enqueued_at: @-5000, required_skills: [skl_sales], , keeps_place: true}
               > Music {class: "default"}
             @607000 ContactFlowedOut {visit: 3, waited_ms: 1000ms, reason: Drained}
-              > ByeCaller {cause: Drained}
-              > PartCaller
+              > HangUp {leg: Caller, cause: Ended(Drained)}
+              > DetachCaller
               > Suspended
         "#]],
     );
@@ -429,12 +429,12 @@ fn a_node_that_stops_leaves_the_promise_to_who_comes_next() {
         &[(1_000, offer_in(2, 1, 30_000)), (2_000, Input::Drain)],
         expect![[r#"
             @0 ContactFlowedOut {visit: 1, waited_ms: 5000ms, reason: CallbackPromised} + CallbackPromised {visit: 1, number: +…11, time_zone: "Europe/Berlin", terms: CallbackTerms {prompt: "", first: Agent, attempts_max: 2, retry_ms: 60000ms, ring_ms: 30000ms, within_ms: 3600000ms, hours: CallingHours {from_minute: 0, until_minute: 1440}, trunk_id: Some(trk_carrier)}}
-              > ByeCaller {cause: FlowedOut}
-              > PartCaller
+              > HangUp {leg: Caller, cause: Ended(FlowedOut)}
+              > DetachCaller
             @0 ContactQueueRequested {visit: 2, priority: 1, enqueued_at: @-5000, required_skills: [skl_sales], , keeps_place: true}
-              > InviteAgent {offer_id: ofr_1, leg_id: leg_agent-1, device_uri: "sip:anna@127.0.0.1:5070"}
+              > Dial {leg: Agent(ofr_1), leg_id: leg_agent-1, to: Agent {device_uri: Some("sip:anna@127.0.0.1:5070")}}
             @2000 OfferWithdrawn {offer_id: ofr_1, by: System}
-              > CancelAgent {offer_id: ofr_1}
+              > HangUp {leg: Agent(ofr_1)}
               > Release {offer_id: ofr_1, token: 101, outcome: Failed}
             @2000 ContactFlowedOut {visit: 2, waited_ms: 2000ms, reason: Drained}
               > Suspended
@@ -445,19 +445,19 @@ fn a_node_that_stops_leaves_the_promise_to_who_comes_next() {
         &[(1_000, offer_in(2, 1, 30_000)), (2_000, answered(1)), (2_010, granted(1)), (3_000, Input::Drain)],
         expect![[r#"
             @0 ContactFlowedOut {visit: 1, waited_ms: 5000ms, reason: CallbackPromised} + CallbackPromised {visit: 1, number: +…11, time_zone: "Europe/Berlin", terms: CallbackTerms {prompt: "", first: Agent, attempts_max: 2, retry_ms: 60000ms, ring_ms: 30000ms, within_ms: 3600000ms, hours: CallingHours {from_minute: 0, until_minute: 1440}, trunk_id: Some(trk_carrier)}}
-              > ByeCaller {cause: FlowedOut}
-              > PartCaller
+              > HangUp {leg: Caller, cause: Ended(FlowedOut)}
+              > DetachCaller
             @0 ContactQueueRequested {visit: 2, priority: 1, enqueued_at: @-5000, required_skills: [skl_sales], , keeps_place: true}
-              > InviteAgent {offer_id: ofr_1, leg_id: leg_agent-1, device_uri: "sip:anna@127.0.0.1:5070"}
+              > Dial {leg: Agent(ofr_1), leg_id: leg_agent-1, to: Agent {device_uri: Some("sip:anna@127.0.0.1:5070")}}
             @2000 LegAnswered {leg_id: leg_agent-1, party: Agent, agent_id: Some(agt_anna)}
               > RequestAccept {offer_id: ofr_1, token: 101}
-              > AckAgent {offer_id: ofr_1}
-              > RingToAgent {offer_id: ofr_1}
+              > Answer(Agent(ofr_1))
+              > Ringback(Agent(ofr_1))
             @2010 CallbackBegun {leg_id: leg_1-1, attempt: 1}
-              > CallBack {leg_id: leg_1-1, number: +…11, trunk_id: Some(trk_carrier), offer_id: Some(ofr_1)}
+              > Dial {leg: Caller, leg_id: leg_1-1, to: Number {number: +…11, trunk_id: Some(trk_carrier), forwarded: false}}
             @3000 CallbackFailed {leg_id: leg_1-1, reason: TakenBack, rang_ms: 990ms} + ContactFlowedOut {visit: 2, waited_ms: 3000ms, reason: Drained}
-              > HangUpBack {leg_id: leg_1-1}
-              > ByeAgent {offer_id: ofr_1}
+              > HangUp {leg: Caller}
+              > HangUp {leg: Agent(ofr_1)}
               > Release {offer_id: ofr_1, token: 101, outcome: CallerGone}
               > Suspended
         "#]],
@@ -474,7 +474,7 @@ fn whoever_was_put_through_outside_is_not_called_back_when_the_node_is_lost() {
         ring_ms: Millis(20_000),
         otherwise: NextDestination::end(),
     };
-    let to = NextDestination::Outside(Box::new(outside));
+    let to = NextDestination::External(Box::new(outside));
     let service = Service { hours: None, greeting_prompt: String::new(), ..service() };
     let script = [
         (-5_000, crate::tests::invited(Plan::Serve(Box::new(service)))),
@@ -522,7 +522,7 @@ fn who_was_called_back_and_asks_for_it_again_is_called_on_another_leg() {
     let (mut legs, mut kept) = (Vec::new(), Vec::new());
     for (outputs, mut live) in followed(&script) {
         legs.extend(outputs.into_iter().filter_map(|output| match output {
-            Output::CallBack { leg_id, .. } => Some(leg_id.to_string()),
+            Output::Dial { leg: LegRef::Caller, leg_id, .. } => Some(leg_id.to_string()),
             _ => None,
         }));
         kept.extend(live.take().filter_map(|(_, it)| it.kept().map(|kept| kept.called_count)));
@@ -552,12 +552,12 @@ fn who_was_not_called_while_it_may_be_is_called_the_next_day() {
         &script,
         expect![[r#"
             @0 ContactFlowedOut {visit: 1, waited_ms: 5000ms, reason: CallbackPromised} + CallbackPromised {visit: 1, number: +…11, time_zone: "Europe/Berlin", terms: CallbackTerms {prompt: "", first: Agent, attempts_max: 2, retry_ms: 60000ms, ring_ms: 30000ms, within_ms: 172800000ms, hours: CallingHours {from_minute: 30, until_minute: 75}, trunk_id: Some(trk_carrier)}}
-              > ByeCaller {cause: FlowedOut}
-              > PartCaller
+              > HangUp {leg: Caller, cause: Ended(FlowedOut)}
+              > DetachCaller
             @0 ContactQueueRequested {visit: 2, priority: 1, enqueued_at: @-5000, required_skills: [skl_sales], , keeps_place: true}
-              > InviteAgent {offer_id: ofr_1, leg_id: leg_agent-1, device_uri: "sip:anna@127.0.0.1:5070"}
+              > Dial {leg: Agent(ofr_1), leg_id: leg_agent-1, to: Agent {device_uri: Some("sip:anna@127.0.0.1:5070")}}
             @899999 OfferFailed {offer_id: ofr_1, reason: DeviceUnreachable}
-              > CancelAgent {offer_id: ofr_1}
+              > HangUp {leg: Agent(ofr_1)}
               > Release {offer_id: ofr_1, token: 101, outcome: Failed}
             @900000 ContactFlowedOut {visit: 2, waited_ms: 900000ms, reason: WaitedTooLong}
             @1000000 OfferFailed {offer_id: ofr_2, reason: ContactGone}

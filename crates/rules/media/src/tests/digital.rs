@@ -73,12 +73,13 @@ fn a_letter_waits_is_laid_on_a_desk_and_is_done_when_its_agent_says_so() {
             @100 OfferAlerting {offer_id: ofr_1, leg_id: leg_agent-1}
             @9000 LegAnswered {leg_id: leg_agent-1, party: Agent, agent_id: Some(agt_anna)}
               > RequestAccept {offer_id: ofr_1, token: 101}
-              > AckAgent {offer_id: ofr_1}
-              > Bridge {offer_id: ofr_1}
+              > Answer(Agent(ofr_1))
+              > Connect([Caller, Agent(ofr_1)])
             @9010 ContactConnected {visit: 1, offer_id: ofr_1, leg_id: leg_agent-1, waited_ms: 9010ms}
             @300000 ContactDisconnected {offer_id: ofr_1, talked_ms: 290990ms, by: Agent} + ContactEnded {cause: Completed, by: Agent, sip_status: None}
-              > ByeCaller {cause: Completed}
-              > Unbridge
+              > HangUp {leg: Caller, cause: Ended(Completed)}
+              > Connect([])
+              > HangUp {leg: Agent(ofr_1)}
               > Release {offer_id: ofr_1, token: 101, outcome: Completed}
               > Closed
         "#]],
@@ -101,7 +102,7 @@ fn a_letter_that_nobody_takes_goes_back_and_one_that_is_closed_is_over() {
             @0 ContactArrived {caller: None, dialled: None, , sip_call_id: "", flow_id: None, directory_revision: 7, forwarded_by: None} + ContactDescribed {about: About {channel: Email, reference: "T-7", subject: "a broken lamp", link: "", author: ""}} + ContactQueueRequested {visit: 1, priority: 1, enqueued_at: @0, required_skills: [skl_sales], caller_digest: None}
             @100 OfferAlerting {offer_id: ofr_1, leg_id: leg_agent-1}
             @10000 OfferUnanswered {offer_id: ofr_1, rang_ms: 9900ms}
-              > CancelAgent {offer_id: ofr_1}
+              > HangUp {leg: Agent(ofr_1)}
               > Release {offer_id: ofr_1, token: 101, outcome: Unanswered}
             @11000 OfferAlerting {offer_id: ofr_2, leg_id: leg_agent-2}
             @12000 OfferDeclined {offer_id: ofr_2, sip_status: 603}
@@ -130,7 +131,7 @@ fn what_is_written_is_not_lost_with_its_node_and_goes_back_to_who_had_it() {
         let (contact_id, lost) = live.take().next().unwrap();
         let closed = lost.closed(&contact_id, Timestamp(6_000));
         assert_eq!(closed.is_empty(), stops, "{closed:?}");
-        let DigitalContactState { queue_id, visit, enqueued_at, agent_id } = lost.written().unwrap();
+        let DigitalContactState { queue_id, visit, enqueued_at, agent_id } = lost.digital().unwrap();
         assert_eq!((queue_id, visit, enqueued_at), (id("que_sales"), 1, Timestamp(0)));
         assert_eq!((agent_id.clone(), lost.kept()), (Some(id("agt_anna")), None));
         let owner = agent_id.map(|agent_id| Owner { agent_id, until: Timestamp(60_000) });
@@ -154,7 +155,7 @@ fn what_is_written_is_not_lost_with_its_node_and_goes_back_to_who_had_it() {
 /// An agent that has signed out keeps no chat.
 #[test]
 fn what_an_agent_had_who_is_gone_waits_where_it_waited_and_is_anybodys() {
-    let gone = |nth| Input::GivenBack { offer_id: offer_id(nth) };
+    let gone = |nth| Input::ReservationLost { offer_id: offer_id(nth) };
     let mut contact = Contact::default();
     let script = [(0, opened(None)), (100, offer(1, 60_000)), (200, answered(1)), (210, granted(1))];
     tell(&mut contact, &script);
@@ -192,14 +193,14 @@ fn who_was_promised_a_call_at_a_time_is_called_then_by_whom_it_was_promised() {
     expect![[r#"
         @0 ContactArrived {caller: Some(+…11), dialled: None, , sip_call_id: "", flow_id: None, directory_revision: 7, forwarded_by: None} + ContactDescribed {about: About {channel: Voice, reference: "T-7", subject: "a broken lamp", link: "", author: ""}} + CallbackPromised {visit: 0, number: +…11, time_zone: "Europe/Berlin", terms: CallbackTerms {prompt: "", first: Agent, attempts_max: 2, retry_ms: 60000ms, ring_ms: 30000ms, within_ms: 3600000ms, hours: CallingHours {from_minute: 0, until_minute: 1440}, trunk_id: Some(trk_carrier)}, due_at: Some(@600000), owner: Some(Owner {until: @900000})}
         @600000 ContactQueueRequested {visit: 1, priority: 1, enqueued_at: @600000, required_skills: [skl_sales], , owner: Some(Owner {until: @900000}), keeps_place: true}
-          > InviteAgent {offer_id: ofr_1, leg_id: leg_agent-1, device_uri: "sip:anna@127.0.0.1:5070"}
+          > Dial {leg: Agent(ofr_1), leg_id: leg_agent-1, to: Agent {device_uri: Some("sip:anna@127.0.0.1:5070")}}
         @601000 LegAnswered {leg_id: leg_agent-1, party: Agent, agent_id: Some(agt_anna)}
           > RequestAccept {offer_id: ofr_1, token: 101}
-          > AckAgent {offer_id: ofr_1}
-          > RingToAgent {offer_id: ofr_1}
+          > Answer(Agent(ofr_1))
+          > Ringback(Agent(ofr_1))
         @601010 CallbackBegun {leg_id: leg_1-1, attempt: 1}
-          > CallBack {leg_id: leg_1-1, number: +…11, trunk_id: Some(trk_carrier), offer_id: Some(ofr_1)}
-          > Bridge {offer_id: ofr_1}
+          > Dial {leg: Caller, leg_id: leg_1-1, to: Number {number: +…11, trunk_id: Some(trk_carrier), forwarded: false}}
+          > Connect([Caller, Agent(ofr_1)])
         @605000 LegAnswered {leg_id: leg_1-1, party: Caller, agent_id: None} + ContactConnected {visit: 1, offer_id: ofr_1, leg_id: leg_agent-1, waited_ms: 5000ms}
     "#]].assert_eq(&(text + &more + &rest));
 }

@@ -12,7 +12,7 @@ fn goes(visit: u32, to: NextDestination) -> Input {
 }
 
 fn outside(otherwise: NextDestination) -> NextDestination {
-    NextDestination::Outside(Box::new(ExternalNumber {
+    NextDestination::External(Box::new(ExternalNumber {
         leg_id: id("leg_outside"),
         number: PhoneNumber::parse("+49305550900").unwrap(),
         trunk_id: Some(id("trk_first")),
@@ -49,12 +49,12 @@ fn another_flow_begins_with_its_hours_and_greeting_and_keeps_the_time_that_was_w
     check_queued(
         &[(10, flow(closed)), (1_000, finished)],
         expect![[r#"
-        @10 ContactFlowedOut {visit: 1, waited_ms: 10ms, reason: ExitKey} + FlowEntered {flow_id: flw_evening} + BusinessHoursChecked {calendar_id: cal_week, open: false} + PromptStarted {prompt: "closed"}
-          > Play {prompt: "closed"}
-        @1000 PromptFinished {prompt: "closed", played_ms: 900ms} + ContactEnded {cause: Closed, by: System, sip_status: None}
-          > ByeCaller {cause: Closed}
-          > Closed
-    "#]],
+            @10 ContactFlowedOut {visit: 1, waited_ms: 10ms, reason: ExitKey} + FlowEntered {flow_id: flw_evening} + BusinessHoursChecked {calendar_id: cal_week, open: false} + PromptStarted {prompt: "closed"}
+              > Play {prompt: "closed"}
+            @1000 PromptFinished {prompt: "closed", played_ms: 900ms} + ContactEnded {cause: Closed, by: System, sip_status: None}
+              > HangUp {leg: Caller, cause: Ended(Closed)}
+              > Closed
+        "#]],
     );
 }
 
@@ -69,19 +69,19 @@ fn who_has_waited_too_long_may_be_sent_on() {
         &[
             (60_000, Input::Tick),
             // If that queue is no longer defined, a key leads nowhere, but the longest wait still ends the contact.
-            (60_001, Input::LeadsNowhere { visit: 1, reason: FlowOutReason::ExitKey }),
-            (60_002, Input::LeadsNowhere { visit: 1, reason: FlowOutReason::WaitedTooLong }),
+            (60_001, Input::ExitMissing { visit: 1, reason: FlowOutReason::ExitKey }),
+            (60_002, Input::ExitMissing { visit: 1, reason: FlowOutReason::WaitedTooLong }),
         ],
         expect![[r#"
             @0 ContactArrived {caller: Some(+…11), dialled: Some(+…22), , sip_call_id: "abc", flow_id: Some(flw_main), directory_revision: 7, forwarded_by: None} + LegAnswered {leg_id: leg_caller, party: Caller, agent_id: None}
-              > AnswerCaller
+              > Answer(Caller)
             @0 ContactQueueRequested {visit: 1, priority: 1, enqueued_at: @0, required_skills: [skl_sales]}
               > Music {class: "default"}
-              > LeadOut {visit: 1, reason: WaitedTooLong, to: Queue(que_rest)}
+              > ResolveExit {visit: 1, reason: WaitedTooLong, to: Queue(que_rest)}
             @60001 PromptStarted {prompt: "refused"}
               > Play {prompt: "refused"}
             @60002 PromptFinished {prompt: "refused", played_ms: 1ms} + ContactFlowedOut {visit: 1, waited_ms: 60002ms, reason: WaitedTooLong} + ContactEnded {cause: FlowedOut, by: System, sip_status: None}
-              > ByeCaller {cause: FlowedOut}
+              > HangUp {leg: Caller, cause: Ended(FlowedOut)}
               > Closed
         "#]],
     );
@@ -95,28 +95,30 @@ fn a_caller_is_connected_with_a_number_outside_until_one_of_them_hangs_up() {
     check_queued(
         &talk(Input::CallerBye),
         expect![[r#"
-        @10 ContactFlowedOut {visit: 1, waited_ms: 10ms, reason: ExitKey} + OutsideCalled {leg_id: leg_outside, number: +…00}
-          > CallOutside {leg_id: leg_outside, number: +…00, trunk_id: Some(trk_first)}
-        @4000 OutsideConnected {visit: 1, leg_id: leg_outside, rang_ms: 3990ms}
-          > JoinOutside {leg_id: leg_outside}
-        @9000 OutsideDisconnected {visit: 1, leg_id: leg_outside, talked_ms: 5000ms, by: Caller} + ContactEnded {cause: FlowedOut, by: Caller, sip_status: None}
-          > Unbridge
-          > HangUpOutside {leg_id: leg_outside}
-          > Closed
-    "#]],
+            @10 ContactFlowedOut {visit: 1, waited_ms: 10ms, reason: ExitKey} + OutsideCalled {leg_id: leg_outside, number: +…00}
+              > Ringback(Caller)
+              > Dial {leg: External(leg_outside), leg_id: leg_outside, to: Number {number: +…00, trunk_id: Some(trk_first), forwarded: true}}
+            @4000 OutsideConnected {visit: 1, leg_id: leg_outside, rang_ms: 3990ms}
+              > Connect([Caller, External(leg_outside)])
+            @9000 OutsideDisconnected {visit: 1, leg_id: leg_outside, talked_ms: 5000ms, by: Caller} + ContactEnded {cause: FlowedOut, by: Caller, sip_status: None}
+              > Connect([])
+              > HangUp {leg: External(leg_outside)}
+              > Closed
+        "#]],
     );
     check_queued(
         &talk(called(CallSignal::HungUp)),
         expect![[r#"
-        @10 ContactFlowedOut {visit: 1, waited_ms: 10ms, reason: ExitKey} + OutsideCalled {leg_id: leg_outside, number: +…00}
-          > CallOutside {leg_id: leg_outside, number: +…00, trunk_id: Some(trk_first)}
-        @4000 OutsideConnected {visit: 1, leg_id: leg_outside, rang_ms: 3990ms}
-          > JoinOutside {leg_id: leg_outside}
-        @9000 OutsideDisconnected {visit: 1, leg_id: leg_outside, talked_ms: 5000ms, by: Outside} + ContactEnded {cause: FlowedOut, by: Outside, sip_status: None}
-          > ByeCaller {cause: FlowedOut}
-          > Unbridge
-          > Closed
-    "#]],
+            @10 ContactFlowedOut {visit: 1, waited_ms: 10ms, reason: ExitKey} + OutsideCalled {leg_id: leg_outside, number: +…00}
+              > Ringback(Caller)
+              > Dial {leg: External(leg_outside), leg_id: leg_outside, to: Number {number: +…00, trunk_id: Some(trk_first), forwarded: true}}
+            @4000 OutsideConnected {visit: 1, leg_id: leg_outside, rang_ms: 3990ms}
+              > Connect([Caller, External(leg_outside)])
+            @9000 OutsideDisconnected {visit: 1, leg_id: leg_outside, talked_ms: 5000ms, by: Outside} + ContactEnded {cause: FlowedOut, by: Outside, sip_status: None}
+              > HangUp {leg: Caller, cause: Ended(FlowedOut)}
+              > Connect([])
+              > Closed
+        "#]],
     );
 }
 
@@ -126,36 +128,39 @@ fn a_number_outside_that_does_not_answer_leads_on() {
     check_queued(
         &[(10, goes(1, outside(rest))), (20_010, Input::Tick)],
         expect![[r#"
-        @10 ContactFlowedOut {visit: 1, waited_ms: 10ms, reason: ExitKey} + OutsideCalled {leg_id: leg_outside, number: +…00}
-          > CallOutside {leg_id: leg_outside, number: +…00, trunk_id: Some(trk_first)}
-        @20010 OutsideFailed {leg_id: leg_outside, reason: Unanswered, rang_ms: 20000ms}
-          > HangUpOutside {leg_id: leg_outside}
-          > Music {class: "default"}
-        @20010 ContactQueueRequested {queue_id: que_rest, visit: 2, priority: 1, enqueued_at: @0, required_skills: [skl_sales]}
-    "#]],
+            @10 ContactFlowedOut {visit: 1, waited_ms: 10ms, reason: ExitKey} + OutsideCalled {leg_id: leg_outside, number: +…00}
+              > Ringback(Caller)
+              > Dial {leg: External(leg_outside), leg_id: leg_outside, to: Number {number: +…00, trunk_id: Some(trk_first), forwarded: true}}
+            @20010 OutsideFailed {leg_id: leg_outside, reason: Unanswered, rang_ms: 20000ms}
+              > HangUp {leg: External(leg_outside)}
+              > Music {class: "default"}
+            @20010 ContactQueueRequested {queue_id: que_rest, visit: 2, priority: 1, enqueued_at: @0, required_skills: [skl_sales]}
+        "#]],
     );
     let busy = called(CallSignal::Failed(CallFailure::Busy));
     check_queued(
         &[(10, goes(1, outside(NextDestination::end()))), (500, busy)],
         expect![[r#"
-        @10 ContactFlowedOut {visit: 1, waited_ms: 10ms, reason: ExitKey} + OutsideCalled {leg_id: leg_outside, number: +…00}
-          > CallOutside {leg_id: leg_outside, number: +…00, trunk_id: Some(trk_first)}
-        @500 OutsideFailed {leg_id: leg_outside, reason: Busy, rang_ms: 490ms}
-          > HangUpOutside {leg_id: leg_outside}
-          > Music {class: "default"}
-        @500 ContactEnded {cause: FlowedOut, by: System, sip_status: None}
-          > ByeCaller {cause: FlowedOut}
-          > Closed
-    "#]],
+            @10 ContactFlowedOut {visit: 1, waited_ms: 10ms, reason: ExitKey} + OutsideCalled {leg_id: leg_outside, number: +…00}
+              > Ringback(Caller)
+              > Dial {leg: External(leg_outside), leg_id: leg_outside, to: Number {number: +…00, trunk_id: Some(trk_first), forwarded: true}}
+            @500 OutsideFailed {leg_id: leg_outside, reason: Busy, rang_ms: 490ms}
+              > HangUp {leg: External(leg_outside)}
+              > Music {class: "default"}
+            @500 ContactEnded {cause: FlowedOut, by: System, sip_status: None}
+              > HangUp {leg: Caller, cause: Ended(FlowedOut)}
+              > Closed
+        "#]],
     );
     check_queued(
         &[(10, goes(1, outside(NextDestination::end()))), (500, Input::CallerBye)],
         expect![[r#"
-        @10 ContactFlowedOut {visit: 1, waited_ms: 10ms, reason: ExitKey} + OutsideCalled {leg_id: leg_outside, number: +…00}
-          > CallOutside {leg_id: leg_outside, number: +…00, trunk_id: Some(trk_first)}
-        @500 OutsideFailed {leg_id: leg_outside, reason: TakenBack, rang_ms: 490ms} + ContactEnded {cause: LeftInFlow, by: Caller, sip_status: None}
-          > HangUpOutside {leg_id: leg_outside}
-          > Closed
-    "#]],
+            @10 ContactFlowedOut {visit: 1, waited_ms: 10ms, reason: ExitKey} + OutsideCalled {leg_id: leg_outside, number: +…00}
+              > Ringback(Caller)
+              > Dial {leg: External(leg_outside), leg_id: leg_outside, to: Number {number: +…00, trunk_id: Some(trk_first), forwarded: true}}
+            @500 OutsideFailed {leg_id: leg_outside, reason: TakenBack, rang_ms: 490ms} + ContactEnded {cause: LeftInFlow, by: Caller, sip_status: None}
+              > HangUp {leg: External(leg_outside)}
+              > Closed
+        "#]],
     );
 }

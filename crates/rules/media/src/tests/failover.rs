@@ -30,7 +30,7 @@ fn dialog(leg_id: &LegId) -> SipDialog {
 
 /// What the next node begins with. `None` when it cannot go on with the contact.
 fn taken_over(lost: &LiveContact, service: Service, now: i64) -> Option<Input> {
-    let FailoverAction::GoesOn(call) = lost.fate(Timestamp(now)) else { return None };
+    let FailoverAction::Continue(call) = lost.failover_action(Timestamp(now)) else { return None };
     Some(Input::TakenOver(Box::new(TakenOver {
         contact_id: id("ctc_1"),
         node_id: id("nod_2"),
@@ -76,8 +76,8 @@ impl FailoverRun {
                 Output::Record { at, facts } => {
                     self.log.push((*at, with_dialogs(facts.clone(), |_, leg_id| Some(dialog(leg_id)))))
                 }
-                Output::Regain(line) => {
-                    self.contact.handle(now, Input::Regained { line: line.clone(), answered: self.answers });
+                Output::Resume(line) => {
+                    self.contact.handle(now, Input::LegResumed { leg: line.clone(), answered: self.answers });
                 }
                 other => {
                     if let Some(input) = answered_at_once(other) {
@@ -148,44 +148,42 @@ fn a_conversation_goes_on_and_is_counted_once() {
         RecordingRule::Never,
         &talks(),
         expect![[r#"
-          > Regain(Caller)
-          > Regain(Agent(ofr_1))
-          > Bridge {offer_id: ofr_1}
-        @5010 LegAnswered {leg_id: leg_caller, party: Caller, agent_id: None}
-        @5010 LegAnswered {leg_id: leg_agent-1, party: Agent, agent_id: Some(agt_anna)}
-        @10010 ContactDisconnected {offer_id: ofr_1, talked_ms: 8000ms, by: Caller} + ContactEnded {cause: Completed, by: Caller, sip_status: None}
-          > Unbridge
-          > ByeAgent {offer_id: ofr_1}
-          > Release {offer_id: ofr_1, token: 101, outcome: Completed}
-          > Closed
-    "#]],
+              > Resume(Caller)
+              > Resume(Agent(ofr_1))
+              > Connect([Caller, Agent(ofr_1)])
+            @5010 LegAnswered {leg_id: leg_caller, party: Caller, agent_id: None}
+            @5010 LegAnswered {leg_id: leg_agent-1, party: Agent, agent_id: Some(agt_anna)}
+            @10010 ContactDisconnected {offer_id: ofr_1, talked_ms: 8000ms, by: Caller} + ContactEnded {cause: Completed, by: Caller, sip_status: None}
+              > Connect([])
+              > HangUp {leg: Agent(ofr_1)}
+              > Release {offer_id: ofr_1, token: 101, outcome: Completed}
+              > Closed
+        "#]],
     );
 }
 
 #[test]
 fn a_recording_that_was_paused_goes_on_paused() {
-    let script = [talks(), vec![(1_000, Input::Recording(RecordingWish::Pause))]].concat();
+    let script = [talks(), vec![(1_000, Input::Recording(RecordingAction::Pause))]].concat();
     check(
         RecordingRule::Always,
         &script,
         expect![[r#"
-          > Regain(Caller)
-          > Regain(Agent(ofr_1))
-        @3010 RecordingEnded {recording: 1, recorded_ms: 1000ms, reason: MediaLost}
-        @6010 RecordingStarted {recording: 2, by: System}
-          > BeginRecording {recording: 2}
-          > PauseRecording {paused: true}
-        @6010 RecordingPaused {recording: 2}
-          > Bridge {offer_id: ofr_1}
-        @6010 LegAnswered {leg_id: leg_caller, party: Caller, agent_id: None}
-        @6010 LegAnswered {leg_id: leg_agent-1, party: Agent, agent_id: Some(agt_anna)}
-          > EndRecording
-        @11010 RecordingEnded {recording: 2, recorded_ms: 5000ms, reason: Over} + ContactDisconnected {offer_id: ofr_1, talked_ms: 9000ms, by: Caller} + ContactEnded {cause: Completed, by: Caller, sip_status: None}
-          > Unbridge
-          > ByeAgent {offer_id: ofr_1}
-          > Release {offer_id: ofr_1, token: 101, outcome: Completed}
-          > Closed
-    "#]],
+              > Resume(Caller)
+              > Resume(Agent(ofr_1))
+            @3010 RecordingEnded {recording: 1, recorded_ms: 1000ms, reason: MediaLost}
+            @6010 RecordingStarted {recording: 2, by: System} + RecordingPaused {recording: 2}
+              > BeginRecording {recording: 2, paused: true}
+              > Connect([Caller, Agent(ofr_1)])
+            @6010 LegAnswered {leg_id: leg_caller, party: Caller, agent_id: None}
+            @6010 LegAnswered {leg_id: leg_agent-1, party: Agent, agent_id: Some(agt_anna)}
+              > EndRecording
+            @11010 RecordingEnded {recording: 2, recorded_ms: 5000ms, reason: Over} + ContactDisconnected {offer_id: ofr_1, talked_ms: 9000ms, by: Caller} + ContactEnded {cause: Completed, by: Caller, sip_status: None}
+              > Connect([])
+              > HangUp {leg: Agent(ofr_1)}
+              > Release {offer_id: ofr_1, token: 101, outcome: Completed}
+              > Closed
+        "#]],
     );
 }
 
@@ -196,17 +194,17 @@ fn an_agent_that_held_the_caller_holds_it_still() {
         RecordingRule::Never,
         &script,
         expect![[r#"
-          > Regain(Caller)
-          > Regain(Agent(ofr_1))
-          > Music {class: "default"}
-        @6010 LegAnswered {leg_id: leg_caller, party: Caller, agent_id: None}
-        @6010 LegAnswered {leg_id: leg_agent-1, party: Agent, agent_id: Some(agt_anna)}
-        @11010 ContactDisconnected {offer_id: ofr_1, talked_ms: 9000ms, by: Caller} + ContactEnded {cause: Completed, by: Caller, sip_status: None}
-          > Unbridge
-          > ByeAgent {offer_id: ofr_1}
-          > Release {offer_id: ofr_1, token: 101, outcome: Completed}
-          > Closed
-    "#]],
+              > Resume(Caller)
+              > Resume(Agent(ofr_1))
+              > Music {class: "default"}
+            @6010 LegAnswered {leg_id: leg_caller, party: Caller, agent_id: None}
+            @6010 LegAnswered {leg_id: leg_agent-1, party: Agent, agent_id: Some(agt_anna)}
+            @11010 ContactDisconnected {offer_id: ofr_1, talked_ms: 9000ms, by: Caller} + ContactEnded {cause: Completed, by: Caller, sip_status: None}
+              > Connect([])
+              > HangUp {leg: Agent(ofr_1)}
+              > Release {offer_id: ofr_1, token: 101, outcome: Completed}
+              > Closed
+        "#]],
     );
 }
 
@@ -216,14 +214,14 @@ fn a_caller_that_waits_keeps_its_place() {
         RecordingRule::Never,
         &[(1_000, offer(1, 24_000))],
         expect![[r#"
-          > Regain(Caller)
-        @0 ContactFlowedOut {visit: 1, waited_ms: 0ms, reason: MediaLost}
-        @4000 ContactQueueRequested {visit: 2, priority: 1, enqueued_at: @0, required_skills: [skl_sales], node_id: nod_2, keeps_place: true}
-          > Music {class: "default"}
-        @4000 LegAnswered {leg_id: leg_caller, party: Caller, agent_id: None}
-        @9000 ContactAbandoned {visit: 2, waited_ms: 5000ms} + ContactEnded {cause: Abandoned, by: Caller, sip_status: None}
-          > Closed
-    "#]],
+              > Resume(Caller)
+            @0 ContactFlowedOut {visit: 1, waited_ms: 0ms, reason: MediaLost}
+            @4000 ContactQueueRequested {visit: 2, priority: 1, enqueued_at: @0, required_skills: [skl_sales], node_id: nod_2, keeps_place: true}
+              > Music {class: "default"}
+            @4000 LegAnswered {leg_id: leg_caller, party: Caller, agent_id: None}
+            @9000 ContactAbandoned {visit: 2, waited_ms: 5000ms} + ContactEnded {cause: Abandoned, by: Caller, sip_status: None}
+              > Closed
+        "#]],
     );
 }
 
@@ -239,13 +237,13 @@ fn a_party_that_does_not_answer_ends_the_call() {
     lives.answers = false;
     let lines: Vec<String> = lives.give(0, first).iter().map(line).collect();
     expect![[r#"
-          > Regain(Caller)
-          > Regain(Agent(ofr_1))
-          > Bridge {offer_id: ofr_1}
+          > Resume(Caller)
+          > Resume(Agent(ofr_1))
+          > Connect([Caller, Agent(ofr_1)])
         @2010 ContactDisconnected {offer_id: ofr_1, talked_ms: 0ms, by: System} + ContactEnded {cause: MediaLost, by: System, sip_status: None}
-          > ByeCaller {cause: MediaLost}
-          > Unbridge
-          > ByeAgent {offer_id: ofr_1}
+          > HangUp {leg: Caller, cause: Ended(MediaLost)}
+          > Connect([])
+          > HangUp {leg: Agent(ofr_1)}
           > Release {offer_id: ofr_1, token: 101, outcome: Completed}
           > Closed
     "#]].assert_eq(&(lines.join("\n") + "\n"));
@@ -259,7 +257,7 @@ fn only_its_own_node_goes_on_with_a_contact_whose_dialogs_are_not_recorded() {
         *facts = with_dialogs(std::mem::take(facts), |_, _| None);
     }
     let lost = lives.die(usize::MAX, &mut Story::default()).expect("a live contact");
-    assert_eq!(lost.fate(Timestamp(1)), FailoverAction::Stays);
+    assert_eq!(lost.failover_action(Timestamp(1)), FailoverAction::Stays);
 }
 
 #[test]
@@ -275,7 +273,7 @@ fn a_caller_in_a_menu_is_let_go_and_one_that_leaves_a_message_keeps_its_node() {
             lives.give(1_000, Input::PromptFinished { played_ms: Millis(1_000) });
         }
         let lost = lives.die(usize::MAX, &mut Story::default()).expect("a live contact");
-        let fate = lost.fate(Timestamp(lives.now));
+        let fate = lost.failover_action(Timestamp(lives.now));
         assert_eq!(fate == FailoverAction::Stays, stays, "{fate:?}");
         assert!(stays || matches!(fate, FailoverAction::Ends(_)), "{fate:?}");
     }

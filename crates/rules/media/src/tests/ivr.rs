@@ -62,7 +62,7 @@ fn a_key_cuts_the_menu_short_and_digits_go_to_the_agent() {
         &script,
         expect![[r#"
             @0 ContactArrived {caller: Some(+…11), dialled: Some(+…22), , sip_call_id: "abc", flow_id: Some(flw_main), directory_revision: 7, forwarded_by: None} + LegAnswered {leg_id: leg_caller, party: Caller, agent_id: None}
-              > AnswerCaller
+              > Answer(Caller)
             @0 PromptStarted {prompt: "menu"}
               > Play {prompt: "menu"}
             @300 PromptFinished {prompt: "menu", played_ms: 300ms} + FlowStepTaken {flow_id: flw_main, step: "choose", outcome: "1", digits: ""} + PromptStarted {prompt: "number"}
@@ -76,6 +76,67 @@ fn a_key_cuts_the_menu_short_and_digits_go_to_the_agent() {
     );
 }
 
+/// The steps that a caller takes who types `keys` during the greeting, or with `late` at the first question. The flow asks for a
+/// number of `least` to 4 digits, says something, and has a menu. The queue has exit keys.
+fn steps_taken(least: u32, keys: &str, late: bool) -> String {
+    use trunkline_model::facts::ContactFact;
+    use trunkline_model::kernel::Engine;
+
+    let mut flow = Service { greeting_prompt: "hello".to_owned(), ..with_steps() };
+    flow.queue.exits = crate::tests::properties::exits();
+    let menu = step(
+        "choose",
+        StepAction::Menu(asking("menu")),
+        vec![way("1", own_queue()), way("2", own_queue())],
+        own_queue(),
+    );
+    let digits =
+        StepAction::Digits { asking: asking("number"), count_min: least, count_max: 4, secret: false };
+    let say = StepAction::Say { prompt: "thanks".to_owned() };
+    flow.steps = vec![
+        step("number", digits, Vec::new(), to_step("say")),
+        step("say", say, Vec::new(), to_step("choose")),
+        menu,
+    ];
+    let mut script = vec![(0, crate::tests::invited(Plan::Serve(Box::new(flow))))];
+    script.extend(late.then(|| said(100)));
+    script.extend(keys.chars().zip(1..).map(|(pressed, nth)| key(nth * 200, &pressed.to_string())));
+    script.extend((!late).then(|| said(3_000)));
+    script.push(said(9_000));
+    let mut contact = Contact::default();
+    script.into_iter().for_each(|(at, input)| contact.handle(Timestamp(at), input));
+    let facts = std::iter::from_fn(|| contact.poll()).flat_map(|output| match output {
+        Output::Record { facts, .. } => facts,
+        _ => Vec::new(),
+    });
+    let taken = facts.filter_map(|fact| match fact {
+        ContactFact::FlowStepTaken { step, outcome, digits, .. } if step != "say" => {
+            Some(format!("{step}={outcome}{digits}"))
+        }
+        ContactFact::KeyPressed { key, .. } => Some(format!("exit={}", key.as_str())),
+        _ => None,
+    });
+    taken.collect::<Vec<_>>().join(" ")
+}
+
+#[test]
+fn digits_typed_ahead_answer_the_next_question_and_the_rest_of_a_number_answers_none() {
+    for (least, keys, taken) in [
+        (2, "47#1", "number=47 choose=1"),
+        (2, "4711#1", "number=4711 choose=1"),
+        (2, "47111", "number=4711"),
+        (4, "47111", "number=4711 choose=1"),
+        (4, "4711#2", "number=4711 choose=2"),
+        // A stray key does not skip the menu, and a spare one opens no exit of the queue.
+        (2, "47#9", "number=47"),
+        (2, "47#10", "number=47 choose=1"),
+    ] {
+        for late in [false, true] {
+            assert_eq!(steps_taken(least, keys, late), taken, "{least} {keys} {late}");
+        }
+    }
+}
+
 #[test]
 fn a_caller_who_presses_nothing_is_asked_again_and_then_goes_to_the_queue() {
     let tick = |at| (at, Input::Tick);
@@ -85,7 +146,7 @@ fn a_caller_who_presses_nothing_is_asked_again_and_then_goes_to_the_queue() {
         &script,
         expect![[r#"
             @0 ContactArrived {caller: Some(+…11), dialled: Some(+…22), , sip_call_id: "abc", flow_id: Some(flw_main), directory_revision: 7, forwarded_by: None} + LegAnswered {leg_id: leg_caller, party: Caller, agent_id: None}
-              > AnswerCaller
+              > Answer(Caller)
             @0 PromptStarted {prompt: "menu"}
               > Play {prompt: "menu"}
             @1000 PromptFinished {prompt: "menu", played_ms: 1000ms}
@@ -110,7 +171,7 @@ fn another_queue_is_looked_up_and_the_flow_s_own_takes_its_place_when_it_is_gone
         &[key(300, "2"), answer(there)],
         expect![[r#"
             @0 ContactArrived {caller: Some(+…11), dialled: Some(+…22), , sip_call_id: "abc", flow_id: Some(flw_main), directory_revision: 7, forwarded_by: None} + LegAnswered {leg_id: leg_caller, party: Caller, agent_id: None}
-              > AnswerCaller
+              > Answer(Caller)
             @0 PromptStarted {prompt: "menu"}
               > Play {prompt: "menu"}
             @300 PromptFinished {prompt: "menu", played_ms: 300ms} + FlowStepTaken {flow_id: flw_main, step: "choose", outcome: "2", digits: ""}
@@ -125,7 +186,7 @@ fn another_queue_is_looked_up_and_the_flow_s_own_takes_its_place_when_it_is_gone
         &[key(300, "2"), answer(None), late],
         expect![[r#"
             @0 ContactArrived {caller: Some(+…11), dialled: Some(+…22), , sip_call_id: "abc", flow_id: Some(flw_main), directory_revision: 7, forwarded_by: None} + LegAnswered {leg_id: leg_caller, party: Caller, agent_id: None}
-              > AnswerCaller
+              > Answer(Caller)
             @0 PromptStarted {prompt: "menu"}
               > Play {prompt: "menu"}
             @300 PromptFinished {prompt: "menu", played_ms: 300ms} + FlowStepTaken {flow_id: flw_main, step: "choose", outcome: "2", digits: ""}
@@ -161,7 +222,7 @@ fn a_program_says_who_calls_or_does_not_answer_in_time() {
         &[(200, Input::Answered { number: 1, answer })],
         expect![[r#"
             @0 ContactArrived {caller: Some(+…11), dialled: Some(+…22), , sip_call_id: "abc", flow_id: Some(flw_main), directory_revision: 7, forwarded_by: None} + LegAnswered {leg_id: leg_caller, party: Caller, agent_id: None}
-              > AnswerCaller
+              > Answer(Caller)
               > Music {class: "silence"}
               > Ask {number: 1, question: Customer {url: "https://crm.example/callers", wait_ms: 1000ms, digits: ""}}
               > Language {language: "de"}
@@ -175,7 +236,7 @@ fn a_program_says_who_calls_or_does_not_answer_in_time() {
         &[(3_000, Input::Tick)],
         expect![[r#"
             @0 ContactArrived {caller: Some(+…11), dialled: Some(+…22), , sip_call_id: "abc", flow_id: Some(flw_main), directory_revision: 7, forwarded_by: None} + LegAnswered {leg_id: leg_caller, party: Caller, agent_id: None}
-              > AnswerCaller
+              > Answer(Caller)
               > Music {class: "silence"}
               > Ask {number: 1, question: Customer {url: "https://crm.example/callers", wait_ms: 1000ms, digits: ""}}
             @3000 FlowStepTaken {flow_id: flw_main, step: "who", outcome: "failed", digits: "", failure: "no answer within 1000 ms"} + ContactQueueRequested {visit: 1, priority: 1, enqueued_at: @3000, required_skills: [skl_sales]}
@@ -191,7 +252,7 @@ fn a_caller_who_hangs_up_in_a_menu_left_in_the_flow() {
         &[(400, Input::CallerBye)],
         expect![[r#"
             @0 ContactArrived {caller: Some(+…11), dialled: Some(+…22), , sip_call_id: "abc", flow_id: Some(flw_main), directory_revision: 7, forwarded_by: None} + LegAnswered {leg_id: leg_caller, party: Caller, agent_id: None}
-              > AnswerCaller
+              > Answer(Caller)
             @0 PromptStarted {prompt: "menu"}
               > Play {prompt: "menu"}
             @400 PromptFinished {prompt: "menu", played_ms: 400ms} + ContactEnded {cause: LeftInFlow, by: Caller, sip_status: None}
@@ -226,25 +287,25 @@ fn a_survey_follows_the_agent_and_the_contact_is_served() {
         &script,
         expect![[r#"
             @0 ContactArrived {caller: Some(+…11), dialled: Some(+…22), , sip_call_id: "abc", flow_id: Some(flw_main), directory_revision: 7, forwarded_by: None} + LegAnswered {leg_id: leg_caller, party: Caller, agent_id: None}
-              > AnswerCaller
+              > Answer(Caller)
             @0 ContactQueueRequested {visit: 1, priority: 1, enqueued_at: @0, required_skills: [skl_sales]}
               > Music {class: "default"}
-              > InviteAgent {offer_id: ofr_1, leg_id: leg_agent-1, device_uri: "sip:anna@127.0.0.1:5070"}
+              > Dial {leg: Agent(ofr_1), leg_id: leg_agent-1, to: Agent {device_uri: Some("sip:anna@127.0.0.1:5070")}}
             @20 LegAnswered {leg_id: leg_agent-1, party: Agent, agent_id: Some(agt_anna)}
               > RequestAccept {offer_id: ofr_1, token: 101}
-              > AckAgent {offer_id: ofr_1}
-              > Bridge {offer_id: ofr_1}
+              > Answer(Agent(ofr_1))
+              > Connect([Caller, Agent(ofr_1)])
             @30 ContactConnected {visit: 1, offer_id: ofr_1, leg_id: leg_agent-1, waited_ms: 30ms}
-              > Unbridge
+              > Connect([])
             @5000 ContactDisconnected {offer_id: ofr_1, talked_ms: 4970ms, by: Agent} + FlowEntered {flow_id: flw_survey}
             @5000 PromptStarted {prompt: "grade"}
               > Play {prompt: "grade"}
-              > ByeAgent {offer_id: ofr_1}
+              > HangUp {leg: Agent(ofr_1)}
               > Release {offer_id: ofr_1, token: 101, outcome: Completed}
             @6000 PromptFinished {prompt: "grade", played_ms: 1000ms} + FlowStepTaken {flow_id: flw_survey, step: "grade", outcome: "5", digits: ""}
               > Ask {number: 1, question: Way(End {prompt: ""})}
             @6001 ContactEnded {cause: Completed, by: System, sip_status: None}
-              > ByeCaller {cause: FlowedOut}
+              > HangUp {leg: Caller, cause: Ended(FlowedOut)}
               > Closed
         "#]],
     );

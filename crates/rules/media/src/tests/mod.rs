@@ -3,10 +3,12 @@
 mod announcements;
 mod callbacks;
 mod consultation;
+mod control;
 mod digital;
 mod external;
 mod failover;
 mod ivr;
+mod offers;
 mod outbound;
 mod properties;
 mod recording;
@@ -105,6 +107,8 @@ fn short(text: &str) -> String {
         ", language: \"\"",
         ", failure: \"\"",
         "node_id: nod_1",
+        ", cause: Normal",
+        ", auto_answer: false",
         ", rtp_received_count: 0, rtp_sent_count: 0",
         "company_id: None, ",
     ] {
@@ -173,20 +177,20 @@ fn a_whole_contact_goes_from_hours_to_hang_up() {
         ],
         expect![[r#"
             @0 ContactArrived {caller: Some(+…11), dialled: Some(+…22), , sip_call_id: "abc", flow_id: Some(flw_main), directory_revision: 7, forwarded_by: None} + BusinessHoursChecked {calendar_id: cal_week, open: true} + LegAnswered {leg_id: leg_caller, party: Caller, agent_id: None} + PromptStarted {prompt: "hello"}
-              > AnswerCaller
+              > Answer(Caller)
               > Play {prompt: "hello"}
             @3000 PromptFinished {prompt: "hello", played_ms: 2980ms} + ContactQueueRequested {visit: 1, priority: 1, enqueued_at: @3000, required_skills: [skl_sales]}
               > Music {class: "default"}
-              > InviteAgent {offer_id: ofr_1, leg_id: leg_agent-1, device_uri: "sip:anna@127.0.0.1:5070"}
+              > Dial {leg: Agent(ofr_1), leg_id: leg_agent-1, to: Agent {device_uri: Some("sip:anna@127.0.0.1:5070")}}
             @4100 OfferAlerting {offer_id: ofr_1, leg_id: leg_agent-1}
             @9000 LegAnswered {leg_id: leg_agent-1, party: Agent, agent_id: Some(agt_anna)}
               > RequestAccept {offer_id: ofr_1, token: 101}
-              > AckAgent {offer_id: ofr_1}
-              > Bridge {offer_id: ofr_1}
+              > Answer(Agent(ofr_1))
+              > Connect([Caller, Agent(ofr_1)])
             @9010 ContactConnected {visit: 1, offer_id: ofr_1, leg_id: leg_agent-1, waited_ms: 6010ms}
             @69010 ContactDisconnected {offer_id: ofr_1, talked_ms: 60000ms, by: Caller} + ContactEnded {cause: Completed, by: Caller, sip_status: None}
-              > Unbridge
-              > ByeAgent {offer_id: ofr_1}
+              > Connect([])
+              > HangUp {leg: Agent(ofr_1)}
               > Release {offer_id: ofr_1, token: 101, outcome: Completed}
               > Closed
         "#]],
@@ -201,10 +205,10 @@ fn a_caller_outside_the_hours_hears_so_and_is_hung_up_on() {
         &[(2_000, Input::PromptFinished { played_ms: Millis(1_980) })],
         expect![[r#"
             @0 ContactArrived {caller: Some(+…11), dialled: Some(+…22), , sip_call_id: "abc", flow_id: Some(flw_main), directory_revision: 7, forwarded_by: None} + BusinessHoursChecked {calendar_id: cal_week, open: false} + LegAnswered {leg_id: leg_caller, party: Caller, agent_id: None} + PromptStarted {prompt: "closed"}
-              > AnswerCaller
+              > Answer(Caller)
               > Play {prompt: "closed"}
             @2000 PromptFinished {prompt: "closed", played_ms: 1980ms} + ContactEnded {cause: Closed, by: System, sip_status: None}
-              > ByeCaller {cause: Closed}
+              > HangUp {leg: Caller, cause: Ended(Closed)}
               > Closed
         "#]],
     );
@@ -224,7 +228,7 @@ fn a_refused_contact_arrives_and_ends_without_an_answer() {
         );
         let Some(Output::Record { facts, .. }) = contact.poll() else { panic!("no facts first") };
         assert_eq!(facts.len(), 2, "{cause:?}");
-        assert_eq!(contact.poll(), Some(Output::RefuseCaller { status, cause }));
+        assert_eq!(contact.poll(), Some(Output::refuse_caller(status, cause)));
         assert_eq!(contact.poll(), Some(Output::Closed));
         assert_eq!(contact.poll(), None);
     }
@@ -238,9 +242,9 @@ fn a_cancel_counts_while_the_caller_hears_ringing_and_no_longer() {
         &[(300, Input::CallerCancelled)],
         expect![[r#"
             @0 ContactArrived {caller: Some(+…11), dialled: Some(+…22), , sip_call_id: "abc", flow_id: Some(flw_main), directory_revision: 7, forwarded_by: None} + BusinessHoursChecked {calendar_id: cal_week, open: true}
-              > RingCaller
+              > Ring(Caller)
             @300 ContactEnded {cause: LeftInFlow, by: Caller, sip_status: Some(487)}
-              > RefuseCaller {status: 487, cause: LeftInFlow}
+              > HangUp {leg: Caller, cause: Refused(487, LeftInFlow)}
               > Closed
         "#]],
     );
@@ -249,219 +253,10 @@ fn a_cancel_counts_while_the_caller_hears_ringing_and_no_longer() {
         &[(500, Input::Tick), (501, Input::CallerCancelled)],
         expect![[r#"
             @0 ContactArrived {caller: Some(+…11), dialled: Some(+…22), , sip_call_id: "abc", flow_id: Some(flw_main), directory_revision: 7, forwarded_by: None} + BusinessHoursChecked {calendar_id: cal_week, open: true}
-              > RingCaller
+              > Ring(Caller)
             @500 LegAnswered {leg_id: leg_caller, party: Caller, agent_id: None} + PromptStarted {prompt: "hello"}
-              > AnswerCaller
+              > Answer(Caller)
               > Play {prompt: "hello"}
-        "#]],
-    );
-}
-
-#[test]
-fn a_caller_who_hangs_up_while_the_phone_rings_abandons() {
-    check_queued(
-        &[(10, offer(1, 9_000)), (20, alerting(1)), (30, Input::CallerBye)],
-        expect![[r#"
-          > InviteAgent {offer_id: ofr_1, leg_id: leg_agent-1, device_uri: "sip:anna@127.0.0.1:5070"}
-        @20 OfferAlerting {offer_id: ofr_1, leg_id: leg_agent-1}
-        @30 OfferWithdrawn {offer_id: ofr_1, by: Caller} + ContactAbandoned {visit: 1, waited_ms: 30ms} + ContactEnded {cause: Abandoned, by: Caller, sip_status: None}
-          > CancelAgent {offer_id: ofr_1}
-          > Release {offer_id: ofr_1, token: 101, outcome: CallerGone}
-          > Closed
-    "#]],
-    );
-}
-
-#[test]
-fn an_answer_that_crosses_the_cancel_is_acknowledged_and_ended_once() {
-    check_queued(
-        &[
-            (10, offer(1, 9_000)),
-            (20, alerting(1)),
-            (30, Input::CallerBye),
-            (31, answered(1)),
-            (32, answered(1)),
-        ],
-        expect![[r#"
-              > InviteAgent {offer_id: ofr_1, leg_id: leg_agent-1, device_uri: "sip:anna@127.0.0.1:5070"}
-            @20 OfferAlerting {offer_id: ofr_1, leg_id: leg_agent-1}
-            @30 OfferWithdrawn {offer_id: ofr_1, by: Caller} + ContactAbandoned {visit: 1, waited_ms: 30ms} + ContactEnded {cause: Abandoned, by: Caller, sip_status: None}
-              > CancelAgent {offer_id: ofr_1}
-              > Release {offer_id: ofr_1, token: 101, outcome: CallerGone}
-              > Closed
-              > AckAgent {offer_id: ofr_1}
-              > ByeAgent {offer_id: ofr_1}
-        "#]],
-    );
-}
-
-#[test]
-fn an_answer_behind_the_deadline_is_too_late() {
-    check_queued(
-        &[(10, offer(1, 9_000)), (20, alerting(1)), (9_000, answered(1)), (9_500, offer(2, 20_000))],
-        expect![[r#"
-              > InviteAgent {offer_id: ofr_1, leg_id: leg_agent-1, device_uri: "sip:anna@127.0.0.1:5070"}
-            @20 OfferAlerting {offer_id: ofr_1, leg_id: leg_agent-1}
-            @9000 OfferUnanswered {offer_id: ofr_1, rang_ms: 8980ms}
-              > CancelAgent {offer_id: ofr_1}
-              > Release {offer_id: ofr_1, token: 101, outcome: Unanswered}
-              > AckAgent {offer_id: ofr_1}
-              > ByeAgent {offer_id: ofr_1}
-              > InviteAgent {offer_id: ofr_2, leg_id: leg_agent-2, device_uri: "sip:anna@127.0.0.1:5070"}
-        "#]],
-    );
-}
-
-#[test]
-fn a_declined_offer_leaves_the_contact_in_its_place() {
-    check_queued(
-        &[
-            (10, offer(1, 9_000)),
-            (20, Input::AgentRefused { offer_id: offer_id(1), status: 603 }),
-            (30, offer(2, 9_000)),
-            (40, answered(2)),
-            (50, granted(2)),
-        ],
-        expect![[r#"
-              > InviteAgent {offer_id: ofr_1, leg_id: leg_agent-1, device_uri: "sip:anna@127.0.0.1:5070"}
-            @20 OfferDeclined {offer_id: ofr_1, sip_status: 603}
-              > Release {offer_id: ofr_1, token: 101, outcome: Declined}
-              > InviteAgent {offer_id: ofr_2, leg_id: leg_agent-2, device_uri: "sip:anna@127.0.0.1:5070"}
-            @40 LegAnswered {leg_id: leg_agent-2, party: Agent, agent_id: Some(agt_anna)}
-              > RequestAccept {offer_id: ofr_2, token: 102}
-              > AckAgent {offer_id: ofr_2}
-              > Bridge {offer_id: ofr_2}
-            @50 ContactConnected {visit: 1, offer_id: ofr_2, leg_id: leg_agent-2, waited_ms: 50ms}
-        "#]],
-    );
-}
-
-#[test]
-fn a_phone_that_never_alerted_is_unreachable() {
-    check_queued(
-        &[(10, offer(1, 9_000)), (9_000, Input::Tick)],
-        expect![[r#"
-          > InviteAgent {offer_id: ofr_1, leg_id: leg_agent-1, device_uri: "sip:anna@127.0.0.1:5070"}
-        @9000 OfferFailed {offer_id: ofr_1, reason: DeviceUnreachable}
-          > CancelAgent {offer_id: ofr_1}
-          > Release {offer_id: ofr_1, token: 101, outcome: Failed}
-    "#]],
-    );
-    check_queued(
-        &[(10, offer(1, 9_000)), (50, Input::AgentUnreachable { offer_id: offer_id(1) })],
-        expect![[r#"
-              > InviteAgent {offer_id: ofr_1, leg_id: leg_agent-1, device_uri: "sip:anna@127.0.0.1:5070"}
-            @50 OfferFailed {offer_id: ofr_1, reason: DeviceUnreachable}
-              > Release {offer_id: ofr_1, token: 101, outcome: Failed}
-        "#]],
-    );
-}
-
-#[test]
-fn an_offer_of_another_visit_is_refused_and_a_retry_changes_nothing() {
-    let Input::Offer(mut other) = offer(2, 9_000) else { unreachable!() };
-    other.visit = 2;
-    check_queued(
-        &[(10, offer(1, 9_000)), (11, offer(1, 9_000)), (12, Input::Offer(other))],
-        expect![[r#"
-          > InviteAgent {offer_id: ofr_1, leg_id: leg_agent-1, device_uri: "sip:anna@127.0.0.1:5070"}
-        @12 OfferFailed {offer_id: ofr_2, reason: ContactGone}
-          > Release {offer_id: ofr_2, token: 102, outcome: Failed}
-    "#]],
-    );
-}
-
-#[test]
-fn an_offer_without_a_phone_or_without_time_fails() {
-    let Input::Offer(mut no_phone) = offer(1, 9_000) else { unreachable!() };
-    no_phone.device_uri = None;
-    check_queued(
-        &[(10, Input::Offer(no_phone)), (20, offer(2, 20))],
-        expect![[r#"
-        @10 OfferFailed {offer_id: ofr_1, reason: DeviceUnreachable}
-          > Release {offer_id: ofr_1, token: 101, outcome: Failed}
-        @20 OfferFailed {offer_id: ofr_2, reason: ReservationRefused}
-          > Release {offer_id: ofr_2, token: 102, outcome: Failed}
-    "#]],
-    );
-}
-
-#[test]
-fn a_withdrawn_offer_stops_ringing_and_one_that_was_overtaken_never_rings() {
-    let cancel = |n| Input::CancelOffer { offer_id: offer_id(n) };
-    check_queued(
-        &[(10, offer(1, 9_000)), (20, cancel(1)), (21, answered(1)), (30, cancel(2)), (31, offer(2, 9_000))],
-        expect![[r#"
-              > InviteAgent {offer_id: ofr_1, leg_id: leg_agent-1, device_uri: "sip:anna@127.0.0.1:5070"}
-            @20 OfferWithdrawn {offer_id: ofr_1, by: System}
-              > CancelAgent {offer_id: ofr_1}
-              > AckAgent {offer_id: ofr_1}
-              > ByeAgent {offer_id: ofr_1}
-        "#]],
-    );
-    check_queued(
-        &[(10, offer(1, 9_000)), (20, answered(1)), (30, cancel(1)), (40, granted(1)), (50, cancel(1))],
-        expect![[r#"
-              > InviteAgent {offer_id: ofr_1, leg_id: leg_agent-1, device_uri: "sip:anna@127.0.0.1:5070"}
-            @20 LegAnswered {leg_id: leg_agent-1, party: Agent, agent_id: Some(agt_anna)}
-              > RequestAccept {offer_id: ofr_1, token: 101}
-              > AckAgent {offer_id: ofr_1}
-              > Bridge {offer_id: ofr_1}
-            @40 ContactConnected {visit: 1, offer_id: ofr_1, leg_id: leg_agent-1, waited_ms: 40ms}
-        "#]],
-    );
-}
-
-#[test]
-fn a_caller_who_leaves_while_the_grant_is_pending_does_not_leave_the_agent_held() {
-    check_queued(
-        &[(10, offer(1, 9_000)), (20, answered(1)), (30, Input::CallerBye), (40, granted(1))],
-        expect![[r#"
-              > InviteAgent {offer_id: ofr_1, leg_id: leg_agent-1, device_uri: "sip:anna@127.0.0.1:5070"}
-            @20 LegAnswered {leg_id: leg_agent-1, party: Agent, agent_id: Some(agt_anna)}
-              > RequestAccept {offer_id: ofr_1, token: 101}
-            @30 OfferWithdrawn {offer_id: ofr_1, by: Caller} + ContactAbandoned {visit: 1, waited_ms: 30ms} + ContactEnded {cause: Abandoned, by: Caller, sip_status: None}
-              > AckAgent {offer_id: ofr_1}
-              > ByeAgent {offer_id: ofr_1}
-              > Release {offer_id: ofr_1, token: 101, outcome: CallerGone}
-              > Closed
-              > Release {offer_id: ofr_1, token: 101, outcome: CallerGone}
-        "#]],
-    );
-}
-
-#[test]
-fn a_refused_grant_ends_the_agents_leg_and_the_caller_waits_on() {
-    check_queued(
-        &[(10, offer(1, 9_000)), (20, answered(1)), (30, Input::AcceptRefused { offer_id: offer_id(1) })],
-        expect![[r#"
-              > InviteAgent {offer_id: ofr_1, leg_id: leg_agent-1, device_uri: "sip:anna@127.0.0.1:5070"}
-            @20 LegAnswered {leg_id: leg_agent-1, party: Agent, agent_id: Some(agt_anna)}
-              > RequestAccept {offer_id: ofr_1, token: 101}
-            @30 OfferFailed {offer_id: ofr_1, reason: ReservationRefused}
-              > AckAgent {offer_id: ofr_1}
-              > ByeAgent {offer_id: ofr_1}
-              > Release {offer_id: ofr_1, token: 101, outcome: Failed}
-        "#]],
-    );
-}
-
-#[test]
-fn an_agent_who_hangs_up_before_the_grant_is_not_connected_by_it() {
-    check_queued(
-        &[
-            (10, offer(1, 9_000)),
-            (20, answered(1)),
-            (30, Input::AgentBye { offer_id: offer_id(1) }),
-            (40, granted(1)),
-        ],
-        expect![[r#"
-              > InviteAgent {offer_id: ofr_1, leg_id: leg_agent-1, device_uri: "sip:anna@127.0.0.1:5070"}
-            @20 LegAnswered {leg_id: leg_agent-1, party: Agent, agent_id: Some(agt_anna)}
-              > RequestAccept {offer_id: ofr_1, token: 101}
-            @30 OfferFailed {offer_id: ofr_1, reason: DeviceUnreachable}
-              > Release {offer_id: ofr_1, token: 101, outcome: Failed}
-              > Release {offer_id: ofr_1, token: 101, outcome: Failed}
         "#]],
     );
 }
@@ -483,11 +278,11 @@ fn an_agent_hangs_up_and_holds_are_facts_of_which_agent_state_hears_the_first_an
             (61, Input::CallerBye),
         ],
         expect![[r#"
-              > InviteAgent {offer_id: ofr_1, leg_id: leg_agent-1, device_uri: "sip:anna@127.0.0.1:5070"}
+              > Dial {leg: Agent(ofr_1), leg_id: leg_agent-1, to: Agent {device_uri: Some("sip:anna@127.0.0.1:5070")}}
             @20 LegAnswered {leg_id: leg_agent-1, party: Agent, agent_id: Some(agt_anna)}
               > RequestAccept {offer_id: ofr_1, token: 101}
-              > AckAgent {offer_id: ofr_1}
-              > Bridge {offer_id: ofr_1}
+              > Answer(Agent(ofr_1))
+              > Connect([Caller, Agent(ofr_1)])
             @30 ContactConnected {visit: 1, offer_id: ofr_1, leg_id: leg_agent-1, waited_ms: 30ms}
             @40 LegHeld {leg_id: leg_agent-1, by: Agent}
               > Hold {offer_id: ofr_1, token: 101, on_hold: true}
@@ -498,8 +293,9 @@ fn an_agent_hangs_up_and_holds_are_facts_of_which_agent_state_hears_the_first_an
             @55 LegRetrieved {leg_id: leg_caller, by: Caller}
               > Hold {offer_id: ofr_1, token: 101, on_hold: false}
             @60 ContactDisconnected {offer_id: ofr_1, talked_ms: 30ms, by: Agent} + ContactEnded {cause: Completed, by: Agent, sip_status: None}
-              > ByeCaller {cause: Completed}
-              > Unbridge
+              > HangUp {leg: Caller, cause: Ended(Completed)}
+              > Connect([])
+              > HangUp {leg: Agent(ofr_1)}
               > Release {offer_id: ofr_1, token: 101, outcome: Completed}
               > Closed
         "#]],
@@ -511,14 +307,14 @@ fn the_longest_wait_ends_the_contact_but_not_while_an_answer_is_decided() {
     check_queued(
         &[(10, offer(1, 90_000)), (20, alerting(1)), (60_000, Input::Tick)],
         expect![[r#"
-          > InviteAgent {offer_id: ofr_1, leg_id: leg_agent-1, device_uri: "sip:anna@127.0.0.1:5070"}
-        @20 OfferAlerting {offer_id: ofr_1, leg_id: leg_agent-1}
-        @60000 OfferWithdrawn {offer_id: ofr_1, by: System} + ContactFlowedOut {visit: 1, waited_ms: 60000ms, reason: WaitedTooLong} + ContactEnded {cause: FlowedOut, by: System, sip_status: None}
-          > ByeCaller {cause: FlowedOut}
-          > CancelAgent {offer_id: ofr_1}
-          > Release {offer_id: ofr_1, token: 101, outcome: CallerGone}
-          > Closed
-    "#]],
+              > Dial {leg: Agent(ofr_1), leg_id: leg_agent-1, to: Agent {device_uri: Some("sip:anna@127.0.0.1:5070")}}
+            @20 OfferAlerting {offer_id: ofr_1, leg_id: leg_agent-1}
+            @60000 OfferWithdrawn {offer_id: ofr_1, by: System} + ContactFlowedOut {visit: 1, waited_ms: 60000ms, reason: WaitedTooLong} + ContactEnded {cause: FlowedOut, by: System, sip_status: None}
+              > HangUp {leg: Caller, cause: Ended(FlowedOut)}
+              > HangUp {leg: Agent(ofr_1)}
+              > Release {offer_id: ofr_1, token: 101, outcome: CallerGone}
+              > Closed
+        "#]],
     );
     check_queued(
         &[
@@ -529,15 +325,14 @@ fn the_longest_wait_ends_the_contact_but_not_while_an_answer_is_decided() {
             (60_011, Input::Tick),
         ],
         expect![[r#"
-              > InviteAgent {offer_id: ofr_1, leg_id: leg_agent-1, device_uri: "sip:anna@127.0.0.1:5070"}
+              > Dial {leg: Agent(ofr_1), leg_id: leg_agent-1, to: Agent {device_uri: Some("sip:anna@127.0.0.1:5070")}}
             @59999 LegAnswered {leg_id: leg_agent-1, party: Agent, agent_id: Some(agt_anna)}
               > RequestAccept {offer_id: ofr_1, token: 101}
             @60010 OfferFailed {offer_id: ofr_1, reason: ReservationRefused}
-              > AckAgent {offer_id: ofr_1}
-              > ByeAgent {offer_id: ofr_1}
+              > HangUp {leg: Agent(ofr_1)}
               > Release {offer_id: ofr_1, token: 101, outcome: Failed}
             @60011 ContactFlowedOut {visit: 1, waited_ms: 60011ms, reason: WaitedTooLong} + ContactEnded {cause: FlowedOut, by: System, sip_status: None}
-              > ByeCaller {cause: FlowedOut}
+              > HangUp {leg: Caller, cause: Ended(FlowedOut)}
               > Closed
         "#]],
     );
@@ -548,16 +343,16 @@ fn a_drain_ends_talk_waiting_and_prompt_each_once() {
     check_queued(
         &[(10, offer(1, 9_000)), (20, answered(1)), (30, granted(1)), (40, Input::Drain), (41, Input::Drain)],
         expect![[r#"
-              > InviteAgent {offer_id: ofr_1, leg_id: leg_agent-1, device_uri: "sip:anna@127.0.0.1:5070"}
+              > Dial {leg: Agent(ofr_1), leg_id: leg_agent-1, to: Agent {device_uri: Some("sip:anna@127.0.0.1:5070")}}
             @20 LegAnswered {leg_id: leg_agent-1, party: Agent, agent_id: Some(agt_anna)}
               > RequestAccept {offer_id: ofr_1, token: 101}
-              > AckAgent {offer_id: ofr_1}
-              > Bridge {offer_id: ofr_1}
+              > Answer(Agent(ofr_1))
+              > Connect([Caller, Agent(ofr_1)])
             @30 ContactConnected {visit: 1, offer_id: ofr_1, leg_id: leg_agent-1, waited_ms: 30ms}
             @40 ContactDisconnected {offer_id: ofr_1, talked_ms: 10ms, by: System} + ContactEnded {cause: Drained, by: System, sip_status: None}
-              > ByeCaller {cause: Drained}
-              > Unbridge
-              > ByeAgent {offer_id: ofr_1}
+              > HangUp {leg: Caller, cause: Ended(Drained)}
+              > Connect([])
+              > HangUp {leg: Agent(ofr_1)}
               > Release {offer_id: ofr_1, token: 101, outcome: Completed}
               > Closed
         "#]],
@@ -565,23 +360,23 @@ fn a_drain_ends_talk_waiting_and_prompt_each_once() {
     check_queued(
         &[(10, offer(1, 9_000)), (40, Input::Drain)],
         expect![[r#"
-          > InviteAgent {offer_id: ofr_1, leg_id: leg_agent-1, device_uri: "sip:anna@127.0.0.1:5070"}
-        @40 OfferWithdrawn {offer_id: ofr_1, by: System} + ContactFlowedOut {visit: 1, waited_ms: 40ms, reason: Drained} + ContactEnded {cause: Drained, by: System, sip_status: None}
-          > ByeCaller {cause: Drained}
-          > CancelAgent {offer_id: ofr_1}
-          > Release {offer_id: ofr_1, token: 101, outcome: CallerGone}
-          > Closed
-    "#]],
+              > Dial {leg: Agent(ofr_1), leg_id: leg_agent-1, to: Agent {device_uri: Some("sip:anna@127.0.0.1:5070")}}
+            @40 OfferWithdrawn {offer_id: ofr_1, by: System} + ContactFlowedOut {visit: 1, waited_ms: 40ms, reason: Drained} + ContactEnded {cause: Drained, by: System, sip_status: None}
+              > HangUp {leg: Caller, cause: Ended(Drained)}
+              > HangUp {leg: Agent(ofr_1)}
+              > Release {offer_id: ofr_1, token: 101, outcome: CallerGone}
+              > Closed
+        "#]],
     );
     check(
         service(),
         &[(40, Input::Drain)],
         expect![[r#"
             @0 ContactArrived {caller: Some(+…11), dialled: Some(+…22), , sip_call_id: "abc", flow_id: Some(flw_main), directory_revision: 7, forwarded_by: None} + BusinessHoursChecked {calendar_id: cal_week, open: true} + LegAnswered {leg_id: leg_caller, party: Caller, agent_id: None} + PromptStarted {prompt: "hello"}
-              > AnswerCaller
+              > Answer(Caller)
               > Play {prompt: "hello"}
             @40 PromptFinished {prompt: "hello", played_ms: 40ms} + ContactEnded {cause: Drained, by: System, sip_status: None}
-              > ByeCaller {cause: Drained}
+              > HangUp {leg: Caller, cause: Ended(Drained)}
               > Closed
         "#]],
     );
@@ -592,22 +387,9 @@ fn a_caller_who_never_acknowledges_is_a_failure_of_signalling() {
     check_queued(
         &[(32_000, Input::CallerFailed)],
         expect![[r#"
-        @32000 ContactAbandoned {visit: 1, waited_ms: 32000ms} + ContactEnded {cause: SignallingFailed, by: System, sip_status: None}
-          > ByeCaller {cause: SignallingFailed}
-          > Closed
-    "#]],
-    );
-}
-
-#[test]
-fn an_offer_for_a_contact_that_ended_is_refused_without_a_fact() {
-    check_queued(
-        &[(10, Input::CallerBye), (20, offer(1, 9_000))],
-        expect![[r#"
-        @10 ContactAbandoned {visit: 1, waited_ms: 10ms} + ContactEnded {cause: Abandoned, by: Caller, sip_status: None}
-          > Closed
-          > OfferRefused {offer_id: ofr_1}
-          > Release {offer_id: ofr_1, token: 101, outcome: CallerGone}
-    "#]],
+            @32000 ContactAbandoned {visit: 1, waited_ms: 32000ms} + ContactEnded {cause: SignallingFailed, by: System, sip_status: None}
+              > HangUp {leg: Caller, cause: Ended(SignallingFailed)}
+              > Closed
+        "#]],
     );
 }

@@ -45,7 +45,7 @@ fn a_placed_call_is_tried_once_and_by_its_agent_alone() {
     ] {
         let mut contact = Contact::default();
         let (text, outputs) = tell(&mut contact, &[vec![(0, placed())], script].concat());
-        let calls = outputs.iter().filter(|it| matches!(it, Output::CallBack { .. }));
+        let calls = outputs.iter().filter(|it| matches!(it, Output::Dial { leg: LegRef::Caller, .. }));
         let ended = outputs.iter().find_map(|output| match output {
             Output::Record { facts, .. } => match facts.last()? {
                 ContactFact::ContactEnded { cause, .. } => Some(*cause),
@@ -65,6 +65,6 @@ fn a_placed_call_is_tried_once_and_by_its_agent_alone() {
 fn no_later_node_calls_the_customer() {
     let mut contact = Contact::default();
     let (_, outputs) = tell(&mut contact, &[(0, placed())]);
-    assert!(!contact.outlives_its_node());
+    assert!(!contact.survives_failover());
     assert_eq!(folded(&outputs).take().next().unwrap().1.kept(), None);
 }

@@ -47,7 +47,7 @@ fn called_back(terms: CallbackTerms) -> NextDestination {
 }
 
 fn outside(otherwise: NextDestination) -> NextDestination {
-    NextDestination::Outside(Box::new(ExternalNumber {
+    NextDestination::External(Box::new(ExternalNumber {
         leg_id: "leg_outside".parse().unwrap(),
         number: PhoneNumber::parse("+49305550900").unwrap(),
         trunk_id: None,
@@ -103,7 +103,7 @@ pub(crate) fn answered_at_once(output: &Output) -> Option<Input> {
         };
         return Some(Input::Answered { number: *number, answer });
     }
-    let Output::LeadOut { visit, reason, to } = output else { return None };
+    let Output::ResolveExit { visit, reason, to } = output else { return None };
     Some(Input::Leave { visit: *visit, reason: *reason, to: way_to(to) })
 }
 
@@ -119,6 +119,21 @@ fn way_to(to: &Destination) -> NextDestination {
         Destination::Voicemail(terms) => NextDestination::Voicemail(terms.clone()),
         Destination::End { prompt } => NextDestination::End { prompt: prompt.clone() },
     }
+}
+
+fn desk_input() -> impl Strategy<Value = Input> {
+    let supervisor_id: AgentId = "agt_ben".parse().unwrap();
+    let (leg_id, mode) = ("leg_monitor".parse().unwrap(), MonitorMode::Silent);
+    prop::sample::select(vec![
+        Input::DeskHold { held: true },
+        Input::DeskHold { held: false },
+        Input::Swap,
+        Input::SecondLine,
+        Input::DeviceRegistered { agent_id: "agt_anna".parse().unwrap() },
+        Input::Monitor { supervisor_id: supervisor_id.clone(), leg_id, mode },
+        Input::MonitorAnswered { supervisor_id: supervisor_id.clone() },
+        Input::MonitorEnded { supervisor_id },
+    ])
 }
 
 pub(crate) fn input() -> impl Strategy<Value = Input> {
@@ -161,11 +176,12 @@ pub(crate) fn input() -> impl Strategy<Value = Input> {
         4 => n.clone().prop_map(|n| Input::AgentRefused { offer_id: offer_id(n), status: 486 }),
         2 => n.clone().prop_map(|n| Input::AgentUnreachable { offer_id: offer_id(n) }),
         2 => n.clone().prop_map(|n| Input::AgentBye { offer_id: offer_id(n) }),
-        2 => n.clone().prop_map(|n| Input::GivenBack { offer_id: offer_id(n) }),
+        2 => n.clone().prop_map(|n| Input::ReservationLost { offer_id: offer_id(n) }),
         1 => Just(Input::Closed),
         // What the agent does with the caller.
         4 => (n.clone(), 2u32..4, 0i64..40_000).prop_map(|(n, visit, at)| crate::tests::consultation::offer_in(visit, n, at)),
         3 => prop_oneof![
+            1 => Just(ConsultedParty::Queue(Box::new(service().queue))),
             2 => Just(ConsultedParty::Agent("agt_ben".parse().unwrap())),
             1 => Just(ConsultedParty::Number {
                 leg_id: "leg_outside".parse().unwrap(),
@@ -173,14 +189,16 @@ pub(crate) fn input() -> impl Strategy<Value = Input> {
             }),
         ]
             .prop_map(Input::Consult),
-        2 => prop_oneof![Just(Input::Join), Just(Input::HandOver), Just(Input::Resume)],
-        2 => Just(Input::TakeCaller { supervisor_id: "agt_ben".parse().unwrap() }),
+        2 => prop_oneof![Just(Input::Conference), Just(Input::CompleteTransfer), Just(Input::CancelConsultation)],
+        2 => Just(Input::TakeOver { supervisor_id: "agt_ben".parse().unwrap() }),
         1 => prop_oneof![Just(NextDestination::Queue(Box::new(service().queue))), Just(outside(NextDestination::end()))]
             .prop_map(crate::tests::consultation::transfer),
         4 => prop_oneof![
-            Just(RecordingWish::Begin), Just(RecordingWish::Pause), Just(RecordingWish::Resume), Just(RecordingWish::End)
+            Just(RecordingAction::Begin), Just(RecordingAction::Pause), Just(RecordingAction::Resume), Just(RecordingAction::End)
         ]
             .prop_map(Input::Recording),
+        3 => desk_input(),
+        2 => (n.clone(), any::<bool>()).prop_map(|(n, may_return)| Input::DeviceLost { offer_id: offer_id(n), may_return }),
         1 => Just(Input::RecordingCut),
         2 => n.prop_map(|n| Input::CancelOffer { offer_id: offer_id(n) }),
     ]
@@ -331,13 +349,9 @@ impl Wire {
     fn take(&mut self, output: &Output, story: &Story) {
         match output {
             // These do nothing when there is no leg.
-            Output::CancelAgent { .. }
-            | Output::SilenceAgent { .. }
-            | Output::AckAgent { .. }
-            | Output::ByeAgent { .. }
-            | Output::Bridge { .. }
+            Output::HangUp { leg: LegRef::Agent(_), .. } | Output::Answer(_) | Output::Connect(_)
                 if self.written => {}
-            Output::InviteAgent { .. } | Output::CallBack { .. } | Output::Play { .. } => {
+            Output::Dial { .. } | Output::Play { .. } => {
                 assert!(!self.written, "{output:?}");
                 self.take_call(output, story);
             }
@@ -347,25 +361,33 @@ impl Wire {
 
     fn take_call(&mut self, output: &Output, story: &Story) {
         match output {
-            Output::InviteAgent { offer_id, .. } => {
+            Output::Dial { leg: LegRef::Agent(offer_id), to: Endpoint::Reconnect(_), .. } => {
+                assert!(
+                    story.talking.contains(offer_id),
+                    "only the agent that has the caller is dialled again"
+                );
+                self.acked.retain(|it| it != offer_id);
+            }
+            Output::Dial { leg: LegRef::Agent(offer_id), .. } => {
                 assert!(!self.invited.contains(offer_id), "an offer rings once");
                 self.invited.push(offer_id.clone());
                 self.ringing.push(offer_id.clone());
             }
-            Output::CancelAgent { offer_id } | Output::SilenceAgent { offer_id } => {
-                let rings = self.ringing.iter().position(|it| it == offer_id);
-                self.ringing.remove(rings.expect("a phone that rings is cancelled, once"));
+            Output::HangUp { leg: LegRef::Agent(offer_id), .. } => {
+                assert!(self.invited.contains(offer_id), "only a dialled leg is hung up on");
+                self.ringing.retain(|it| it != offer_id);
             }
-            Output::AckAgent { offer_id } => {
+            Output::Answer(LegRef::Agent(offer_id)) => {
                 assert!(self.invited.contains(offer_id) && !self.acked.contains(offer_id));
                 self.acked.push(offer_id.clone());
                 self.ringing.retain(|it| it != offer_id);
             }
-            Output::ByeAgent { offer_id } => assert!(self.acked.contains(offer_id), "BYE behind ACK only"),
-            Output::Bridge { offer_id } => {
-                assert!(self.acked.contains(offer_id), "no audio before the grant");
-                self.bridging = Some(offer_id.clone());
-                self.bridged += 1;
+            Output::Connect(legs) if story.talking.is_empty() => {
+                if let [LegRef::Caller, LegRef::Agent(offer_id)] = &legs[..] {
+                    assert!(self.acked.contains(offer_id), "no audio before the grant");
+                    self.bridging = Some(offer_id.clone());
+                    self.bridged += 1;
+                }
             }
             Output::Record { .. } => {
                 if let Some(offer_id) = self.bridging.take() {
@@ -373,13 +395,13 @@ impl Wire {
                     assert_eq!(self.ringing, [], "nobody's phone rings on");
                 }
             }
-            Output::ByeCaller { .. } => self.caller_byes += 1,
+            Output::HangUp { leg: LegRef::Caller, cause: HangUpCause::Ended(_) } => self.caller_byes += 1,
             Output::Closed => {
                 assert!(story.ended);
                 assert_eq!(self.ringing, [], "nobody's phone rings on");
                 self.closed += 1;
             }
-            Output::CallBack { .. } => self.called_back += 1,
+            Output::Dial { leg: LegRef::Caller, .. } => self.called_back += 1,
             Output::Suspended => {
                 assert!(!story.ended && !story.visit_open && story.talking.is_empty());
                 assert_eq!(self.ringing, [], "nobody's phone rings on");
@@ -466,7 +488,7 @@ proptest! {
         prop_assert_eq!(live.len(), usize::from(!story.ended));
         for (contact_id, contact) in live.take() {
             let at = contact.lost_at(Some(Timestamp(0)));
-            if let Some(written) = contact.written() {
+            if let Some(written) = contact.digital() {
                 contact.closed(&contact_id, at).iter().for_each(|fact| story.take(fact));
                 let (mut contact, mut wire) = (Contact::default(), Wire { written: true, ..Wire::default() });
                 for input in [reopened(contact_id, written), Input::Closed] {

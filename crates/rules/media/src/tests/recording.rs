@@ -41,25 +41,25 @@ fn a_recording_lasts_as_long_as_the_conversation_and_keeps_no_card_number() {
     check(
         RecordingRule::Always,
         &[
-            (20_000, Input::Recording(RecordingWish::Pause)),
-            (21_000, Input::Recording(RecordingWish::Pause)),
-            (30_000, Input::Recording(RecordingWish::Resume)),
+            (20_000, Input::Recording(RecordingAction::Pause)),
+            (21_000, Input::Recording(RecordingAction::Pause)),
+            (30_000, Input::Recording(RecordingAction::Resume)),
             (40_000, Input::CallerBye),
         ],
         expect![[r#"
-              > AckAgent {offer_id: ofr_1}
-              > Bridge {offer_id: ofr_1}
+              > Answer(Agent(ofr_1))
+              > Connect([Caller, Agent(ofr_1)])
             @1000 ContactConnected {visit: 1, offer_id: ofr_1, leg_id: leg_agent-1, waited_ms: 1000ms}
             @1000 RecordingStarted {recording: 1, by: System}
-              > BeginRecording {recording: 1}
+              > BeginRecording {recording: 1, paused: false}
               > PauseRecording {paused: true}
             @20000 RecordingPaused {recording: 1}
             @30000 RecordingResumed {recording: 1}
               > PauseRecording {paused: false}
               > EndRecording
             @40000 RecordingEnded {recording: 1, recorded_ms: 39000ms, reason: Over} + ContactDisconnected {offer_id: ofr_1, talked_ms: 39000ms, by: Caller} + ContactEnded {cause: Completed, by: Caller, sip_status: None}
-              > Unbridge
-              > ByeAgent {offer_id: ofr_1}
+              > Connect([])
+              > HangUp {leg: Agent(ofr_1)}
               > Release {offer_id: ofr_1, token: 101, outcome: Completed}
               > Closed
         "#]],
@@ -71,21 +71,21 @@ fn an_agent_begins_and_ends_a_recording_where_the_queue_allows_it() {
     check(
         RecordingRule::OnRequest,
         &[
-            (10_000, Input::Recording(RecordingWish::Begin)),
-            (20_000, Input::Recording(RecordingWish::End)),
-            (30_000, Input::Recording(RecordingWish::Begin)),
+            (10_000, Input::Recording(RecordingAction::Begin)),
+            (20_000, Input::Recording(RecordingAction::End)),
+            (30_000, Input::Recording(RecordingAction::Begin)),
             (31_000, Input::RecordingCut),
         ],
         expect![[r#"
-              > AckAgent {offer_id: ofr_1}
-              > Bridge {offer_id: ofr_1}
+              > Answer(Agent(ofr_1))
+              > Connect([Caller, Agent(ofr_1)])
             @1000 ContactConnected {visit: 1, offer_id: ofr_1, leg_id: leg_agent-1, waited_ms: 1000ms}
             @10000 RecordingStarted {recording: 1, by: Agent}
-              > BeginRecording {recording: 1}
+              > BeginRecording {recording: 1, paused: false}
               > EndRecording
             @20000 RecordingEnded {recording: 1, recorded_ms: 10000ms, reason: Stopped}
             @30000 RecordingStarted {recording: 2, by: Agent}
-              > BeginRecording {recording: 2}
+              > BeginRecording {recording: 2, paused: false}
               > EndRecording
             @31000 RecordingEnded {recording: 2, recorded_ms: 1000ms, reason: Cut}
         "#]],
@@ -101,25 +101,25 @@ fn a_recording_goes_on_with_a_colleague_and_ends_where_the_caller_waits_again() 
             (10_100, offer_in(2, 2, 25_000)),
             (14_000, Input::AgentAnswered { offer_id: offer_id(2) }),
             (14_000, Input::AcceptGranted { offer_id: offer_id(2) }),
-            (20_000, Input::HandOver),
+            (20_000, Input::CompleteTransfer),
             (30_000, transfer(NextDestination::Queue(Box::new(recorded(RecordingRule::Always).queue)))),
         ],
         expect![[r#"
-              > AckAgent {offer_id: ofr_1}
-              > Bridge {offer_id: ofr_1}
+              > Answer(Agent(ofr_1))
+              > Connect([Caller, Agent(ofr_1)])
             @1000 ContactConnected {visit: 1, offer_id: ofr_1, leg_id: leg_agent-1, waited_ms: 1000ms}
             @1000 RecordingStarted {recording: 1, by: System}
-              > BeginRecording {recording: 1}
-            @10000 ConsultationRequested {visit: 2, colleague_id: agt_ben, enqueued_at: @0}
-              > Unbridge
+              > BeginRecording {recording: 1, paused: false}
+            @10000 ConsultationRequested {visit: 2, colleague_id: Some(agt_ben), enqueued_at: @0}
+              > Connect([])
               > Music {class: "default"}
-              > RingToAgent {offer_id: ofr_1}
+              > Ringback(Agent(ofr_1))
               > Consulting {offer_id: ofr_1, token: 101}
-              > InviteAgent {offer_id: ofr_2, agent_id: agt_ben, leg_id: leg_agent-2, device_uri: "sip:anna@127.0.0.1:5070"}
+              > Dial {leg: Agent(ofr_2), leg_id: leg_agent-2, to: Agent {agent_id: agt_ben, device_uri: Some("sip:anna@127.0.0.1:5070")}}
             @14000 LegAnswered {leg_id: leg_agent-2, party: Agent, agent_id: Some(agt_ben)}
               > RequestAccept {offer_id: ofr_2, agent_id: agt_ben, token: 102}
             @14000 ConsultationBegan {visit: 2, offer_id: ofr_2, agent_id: agt_ben, leg_id: leg_agent-2, rang_ms: 4000ms}
-              > AckAgent {offer_id: ofr_2}
+              > Answer(Agent(ofr_2))
               > Connect([Agent(ofr_1), Agent(ofr_2)])
               > Consulting {offer_id: ofr_2, agent_id: agt_ben, token: 102}
             @20000 ContactJoined {leg_id: leg_agent-2, offer_id: Some(ofr_2), agent_id: Some(agt_ben)}
@@ -127,13 +127,13 @@ fn a_recording_goes_on_with_a_colleague_and_ends_where_the_caller_waits_again() 
               > Hold {offer_id: ofr_1, token: 101, on_hold: false}
               > Hold {offer_id: ofr_2, agent_id: agt_ben, token: 102, on_hold: false}
             @20000 ContactDisconnected {offer_id: ofr_1, talked_ms: 19000ms, by: Agent} + ContactTransferred {to_queue_id: None, to_agent_id: Some(agt_ben), to_number: None}
-              > ByeAgent {offer_id: ofr_1}
+              > HangUp {leg: Agent(ofr_1)}
               > Release {offer_id: ofr_1, token: 101, outcome: Completed}
               > Connect([Caller, Agent(ofr_2)])
               > EndRecording
             @30000 ContactDisconnected {offer_id: ofr_2, agent_id: agt_ben, talked_ms: 10000ms, by: Agent} + ContactTransferred {agent_id: agt_ben, to_queue_id: Some(que_sales), to_agent_id: None, to_number: None} + RecordingEnded {recording: 1, recorded_ms: 29000ms, reason: Over} + ContactQueueRequested {visit: 3, priority: 1, enqueued_at: @0, required_skills: [skl_sales], , keeps_place: true}
               > Music {class: "default"}
-              > ByeAgent {offer_id: ofr_2}
+              > HangUp {leg: Agent(ofr_2)}
               > Release {offer_id: ofr_2, agent_id: agt_ben, token: 102, outcome: Completed}
         "#]],
     );
@@ -141,8 +141,8 @@ fn a_recording_goes_on_with_a_colleague_and_ends_where_the_caller_waits_again() 
 
 #[test]
 fn an_agent_is_told_why_it_cannot_have_what_it_wants() {
+    use RecordingAction::{Begin, End, Pause, Resume};
     use RecordingRefusal::{AlwaysRecorded, NeverRecorded, NotRecorded, Recorded};
-    use RecordingWish::{Begin, End, Pause, Resume};
     let wishes = [Begin, Pause, Resume, End];
     for (rule, script, refused) in [
         (
@@ -164,6 +164,6 @@ fn an_agent_is_told_why_it_cannot_have_what_it_wants() {
         ),
     ] {
         let (contact, _) = play(rule, &script);
-        assert_eq!(wishes.map(|wish| contact.refuses_recording(wish)), refused, "{rule:?}");
+        assert_eq!(wishes.map(|wish| contact.recording_refusal(wish)), refused, "{rule:?}");
     }
 }

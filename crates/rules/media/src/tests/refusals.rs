@@ -16,10 +16,10 @@ fn a_full_queue_ends_the_contact_once_and_only_in_that_visit() {
     check_queued(
         &[(5, turn_away(2)), (10, turn_away(1)), (20, turn_away(1))],
         expect![[r#"
-        @10 ContactFlowedOut {visit: 1, waited_ms: 10ms, reason: QueueFull} + ContactEnded {cause: FlowedOut, by: System, sip_status: None}
-          > ByeCaller {cause: FlowedOut}
-          > Closed
-    "#]],
+            @10 ContactFlowedOut {visit: 1, waited_ms: 10ms, reason: QueueFull} + ContactEnded {cause: FlowedOut, by: System, sip_status: None}
+              > HangUp {leg: Caller, cause: Ended(FlowedOut)}
+              > Closed
+        "#]],
     );
     // An agent's answer stands while agent-state decides. After a refusal, routing's next command ends the contact.
     check_queued(
@@ -31,26 +31,25 @@ fn a_full_queue_ends_the_contact_once_and_only_in_that_visit() {
             (50, turn_away(1)),
         ],
         expect![[r#"
-              > InviteAgent {offer_id: ofr_1, leg_id: leg_agent-1, device_uri: "sip:anna@127.0.0.1:5070"}
+              > Dial {leg: Agent(ofr_1), leg_id: leg_agent-1, to: Agent {device_uri: Some("sip:anna@127.0.0.1:5070")}}
             @20 LegAnswered {leg_id: leg_agent-1, party: Agent, agent_id: Some(agt_anna)}
               > RequestAccept {offer_id: ofr_1, token: 101}
             @40 OfferFailed {offer_id: ofr_1, reason: ReservationRefused}
-              > AckAgent {offer_id: ofr_1}
-              > ByeAgent {offer_id: ofr_1}
+              > HangUp {leg: Agent(ofr_1)}
               > Release {offer_id: ofr_1, token: 101, outcome: Failed}
             @50 ContactFlowedOut {visit: 1, waited_ms: 50ms, reason: QueueFull} + ContactEnded {cause: FlowedOut, by: System, sip_status: None}
-              > ByeCaller {cause: FlowedOut}
+              > HangUp {leg: Caller, cause: Ended(FlowedOut)}
               > Closed
         "#]],
     );
     check_queued(
         &[(10, offer(1, 90_000)), (20, answered(1)), (30, granted(1)), (40, turn_away(1))],
         expect![[r#"
-              > InviteAgent {offer_id: ofr_1, leg_id: leg_agent-1, device_uri: "sip:anna@127.0.0.1:5070"}
+              > Dial {leg: Agent(ofr_1), leg_id: leg_agent-1, to: Agent {device_uri: Some("sip:anna@127.0.0.1:5070")}}
             @20 LegAnswered {leg_id: leg_agent-1, party: Agent, agent_id: Some(agt_anna)}
               > RequestAccept {offer_id: ofr_1, token: 101}
-              > AckAgent {offer_id: ofr_1}
-              > Bridge {offer_id: ofr_1}
+              > Answer(Agent(ofr_1))
+              > Connect([Caller, Agent(ofr_1)])
             @30 ContactConnected {visit: 1, offer_id: ofr_1, leg_id: leg_agent-1, waited_ms: 30ms}
         "#]],
     );
@@ -59,7 +58,7 @@ fn a_full_queue_ends_the_contact_once_and_only_in_that_visit() {
         &[(40, turn_away(1))],
         expect![[r#"
             @0 ContactArrived {caller: Some(+…11), dialled: Some(+…22), , sip_call_id: "abc", flow_id: Some(flw_main), directory_revision: 7, forwarded_by: None} + BusinessHoursChecked {calendar_id: cal_week, open: true} + LegAnswered {leg_id: leg_caller, party: Caller, agent_id: None} + PromptStarted {prompt: "hello"}
-              > AnswerCaller
+              > Answer(Caller)
               > Play {prompt: "hello"}
         "#]],
     );
@@ -86,7 +85,7 @@ fn an_overflow_begins_a_visit_of_another_queue_with_the_time_that_was_waited() {
         expect![[r#"
             @10 ContactFlowedOut {visit: 1, waited_ms: 10ms, reason: Overflowed} + ContactQueueRequested {queue_id: que_rest, visit: 2, priority: 9, enqueued_at: @0, required_skills: [skl_any or not skl_b]}
             @2000 ContactFlowedOut {queue_id: que_rest, visit: 2, waited_ms: 1990ms, reason: WaitedTooLong} + ContactEnded {cause: FlowedOut, by: System, sip_status: None}
-              > ByeCaller {cause: FlowedOut}
+              > HangUp {leg: Caller, cause: Ended(FlowedOut)}
               > Closed
         "#]],
     );
@@ -94,22 +93,22 @@ fn an_overflow_begins_a_visit_of_another_queue_with_the_time_that_was_waited() {
     check_queued(
         &[(10, offer(1, 90_000)), (20, overflow(1))],
         expect![[r#"
-          > InviteAgent {offer_id: ofr_1, leg_id: leg_agent-1, device_uri: "sip:anna@127.0.0.1:5070"}
-        @20 OfferWithdrawn {offer_id: ofr_1, by: System}
-          > CancelAgent {offer_id: ofr_1}
-          > Release {offer_id: ofr_1, token: 101, outcome: Failed}
-        @20 ContactFlowedOut {visit: 1, waited_ms: 20ms, reason: Overflowed} + ContactQueueRequested {queue_id: que_rest, visit: 2, priority: 9, enqueued_at: @0, required_skills: [skl_any or not skl_b]}
-    "#]],
+              > Dial {leg: Agent(ofr_1), leg_id: leg_agent-1, to: Agent {device_uri: Some("sip:anna@127.0.0.1:5070")}}
+            @20 OfferWithdrawn {offer_id: ofr_1, by: System}
+              > HangUp {leg: Agent(ofr_1)}
+              > Release {offer_id: ofr_1, token: 101, outcome: Failed}
+            @20 ContactFlowedOut {visit: 1, waited_ms: 20ms, reason: Overflowed} + ContactQueueRequested {queue_id: que_rest, visit: 2, priority: 9, enqueued_at: @0, required_skills: [skl_any or not skl_b]}
+        "#]],
     );
     // An agent's answer stands while agent-state decides.
     check_queued(
         &[(10, offer(1, 90_000)), (20, answered(1)), (25, overflow(1)), (30, granted(1))],
         expect![[r#"
-              > InviteAgent {offer_id: ofr_1, leg_id: leg_agent-1, device_uri: "sip:anna@127.0.0.1:5070"}
+              > Dial {leg: Agent(ofr_1), leg_id: leg_agent-1, to: Agent {device_uri: Some("sip:anna@127.0.0.1:5070")}}
             @20 LegAnswered {leg_id: leg_agent-1, party: Agent, agent_id: Some(agt_anna)}
               > RequestAccept {offer_id: ofr_1, token: 101}
-              > AckAgent {offer_id: ofr_1}
-              > Bridge {offer_id: ofr_1}
+              > Answer(Agent(ofr_1))
+              > Connect([Caller, Agent(ofr_1)])
             @30 ContactConnected {visit: 1, offer_id: ofr_1, leg_id: leg_agent-1, waited_ms: 30ms}
         "#]],
     );
@@ -125,7 +124,7 @@ fn a_caller_may_be_told_that_nobody_is_there_before_the_end() {
             @10 ContactFlowedOut {visit: 1, waited_ms: 10ms, reason: NobodySignedIn} + PromptStarted {prompt: "nobody"}
               > Play {prompt: "nobody"}
             @900 PromptFinished {prompt: "nobody", played_ms: 880ms} + ContactEnded {cause: FlowedOut, by: System, sip_status: None}
-              > ByeCaller {cause: FlowedOut}
+              > HangUp {leg: Caller, cause: Ended(FlowedOut)}
               > Closed
         "#]],
     );
@@ -153,13 +152,13 @@ fn a_key_that_leads_out_does_so_and_another_does_not() {
         &[(10, pressed("2")), (20, pressed("1")), (30, turn_away(1)), (40, pressed("1"))],
         expect![[r#"
             @0 ContactArrived {caller: Some(+…11), dialled: Some(+…22), , sip_call_id: "abc", flow_id: Some(flw_main), directory_revision: 7, forwarded_by: None} + LegAnswered {leg_id: leg_caller, party: Caller, agent_id: None}
-              > AnswerCaller
+              > Answer(Caller)
             @0 ContactQueueRequested {visit: 1, priority: 1, enqueued_at: @0, required_skills: [skl_sales]}
               > Music {class: "default"}
             @20 KeyPressed {visit: 1, key: 1}
-              > LeadOut {visit: 1, reason: ExitKey, to: End {prompt: ""}}
+              > ResolveExit {visit: 1, reason: ExitKey, to: End {prompt: ""}}
             @30 ContactFlowedOut {visit: 1, waited_ms: 30ms, reason: QueueFull} + ContactEnded {cause: FlowedOut, by: System, sip_status: None}
-              > ByeCaller {cause: FlowedOut}
+              > HangUp {leg: Caller, cause: Ended(FlowedOut)}
               > Closed
         "#]],
     );
@@ -169,12 +168,12 @@ fn a_key_that_leads_out_does_so_and_another_does_not() {
         &[(10, offer(1, 90_000)), (20, pressed("1"))],
         expect![[r#"
             @0 ContactArrived {caller: Some(+…11), dialled: Some(+…22), , sip_call_id: "abc", flow_id: Some(flw_main), directory_revision: 7, forwarded_by: None} + LegAnswered {leg_id: leg_caller, party: Caller, agent_id: None}
-              > AnswerCaller
+              > Answer(Caller)
             @0 ContactQueueRequested {visit: 1, priority: 1, enqueued_at: @0, required_skills: [skl_sales]}
               > Music {class: "default"}
-              > InviteAgent {offer_id: ofr_1, leg_id: leg_agent-1, device_uri: "sip:anna@127.0.0.1:5070"}
+              > Dial {leg: Agent(ofr_1), leg_id: leg_agent-1, to: Agent {device_uri: Some("sip:anna@127.0.0.1:5070")}}
             @20 KeyPressed {visit: 1, key: 1}
-              > LeadOut {visit: 1, reason: ExitKey, to: End {prompt: ""}}
+              > ResolveExit {visit: 1, reason: ExitKey, to: End {prompt: ""}}
         "#]],
     );
     // An agent's answer stands while agent-state decides.
@@ -189,14 +188,14 @@ fn a_key_that_leads_out_does_so_and_another_does_not() {
         ],
         expect![[r#"
             @0 ContactArrived {caller: Some(+…11), dialled: Some(+…22), , sip_call_id: "abc", flow_id: Some(flw_main), directory_revision: 7, forwarded_by: None} + LegAnswered {leg_id: leg_caller, party: Caller, agent_id: None}
-              > AnswerCaller
+              > Answer(Caller)
             @0 ContactQueueRequested {visit: 1, priority: 1, enqueued_at: @0, required_skills: [skl_sales]}
               > Music {class: "default"}
-              > InviteAgent {offer_id: ofr_1, leg_id: leg_agent-1, device_uri: "sip:anna@127.0.0.1:5070"}
+              > Dial {leg: Agent(ofr_1), leg_id: leg_agent-1, to: Agent {device_uri: Some("sip:anna@127.0.0.1:5070")}}
             @20 LegAnswered {leg_id: leg_agent-1, party: Agent, agent_id: Some(agt_anna)}
               > RequestAccept {offer_id: ofr_1, token: 101}
-              > AckAgent {offer_id: ofr_1}
-              > Bridge {offer_id: ofr_1}
+              > Answer(Agent(ofr_1))
+              > Connect([Caller, Agent(ofr_1)])
             @40 ContactConnected {visit: 1, offer_id: ofr_1, leg_id: leg_agent-1, waited_ms: 40ms}
         "#]],
     );

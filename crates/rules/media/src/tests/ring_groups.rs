@@ -50,14 +50,14 @@ fn the_first_who_answers_has_the_caller_and_the_others_fall_silent_each_once() {
         expect![[r#"
             @30 LegAnswered {leg_id: leg_agent-2, party: Agent, agent_id: Some(agt_ben)}
               > RequestAccept {offer_id: ofr_2, agent_id: agt_ben, token: 102}
-              > AckAgent {offer_id: ofr_2}
-              > Bridge {offer_id: ofr_2}
-              > SilenceAgent {offer_id: ofr_1}
-              > SilenceAgent {offer_id: ofr_3}
+              > Answer(Agent(ofr_2))
+              > Connect([Caller, Agent(ofr_2)])
+              > HangUp {leg: Agent(ofr_1), cause: AnsweredElsewhere}
+              > HangUp {leg: Agent(ofr_3), cause: AnsweredElsewhere}
             @40 OfferWithdrawn {offer_id: ofr_1, by: System} + OfferWithdrawn {offer_id: ofr_3, agent_id: agt_cleo, by: System} + ContactConnected {visit: 1, offer_id: ofr_2, agent_id: agt_ben, leg_id: leg_agent-2, waited_ms: 40ms}
             @9010 ContactDisconnected {offer_id: ofr_2, agent_id: agt_ben, talked_ms: 8970ms, by: Caller} + ContactEnded {cause: Completed, by: Caller, sip_status: None}
-              > Unbridge
-              > ByeAgent {offer_id: ofr_2}
+              > Connect([])
+              > HangUp {leg: Agent(ofr_2)}
               > Release {offer_id: ofr_2, agent_id: agt_ben, token: 102, outcome: Completed}
               > Closed
         "#]],
@@ -71,13 +71,11 @@ fn an_answer_that_crosses_the_cancel_is_acknowledged_and_ended_once() {
         expect![[r#"
             @30 LegAnswered {leg_id: leg_agent-2, party: Agent, agent_id: Some(agt_ben)}
               > RequestAccept {offer_id: ofr_2, agent_id: agt_ben, token: 102}
-              > AckAgent {offer_id: ofr_2}
-              > Bridge {offer_id: ofr_2}
-              > SilenceAgent {offer_id: ofr_1}
-              > SilenceAgent {offer_id: ofr_3}
+              > Answer(Agent(ofr_2))
+              > Connect([Caller, Agent(ofr_2)])
+              > HangUp {leg: Agent(ofr_1), cause: AnsweredElsewhere}
+              > HangUp {leg: Agent(ofr_3), cause: AnsweredElsewhere}
             @40 OfferWithdrawn {offer_id: ofr_1, by: System} + OfferWithdrawn {offer_id: ofr_3, agent_id: agt_cleo, by: System} + ContactConnected {visit: 1, offer_id: ofr_2, agent_id: agt_ben, leg_id: leg_agent-2, waited_ms: 40ms}
-              > AckAgent {offer_id: ofr_1}
-              > ByeAgent {offer_id: ofr_1}
         "#]],
     );
 }
@@ -92,11 +90,10 @@ fn of_two_who_answer_at_the_same_time_one_is_refused_whichever_word_comes_first(
               > RequestAccept {offer_id: ofr_2, agent_id: agt_ben, token: 102}
             @30 LegAnswered {leg_id: leg_agent-1, party: Agent, agent_id: Some(agt_anna)}
               > RequestAccept {offer_id: ofr_1, token: 101}
-              > AckAgent {offer_id: ofr_2}
-              > Bridge {offer_id: ofr_2}
-              > AckAgent {offer_id: ofr_1}
-              > ByeAgent {offer_id: ofr_1}
-              > SilenceAgent {offer_id: ofr_3}
+              > Answer(Agent(ofr_2))
+              > Connect([Caller, Agent(ofr_2)])
+              > HangUp {leg: Agent(ofr_1)}
+              > HangUp {leg: Agent(ofr_3), cause: AnsweredElsewhere}
             @40 OfferFailed {offer_id: ofr_1, reason: ReservationRefused} + OfferWithdrawn {offer_id: ofr_3, agent_id: agt_cleo, by: System} + ContactConnected {visit: 1, offer_id: ofr_2, agent_id: agt_ben, leg_id: leg_agent-2, waited_ms: 40ms}
         "#]],
     );
@@ -108,12 +105,11 @@ fn of_two_who_answer_at_the_same_time_one_is_refused_whichever_word_comes_first(
             @30 LegAnswered {leg_id: leg_agent-1, party: Agent, agent_id: Some(agt_anna)}
               > RequestAccept {offer_id: ofr_1, token: 101}
             @40 OfferFailed {offer_id: ofr_1, reason: ReservationRefused}
-              > AckAgent {offer_id: ofr_1}
-              > ByeAgent {offer_id: ofr_1}
+              > HangUp {leg: Agent(ofr_1)}
               > Release {offer_id: ofr_1, token: 101, outcome: Failed}
-              > AckAgent {offer_id: ofr_2}
-              > Bridge {offer_id: ofr_2}
-              > SilenceAgent {offer_id: ofr_3}
+              > Answer(Agent(ofr_2))
+              > Connect([Caller, Agent(ofr_2)])
+              > HangUp {leg: Agent(ofr_3), cause: AnsweredElsewhere}
             @41 OfferWithdrawn {offer_id: ofr_3, agent_id: agt_cleo, by: System} + ContactConnected {visit: 1, offer_id: ofr_2, agent_id: agt_ben, leg_id: leg_agent-2, waited_ms: 41ms}
         "#]],
     );
@@ -131,9 +127,9 @@ fn each_ends_alone_and_the_others_ring_on() {
             @30 OfferDeclined {offer_id: ofr_1, sip_status: 486}
               > Release {offer_id: ofr_1, token: 101, outcome: Declined}
             @40 OfferWithdrawn {offer_id: ofr_2, agent_id: agt_ben, by: System}
-              > CancelAgent {offer_id: ofr_2}
+              > HangUp {leg: Agent(ofr_2)}
             @9000 OfferUnanswered {offer_id: ofr_3, agent_id: agt_cleo, rang_ms: 8980ms}
-              > CancelAgent {offer_id: ofr_3}
+              > HangUp {leg: Agent(ofr_3)}
               > Release {offer_id: ofr_3, agent_id: agt_cleo, token: 103, outcome: Unanswered}
         "#]],
     );
@@ -158,12 +154,11 @@ fn a_caller_who_leaves_or_is_sent_on_ends_all_of_them() {
             @30 LegAnswered {leg_id: leg_agent-3, party: Agent, agent_id: Some(agt_cleo)}
               > RequestAccept {offer_id: ofr_3, agent_id: agt_cleo, token: 103}
             @35 OfferWithdrawn {offer_id: ofr_1, by: Caller} + OfferWithdrawn {offer_id: ofr_2, agent_id: agt_ben, by: Caller} + OfferWithdrawn {offer_id: ofr_3, agent_id: agt_cleo, by: Caller} + ContactAbandoned {visit: 1, waited_ms: 35ms} + ContactEnded {cause: Abandoned, by: Caller, sip_status: None}
-              > CancelAgent {offer_id: ofr_1}
+              > HangUp {leg: Agent(ofr_1)}
               > Release {offer_id: ofr_1, token: 101, outcome: CallerGone}
-              > CancelAgent {offer_id: ofr_2}
+              > HangUp {leg: Agent(ofr_2)}
               > Release {offer_id: ofr_2, agent_id: agt_ben, token: 102, outcome: CallerGone}
-              > AckAgent {offer_id: ofr_3}
-              > ByeAgent {offer_id: ofr_3}
+              > HangUp {leg: Agent(ofr_3)}
               > Release {offer_id: ofr_3, agent_id: agt_cleo, token: 103, outcome: CallerGone}
               > Closed
         "#]],
@@ -182,11 +177,11 @@ fn a_caller_who_leaves_or_is_sent_on_ends_all_of_them() {
         &[(30, Input::Leave { visit: 1, reason: FlowOutReason::Overflowed, to })],
         expect![[r#"
             @30 OfferWithdrawn {offer_id: ofr_1, by: System} + OfferWithdrawn {offer_id: ofr_2, agent_id: agt_ben, by: System} + OfferWithdrawn {offer_id: ofr_3, agent_id: agt_cleo, by: System}
-              > CancelAgent {offer_id: ofr_1}
+              > HangUp {leg: Agent(ofr_1)}
               > Release {offer_id: ofr_1, token: 101, outcome: Failed}
-              > CancelAgent {offer_id: ofr_2}
+              > HangUp {leg: Agent(ofr_2)}
               > Release {offer_id: ofr_2, agent_id: agt_ben, token: 102, outcome: Failed}
-              > CancelAgent {offer_id: ofr_3}
+              > HangUp {leg: Agent(ofr_3)}
               > Release {offer_id: ofr_3, agent_id: agt_cleo, token: 103, outcome: Failed}
             @30 ContactFlowedOut {visit: 1, waited_ms: 30ms, reason: Overflowed} + ContactQueueRequested {visit: 2, priority: 1, enqueued_at: @0, required_skills: [skl_sales]}
         "#]],
@@ -200,6 +195,6 @@ fn no_more_are_called_than_may_ring() {
     contact.handle(Timestamp(0), invited(Plan::Serve(Box::new(plain))));
     (1..=RINGS_MAX + 3).for_each(|number| contact.handle(Timestamp(1), offer(number, 9_000)));
     let outputs = std::iter::from_fn(|| contact.poll());
-    let invited = outputs.filter(|output| matches!(output, Output::InviteAgent { .. }));
+    let invited = outputs.filter(|output| matches!(output, Output::Dial { .. }));
     assert_eq!(invited.count(), RINGS_MAX as usize);
 }

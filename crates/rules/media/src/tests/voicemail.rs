@@ -48,7 +48,7 @@ fn a_caller_hears_what_to_do_and_its_message_is_kept_before_the_contact_ends() {
                   > TakeVoicemail {length_ms_max: 180000ms}
                   > KeepVoicemail
                 @9002 VoicemailLeft {queue_id: Some(que_sales), visit: 1, , recorded_ms: 5500ms, byte_count: 9000, sha256: "5e"} + ContactEnded {cause: FlowedOut, by: System, sip_status: None}
-                  > ByeCaller {cause: FlowedOut}
+                  > HangUp {leg: Caller, cause: Ended(FlowedOut)}
                   > Closed
             "#]],
         ),
@@ -61,7 +61,7 @@ fn a_caller_hears_what_to_do_and_its_message_is_kept_before_the_contact_ends() {
                   > TakeVoicemail {length_ms_max: 180000ms}
                   > KeepVoicemail
                 @9002 VoicemailLeft {queue_id: Some(que_sales), visit: 1, , recorded_ms: 5500ms, byte_count: 9000, sha256: "5e"} + ContactEnded {cause: FlowedOut, by: System, sip_status: None}
-                  > ByeCaller {cause: FlowedOut}
+                  > HangUp {leg: Caller, cause: Ended(FlowedOut)}
                   > Closed
             "#]],
         ),
@@ -74,7 +74,7 @@ fn a_caller_hears_what_to_do_and_its_message_is_kept_before_the_contact_ends() {
                   > TakeVoicemail {length_ms_max: 180000ms}
                   > KeepVoicemail
                 @9002 VoicemailLeft {queue_id: Some(que_sales), visit: 1, , recorded_ms: 5500ms, byte_count: 9000, sha256: "5e"} + ContactEnded {cause: Drained, by: System, sip_status: None}
-                  > ByeCaller {cause: Drained}
+                  > HangUp {leg: Caller, cause: Ended(Drained)}
                   > Closed
             "#]],
         ),
@@ -105,7 +105,7 @@ fn a_message_is_no_longer_than_it_may_be_and_none_is_kept_of_who_said_nothing() 
               > TakeVoicemail {length_ms_max: 180000ms}
               > KeepVoicemail
             @180511 ContactEnded {cause: FlowedOut, by: System, sip_status: None}
-              > ByeCaller {cause: FlowedOut}
+              > HangUp {leg: Caller, cause: Ended(FlowedOut)}
               > Closed
         "#]],
     );
@@ -141,7 +141,7 @@ fn a_closed_flow_may_lead_on() {
         &[(900, finished.clone()), (9_000, Input::CallerBye), (9_001, kept(7_600))],
         expect![[r#"
             @0 ContactArrived {caller: Some(+…11), dialled: Some(+…22), , sip_call_id: "abc", flow_id: Some(flw_main), directory_revision: 7, forwarded_by: None} + BusinessHoursChecked {calendar_id: cal_week, open: false} + LegAnswered {leg_id: leg_caller, party: Caller, agent_id: None} + PromptStarted {prompt: "closed"}
-              > AnswerCaller
+              > Answer(Caller)
               > Play {prompt: "closed"}
             @900 PromptFinished {prompt: "closed", played_ms: 900ms} + VoicemailBegun {company_id: cmp_acme}
               > TakeVoicemail {length_ms_max: 180000ms}
@@ -156,7 +156,7 @@ fn a_closed_flow_may_lead_on() {
         &[(500, Input::CallerBye)],
         expect![[r#"
             @0 ContactArrived {caller: Some(+…11), dialled: Some(+…22), , sip_call_id: "abc", flow_id: Some(flw_main), directory_revision: 7, forwarded_by: None} + BusinessHoursChecked {calendar_id: cal_week, open: false} + LegAnswered {leg_id: leg_caller, party: Caller, agent_id: None} + PromptStarted {prompt: "closed"}
-              > AnswerCaller
+              > Answer(Caller)
               > Play {prompt: "closed"}
             @500 PromptFinished {prompt: "closed", played_ms: 500ms} + ContactEnded {cause: Closed, by: Caller, sip_status: None}
               > Closed
@@ -170,7 +170,7 @@ fn a_closed_flow_may_lead_on() {
         &[(500, Input::CallerBye)],
         expect![[r#"
             @0 ContactArrived {caller: Some(+…11), dialled: Some(+…22), , sip_call_id: "abc", flow_id: Some(flw_main), directory_revision: 7, forwarded_by: None} + BusinessHoursChecked {calendar_id: cal_week, open: false} + LegAnswered {leg_id: leg_caller, party: Caller, agent_id: None}
-              > AnswerCaller
+              > Answer(Caller)
             @0 ContactQueueRequested {queue_id: que_rest, visit: 1, priority: 1, enqueued_at: @0, required_skills: [skl_sales]}
               > Music {class: "default"}
             @500 ContactAbandoned {queue_id: que_rest, visit: 1, waited_ms: 500ms} + ContactEnded {cause: Abandoned, by: Caller, sip_status: None}

@@ -20,8 +20,8 @@ use trunkline_model::vocabulary::{CompanyId, ContactId, Millis};
 pub(crate) use self::file::on_disk;
 use self::file::{Recorded, finish};
 use super::timeline::Timeline;
-use crate::call::message::CallMessage;
 use crate::node::Node;
+use crate::node::inbox::CallMessage;
 use crate::plane::ReceivedAudio;
 use crate::wire::g711::CLOCK_HZ;
 

@@ -1,0 +1,259 @@
+//! Call control: decides whether an agent or a supervisor may do something with a call, whichever way the command came (desk,
+//! REFER, second call or feature code).
+
+use super::agent_call::{AgentCall, CallPhase, CallRole, ConsultationPhase};
+use super::consultation::TRANSFER_WAIT_MAX;
+use super::{Contact, Phase};
+use crate::dialling::Availability;
+use crate::input::{
+    ConsultedParty, ExternalNumber, Input, NextDestination, QueueTerms, RecordingAction, Target, Transfer,
+};
+use crate::output::LegRef;
+use crate::refusal::CallRefusal;
+use trunkline_directory_rules::Directory;
+use trunkline_model::vocabulary::{
+    AgentId, Channel, LegId, Millis, MonitorMode, Owner, PhoneNumber, QueueId, Timestamp,
+};
+
+/// How long an external number rings after a blind transfer.
+const TRANSFER_RING_TIME: Millis = Millis(30_000);
+/// The SIP status of an agent that declines (RFC 3261 §21.6.2).
+const DECLINED: u16 = 603;
+
+/// A command of an agent or a supervisor.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub enum CallControl {
+    /// Declines the offered contact, of any channel.
+    Decline,
+    /// Does what hanging up the phone does.
+    HangUp,
+    /// Holds the caller, or with `false` retrieves it.
+    Hold(bool),
+    /// A blind transfer.
+    Transfer {
+        /// Where the caller goes.
+        target: Target,
+        /// For the next agent.
+        note: String,
+    },
+    /// Calls a third party while the caller waits.
+    Consult(Target),
+    /// Alternates between the caller and the consulted party.
+    Swap,
+    /// Lets all three talk.
+    Conference,
+    /// Completes a warm transfer.
+    CompleteTransfer,
+    /// Hangs up on the consulted party.
+    CancelConsultation,
+    /// Begins, pauses, resumes or ends the recording.
+    Record(RecordingAction),
+    /// Begins to monitor, or changes the mode.
+    Monitor(MonitorMode),
+    /// Stops monitoring.
+    StopMonitoring,
+    /// Takes the caller from its agent.
+    TakeOver,
+}
+
+impl CallControl {
+    /// The agent whose phone the command would ring. [`ControlContext`] describes that agent.
+    pub fn rings<'a>(&'a self, sender: &'a AgentId) -> Option<&'a AgentId> {
+        match self {
+            Self::Transfer { target: Target::Agent(it), .. } | Self::Consult(Target::Agent(it)) => Some(it),
+            Self::Monitor(_) | Self::TakeOver => Some(sender),
+            _ => None,
+        }
+    }
+}
+
+/// What a decision needs from outside the contact.
+pub struct ControlContext<'a> {
+    /// The directory.
+    pub directory: &'a Directory,
+    /// The time.
+    pub now: Timestamp,
+    /// An unused id, in case the command dials.
+    pub leg_id: LegId,
+    /// The state of the agent that the command [rings](CallControl::rings).
+    pub availability: Availability,
+    /// Whether that agent has a registered device.
+    pub has_device: bool,
+}
+
+impl Contact {
+    /// The input that carries out a command of `agent_id`.
+    ///
+    /// # Errors
+    /// Why the command is refused. Nothing has changed then.
+    pub fn decide(
+        &self,
+        agent_id: &AgentId,
+        command: CallControl,
+        context: &ControlContext<'_>,
+    ) -> Result<Input, CallRefusal> {
+        let (supervisor_id, leg_id) = (agent_id.clone(), context.leg_id.clone());
+        let device = || context.has_device.then_some(()).ok_or(CallRefusal::SupervisorHasNoPhone);
+        let consultation =
+            |call: AgentCall| call.consultation.map(|it| it.phase).ok_or(CallRefusal::NoConsultation);
+        match command {
+            CallControl::Decline => match (self.offer_to(agent_id).cloned(), self.agent_call(agent_id)) {
+                (Some(offer_id), _)
+                | (_, Some((LegRef::Agent(offer_id), AgentCall { phase: CallPhase::Ringing, .. }))) => {
+                    Ok(Input::AgentRefused { offer_id, status: DECLINED })
+                }
+                _ => Err(CallRefusal::NotTheirs),
+            },
+            CallControl::HangUp => match self.agent_call(agent_id).ok_or(CallRefusal::NotTheirs)? {
+                (LegRef::Agent(offer_id), call) if call.phase == CallPhase::Ringing => {
+                    Ok(Input::AgentRefused { offer_id, status: DECLINED })
+                }
+                (LegRef::Agent(offer_id), _) => Ok(Input::AgentBye { offer_id }),
+                _ => Ok(Input::MonitorEnded { supervisor_id }),
+            },
+            CallControl::Monitor(mode) => {
+                if self.supervisor(agent_id).is_none() {
+                    self.monitor_refusal(agent_id).map_or_else(device, Err)?;
+                }
+                Ok(Input::Monitor { supervisor_id, leg_id, mode })
+            }
+            CallControl::StopMonitoring => Ok(Input::MonitorEnded { supervisor_id }),
+            CallControl::TakeOver => {
+                self.takeover_refusal(agent_id).map_or_else(device, Err)?;
+                let ready = context.availability == Availability::Ready;
+                ready.then_some(Input::TakeOver { supervisor_id }).ok_or(CallRefusal::SupervisorNotReady)
+            }
+            CallControl::Hold(held) => match self.own_call(agent_id)? {
+                AgentCall { consultation: Some(_), .. } => Err(CallRefusal::Consults),
+                AgentCall { held_by_phone: true, .. } if !held => Err(CallRefusal::HeldByPhone),
+                _ => Ok(Input::DeskHold { held }),
+            },
+            CallControl::Transfer { target, note } => {
+                self.own_call(agent_id)?;
+                let (to, owner) = self.transfer_destination(agent_id, &target, context)?;
+                Ok(Input::Transfer(Box::new(Transfer { target, to, owner, note })))
+            }
+            CallControl::Consult(target) => match self.own_call(agent_id)?.phase {
+                CallPhase::Reconnecting(_) => Err(CallRefusal::NoConversation),
+                _ if self.consults().is_some() => Err(CallRefusal::Consults),
+                _ => self.consulted_party(agent_id, target, context).map(Input::Consult),
+            },
+            CallControl::Swap => match consultation(self.own_call(agent_id)?)? {
+                ConsultationPhase::Ringing | ConsultationPhase::Conference => {
+                    Err(CallRefusal::NoConsultation)
+                }
+                _ if self.uses_second_line() => Err(CallRefusal::HeldByPhone),
+                _ => Ok(Input::Swap),
+            },
+            CallControl::Conference => match consultation(self.own_call(agent_id)?)? {
+                ConsultationPhase::Ringing => Err(CallRefusal::NoConsultation),
+                _ => Ok(Input::Conference),
+            },
+            CallControl::CompleteTransfer => {
+                consultation(self.own_call(agent_id)?).map(|_| Input::CompleteTransfer)
+            }
+            CallControl::CancelConsultation => {
+                consultation(self.own_call(agent_id)?).map(|_| Input::CancelConsultation)
+            }
+            CallControl::Record(action) => {
+                self.own_call(agent_id)?;
+                self.recording_refusal(action).map_or(Ok(Input::Recording(action)), |why| Err(why.into()))
+            }
+        }
+    }
+
+    /// The call of the agent that has the caller.
+    fn own_call(&self, agent_id: &AgentId) -> Result<AgentCall, CallRefusal> {
+        self.held_by(agent_id).ok_or(CallRefusal::NotTheirs)?;
+        let call = self.agent_call(agent_id).map(|(_, call)| call);
+        call.filter(|it| it.role == CallRole::Agent).ok_or(CallRefusal::Digital)
+    }
+
+    /// Where a blind transfer leads, and the colleague that is offered the caller first. A busy colleague is waited for.
+    fn transfer_destination(
+        &self,
+        agent_id: &AgentId,
+        target: &Target,
+        context: &ControlContext<'_>,
+    ) -> Result<(NextDestination, Option<Owner>), CallRefusal> {
+        let Phase::Talking { place, .. } = &self.phase else { return Err(CallRefusal::NotTheirs) };
+        let back = NextDestination::Queue(Box::new(place.service.queue.clone()));
+        match target {
+            Target::Queue(queue_id) => {
+                Ok((NextDestination::Queue(self.open_queue(queue_id, context)?), None))
+            }
+            Target::Agent(colleague_id) => {
+                context.check_colleague(agent_id, colleague_id)?;
+                Ok((
+                    back,
+                    Some(Owner { agent_id: colleague_id.clone(), until: context.now + TRANSFER_WAIT_MAX }),
+                ))
+            }
+            Target::Number(number) => {
+                context.check_number(number)?;
+                let (leg_id, number, ring_ms) = (context.leg_id.clone(), number.clone(), TRANSFER_RING_TIME);
+                let external = ExternalNumber { leg_id, number, trunk_id: None, ring_ms, otherwise: back };
+                Ok((NextDestination::External(Box::new(external)), None))
+            }
+        }
+    }
+
+    fn consulted_party(
+        &self,
+        agent_id: &AgentId,
+        target: Target,
+        context: &ControlContext<'_>,
+    ) -> Result<ConsultedParty, CallRefusal> {
+        match target {
+            Target::Queue(queue_id) => self.open_queue(&queue_id, context).map(ConsultedParty::Queue),
+            Target::Agent(colleague_id) => {
+                context.check_colleague(agent_id, &colleague_id)?;
+                let free = !context.availability.on_call();
+                free.then_some(ConsultedParty::Agent(colleague_id)).ok_or(CallRefusal::Busy)
+            }
+            Target::Number(number) => {
+                context.check_number(&number)?;
+                Ok(ConsultedParty::Number { leg_id: context.leg_id.clone(), number })
+            }
+        }
+    }
+
+    /// A voice queue of the contact's company. It is closed when flows lead to it, and all their calendars are closed. The
+    /// caller's own queue stays open to it.
+    fn open_queue(
+        &self,
+        queue_id: &QueueId,
+        context: &ControlContext<'_>,
+    ) -> Result<Box<QueueTerms>, CallRefusal> {
+        let (directory, now) = (context.directory, context.now);
+        let queue = directory.queue(queue_id, now).filter(|it| Some(&it.company_id) == self.company_id());
+        let queue = queue.filter(|it| it.plan.channel == Channel::Voice).ok_or(CallRefusal::UnknownQueue)?;
+        let flows = directory.flows(now).filter(|flow| flow.queue_id == *queue_id);
+        let open = flows.map(|flow| flow.calendar_id.as_ref().is_none_or(|it| directory.open(it, now))).max();
+        if open == Some(false) && self.queue().is_none_or(|own| own.queue_id != *queue_id) {
+            return Err(CallRefusal::QueueClosed);
+        }
+        Ok(Box::new(QueueTerms::of(queue)))
+    }
+}
+
+impl ControlContext<'_> {
+    fn check_colleague(&self, agent_id: &AgentId, colleague_id: &AgentId) -> Result<(), CallRefusal> {
+        match self.availability {
+            _ if colleague_id == agent_id => Err(CallRefusal::SameAgent),
+            _ if self.directory.agent(colleague_id, self.now).is_none() => Err(CallRefusal::UnknownAgent),
+            _ if !self.has_device => Err(CallRefusal::ColleagueHasNoPhone),
+            Availability::SignedOut | Availability::NotReady => Err(CallRefusal::NotAvailable),
+            Availability::InternalCall => Err(CallRefusal::Busy),
+            _ => Ok(()),
+        }
+    }
+
+    /// Refuses numbers that no rule of the operator allows, so that a stolen password causes no toll fraud.
+    fn check_number(&self, number: &PhoneNumber) -> Result<(), CallRefusal> {
+        if !self.directory.may_call(number, self.now) {
+            return Err(CallRefusal::NumberNotAllowed);
+        }
+        self.directory.trunk(None, self.now).map(drop).ok_or(CallRefusal::NoTrunk)
+    }
+}

@@ -1,0 +1,29 @@
+//! An agent calls a customer.
+//!
+//! The call goes the way of a callback, so routing reserves the agent, and reports and invoices count the work. But the
+//! customer was promised nothing: no other agent gets the call, nothing is tried twice, and no later node takes it up.
+
+use super::{Contact, Phase};
+use crate::input::OpenedContact;
+use trunkline_model::vocabulary::{AgentId, Timestamp};
+
+impl Contact {
+    pub(super) fn placed(&mut self, now: Timestamp, opened: OpenedContact) {
+        let owner = opened.callback.as_ref().and_then(|promise| promise.owner.as_ref());
+        let agent_id = owner.map(|owner| owner.agent_id.clone());
+        self.opened(now, opened, agent_id);
+    }
+
+    /// The agent that placed the call, until the customer answers.
+    pub(super) fn placed_by(&self) -> Option<&AgentId> {
+        self.promised()?.placed_by.as_ref()
+    }
+
+    /// Ends a placed call whose offer has ended: an agent that does not answer its own call no longer wants it.
+    pub(super) fn end_unanswered_outbound(&mut self, now: Timestamp) {
+        let silent = matches!(&self.phase, Phase::Queued { round, .. } if round.legs().next().is_none());
+        if silent && !self.past.is_empty() && self.placed_by().is_some() {
+            self.withdraw(now);
+        }
+    }
+}

@@ -1,0 +1,121 @@
+//! The leases of the media nodes, by which each node learns that another one is gone.
+
+use std::collections::BTreeMap;
+
+use trunkline_model::facts::AgentFact;
+use trunkline_model::vocabulary::NodeId;
+
+/// The media nodes that the agents log names, and whether their leases are held.
+#[derive(Debug, Clone, Default)]
+pub struct Neighbours(BTreeMap<NodeId, Neighbour>);
+
+#[derive(Debug, Clone, Default)]
+struct Neighbour {
+    /// Where the node answers gRPC. Empty when that is not known.
+    address: String,
+    /// Whether a node holds this node's lease: the node itself, or one that takes its calls over.
+    held: bool,
+    /// Whether the node itself holds it.
+    serving: bool,
+}
+
+impl Neighbours {
+    /// Learns from a fact of the agents log. Returns a node whose lease has just run out: another node may take its calls
+    /// over. A node that stops in order gives its lease back, and has no calls left.
+    pub fn fold(&mut self, fact: &AgentFact) -> Option<NodeId> {
+        match fact {
+            AgentFact::LeaseGranted { resource, holder, address, .. } => {
+                let node_id = node_of(resource)?;
+                let own = *holder == node_id;
+                let neighbour = self.0.entry(node_id).or_default();
+                (neighbour.held, neighbour.serving) = (true, own);
+                if own {
+                    neighbour.address.clone_from(address);
+                }
+                None
+            }
+            AgentFact::LeaseLapsed { resource, .. } => {
+                let node_id = node_of(resource)?;
+                let neighbour = self.0.entry(node_id.clone()).or_default();
+                (neighbour.held, neighbour.serving) = (false, false);
+                Some(node_id)
+            }
+            AgentFact::LeaseReleased { resource, .. } => {
+                let neighbour = self.0.entry(node_of(resource)?).or_default();
+                (neighbour.held, neighbour.serving) = (false, false);
+                None
+            }
+            _ => None,
+        }
+    }
+
+    /// Learns of a node that holds its lease, when the fact of that was not read.
+    pub fn know(&mut self, node_id: NodeId, address: String) {
+        self.0.entry(node_id).or_insert(Neighbour { serving: !address.is_empty(), address, held: true });
+    }
+
+    /// The nodes whose leases are held, with the addresses where they answer gRPC.
+    pub fn held(&self) -> impl Iterator<Item = (&NodeId, &str)> {
+        let held = self.0.iter().filter(|(_, it)| it.held && !it.address.is_empty());
+        held.map(|(node_id, it)| (node_id, it.address.as_str()))
+    }
+
+    /// Where a node answers gRPC, if it is known.
+    pub fn address(&self, node_id: &NodeId) -> Option<&str> {
+        self.0.get(node_id).map(|it| it.address.as_str()).filter(|address| !address.is_empty())
+    }
+
+    /// The nodes that do not hold their own lease: they have stopped or died, or cannot reach agent-state.
+    pub fn absent(&self) -> impl Iterator<Item = &NodeId> {
+        self.0.iter().filter(|(_, it)| !it.serving).map(|(node_id, _)| node_id)
+    }
+
+    /// Whether no node holds the lease of this one.
+    pub fn unheld(&self, node_id: &NodeId) -> bool {
+        self.0.get(node_id).is_some_and(|it| !it.held)
+    }
+}
+
+/// The media node whose lease a resource is.
+fn node_of(resource: &str) -> Option<NodeId> {
+    resource.strip_prefix("media/").and_then(|node| NodeId::parse(node).ok())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use trunkline_model::samples::{id, leased};
+    use trunkline_model::vocabulary::Epoch;
+
+    fn lapsed(resource: &str, holder: &str) -> AgentFact {
+        AgentFact::LeaseLapsed { resource: resource.to_owned(), holder: id(holder), epoch: Epoch(1) }
+    }
+
+    #[test]
+    fn a_node_is_gone_when_its_lease_ran_out_and_not_when_it_was_given_back() {
+        let (a, b): (NodeId, NodeId) = (id("nod_a"), id("nod_b"));
+        let mut neighbours = Neighbours::default();
+        assert_eq!(neighbours.fold(&leased(&a, 1, "a:1")), None);
+        assert_eq!((neighbours.address(&a), neighbours.unheld(&a)), (Some("a:1"), false));
+        assert_eq!(neighbours.fold(&lapsed("routing/0", "nod_a")), None);
+        assert_eq!(neighbours.fold(&lapsed("media/nod_a", "nod_a")), Some(a.clone()));
+        assert!(neighbours.unheld(&a));
+        // Another node takes its calls over, and dies as well.
+        let taken = AgentFact::LeaseGranted {
+            resource: "media/nod_a".to_owned(),
+            holder: b.clone(),
+            epoch: Epoch(2),
+            expires_at: trunkline_model::vocabulary::Timestamp(9),
+            address: String::new(),
+        };
+        assert_eq!(neighbours.fold(&taken), None);
+        assert_eq!(neighbours.absent().collect::<Vec<_>>(), [&a]);
+        assert_eq!((neighbours.address(&a), neighbours.unheld(&a)), (Some("a:1"), false));
+        assert_eq!(neighbours.fold(&lapsed("media/nod_a", "nod_b")), Some(a.clone()));
+        let released =
+            AgentFact::LeaseReleased { resource: "media/nod_b".to_owned(), holder: b, epoch: Epoch(3) };
+        assert_eq!(neighbours.fold(&released), None);
+        neighbours.know(a.clone(), "other:1".to_owned());
+        assert_eq!(neighbours.address(&a), Some("a:1"), "the log knows better");
+    }
+}

@@ -1,0 +1,104 @@
+//! The reasons for which a contact refuses a command.
+
+use crate::contact::RecordingRefusal;
+
+/// Why a command of an agent, a supervisor or an API client is refused. The text continues "contact …".
+#[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
+#[allow(missing_docs, reason = "the messages say it")]
+pub enum CallRefusal {
+    #[error("is not offered to this agent, and the agent does not have it")]
+    NotTheirs,
+    #[error("can no longer go to this agent")]
+    TooLate,
+    #[error("is a call: it ends when one side hangs up")]
+    IsACall,
+    #[error("belongs to another company")]
+    OtherCompany,
+    #[error("is no call: other agents get it from its queue")]
+    Digital,
+    #[error("has an agent that has called another person already")]
+    Consults,
+    #[error("has no consulted party on the line")]
+    NoConsultation,
+    #[error("has no caller and agent who talk now")]
+    NoConversation,
+    #[error("is held by the agent's phone: use the phone")]
+    HeldByPhone,
+    #[error("rings at no phone that can be answered remotely: answer on the phone")]
+    CannotAnswer,
+    #[error("cannot go to a target that does not exist")]
+    UnknownTarget,
+    #[error("has no such queue for calls")]
+    UnknownQueue,
+    #[error("cannot go to a queue that is closed now")]
+    QueueClosed,
+    #[error("is with this agent already")]
+    SameAgent,
+    #[error("cannot go to an unknown agent")]
+    UnknownAgent,
+    #[error("cannot go to an agent without a phone")]
+    ColleagueHasNoPhone,
+    #[error("cannot go to an agent that is signed out or on a break")]
+    NotAvailable,
+    #[error("cannot go to an agent that is on another call")]
+    Busy,
+    #[error("cannot go to this number: no rule of operator.agents_may_call allows it")]
+    NumberNotAllowed,
+    #[error("cannot go to an external number: no trunk is defined")]
+    NoTrunk,
+    #[error("cannot be monitored or taken over without a registered phone")]
+    SupervisorHasNoPhone,
+    #[error("can be taken over only by a supervisor that is ready for calls")]
+    SupervisorNotReady,
+    #[error("has as many listeners as it may have")]
+    TooManyListeners,
+    #[error("cannot be heard now: this node has no free audio ports")]
+    NoPorts,
+    #[error(transparent)]
+    Recording(#[from] RecordingRefusal),
+}
+
+impl CallRefusal {
+    /// The reason code in the API.
+    pub const fn code(self) -> &'static str {
+        match self {
+            Self::NotTheirs => "NOT_THEIRS",
+            Self::TooLate => "TOO_LATE",
+            Self::IsACall => "IS_A_CALL",
+            Self::OtherCompany => "CONTACT_GONE",
+            Self::Digital => "IS_WRITTEN",
+            Self::Consults => "CONSULTS",
+            Self::NoConsultation => "NOBODY_THERE",
+            Self::NoConversation => "NO_CONVERSATION",
+            Self::HeldByPhone => "HELD_BY_PHONE",
+            Self::CannotAnswer => "CANNOT_ANSWER",
+            Self::UnknownTarget => "UNKNOWN_TARGET",
+            Self::UnknownQueue => "UNKNOWN_QUEUE",
+            Self::QueueClosed => "QUEUE_CLOSED",
+            Self::SameAgent => "SAME_AGENT",
+            Self::UnknownAgent => "UNKNOWN_AGENT",
+            Self::ColleagueHasNoPhone | Self::SupervisorHasNoPhone => "NOT_REACHABLE",
+            Self::NotAvailable => "NOT_AVAILABLE",
+            Self::Busy => "BUSY",
+            Self::NumberNotAllowed => "NUMBER_NOT_ALLOWED",
+            Self::NoTrunk => "NO_TRUNK",
+            Self::SupervisorNotReady => "NOT_READY",
+            Self::TooManyListeners => "TOO_MANY_LISTENERS",
+            Self::NoPorts => "NO_PORTS",
+            Self::Recording(RecordingRefusal::NeverRecorded) => "NEVER_RECORDED",
+            Self::Recording(RecordingRefusal::Recorded) => "RECORDED",
+            Self::Recording(RecordingRefusal::NotRecorded) => "NOT_RECORDED",
+            Self::Recording(RecordingRefusal::AlwaysRecorded) => "ALWAYS_RECORDED",
+        }
+    }
+
+    /// The SIP status for a phone that gave the command.
+    pub const fn sip_status(self) -> u16 {
+        match self {
+            Self::NumberNotAllowed => 403,
+            Self::ColleagueHasNoPhone | Self::NotAvailable | Self::QueueClosed => 480,
+            Self::Consults | Self::Busy => 486,
+            _ => 404,
+        }
+    }
+}

@@ -1,0 +1,85 @@
+//! The lookups that a contact makes during the IVR steps of a flow, and the prompts in the caller's language.
+
+use std::sync::Arc;
+
+use tracing::warn;
+use trunkline_media_rules::{Answer, Input, Question, place, wait};
+use trunkline_model::vocabulary::{Millis, Spoken, spoken};
+
+use super::ContactTask;
+use crate::node::crm_lookup::LookupRequest;
+use crate::node::inbox::CallMessage;
+
+/// The language of numbers for a caller whose flow has named none.
+const LANGUAGE_DEFAULT: &str = "en";
+
+impl ContactTask {
+    /// Answers the contact's lookup: at once, or by a message when it needs a CRM lookup.
+    pub(super) fn ask(&mut self, number: u32, question: Question) {
+        let answer = match question {
+            Question::Way(to) => {
+                let way = self.node.resolve_destination(&to, self.shown_number());
+                let told = |missing: &String| {
+                    warn!(contact_id = %self.stream.contact_id, missing, "could not find the destination of a step");
+                };
+                Answer::Way(way.inspect_err(told).ok().map(Box::new))
+            }
+            Question::Hours(calendar_id) => {
+                let directory = self.node.directory.read();
+                Answer::Hours { open: directory.open(&calendar_id, self.node.now()) }
+            }
+            Question::Customer { url, wait_ms, digits } => {
+                let asked = LookupRequest {
+                    contact_id: self.stream.contact_id.to_string(),
+                    company_id: self.engine.company_id().map(ToString::to_string).unwrap_or_default(),
+                    caller: self.shown_number().map(ToOwned::to_owned),
+                    dialled: self.caller_id.dialled.as_ref().map(|it| it.reveal().to_owned()),
+                    digits: (!digits.is_empty()).then_some(digits),
+                };
+                let (node, contact) = (Arc::clone(&self.node), self.outbox.clone());
+                tokio::spawn(async move {
+                    let answer = node.customers.ask(&url, wait_ms, &asked).await;
+                    let told = |reason: &String| {
+                        warn!(contact_id = asked.contact_id, reason, "a CRM lookup failed");
+                    };
+                    let answer = Answer::Customer(answer.inspect_err(told));
+                    let _ = contact.send(CallMessage::Answered { number, answer }).await;
+                });
+                return;
+            }
+        };
+        self.again.push_back(Input::Answered { number, answer });
+    }
+
+    /// Plays a prompt in the caller's language, or tells the caller its place or its wait.
+    pub(super) async fn play(&mut self, prompt: &str) {
+        let Some(handle) = self.caller() else { return };
+        let names = match spoken(prompt) {
+            None => vec![prompt.to_owned()],
+            Some(what) => self.sentence(what).await,
+        };
+        if names.is_empty() {
+            return self.again.push_back(Input::PromptFinished { played_ms: Millis::ZERO });
+        }
+        let language = match spoken(prompt) {
+            Some(_) if self.language.is_empty() => LANGUAGE_DEFAULT,
+            _ => &self.language,
+        };
+        match self.node.plane.say(handle, prompt, language, &names).await {
+            Ok(()) => self.play_count += 1,
+            Err(error) => {
+                warn!(contact_id = %self.stream.contact_id, prompt, %error, "could not play a prompt");
+                self.again.push_back(Input::PromptFinished { played_ms: Millis::ZERO });
+            }
+        }
+    }
+
+    /// The prompts that tell the caller what routing knows. Empty when routing does not answer at once, or does not know it.
+    async fn sentence(&self, what: Spoken) -> Vec<String> {
+        let Some(waiting) = self.node.waiting(&self.stream.contact_id).await else { return Vec::new() };
+        match what {
+            Spoken::Place => place(waiting.place),
+            Spoken::Wait => waiting.expected_ms.map(wait).unwrap_or_default(),
+        }
+    }
+}

@@ -1,0 +1,168 @@
+//! The messages that a call's task receives.
+//!
+//! Each call has an inbox of [`CallMessage`]s. Its task reads them one after the other, so nothing else changes the call.
+
+use std::fmt;
+
+use tokio::sync::{mpsc, oneshot};
+use trunkline_media_rules::{Answer, CallControl, CallRefusal, KeyCommand, NextDestination, Offer, Target};
+use trunkline_model::facts::FlowOutReason;
+use trunkline_model::vocabulary::{AgentId, CompanyId, Key, Millis, OfferId, Timestamp};
+
+use crate::plane::LegHandle;
+use crate::sip::dialog::Dialog;
+use crate::sip::message::Message;
+use crate::sip::stack::{ServerSignal, ServerTransaction};
+
+/// Messages that may wait for one call. A SIP request beyond this is answered 500.
+pub(crate) const INBOX_LEN_MAX: usize = 256;
+
+/// The sending end of a call's inbox.
+pub(crate) type Inbox = mpsc::Sender<CallMessage>;
+
+/// Takes the result of a command, once its facts are durable.
+pub(crate) type Reply = oneshot::Sender<Result<(), CallRefusal>>;
+
+/// A message to a call's task.
+pub(crate) enum CallMessage {
+    /// Signalling for one of the call's legs.
+    Leg(LegSignal),
+    /// A dialled leg rang, answered or failed.
+    Phone { called: CalledPhone, signal: PhoneSignal, at: Timestamp },
+    /// The media plane has played a prompt, or stopped it.
+    Played { leg: LegHandle, played_ms: Millis },
+    /// A DTMF digit came in a leg's audio.
+    Dtmf { leg: LegHandle, key: Key },
+    /// An agent's feature code came in its audio.
+    FeatureCode { leg: LegHandle, command: KeyCommand },
+    /// The voicemail is over: the caller is silent, it is as long as allowed, or the disk fails.
+    VoicemailOver,
+    /// The recording with this number has ended by itself.
+    RecordingCut(u32),
+    /// Routing offers the contact to an agent. The reply says whether the contact is still live.
+    Offer { offer: Box<Offer>, traceparent: String, reply: oneshot::Sender<bool> },
+    /// Routing withdraws an offer.
+    CancelOffer { offer_id: OfferId, reply: oneshot::Sender<()> },
+    /// Routing sends the contact out of its queue.
+    Leave { visit: u32, reason: FlowOutReason, to: NextDestination, reply: oneshot::Sender<()> },
+    /// An agent or an API client acts on a digital contact or a callback.
+    Action { action: ContactAction, reply: Reply },
+    /// A command of an agent or a supervisor about the call.
+    Control { agent_id: AgentId, command: CallControl, reply: Reply },
+    /// A command of an agent about its own leg.
+    LegControl { agent_id: AgentId, command: LegControl, reply: Reply },
+    /// The phone of an agent on this call dials another party.
+    SecondCall { invite: Box<ServerTransaction>, agent_id: AgentId, target: Target },
+    /// A device of an agent on this call has registered or unregistered.
+    DevicesChanged(AgentId),
+    /// Agent-state ended the session of the agent that has the contact.
+    ReservationLost { offer_id: OfferId },
+    /// Agent-state granted or refused an agent's answer.
+    Accept { offer_id: OfferId, granted: bool },
+    /// Another node has taken the contact over.
+    TakenOver,
+    /// The result of the IVR lookup with this number.
+    Answered { number: u32, answer: Answer },
+    /// The caller has sent no audio for longer than `media_timeout_ms`.
+    MediaTimeout,
+    /// The node begins to stop. A contact whose caller waits for a callback is left to the node's next start.
+    NodeStops,
+    /// The node's grace period is over: the call ends.
+    Drain,
+}
+
+/// Sends a message that has a reply, and waits for that. `None` when the call is over.
+pub(crate) async fn ask<T>(
+    inbox: &Inbox,
+    message: impl FnOnce(oneshot::Sender<T>) -> CallMessage,
+) -> Option<T> {
+    let (reply, answer) = oneshot::channel();
+    inbox.send(message(reply)).await.ok()?;
+    answer.await.ok()
+}
+
+/// Identifies a leg within this process. Unlike its role and its `LegId`, it never changes.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) struct LegKey(pub u64);
+
+/// Signalling for a leg. A call's task passes it to [`Legs::signal`](crate::leg::Legs::signal) unread.
+pub(crate) enum LegSignal {
+    /// A request inside the leg's dialog.
+    Request(Box<ServerTransaction>),
+    /// The leg's INVITE was cancelled, or our answer to it was acknowledged, or never was.
+    Invite(LegKey, ServerSignal),
+    /// The progress of a dialled leg.
+    Progress(LegKey, PhoneSignal, Timestamp),
+    /// The ACK of a re-INVITE without an offer: the answer to ours is in it.
+    LateAnswer(LegKey, Box<Message>),
+    /// The final response to our re-INVITE. `None` when none came.
+    Reinvited(LegKey, Option<Box<Message>>),
+    /// The party no longer knows the call, or did not refresh the session in time.
+    Expired(LegKey),
+}
+
+/// The leg that media dials.
+#[derive(Clone)]
+pub(crate) enum CalledPhone {
+    /// An agent's devices.
+    Agent(LegKey),
+    /// A number, through a trunk.
+    External(LegKey),
+}
+
+impl CalledPhone {
+    pub fn key(&self) -> LegKey {
+        let (Self::Agent(key) | Self::External(key)) = self;
+        *key
+    }
+}
+
+impl fmt::Display for CalledPhone {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "leg {}", self.key().0)
+    }
+}
+
+/// The progress of a call that media makes to a phone.
+pub(crate) enum PhoneSignal {
+    /// The trunk has the call (100).
+    Trying,
+    Alerting,
+    /// The phone that rings answers on a NOTIFY `Event: talk` in this early dialog.
+    Answerable(Box<Dialog>),
+    /// The other side sends audio before the answer (RFC 3960), with this session description.
+    Early(Vec<u8>),
+    /// The phone answered. Its 2xx is not acknowledged yet.
+    Answered {
+        dialog: Box<Dialog>,
+        body: Vec<u8>,
+    },
+    Refused(u16),
+    Unreachable,
+    /// Media cancelled the call, and the phone has stopped ringing.
+    Gone,
+}
+
+/// An action of an agent or an API client on a digital contact or a callback.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub(crate) enum ContactAction {
+    /// This agent accepts the contact.
+    Take(AgentId),
+    /// This agent has finished the contact.
+    Complete(AgentId),
+    /// The company closes a contact that it opened, or a callback that is no longer wanted.
+    Close(CompanyId),
+    /// Changes nothing. The reply shows that the contact's first facts are in the log.
+    Sync,
+}
+
+/// A command of an agent about its own leg. It changes no fact.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub(crate) enum LegControl {
+    /// Makes the ringing phone answer.
+    Answer,
+    /// Mutes or unmutes the agent.
+    Mute(bool),
+    /// Sends digits to the parties that the agent talks to.
+    SendDtmf(Vec<Key>),
+}
