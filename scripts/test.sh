@@ -119,7 +119,7 @@ build_all() {
     ! grep -q '^warning' "$results/cargo" || { say "there are warnings" && return 1; }
 }
 
-lint_scripts() { shellcheck --external-sources dev .ci/run scripts/*.sh crates/invoices/tests/validators/ready; }
+lint_scripts() { shellcheck --external-sources dev .ci/run scripts/*.sh crates/invoices/tests/validators/ready chaos/rounds/peers/ready; }
 lint_schemas() { (cd proto && npm run --silent lint && npm run --silent breaking); }
 
 # Most tests wait more than they compute, so nextest runs three for each processor. `cargo test` runs one program at a time.
@@ -160,6 +160,12 @@ run_chaos() {
     step 'chaos' closing_line rounds all
     # `all` leaves out what needs network namespaces or a small disk of its own.
     step 'cut off' closing_line rounds raft-partition raft-lose-site raft-fill-disk vanish-broker-leader lose-site cut-off-site cut-off-site-one-way
+    python3 -c 'import ensurepip' 2>/dev/null || need_packages python3-venv
+    TRUNKLINE_PJSUA=$(chaos/rounds/peers/ready) || stop "no pjsua for the round real-phones"
+    export TRUNKLINE_PJSUA
+    need_command chromium chromium
+    [[ -d services/gateway/web/node_modules ]] || (cd services/gateway/web && npm ci --silent) || stop "no Playwright for the round real-phones"
+    step 'real phones' closing_line rounds real-phones
     step 'thousand kills' closing_line rounds raft-kill-leader --times 1000
 }
 

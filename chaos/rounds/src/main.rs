@@ -9,6 +9,7 @@ mod faults;
 mod judge;
 mod long_lived;
 mod raft;
+mod real_phones;
 mod repeat;
 mod scene;
 mod taking_over;
@@ -53,6 +54,9 @@ struct RunArgs {
     /// The number of voters in a round of the voters alone. A round over sites has at least five.
     #[arg(long, default_value_t = 3, value_parser = clap::value_parser!(u8).range(3..=7))]
     voters: u8,
+    /// The number of agents with Chromium in `real-phones`.
+    #[arg(long, default_value_t = 2, value_parser = clap::value_parser!(u8).range(0..=4))]
+    browsers: u8,
     /// Repeat the rounds under calls for this many minutes. No round begins after that.
     #[arg(long)]
     minutes: Option<u64>,
@@ -81,7 +85,7 @@ impl RunArgs {
                 "all" => chosen.extend(FAULTS.iter().filter(|fault| !fault.needs_namespaces())),
                 "short" => chosen.extend(FAULTS.iter().filter(|fault| fault.short)),
                 name if raft::ROUNDS.iter().any(|round| round.name == name) => {}
-                taking_over::NAME => {}
+                taking_over::NAME | real_phones::NAME => {}
                 name => {
                     let fault = FAULTS.iter().find(|fault| fault.name == name);
                     chosen.push(fault.ok_or_else(|| {
@@ -127,6 +131,7 @@ async fn main() -> ExitCode {
                 println!("{:<28} {}{}", fault.name, fault.what, if fault.short { " (short)" } else { "" });
             }
             println!("{:<28} {}; a cluster of its own", taking_over::NAME, taking_over::WHAT);
+            println!("{:<28} {}; a cluster of its own", real_phones::NAME, real_phones::WHAT);
             for round in raft::ROUNDS {
                 println!(
                     "{:<28} {}; voters alone{}",
@@ -154,7 +159,8 @@ async fn run(args: RunArgs) -> Result<bool, Failure> {
     let program = args.program.clone().map_or_else(beside_us, Ok)?;
     let mut rows = Vec::new();
     let raft = args.raft(&program);
-    raft::enter(&raft, &faults)?;
+    let with_real_phones = args.names.iter().any(|name| name == real_phones::NAME);
+    raft::enter(&raft, &faults, with_real_phones)?;
     for options in &raft {
         let outcome = tokio::select! {
             biased;
@@ -172,6 +178,16 @@ async fn run(args: RunArgs) -> Result<bool, Failure> {
             biased;
             () = interrupted() => return Err(Failure::new("interrupted")),
             outcome = Box::pin(taking_over::play(&args.dir, &program)) => outcome?,
+        };
+        println!("{}", outcome.json());
+        rows.push(Row::of_kept_calls(&outcome));
+    }
+    if with_real_phones {
+        let _alone = DirectoryLock::in_dir(&args.dir)?;
+        let outcome = tokio::select! {
+            biased;
+            () = interrupted() => return Err(Failure::new("interrupted")),
+            outcome = Box::pin(real_phones::play(&args.dir, &program, args.browsers.into())) => outcome?,
         };
         println!("{}", outcome.json());
         rows.push(Row::of_kept_calls(&outcome));
@@ -200,15 +216,14 @@ struct Row {
 }
 
 impl Row {
-    /// Of the round in which calls change their media node.
+    /// Of a round in which calls change their media node.
     fn of_kept_calls(outcome: &taking_over::Outcome) -> Self {
-        let taking_over::Outcome { seconds, call_count, silence_ms_max, failed, .. } = outcome;
+        let taking_over::Outcome { name, seconds, call_count, silence_ms_max, failed, .. } = outcome;
         let verdict = if failed.is_empty() { "ok" } else { "FAILED" };
         let failed: Vec<String> =
             failed.iter().map(|(promise, found)| format!("{promise}: {found}")).collect();
         let text = format!(
-            "{:<28} {seconds:>7} {call_count:>6} {call_count:>6} {silence_ms_max:>11} {:>7} {verdict:>8}  {}",
-            taking_over::NAME,
+            "{name:<28} {seconds:>7} {call_count:>6} {call_count:>6} {silence_ms_max:>11} {:>7} {verdict:>8}  {}",
             0,
             failed.join("; ")
         );

@@ -187,9 +187,10 @@ impl Outcome {
 ///
 /// # Errors
 /// When this machine does not let us.
-pub fn enter(rounds: &[Options], faults: &[&Fault]) -> Result<(), Failure> {
-    let needed =
-        rounds.iter().any(|it| it.round.needs_namespaces()) || faults.iter().any(|it| it.needs_namespaces());
+pub fn enter(rounds: &[Options], faults: &[&Fault], packet_filter: bool) -> Result<(), Failure> {
+    let needed = packet_filter
+        || rounds.iter().any(|it| it.round.needs_namespaces())
+        || faults.iter().any(|it| it.needs_namespaces());
     match needed {
         true => netns::enter(),
         false => Ok(()),

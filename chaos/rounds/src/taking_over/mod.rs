@@ -43,8 +43,10 @@ const OPERATOR_KEY: &str = trunkline_loadtest::plan::OPERATOR_KEY;
 /// The number that is called; of those kept free for films.
 const DIALLED: &str = "+493023125500";
 
-/// The result of the round.
+/// The result of a round in which calls change their media node.
 pub struct Outcome {
+    /// The round.
+    pub name: &'static str,
     /// The length of the round.
     pub seconds: u64,
     /// Calls that were up.
@@ -53,7 +55,8 @@ pub struct Outcome {
     pub silence_ms_max: i64,
     /// Promises that did not hold, with what was found.
     pub failed: Vec<(&'static str, String)>,
-    figures: Value,
+    /// What the round measured.
+    pub figures: Value,
 }
 
 impl Outcome {
@@ -62,7 +65,7 @@ impl Outcome {
         let failed: Vec<_> =
             self.failed.iter().map(|(promise, found)| json!({"promise": promise, "found": found})).collect();
         json!({
-            "round": NAME, "pass": self.failed.is_empty(), "seconds": self.seconds, "calls_up": self.call_count,
+            "round": self.name, "pass": self.failed.is_empty(), "seconds": self.seconds, "calls_up": self.call_count,
             "figures": self.figures, "failed": failed,
         })
     }
@@ -270,6 +273,7 @@ async fn judge(
         "answered": answered, "items": items, "billed_ms": billed_ms, "talked_ms": talked_ms,
     });
     Ok(Outcome {
+        name: NAME,
         seconds: began.elapsed().as_secs(),
         call_count: CALL_COUNT,
         silence_ms_max,
