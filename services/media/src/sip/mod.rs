@@ -5,6 +5,7 @@
 //! depend on rsipstack.
 
 pub mod addresses;
+mod certificate;
 pub mod dialog;
 pub mod digest;
 pub mod fields;

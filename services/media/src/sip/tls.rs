@@ -17,6 +17,8 @@ use tokio_rustls::{TlsAcceptor, TlsConnector, TlsStream};
 use trunkline_runtime::error_chain;
 use trunkline_runtime::tls::FilesError;
 
+use super::certificate::SipDomainVerifier;
+
 /// The files are looked at when a connection is made, and no more often than this.
 const LOOK_EVERY: Duration = Duration::from_secs(1);
 
@@ -173,10 +175,12 @@ fn configs(
         .with_safe_default_protocol_versions()?
         .with_no_client_auth()
         .with_single_cert(chain.clone(), key.clone_key())?;
+    let verifier = SipDomainVerifier { roots, algorithms: provider.signature_verification_algorithms };
     // Some carriers know their customers by the certificate.
     let client = ClientConfig::builder_with_provider(provider)
         .with_safe_default_protocol_versions()?
-        .with_root_certificates(roots)
+        .dangerous()
+        .with_custom_certificate_verifier(Arc::new(verifier))
         .with_client_auth_cert(chain, key)?;
     Ok(Current { client: Arc::new(client), server: Arc::new(server) })
 }

@@ -215,3 +215,26 @@ async fn a_renewed_certificate_is_used_for_the_next_connection_and_strangers_get
     let _ = tokio::time::timeout(PATIENCE, read).await.expect("the node closes the connection");
     assert!(!rest.starts_with(b"SIP/2.0"), "no answer in the clear");
 }
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_carrier_s_certificate_may_name_its_domain_in_a_sip_uri_or_in_the_common_name_alone() {
+    let dir = tempfile::tempdir().unwrap();
+    let files = Files::make(dir.path(), &[("node", &["127.0.0.1"]), ("carrier", &["other.test"])]);
+    let certificates = trunkline_media::sip::tls::Certificates::open(&files.config("node")).unwrap();
+    let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
+    for (common_name, alternative_names, accepted) in [
+        ("other.test", "DNS:carrier.test", true),
+        ("other.test", "URI:sip:Carrier.test", true),
+        ("carrier.test", "", true),
+        ("other.test", "", false),
+        ("carrier.test", "DNS:other.test", false),
+        ("other.test", "URI:sip:anna@carrier.test", false),
+        ("other.test", "URI:https://carrier.test", false),
+    ] {
+        files.reissue("carrier", common_name, alternative_names);
+        let stream = tokio::net::TcpStream::connect(listener.local_addr().unwrap()).await.unwrap();
+        let (connected, _) =
+            tokio::join!(certificates.connect("carrier.test", stream), files.carrier(&listener, "carrier"));
+        assert_eq!(connected.is_ok(), accepted, "{common_name} {alternative_names}");
+    }
+}

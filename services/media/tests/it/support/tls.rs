@@ -33,6 +33,24 @@ impl Files {
         assert!(made.status.success(), "{}", String::from_utf8_lossy(&made.stderr));
     }
 
+    /// Has the authority sign the key of the certificate `name` again, with this Common Name and these alternative names.
+    pub fn reissue(&self, name: &str, common_name: &str, alternative_names: &str) {
+        let dir = self.0.join(name);
+        let names = if alternative_names.is_empty() {
+            String::new()
+        } else {
+            format!("subjectAltName={alternative_names}")
+        };
+        std::fs::write(dir.join("extensions"), format!("basicConstraints=CA:FALSE\n{names}\n")).unwrap();
+        for words in [
+            format!("req -new -key tls.key -subj /O=Carrier/CN={common_name} -out request"),
+            "x509 -req -in request -CA ../ca.crt -CAkey ../ca.key -set_serial 7 -extfile extensions -out tls.crt".to_owned(),
+        ] {
+            let made = Command::new("openssl").args(words.split(' ')).current_dir(&dir).output().unwrap();
+            assert!(made.status.success(), "{}", String::from_utf8_lossy(&made.stderr));
+        }
+    }
+
     /// The settings of a node with the certificate of this name.
     pub fn config(&self, name: &str) -> SipTlsConfig {
         SipTlsConfig {
