@@ -38,6 +38,8 @@ pub(crate) struct LookupRequest {
 /// The HTTP client for CRM lookups in companies' systems.
 pub(crate) struct CrmLookup {
     client: OnceLock<Result<HttpClient, String>>,
+    /// For a request that has a token and no TLS. It connects only to the allowed networks.
+    cleartext_client: OnceLock<Result<HttpClient, String>>,
     allowed: Arc<[Network]>,
     token_dir: PathBuf,
 }
@@ -45,7 +47,12 @@ pub(crate) struct CrmLookup {
 impl CrmLookup {
     /// `allowed` are networks without public addresses that may be asked.
     pub fn new(allowed: Vec<Network>, token_dir: PathBuf) -> Self {
-        Self { client: OnceLock::new(), allowed: allowed.into(), token_dir }
+        Self {
+            client: OnceLock::new(),
+            cleartext_client: OnceLock::new(),
+            allowed: allowed.into(),
+            token_dir,
+        }
     }
 
     /// Looks the caller up at `url`.
@@ -53,11 +60,6 @@ impl CrmLookup {
     /// # Errors
     /// Why the lookup failed, for the contact's story. It never quotes the response, which may hold personal data.
     pub async fn ask(&self, url: &str, wait_ms: Millis, asked: &LookupRequest) -> Result<Customer, String> {
-        let client = self.client.get_or_init(|| {
-            let allowed = Arc::clone(&self.allowed);
-            HttpClient::restricted(move |ip| may_be_asked(&allowed, ip)).map_err(|error| error.to_string())
-        });
-        let client = client.as_ref()?;
         let uri: Uri = url.parse().map_err(|error| format!("the address cannot be read: {error}"))?;
         let host = uri.host().unwrap_or_default().to_owned();
         let body = serde_json::to_vec(asked).map_err(|error| error.to_string())?;
@@ -65,7 +67,15 @@ impl CrmLookup {
             .header(CONTENT_TYPE, "application/json")
             .body(Bytes::from(body))
             .map_err(|error| error.to_string())?;
-        if let Some(token) = self.token(&host).await? {
+        let token = self.token(&asked.company_id, &host).await?;
+        let cleartext_token = token.is_some() && request.uri().scheme_str() != Some("https");
+        let client = if cleartext_token { &self.cleartext_client } else { &self.client }.get_or_init(|| {
+            let allowed = Arc::clone(&self.allowed);
+            let admit = move |ip| may_connect(&allowed, ip, cleartext_token);
+            HttpClient::restricted(admit).map_err(|error| error.to_string())
+        });
+        let client = client.as_ref()?;
+        if let Some(token) = token {
             request.headers_mut().insert(AUTHORIZATION, token);
         }
         let wait = Duration::from_millis(u64::try_from(wait_ms.0).unwrap_or(0));
@@ -81,13 +91,21 @@ impl CrmLookup {
         }
     }
 
-    /// The credentials for a host.
-    async fn token(&self, host: &str) -> Result<Option<HeaderValue>, String> {
-        if self.token_dir.as_os_str().is_empty() || host.contains(['/', '\\']) || host.starts_with('.') {
+    /// A company's own token for a host, or else the token that all companies use there.
+    async fn token(&self, company_id: &str, host: &str) -> Result<Option<HeaderValue>, String> {
+        // A host must not name another company's file.
+        let unsafe_name = host.contains(['/', '\\']) || host.starts_with('.') || host.starts_with("cmp_");
+        if self.token_dir.as_os_str().is_empty() || unsafe_name {
             return Ok(None);
         }
-        let path = self.token_dir.join(host);
-        match tokio::fs::read_to_string(&path).await {
+        let read = match tokio::fs::read_to_string(self.token_dir.join(format!("{company_id}.{host}"))).await
+        {
+            Err(error) if error.kind() == io::ErrorKind::NotFound => {
+                tokio::fs::read_to_string(self.token_dir.join(host)).await
+            }
+            own => own,
+        };
+        match read {
             Ok(token) => {
                 let mut value = HeaderValue::try_from(format!("Bearer {}", token.trim()))
                     .map_err(|_| format!("the token file of {host} holds no valid token"))?;
@@ -147,11 +165,13 @@ fn read(body: &[u8]) -> Result<Customer, String> {
     })
 }
 
-fn may_be_asked(allowed: &[Network], ip: IpAddr) -> io::Result<()> {
-    if is_public(ip) || allowed.iter().any(|network| network.contains(ip)) {
-        return Ok(());
-    }
-    let reason = format!("{ip} is no public address, and media.lookup_networks does not name it");
+fn may_connect(allowed: &[Network], ip: IpAddr, cleartext_token: bool) -> io::Result<()> {
+    let reason = match is_public(ip) {
+        _ if allowed.iter().any(|network| network.contains(ip)) => return Ok(()),
+        true if !cleartext_token => return Ok(()),
+        true => format!("{ip} is a public address, and a token is sent there only over https"),
+        false => format!("{ip} is no public address, and media.lookup_networks does not name it"),
+    };
     Err(io::Error::new(io::ErrorKind::PermissionDenied, reason))
 }
 
@@ -215,6 +235,19 @@ mod tests {
         assert!(request.contains("authorization: Bearer secret\r\n"), "{request}");
         let told = r#"{"contact_id":"ctc_1","company_id":"cmp_acme","caller":"+4930111111","dialled":null,"digits":"4711"}"#;
         assert!(request.ends_with(told), "{request}");
+        for (company, token) in [("cmp_other", "secret"), ("cmp_acme", "own")] {
+            std::fs::write(dir.path().join(format!("{company}.127.0.0.1")), "own").unwrap();
+            customers.ask(&url, Millis(5_000), &asked()).await.unwrap();
+            assert!(requests.recv().await.unwrap().contains(&format!("Bearer {token}\r\n")), "{company}");
+        }
+    }
+
+    #[test]
+    fn a_token_goes_without_tls_only_to_the_allowed_networks() {
+        let allowed = [Network::parse("10.0.0.0/8").unwrap()];
+        let connects =
+            |ip: &str, cleartext_token| may_connect(&allowed, ip.parse().unwrap(), cleartext_token).is_ok();
+        assert!(connects("10.0.0.1", true) && connects("8.8.8.8", false) && !connects("8.8.8.8", true));
     }
 
     #[tokio::test]
