@@ -43,9 +43,8 @@ use crate::node::trunk_monitor;
 use crate::node::writer::PausedWriter;
 use crate::node::{AudioAddress, Node};
 use crate::plane::{DEFAULT_MUSIC, MediaPlane};
-use crate::recording::answer::RecordingApi;
+use crate::recording::service::RecordingApi;
 use crate::recording::store::{self, RecordingStore};
-use crate::recording::voicemail::answer::VoicemailApi;
 use crate::registrar;
 use crate::sip::addresses::Unusable;
 use crate::sip::digest::Guard;
@@ -139,6 +138,7 @@ impl Media {
         let recordings =
             RecordingStore::open(&config.recordings, &platform.data_dir.join("media").join("recordings"));
         let recordings = recordings.map_err(MediaError::Config)?;
+        recordings.migrate_voicemail(&platform.data_dir.join("media").join("voicemail"));
         let passwords = Guard::new(secret);
         let node = Node::new(config, platform, stack, plane, agent_state, audio, passwords, recordings);
         let node = Arc::new(node);
@@ -235,7 +235,9 @@ impl Media {
         });
         let recordings = node.platform.health.component("media/recordings");
         followers.spawn("media recordings", {
-            let (kept, ended) = (store::keep(Arc::clone(&node), recordings), followers.clone());
+            let (known, ended) = (Arc::clone(&node), followers.clone());
+            let retention = move || store::first_kept_days(&known.directory.read(), known.now());
+            let kept = store::maintain(node.recordings.clone(), recordings, retention);
             async move {
                 tokio::select! {
                     biased;
@@ -249,8 +251,8 @@ impl Media {
             .add_service(CallServiceServer::new(CallApi(Arc::clone(&node))))
             .add_service(SipRelayServiceServer::new(SipRelayApi(node.stack.clone())))
             .add_service(PhoneServiceServer::new(PhoneApi(Arc::clone(&browsers))))
-            .add_service(VoicemailServiceServer::new(VoicemailApi(Arc::clone(&node))))
-            .add_service(RecordingServiceServer::new(RecordingApi(Arc::clone(&node))));
+            .add_service(VoicemailServiceServer::new(RecordingApi(node.recordings.clone())))
+            .add_service(RecordingServiceServer::new(RecordingApi(node.recordings.clone())));
         let served = tokio::select! {
             served = node.platform.serve(listener, routes, &followers) => served.map_err(MediaError::from),
             owned = own(&node, &browsers, &address, &shutdown) => owned,

@@ -8,6 +8,7 @@ use super::audio::log_refusal;
 use super::reservation::ReservationState;
 use super::{CALLER, ContactTask, Fenced, Role};
 use crate::leg::{AutoAnswer, DialTarget, LegEvent, NumberCall, PhoneCall, is_browser};
+use crate::node::inbox::CallMessage;
 use crate::plane::RINGING;
 use crate::recording::Recording;
 
@@ -41,11 +42,11 @@ impl ContactTask {
             Output::Ask { number, question } => self.ask(number, question),
             Output::Language { language } => self.language = language,
             Output::Note { text } => self.caller_id.note = text,
-            Output::LeadOut { visit, reason, to } => self.again.push_back(match self.node.onward(&to, self.shown_number()) {
+            Output::ResolveExit { visit, reason, to } => self.again.push_back(match self.node.resolve_destination(&to, self.shown_number()) {
                 Ok(to) => Input::Leave { visit, reason, to },
                 Err(missing) => {
                     warn!(contact_id = %self.stream.contact_id, missing, "could not find the destination of a way out");
-                    Input::LeadsNowhere { visit, reason }
+                    Input::ExitMissing { visit, reason }
                 }
             }),
             Output::TakeVoicemail { company_id, length_ms_max } => {
@@ -213,7 +214,8 @@ impl ContactTask {
 
     async fn begin_recording(&mut self, company_id: &CompanyId, number: u32, paused: bool) {
         let (contact_id, outbox) = (&self.stream.contact_id, self.outbox.clone());
-        match Recording::begin(&self.node, company_id, contact_id, number, outbox).await {
+        let on_cut = async move { drop(outbox.send(CallMessage::RecordingCut(number)).await) };
+        match Recording::begin(&self.node.recordings, company_id, contact_id, number, on_cut).await {
             Ok(recording) => self.audio.start_recording(recording, number, paused),
             Err(error) => {
                 error!(%contact_id, %error, "could not begin to record a conversation");

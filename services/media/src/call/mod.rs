@@ -39,7 +39,7 @@ use crate::node::inbox::{CallMessage, INBOX_LEN_MAX, Inbox, Reply};
 use crate::node::writer::LeasedWriter;
 use crate::node::{Node, watch_audio};
 use crate::plane::LegHandle;
-use crate::recording::voicemail::Recording;
+use crate::recording::voicemail::VoicemailRecording;
 
 /// The role of a leg in a contact's call.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -175,7 +175,7 @@ struct ContactTask {
     /// How many prompts have begun without the media plane having reported their end.
     play_count: u32,
     /// The voicemail that the caller is leaving.
-    recording: Option<Recording>,
+    recording: Option<VoicemailRecording>,
     trace: Trace,
     /// Inputs that came from the contact's own effects. The engine takes them before the next message.
     again: VecDeque<Input>,

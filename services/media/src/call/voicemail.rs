@@ -1,13 +1,13 @@
 //! Records the voicemail that a contact's caller leaves.
 
-use tokio::sync::mpsc;
 use tracing::error;
 use trunkline_media_rules::{Input, Voicemail};
 use trunkline_model::vocabulary::{CompanyId, Millis};
 
 use super::ContactTask;
+use crate::node::inbox::CallMessage;
 use crate::plane::BEEP;
-use crate::recording::voicemail::{HEARD_COUNT_MAX, Recording};
+use crate::recording::voicemail::VoicemailRecording;
 
 impl ContactTask {
     /// Plays a tone to the caller, and records what the caller says after it.
@@ -15,19 +15,19 @@ impl ContactTask {
         let Some(leg) = self.caller() else {
             return self.again.push_back(Input::VoicemailOver);
         };
-        let path = self.node.voicemail_path(&self.stream.contact_id);
-        let file = match Recording::create(&path, company_id, length_ms_max).await {
-            Ok(file) => file,
-            Err(error) => {
-                let contact_id = &self.stream.contact_id;
-                error!(%contact_id, path = %path.display(), %error, "could not begin to record a caller's message");
-                return self.again.push_back(Input::VoicemailOver);
+        let (contact_id, outbox) = (&self.stream.contact_id, self.outbox.clone());
+        let on_over = async move { drop(outbox.send(CallMessage::VoicemailOver).await) };
+        match VoicemailRecording::begin(&self.node.recordings, &company_id, contact_id, length_ms_max, on_over).await {
+            Ok(recording) => {
+                super::audio::log_refusal(self.node.plane.listen(leg, recording.tap.clone()), "record a voicemail");
+                self.recording = Some(recording);
+                self.play(BEEP).await;
             }
-        };
-        let (ear, heard) = mpsc::channel(HEARD_COUNT_MAX);
-        super::audio::log_refusal(self.node.plane.listen(leg, ear), "listen to a caller");
-        self.play(BEEP).await;
-        self.recording = Some(Recording::begin(file, path, heard, self.outbox.clone()));
+            Err(error) => {
+                error!(%contact_id, %error, "could not begin to record a voicemail");
+                self.again.push_back(Input::VoicemailOver);
+            }
+        }
     }
 
     /// Ends the recording. When this returns, the message is on disk. `None` when the caller left none.

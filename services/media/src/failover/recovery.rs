@@ -115,7 +115,7 @@ async fn fence(
         for (contact_id, contact) in live.take().filter(|(contact_id, _)| !lives(contact_id)) {
             let at = contact.lost_at(lease.previous_renewed_at);
             // A caller that had begun to leave a message is not called back.
-            let voicemail = node.voicemail_of(&contact_id).await;
+            let voicemail = node.recordings.interrupted_voicemail(&contact_id, &contact).await;
             let resumed = match &voicemail {
                 Some(_) => None,
                 None => resume(node, &contact_id, &contact, node.now()),

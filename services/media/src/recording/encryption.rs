@@ -8,16 +8,15 @@
 //! part cannot be moved to another place or file. A file whose last part is missing was being written when its node was lost.
 
 use std::fs::{File, OpenOptions};
-use std::io::{self, Read as _, Write as _};
+use std::io::{self, Write as _};
 use std::os::unix::fs::OpenOptionsExt as _;
-use std::path::Path;
+use std::path::{Path, PathBuf};
 
 use ring::aead::{AES_256_GCM, Aad, LessSafeKey, MAX_TAG_LEN, NONCE_LEN, Nonce, UnboundKey};
 use ring::hkdf::{HKDF_SHA256, Prk, Salt};
 use sha2::{Digest as _, Sha256};
 
 use super::store::RecordingName;
-use crate::wire::wav;
 
 const MAGIC: &[u8; 8] = b"TRKREC01";
 const SALT_LEN: usize = 16;
@@ -31,7 +30,7 @@ pub(crate) struct MasterKey([u8; 32]);
 
 /// The key material that, with the salt, decrypts one recording.
 #[derive(Clone)]
-pub(crate) struct Key {
+pub(crate) struct RecordingKey {
     company: Prk,
     name: String,
 }
@@ -71,13 +70,13 @@ impl MasterKey {
     }
 
     /// The key of one recording.
-    pub fn of(&self, name: &RecordingName) -> Key {
+    pub fn of(&self, name: &RecordingName) -> RecordingKey {
         let company = Salt::new(HKDF_SHA256, name.company_id.as_str().as_bytes()).extract(&self.0);
-        Key { company, name: name.to_string() }
+        RecordingKey { company, name: name.to_string() }
     }
 }
 
-impl Key {
+impl RecordingKey {
     fn with(&self, salt: &[u8]) -> io::Result<LessSafeKey> {
         // One length for names of every length.
         let name = Sha256::digest(&self.name);
@@ -97,13 +96,14 @@ fn nonce(part: u64) -> Nonce {
 /// A recording that is being written.
 pub(super) struct EncryptingWriter {
     file: File,
+    path: PathBuf,
     key: LessSafeKey,
     part: u64,
 }
 
 impl EncryptingWriter {
     /// Makes the file.
-    pub fn create(path: &Path, key: &Key) -> io::Result<Self> {
+    pub fn create(path: &Path, key: &RecordingKey) -> io::Result<Self> {
         let mut salt = [0; SALT_LEN];
         getrandom::fill(&mut salt).map_err(io::Error::other)?;
         if let Some(dir) = path.parent() {
@@ -111,7 +111,7 @@ impl EncryptingWriter {
         }
         let mut file = OpenOptions::new().write(true).create_new(true).mode(0o600).open(path)?;
         file.write_all(&[MAGIC.as_slice(), &salt].concat())?;
-        Ok(Self { file, key: key.with(&salt)?, part: 0 })
+        Ok(Self { file, path: path.to_owned(), key: key.with(&salt)?, part: 0 })
     }
 
     /// Writes the next part. With the last one the file is durable.
@@ -124,7 +124,12 @@ impl EncryptingWriter {
             .map_err(io::Error::other)?;
         self.part += 1;
         self.file.write_all(&[head.as_slice(), &part].concat())?;
-        if last { self.file.sync_all() } else { Ok(()) }
+        if last {
+            self.file.sync_all()?;
+            // The names of the file and of its company's folder.
+            self.path.ancestors().skip(1).take(2).try_for_each(|dir| File::open(dir)?.sync_all())?;
+        }
+        Ok(())
     }
 }
 
@@ -138,40 +143,33 @@ pub(super) struct DecryptingReader<'a> {
     key: LessSafeKey,
     parts: std::vec::IntoIter<(u64, [u8; HEAD_LEN], &'a [u8])>,
     /// The length of its audio.
-    byte_count: usize,
+    pub byte_count: usize,
 }
 
 impl<'a> DecryptingReader<'a> {
     /// Reads the form of a file. `None` when it is no recording.
-    pub fn new(file: &'a [u8], key: &Key) -> Option<Self> {
+    pub fn new(file: &'a [u8], key: &RecordingKey) -> Option<Self> {
         let rest = file.strip_prefix(MAGIC)?;
         let (salt, mut rest) = rest.split_at_checked(SALT_LEN)?;
         let (mut parts, mut byte_count) = (Vec::new(), 0);
-        while let Some((head, behind)) = rest.split_first_chunk::<HEAD_LEN>() {
+        while let Some((head, after)) = rest.split_first_chunk::<HEAD_LEN>() {
             let length = u32::from_le_bytes([head[1], head[2], head[3], head[4]]) as usize;
-            let whole =
-                (MAX_TAG_LEN..PART_LEN_MAX).contains(&length).then(|| behind.split_at_checked(length));
+            let whole = (MAX_TAG_LEN..PART_LEN_MAX).contains(&length).then(|| after.split_at_checked(length));
             // The part that was being written when the node was lost.
-            let Some((part, behind)) = whole.flatten() else { break };
+            let Some((part, after)) = whole.flatten() else { break };
             parts.push((parts.len() as u64, *head, part));
             byte_count += length - MAX_TAG_LEN;
-            rest = behind;
+            rest = after;
         }
         Some(Self { key: key.with(salt).ok()?, parts: parts.into_iter(), byte_count })
     }
+}
 
-    /// The header of a WAV file with this audio.
-    pub fn header(&self) -> Vec<u8> {
-        wav::ulaw_stereo_header(u32::try_from(self.byte_count).unwrap_or(u32::MAX)).to_vec()
-    }
+/// The audio of each part. An error when it is not what was written.
+impl Iterator for DecryptingReader<'_> {
+    type Item = io::Result<Vec<u8>>;
 
-    /// The size of that file.
-    pub fn file_len(&self) -> usize {
-        wav::STEREO_HEADER_LEN + self.byte_count
-    }
-
-    /// The audio of the next part. An error when it is not what was written.
-    pub fn next_part(&mut self) -> Option<io::Result<Vec<u8>>> {
+    fn next(&mut self) -> Option<Self::Item> {
         let (number, head, sealed) = self.parts.next()?;
         let mut audio = sealed.to_vec();
         let opened = self.key.open_in_place(nonce(number), Aad::from(head), &mut audio);
@@ -183,13 +181,6 @@ impl<'a> DecryptingReader<'a> {
     }
 }
 
-/// A file, whole.
-pub(super) fn read(path: &Path) -> io::Result<Vec<u8>> {
-    let mut bytes = Vec::new();
-    File::open(path)?.read_to_end(&mut bytes)?;
-    Ok(bytes)
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -198,13 +189,9 @@ mod tests {
         RecordingName::new(&company.parse().unwrap(), &"ctc_1".parse().unwrap(), number)
     }
 
-    fn audio(file: &[u8], key: &Key) -> Result<Vec<u8>, ()> {
-        let mut opened = DecryptingReader::new(file, key).ok_or(())?;
-        let mut audio = opened.header();
-        while let Some(part) = opened.next_part() {
-            audio.extend(part.map_err(drop)?);
-        }
-        Ok(audio)
+    fn audio(file: &[u8], key: &RecordingKey) -> Result<Vec<u8>, ()> {
+        let parts: io::Result<Vec<_>> = DecryptingReader::new(file, key).ok_or(())?.collect();
+        parts.map(|it| it.concat()).map_err(drop)
     }
 
     #[test]
@@ -216,11 +203,11 @@ mod tests {
         let mut file = EncryptingWriter::create(&path, &key).unwrap();
         file.write(&[1; 1_000], false).unwrap();
         file.write(&[2; 500], true).unwrap();
-        let written = read(&path).unwrap();
+        let written = std::fs::read(&path).unwrap();
         let heard = audio(&written, &again.of(&name("cmp_acme", 1))).unwrap();
-        let expected = [&wav::ulaw_stereo_header(1_500)[..], &[1; 1_000], &[2; 500]].concat();
+        let expected = [&[1_u8; 1_000][..], &[2; 500]].concat();
         assert_eq!(heard, expected);
-        assert_eq!(DecryptingReader::new(&written, &key).unwrap().file_len(), expected.len());
+        assert_eq!(DecryptingReader::new(&written, &key).unwrap().byte_count, expected.len());
         assert!(!written.windows(50).any(|it| it == [1; 50]), "nothing is readable");
 
         for other in [name("cmp_bolt", 1), name("cmp_acme", 2)] {
@@ -231,7 +218,7 @@ mod tests {
         assert!(audio(&changed, &key).is_err());
         // The node was lost while it wrote the second part.
         let cut = audio(&written[..written.len() - 3], &key).unwrap();
-        assert_eq!(cut[wav::STEREO_HEADER_LEN..], [1; 1_000]);
+        assert_eq!(cut, [1; 1_000]);
         for no_recording in [&b""[..], b"RIFF", &written[..20]] {
             assert!(audio(no_recording, &key).is_err());
         }

@@ -1,16 +1,18 @@
-//! Call recording. The media plane captures both sides, `track.rs` aligns them in time, and `sealed.rs` encrypts them. `shelf.rs`
-//! stores finished recordings in a folder or a bucket.
+//! Call recording and voicemail. The media plane captures the parties, `track.rs` aligns them in time, `encryption.rs` encrypts
+//! them, and `store.rs` keeps finished recordings in a folder or a bucket.
 //!
 //! No audio thread waits for the disk: each recording has a task that writes every two seconds. If the process is killed, what is
-//! on disk until then is a recording: the next run of the node puts it into the recording store.
+//! on disk until then is a recording: the next run of the node puts it into the store.
 
-pub(crate) mod answer;
 mod encryption;
+mod migration;
+pub(crate) mod service;
 pub(crate) mod store;
 mod timeline;
 mod track;
 pub(crate) mod voicemail;
 
+use std::io;
 use std::time::Duration;
 
 use tokio::sync::mpsc;
@@ -19,67 +21,51 @@ use tokio_util::sync::CancellationToken;
 use tracing::error;
 use trunkline_model::vocabulary::{CompanyId, ContactId};
 
-use self::encryption::EncryptingWriter;
-use self::store::RecordingName;
+use self::store::{RecordingName, RecordingStore, RecordingWriter};
 use self::track::{Side, Track};
-use crate::node::Node;
-use crate::node::inbox::CallMessage;
 use crate::plane::ReceivedAudio;
-use crate::recording::voicemail::on_disk;
 
 /// How often the audio goes to the disk.
-const WRITES_EVERY: Duration = Duration::from_secs(2);
+const WRITE_INTERVAL: Duration = Duration::from_secs(2);
 /// How much later than their time packets may come.
 const LATE_MAX: Duration = Duration::from_secs(1);
 /// How many packets of a side may wait: 20 s of audio. Further packets are lost, and the recording has silence there.
-const HEARD_COUNT_MAX: usize = 1_000;
+const PACKET_COUNT_MAX: usize = 1_000;
 /// The longest recording.
 const LENGTH_MAX: Duration = Duration::from_secs(4 * 3_600);
 
-/// A recording that is under way. Dropping this ends the recording.
+/// A call recording that is under way. Dropping this ends the recording.
 pub(crate) struct Recording {
-    /// Takes what the caller says.
+    /// Takes the caller's audio.
     pub caller: mpsc::Sender<ReceivedAudio>,
-    /// Takes what everybody else says that the caller hears.
+    /// Takes the audio of the parties that the caller hears.
     pub others: mpsc::Sender<ReceivedAudio>,
     stop: CancellationToken,
 }
 
 impl Recording {
-    /// Begins to record. The contact is told when the recording ends by itself.
+    /// Begins to record. `on_cut` runs when the disk fails or the recording reaches its longest length.
     ///
     /// # Errors
     /// When the disk refuses the file.
     pub async fn begin(
-        node: &Node,
+        store: &RecordingStore,
         company_id: &CompanyId,
         contact_id: &ContactId,
         number: u32,
-        contact: mpsc::Sender<CallMessage>,
-    ) -> std::io::Result<Self> {
+        on_cut: impl Future<Output = ()> + Send + 'static,
+    ) -> io::Result<Self> {
         let name = RecordingName::new(company_id, contact_id, number);
-        let (key, path) = (node.recordings.key(&name), node.recordings.begin(&name));
-        let begins_at = std::time::Instant::now();
-        let file = on_disk(move || EncryptingWriter::create(&path, &key)).await;
-        if file.is_err() {
-            node.recordings.end(&name);
-        }
-        let (caller, caller_heard) = mpsc::channel(HEARD_COUNT_MAX);
-        let (others, others_heard) = mpsc::channel(HEARD_COUNT_MAX);
+        let track = Track::new(std::time::Instant::now(), LATE_MAX);
+        let writer = store.create(&name).await?;
+        let (caller, caller_packets) = mpsc::channel(PACKET_COUNT_MAX);
+        let (others, other_packets) = mpsc::channel(PACKET_COUNT_MAX);
         let stop = CancellationToken::new();
-        let recorder = Recorder {
-            file: Some(file?),
-            track: Track::new(begins_at, LATE_MAX),
-            heard: [(Side::Caller, caller_heard), (Side::Others, others_heard)],
-            stop: stop.clone(),
-        };
-        let shelf = node.recordings.clone();
+        let packets = [(Side::Caller, caller_packets), (Side::Others, other_packets)];
+        let recorder = Recorder { writer, track, packets, stop: stop.clone() };
         tokio::spawn(async move {
-            let whole = recorder.run(&name).await;
-            shelf.end(&name);
-            if !whole {
-                // The contact may have ended meanwhile.
-                let _ = contact.send(CallMessage::RecordingCut(number)).await;
+            if !recorder.run(&name).await {
+                on_cut.await;
             }
         });
         Ok(Self { caller, others, stop })
@@ -92,12 +78,11 @@ impl Drop for Recording {
     }
 }
 
-/// The task that writes one recording.
+/// The task that writes one call recording.
 struct Recorder {
-    /// The file. `None` during a write, and after one that failed.
-    file: Option<EncryptingWriter>,
+    writer: RecordingWriter,
     track: Track,
-    heard: [(Side, mpsc::Receiver<ReceivedAudio>); 2],
+    packets: [(Side, mpsc::Receiver<ReceivedAudio>); 2],
     stop: CancellationToken,
 }
 
@@ -107,14 +92,14 @@ impl Recorder {
         let began = Instant::now();
         let mut next = began;
         loop {
-            next += WRITES_EVERY;
+            next += WRITE_INTERVAL;
             let stopped = tokio::select! {
                 biased;
                 () = self.stop.cancelled() => true,
                 () = tokio::time::sleep_until(next) => false,
             };
-            for (side, heard) in &mut self.heard {
-                while let Ok(packet) = heard.try_recv() {
+            for (side, packets) in &mut self.packets {
+                while let Ok(packet) = packets.try_recv() {
                     self.track.insert(*side, &packet);
                 }
             }
@@ -122,8 +107,8 @@ impl Recorder {
             let until = if stopped { now } else { now.checked_sub(LATE_MAX).unwrap_or(now) };
             let cut = began.elapsed() > LENGTH_MAX;
             let audio = self.track.drain(self.track.position(until), &[Side::Caller, Side::Others]);
-            if let Err(error) = self.write(audio, stopped || cut).await {
-                error!(%name, %error, "could not go on recording a conversation");
+            if let Err(error) = self.writer.write(audio, stopped || cut).await {
+                error!(%name, %error, "could not continue a call recording");
                 return false;
             }
             if stopped || cut {
@@ -131,14 +116,9 @@ impl Recorder {
             }
         }
     }
+}
 
-    async fn write(&mut self, audio: Vec<u8>, last: bool) -> std::io::Result<()> {
-        let Some(mut file) = self.file.take() else { return Ok(()) };
-        let written = on_disk(move || {
-            file.write(&audio, last)?;
-            Ok(file)
-        });
-        self.file = Some(written.await?);
-        Ok(())
-    }
+/// Runs work that may wait for the disk on a thread of its own.
+async fn on_disk<T: Send + 'static>(work: impl FnOnce() -> io::Result<T> + Send + 'static) -> io::Result<T> {
+    tokio::task::spawn_blocking(work).await?
 }

@@ -1,11 +1,11 @@
-//! The recording store. A recording in progress is on the disk of its node; a finished one moves to the configured location, and
+//! The store of call recordings and voicemail. A recording in progress is on the disk of its node; a finished one moves to the configured location, and
 //! is deleted there when its company's retention period ends.
 
 use std::collections::BTreeSet;
-use std::fmt;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::time::Duration;
+use std::{fmt, io};
 
 use bytes::Bytes;
 use parking_lot::Mutex;
@@ -20,17 +20,21 @@ use trunkline_runtime::event_log::settings::{BucketKey, place};
 use trunkline_runtime::health::Component;
 use trunkline_runtime::id_generator::time_of;
 
-use super::encryption::{Key, MasterKey, read};
-use crate::node::Node;
-use crate::recording::voicemail::on_disk;
+use super::encryption::{EncryptingWriter, MasterKey, RecordingKey};
+use super::on_disk;
 
-/// How often what could not be moved is tried again.
-const AGAIN_AFTER: Duration = Duration::from_secs(30);
+/// How often a failed upload is tried again.
+const RETRY_AFTER: Duration = Duration::from_secs(30);
 /// How often the recording store is searched for recordings that are no longer kept.
-const TIDIED_EVERY: Duration = Duration::from_secs(6 * 3_600);
+const RETENTION_INTERVAL: Duration = Duration::from_secs(6 * 3_600);
 /// Names of expired recordings that are held in memory at a time.
-const TIDY_BATCH_LEN: usize = 10_000;
+const DELETE_BATCH_LEN: usize = 10_000;
+/// The bytes in each part of an imported recording.
+const IMPORT_PART_LEN: usize = 1 << 20;
 const DAY_MS: i64 = 86_400_000;
+/// The node's folders for recordings before their upload, and for finished ones without `place`. Releases made them under these names.
+const SPOOL_DIR: &str = "desk";
+const LOCAL_PLACE_DIR: &str = "shelf";
 
 /// Where recordings are kept, and how.
 #[derive(Debug, Clone, Default, Deserialize)]
@@ -78,7 +82,7 @@ impl RecordingsConfig {
     }
 }
 
-/// The name of a recording: its day, its contact and its number. The company is its folder.
+/// The name of a recording: its day, its contact, and its number or `voicemail`. The company is its folder.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) struct RecordingName {
     pub company_id: CompanyId,
@@ -87,8 +91,16 @@ pub(crate) struct RecordingName {
 
 impl RecordingName {
     pub fn new(company_id: &CompanyId, contact_id: &ContactId, number: u32) -> Self {
+        Self::with_suffix(company_id, contact_id, number)
+    }
+
+    pub fn voicemail(company_id: &CompanyId, contact_id: &ContactId) -> Self {
+        Self::with_suffix(company_id, contact_id, "voicemail")
+    }
+
+    fn with_suffix(company_id: &CompanyId, contact_id: &ContactId, suffix: impl fmt::Display) -> Self {
         // The day on which the contact came, so that its id is enough to find the file.
-        let text = format!("{}.{contact_id}.{number}", day(time_of(contact_id.as_str()).unwrap_or_default()));
+        let text = format!("{}.{contact_id}.{suffix}", day(time_of(contact_id.as_str()).unwrap_or_default()));
         Self { company_id: company_id.clone(), text }
     }
 }
@@ -110,11 +122,11 @@ pub(crate) struct RecordingStore(Arc<Inner>);
 
 struct Inner {
     master: MasterKey,
-    /// Recordings that are not in the store yet.
-    desk: PathBuf,
+    /// The folder of the recordings that are not uploaded yet.
+    spool: PathBuf,
     place: Arc<dyn ArchiveStore>,
-    /// Those that are being written.
-    live: Mutex<BTreeSet<RecordingName>>,
+    /// The recordings that are being written.
+    in_progress: Mutex<BTreeSet<RecordingName>>,
     finished: Notify,
 }
 
@@ -124,9 +136,9 @@ impl RecordingStore {
     /// # Errors
     /// When the key cannot be read or made.
     pub fn open(config: &RecordingsConfig, dir: &Path) -> Result<Self, String> {
-        let (desk, shelf) = (dir.join("desk"), dir.join("shelf"));
-        std::fs::create_dir_all(&desk)
-            .and_then(|()| std::fs::create_dir_all(&shelf))
+        let (spool, local) = (dir.join(SPOOL_DIR), dir.join(LOCAL_PLACE_DIR));
+        std::fs::create_dir_all(&spool)
+            .and_then(|()| std::fs::create_dir_all(&local))
             .map_err(|error| format!("recordings: could not make {}: {error}", dir.display()))?;
         let master = match config.key_file.as_os_str().is_empty() {
             true => MasterKey::read_or_make(&dir.join("key")),
@@ -134,30 +146,53 @@ impl RecordingStore {
         };
         let master = master.map_err(|reason| format!("recordings.key_file: {reason}"))?;
         let place = config.place().map_err(|reason| format!("recordings.{reason}"))?;
-        let place = place.unwrap_or_else(|| Arc::new(Folder::new(shelf)));
-        let (live, finished) = (Mutex::default(), Notify::new());
-        Ok(Self(Arc::new(Inner { master, desk, place, live, finished })))
+        let place = place.unwrap_or_else(|| Arc::new(Folder::new(local)));
+        let (in_progress, finished) = (Mutex::default(), Notify::new());
+        Ok(Self(Arc::new(Inner { master, spool, place, in_progress, finished })))
     }
 
-    /// What encrypts a recording.
-    pub fn key(&self, name: &RecordingName) -> Key {
+    /// The key of a recording.
+    pub fn key(&self, name: &RecordingName) -> RecordingKey {
         self.0.master.of(name)
     }
 
     fn path(&self, name: &RecordingName) -> PathBuf {
-        self.0.desk.join(name.to_string())
+        self.0.spool.join(name.to_string())
     }
 
-    /// A recording begins; gives the path of its file.
-    pub fn begin(&self, name: &RecordingName) -> PathBuf {
-        self.0.live.lock().insert(name.clone());
-        self.path(name)
+    /// Makes the file of a recording. It is uploaded when the writer is dropped.
+    ///
+    /// # Errors
+    /// When the disk refuses, or the recording exists.
+    pub async fn create(&self, name: &RecordingName) -> io::Result<RecordingWriter> {
+        let mut writer = self.reserve(name);
+        let (path, key) = (self.path(name), self.key(name));
+        writer.file = Some(on_disk(move || EncryptingWriter::create(&path, &key)).await?);
+        Ok(writer)
     }
 
-    /// Nothing more is written to a recording.
-    pub fn end(&self, name: &RecordingName) {
-        self.0.live.lock().remove(name);
-        self.0.finished.notify_one();
+    fn reserve(&self, name: &RecordingName) -> RecordingWriter {
+        self.0.in_progress.lock().insert(name.clone());
+        RecordingWriter { store: self.clone(), name: name.clone(), file: None }
+    }
+
+    pub fn in_progress(&self, name: &RecordingName) -> bool {
+        self.0.in_progress.lock().contains(name)
+    }
+
+    /// Stores audio in place of the plain file `source`, which is removed once the copy is durable. Blocks.
+    ///
+    /// # Errors
+    /// When the disk refuses. Only `source` is left then.
+    pub(super) fn import(&self, name: &RecordingName, audio: &[u8], source: &Path) -> io::Result<()> {
+        let path = self.path(name);
+        // An interrupted import may have left a file. It was not uploaded, because uploads begin after all imports.
+        let _ = std::fs::remove_file(&path);
+        let copy = EncryptingWriter::create(&path, &self.key(name)).and_then(|mut file| {
+            audio.chunks(IMPORT_PART_LEN).try_for_each(|part| file.write(part, false))?;
+            file.write(&[], true)
+        });
+        copy.and_then(|()| std::fs::remove_file(source)).inspect_err(|_| drop(std::fs::remove_file(&path)))
     }
 
     /// A recording, encrypted, as far as it was written. `None` when there is none.
@@ -165,36 +200,37 @@ impl RecordingStore {
     /// # Errors
     /// When the place or the disk cannot be read.
     pub async fn get(&self, name: &RecordingName) -> Result<Option<Bytes>, PlaceError> {
-        if let Some(file) = self.placed(name).await? {
+        if let Some(file) = self.uploaded(name).await? {
             return Ok(Some(file));
         }
         let path = self.path(name);
-        match on_disk(move || read(&path)).await {
+        match on_disk(move || std::fs::read(&path)).await {
             Ok(file) => Ok(Some(file.into())),
-            // It was moved between the two looks.
-            Err(error) if error.kind() == std::io::ErrorKind::NotFound => self.placed(name).await,
+            // It was moved between the two reads.
+            Err(error) if error.kind() == io::ErrorKind::NotFound => self.uploaded(name).await,
             Err(error) => Err(PlaceError::Failed { action: "read", reason: error.to_string() }),
         }
     }
 
-    async fn placed(&self, name: &RecordingName) -> Result<Option<Bytes>, PlaceError> {
+    async fn uploaded(&self, name: &RecordingName) -> Result<Option<Bytes>, PlaceError> {
         match self.0.place.get(&name.to_string()).await {
             Err(PlaceError::Missing) => Ok(None),
             file => file.map(Some),
         }
     }
 
-    /// Moves every finished recording to its place.
-    async fn put_away(&self) -> Result<usize, String> {
-        let desk = self.0.desk.clone();
-        let mut names = on_disk(move || names_in(&desk)).await.map_err(|error| error.to_string())?;
-        // After the listing: a recording is live before its file exists, so a listed one that is not live now is finished.
-        names.retain(|name| !self.0.live.lock().contains(name));
+    /// Moves every finished recording to the place. Returns how many.
+    pub(super) async fn upload_finished(&self) -> Result<usize, String> {
+        let spool = self.0.spool.clone();
+        let mut names = on_disk(move || names_in(&spool)).await.map_err(|error| error.to_string())?;
+        // After the listing: a recording is in progress before its file exists, so a listed one that is not in progress now is finished.
+        names.retain(|name| !self.in_progress(name));
         let (mut count, mut conflict) = (0, None);
         for name in names {
             let path = self.path(&name);
             let from = path.clone();
-            let file = Bytes::from(on_disk(move || read(&from)).await.map_err(|error| error.to_string())?);
+            let file =
+                Bytes::from(on_disk(move || std::fs::read(&from)).await.map_err(|error| error.to_string())?);
             if !self.upload(&name, file).await.map_err(|error| error.to_string())? {
                 conflict = Some(format!("the place has other content under the name {name}"));
                 continue;
@@ -208,31 +244,35 @@ impl RecordingStore {
     /// Returns whether the place has exactly this file now, be it from an earlier attempt.
     async fn upload(&self, name: &RecordingName, file: Bytes) -> Result<bool, PlaceError> {
         let stored = self.0.place.put_new(&name.to_string(), file.clone()).await?;
-        Ok(stored || self.placed(name).await? == Some(file))
+        Ok(stored || self.uploaded(name).await? == Some(file))
     }
 
     /// Deletes the recordings of a company that came before a day. Returns how many.
-    async fn tidy(&self, company_id: &CompanyId, before: &str) -> Result<usize, PlaceError> {
+    pub(super) async fn delete_before(
+        &self,
+        company_id: &CompanyId,
+        before: &str,
+    ) -> Result<usize, PlaceError> {
         let mut count = 0;
         loop {
             // Names begin with their day.
             let expired = "0".to_owned()..before.to_owned();
-            let names = self.0.place.list_range(company_id.as_str(), expired, TIDY_BATCH_LEN).await?;
+            let names = self.0.place.list_range(company_id.as_str(), expired, DELETE_BATCH_LEN).await?;
             for name in &names {
                 self.0.place.remove(&format!("{company_id}/{name}")).await?;
             }
             count += names.len();
-            if names.len() < TIDY_BATCH_LEN {
+            if names.len() < DELETE_BATCH_LEN {
                 return Ok(count);
             }
         }
     }
 }
 
-/// The recordings on a node's desk.
-fn names_in(desk: &Path) -> std::io::Result<Vec<RecordingName>> {
+/// The recordings in a node's spool.
+fn names_in(spool: &Path) -> io::Result<Vec<RecordingName>> {
     let mut names = Vec::new();
-    for folder in std::fs::read_dir(desk)? {
+    for folder in std::fs::read_dir(spool)? {
         let folder = folder?;
         let Ok(company_id) = folder.file_name().to_string_lossy().parse::<CompanyId>() else { continue };
         for file in std::fs::read_dir(folder.path())? {
@@ -243,28 +283,73 @@ fn names_in(desk: &Path) -> std::io::Result<Vec<RecordingName>> {
     Ok(names)
 }
 
-/// Puts finished recordings away, and deletes those that their companies no longer keep. `component` says what waits.
-pub(crate) async fn keep(node: Arc<Node>, component: Component) {
+/// A recording in progress. Dropping it finishes the recording.
+pub(crate) struct RecordingWriter {
+    store: RecordingStore,
+    name: RecordingName,
+    /// `None` during a write, and after one that failed.
+    file: Option<EncryptingWriter>,
+}
+
+impl RecordingWriter {
+    /// Appends audio. After the last part the file is durable.
+    pub(super) async fn write(&mut self, audio: Vec<u8>, last: bool) -> io::Result<()> {
+        let mut file = self.file.take().ok_or_else(|| io::Error::other("an earlier write failed"))?;
+        self.file = Some(on_disk(move || file.write(&audio, last).map(|()| file)).await?);
+        Ok(())
+    }
+
+    /// Deletes the recording.
+    pub(super) async fn discard(self) {
+        let path = self.store.path(&self.name);
+        if let Err(error) = on_disk(move || std::fs::remove_file(path)).await {
+            warn!(name = %self.name, %error, "could not delete an empty recording");
+        }
+    }
+}
+
+impl Drop for RecordingWriter {
+    fn drop(&mut self) {
+        self.store.0.in_progress.lock().remove(&self.name);
+        self.store.0.finished.notify_one();
+    }
+}
+
+/// Uploads finished recordings, and deletes those before each company's day in `first_kept_days`. Never returns. `component`
+/// says whether uploads fail.
+pub(crate) async fn maintain(
+    store: RecordingStore,
+    component: Component,
+    first_kept_days: impl Fn() -> Vec<(CompanyId, String)>,
+) {
     component.ready();
     let uploads = async {
         loop {
-            match node.recordings.put_away().await {
+            match store.upload_finished().await {
                 Ok(_) => component.ready(),
                 Err(reason) => {
                     component.ready_with(format!("finished recordings wait on this node: {reason}"))
                 }
             }
             tokio::select! {
-                () = node.recordings.0.finished.notified() => {}
-                () = tokio::time::sleep(AGAIN_AFTER) => {}
+                () = store.0.finished.notified() => {}
+                () = tokio::time::sleep(RETRY_AFTER) => {}
             }
         }
     };
     // Beside the uploads, which must not wait for a long deletion.
     let deletions = async {
         loop {
-            tidy(&node).await;
-            tokio::time::sleep(TIDIED_EVERY).await;
+            for (company_id, before) in first_kept_days() {
+                match store.delete_before(&company_id, &before).await {
+                    Ok(0) => {}
+                    Ok(count) => {
+                        info!(%company_id, count, before, "deleted recordings that are no longer kept")
+                    }
+                    Err(error) => warn!(%company_id, %error, "could not delete old recordings"),
+                }
+            }
+            tokio::time::sleep(RETENTION_INTERVAL).await;
         }
     };
     tokio::select! {
@@ -274,21 +359,10 @@ pub(crate) async fn keep(node: Arc<Node>, component: Component) {
 }
 
 /// The first day whose recordings are kept, of each company that limits them. A removed company keeps its last limit.
-fn first_kept_days(directory: &Directory, now: Timestamp) -> Vec<(CompanyId, String)> {
+pub(crate) fn first_kept_days(directory: &Directory, now: Timestamp) -> Vec<(CompanyId, String)> {
     let limited = directory.last_companies(now).filter(|it| it.recordings_last_days() > 0);
     let first = |days: u32| day(Timestamp(now.0 - i64::from(days) * DAY_MS));
     limited.map(|it| (it.company_id.clone(), first(it.recordings_last_days()))).collect()
-}
-
-async fn tidy(node: &Node) {
-    let companies = first_kept_days(&node.directory.read(), node.now());
-    for (company_id, before) in companies {
-        match node.recordings.tidy(&company_id, &before).await {
-            Ok(0) => {}
-            Ok(count) => info!(%company_id, count, before, "deleted recordings that are no longer kept"),
-            Err(error) => warn!(%company_id, %error, "could not delete old recordings"),
-        }
-    }
 }
 
 #[cfg(test)]
@@ -298,28 +372,24 @@ mod tests {
     #[tokio::test]
     async fn a_finished_recording_is_moved_once_and_found_wherever_it_is() {
         let dir = tempfile::tempdir().unwrap();
-        let shelf = RecordingStore::open(&RecordingsConfig::default(), dir.path()).unwrap();
+        let store = RecordingStore::open(&RecordingsConfig::default(), dir.path()).unwrap();
         let company_id: CompanyId = "cmp_acme".parse().unwrap();
         // Both came on 30 July 2016, the first example of the ULID specification.
         let names = [1, 2].map(|number| {
             RecordingName::new(&company_id, &"ctc_01aryz6s41tsv4rrffq69g5fav".parse().unwrap(), number)
         });
-        for name in &names {
-            let path = shelf.begin(name);
-            std::fs::create_dir_all(path.parent().unwrap()).unwrap();
-            std::fs::write(path, name.to_string()).unwrap();
-        }
+        let [first, second] = names.each_ref().map(|name| record(&store, name, &name.to_string()).0);
         assert_eq!(names[0].to_string(), "cmp_acme/2016-07-30.ctc_01aryz6s41tsv4rrffq69g5fav.1");
-        shelf.end(&names[0]);
-        assert_eq!(shelf.put_away().await, Ok(1), "the other one is being written");
+        drop(first);
+        assert_eq!(store.upload_finished().await, Ok(1), "the other one is being written");
         for name in &names {
-            assert_eq!(shelf.get(name).await.unwrap().unwrap(), name.to_string());
+            assert_eq!(store.get(name).await.unwrap().unwrap(), name.to_string());
         }
-        shelf.end(&names[1]);
-        assert_eq!((shelf.put_away().await, shelf.put_away().await), (Ok(1), Ok(0)));
-        assert_eq!(shelf.tidy(&company_id, "2016-07-30").await.unwrap(), 0);
-        assert_eq!(shelf.tidy(&company_id, "2016-07-31").await.unwrap(), 2);
-        assert_eq!(shelf.get(&names[0]).await.unwrap(), None);
+        drop(second);
+        assert_eq!((store.upload_finished().await, store.upload_finished().await), (Ok(1), Ok(0)));
+        assert_eq!(store.delete_before(&company_id, "2016-07-30").await.unwrap(), 0);
+        assert_eq!(store.delete_before(&company_id, "2016-07-31").await.unwrap(), 2);
+        assert_eq!(store.get(&names[0]).await.unwrap(), None);
     }
 
     #[test]
@@ -340,25 +410,25 @@ mod tests {
         )
     }
 
-    fn record(shelf: &RecordingStore, name: &RecordingName, audio: &str) -> PathBuf {
-        let path = shelf.begin(name);
+    fn record(store: &RecordingStore, name: &RecordingName, audio: &str) -> (RecordingWriter, PathBuf) {
+        let (writer, path) = (store.reserve(name), store.path(name));
         std::fs::create_dir_all(path.parent().unwrap()).unwrap();
         std::fs::write(&path, audio).unwrap();
-        path
+        (writer, path)
     }
 
     #[test]
-    fn a_recording_that_begins_while_others_are_put_away_stays_on_the_disk() {
+    fn a_recording_that_begins_while_others_are_uploaded_stays_on_the_disk() {
         let dir = tempfile::tempdir().unwrap();
-        let shelf = RecordingStore::open(&RecordingsConfig::default(), dir.path()).unwrap();
+        let store = RecordingStore::open(&RecordingsConfig::default(), dir.path()).unwrap();
         // The only thread for the disk is busy, so the listing waits until the recording has begun.
         let runtime = tokio::runtime::Builder::new_current_thread().max_blocking_threads(1).build().unwrap();
         let (go_on, wait) = std::sync::mpsc::channel::<()>();
         runtime.spawn_blocking(move || wait.recv());
         runtime.block_on(async {
-            let mut round = std::pin::pin!(shelf.put_away());
+            let mut round = std::pin::pin!(store.upload_finished());
             assert!(futures::FutureExt::now_or_never(&mut round).is_none());
-            let path = record(&shelf, &first_recording(), "the first words");
+            let (_writer, path) = record(&store, &first_recording(), "the first words");
             drop(go_on);
             assert_eq!(round.await, Ok(0));
             assert!(path.exists());
@@ -368,12 +438,12 @@ mod tests {
     #[tokio::test]
     async fn the_local_file_is_deleted_only_when_the_place_has_the_same_bytes() {
         let dir = tempfile::tempdir().unwrap();
-        let (shelf, name) =
+        let (store, name) =
             (RecordingStore::open(&RecordingsConfig::default(), dir.path()).unwrap(), first_recording());
         for (audio, moved) in [("half", true), ("half", true), ("half and the rest", false)] {
-            let path = record(&shelf, &name, audio);
-            shelf.end(&name);
-            assert_eq!((shelf.put_away().await.is_ok(), path.exists()), (moved, !moved), "{audio}");
+            let (writer, path) = record(&store, &name, audio);
+            drop(writer);
+            assert_eq!((store.upload_finished().await.is_ok(), path.exists()), (moved, !moved), "{audio}");
         }
     }
 

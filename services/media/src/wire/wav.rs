@@ -179,8 +179,18 @@ pub fn ulaw_stereo_header(data_len: u32) -> [u8; STEREO_HEADER_LEN] {
     header
 }
 
+/// The owner in a file that begins with a header of [`ulaw_header`], whatever length it gives.
+pub fn ulaw_owner(file: &[u8]) -> Option<&str> {
+    let header: &[u8; ULAW_HEADER_LEN] = file.first_chunk()?;
+    let owner =
+        str::from_utf8(&header[ULAW_HEADER_LEN - 8 - OWNER_LEN..][..OWNER_LEN]).ok()?.trim_end_matches('\0');
+    let mut empty = *header;
+    set_ulaw_length(&mut empty, 0);
+    (empty == ulaw_header(owner, 0)).then_some(owner)
+}
+
 /// Writes the number of samples into a header.
-pub fn set_ulaw_length(header: &mut [u8; ULAW_HEADER_LEN], data_len: u32) {
+fn set_ulaw_length(header: &mut [u8; ULAW_HEADER_LEN], data_len: u32) {
     let whole = (ULAW_HEADER_LEN as u32 - 8).saturating_add(data_len);
     for (at, length) in [(4, whole), (FACT_AT, data_len), (ULAW_HEADER_LEN - 4, data_len)] {
         header[at..at + 4].copy_from_slice(&length.to_le_bytes());

@@ -10,7 +10,7 @@ use support::*;
 use tonic::Code;
 use trunkline_media::sip::message::{Message, Method};
 use trunkline_media::wire::Codec;
-use trunkline_media::wire::wav::{ULAW_HEADER_LEN, samples};
+use trunkline_media::wire::wav::{ULAW_HEADER_LEN, samples, ulaw_header};
 use trunkline_model::facts::*;
 use trunkline_model::samples::revision;
 use trunkline_model::vocabulary::*;
@@ -48,7 +48,7 @@ fn speaks_behind_the_tone(sound: &mut Rtp) {
         sound.say(0xff);
         heard += usize::from(sound.hear().iter().any(loud));
     }
-    for (code, count) in [(0xff, 10)].into_iter().chain(SAID) {
+    for (code, count) in [(0xff, 10)].into_iter().chain(SAID).chain([(0xff, 10)]) {
         (0..count).for_each(|_| sound.say(code));
     }
     let silence = |_| sound.hear().iter().all(|code| *code == 0xff);
@@ -77,7 +77,7 @@ async fn ask(
     node.voicemail.get_voicemail(request).await.map(tonic::Response::into_inner).map_err(|it| it.code())
 }
 
-/// The fact, the file and the answer to a request all have what the caller said.
+/// The fact and the answer to a request both have what the caller said.
 async fn check_left(world: &World, node: &mut Node) {
     let left = world.fact("VoicemailLeft").await;
     let ContactFact::VoicemailLeft {
@@ -94,16 +94,12 @@ async fn check_left(world: &World, node: &mut Node) {
         panic!("{left:?}")
     };
     assert_eq!((queue_id, visit, &node_id), (Some(id("que_outside")), 1, &world.node_id));
-    let path = world.dir.path().join(format!("media/voicemail/{contact_id}.wav"));
-    let audio = std::fs::read(path).unwrap();
+    let answer = ask(node, "cmp_acme", &contact_id).await.unwrap();
+    let audio = answer.audio.to_vec();
     assert_eq!((audio.len() as u64, hex::encode(Sha256::digest(&audio))), (byte_count, sha256.clone()));
     assert_eq!(runs(&audio), SAID);
     assert_eq!(samples(&audio).unwrap().len() as i64 / 8, recorded_ms.0);
-    let answer = ask(node, "cmp_acme", &contact_id).await.unwrap();
-    assert_eq!(
-        (answer.audio.as_ref(), answer.sha256, answer.recorded_ms),
-        (&audio[..], sha256, recorded_ms.0)
-    );
+    assert_eq!((answer.sha256, answer.recorded_ms), (sha256, recorded_ms.0));
     assert_eq!((answer.content_type.as_str(), answer.byte_count), ("audio/wav", byte_count));
     assert_eq!(ask(node, "cmp_other", &contact_id).await.unwrap_err(), Code::NotFound);
     assert_eq!(ask(node, "cmp_acme", &id("ctc_nobody")).await.unwrap_err(), Code::NotFound);
@@ -183,8 +179,6 @@ async fn who_says_nothing_is_hung_up_on_and_leaves_no_message() {
         "{:?}",
         names(&facts)
     );
-    let kept = std::fs::read_dir(world.dir.path().join("media/voicemail")).unwrap();
-    assert_eq!(kept.count(), 0, "and no file");
     node.shutdown.begin();
     node.served.await.unwrap().unwrap();
 }
@@ -210,6 +204,20 @@ async fn who_calls_when_it_is_closed_leaves_a_message_of_no_queue() {
     assert!(names(&facts).ends_with(&told), "{:?}", names(&facts));
     let left = &facts[facts.len() - 2].fact;
     assert!(matches!(left, ContactFact::VoicemailLeft { queue_id: None, visit: 0, .. }), "{left:?}");
+    node.shutdown.begin();
+    node.served.await.unwrap().unwrap();
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_plain_file_of_an_earlier_release_is_moved_at_the_start_and_still_served() {
+    let world = World::new().await;
+    let (dir, contact_id) = (world.dir.path().join("media/voicemail"), id::<ContactId>("ctc_earlier"));
+    let file = [&ulaw_header("cmp_acme", 8_000)[..], &[0x21; 8_000]].concat();
+    std::fs::create_dir_all(&dir).unwrap();
+    std::fs::write(dir.join("ctc_earlier.wav"), &file).unwrap();
+    let mut node = world.start(world.config()).await;
+    assert_eq!(ask(&mut node, "cmp_acme", &contact_id).await.unwrap().audio, file);
+    assert!(!dir.exists());
     node.shutdown.begin();
     node.served.await.unwrap().unwrap();
 }

@@ -157,6 +157,11 @@ impl LiveContact {
         self.about.as_ref()
     }
 
+    /// Whether the caller has begun to leave a voicemail.
+    pub fn leaves_voicemail(&self) -> bool {
+        self.lines.leaves_message
+    }
+
     /// Where a digital contact was. `None` for a call. A digital contact is not lost with its node.
     pub fn digital(&self) -> Option<DigitalContactState> {
         self.about.as_ref().filter(|about| about.channel != Channel::Voice)?;

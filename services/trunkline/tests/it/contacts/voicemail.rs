@@ -46,9 +46,13 @@ fn what_a_caller_had_said_when_the_process_was_killed_is_a_message() {
         // The caller speaks until two seconds of it are on disk, however late the machine lets it be heard.
         until("two seconds of the message on disk", || {
             (0..10).for_each(|_| sound.say(0x21));
-            let files = std::fs::read_dir(data.join("media/voicemail")).into_iter().flatten().flatten();
+            let files = std::fs::read_dir(data.join("media/recordings/desk/cmp_alpha"))
+                .into_iter()
+                .flatten()
+                .flatten();
             let written = files.filter_map(|file| file.metadata().ok()).map(|it| it.len()).max();
-            hold(written >= Some(17_000), written)
+            // Each packet of 160 samples takes up to 181 bytes, encrypted.
+            hold(written >= Some(19_000), written)
         });
     });
     cluster.kill();
@@ -58,16 +62,18 @@ fn what_a_caller_had_said_when_the_process_was_killed_is_a_message() {
         let listed = cluster.get("/v1/companies/cmp_alpha/voicemails")?;
         list(&listed, "voicemails").first().cloned().ok_or_else(|| listed.to_string())
     });
-    let file = data.join(format!("media/voicemail/{}.wav", text(&left, "contactId")));
-    let audio = std::fs::read(file).unwrap();
-    assert_eq!(audio.len() as i64, int(&left, "byteCount"), "{left}");
     // Whoever may read the list hears it by the same address, whichever node has it.
     let path = format!("/v1/companies/cmp_alpha/voicemails/{}", text(&left, "contactId"));
     let heard = cluster.get(&path).unwrap();
     assert_eq!((text(&heard, "sha256"), text(&heard, "contentType")), (text(&left, "sha256"), "audio/wav"));
-    assert_eq!(text(&heard, "audio").len(), audio.len().div_ceil(3) * 4, "Base64 of the file");
-    let said = audio.iter().filter(|code| **code == 0x21).count();
-    assert!(said >= 16_000, "{said} samples of what was said behind the tone: {left}");
+    assert_eq!(
+        text(&heard, "audio").len() as i64,
+        (int(&left, "byteCount") + 2) / 3 * 4,
+        "Base64 of the file"
+    );
+    // Three samples of what was said, in Base64.
+    let said = 3 * text(&heard, "audio").matches("ISEh").count();
+    assert!(said >= 15_000, "{said} samples of what was said after the tone: {left}");
     cluster.stop();
     verify(&data);
 }

@@ -1,27 +1,35 @@
-//! Serves recordings to the gateway.
+//! Serves call recordings and voicemail to the gateway.
 
 use std::pin::Pin;
-use std::sync::Arc;
 
 use futures::Stream;
 use tokio::sync::mpsc;
 use tonic::{Request, Response, Status};
 use tracing::error;
-use trunkline_model::vocabulary::{CompanyId, ContactId};
+use trunkline_model::vocabulary::{CompanyId, ContactId, IdError};
 use trunkline_proto::media::v1::recording_service_server::RecordingService;
-use trunkline_proto::media::v1::{GetRecordingRequest, GetRecordingResponse};
+use trunkline_proto::media::v1::voicemail_service_server::VoicemailService;
+use trunkline_proto::media::v1::{
+    GetRecordingRequest, GetRecordingResponse, GetVoicemailRequest, GetVoicemailResponse,
+};
 use trunkline_runtime::grpc::{RejectionKind, status_of};
 
 use super::encryption::DecryptingReader;
-use super::store::RecordingName;
-use crate::api::offers::id;
-use crate::node::Node;
+use super::store::{RecordingName, RecordingStore};
+use super::voicemail::VoicemailFile;
+use crate::wire::wav;
 
 /// How many parts may wait for the client.
 const PART_COUNT_MAX: usize = 4;
 
-/// Answers `trunkline.media.v1.RecordingService`.
-pub(crate) struct RecordingApi(pub Arc<Node>);
+/// Answers `RecordingService` and `VoicemailService` of `trunkline.media.v1`.
+pub(crate) struct RecordingApi(pub RecordingStore);
+
+fn ids(company_id: &str, contact_id: &str) -> Result<(CompanyId, ContactId), Status> {
+    let malformed =
+        |error: IdError| status_of(RejectionKind::InvalidArgument, "MALFORMED_ID", error.to_string());
+    Ok((CompanyId::parse(company_id).map_err(malformed)?, ContactId::parse(contact_id).map_err(malformed)?))
+}
 
 fn unreadable() -> Status {
     status_of(RejectionKind::Unavailable, "RECORDING_UNREADABLE", "the recording cannot be read now")
@@ -37,10 +45,10 @@ impl RecordingService for RecordingApi {
         request: Request<GetRecordingRequest>,
     ) -> Result<Response<Self::GetRecordingStream>, Status> {
         let GetRecordingRequest { company_id, contact_id, recording } = request.into_inner();
-        let (company_id, contact_id): (CompanyId, ContactId) = (id(&company_id)?, id(&contact_id)?);
+        let (company_id, contact_id) = ids(&company_id, &contact_id)?;
         let recording = recording.max(1);
         let name = RecordingName::new(&company_id, &contact_id, recording);
-        let found = self.0.recordings.get(&name).await.map_err(|error| {
+        let found = self.0.get(&name).await.map_err(|error| {
             error!(%name, %error, "could not read a recording");
             unreadable()
         })?;
@@ -51,19 +59,21 @@ impl RecordingService for RecordingApi {
                 "there is no such recording, or no longer",
             )
         })?;
-        let key = self.0.recordings.key(&name);
+        let key = self.0.key(&name);
         let (sender, receiver) = mpsc::channel(PART_COUNT_MAX);
         tokio::task::spawn_blocking(move || {
             let Some(mut opened) = DecryptingReader::new(&file, &key) else {
-                error!(%name, "a file on the shelf is no recording");
+                error!(%name, "a file in the store is no recording");
                 let _ = sender.blocking_send(Err(unreadable()));
                 return;
             };
             let first = GetRecordingResponse {
-                audio: opened.header().into(),
+                audio: wav::ulaw_stereo_header(u32::try_from(opened.byte_count).unwrap_or(u32::MAX))
+                    .to_vec()
+                    .into(),
                 content_type: "audio/wav".to_owned(),
                 file_name: format!("{contact_id}-{recording}.wav"),
-                byte_count: opened.file_len() as u64,
+                byte_count: (wav::STEREO_HEADER_LEN + opened.byte_count) as u64,
             };
             let mut part = Some(Ok(first));
             while let Some(next) = part {
@@ -71,7 +81,7 @@ impl RecordingService for RecordingApi {
                 if sender.blocking_send(next).is_err() || failed {
                     return;
                 }
-                part = opened.next_part().map(|audio| match audio {
+                part = opened.next().map(|audio| match audio {
                     Ok(audio) => Ok(GetRecordingResponse { audio: audio.into(), ..Default::default() }),
                     Err(_) => {
                         error!(%name, "a recording is damaged, or has another key");
@@ -84,5 +94,31 @@ impl RecordingService for RecordingApi {
             receiver.recv().await.map(|part| (part, receiver))
         });
         Ok(Response::new(Box::pin(parts)))
+    }
+}
+
+#[tonic::async_trait]
+impl VoicemailService for RecordingApi {
+    /// Another company's message and a missing one get the same answer: not found.
+    async fn get_voicemail(
+        &self,
+        request: Request<GetVoicemailRequest>,
+    ) -> Result<Response<GetVoicemailResponse>, Status> {
+        let GetVoicemailRequest { company_id, contact_id } = request.into_inner();
+        let (company_id, contact_id) = ids(&company_id, &contact_id)?;
+        let found = VoicemailFile::read(&self.0, &company_id, &contact_id).await.map_err(|error| {
+            error!(%contact_id, %error, "could not read a voicemail");
+            status_of(RejectionKind::Unavailable, "DISK_UNREADABLE", "the message cannot be read now")
+        })?;
+        let VoicemailFile { voicemail, wav } = found.ok_or_else(|| {
+            status_of(RejectionKind::NotFound, "UNKNOWN_VOICEMAIL", "there is no such message, or no longer")
+        })?;
+        Ok(Response::new(GetVoicemailResponse {
+            audio: wav.into(),
+            content_type: "audio/wav".to_owned(),
+            byte_count: voicemail.byte_count,
+            sha256: voicemail.sha256,
+            recorded_ms: voicemail.recorded_ms.0,
+        }))
     }
 }
