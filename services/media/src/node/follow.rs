@@ -31,12 +31,12 @@ pub(crate) async fn logs(
 ) -> Result<(), LogError> {
     let log = &node.platform.log;
     let mut directory = FactReader::<DirectoryFact>::open(log, Cell(0), ReadFrom::Start).await?;
-    directory
-        .fold_to_end(|delivered| {
-            let mut fold = node.directory.write();
-            delivered.outcome.facts.iter().for_each(|fact| fold.fold(fact));
-        })
-        .await?;
+    directory.fold_to_end(|delivered| fold_directory(node, &delivered.outcome)).await?;
+    let known = Arc::downgrade(node);
+    node.plane.uploads().resolve_with(move |name| {
+        let node = known.upgrade()?;
+        node.directory.read().prompt(name, node.now()).cloned()
+    });
     let follower = follow_directory(Arc::clone(node), directory, followers.clone());
     followers.spawn("media directory fold", follower);
     let (known, marks) = snapshots::begin::<KnownAgents>(log, Cell(0)).await;
@@ -54,6 +54,17 @@ pub(crate) async fn logs(
     Ok(())
 }
 
+/// Folds one record of the directory log. The media plane keeps the audio of uploads.
+fn fold_directory(node: &Node, outcome: &Outcome<DirectoryFact>) {
+    let mut directory = node.directory.write();
+    for fact in &outcome.facts {
+        if let DirectoryFact::AudioStored { sha256, samples } = &fact.fact {
+            node.plane.uploads().store(sha256, samples);
+        }
+        directory.fold(fact);
+    }
+}
+
 /// Folds the directory log into the node as it grows.
 async fn follow_directory(node: Arc<Node>, mut reader: FactReader<DirectoryFact>, shutdown: Shutdown) {
     loop {
@@ -63,10 +74,7 @@ async fn follow_directory(node: Arc<Node>, mut reader: FactReader<DirectoryFact>
             delivered = reader.next() => delivered,
         };
         match delivered {
-            Ok(delivered) => {
-                let mut directory = node.directory.write();
-                delivered.outcome.facts.iter().for_each(|fact| directory.fold(fact));
-            }
+            Ok(delivered) => fold_directory(&node, &delivered.outcome),
             Err(error) => return stop(&node, "directory", &error, &shutdown),
         }
     }

@@ -5,10 +5,11 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use parking_lot::Mutex;
-use tokio::sync::Mutex as Turns;
+use tokio::sync::Mutex as AsyncMutex;
 use tokio::task::spawn_blocking;
 use trunkline_media_rules::{REFUSED, TONE_MS};
 
+use super::uploads::Uploads;
 use crate::wire::Codec;
 use crate::wire::g711::{CLOCK_HZ, FRAME_LEN};
 use crate::wire::wav::{self, WavError};
@@ -61,12 +62,15 @@ pub enum LibraryError {
     /// The directory of the class has no WAV file, or only empty ones.
     #[error("there is no music in {}", .0.display())]
     NoMusic(PathBuf),
-    /// Nothing is known that could be said.
+    /// A sentence has no prompts.
     #[error("there is nothing to say")]
     Nothing,
     /// The process stopped while the file was being read.
     #[error("could not finish reading `{0}`")]
-    Cut(String),
+    Interrupted(String),
+    /// The directory names an upload whose audio the node has not read.
+    #[error("the audio of the upload `{0}` is missing")]
+    UploadMissing(String),
 }
 
 /// One piece of audio in both codecs, in whole packets of 20 ms. The last packet is filled with silence.
@@ -88,11 +92,16 @@ impl Clip {
         Self { sample_count: samples.len(), pcmu: encode(Codec::Pcmu), pcma: encode(Codec::Pcma) }
     }
 
-    /// One behind the other. Each begins with a packet of its own.
-    fn joined(clips: &[Arc<Self>]) -> Self {
+    /// The clips in a row. Each begins with a packet of its own.
+    fn joined(clips: &[Arc<Self>]) -> Result<Arc<Self>, LibraryError> {
+        match clips {
+            [] => return Err(LibraryError::Nothing),
+            [clip] => return Ok(Arc::clone(clip)),
+            _ => {}
+        }
         let codes = |of: fn(&Self) -> &[u8]| clips.iter().flat_map(|clip| of(clip)).copied().collect();
         let (pcmu, pcma): (Box<[u8]>, Box<[u8]>) = (codes(|it| &it.pcmu), codes(|it| &it.pcma));
-        Self { sample_count: pcmu.len(), pcmu, pcma }
+        Ok(Arc::new(Self { sample_count: pcmu.len(), pcmu, pcma }))
     }
 
     /// The payload of one packet. `None` after the end.
@@ -119,14 +128,15 @@ impl Clip {
 pub type Music = Arc<[Arc<Clip>]>;
 
 /// All prompts and music. A file is read when it is first needed.
-#[derive(Debug)]
 pub struct Library {
+    /// An upload takes precedence over a file of the same name.
+    pub(super) uploads: Uploads,
     prompt_dir: PathBuf,
     music_dir: PathBuf,
     prompts: Mutex<BTreeMap<String, Arc<Clip>>>,
     music: Mutex<BTreeMap<String, Music>>,
     /// One lock for reading prompts, and one for reading music.
-    turns: [Turns<()>; 2],
+    read_locks: [AsyncMutex<()>; 2],
 }
 
 impl Library {
@@ -137,19 +147,23 @@ impl Library {
             music_dir: music_dir.to_owned(),
             prompts: Mutex::default(),
             music: Mutex::default(),
-            turns: Default::default(),
+            read_locks: Default::default(),
+            uploads: Uploads::default(),
         }
     }
 
-    /// The prompt `name`, as [`Library::read_prompt`] returns it. A file is read on a thread of its own, so no other
+    /// The upload `name`, or else the prompt as [`Library::read_prompt`] returns it. A file is read on a thread of its own, so no other
     /// call waits for it.
     ///
     /// # Errors
     /// As of [`Library::read_prompt`].
     pub async fn prompt(self: &Arc<Self>, name: &str) -> Result<Arc<Clip>, LibraryError> {
-        match kept(&self.prompts, name) {
+        if let Some(parts) = self.uploads.clips(name, false).await? {
+            return Clip::joined(&parts);
+        }
+        match cached(&self.prompts, name) {
             Some(clip) => Ok(clip),
-            None => self.aside(&self.turns[0], name, Self::read_prompt).await,
+            None => self.read_in_background(&self.read_locks[0], name, Self::read_prompt).await,
         }
     }
 
@@ -173,37 +187,36 @@ impl Library {
                 None => self.prompt(name).await?,
             });
         }
-        match clips.as_slice() {
-            [] => Err(LibraryError::Nothing),
-            [clip] => Ok(Arc::clone(clip)),
-            clips => Ok(Arc::new(Clip::joined(clips))),
-        }
+        Clip::joined(&clips)
     }
 
-    /// The music class `class`, as [`Library::read_music`] returns it. Files are read on a thread of their own, so no
+    /// The uploaded music `class`, or else the class as [`Library::read_music`] returns it. Files are read on a thread of their own, so no
     /// other call waits for them.
     ///
     /// # Errors
     /// As of [`Library::read_music`].
     pub async fn music(self: &Arc<Self>, class: &str) -> Result<Music, LibraryError> {
-        match kept(&self.music, class) {
+        if let Some(parts) = self.uploads.clips(class, true).await? {
+            return Ok(parts);
+        }
+        match cached(&self.music, class) {
             Some(clips) => Ok(clips),
-            None => self.aside(&self.turns[1], class, Self::read_music).await,
+            None => self.read_in_background(&self.read_locks[1], class, Self::read_music).await,
         }
     }
 
     /// Reads one file at a time. After a start, the first callers all need the same music: it is read once for all of
     /// them.
-    async fn aside<T: Send + 'static>(
+    async fn read_in_background<T: Send + 'static>(
         self: &Arc<Self>,
-        turns: &Turns<()>,
+        lock: &AsyncMutex<()>,
         name: &str,
         read: fn(&Self, &str) -> Result<T, LibraryError>,
     ) -> Result<T, LibraryError> {
-        let _turn = turns.lock().await;
+        let _guard = lock.lock().await;
         let (library, asked) = (Arc::clone(self), name.to_owned());
         let read = spawn_blocking(move || read(&library, &asked)).await;
-        read.unwrap_or_else(|_| Err(LibraryError::Cut(name.to_owned())))
+        read.unwrap_or_else(|_| Err(LibraryError::Interrupted(name.to_owned())))
     }
 
     /// The prompt `name`: the file `name.wav` in the prompt directory.
@@ -211,7 +224,7 @@ impl Library {
     /// # Errors
     /// When the name is not valid, or the file does not exist or cannot be played.
     pub fn read_prompt(&self, name: &str) -> Result<Arc<Clip>, LibraryError> {
-        if let Some(clip) = kept(&self.prompts, name) {
+        if let Some(clip) = cached(&self.prompts, name) {
             return Ok(clip);
         }
         let path = self.prompt_dir.join(file_name(name)?);
@@ -234,7 +247,7 @@ impl Library {
     /// # Errors
     /// When the name is not valid, the class does not exist, or a file cannot be played.
     pub fn read_music(&self, class: &str) -> Result<Music, LibraryError> {
-        if let Some(clips) = kept(&self.music, class) {
+        if let Some(clips) = cached(&self.music, class) {
             return Ok(clips);
         }
         let file = self.music_dir.join(file_name(class)?);
@@ -270,7 +283,7 @@ impl Library {
     }
 }
 
-fn kept<T: Clone>(all: &Mutex<BTreeMap<String, T>>, name: &str) -> Option<T> {
+fn cached<T: Clone>(all: &Mutex<BTreeMap<String, T>>, name: &str) -> Option<T> {
     all.lock().get(name).cloned()
 }
 
@@ -386,7 +399,7 @@ mod tests {
     }
 
     #[test]
-    fn prompts_are_found_by_name_and_kept() {
+    fn prompts_are_found_by_name_and_cached() {
         let (directory, library) = library();
         assert_eq!(library.read_prompt("hello").unwrap().length_ms(), 50);
         assert_eq!(library.read_prompt("digits/1").unwrap().length_ms(), 20);
@@ -467,7 +480,7 @@ mod tests {
 
     /// The file is a pipe. A reader waits until the test writes to it, and its content can be read only once.
     #[tokio::test]
-    async fn nobody_waits_while_a_file_is_read_and_it_is_read_for_all_who_ask() {
+    async fn a_file_is_read_once_for_all_requests_and_blocks_no_task() {
         let (directory, library) = library();
         let library = Arc::new(library);
         for name in ["prompts/slow.wav", "music/slow.wav"] {

@@ -41,6 +41,7 @@ mod shard;
 mod srtp_context;
 mod stats;
 mod transport;
+mod uploads;
 
 use std::net::{IpAddr, SocketAddr};
 use std::sync::Arc;
@@ -60,6 +61,7 @@ use self::ports::Ports;
 pub use self::remote::RemoteMedia;
 use self::shard::{Command, Shard};
 pub use self::stats::LegStats;
+pub use self::uploads::Uploads;
 use crate::wire::Codec;
 use crate::wire::rtp::Header;
 
@@ -225,6 +227,11 @@ impl MediaPlane {
             next_leg: AtomicU64::new(1),
         };
         Ok((Self(Arc::new(inner)), receiver))
+    }
+
+    /// The uploaded prompts and music.
+    pub fn uploads(&self) -> &Uploads {
+        &self.0.library.uploads
     }
 
     /// Reads a music class, so that no caller waits for it in silence. An error shows up when a caller needs the music.

@@ -4,9 +4,11 @@ use crate::callback::{agent_answers, asks_for_a_callback, define_callback, visit
 use crate::support;
 
 use support::phone::{offer_in_visit, offer_until_it_rings, phone};
+use support::rtp::Rtp;
 use support::ua::Ua;
 use support::*;
 use trunkline_media::sip::message::Method;
+use trunkline_media::wire::Codec;
 use trunkline_model::facts::*;
 use trunkline_model::samples;
 use trunkline_model::vocabulary::ContactEndCause;
@@ -100,4 +102,57 @@ async fn a_promised_callback_is_made_though_its_queue_flow_and_trunk_are_deleted
     assert_eq!(causes(&world.ended(1).await), [ContactEndCause::NotReached]);
     node.shutdown.begin();
     node.served.await.unwrap().unwrap();
+}
+
+/// The facts of an upload, with 100 ms of each µ-law code as a part.
+fn upload(name: &str, music: bool, codes: &[u8]) -> Vec<DirectoryFact> {
+    let digest = |code: &u8| format!("{code:064x}");
+    let part = |code: &u8| DirectoryFact::AudioStored {
+        sha256: digest(code),
+        samples: AudioSamples(Codec::Pcmu.decode(*code).to_le_bytes().repeat(800).into()),
+    };
+    let prompt = Prompt { name: name.to_owned(), music, audio: codes.iter().map(digest).collect() };
+    codes.iter().map(part).chain([DirectoryFact::PromptDefined(prompt)]).collect()
+}
+
+/// Calls a number, which a revision may be about to define. Returns the first three codes that the caller hears.
+async fn first_codes(node: &Node, number: &str) -> Vec<u8> {
+    for attempt in 0..200 {
+        let (mut caller, sound) = (Ua::new(node.sip).await, Rtp::new());
+        let mut invite =
+            caller.invite("4930111111", number, &format!("{}-{number}-{attempt}", node.sip.port()));
+        invite.body = sound.sdp();
+        caller.send(&invite).await;
+        let answer = caller.answer(Method::Invite).await;
+        if answer.status() == Some(200) {
+            let ack = caller.inside(Method::Ack, &invite, &answer, 1);
+            caller.send(&ack).await;
+            let mut codes = Vec::new();
+            for code in (0..200).map(|_| sound.hear()[0]).filter(|code| *code != Codec::Pcmu.silence()) {
+                codes.push(code);
+                codes.dedup();
+                if codes.len() == 3 {
+                    break;
+                }
+            }
+            return codes;
+        }
+    }
+    panic!("{number} does not answer");
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn uploads_are_played_and_replaced_without_a_restart_and_reach_a_node_that_starts_later() {
+    let world = World::new().await;
+    let node = world.start(world.config()).await;
+    // Both names also have a file. The new number shows when the node has the revision.
+    let first = [upload("hello", false, &[0x21, 0x22]), upload("default", true, &[0x23])];
+    world.revise(3, [first.concat(), vec![number("4930777001", "sales")]].concat()).await;
+    assert_eq!(first_codes(&node, "4930777001").await, [0x21, 0x22, 0x23]);
+    world
+        .revise(4, [upload("hello", false, &[0x24, 0x21]), vec![number("4930777002", "sales")]].concat())
+        .await;
+    assert_eq!(first_codes(&node, "4930777002").await, [0x24, 0x21, 0x23]);
+    let later = world.start_as(&id("nod_later"), world.config()).await;
+    assert_eq!(first_codes(&later, "4930777002").await, [0x24, 0x21, 0x23]);
 }
