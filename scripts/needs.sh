@@ -31,6 +31,8 @@ need_cargo() {
         stop "missing: cargo. Run: curl --proto '=https' --tlsv1.2 -sSf https://sh.rustup.rs | sh -s -- -y, then open a new shell"
     need_command cc gcc libc6-dev
     need_command make make
+    # For libopus.
+    need_command cmake cmake
     # For connections to Kafka.
     pkg-config --exists openssl 2>/dev/null || need_packages pkg-config libssl-dev
 }
