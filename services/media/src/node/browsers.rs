@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use parking_lot::Mutex;
-use trunkline_model::facts::{AgentFact, Recorded};
+use trunkline_model::facts::AgentFact;
 use trunkline_model::vocabulary::{AgentId, FlowId, Timestamp};
 
 /// The reason with which a live home node unregisters a browser.
@@ -14,7 +14,7 @@ pub(crate) const BROWSER_GONE: &str = "browser gone";
 pub(crate) struct Browsers {
     /// The flow of each visitor's INVITE that is under way, by its random Call-ID.
     pub visitor_calls: Mutex<BTreeMap<String, FlowId>>,
-    /// When each agent signed out who has not signed in since.
+    /// When this node learned of the sign-out of each agent that has not signed in since.
     pub signed_out: Mutex<BTreeMap<AgentId, Timestamp>>,
 }
 
@@ -25,10 +25,10 @@ impl Browsers {
     }
 
     /// Learns from a fact of the agents log.
-    pub fn fold(&self, recorded: &Recorded<AgentFact>) {
-        match &recorded.fact {
+    pub fn fold(&self, fact: &AgentFact, now: Timestamp) {
+        match fact {
             AgentFact::AgentSignedOut { agent_id, .. } => {
-                self.signed_out.lock().insert(agent_id.clone(), recorded.meta.occurred_at);
+                self.signed_out.lock().insert(agent_id.clone(), now);
             }
             AgentFact::AgentSignedIn { agent_id, .. } => {
                 self.signed_out.lock().remove(agent_id);

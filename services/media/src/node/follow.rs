@@ -91,7 +91,7 @@ fn fold_agents(node: &Node, outcome: &Outcome<AgentFact>) -> Vec<NodeId> {
         gone.extend(neighbours.fold(&fact.fact));
         phones.fold(fact);
         node.home_devices.lock().fold(&node.platform.node_id, fact);
-        node.browsers.fold(fact);
+        node.browsers.fold(&fact.fact, node.now());
         owners.fold(&fact.fact);
         // A home node that gives a browser up ends its call with a BYE, which this fact must not overtake.
         if let AgentFact::DeviceRegistered { agent_id, .. } | AgentFact::DeviceUnregistered { agent_id, .. } =

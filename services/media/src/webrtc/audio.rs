@@ -8,7 +8,7 @@ use crate::wire::Codec;
 use crate::wire::g711::{CLOCK_HZ, FRAME_LEN};
 
 /// The RTP clock of Opus is 48 kHz whatever the sample rate (RFC 7587 §4.1).
-const OPUS_CLOCK_FACTOR: u32 = 6;
+pub(super) const OPUS_CLOCK_FACTOR: u32 = 6;
 const OPUS_BITS_PER_SECOND: i32 = 24_000;
 /// The encoder adds FEC only when it expects loss.
 const OPUS_EXPECTED_LOSS_PERCENT: i32 = 10;

@@ -16,7 +16,7 @@ use str0m::{Candidate, Event, IceCreds, Input, Output, Rtc, RtcError};
 use tokio::sync::mpsc;
 use trunkline_runtime::id_generator::IdGenerator;
 
-use super::audio::{Frame, OpusTranscoder, Position, Restamper};
+use super::audio::{Frame, OPUS_CLOCK_FACTOR, OpusTranscoder, Position, Restamper};
 use super::port::{Datagram, IcePort, Route};
 
 const OFFER_LEN_MAX: usize = 16 * 1024;
@@ -113,6 +113,8 @@ pub(super) enum ConnectionEvent {
     Open,
     Message(Vec<u8>),
     Audio(Frame),
+    /// The browser has reported its reception: the jitter at 8 kHz, and the round trip.
+    Report(u32, Duration),
 }
 
 /// The packets of one direction since the connection began.
@@ -267,6 +269,8 @@ impl Connection {
                 // The report's count is a signed number of 24 bits; duplicates make it negative.
                 if let Some(report) = stats.remote.filter(|it| it.packets_lost < 1 << 23) {
                     self.outbound.lost = report.packets_lost;
+                    let jitter = report.jitter / if self.opus.is_some() { OPUS_CLOCK_FACTOR } else { 1 };
+                    self.events.push_back(ConnectionEvent::Report(jitter, stats.rtt.unwrap_or_default()));
                 }
             }
             _ => {}

@@ -56,7 +56,7 @@ enum Command {
     Request(Box<ServerTransaction>),
     /// News of the call with this id.
     Call(u64, CallSignal),
-    /// Whether the agents log shows the phone.
+    /// Whether agent-state knows the phone.
     Registered(bool),
     Close(CloseReason),
 }

@@ -259,8 +259,19 @@ impl Phone {
             }
         }
         while let Some(event) = self.current.as_mut().and_then(Connection::next_event) {
-            self.decide(PhoneEvent::Heard);
+            // The browser goes on sending audio and reports for a frozen page, which could not take the next call.
+            let in_call = !matches!(self.rules.line(), LineState::Idle | LineState::Ringing);
+            if matches!(
+                (&event, in_call),
+                (ConnectionEvent::Message(_), _) | (ConnectionEvent::Audio(_), true)
+            ) {
+                self.decide(PhoneEvent::Heard);
+            }
             match event {
+                ConnectionEvent::Report(jitter, round_trip) => {
+                    let lost_count = self.counts()[1].lost.saturating_sub(self.counts_before_call[1].lost);
+                    self.call.iter().for_each(|call| call.audio.report(lost_count, jitter, round_trip));
+                }
                 ConnectionEvent::Audio(frame) => self.speak(frame),
                 ConnectionEvent::Message(text) => match serde_json::from_slice(&text) {
                     Ok(command) => self.obey(command),

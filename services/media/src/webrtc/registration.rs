@@ -1,4 +1,4 @@
-//! Keeps a browser phone registered with agent-state, and finds the home node in the URI of one.
+//! Keeps a browser phone registered with agent-state.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -6,17 +6,18 @@ use std::time::Duration;
 use tokio::sync::{mpsc, watch};
 use trunkline_media_rules::browser::CloseReason;
 use trunkline_model::vocabulary::{AgentId, Millis, NodeId, Timestamp, device_id};
-use trunkline_proto::agent_state::v1::{RegisterDeviceRequest, UnregisterDeviceRequest};
 
 use super::Command;
 use crate::node::Node;
+use crate::registrar::{register_local, unregister_local};
+use crate::sip::outbound::home_of;
 
 /// How the user part of every browser's URI begins.
 pub(super) const USER_PREFIX: &str = "webrtc-";
 /// A registration outlasts a home node only if no other node is left to remove it.
 const REGISTERED_FOR: Millis = Millis(600_000);
 const RENEW_BEFORE: Millis = Millis(120_000);
-/// How long the agents log has to show a registration before it is sent again. It doubles up to the maximum.
+/// The pause before a registration that failed or was removed is sent again. It doubles up to the maximum.
 const RETRY_MIN: Millis = Millis(1_000);
 const RETRY_MAX: Millis = Millis(16_000);
 
@@ -26,16 +27,12 @@ pub(super) fn new_user(node: &Node) -> String {
     format!("{USER_PREFIX}{:012x}{:016x}{:016x}.{node_id}", node.now().0, mint.random(), mint.random())
 }
 
-/// The home node of a browser phone. `None` for any other phone.
-fn home_of(uri: &str) -> Option<NodeId> {
-    let user = uri.strip_prefix("sip:")?.strip_prefix(USER_PREFIX)?.split_once('@')?.0;
-    NodeId::parse(user.split_once('.')?.1).ok()
-}
-
 /// The URI of the agent's newest browser phone whose home is another live node.
 pub(super) fn phone_elsewhere(node: &Node, agent_id: &AgentId) -> Option<String> {
     let live = |home: NodeId| home != node.platform.node_id && !node.neighbours.lock().unheld(&home);
-    node.phones_of(agent_id).into_iter().filter(|uri| home_of(uri).is_some_and(live)).max()
+    let browser = |uri: &String| uri.strip_prefix("sip:").is_some_and(|it| it.starts_with(USER_PREFIX));
+    let browsers = node.phones_of(agent_id).into_iter().filter(browser);
+    browsers.filter(|uri| home_of(uri).and_then(|it| NodeId::parse(it).ok()).is_some_and(live)).max()
 }
 
 /// Registers and unregisters a phone as `wanted` says, until its sender is dropped.
@@ -60,25 +57,11 @@ pub(super) async fn keep(
             retry = RETRY_MIN;
         } else if want && (!sent || retry_at <= now) {
             (sent, retry_at, retry) = (true, now + retry, Millis(retry.0 * 2).min(RETRY_MAX));
-            let request = RegisterDeviceRequest {
-                command_id: String::new(),
-                agent_id: agent_id.to_string(),
-                device_id: device.to_string(),
-                contact_uri: uri.clone(),
-                node_id: node.platform.node_id.to_string(),
-                expires_at_ms: (now + REGISTERED_FOR).0,
-            };
-            if let Err(status) = node.agent_state.register_device(request).await {
+            if let Err(status) = register_local(&node, &agent_id, &device, uri.clone(), now + REGISTERED_FOR).await {
                 tracing::warn!(%agent_id, reason = status.message(), "could not register a browser phone");
             }
         } else if !want && sent {
-            let request = UnregisterDeviceRequest {
-                command_id: String::new(),
-                agent_id: agent_id.to_string(),
-                device_id: device.to_string(),
-                reason: "browser gone".to_owned(),
-            };
-            sent = node.agent_state.unregister_device(request).await.is_err();
+            sent = unregister_local(&node, &agent_id, &device, "browser gone").await.is_err();
         }
         let registered = want && expires_at.is_some();
         if std::mem::replace(&mut reported, registered) != registered {
@@ -88,7 +71,7 @@ pub(super) async fn keep(
         if phone_elsewhere(&node, &agent_id).is_some_and(|other| other > uri) {
             let _ = commands.send(Command::Close(CloseReason::Replaced));
         }
-        let pause = Duration::from_millis(if want && !registered { 50 } else { 1_000 });
+        let pause = Duration::from_millis(if want && !registered { 20 } else { 1_000 });
         let _ = tokio::time::timeout(pause, wanted.changed()).await;
     }
 }

@@ -3,7 +3,7 @@
 use std::collections::VecDeque;
 use std::io;
 use std::net::{IpAddr, SocketAddr};
-use std::time::Instant;
+use std::time::{Duration, Instant};
 
 use tokio::net::UdpSocket;
 use trunkline_model::vocabulary::Key;
@@ -12,6 +12,7 @@ use super::audio::{Frame, Restamper};
 use crate::node::Node;
 use crate::wire::Codec;
 use crate::wire::g711::FRAME_LEN;
+use crate::wire::rtcp::{self, Report, ReportBlock};
 use crate::wire::rtp::{Header, PACKET_LEN_MAX, Packet};
 use crate::wire::sdp::NegotiatedAudio;
 
@@ -33,6 +34,10 @@ pub(super) struct RtpStream {
     digits: VecDeque<Key>,
     /// The timestamp at which the first of `digits` began, and how many frames it has had.
     digit: Option<(u32, u16)>,
+    /// The SSRC of the contact's node, and its highest sequence with the count of wraps.
+    received: Option<(u32, u32)>,
+    /// The time in the last sender report of the contact's node, and when it arrived.
+    sender_report: Option<(u32, Instant)>,
 }
 
 impl RtpStream {
@@ -54,6 +59,8 @@ impl RtpStream {
             stream: Restamper::new(random, Instant::now()),
             digits: VecDeque::new(),
             digit: None,
+            received: None,
+            sender_report: None,
         })
     }
 
@@ -72,7 +79,16 @@ impl RtpStream {
                 continue;
             }
             agreed.remote = source;
+            if rtcp::is_rtcp(&buffer[..len]) {
+                if let Some(sender) = Report::parse(&buffer[..len], self.ssrc).and_then(|it| it.sender) {
+                    self.sender_report = Some(((sender.ntp_time >> 16) as u32, Instant::now()));
+                }
+                continue;
+            }
             let Ok(Packet { header, payload, .. }) = Packet::parse(&buffer[..len]) else { continue };
+            let highest = self.received.filter(|it| it.0 == header.ssrc).map_or(header.sequence.into(), |it| it.1);
+            let ahead = header.sequence.wrapping_sub(highest as u16) as i16;
+            self.received = Some((header.ssrc, highest.wrapping_add(ahead.max(0) as u32)));
             return (header.payload_type == agreed.payload_type).then(|| Frame {
                 source: (u64::from(source.port()) << 32) | u64::from(header.ssrc),
                 sequence: header.sequence,
@@ -80,6 +96,25 @@ impl RtpStream {
                 payload: payload.to_vec(),
             });
         }
+    }
+
+    /// Passes the browser's reception on as a receiver report, so that the contact's node measures the whole way.
+    pub fn report(&self, lost_count: u64, jitter: u32, round_trip: Duration) {
+        let (Some(agreed), Some((ssrc, highest_sequence))) = (self.agreed, self.received) else { return };
+        // The receiver subtracts the delay from its round trip, so a shorter delay adds the browser's round trip.
+        let delayed = self.sender_report.and_then(|(time, at)| Some((time, at.elapsed().checked_sub(round_trip)?)));
+        let (last_sender_report, delay) = delayed.unwrap_or_default();
+        let block = ReportBlock {
+            ssrc,
+            lost_count: lost_count as i32,
+            highest_sequence,
+            jitter,
+            last_sender_report,
+            delay: (delay.as_secs_f64() * 65_536.0) as u32,
+            ..ReportBlock::default()
+        };
+        let report = Report { ssrc: self.ssrc, sender: None, block: Some(block) };
+        let _ = self.socket.try_send_to(&report.to_bytes("webrtc", false), agreed.remote);
     }
 
     /// Queues a digit. The frames of the microphone pace it.
