@@ -70,6 +70,11 @@ bench() {
     rtp)
         need_rtpengine
         run_release trunkline-bench-rtp --rtpengine "$rtpengine" "${@:2}" ;;
+    webrtc)
+        need_calls
+        # Each browser has a socket.
+        ulimit -n "$(ulimit -Hn)"
+        run_release trunkline-loadtest bench webrtc --dir "$dir" "${@:2}" ;;
     routing) run_release trunkline-bench-routing "${@:2}" ;;
     reports | fold) run_release trunkline-bench-reports --dir "$dir" "$@" ;;
     rate) run_release trunkline-bench-rating --dir "$dir" "${@:2}" ;;

@@ -4,6 +4,7 @@ pub mod bench_call;
 pub mod bench_log;
 pub mod bench_raft;
 pub mod bench_start;
+pub mod bench_webrtc;
 pub mod checks;
 pub mod demo;
 pub mod facts;

@@ -4,7 +4,7 @@ use std::path::PathBuf;
 use std::process::ExitCode;
 
 use clap::{Parser, Subcommand};
-use trunkline_loadtest::{bench_call, bench_log, bench_raft, bench_start, demo, run, stage};
+use trunkline_loadtest::{bench_call, bench_log, bench_raft, bench_start, bench_webrtc, demo, run, stage};
 use trunkline_rig::{Cluster, Failure, Shape, beside_us};
 
 /// How many calls a run has unless told otherwise.
@@ -132,6 +132,8 @@ enum Bench {
     /// Measures how long each service takes to start on an empty disk in an old cluster, whose log has lost almost everything to its
     /// archive, and its memory beside that of a young cluster.
     Start(StartArgs),
+    /// Measures browser phones on one node: load, answer to audio, a long stream, and Opus under loss.
+    Webrtc(bench_webrtc::Options),
 }
 
 #[derive(Debug, clap::Args)]
@@ -256,6 +258,9 @@ async fn main() -> ExitCode {
         }
         Command::Bench(Bench::Raft(args)) => judged(Box::pin(bench_raft(args)).await),
         Command::Bench(Bench::Start(args)) => judged(Box::pin(bench_start(args)).await),
+        Command::Bench(Bench::Webrtc(options)) => {
+            judged(Box::pin(bench_webrtc::run(options, &mut std::io::stdout())).await)
+        }
         Command::Demo(args) => {
             let keep_calling = args.calls.is_none();
             ended(match args.options() {

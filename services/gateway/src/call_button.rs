@@ -74,7 +74,8 @@ pub(crate) async fn connect(
     let Offer { offer } = serde_json::from_slice(&body)
         .map_err(|_| Problem::invalid("BAD_OFFER", "expected an object with the text `offer`"))?;
     let client_address = gateway.address(&head.extensions, &head.headers).to_string();
-    let answer = gateway.upstreams.connect_visitor(ConnectVisitorRequest { flow_id, offer, client_address }).await;
+    let answer =
+        gateway.upstreams.connect_visitor(ConnectVisitorRequest { flow_id, offer, client_address }).await;
     let answer = answer.map_err(|status| Problem::of("media", &status))?;
     Ok(fresh_json(json!({ "answer": answer }).to_string()))
 }

@@ -9,6 +9,7 @@ use trunkline_model::vocabulary::{AgentId, Millis, NodeId, Timestamp, device_id}
 
 use super::Command;
 use crate::node::Node;
+use crate::node::browsers::BROWSER_GONE;
 use crate::registrar::{register_local, unregister_local};
 use crate::sip::outbound::home_of;
 
@@ -57,11 +58,13 @@ pub(super) async fn keep(
             retry = RETRY_MIN;
         } else if want && (!sent || retry_at <= now) {
             (sent, retry_at, retry) = (true, now + retry, Millis(retry.0 * 2).min(RETRY_MAX));
-            if let Err(status) = register_local(&node, &agent_id, &device, uri.clone(), now + REGISTERED_FOR).await {
+            if let Err(status) =
+                register_local(&node, &agent_id, &device, uri.clone(), now + REGISTERED_FOR).await
+            {
                 tracing::warn!(%agent_id, reason = status.message(), "could not register a browser phone");
             }
         } else if !want && sent {
-            sent = unregister_local(&node, &agent_id, &device, "browser gone").await.is_err();
+            sent = unregister_local(&node, &agent_id, &device, BROWSER_GONE).await.is_err();
         }
         let registered = want && expires_at.is_some();
         if std::mem::replace(&mut reported, registered) != registered {

@@ -86,7 +86,8 @@ impl RtpStream {
                 continue;
             }
             let Ok(Packet { header, payload, .. }) = Packet::parse(&buffer[..len]) else { continue };
-            let highest = self.received.filter(|it| it.0 == header.ssrc).map_or(header.sequence.into(), |it| it.1);
+            let highest =
+                self.received.filter(|it| it.0 == header.ssrc).map_or(header.sequence.into(), |it| it.1);
             let ahead = header.sequence.wrapping_sub(highest as u16) as i16;
             self.received = Some((header.ssrc, highest.wrapping_add(ahead.max(0) as u32)));
             return (header.payload_type == agreed.payload_type).then(|| Frame {
@@ -102,7 +103,8 @@ impl RtpStream {
     pub fn report(&self, lost_count: u64, jitter: u32, round_trip: Duration) {
         let (Some(agreed), Some((ssrc, highest_sequence))) = (self.agreed, self.received) else { return };
         // The receiver subtracts the delay from its round trip, so a shorter delay adds the browser's round trip.
-        let delayed = self.sender_report.and_then(|(time, at)| Some((time, at.elapsed().checked_sub(round_trip)?)));
+        let delayed =
+            self.sender_report.and_then(|(time, at)| Some((time, at.elapsed().checked_sub(round_trip)?)));
         let (last_sender_report, delay) = delayed.unwrap_or_default();
         let block = ReportBlock {
             ssrc,

@@ -1,7 +1,7 @@
 //! Limits the calls of anonymous visitors, for each call button and for each address.
 
-use std::collections::{BTreeMap, VecDeque};
 use core::net::{IpAddr, Ipv6Addr};
+use std::collections::{BTreeMap, VecDeque};
 
 use trunkline_model::vocabulary::{FlowId, Millis, Timestamp};
 
@@ -51,7 +51,9 @@ impl VisitorLimiter {
         if self.by_address.get(&address).is_some_and(|count| *count >= CALLS_PER_ADDRESS) {
             return Err(VisitorRefusal::TooOften);
         }
-        if self.live.get(flow_id).is_some_and(|count| *count >= limit) || self.recent.len() >= CALLS_PER_WINDOW {
+        if self.live.get(flow_id).is_some_and(|count| *count >= limit)
+            || self.recent.len() >= CALLS_PER_WINDOW
+        {
             return Err(VisitorRefusal::Busy);
         }
         self.recent.push_back((now, address));

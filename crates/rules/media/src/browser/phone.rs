@@ -290,7 +290,8 @@ impl BrowserPhone {
         if idle {
             (self.muted, self.on_hold) = (false, false);
         }
-        let on_hold = self.line == LineState::Held || (self.line == LineState::Talking && agent && self.away(now));
+        let on_hold =
+            self.line == LineState::Held || (self.line == LineState::Talking && agent && self.away(now));
         if std::mem::replace(&mut self.on_hold, on_hold) != on_hold {
             actions.push(PhoneAction::Hold(on_hold));
         }

@@ -47,7 +47,11 @@ fn a_sleeping_browser_is_unregistered_within_8_s() {
 fn a_call_for_a_sleeping_browser_is_refused_as_unavailable_and_not_as_declined() {
     check(
         PhoneUser::Agent,
-        &[(0, connected("a")), (1_000, Incoming { auto_answer: false }), (4_000, Incoming { auto_answer: true })],
+        &[
+            (0, connected("a")),
+            (1_000, Incoming { auto_answer: false }),
+            (4_000, Incoming { auto_answer: true }),
+        ],
         expect![
             "0 Register(true); 1000 Ring; 3000 Refuse(Unavailable); 3000 Register(false); 4000 Refuse(Unavailable); 7000 Close(Silent);"
         ],
@@ -144,7 +148,8 @@ fn visitors_are_limited_for_each_button_and_each_subscriber() {
 fn a_flood_from_many_addresses_is_cut_off() {
     let (mut limiter, flow_id) = (VisitorLimiter::default(), id::<FlowId>("flw_shop"));
     let addresses = (0..20_000).map(core::net::Ipv4Addr::from_bits);
-    let admitted = addresses.filter(|it| limiter.admit(Timestamp(0), &flow_id, u32::MAX, (*it).into()).is_ok());
+    let admitted =
+        addresses.filter(|it| limiter.admit(Timestamp(0), &flow_id, u32::MAX, (*it).into()).is_ok());
     assert_eq!(admitted.count(), 10_000);
 }
 
