@@ -28,6 +28,7 @@ mod site;
 mod trunkline;
 mod voters;
 mod wait;
+pub mod webrtc;
 
 use std::time::{SystemTime, UNIX_EPOCH};
 

@@ -24,6 +24,7 @@
 //! obeys.
 
 mod admission;
+pub mod browser;
 mod contact;
 mod destinations;
 mod dialling;

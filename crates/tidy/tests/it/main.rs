@@ -67,6 +67,7 @@ const LAYERS: &[(&str, &[&str])] = &[
             "trunkline-directory-rules",
             "trunkline-https",
             "trunkline-proto",
+            "trunkline-rig",
             "trunkline-runtime",
         ],
     ),

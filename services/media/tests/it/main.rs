@@ -4,6 +4,7 @@
 mod support;
 
 mod announcing;
+mod browser_phone;
 mod callback;
 mod calls;
 mod carriers;
