@@ -26,14 +26,16 @@ use tracing::{error, info, warn};
 use trunkline_media_rules::{Contact, HangUpCause, Input, LegRef, Output, with_dialogs, with_rtp_counts};
 use trunkline_model::facts::{ContactFact, Recorded};
 use trunkline_model::kernel::Engine;
-use trunkline_model::vocabulary::{AgentId, CompanyId, ContactEndCause, OfferId, PhoneNumber, Timestamp};
+use trunkline_model::vocabulary::{
+    AgentId, CompanyId, ContactEndCause, OfferId, Party, PhoneNumber, Timestamp,
+};
 
 use self::audio::Audio;
 use self::dtmf::DtmfInput;
 use self::fact_stream::FactStream;
 use self::reservation::{InheritedReservation, Reservations};
 use self::trace::Trace;
-use crate::leg::{Leg, Legs};
+use crate::leg::{Leg, LegMeasurement, Legs};
 use crate::node::agent_calls::{CallPublisher, CallSnapshot};
 use crate::node::inbox::{CallMessage, INBOX_LEN_MAX, Inbox, Reply};
 use crate::node::writer::LeasedWriter;
@@ -285,7 +287,10 @@ impl ContactTask {
             let muted = self.muted.contains(&agent_id);
             let (line, role) = (self.consulting_line(&leg), Role::Party(leg));
             for role in [&role, &line] {
-                self.legs.get_mut(role).into_iter().for_each(|leg| leg.mute(muted));
+                if let Some(leg) = self.legs.get_mut(role) {
+                    leg.mute(muted);
+                    leg.agent_id = Some(agent_id.clone());
+                }
             }
             let can_answer = self.legs.get(&role).is_some_and(Leg::can_answer);
             let contact_id = self.stream.contact_id.clone();
@@ -331,8 +336,25 @@ impl ContactTask {
                 }
             }
         }
+        // Measurements go with the next record, so they cost no append of their own. The contact's end stays its last fact.
+        let measurements = self.legs.take_measurements(ends).await;
+        let end = facts.len() - usize::from(ends);
+        facts
+            .splice(end..end, measurements.into_iter().filter_map(|(role, it)| self.leg_measured(&role, it)));
         let recorded = self.recorded(at, facts);
         self.writer.record(self.stream.cell, recorded).await.map_err(|_| Fenced)
+    }
+
+    /// `None` for an agent's phone that never became a party of the contact.
+    fn leg_measured(&self, role: &Role, measurement: LegMeasurement) -> Option<ContactFact> {
+        let LegMeasurement { leg_id, agent_id, trunk_id, quality } = measurement;
+        let party = match role {
+            Role::Party(LegRef::Caller) => Party::Caller,
+            Role::Party(LegRef::External(_)) => Party::Outside,
+            _ => agent_id.as_ref().map(|_| Party::Agent)?,
+        };
+        let (contact_id, company_id) = (self.stream.contact_id.clone(), self.engine.company_id().cloned());
+        Some(ContactFact::LegMeasured { contact_id, company_id, leg_id, party, agent_id, trunk_id, quality })
     }
 
     fn recorded(&mut self, at: Timestamp, facts: Vec<ContactFact>) -> Vec<Recorded<ContactFact>> {

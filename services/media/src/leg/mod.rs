@@ -7,6 +7,7 @@
 mod dial;
 pub(crate) mod forking;
 mod incoming;
+mod measurement;
 mod reinvite;
 mod requests;
 pub(crate) mod ringing;
@@ -21,11 +22,12 @@ use tokio::sync::mpsc;
 use tokio_util::sync::CancellationToken;
 use trunkline_media_rules::HangUpCause;
 use trunkline_model::facts::{CallFailure, SipDialog};
-use trunkline_model::vocabulary::{ContactEndCause, Key, LegId};
+use trunkline_model::vocabulary::{AgentId, ContactEndCause, Key, LegId};
 
 pub(crate) use self::dial::{AutoAnswer, DialTarget, NumberCall, PhoneCall, is_browser};
 use self::incoming::Incoming;
 pub(crate) use self::incoming::refuse;
+pub(crate) use self::measurement::LegMeasurement;
 pub(crate) use self::reinvite::hang_up_stored;
 pub(crate) use self::requests::{ReferTarget, Referral};
 use self::ringing::{bye, next_hop};
@@ -46,6 +48,8 @@ const HOPS_MAX: u32 = 70;
 pub(crate) struct Leg {
     /// The leg's id in the facts.
     pub leg_id: LegId,
+    /// The agent or supervisor whose device the party is.
+    pub agent_id: Option<AgentId>,
     key: LegKey,
     node: Arc<Node>,
     state: LegState,
@@ -145,6 +149,7 @@ impl Leg {
         static NEXT_KEY: AtomicU64 = AtomicU64::new(1);
         Self {
             leg_id,
+            agent_id: None,
             key: LegKey(NEXT_KEY.fetch_add(1, Ordering::Relaxed)),
             node: Arc::clone(node),
             state,

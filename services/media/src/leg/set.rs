@@ -9,7 +9,7 @@ use trunkline_model::vocabulary::{LegId, Timestamp};
 use super::dial::{DialError, DialTarget};
 use super::requests::DeferredResponse;
 use super::ringing::hang_up_late;
-use super::{EndReason, HOPS_MAX, Leg, LegEvent, LegState, ReferTarget, Referral};
+use super::{EndReason, HOPS_MAX, Leg, LegEvent, LegMeasurement, LegState, ReferTarget, Referral};
 use crate::node::Node;
 use crate::node::inbox::{CallMessage, Inbox, LegKey, LegSignal, PhoneSignal};
 use crate::plane::LegHandle;
@@ -20,6 +20,8 @@ pub(crate) struct Legs<R> {
     node: Arc<Node>,
     inbox: Inbox,
     legs: Vec<(R, Leg)>,
+    /// Of the legs that have ended, until the call takes them.
+    measurements: Vec<(R, LegMeasurement)>,
 }
 
 /// An event of a leg.
@@ -41,7 +43,7 @@ pub(crate) struct Pending {
 impl<R: Clone + PartialEq> Legs<R> {
     /// The legs of the call with this inbox.
     pub fn new(node: &Arc<Node>, inbox: &Inbox) -> Self {
-        Self { node: Arc::clone(node), inbox: inbox.clone(), legs: Vec::new() }
+        Self { node: Arc::clone(node), inbox: inbox.clone(), legs: Vec::new(), measurements: Vec::new() }
     }
 
     /// Adds a leg. From now on its requests and the events of its audio come to the call's inbox.
@@ -113,9 +115,25 @@ impl<R: Clone + PartialEq> Legs<R> {
 
     pub async fn hang_up(&mut self, role: &R, cause: HangUpCause) {
         if let Some(place) = self.legs.iter().position(|(it, _)| it == role) {
-            let (_, leg) = self.legs.remove(place);
-            leg.hang_up(cause).await;
+            self.end(place, cause).await;
         }
+    }
+
+    async fn end(&mut self, index: usize, cause: HangUpCause) {
+        let (role, leg) = self.legs.remove(index);
+        self.measurements.extend(leg.measure().await.map(|it| (role, it)));
+        leg.hang_up(cause).await;
+    }
+
+    /// Takes the measurements of the legs that have ended. When the call is `over`, also those of all others.
+    pub async fn take_measurements(&mut self, over: bool) -> Vec<(R, LegMeasurement)> {
+        let mut measurements = std::mem::take(&mut self.measurements);
+        if over {
+            for (role, leg) in &self.legs {
+                measurements.extend(leg.measure().await.map(|it| (role.clone(), it)));
+            }
+        }
+        measurements
     }
 
     pub async fn hang_up_all(&mut self, cause: HangUpCause) {
@@ -197,8 +215,7 @@ impl<R: Clone + PartialEq> Legs<R> {
     /// Finishes an event that the call has handled.
     pub async fn settle(&mut self, pending: Pending) {
         if let Some(place) = self.legs.iter().position(|(_, leg)| Some(leg.key) == pending.ended) {
-            let (_, leg) = self.legs.remove(place);
-            leg.hang_up(HangUpCause::Normal).await;
+            self.end(place, HangUpCause::Normal).await;
         }
     }
 

@@ -197,3 +197,31 @@ async fn a_disk_that_takes_nothing_ends_the_recording_and_not_the_call() {
     let facts = talk.hang_up().await;
     assert_eq!(told(&facts), ["RecordingStarted", "RecordingEnded", "RecordingStarted", "RecordingEnded"]);
 }
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn each_leg_is_measured_once_with_its_own_loss_before_the_contact_ends() {
+    let world = World::new().await;
+    let carrier = Ua::new("127.0.0.1:9".parse().unwrap()).await;
+    let operator = DirectoryFact::OperatorDefined(support::carrier::operator_with(&carrier));
+    world.define(vec![revision(2, 0), operator]).await;
+    let mut talk = Talk::in_world(world).await;
+    talk.sound.lose(3);
+    talk.anna.lose(7);
+    assert!(talk.sound.reaches(&talk.anna, CALLER) && talk.anna.reaches(&talk.sound, ANNA));
+    talk.hang_up().await;
+    let facts = talk.world.ended(1).await;
+    let measured = |it: &Recorded<ContactFact>| match it.fact.clone() {
+        ContactFact::LegMeasured { company_id, party, agent_id, trunk_id, quality, .. } => {
+            assert_eq!((company_id, quality.codec.as_str()), (Some(id("cmp_acme")), "PCMU"));
+            Some((quality.inbound_lost_count, party, agent_id, trunk_id))
+        }
+        _ => None,
+    };
+    let mut legs: Vec<_> = facts.iter().filter_map(measured).collect();
+    legs.sort_by_key(|it| it.0);
+    assert_eq!(
+        legs,
+        [(3, Party::Caller, None, Some(id("trk_carrier"))), (7, Party::Agent, Some(id("agt_anna")), None)]
+    );
+    assert_eq!(facts.last().unwrap().fact.name(), "ContactEnded");
+}

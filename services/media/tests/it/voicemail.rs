@@ -202,7 +202,7 @@ async fn who_calls_when_it_is_closed_leaves_a_message_of_no_queue() {
     let facts = world.ended(1).await;
     let told = ["PromptStarted", "PromptFinished", "VoicemailBegun", "VoicemailLeft", "ContactEnded"];
     assert!(names(&facts).ends_with(&told), "{:?}", names(&facts));
-    let left = &facts[facts.len() - 2].fact;
+    let left = world.fact("VoicemailLeft").await.fact;
     assert!(matches!(left, ContactFact::VoicemailLeft { queue_id: None, visit: 0, .. }), "{left:?}");
     node.shutdown.begin();
     node.served.await.unwrap().unwrap();

@@ -12,6 +12,7 @@ use trunkline_model::vocabulary::{ContactId, Currency, LogName, Money, Position,
 use trunkline_proto::prose::prose;
 use trunkline_reporting_rules::{ContactHandlings, ContactRecord, INTERVAL, Reporting, Work};
 
+use super::leg_quality::{self, MeasuredLeg};
 use crate::{Failure, history, table};
 
 #[derive(Args)]
@@ -41,7 +42,7 @@ pub(crate) async fn run(args: ContactArgs) -> Result<(), Failure> {
     let mut reporting = Reporting::default();
     let mut ledger = Ledger::default();
     let mut documents = Documents::default();
-    let mut lines = Vec::new();
+    let (mut lines, mut legs) = (Vec::new(), Vec::new());
     let mut terms = Terms::default();
     for (_, record) in &logs.directory {
         record.outcome.facts.iter().for_each(|fact| terms.fold(fact));
@@ -50,6 +51,7 @@ pub(crate) async fn run(args: ContactArgs) -> Result<(), Failure> {
     for (_, record) in &logs.contacts {
         for fact in &record.outcome.facts {
             reporting.contacts.fold(fact);
+            legs.extend(MeasuredLeg::of(&fact.fact, &wanted));
             lines.extend(line(&wanted, record.position, fact, AnyFact::Contacts));
         }
     }
@@ -100,12 +102,13 @@ pub(crate) async fn run(args: ContactArgs) -> Result<(), Failure> {
         .collect();
     let handlings = reporting.agents.handlings.of_contact(&wanted).cloned().unwrap_or_default();
     if args.json {
-        print_json(record, &handlings, &lines, &cells, &items, &tariff_items);
+        print_json(record, &handlings, &lines, &cells, &items, &tariff_items, &legs);
     } else {
         for line in &lines {
             println!("{}  {:<9} {:<24} {}", line.meta.occurred_at, line.log.as_str(), line.name, line.text);
         }
         print_segments(record, &handlings);
+        leg_quality::print(&legs);
         print_text(&cells, &items, &tariff_items);
     }
     Ok(())
@@ -207,6 +210,7 @@ fn print_json(
     cells: &[(Timestamp, String)],
     items: &[&Item],
     tariff_items: &[(MeasuredItem<'_>, Currency)],
+    legs: &[MeasuredLeg],
 ) {
     let facts: Vec<_> = lines
         .iter()
@@ -253,6 +257,7 @@ fn print_json(
         "contact_id": record.contact_id.as_str(), "facts": facts, "intervals": intervals, "items": rated,
         "channel": record.channel.as_str(), "origin": history.origin.as_str(), "wrap_up_code": record.result(handlings),
         "queue_segments": queues.collect::<Vec<_>>(), "agent_segments": agents.collect::<Vec<_>>(),
+        "legs": legs.iter().map(MeasuredLeg::json).collect::<Vec<_>>(),
     });
     println!("{story}");
 }

@@ -3,6 +3,7 @@
 pub(crate) mod audit;
 pub(crate) mod contact;
 pub(crate) mod export;
+mod leg_quality;
 pub(crate) mod replay;
 pub(crate) mod tail;
 pub(crate) mod topics;

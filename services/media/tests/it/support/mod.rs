@@ -203,8 +203,9 @@ impl World {
     }
 }
 
+/// The names of the facts, without the measurements of legs: whether a leg has carried a packet depends on timing.
 pub fn names(facts: &[Recorded<ContactFact>]) -> Vec<&'static str> {
-    facts.iter().map(|recorded| recorded.fact.name()).collect()
+    facts.iter().map(|recorded| recorded.fact.name()).filter(|name| *name != "LegMeasured").collect()
 }
 
 /// The lines of the metric that counts refused SIP messages, as `reason count`.

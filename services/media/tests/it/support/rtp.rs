@@ -108,6 +108,12 @@ impl Rtp {
         std::thread::sleep(Duration::from_millis(20));
     }
 
+    /// Skips packets, as if the network had lost them.
+    pub fn lose(&mut self, count: u16) {
+        self.header.sequence = self.header.sequence.wrapping_add(count);
+        self.header.timestamp += 160 * u32::from(count);
+    }
+
     /// Presses a key for 100 ms, as in RFC 4733 §2.6. Two of the three end packets are lost.
     pub fn press(&mut self, key: Key) {
         self.header.timestamp += 160;
