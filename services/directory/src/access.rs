@@ -46,10 +46,7 @@ impl Access {
         read: impl FnOnce(&Keys, Timestamp) -> T + Send + 'static,
     ) -> Result<T, Status> {
         let now = self.platform.clock.now();
-        let (send, told) = tokio::sync::oneshot::channel();
-        let read = Box::new(move |keys: &Keys| drop(send.send(read(keys, now))));
-        self.gate.ask(|answer| OwnerRequest::Read { read, answer }).await?;
-        told.await.map_err(|_| Status::internal("nothing was read"))
+        self.gate.inspect(move |state| read(&state.keys, now)).await
     }
 
     async fn change(&self, wish: AccessRequest, traceparent: String) -> Result<String, Status> {

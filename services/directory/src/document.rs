@@ -7,14 +7,17 @@ mod contracts;
 mod draft;
 mod external;
 mod flows;
+mod fragment;
 mod keys;
 mod lower;
 mod numbers;
 mod parties;
 mod people;
 mod plans;
+mod print;
 mod scalars;
 mod schema;
+mod secrets;
 mod terms;
 mod text;
 
@@ -26,12 +29,17 @@ use serde_saphyr::{DefaultMessageFormatter, Location, MessageFormatter};
 use trunkline_directory_rules::{DesiredState, Problem};
 
 pub use draft::read_contract;
+pub(crate) use fragment::read_fragment;
 pub use keys::{Key, NEEDED, NOTHING, Part};
+pub use print::print;
+pub(crate) use print::{company_of, fields};
 pub use scalars::{percent, span};
+pub use secrets::KeptSecrets;
+pub(crate) use secrets::sip_digests;
 pub use text::decode;
 
 /// The largest document accepted, in bytes.
-pub const DOCUMENT_BYTES_MAX: usize = 1024 * 1024;
+pub const DOCUMENT_BYTES_MAX: usize = 3 * 1024 * 1024;
 
 /// Every part of a document with its keys, for people who write one.
 pub fn reference() -> impl Iterator<Item = &'static Part> {
@@ -50,6 +58,8 @@ pub struct Document {
     pub wanted: DesiredState,
     /// The revision that it was printed from; zero for a document that does not say.
     pub known_revision: u64,
+    /// The definitions whose secrets are placeholders.
+    pub kept_secrets: KeptSecrets,
     places: Places,
 }
 
@@ -108,7 +118,7 @@ impl Places {
             .map(|problem| {
                 let (line_number, column_number) = self.of(&problem.path);
                 // What the portal changed is checked with the document, and stands nowhere in it.
-                let elsewhere = ["person ", "api_key "].iter().any(|it| problem.path.starts_with(it));
+                let elsewhere = problem.path.contains(' ');
                 let reason = match problem.other.as_ref().map(|other| self.of(other).0) {
                     _ if elsewhere => format!("{}: {}", problem.path, problem.reason),
                     Some(line) if line != 0 => format!("{}; see line {line}", problem.reason),
@@ -142,6 +152,8 @@ fn parse<T: serde::de::DeserializeOwned>(text: &str) -> Result<T, Vec<PlacedProb
         merge_keys: MergeKeyPolicy::Error,
         budget: serde_saphyr::budget! {
             max_depth: 16,
+            max_nodes: 1_000_000,
+            max_events: 2_000_000,
             max_documents: 1,
             max_anchors: 1_000,
             max_aliases: 1_000,

@@ -6,9 +6,11 @@
 mod access;
 mod alerts;
 mod audit;
+mod configuration;
 pub mod document;
 mod owner;
 mod service;
 mod traffic;
+pub mod trial;
 
 pub use service::{DirectoryConfig, DirectoryError, run};

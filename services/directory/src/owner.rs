@@ -1,8 +1,12 @@
 //! The owner of the directory: takes the lease, folds its own log, and appends one outcome a revision.
 
+use std::collections::BTreeMap;
+
 use tonic::Status;
-use trunkline_directory_rules::{AccessChange, AccessRejection, ChangePreview, Directory, Rejection};
-use trunkline_model::facts::{DirectoryFact, LogFact, Meta, Outcome, Recorded};
+use trunkline_directory_rules::{
+    AccessChange, AccessRejection, ChangePreview, Directory, Rejection, SkillChange, SkillRevision,
+};
+use trunkline_model::facts::{AudioSamples, DefinitionKind, DirectoryFact, LogFact, Meta, Outcome, Recorded};
 use trunkline_model::kernel::Decider;
 use trunkline_model::vocabulary::{Cell, Epoch, EventId, Millis, Position, Timestamp};
 use trunkline_runtime::event_log::{LogError, ReadFrom};
@@ -16,6 +20,7 @@ use trunkline_runtime::session_token::PassKind;
 use trunkline_runtime::shutdown::Shutdown;
 
 use crate::access::{AccessRequest, link_void, refused};
+use crate::configuration::history::History;
 use crate::document::PlacedProblem;
 use crate::service::{Answer, ApplyRequest, OwnerHandle, OwnerRequest, Planned};
 
@@ -23,6 +28,8 @@ use crate::service::{Answer, ApplyRequest, OwnerHandle, OwnerRequest, Planned};
 const LANE: &str = "directory/0";
 /// Everything of the directory is in this partition.
 const CELL: Cell = Cell(0);
+/// The most audio that is ever uploaded, in bytes: four hours. Every service reads past it at its start.
+const AUDIO_BYTES_MAX: usize = 4 * 3_600 * 16_000;
 
 /// Owns the directory whenever no other process does, until shutdown begins.
 pub(crate) async fn run(
@@ -82,8 +89,14 @@ async fn own(
                 let (name, now) = (format!("d-f-{}", platform.mint.name()), platform.clock.now());
                 kept(owner.keep(&name, now, &traceparent, vec![fact]).await, answer)?;
             }
+            OwnerRequest::Skills { change, author, traceparent, answer } => {
+                kept(owner.change_skills(&change, &author, &traceparent).await, answer)?;
+            }
+            OwnerRequest::StoreAudio { sha256, samples, answer } => {
+                kept(owner.store_audio(sha256, samples).await, answer)?;
+            }
             OwnerRequest::Read { read, answer } => {
-                read(&owner.state.keys);
+                read(&owner.state);
                 let _ = answer.send(Ok(()));
             }
         }
@@ -106,19 +119,26 @@ fn kept<T>(result: Result<Result<T, Status>, LogError>, answer: Answer<T>) -> Re
 }
 
 #[derive(Default)]
-struct State {
-    keys: Keys,
+pub(crate) struct State {
+    pub keys: Keys,
+    pub history: History,
+    /// The parts of uploads, by digest.
+    pub audio: BTreeMap<String, AudioSamples>,
     /// Of the last fact in the stream.
     sequence: u64,
 }
 
 impl State {
-    fn directory(&self) -> &Directory {
+    pub(crate) fn directory(&self) -> &Directory {
         self.keys.directory()
     }
 
     fn fold(&mut self, outcome: &Outcome<DirectoryFact>) {
+        self.history.fold(self.keys.directory(), outcome);
         for fact in &outcome.facts {
+            if let DirectoryFact::AudioStored { sha256, samples } = &fact.fact {
+                self.audio.insert(sha256.clone(), samples.clone());
+            }
             self.keys.take_recorded(fact);
             self.sequence = fact.meta.sequence;
         }
@@ -135,8 +155,16 @@ struct Owner<'a> {
 impl Owner<'_> {
     /// Takes over into a document what the portal changed last, and says where the document wants something else.
     fn keep_changes(&self, order: &mut ApplyRequest) -> Vec<PlacedProblem> {
-        let Some(wanted) = &mut order.command.wanted else { return Vec::new() };
-        let notices = wanted.keep(self.state.directory(), self.platform.clock.now());
+        let (Some(document), Some(wanted)) = (&order.document, &mut order.command.wanted) else {
+            return Vec::new();
+        };
+        let (directory, now) = (self.state.directory(), self.platform.clock.now());
+        let at = order.command.effective_at.unwrap_or(now).max(now);
+        // A document that was printed from a later revision comes from another cluster.
+        let known = Some(document.known_revision).filter(|it| *it <= directory.revision()).unwrap_or(0);
+        let mut notices = document.kept_secrets.fill(wanted, directory, at, &self.platform.mint);
+        notices.extend(wanted.keep(directory, now));
+        notices.extend(wanted.keep_portal_changes(directory, at, known, order.forced));
         order.place(&notices)
     }
 
@@ -150,7 +178,7 @@ impl Owner<'_> {
             Err(Rejection::Problems(problems)) => {
                 Ok(Planned { revision, result: Err(order.place(&problems)), notices: Vec::new() })
             }
-            Err(rejection) => Err(grpc::refuse(&Refused(&rejection))),
+            Err(rejection) => Err(rejected(&rejection)),
         }
     }
 
@@ -163,13 +191,19 @@ impl Owner<'_> {
             Ok(planned) if planned.result.is_ok() => planned,
             refused => return Ok(refused),
         };
-        let ApplyRequest { command, traceparent, .. } = order;
+        let ApplyRequest { command, comment, traceparent, document, .. } = order;
         let (revision, author) = (planned.revision, command.author.clone());
-        let facts = match self.state.directory().decide(now, command) {
+        let mut facts = match self.state.directory().decide(now, command) {
             Ok(facts) if facts.is_empty() => return Ok(Ok(planned)),
             Ok(facts) => self.with_pass_key(now, facts),
-            Err(rejection) => return Ok(Err(grpc::refuse(&Refused(&rejection)))),
+            Err(rejection) => return Ok(Err(rejected(&rejection))),
         };
+        if document.is_none() {
+            facts.extend(sign_outs(&facts, now));
+        }
+        if !comment.is_empty() {
+            facts.push(DirectoryFact::RevisionCommented { comment });
+        }
         let outcome = self.outcome(&format!("d-{}", revision + 1), now, &traceparent, facts);
         let ticket = match self.writer.append(&outcome) {
             Ok(ticket) => ticket,
@@ -238,6 +272,42 @@ impl Owner<'_> {
             tracing::info!(revision, "revision applied: a person or a key was changed");
         }
         Ok(kept.map(|()| subject))
+    }
+
+    /// Changes the skills of agents as one revision. Its number is zero when nothing differs.
+    async fn change_skills(
+        &mut self,
+        change: &SkillChange,
+        author: &str,
+        traceparent: &str,
+    ) -> Result<Result<(u64, SkillRevision), Status>, LogError> {
+        let (now, directory) = (self.platform.clock.now(), self.state.directory());
+        let revision = directory.revision() + 1;
+        let mut done = match directory.change_skills(now, author, change, self.platform.log.cell_count()) {
+            Ok(done) if done.facts.is_empty() => return Ok(Ok((0, done))),
+            Ok(done) => done,
+            Err(problems) => return Ok(Err(refused(&AccessRejection::Problems(problems)))),
+        };
+        let kept =
+            self.keep(&format!("d-{revision}"), now, traceparent, std::mem::take(&mut done.facts)).await?;
+        Ok(kept.map(|()| (revision, done)))
+    }
+
+    /// Stores a part of an upload. Idempotent.
+    async fn store_audio(
+        &mut self,
+        sha256: String,
+        samples: AudioSamples,
+    ) -> Result<Result<(), Status>, LogError> {
+        if self.state.audio.contains_key(&sha256) {
+            return Ok(Ok(()));
+        }
+        if self.state.audio.values().chain([&samples]).map(|it| it.0.len()).sum::<usize>() > AUDIO_BYTES_MAX {
+            let reason = "four hours of audio were uploaded: put further prompts on the media nodes as files";
+            return Ok(Err(grpc::status_of(RejectionKind::FailedPrecondition, "AUDIO_LIMIT", reason)));
+        }
+        let (name, now) = (format!("d-a-{}", self.platform.mint.name()), self.platform.clock.now());
+        self.keep(&name, now, "", vec![DirectoryFact::AudioStored { sha256, samples }]).await
     }
 
     /// Appends facts that are no document, and returns when they count.
@@ -322,6 +392,22 @@ impl Owner<'_> {
         let facts = facts.into_iter().enumerate().map(recorded).collect();
         Outcome { epoch: self.writer.epoch(), consumed: Vec::new(), facts }
     }
+}
+
+/// Ends the sessions of the people that a change set removes, so that none works again if the login comes back.
+fn sign_outs(facts: &[DirectoryFact], now: Timestamp) -> Vec<DirectoryFact> {
+    let of = |fact: &DirectoryFact| match fact {
+        DirectoryFact::DefinitionRetired { kind: DefinitionKind::Person, key } => {
+            Some(DirectoryFact::PersonSignedOut { login: key.clone(), signed_out_at: now })
+        }
+        _ => None,
+    };
+    facts.iter().filter_map(of).collect()
+}
+
+/// The status of a revision that is refused.
+pub(crate) fn rejected(rejection: &Rejection) -> Status {
+    grpc::refuse(&Refused(rejection))
 }
 
 /// A rejection on its way over the wire.

@@ -7,18 +7,18 @@ use tokio::sync::{mpsc, oneshot, watch};
 use tonic::service::Routes;
 use tonic::{Request, Response, Status};
 use trunkline_directory_rules::{self as core, ApplyRevision};
-use trunkline_model::facts::{AuditEntry, DirectoryFact};
+use trunkline_model::facts::{AudioSamples, AuditEntry, DirectoryFact};
 use trunkline_model::vocabulary::{Millis, Timestamp};
 use trunkline_proto::audit::v1::audit_service_server::AuditServiceServer;
 use trunkline_proto::directory::v1 as pb;
 use trunkline_proto::directory::v1::access_service_server::AccessServiceServer;
 use trunkline_proto::directory::v1::alert_service_server::AlertServiceServer;
+use trunkline_proto::directory::v1::configuration_service_server::ConfigurationServiceServer;
 use trunkline_proto::directory::v1::directory_service_server::{DirectoryService, DirectoryServiceServer};
 use trunkline_proto::directory::v1::traffic_service_server::TrafficServiceServer;
 use trunkline_runtime::audit::{AUDITED, AuditTrail, describe_changes};
 use trunkline_runtime::config::within;
 use trunkline_runtime::grpc::{self, RejectionKind};
-use trunkline_runtime::keys::Keys;
 use trunkline_runtime::platform::Platform;
 use trunkline_runtime::shutdown::Shutdown;
 use trunkline_runtime::{lease, telemetry};
@@ -27,13 +27,15 @@ use crate::access::{Access, AccessRequest};
 use crate::alerts::AlertApi;
 use crate::audit::{self, AuditDoor, Auditor};
 use crate::document::{Document, PlacedProblem};
-use crate::owner;
+use crate::owner::{self, State};
 use crate::traffic::Sites;
 
 /// Requests that may wait for the owner; the next is refused as overloaded.
 const ASKS_MAX: usize = 32;
 /// The longest author accepted, in bytes.
 const AUTHOR_LEN_MAX: usize = 200;
+/// The longest comment on a revision, in bytes.
+const COMMENT_LEN_MAX: usize = 500;
 
 /// What directory can be told at its start.
 #[derive(Debug, Clone, PartialEq, Eq, Deserialize)]
@@ -92,6 +94,9 @@ pub async fn run(
     let auditor = Auditor { log: platform.log.clone(), door: door.clone() };
     let mut routes = Routes::builder();
     routes
+        .add_service(
+            ConfigurationServiceServer::new(api.clone()).max_decoding_message_size(grpc::MESSAGE_BYTES_MAX),
+        )
         .add_service(DirectoryServiceServer::new(api).max_decoding_message_size(grpc::MESSAGE_BYTES_MAX))
         .add_service(AccessServiceServer::new(access))
         .add_service(AlertServiceServer::new(alerts))
@@ -127,12 +132,21 @@ pub(crate) enum OwnerRequest {
     Access { wish: AccessRequest, traceparent: String, answer: Answer<String> },
     /// To record a fact that belongs to no revision.
     Record { fact: DirectoryFact, traceparent: String, answer: Answer<()> },
+    /// To change the skills of agents; the answer has the new revision, or zero.
+    Skills {
+        change: core::SkillChange,
+        author: String,
+        traceparent: String,
+        answer: Answer<(u64, core::SkillRevision)>,
+    },
+    /// To store a part of an upload.
+    StoreAudio { sha256: String, samples: AudioSamples, answer: Answer<()> },
     /// To read what is configured.
     Read { read: Read, answer: Answer<()> },
 }
 
 /// Looks at what is configured, and tells what it saw by itself.
-pub(crate) type Read = Box<dyn FnOnce(&Keys) + Send>;
+pub(crate) type Read = Box<dyn FnOnce(&State) + Send>;
 
 pub(crate) type Answer<T> = oneshot::Sender<Result<T, Status>>;
 
@@ -141,6 +155,10 @@ pub(crate) struct ApplyRequest {
     /// Where the parts of `command.wanted` stand.
     pub document: Option<Document>,
     pub command: ApplyRevision,
+    /// Whether the document overrides what the portal changed last.
+    pub forced: bool,
+    /// Why the revision is made; may be empty.
+    pub comment: String,
     pub traceparent: String,
 }
 
@@ -207,6 +225,17 @@ impl OwnerHandle {
         let _ = self.0.subscribe().wait_for(Option::is_none).await;
     }
 
+    /// Reads the owner's state.
+    pub(crate) async fn inspect<T: Send + 'static>(
+        &self,
+        read: impl FnOnce(&State) -> T + Send + 'static,
+    ) -> Result<T, Status> {
+        let (send, told) = oneshot::channel();
+        let read = Box::new(move |state: &State| drop(send.send(read(state))));
+        self.ask(|answer| OwnerRequest::Read { read, answer }).await?;
+        told.await.map_err(|_| Status::internal("nothing was read"))
+    }
+
     pub(crate) async fn ask<T>(&self, ask: impl FnOnce(Answer<T>) -> OwnerRequest) -> Result<T, Status> {
         let not_owner = || {
             let reason = "this process does not own the directory now";
@@ -226,9 +255,10 @@ impl OwnerHandle {
     }
 }
 
-struct Api {
-    gate: OwnerHandle,
-    platform: Platform,
+#[derive(Clone)]
+pub(crate) struct Api {
+    pub gate: OwnerHandle,
+    pub platform: Platform,
     trail: AuditTrail,
 }
 
@@ -238,6 +268,8 @@ struct SubmittedDocument {
     text: String,
     effective_at_ms: i64,
     withdraws_revision: u64,
+    forced: bool,
+    comment: String,
     base_revision: u64,
     author: String,
     traceparent: String,
@@ -253,7 +285,14 @@ struct ApplyResult {
 
 impl Api {
     /// Notes a change that no gateway has asked for, and so has not noted.
-    fn note(&self, audited: bool, action: &str, author: &str, revision: u64, changes: &[pb::Change]) {
+    pub(crate) fn note(
+        &self,
+        audited: bool,
+        action: &str,
+        author: &str,
+        revision: u64,
+        changes: &[pb::Change],
+    ) {
         if !audited {
             self.trail.note(AuditEntry {
                 action: action.to_owned(),
@@ -272,7 +311,9 @@ impl Api {
         sent: SubmittedDocument,
         ask: fn(Box<ApplyRequest>, Answer<Planned>) -> OwnerRequest,
     ) -> Result<ApplyResult, Status> {
-        let SubmittedDocument { file_name, text, author, traceparent, base_revision, .. } = sent;
+        let SubmittedDocument {
+            file_name, text, author, traceparent, base_revision, forced, comment, ..
+        } = sent;
         let (document, source_sha256) = read(text).await?;
         let document = match document {
             Ok(document) => document,
@@ -292,7 +333,8 @@ impl Api {
             source_sha256,
             cell_count: self.platform.log.cell_count(),
         };
-        let order = Box::new(ApplyRequest { document: Some(document), command, traceparent });
+        let order =
+            Box::new(ApplyRequest { document: Some(document), command, forced, comment, traceparent });
         let planned = self.gate.ask(|answer| ask(order, answer)).await?;
         notices.extend(planned.notices);
         let notices = notices.into_iter().map(|it| problem(it, &file_name)).collect();
@@ -321,6 +363,14 @@ pub(crate) fn author_of(text: &str) -> Result<String, Status> {
     Ok(author.to_owned())
 }
 
+pub(crate) fn comment_of(text: &str) -> Result<String, Status> {
+    if text.len() > COMMENT_LEN_MAX {
+        let reason = format!("a comment has at most {COMMENT_LEN_MAX} bytes");
+        return Err(grpc::status_of(RejectionKind::InvalidArgument, "COMMENT_TOO_LONG", reason));
+    }
+    Ok(text.trim().to_owned())
+}
+
 #[tonic::async_trait]
 impl DirectoryService for Api {
     async fn plan_directory(
@@ -333,6 +383,8 @@ impl DirectoryService for Api {
             text: it.document,
             effective_at_ms: it.effective_at_ms,
             withdraws_revision: it.withdraws_revision,
+            forced: it.forced,
+            comment: String::new(),
             base_revision: 0,
             author: String::new(),
             traceparent: String::new(),
@@ -351,6 +403,8 @@ impl DirectoryService for Api {
         let (author, base_revision) = (it.author.clone(), it.base_revision);
         let sent = SubmittedDocument {
             author: author_of(&it.author)?,
+            forced: it.forced,
+            comment: comment_of(&it.comment)?,
             file_name: it.file_name,
             text: it.document,
             effective_at_ms: it.effective_at_ms,
@@ -396,7 +450,13 @@ impl DirectoryService for Api {
             source_sha256: String::new(),
             cell_count: self.platform.log.cell_count(),
         };
-        let order = Box::new(ApplyRequest { document: None, command, traceparent });
+        let order = Box::new(ApplyRequest {
+            document: None,
+            command,
+            forced: false,
+            comment: String::new(),
+            traceparent,
+        });
         let planned = match it.dry_run {
             true => self.gate.ask(|answer| OwnerRequest::Plan { order, answer }).await?,
             false => self.gate.ask(|answer| OwnerRequest::Apply { order, answer }).await?,
@@ -442,7 +502,7 @@ fn told(
     }
 }
 
-fn change(it: core::Change) -> pb::Change {
+pub(crate) fn change(it: core::Change) -> pb::Change {
     pb::Change {
         kind: match it.kind {
             core::ChangeKind::Added => pb::ChangeKind::Added,

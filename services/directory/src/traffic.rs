@@ -43,13 +43,8 @@ impl TrafficService for Sites {
         _: Request<pb::GetTrafficRequest>,
     ) -> Result<Response<pb::GetTrafficResponse>, Status> {
         let now = self.platform.clock.now();
-        let (send, told) = tokio::sync::oneshot::channel();
-        let read = Box::new(move |keys: &trunkline_runtime::keys::Keys| {
-            let traffic = keys.directory().traffic();
-            drop(send.send(traffic.map(|it| answer(it, now)).unwrap_or_default()));
-        });
-        self.gate.ask(|answer| OwnerRequest::Read { read, answer }).await?;
-        told.await.map(Response::new).map_err(|_| Status::internal("nothing was read"))
+        let read = move |state: &crate::owner::State| state.directory().traffic().map(|it| answer(it, now));
+        Ok(Response::new(self.gate.inspect(read).await?.unwrap_or_default()))
     }
 
     async fn move_traffic(

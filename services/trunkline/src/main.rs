@@ -48,6 +48,8 @@ enum Command {
     Serve(server::dev::ServeArgs),
     /// Show what a configuration document would change, and apply it.
     Apply(config::apply::ApplyArgs),
+    /// Print the configuration in force as a document, or its history.
+    Get(config::get::GetArgs),
     /// Validate a configuration document, without a cluster.
     Check(config::check::CheckArgs),
     /// Try the IVR flows of a configuration document without a phone.
@@ -157,6 +159,7 @@ fn main() -> ExitCode {
             Command::Dev(args) => server::dev::run(args).await,
             Command::Serve(args) => server::dev::serve(args).await,
             Command::Apply(args) => config::apply::run(args).await,
+            Command::Get(args) => config::get::run(args).await,
             Command::Check(args) => config::check::run(&args),
             Command::Flow(config::flow::FlowCommand::Try(args)) => config::flow::run(&args),
             Command::Prompts(args) => config::prompts::run(&args),

@@ -12,7 +12,7 @@ use encoding_rs::{Encoding, UTF_8, UTF_16BE, UTF_16LE, WINDOWS_1252};
 use flate2::read::MultiGzDecoder;
 
 use crate::table::fault::Fault;
-use crate::table::workbook;
+use crate::table::{rows, workbook};
 
 /// A log may have so many bytes when it is unpacked.
 pub const BYTES_MAX: usize = 2_000_000_000;
@@ -90,6 +90,15 @@ impl Text {
         }
         let sheet = |(sheet, text)| Self { name: format!("{name}[{sheet}]"), text, has_siblings: true };
         Ok(sheets.into_iter().map(sheet).collect())
+    }
+
+    /// What may stand between two fields.
+    pub const SEPARATORS: [char; 4] = rows::SEPARATORS;
+
+    /// The rows that are not empty, each with the number of its line: its fields, or why it cannot be split.
+    pub fn rows(&self, separator: char) -> impl Iterator<Item = (usize, Result<Vec<String>, String>)> {
+        let owned = |fields: Vec<Cow<'_, str>>| fields.into_iter().map(Cow::into_owned).collect();
+        rows::Rows::new(&self.text, separator).map(move |(line, fields)| (line, fields.map(owned)))
     }
 
     fn only(name: &str, sheets: Vec<Self>) -> Result<Self, Fault> {

@@ -49,7 +49,18 @@ const LAYERS: &[(&str, &[&str])] = &[
             "trunkline-runtime",
         ],
     ),
-    ("services/directory", BELOW_SERVICES),
+    // It tries flows on media's state machine, and reads spreadsheets with the reader of call records.
+    (
+        "services/directory",
+        &[
+            "trunkline-model",
+            "trunkline-directory-rules",
+            "trunkline-media-rules",
+            "trunkline-proto",
+            "trunkline-replay",
+            "trunkline-runtime",
+        ],
+    ),
     (
         "services/gateway",
         &[

@@ -6,9 +6,7 @@
 use std::fmt::Display;
 use std::str::FromStr;
 
-use md5::{Digest, Md5};
 use serde_saphyr::{Location, Spanned};
-use sha2::Sha256;
 use trunkline_directory_rules::{DesiredState, Located, Problem};
 use trunkline_model::facts::{
     Agent, AlertThresholds, ApiKey, BlocklistEntry, Calendar, Company, Flow, NotReadyReason, Number,
@@ -20,11 +18,9 @@ use trunkline_model::vocabulary::{
 
 use super::numbers::{self, NumberPlan};
 use super::schema::{self, DocumentSchema, Text};
+use super::secrets::{KeptSecrets, sip_digests};
 use super::terms::Retention;
 use super::{Document, PlacedProblem, Places, scalars};
-
-/// The realm of SIP digests (RFC 7616): the operator's telephones know it by this name.
-pub const SIP_REALM: &str = "trunkline";
 
 /// What a number is expected to be.
 const COUNT: &str = "a count: 0 or more";
@@ -35,6 +31,7 @@ pub(super) struct Lower {
     problems: Vec<Problem>,
     pub(super) time_zone: String,
     pub(super) number_plan: Option<NumberPlan>,
+    pub(super) kept_secrets: KeptSecrets,
 }
 
 pub(super) fn lower(document: &schema::Document) -> Result<Document, Vec<PlacedProblem>> {
@@ -89,7 +86,7 @@ pub(super) fn lower(document: &schema::Document) -> Result<Document, Vec<PlacedP
     }
     let known_revision = lower.whole("", "revision", document.revision.as_ref(), "a revision");
     if lower.problems.is_empty() {
-        Ok(Document { wanted, known_revision, places: lower.places })
+        Ok(Document { wanted, known_revision, kept_secrets: lower.kept_secrets, places: lower.places })
     } else {
         Err(lower.places.place(&lower.problems))
     }
@@ -235,7 +232,7 @@ impl Lower {
         })
     }
 
-    fn operator(&mut self, at: &str, node: &schema::Operator) -> Operator {
+    pub(super) fn operator(&mut self, at: &str, node: &schema::Operator) -> Operator {
         Operator {
             operator_id: self.id(at, "id", &node.id),
             name: self.text(at, "name", &node.name),
@@ -280,11 +277,11 @@ impl Lower {
         self.one(format!("{at}.alerts"), node, read).wanted
     }
 
-    fn team(&mut self, at: &str, node: &schema::Team) -> Team {
+    pub(super) fn team(&mut self, at: &str, node: &schema::Team) -> Team {
         Team { team_id: self.id(at, "id", &node.id), name: self.text(at, "name", &node.name) }
     }
 
-    fn prompt(&mut self, at: &str, node: &schema::Prompt) -> Prompt {
+    pub(super) fn prompt(&mut self, at: &str, node: &schema::Prompt) -> Prompt {
         let audio = self.texts(&format!("{at}.audio"), &node.audio);
         Prompt { name: self.text(at, "name", &node.name), music: node.music, audio }
     }
@@ -296,11 +293,11 @@ impl Lower {
         }
     }
 
-    fn skill(&mut self, at: &str, node: &schema::Skill) -> Skill {
+    pub(super) fn skill(&mut self, at: &str, node: &schema::Skill) -> Skill {
         Skill { skill_id: self.id(at, "id", &node.id), name: self.text(at, "name", &node.name) }
     }
 
-    fn calendar(&mut self, at: &str, node: &schema::Calendar) -> Calendar {
+    pub(super) fn calendar(&mut self, at: &str, node: &schema::Calendar) -> Calendar {
         let calendar_id = self.id(at, "id", &node.id);
         self.found(&format!("{at}.open"), node.open.referenced);
         let mut open = Vec::new();
@@ -322,7 +319,7 @@ impl Lower {
         Calendar { calendar_id, name, time_zone, open, closed_dates, open_dates }
     }
 
-    fn company(&mut self, at: &str, node: &schema::Company) -> Company {
+    pub(super) fn company(&mut self, at: &str, node: &schema::Company) -> Company {
         let retention = node.retention.as_ref();
         let retention =
             retention.map(|node| self.one(format!("{at}.retention"), node, Self::retention).wanted);
@@ -372,7 +369,7 @@ impl Lower {
         }
     }
 
-    fn queue(&mut self, at: &str, node: &schema::Queue, company_id: &CompanyId) -> Queue {
+    pub(super) fn queue(&mut self, at: &str, node: &schema::Queue, company_id: &CompanyId) -> Queue {
         Queue {
             queue_id: self.id(at, "id", &node.id),
             company_id: company_id.clone(),
@@ -437,7 +434,7 @@ impl Lower {
         })
     }
 
-    fn flow(&mut self, at: &str, node: &schema::Flow, company_id: &CompanyId) -> Flow {
+    pub(super) fn flow(&mut self, at: &str, node: &schema::Flow, company_id: &CompanyId) -> Flow {
         let queue_id = self.id(at, "queue", &node.queue);
         Flow {
             steps: self.flow_steps(&format!("{at}.steps"), &node.steps, &queue_id),
@@ -461,7 +458,7 @@ impl Lower {
         }
     }
 
-    fn number(&mut self, at: &str, node: &schema::Number, company_id: &CompanyId) -> Number {
+    pub(super) fn number(&mut self, at: &str, node: &schema::Number, company_id: &CompanyId) -> Number {
         Number {
             number: self.number_of(at, &node.number),
             company_id: company_id.clone(),
@@ -469,7 +466,7 @@ impl Lower {
         }
     }
 
-    fn agent(&mut self, at: &str, node: &schema::Agent) -> Agent {
+    pub(super) fn agent(&mut self, at: &str, node: &schema::Agent) -> Agent {
         let sip_user = self.text(at, "sip_user", &node.sip_user);
         let (sip_ha1_md5, sip_ha1_sha256) = self.digests(at, node, &sip_user);
         Agent {
@@ -520,8 +517,11 @@ impl Lower {
                 if password.value.is_empty() {
                     self.problem(format!("{at}.sip_password"), "a password cannot be empty");
                 }
-                let secret = format!("{sip_user}:{SIP_REALM}:{}", password.value);
-                (hex::encode(Md5::digest(&secret)), hex::encode(Sha256::digest(&secret)))
+                sip_digests(sip_user, &password.value)
+            }
+            (None, None, None) if node.keep_secret => {
+                self.kept_secrets.0.insert(at.to_owned());
+                ("0".repeat(32), "0".repeat(64))
             }
             (None, Some(md5), Some(sha256)) => {
                 (self.text(at, "sip_ha1_md5", md5), self.text(at, "sip_ha1_sha256", sha256))
@@ -535,15 +535,22 @@ impl Lower {
     }
 
     fn api_key(&mut self, at: &str, node: &schema::ApiKey) -> ApiKey {
+        let key_sha256 = if node.keep_secret && node.key_sha256.referenced == Location::UNKNOWN {
+            self.kept_secrets.0.insert(at.to_owned());
+            // Two keys cannot have the same digest.
+            format!("{:064x}", self.kept_secrets.0.len())
+        } else {
+            self.text(at, "key_sha256", &node.key_sha256)
+        };
         ApiKey {
             name: self.text(at, "name", &node.name),
-            key_sha256: self.text(at, "key_sha256", &node.key_sha256),
+            key_sha256,
             company_id: node.company.as_ref().map(|node| self.id(at, "company", node)),
             ..ApiKey::default()
         }
     }
 
-    fn blocklist_entry(&mut self, at: &str, node: &schema::BlocklistEntry) -> BlocklistEntry {
+    pub(super) fn blocklist_entry(&mut self, at: &str, node: &schema::BlocklistEntry) -> BlocklistEntry {
         BlocklistEntry {
             number: match node.number.value.trim() {
                 BlocklistEntry::WITHHELD => {

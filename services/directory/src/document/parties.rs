@@ -8,7 +8,7 @@ use super::scalars;
 use super::schema::{self, Text};
 
 /// Why there is no VAT, with the category of EN 16931.
-const UNTAXED: [(&str, &str); 5] =
+pub(super) const UNTAXED: [(&str, &str); 5] =
     [("reverse_charge", "AE"), ("export", "G"), ("exempt", "E"), ("zero", "Z"), ("outside_scope", "O")];
 
 /// The details that sellers and companies have in common.

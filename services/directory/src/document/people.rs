@@ -16,6 +16,9 @@ impl Lower {
                 companies.push(company_id);
             }
         }
+        if node.keep_secret && node.password.is_none() {
+            self.kept_secrets.0.insert(at.to_owned());
+        }
         Person {
             login: self.text(at, "login", &node.login).trim().to_lowercase(),
             name: self.text(at, "name", &node.name),

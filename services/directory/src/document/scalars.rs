@@ -5,7 +5,7 @@ use trunkline_model::vocabulary::{Currency, Millis, Money};
 
 /// The units of a span, longest first: a span is written in this order, each at most once.
 const UNITS: [(&str, i64); 5] = [("d", 86_400_000), ("h", 3_600_000), ("m", 60_000), ("s", 1_000), ("ms", 1)];
-const WEEKDAYS: [&str; 7] = ["mon", "tue", "wed", "thu", "fri", "sat", "sun"];
+pub(super) const WEEKDAYS: [&str; 7] = ["mon", "tue", "wed", "thu", "fri", "sat", "sun"];
 
 /// Reads `250ms`, `4s`, `2m`, `8h`, `30d`, `1m30s`. Not negative.
 ///

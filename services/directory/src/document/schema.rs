@@ -333,12 +333,14 @@ parts! {
         skills: Vec<Text> = NOTHING, "list of `skl_german 7`";
         /// The user name of its telephone.
         sip_user: Text = NEEDED, "1 to 64 of A-Z, a-z, 0-9, `.`, `_`, `-`";
-        /// The password of its telephone. Only digests of it are stored. Needed, unless both digests are given.
+        /// The password of its telephone. Only digests of it are stored. Needed, unless both digests or `keep_secret` are given.
         sip_password: Option<Text> = NOTHING, "text";
         /// Instead of the password: MD5 of `USER:trunkline:PASSWORD`.
         sip_ha1_md5: Option<Text> = NOTHING, "32 hex digits";
         /// Instead of the password: SHA-256 of `USER:trunkline:PASSWORD`.
         sip_ha1_sha256: Option<Text> = NOTHING, "64 hex digits";
+        /// Instead of the password: the one in force stays. A new agent gets a random one, and can use the browser phone.
+        keep_secret: bool = "false", "`true` or `false`";
         /// The company whose contract by `signed_in_time` pays for this agent. It has nothing to do with `team`.
         team_company: Option<Text> = NOTHING, "`cmp_…`";
         /// What it serves. Without it, one call at a time.
@@ -363,6 +365,8 @@ parts! {
         name: Text = NEEDED, "text";
         /// SHA-256 of the key.
         key_sha256: Text = NEEDED, "64 hex digits";
+        /// Instead of `key_sha256`: the key in force stays.
+        keep_secret: bool = "false", "`true` or `false`";
         /// The one company that it may see. Without it, it is the operator's own.
         company: Option<Text> = NOTHING, "`cmp_…`";
     }
@@ -396,6 +400,8 @@ parts! {
         /// The hash of the first password, made by `trunkline password`. One that the person chose in the portal counts instead.
         /// Without it, an administrator gives the person a link to choose one.
         password: Option<Text> = NOTHING, "`$argon2id$…`";
+        /// Instead of `password`: the one in force stays.
+        keep_secret: bool = "false", "`true` or `false`";
         /// The person at an identity provider that `gateway.providers` names.
         subject: Option<Text> = NOTHING, "`corp:00u1a2b3`";
     }

@@ -3,7 +3,6 @@ use crate::common;
 
 use common::{GOOD, told};
 use expect_test::expect;
-use trunkline_directory::document::Document;
 
 #[test]
 fn an_announcement_says_when_how_often_and_what() {
@@ -13,7 +12,7 @@ fn an_announcement_says_when_how_often_and_what() {
     let good =
         announcing("{ after: 30s, every: 60s, prompt: custom/press_one }, { after: 2m, prompt: sorry }");
     assert_eq!(told(&good), "");
-    let queue = Document::read(&good).unwrap().wanted.queues.swap_remove(0).wanted;
+    let queue = crate::common::read(&good).wanted.queues.swap_remove(0).wanted;
     let said = queue.announcements.iter().map(|it| (it.after_ms.0, it.every_ms.0, it.prompt.as_str()));
     assert_eq!(said.collect::<Vec<_>>(), [(30_000, 60_000, "custom/press_one"), (120_000, 0, "sorry")]);
     expect![[r#"

@@ -2,7 +2,6 @@
 use crate::common;
 
 use common::{GOOD, told};
-use trunkline_directory::document::Document;
 use trunkline_model::vocabulary::Channel;
 
 /// The good document with what Anna serves.
@@ -13,7 +12,7 @@ fn serving(rules: &str) -> String {
 #[test]
 fn what_an_agent_serves_at_once_is_kept() {
     let rules = "      - channel: voice\n      - {channel: chat, capacity: 3, interrupted_by: [voice]}\n";
-    let wanted = Document::read(&serving(rules)).unwrap().wanted;
+    let wanted = crate::common::read(&serving(rules)).wanted;
     let served: Vec<_> =
         wanted.agents[0].wanted.channels.iter().map(|it| (it.channel, it.capacity)).collect();
     assert_eq!(served, [(Channel::Voice, 1), (Channel::Chat, 3)]);

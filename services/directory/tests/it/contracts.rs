@@ -50,14 +50,14 @@ minimum: { amount: 2500.00 EUR, prorated: true }
 "#;
 
 fn contract(text: &str) -> Contract {
-    Document::read(text).unwrap().wanted.contracts.swap_remove(0).wanted.contract
+    crate::common::read(text).wanted.contracts.swap_remove(0).wanted.contract
 }
 
 #[test]
 fn a_contract_has_several_prices_and_a_plan_says_them_in_words() {
     let text = paying(SEVERAL);
     assert_eq!(told(&text), "");
-    let wanted = Document::read(&text).unwrap().wanted;
+    let wanted = crate::common::read(&text).wanted;
     let changes = plan(&Directory::default(), &wanted, Timestamp(1_793_577_600_000), 1).unwrap().changes;
     let change = changes.iter().find(|it| it.key.starts_with("ctr_aurora")).unwrap();
     expect!["version 1, prices calls 0.48 EUR per 1m (contact_time), counts talk and hold, in 30s/6s, shorter than 10s free, 8h20m a month free, 0.45 EUR above 166h40m and 0.40 EUR above 833h20m, sales 18.00 EUR each (results), with sale, messages 5.00 EUR per 100 (messages), carrier 110% of the cost"].assert_eq(&change.detail);

@@ -34,7 +34,7 @@ fn the_document_of_the_demo_has_no_problem() {
 
 #[test]
 fn what_is_left_out_has_its_default_and_what_is_said_is_kept() {
-    let wanted = Document::read(GOOD).unwrap().wanted;
+    let wanted = crate::common::read(GOOD).wanted;
     let queue = &wanted.queues[1].wanted;
     assert_eq!(
         (queue.priority, queue.wrap_up_ms.0, queue.waiting_count_max, queue.reoffer_after_ms.0),
@@ -69,7 +69,7 @@ fn with_rules() -> String {
 
 #[test]
 fn what_follows_a_contact_and_a_missed_offer_is_kept() {
-    let wanted = Document::read(&with_rules()).unwrap().wanted;
+    let wanted = crate::common::read(&with_rules()).wanted;
     let queue = &wanted.queues[0].wanted;
     assert_eq!(queue.wrap_up_mode, WrapUpMode::OnRequest);
     assert!(queue.wrap_up_code_required);
@@ -88,7 +88,7 @@ fn what_a_company_may_take_is_kept() {
     let company = "    service_level_threshold: 20s\n";
     let share =
         "    guaranteed_agents: 4\n    quota_agents: 20\n    agents_max: 30\n    waiting_count_max: 500\n";
-    let wanted = Document::read(&GOOD.replacen(company, &format!("{company}{share}"), 1)).unwrap().wanted;
+    let wanted = crate::common::read(&GOOD.replacen(company, &format!("{company}{share}"), 1)).wanted;
     let kept = wanted.companies[0].wanted.share;
     assert_eq!((kept.guaranteed_agent_count, kept.quota_agent_count), (4, 20));
     assert_eq!((kept.agent_count_max, kept.waiting_count_max), (30, 500));
@@ -109,7 +109,7 @@ fn a_wrap_up_mode_and_a_code_are_words_of_a_list() {
 
 #[test]
 fn a_password_is_kept_as_its_digests_alone() {
-    let wanted = Document::read(GOOD).unwrap().wanted;
+    let wanted = crate::common::read(GOOD).wanted;
     let anna = &wanted.agents[0].wanted;
     // printf '1001:trunkline:correct horse' | md5sum, sha256sum
     assert_eq!(anna.sip_ha1_md5, "602dc7b3928a149b0774b9ae73853fdf");
@@ -404,7 +404,7 @@ fn every_problem_is_told_at_once_in_order_of_place() {
 #[test]
 fn a_document_that_is_too_large_too_deep_or_a_bomb_is_refused_soon() {
     expect![[r#"
-        0:0 a document has at most 1048576 bytes, this has 1050727
+        0:0 a document has at most 3145728 bytes, this has 3147879
     "#]]
     .assert_eq(&told(&format!("{GOOD}# {}", "x".repeat(DOCUMENT_BYTES_MAX))));
     expect![[r#"
@@ -444,7 +444,7 @@ fn an_overflow_is_a_way_out_to_a_queue() {
     let queue = "        wrap_up: 30s\n";
     let plan = |steps: &str| {
         let document = GOOD.replacen(queue, &format!("{queue}        steps:\n          - {steps}\n"), 1);
-        Document::read(&document).unwrap().wanted.queues.swap_remove(0).wanted.plan
+        crate::common::read(&document).wanted.queues.swap_remove(0).wanted.plan
     };
     let short = plan("{ after: 1m, overflow: que_rest }");
     assert_eq!(short, plan("{ after: 1m, to: { queue: que_rest } }"));
@@ -460,7 +460,7 @@ fn example(page: &str) -> &str {
 fn the_example_of_the_docs_can_be_applied_and_means_what_the_docs_say() {
     let text = example(include_str!("../../../../docs/configuration.md"));
     assert_eq!(told(text), "");
-    let wanted = Document::read(text).unwrap().wanted;
+    let wanted = crate::common::read(text).wanted;
     assert_eq!(wanted.numbers[0].wanted.number.reveal(), "+493055501001");
     let blocked: Vec<_> = wanted.blocklist.iter().map(|it| it.wanted.key()).collect();
     assert_eq!(blocked, ["+493055506666", "withheld/cmp_aurora"]);
@@ -499,8 +499,7 @@ fn a_default_that_is_written_down_changes_nothing() {
         ("companies[].queues[]", "        offer_timeout: 15s\n        wrap_up: 30s\n", "        "),
         ("agents[]", "    name: Bert\n", "    "),
     ];
-    let (mut written, without) =
-        (0, Document::read(&GOOD.replacen("        wrap_up: 30s\n", "", 1)).unwrap());
+    let (mut written, without) = (0, crate::common::read(&GOOD.replacen("        wrap_up: 30s\n", "", 1)));
     for (place, line, indent) in parts {
         let part = reference().find(|part| part.place == place).unwrap();
         for key in part.keys.iter().filter(|key| ![NEEDED, NOTHING].contains(&key.default)) {
@@ -552,7 +551,7 @@ fn people_are_read_with_their_logins_in_small_letters_and_told_what_is_wrong() {
         "    role: manager\n    companies: [cmp_aurora, cmp_aurora]\n    language: de\n    password: {hash}\n"
     ));
     assert_eq!(told(&good), "");
-    let ines = &Document::read(&good).unwrap().wanted.people[0].wanted;
+    let ines = &crate::common::read(&good).wanted.people[0].wanted;
     assert_eq!((ines.login.as_str(), ines.companies.len()), ("ines@aurora.example", 1));
     let problems = told(&person("    role: boss\n    password: x\n"));
     expect![[r#"

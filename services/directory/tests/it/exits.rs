@@ -3,7 +3,6 @@ use crate::common;
 
 use common::{GOOD, told};
 use expect_test::{Expect, expect};
-use trunkline_directory::document::Document;
 use trunkline_model::vocabulary::Destination;
 
 /// The good document with these ways out of its first queue, the first in line 27.
@@ -27,7 +26,7 @@ fn each_way_out_says_what_opens_it_and_where_it_leads() {
         "key: \"#\"",
     ]);
     assert_eq!(told(&document), "");
-    let exits = Document::read(&document).unwrap().wanted.queues.swap_remove(0).wanted.plan.exits;
+    let exits = crate::common::read(&document).wanted.queues.swap_remove(0).wanted.plan.exits;
     let said = exits.iter().map(|it| format!("{} {} {}", it.when, it.after_ms.0, it.to));
     assert_eq!(
         said.collect::<Vec<_>>(),
@@ -95,7 +94,7 @@ fn a_callback_says_how_and_what_it_leaves_out_has_its_default() {
         "  trunks: [{ id: trk_a, address: 192.0.2.1 }, { id: trk_b, address: sip.example.net:5060 }]\n";
     let document = document.replacen(operator, &format!("{operator}{trunks}"), 1);
     assert_eq!(told(&document), "");
-    let exits = Document::read(&document).unwrap().wanted.queues.swap_remove(0).wanted.plan.exits;
+    let exits = crate::common::read(&document).wanted.queues.swap_remove(0).wanted.plan.exits;
     let terms = exits.iter().map(|it| match &it.to {
         Destination::Callback(it) => format!(
             "{} first, {} times, {} s apart, {}-{}, {:?}",
@@ -141,7 +140,7 @@ fn a_message_may_be_left_at_a_way_out_and_when_a_flow_is_closed() {
         |to: &str| document.replacen(calendar, &format!("{calendar}        closed_to: {to}\n"), 1);
     let document = closed_to("{ voicemail: { max: 10s } }");
     assert_eq!(told(&document), "");
-    let wanted = Document::read(&document).unwrap().wanted;
+    let wanted = crate::common::read(&document).wanted;
     let exits = wanted.queues[0].wanted.plan.exits.iter().map(|it| &it.to);
     let terms = exits.chain(&wanted.flows[0].wanted.closed_to).map(|to| match to {
         Destination::Voicemail(it) => (it.prompt.as_str(), it.length_ms_max.0),

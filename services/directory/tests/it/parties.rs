@@ -1,7 +1,6 @@
 //! What a document says of the parties of invoices, and where each mistake is told.
 
 use expect_test::{Expect, expect};
-use trunkline_directory::document::Document;
 use trunkline_directory_rules::{Directory, notices, plan};
 use trunkline_model::facts::InvoiceProfile;
 use trunkline_model::kernel::Projection;
@@ -40,8 +39,8 @@ fn an_invoice_s_parties_are_read_and_planned_in_words() {
     );
     let text = with(SELLER, &company);
     assert_eq!(told(&text), "");
-    let wanted = Document::read(&text).unwrap().wanted;
-    let before = Document::read(GOOD).unwrap().wanted;
+    let wanted = crate::common::read(&text).wanted;
+    let before = crate::common::read(GOOD).wanted;
     let mut directory = Directory::default();
     let first = plan(&directory, &before, Timestamp(0), 1).unwrap();
     let facts = std::iter::once(samples::revision(1, 0)).chain(first.facts);
@@ -69,7 +68,7 @@ fn vat_is_a_rate_or_the_reason_why_there_is_none() {
         let text = with(SELLER, &company);
         match told(&text) {
             none if none.is_empty() => {
-                let wanted = Document::read(&text).unwrap().wanted;
+                let wanted = crate::common::read(&text).wanted;
                 let it = wanted.companies[0].wanted.invoicing.clone().unwrap();
                 format!("{} {}", it.vat_category, it.vat_rate_milli_percent)
             }
@@ -175,7 +174,7 @@ fn a_profile_is_refused_until_both_parties_have_what_it_requires() {
 
     let by_email = format!("{belgian}, profile: xrechnung, electronic_address: ap@aurora.example");
     assert_eq!(reasons(SELLER, &by_email), "");
-    let wanted = Document::read(&with(SELLER, &format!("seller: sel_north, {by_email}"))).unwrap().wanted;
+    let wanted = crate::common::read(&with(SELLER, &format!("seller: sel_north, {by_email}"))).wanted;
     assert_eq!(wanted.companies[0].wanted.invoicing.as_ref().unwrap().profile, InvoiceProfile::Xrechnung);
 }
 
@@ -192,7 +191,7 @@ fn a_script_that_needs_another_font_is_noticed() {
     let noticed = |street: &str| {
         let invoicing =
             format!("seller: sel_north, address: {{ street: {street}, city: A, country: DE }}, vat: 19 %");
-        let wanted = Document::read(&with(SELLER, &invoicing)).unwrap().wanted;
+        let wanted = crate::common::read(&with(SELLER, &invoicing)).wanted;
         let of_invoicing = notices(&wanted).into_iter().filter(|it| it.path == "companies[0].invoicing");
         of_invoicing.map(|it| it.reason).collect::<String>()
     };

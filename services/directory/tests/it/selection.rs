@@ -3,7 +3,6 @@ use crate::common;
 
 use common::{GOOD, told};
 use expect_test::expect;
-use trunkline_directory::document::Document;
 
 /// The good document whose first queue says this.
 fn saying(text: &str) -> String {
@@ -14,7 +13,7 @@ fn saying(text: &str) -> String {
 fn a_queue_says_at_how_many_phones_its_contacts_ring() {
     let ring = |text: &str| {
         let document = saying(&format!("ring: {{ {text} }}"));
-        let ring = Document::read(&document).unwrap().wanted.queues[0].wanted.plan.ring;
+        let ring = crate::common::read(&document).wanted.queues[0].wanted.plan.ring;
         assert_eq!(told(&document), "");
         (ring.at_once, ring.one_more_every_ms.0, ring.most)
     };
@@ -33,7 +32,7 @@ fn a_strategy_may_be_called_what_others_call_it() {
     let plan = |text: &str| {
         let document = saying(text);
         assert_eq!(told(&document), "");
-        let plan = Document::read(&document).unwrap().wanted.queues[0].wanted.plan.clone();
+        let plan = crate::common::read(&document).wanted.queues[0].wanted.plan.clone();
         (plan.selection.strategy.as_str(), plan.selection.idle_since.as_str(), plan.ring.at_once)
     };
     assert_eq!(plan("strategy: ringall"), ("longest_idle", "available", 32));

@@ -1,7 +1,6 @@
 //! SLA terms, retention and agents' names in a configuration document.
 
 use expect_test::{Expect, expect};
-use trunkline_directory::document::Document;
 use trunkline_model::vocabulary::{
     CountedWhen, Millis, ServiceLevel, Term, TermMetric, TermPeriod, Treatment,
 };
@@ -48,7 +47,7 @@ fn a_term_is_read_with_its_definition() {
         1,
     );
     assert_eq!(told(&text), "");
-    let wanted = Document::read(&text).unwrap().wanted;
+    let wanted = crate::common::read(&text).wanted;
     let company = &wanted.companies[0].wanted;
     let month = Term::new("80 % within 30 s", TermMetric::ServiceLevel, TermPeriod::Month);
     let positive = ServiceLevel::preset("cisco_positive").unwrap();

@@ -1,6 +1,7 @@
 //! `trunkline apply`: what would change, then the change. Also what is planned for later.
 
 mod in_use;
+mod restore;
 
 use std::io::{BufRead, IsTerminal, Write};
 use std::path::PathBuf;
@@ -20,7 +21,7 @@ use crate::{Failure, table};
 #[derive(Args)]
 pub(crate) struct ApplyArgs {
     /// The document, YAML.
-    #[arg(short, long, required_unless_present_any = ["planned", "withdraw"])]
+    #[arg(short, long, required_unless_present_any = ["planned", "withdraw", "restore"])]
     file: Option<PathBuf>,
     /// The author to record; the login name when absent, or `unknown`.
     #[arg(long, env = "TRUNKLINE_AUTHOR")]
@@ -37,6 +38,15 @@ pub(crate) struct ApplyArgs {
     /// Withdraw a planned revision, with all others of its date. With a document, that takes its place.
     #[arg(long, value_name = "REVISION")]
     withdraw: Option<u64>,
+    /// Go back to the configuration of this revision. People, API keys and passwords stay as they are.
+    #[arg(long, value_name = "REVISION", conflicts_with_all = ["file", "planned", "withdraw"])]
+    restore: Option<u64>,
+    /// Let the definitions in the document override what the portal changed last.
+    #[arg(long, requires = "file")]
+    force: bool,
+    /// Why the revision is made, for the history.
+    #[arg(long, default_value = "", hide_default_value = true)]
+    comment: String,
     /// Refuse a document that removes anything.
     #[arg(long)]
     no_removals: bool,
@@ -84,6 +94,7 @@ pub(crate) async fn run(mut args: ApplyArgs) -> Result<(), Failure> {
     match document {
         Some(document) => cluster.apply(&args, document, effective_at_ms).await,
         None if args.planned => cluster.list(args.json).await,
+        None if args.restore.is_some() => restore::run(&cluster, &args, effective_at_ms).await,
         None => cluster.withdraw(&args).await,
     }
 }
@@ -127,7 +138,7 @@ impl Cluster {
         let file_name = args.file.as_ref().map(|file| file.display().to_string()).unwrap_or_default();
         let withdraws_revision = args.withdraw.unwrap_or(0);
         let request = pb::PlanDirectoryRequest {
-            forced: false,
+            forced: args.force,
             file_name: file_name.clone(),
             document: document.clone(),
             effective_at_ms,
@@ -162,8 +173,8 @@ impl Cluster {
             && terminal
             && ask(&plan.changes, &mut std::io::stdin().lock(), &mut std::io::stderr())?;
         let request = pb::ApplyDirectoryRequest {
-            forced: false,
-            comment: String::new(),
+            forced: args.force,
+            comment: args.comment.clone(),
             file_name,
             document,
             author: self.author.clone(),
@@ -257,7 +268,7 @@ fn named(it: &pb::Change) -> String {
     format!("{} {}", it.subject_kind.replace('_', " "), it.subject_key)
 }
 
-fn refused(address: &str, status: &tonic::Status) -> Failure {
+pub(super) fn refused(address: &str, status: &tonic::Status) -> Failure {
     if status.code() == tonic::Code::Unauthenticated {
         let why = status.message().split(';').next().unwrap_or_default();
         return Failure::world(format!(
@@ -300,11 +311,11 @@ fn word(change: &pb::Change) -> &'static str {
     }
 }
 
-fn as_json(it: &pb::Change) -> serde_json::Value {
+pub(super) fn as_json(it: &pb::Change) -> serde_json::Value {
     serde_json::json!({"change": word(it), "kind": it.subject_kind, "key": it.subject_key, "detail": it.detail})
 }
 
-fn rendered(changes: &[pb::Change]) -> String {
+pub(super) fn rendered(changes: &[pb::Change]) -> String {
     let row = |it: &pb::Change| {
         vec![word(it).into(), it.subject_kind.clone(), it.subject_key.clone(), it.detail.clone()]
     };

@@ -6,21 +6,14 @@ use std::path::PathBuf;
 
 use clap::{Args, Subcommand};
 use trunkline_directory::document::Document;
+use trunkline_directory::trial::{TrialCall, try_flow};
 use trunkline_directory_rules::{ApplyRevision, Directory, problems};
-use trunkline_media_rules::{
-    Answer, Contact, Customer, DestinationResolver, IncomingCall, Input, Output, Plan, Question, shown_as,
-};
-use trunkline_model::facts::{ContactFact, Flow};
-use trunkline_model::kernel::{Decider, Engine, replay};
-use trunkline_model::vocabulary::{
-    ContactId, FlowId, FlowStep, Key, LegId, Millis, NodeId, PhoneNumber, StepAction, Timestamp,
-};
+use trunkline_media_rules::shown_as;
+use trunkline_model::kernel::{Decider, replay};
+use trunkline_model::vocabulary::{FlowId, PhoneNumber, Timestamp};
 
 use crate::Failure;
 use crate::config::check::{read, refuse};
-
-/// Steps of a caller who does nothing but wait, at most.
-const SILENT_MAX: u32 = 1_000;
 
 #[derive(Subcommand)]
 pub(crate) enum FlowCommand {
@@ -50,12 +43,14 @@ pub(crate) struct TryArgs {
 pub(crate) fn run(args: &TryArgs) -> Result<(), Failure> {
     let name = args.file.display().to_string();
     let text = read(&args.file)?;
-    let document = Document::read(&text).map_err(|found| refuse(&name, &found))?;
+    let mut document = Document::read(&text).map_err(|found| refuse(&name, &found))?;
     let now = at(args.at.as_deref(), &document.wanted.operator.wanted.time_zone)?;
     let found = document.place(&problems(&document.wanted, now));
     if !found.is_empty() {
         return Err(refuse(&name, &found));
     }
+    // Their audio is in a cluster, and a trial plays none.
+    document.wanted.prompts.clear();
     let command = ApplyRevision {
         wanted: Some(document.wanted),
         withdraws: None,
@@ -88,8 +83,21 @@ pub(crate) fn run(args: &TryArgs) -> Result<(), Failure> {
         }
     };
     let flow = flow.ok_or_else(|| Failure::usage("the document has no such flow"))?;
-    Player { directory: &directory, caller, now, contact: Contact::default(), serial: 0, silent: false }
-        .play(flow, dialled)
+    let (company, queue) = (directory.company(&flow.company_id, now), directory.queue(&flow.queue_id, now));
+    if let (Some(company), Some(queue)) = (company, queue) {
+        println!("{} of {}", flow.flow_id, shown_as(company, queue));
+    }
+    // A trial is a function of its replies: after each one it is played again, and only its new steps are shown.
+    let (call, mut replies, mut shown) = (TrialCall { caller, dialled, at: now }, Vec::new(), 0);
+    loop {
+        let mut steps = try_flow(&directory, flow, &call, &replies).map_err(Failure::usage)?;
+        let question = steps.pop_if(|it| it.asks());
+        steps.iter().skip(shown).for_each(|it| println!("{}", it.text));
+        let Some(question) = question else { return Ok(()) };
+        replies.push(asked(&question.text)?);
+        // The question and its reply are on the screen.
+        shown = steps.len() + 2;
+    }
 }
 
 /// The time of a call, on the clock of the operator.
@@ -102,137 +110,6 @@ fn at(text: Option<&str>, time_zone: &str) -> Result<Timestamp, Failure> {
     Ok(Timestamp(zoned.timestamp().as_millisecond()))
 }
 
-struct Player<'a> {
-    directory: &'a Directory,
-    caller: PhoneNumber,
-    now: Timestamp,
-    contact: Contact,
-    /// Numbers the legs to external numbers.
-    serial: u32,
-    /// Whether the caller lets the question pass that it just heard.
-    silent: bool,
-}
-
-impl Player<'_> {
-    fn play(mut self, flow: &Flow, dialled: Option<PhoneNumber>) -> Result<(), Failure> {
-        let (directory, now) = (self.directory, self.now);
-        let company = directory.company(&flow.company_id, now);
-        let queue = directory.queue(&flow.queue_id, now);
-        let (Some(company), Some(queue)) = (company, queue) else {
-            return Err(Failure::usage("the flow has no company or no queue"));
-        };
-        println!("{} of {}", flow.flow_id, shown_as(company, queue));
-        let leg = leg(0);
-        let service = DestinationResolver::new(directory, now, &|| leg.clone()).service(company, flow, queue);
-        let name = "the names are ids";
-        let invited = IncomingCall {
-            contact_id: ContactId::from_name("try").expect(name),
-            node_id: NodeId::from_name("try").expect(name),
-            leg_id: leg.clone(),
-            sip_call_id: String::new(),
-            caller: Some(self.caller.clone()),
-            dialled,
-            forwarded_by: None,
-            directory_revision: 1,
-            plan: Plan::Serve(Box::new(service)),
-        };
-        let mut next = Input::Invited(Box::new(invited));
-        for _ in 0..SILENT_MAX {
-            self.contact.handle(self.now, next);
-            let (mut playing, mut answer) = (false, None);
-            while let Some(output) = self.contact.poll() {
-                match output {
-                    Output::Play { prompt } => {
-                        println!("hears {prompt}");
-                        playing = true;
-                    }
-                    Output::Language { language } => println!("hears prompts in {language} from now on"),
-                    Output::Note { text } => println!("agents read: {text}"),
-                    Output::Ask { number, question } => {
-                        answer = Some(Input::Answered { number, answer: self.answer(&question)? });
-                    }
-                    output => {
-                        if let Some(end) = end(&output) {
-                            println!("{end}");
-                            return Ok(());
-                        }
-                    }
-                }
-            }
-            next = match answer {
-                Some(answer) => answer,
-                None => self.pressed(playing)?,
-            };
-        }
-        Err(Failure::world("the flow does not end"))
-    }
-
-    /// What the caller does next.
-    fn pressed(&mut self, playing: bool) -> Result<Input, Failure> {
-        let silent = std::mem::take(&mut self.silent);
-        let keys = match self.contact.step_that_asks() {
-            Some(step) if !silent => {
-                let keys = asked(&may_press(step))?;
-                self.silent = playing && keys.is_empty();
-                keys
-            }
-            _ => String::new(),
-        };
-        let mut keys = keys.chars().filter(|it| !it.is_whitespace()).map(|it| it.to_string());
-        if let Some(first) = keys.next() {
-            let key = |text: &str| {
-                text.to_ascii_uppercase().parse::<Key>().map_err(|error| Failure::usage(error.to_string()))
-            };
-            let mut last = key(&first)?;
-            for text in keys {
-                self.contact.handle(self.now, Input::Key(last));
-                last = key(&text)?;
-            }
-            return Ok(Input::Key(last));
-        }
-        if playing {
-            return Ok(Input::PromptFinished { played_ms: Millis(1_000) });
-        }
-        self.now = self.contact.next_timeout().unwrap_or(self.now).max(self.now);
-        Ok(Input::Tick)
-    }
-
-    fn answer(&mut self, question: &Question) -> Result<Answer, Failure> {
-        Ok(match question {
-            Question::Way(to) => {
-                self.serial += 1;
-                let leg = leg(self.serial);
-                let leg = || leg.clone();
-                match DestinationResolver::new(self.directory, self.now, &leg)
-                    .onward(to, Some(self.caller.reveal()))
-                {
-                    Ok(way) => Answer::Way(Some(Box::new(way))),
-                    Err(missing) => {
-                        println!("cannot go to {to}: {missing}");
-                        Answer::Way(None)
-                    }
-                }
-            }
-            Question::Hours(calendar_id) => {
-                let open = self.directory.open(calendar_id, self.now);
-                println!("{calendar_id} is {}", if open { "open" } else { "closed" });
-                Answer::Hours { open }
-            }
-            Question::Customer { url, .. } => {
-                let answer = asked(&format!("{url} answers (nothing for no answer)"))?;
-                let customer = Customer { answer: answer.trim().to_owned(), ..Customer::default() };
-                Answer::Customer(
-                    (!customer.answer.is_empty()).then_some(customer).ok_or_else(|| "no answer".to_owned()),
-                )
-            }
-        })
-    }
-}
-
-fn leg(serial: u32) -> LegId {
-    LegId::from_name(&format!("try-{serial}")).expect("letters and digits are a name")
-}
-
 /// Asks for a line. One that comes from a file is shown, as the terminal shows what is typed.
 fn asked(question: &str) -> Result<String, Failure> {
     print!("{question}: ");
@@ -243,34 +120,4 @@ fn asked(question: &str) -> Result<String, Failure> {
         println!("{}", line.trim());
     }
     Ok(line.trim().to_owned())
-}
-
-fn may_press(step: &FlowStep) -> String {
-    match &step.act {
-        StepAction::Digits { count_min, count_max, .. } => {
-            format!("{}: types {count_min} to {count_max} digits", step.name)
-        }
-        _ => {
-            let keys: Vec<&str> = step.ways.iter().map(|it| it.when.as_str()).collect();
-            format!("{}: presses {}", step.name, keys.join(", "))
-        }
-    }
-}
-
-/// Where the flow ends for the caller, if it does here.
-fn end(output: &Output) -> Option<String> {
-    let told = |fact: &ContactFact| match fact {
-        ContactFact::ContactQueueRequested { queue_id, priority, .. } => {
-            Some(format!("waits in {queue_id}, priority {priority}"))
-        }
-        ContactFact::CallbackPromised { queue_id, .. } => Some(format!("is called back by {queue_id}")),
-        ContactFact::OutsideCalled { number, .. } => Some(format!("is put through to {}", number.reveal())),
-        _ => None,
-    };
-    match output {
-        Output::Record { facts, .. } => facts.iter().find_map(told),
-        Output::TakeVoicemail { .. } => Some("leaves a message".to_owned()),
-        Output::Closed => Some("is hung up on".to_owned()),
-        _ => None,
-    }
 }

@@ -3,6 +3,7 @@
 pub(crate) mod apply;
 pub(crate) mod check;
 pub(crate) mod flow;
+pub(crate) mod get;
 pub(crate) mod password;
 pub(crate) mod prompts;
 pub(crate) mod sites;

@@ -112,7 +112,6 @@ impl Process {
 
     pub async fn plan(&self, document: &str) -> pb::PlanDirectoryResponse {
         let request = pb::PlanDirectoryRequest {
-            forced: false,
             file_name: "operator.yaml".to_owned(),
             document: document.to_owned(),
             ..Default::default()

@@ -1,0 +1,194 @@
+# Sets every key of the document to something other than its default.
+operator:
+  id: opr_meridian
+  name: Meridian
+  time_zone: America/New_York
+  not_ready_reasons: [{ reason: lunch, limit: 45m }]
+  waiting_count_max: 900
+  trunks:
+    - id: trk_main
+      address: sip.carrier.example:5060
+      caller_id: "+12125550100"
+      user: meridian
+      registers: yes
+      weight: 3
+      number_plan: { country: 1, sends: national, incoming: [{ from: "9", to: "" }], outgoing: [{ from: "1", to: "91" }] }
+  number_zones: [{ numbers: "+1415", time_zone: America/Los_Angeles }]
+  agents_may_call: ["+1"]
+  agents_may_not_call: ["+1900"]
+  agent_names: hidden
+  callers_for_readers: shown
+  alerts: { wait: 45s, service_level: 85.5 %, margin: 1 %, contacts_min: 4, break: 20m }
+  sellers:
+    - id: sel_eu
+      name: Meridian Europe GmbH
+      address: { street: Kai 1, extra: Haus B, postcode: "20457", city: Hamburg, region: Hamburg, country: DE }
+      vat_id: DE136695976
+      tax_number: 22/333/44444
+      registration: HRB 7
+      electronic_address: bills@meridian.example
+      contact: { name: Accounts, phone: "+49 40 5550100", email: bills@meridian.example }
+      account: { number: DE89 3704 0044 0532 0130 00, holder: Meridian Holding, bic: COBADEFFXXX }
+      number_prefix: ME-
+  pay:
+    - name: staff
+      price: 18.1250 EUR per hour
+      paid: productive
+      surcharges: [{ name: Nights, added: 25%, hours: ["mon,wed 22:00-24:00"] }]
+      surcharges_combined: added
+skills: [{ id: skl_greek, name: Greek }, { id: skl_loans, name: Loans }]
+teams: [{ id: tem_late, name: Late shift }]
+calendars:
+  - id: cal_bank
+    name: Bank hours
+    time_zone: Europe/Athens
+    open: [sat 09:00-12:00, mon-fri 08:00-16:30]
+    closed_dates: [2027-01-06]
+    open_dates: [2026-12-24 08:00-11:00]
+companies:
+  - id: cmp_delphi
+    name: Delphi Bank
+    service_level_threshold: 25s
+    guaranteed_agents: 1
+    quota_agents: 5
+    agents_max: 9
+    waiting_count_max: 70
+    retention: { personal: 90d, contacts: 400d, recordings: 30d, hold: yes }
+    invoicing:
+      seller: sel_eu
+      name: Delphi Bank AG
+      address: { street: Markt 2, postcode: "10115", city: Berlin, country: DE }
+      electronic_address: "0204:991-01234-56"
+      language: de
+      reference: CC-4
+      payment_days: 14
+      vat: exempt
+      vat_reason: Financial service
+      profile: peppol
+    terms:
+      - { name: SL, metric: service_level, target: 80 %, period: month, threshold: 30s, short_abandons: 3s, abandons: missed_after,
+          flow_outs: missed, callbacks: kept_within, counted_when: ended, queues: [que_loans], calendar: cal_bank }
+      - { name: Steady, metric: intervals_kept, target: 70 %, interval_target: 75 %, period: week, definition: cisco_positive }
+      - { name: Lost, metric: abandonment, target: 4.5 %, period: day, short_abandons: 5s }
+      - { name: AHT, metric: average_handling_time, target: 5m30s, period: quarter }
+    wrap_up_codes: [{ code: sold, meaning: Loan sold }, { code: other }]
+    queues:
+      - id: que_loans
+        name: Loans
+        required_skills: [skl_greek >= 4, skl_loans 2-8 or not skl_greek]
+        priority: -3
+        offer_timeout: 25s
+        wrap_up: 1m
+        wrap_up_mode: timed_forced
+        wrap_up_code: required
+        wrap_up_extension_max: 2m
+        wait_max: 10m
+        waiting_count_max: 40
+        miss_count_max: 2
+        reoffer_after: 0s
+        miss_reason: lunch
+        miss_return: 5m
+        tier: 1
+        head_start: 10s
+        ageing: { every: 20s, by: 2, most: 10 }
+        steps: [{ after: 30s, required_skills: [], priority: 0 }, { after: 5m, overflow: que_rest }]
+        prefer: [skl_loans]
+        strategy: round_robin
+        idle_since: sign_in
+        ring: { at_once: 2, one_more_every: 5s, most: 4 }
+        last_agent: { within: 7d, for: 20s, wait_if_busy: true }
+        pullable: true
+        service_level_threshold: 40s
+        recording: always
+        alerts: { wait: 30s }
+        announcements: [{ after: 15s, every: 1m, prompt: hold-on }]
+        exits:
+          - { when: nobody_ready, after: 1m, to: { voicemail: { prompt: leave-a-message, max: 2m } } }
+          - { when: queue_full }
+          - { when: waited_too_long, to: { number: { number: "+12125550199", trunk: trk_main, ring: 20s, otherwise: { end: sorry } } } }
+          - key: "#"
+            to: { callback: { prompt: soon, first: caller, attempts: 2, retry: 5m, ring: 20s, within: 2d, hours: 09:00-20:00, trunk: trk_main } }
+      - { id: que_rest, name: Everything else, offer_timeout: 20s }
+      - { id: que_mail, name: Mail, channel: email, offer_timeout: 1m }
+    flows:
+      - id: flw_main
+        name: Main line
+        calendar: cal_bank
+        greeting_prompt: hello
+        closed_prompt: closed
+        closed_to: { voicemail: {} }
+        music: calm
+        queue: que_loans
+        survey: flw_survey
+        call_button: { origins: ["https://delphi.example"], calls_max: 5, external: yes }
+        steps:
+          - { name: greek, language: el }
+          - { name: vip, number: caller, on: [{ is: "+30", next: faster }], next: main }
+          - { name: faster, priority: -5 }
+          - { name: main, menu: { prompt: menu, wait: 8s, tries: 2 }, on: [{ is: 1, next: pin }, { is: 2, to: { queue: que_rest } }], to: { end: "" } }
+          - { name: pin, digits: { prompt: pin, least: 4, most: 6, secret: true } }
+          - { name: crm, lookup: { url: "https://crm.delphi.example/callers", wait: 1s } }
+          - { name: open, hours: cal_bank, on: [{ is: closed, to: { end: closed } }] }
+      - { id: flw_survey, queue: que_rest, steps: [{ name: thanks, say: thanks, to: { end: "" } }] }
+    numbers: [{ number: "+302105550100", flow: flw_main }]
+    scripts:
+      - id: scr_loans
+        title: "Loans: first steps"
+        queues: [que_loans]
+        text: |
+          # Ask
+
+            - for the amount
+    contracts:
+      - { id: ctr_delphi, version: 1, effective_from: "2026-01-01T10:30:00Z", unit: work_time, price: 1.125 EUR per minute,
+          first_increment: 30s, increment: 6s, monthly_minimum: 900 EUR, priced_per: segment }
+      - id: ctr_delphi
+        version: 2
+        effective_from: 2027-01-01
+        time_zone: Europe/Athens
+        prices:
+          - { name: Calls, measure: contact_time, price: 0.50 EUR per minute, queues: [que_loans], counts: [talk, hold], simultaneous: each,
+              first_increment: 1m, increment: 6s, rounding: nearest, seconds: down, after: 5s, length_max: 1h, short: 10s,
+              short_count_max: 50, free: 100m, bands: [{ above: 3000m, price: 0.45 EUR, flat: 20 EUR }], band_rule: volume,
+              bands_count_free: true, boundary: start }
+          - { name: Sales, measure: results, wrap_up_codes: [sold], price: 12 EUR each, free: 3 }
+          - { name: Mail, measure: messages, price: 40 EUR per 100 }
+          - { name: Carrier, measure: passed_costs, charged: 107.5% }
+        fees: [{ name: Seats, price: 45 EUR, count: 3, prorated: true }, { name: Setup, price: 500 EUR, due: once }]
+        surcharges:
+          - { name: Holidays, added: 100%, calendar: cal_bank }
+          - { name: Quiet day, added: -12.5%, dates: [2027-08-16] }
+        surcharges_combined: added
+        minimum: { amount: 3000 EUR, period: quarter, prorated: true, after_credits: true }
+        credits:
+          - { term: SL, per_point: 2%, whole_points: true, prices: [Calls], max: 10%, contact_count_max: 9000 }
+          - { term: SL, bonus: true, per_point: 0.5% }
+        credits_max: 15%
+        credits_include_top_up: true
+agents:
+  - id: agt_niko
+    name: Niko
+    staff_number: "0042"
+    team: tem_late
+    site: sit_athens
+    skills: [skl_greek, skl_loans 5]
+    sip_user: "2001"
+    sip_password: olive tree
+    team_company: cmp_delphi
+    pay: staff
+    channels: [{ channel: voice }, { channel: email, capacity: 3, interrupted_by: [voice] }]
+  - { id: agt_far, name: Far, sip_user: far, sip_password: far away }
+api_keys:
+  - { name: first, key_sha256: aaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaa }
+  - { name: second, key_sha256: bbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbb, company: cmp_delphi }
+blocklist: [{ number: withheld, company: cmp_delphi, reason: pranks }, { number: "+12125550666", reason: threats }]
+people:
+  - login: sven@meridian.example
+    name: Sven
+    role: supervisor
+    teams: [tem_late]
+    companies: [cmp_delphi]
+    agent: agt_far
+    language: ru
+    subject: corp:77
+    password: $argon2id$v=19$m=64,t=1,p=1$c2FsdHNhbHRzYWx0$aGFzaGhhc2hoYXNoaGFzaA

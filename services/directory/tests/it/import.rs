@@ -1,0 +1,114 @@
+//! Agents from a spreadsheet.
+
+use expect_test::expect;
+use serde_json::json;
+use trunkline_proto::directory::v1 as pb;
+
+use crate::common::GOOD;
+use crate::common::portal::add;
+use crate::common::world::{Process, World};
+
+const PLAIN: &str = "Staff no.,Full name,Work mail,Team,Location,Skills,Ext.,Comment\n\
+    NW-1,Zoë Groß,Zoe@northwind.example,Travel 2,Köln,\"German 7, Claims\",1799,starts Monday\n\
+    NW-2,Вера Ильина,,,Москва,german: 3,,\n\
+    ,Anna,,travel 2,,,1001,\n";
+
+async fn configured(world: &World) -> Process {
+    let process = world.start().await;
+    process.apply(GOOD, 0).await.unwrap();
+    process
+        .apply_edits(vec![add("team tem_travel", &json!({"id": "tem_travel", "name": "Travel 2"}))], &[])
+        .await;
+    process
+}
+
+async fn read(
+    process: &Process,
+    content: &[u8],
+    corrections: Vec<pb::SheetCell>,
+) -> pb::PlanAgentImportResponse {
+    let request =
+        pb::PlanAgentImportRequest { content: content.to_vec().into(), corrections, ..Default::default() };
+    process.portal().plan_agent_import(request).await.unwrap().into_inner()
+}
+
+#[tokio::test]
+async fn a_table_is_read_alike_however_it_was_saved_and_a_second_import_changes_nothing() {
+    let world = World::new();
+    let process = configured(&world).await;
+    let edits = read(&process, PLAIN.as_bytes(), Vec::new()).await.edits;
+    expect![[r#""#]].assert_eq(
+        &edits.iter().map(|it| format!("{:?} {} {}\n", it.change(), it.key, it.json)).collect::<String>(),
+    );
+
+    let semicolons = PLAIN.replace(',', ";").replace("\"German 7; Claims\"", "German (7), Claims");
+    let windows = format!("\u{feff}January starters;;\r\n\r\n{};;;\r\n", semicolons.replace('\n', "\r\n"));
+    let tabs = format!("\u{feff}{}", semicolons.replace(';', "\t"));
+    let utf16: Vec<u8> = tabs.encode_utf16().flat_map(u16::to_le_bytes).collect();
+    let mut workbook = rust_xlsxwriter::Workbook::new();
+    workbook.add_worksheet().write(0, 0, "Read me first").unwrap();
+    let sheet = workbook.add_worksheet();
+    for (row, line) in (2..).zip(semicolons.lines()) {
+        for (column, cell) in (1..).zip(line.split(';')) {
+            match cell.parse::<f64>() {
+                Ok(number) => sheet.write(row, column, number).unwrap(),
+                Err(_) => sheet.write(row, column, cell).unwrap(),
+            };
+        }
+    }
+    for content in [windows.into_bytes(), utf16, workbook.save_to_buffer().unwrap()] {
+        assert_eq!(read(&process, &content, Vec::new()).await.edits, edits);
+    }
+
+    process.apply_edits(edits, &[]).await;
+    let again = read(&process, PLAIN.as_bytes(), Vec::new()).await;
+    assert_eq!((again.edits, again.rows.iter().filter(|it| it.problems.is_empty()).count()), (Vec::new(), 3));
+}
+
+#[tokio::test]
+async fn a_refused_row_says_why_holds_up_no_other_and_can_be_mended() {
+    let world = World::new();
+    let process = configured(&world).await;
+    let table = "Name;E-mail;Team;Skills;Extension;Password\n\
+        Ada Good;ada@northwind.example;;;2001;open sesame\n\
+        Bad Mail;bad@northwind;;;;\n\
+        Bad Team;;Travle 2;;;\n\
+        Bad Skill;;;Claims 11, Germn 2;;\n\
+        Bad Phone;;;;1001;\n\
+        Twice;ada@northwind.example;;;2001;\n\
+        Cut Off;;;;4.91714E+11;\n\
+        ;;Travel 2;;;\n\
+        Too Long;;;;2002;;more\n\
+        Total: 9\n";
+    let plan = read(&process, table.as_bytes(), Vec::new()).await;
+    let problems = plan.rows.iter().flat_map(|row| {
+        row.problems.iter().map(move |it| {
+            format!("{}:{} {} {} [{}]\n", row.row_number, it.column_number, it.code, it.reason, it.suggestion)
+        })
+    });
+    expect![[r#""#]].assert_eq(&problems.collect::<String>());
+    assert!(!format!("{:?}", plan.rows).contains("sesame"));
+    let mended = vec![pb::SheetCell { row_number: 4, column_number: 3, value: "Travel 2".to_owned() }];
+    let edits = read(&process, table.as_bytes(), mended).await.edits;
+    assert_eq!(
+        edits.iter().map(|it| it.key.as_str()).collect::<Vec<_>>(),
+        ["agt_ada-good", "ada@northwind.example", "agt_bad-team"]
+    );
+    process.apply_edits(edits, &[]).await;
+}
+
+#[tokio::test]
+async fn a_file_that_is_no_table_or_too_long_is_refused() {
+    let world = World::new();
+    let process = configured(&world).await;
+    let long = format!("Name\n{}", "A\n".repeat(10_001));
+    for (content, reason) in [
+        (&b""[..], "the file is empty"),
+        (b"Name\nM\xfcller\n", "line 2 is not UTF-8: save the file as CSV UTF-8, or as XLSX"),
+        (b"\x1f\x8b\x08", "this is a compressed file: unpack it"),
+        (long.as_bytes(), "the table has more than 10000 rows: split it"),
+    ] {
+        let request = pb::PlanAgentImportRequest { content: content.to_vec().into(), ..Default::default() };
+        assert_eq!(process.portal().plan_agent_import(request).await.unwrap_err().message(), reason);
+    }
+}

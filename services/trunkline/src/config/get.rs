@@ -1,0 +1,108 @@
+//! `trunkline get`: prints the configuration as a document, or its history.
+
+use std::io::Write;
+use std::path::PathBuf;
+
+use clap::Args;
+use trunkline_proto::directory::v1 as pb;
+use trunkline_proto::directory::v1::configuration_service_client::ConfigurationServiceClient;
+use trunkline_runtime::grpc;
+
+use crate::Failure;
+use crate::config::apply::{as_json, refused, rendered};
+use crate::endpoints::{Addresses, DATA_DIR};
+use crate::key::KeyArgs;
+
+/// A revision lists each definition before and after, which is several times the size of a document.
+pub(super) const ANSWER_BYTES_MAX: usize = 64 << 20;
+
+#[derive(Args)]
+pub(crate) struct GetArgs {
+    /// The configuration as it was after this revision; the one in force when absent.
+    #[arg(long, value_name = "REVISION")]
+    revision: Option<u64>,
+    /// Print the revisions instead, newest first, with their authors and first changes. With --revision, all changes of that one.
+    #[arg(long)]
+    history: bool,
+    /// Print the history as JSON, a line for each revision.
+    #[arg(long, requires = "history")]
+    json: bool,
+    /// The data directory of the running cluster.
+    #[arg(long, default_value = DATA_DIR, env = "TRUNKLINE_DATA_DIR")]
+    data: PathBuf,
+    /// The gRPC address of directory or of the gateway, instead of the one in the data directory.
+    #[arg(long, value_name = "HOST:PORT")]
+    server: Option<String>,
+    #[command(flatten)]
+    key: KeyArgs,
+}
+
+pub(crate) async fn run(args: GetArgs) -> Result<(), Failure> {
+    let address = match &args.server {
+        Some(address) => address.clone(),
+        None => Addresses::read(&args.data)?.service("directory")?,
+    };
+    if let Some(problem) = grpc::address_error(&address) {
+        return Err(Failure::usage(format!("could not ask directory: {problem}")));
+    }
+    let client = ConfigurationServiceClient::with_interceptor(grpc::channel(&address), args.key.read()?);
+    let mut client = client.max_decoding_message_size(ANSWER_BYTES_MAX);
+    let failed = |status: tonic::Status| refused(&address, &status);
+    let mut text = String::new();
+    match (args.history, args.revision) {
+        (false, revision) => {
+            let request = pb::GetDocumentRequest { revision: revision.unwrap_or(0) };
+            text = client.get_document(request).await.map_err(failed)?.into_inner().document;
+        }
+        (true, Some(revision)) => {
+            let found = client.get_revision(pb::GetRevisionRequest { revision }).await.map_err(failed)?;
+            text.extend(found.into_inner().revision.iter().map(|it| described(it, args.json)));
+        }
+        (true, None) => {
+            let mut before_revision = 0;
+            loop {
+                let request =
+                    pb::ListRevisionsRequest { before_revision, page_size: 200, ..Default::default() };
+                let page = client.list_revisions(request).await.map_err(failed)?.into_inner();
+                text.extend(page.revisions.iter().map(|it| described(it, args.json)));
+                before_revision = page.next_before_revision;
+                if before_revision == 0 {
+                    break;
+                }
+            }
+        }
+    }
+    match std::io::stdout().write_all(text.as_bytes()) {
+        // A reader that has seen enough.
+        Err(error) if error.kind() == std::io::ErrorKind::BrokenPipe => Ok(()),
+        done => Ok(done?),
+    }
+}
+
+fn described(it: &pb::Revision, json: bool) -> String {
+    let instant =
+        |ms| jiff::Timestamp::from_millisecond(ms).map_or_else(|_| "?".to_owned(), |at| format!("{at:.0}"));
+    let (applied_at, effective_at) = (instant(it.applied_at_ms), instant(it.effective_at_ms));
+    let source = if it.documented { "document" } else { "portal" };
+    if json {
+        let changes: Vec<_> = it.changes.iter().map(as_json).collect();
+        let line = serde_json::json!({
+            "revision": it.revision, "author": it.author, "source": source, "comment": it.comment, "applied_at": applied_at,
+            "effective_at": effective_at, "withdrawn": it.withdrawn, "change_count": it.difference_count, "changes": changes,
+        });
+        return format!("{line}\n");
+    }
+    let mut text = format!("revision {} by {} ({source}), {applied_at}", it.revision, it.author);
+    if it.effective_at_ms > it.applied_at_ms {
+        text.push_str(&format!(", from {effective_at} on{}", if it.withdrawn { ", withdrawn" } else { "" }));
+    }
+    if !it.comment.is_empty() {
+        text.push_str(&format!(": {}", it.comment));
+    }
+    text.push_str(&format!("\n{}", rendered(&it.changes)));
+    let more = (it.difference_count as usize).saturating_sub(it.changes.len());
+    if more > 0 {
+        text.push_str(&format!("and {more} more: see --history --revision {}\n", it.revision));
+    }
+    text + "\n"
+}
