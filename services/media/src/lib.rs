@@ -12,12 +12,14 @@
 //! | `wire/` | formats: RTP, SRTP, SDP, codecs, WAV |
 //! | `plane/` | the audio threads: relay, mixer, player, DTMF |
 //! | `sip/` | the SIP stack: messages, transactions, dialogs, transports |
+//! | `recording/` | recordings and voicemail, on disk and in a bucket |
 //! | `node/` | what all calls share: the followed logs, the leased writer, the registries and the calls' inbox |
-//! | `registrar/`, `recording/` | agents' devices; recordings and voicemail |
+//! | `registrar/` | agents' devices and their flows |
 //! | `webrtc/` | browsers, as SIP phones that their home node plays |
 //! | `leg/` | one party's connection: `Leg` and `LegEvent` |
 //! | `call/` | the task of one call. It imports no SIP |
-//! | `intake/`, `failover/` | starting calls: new ones, and those of a failed node |
+//! | `failover/` | continuing or ending the calls of a failed node |
+//! | `intake/` | admitting new calls |
 //! | `api/` | gRPC: offers from routing, call control, digital contacts |
 //!
 //! An inbound call goes this way:

@@ -7,6 +7,22 @@ use crate::{behind, named, none, statements};
 /// Source files in one folder.
 const FILE_COUNT_MAX: usize = 20;
 
+/// Media's folders. Each imports only folders before it. The overview in its `lib.rs` has the same order.
+const MEDIA_LAYERS: [&str; 12] = [
+    "wire",
+    "plane",
+    "sip",
+    "recording",
+    "node",
+    "registrar",
+    "webrtc",
+    "leg",
+    "call",
+    "failover",
+    "intake",
+    "api",
+];
+
 /// For each folder of modules, the folders beside it that it imports, each with the place of one such import.
 type Imports = BTreeMap<String, BTreeMap<String, String>>;
 
@@ -23,6 +39,24 @@ fn no_folder_has_more_than_twenty_source_files() {
 #[test]
 fn no_import_cycle_joins_the_folders_of_a_crate() {
     none(cycles(&named(&["rs"])));
+}
+
+#[test]
+fn media_imports_downwards_and_its_calls_know_no_sip() {
+    let name = |folder: &str| folder.strip_prefix("services/media/src/").map(str::to_owned);
+    let layer = |name: &str| MEDIA_LAYERS.iter().position(|it| *it == name);
+    let mut findings = Vec::new();
+    for (folder, imported) in imports(&named(&["rs"])) {
+        let Some(from) = name(&folder) else { continue };
+        assert!(layer(&from).is_some(), "{folder} has no place in MEDIA_LAYERS");
+        for (to, place) in imported.iter().filter_map(|(to, place)| Some((name(to)?, place))) {
+            if layer(&to) > layer(&from) || (from == "call" && ["sip", "registrar", "webrtc"].contains(&&*to))
+            {
+                findings.push(format!("{place}: {from}/ must not import {to}/"));
+            }
+        }
+    }
+    none(findings);
 }
 
 #[test]
@@ -43,9 +77,9 @@ fn a_cycle_is_found_however_it_is_written_but_not_in_tests() {
     assert_eq!(cycles("#[cfg(test)]\nmod tests {\n    use crate::log::Log;\n}"), [""; 0]);
 }
 
-/// The imports that lie on a cycle among the folders in a crate's `src`. The plain files there are the crate's root, which holds the
-/// folders together and may be imported by them.
-fn cycles(files: &[(String, String)]) -> Vec<String> {
+/// The imports of the folders in each crate's `src`. The plain files there are the crate's root, which holds the folders together and
+/// may be imported by them.
+fn imports(files: &[(String, String)]) -> Imports {
     let mut imports = Imports::new();
     for (name, text) in files {
         let Some((package, path)) = name.split_once("/src/") else { continue };
@@ -62,7 +96,12 @@ fn cycles(files: &[(String, String)]) -> Vec<String> {
             }
         }
     }
-    let mut findings = Vec::new();
+    imports
+}
+
+/// The imports that lie on a cycle.
+fn cycles(files: &[(String, String)]) -> Vec<String> {
+    let (imports, mut findings) = (imports(files), Vec::new());
     for (folder, imported) in &imports {
         for (other, place) in
             imported.iter().filter(|(it, _)| reachable(&imports, it).contains(folder.as_str()))

@@ -1,4 +1,4 @@
-//! A supervisor listens to a conversation, speaks to the agent alone, and to both. Tones prove who hears whom.
+//! A supervisor listens to a conversation, speaks to the agent alone, and to both. Tones prove the audio paths.
 
 use crate::recordings::{ANNA, CALLER, Talk};
 use crate::support;
@@ -13,7 +13,8 @@ use trunkline_model::facts::*;
 use trunkline_model::vocabulary::*;
 use trunkline_proto::contacts::v1::Listening as Heard;
 use trunkline_proto::media::v1::{
-    ListenToCallRequest, OfferContactRequest, TakeOverCallRequest, TransferCallRequest,
+    GetListeningRequest, ListenToCallRequest, OfferContactRequest, StopListeningRequest, TakeOverCallRequest,
+    TransferCallRequest,
 };
 
 const VERA: u8 = 0x59;
@@ -55,6 +56,23 @@ async fn a_supervisor_hears_no_caller_who_waits_again() {
     };
     talk.node.calls.transfer_call(request).await.unwrap();
     ua.request(Method::Bye).await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn the_floor_reads_what_a_supervisor_monitors_and_stops_it() {
+    let mut talk = Talk::new(RecordingRule::Never).await;
+    let (ua, ..) = vera_listens(&mut talk).await;
+    talk.listen(Heard::ToAgent).await.unwrap();
+    talk.anna.press("7".parse().unwrap());
+    assert_eq!(talk.sound.next_key().as_str(), "7", "digits pass while she listens");
+    let (contact_id, agent_id) = (talk.contact_id.to_string(), "agt_vera".to_owned());
+    let get = GetListeningRequest { agent_id: agent_id.clone() };
+    let call = talk.node.calls.get_listening(get.clone()).await.unwrap().into_inner().call.unwrap();
+    assert_eq!((&call.contact_id, call.heard_by()), (&contact_id, Heard::ToAgent));
+    talk.node.calls.stop_listening(StopListeningRequest { contact_id, agent_id }).await.unwrap();
+    ua.request(Method::Bye).await;
+    assert_eq!(talk.node.calls.get_listening(get).await.unwrap_err().code(), Code::NotFound);
+    assert!(talk.sound.reaches(&talk.anna, CALLER) && talk.anna.reaches(&talk.sound, ANNA));
 }
 
 impl Talk {

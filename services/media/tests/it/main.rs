@@ -5,6 +5,7 @@ mod support;
 
 mod announcing;
 mod browser_phone;
+mod call_control;
 mod callback;
 mod calls;
 mod carriers;

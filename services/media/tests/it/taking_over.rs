@@ -153,8 +153,8 @@ async fn a_caller_that_waits_keeps_its_place_at_another_node() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn a_phone_that_refuses_ends_the_call_for_both() {
-    let Talk { world, node, mut caller, mut phone, .. } = Talk::new().await;
+async fn a_phone_that_refuses_the_reinvite_is_called_anew_under_the_same_reservation() {
+    let Talk { world, node, mut caller, mut phone, invite, ok } = Talk::new().await;
     node.served.abort();
     let next = next_node(&world).await;
     go_along(&mut caller, &next).await;
@@ -165,6 +165,28 @@ async fn a_phone_that_refuses_ends_the_call_for_both() {
         phone.0.respond(&again, status, false).await;
         phone.0.request(Method::Ack).await;
     }
+    let bye = phone.0.request(Method::Bye).await;
+    phone.0.respond(&bye, 200, false).await;
+    let anew = go_along(&mut phone, &next).await;
+    assert_ne!(anew.call_id(), bye.call_id());
+    assert_eq!(anew.value("answer-mode"), Some("Auto"));
+    assert!(caller.1.reaches(&phone.1, CALLER) && phone.1.reaches(&caller.1, ANNA));
+    caller.0.bye(&invite, &ok).await;
+    let facts = world.ended(1).await;
+    assert_eq!(causes(&facts), [ContactEndCause::Completed]);
+    assert_eq!(names(&facts).iter().filter(|it| **it == "ContactConnected").count(), 1);
+    check_numbers(&facts);
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_caller_that_refuses_the_reinvite_ends_the_call_for_both() {
+    let Talk { world, node, mut caller, mut phone, .. } = Talk::new().await;
+    node.served.abort();
+    let next = next_node(&world).await;
+    go_along(&mut phone, &next).await;
+    let again = caller.0.request(Method::Invite).await;
+    caller.0.peer = next.sip;
+    caller.0.respond(&again, 488, false).await;
     for (ua, _) in [&caller, &phone] {
         let bye = ua.request(Method::Bye).await;
         ua.respond(&bye, 200, false).await;

@@ -5,6 +5,7 @@
 
 pub mod agent_state;
 pub mod carrier;
+pub mod centre;
 pub mod dns;
 pub mod outage;
 pub mod phone;
