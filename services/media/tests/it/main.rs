@@ -3,29 +3,20 @@
 
 mod support;
 
-mod announcing;
-mod browser_phone;
+mod announcements;
 mod call_control;
 mod callback;
 mod calls;
-mod carriers;
 mod config_changes;
+mod external_numbers;
+mod failover;
 mod flows;
-mod foreign;
-mod handing_on;
-mod home_node;
-mod ipv6;
 mod lease_lost;
-mod leaving;
-mod listening;
+mod monitoring;
 mod outage;
-mod outside;
+mod queue_exits;
 mod recordings;
-mod refreshing;
-mod refused;
-mod registration;
-mod rings;
-mod secured;
-mod sites;
-mod taking_over;
+mod ring_groups;
+mod signalling;
+mod transfers;
 mod voicemail;

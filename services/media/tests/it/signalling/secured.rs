@@ -1,6 +1,6 @@
 //! Signalling over TLS, and audio over SRTP: phones, callers and carriers. Tones prove who hears whom.
 
-use crate::registration::Phone;
+use super::registration::Phone;
 use crate::support;
 
 use support::carrier::{OUTSIDE, define_ways_to};

@@ -1,6 +1,6 @@
 //! Two sites: this node, and another one that says that it has taken calls for long.
 
-use crate::registration::Phone;
+use super::registration::Phone;
 use crate::support;
 
 use support::ua::Ua;

@@ -28,7 +28,9 @@ const AGENT: u8 = 0x35;
 const CALLER: u8 = 0x42;
 
 async fn phones(node: &Node) -> PhoneServiceClient<Channel> {
-    PhoneServiceClient::connect(format!("http://{}", node.grpc)).await.unwrap()
+    PhoneServiceClient::new(
+        Channel::from_shared(format!("http://{}", node.grpc)).unwrap().connect().await.unwrap(),
+    )
 }
 
 fn request(instance: &str) -> ConnectPhoneRequest {
@@ -236,6 +238,7 @@ async fn a_frozen_tab_is_unregistered_and_its_call_is_not_missed() {
     let browser = connect(&node, "a").await;
     let _caller = Caller::waiting(&node).await;
     ring(&world, &mut node, &browser).await;
+    browser.speak(Voice::of_code(AGENT));
     browser.freeze();
     unregistered(&world).await;
     let closed = |facts: &[Recorded<ContactFact>]| {
@@ -415,11 +418,29 @@ async fn malformed_offers_and_stray_packets_are_refused_and_leave_a_call_alone()
     drop(idle);
 }
 
-/// Ends a node as if it had died, and tells the others that its lease has run out.
-async fn lose(world: &World, node: Node, node_id: &NodeId) {
-    node.served.abort();
-    let (resource, holder) = (format!("media/{node_id}"), node_id.clone());
-    world.agent_state.tell(AgentFact::LeaseLapsed { resource, holder, epoch: Epoch(100) }).await;
+/// The runtime of a node that is to die. Dropping it stops the node's tasks without a word to any peer.
+struct Doomed(Option<tokio::runtime::Runtime>, NodeId);
+
+impl Doomed {
+    fn start(world: &World, node_id: NodeId) -> (Self, Node) {
+        let runtime =
+            tokio::runtime::Builder::new_multi_thread().worker_threads(1).enable_all().build().unwrap();
+        let node = tokio::task::block_in_place(|| runtime.block_on(world.start_as(&node_id, world.config())));
+        (Self(Some(runtime), node_id), node)
+    }
+
+    /// Kills the node, and tells the others that its lease has run out.
+    async fn kill(self, world: &World) {
+        let (resource, holder) = (format!("media/{}", self.1), self.1.clone());
+        drop(self);
+        world.agent_state.tell(AgentFact::LeaseLapsed { resource, holder, epoch: Epoch(100) }).await;
+    }
+}
+
+impl Drop for Doomed {
+    fn drop(&mut self) {
+        tokio::task::block_in_place(|| drop(self.0.take()));
+    }
 }
 
 /// Writes the reservation of the connected agent, as agent-state would have.
@@ -442,13 +463,13 @@ async fn reserve(world: &World) {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_browser_keeps_its_call_when_the_node_of_the_contact_dies() {
     let world = World::new().await;
-    let mut node = world.start(world.config()).await;
+    let (doomed, mut node) = Doomed::start(&world, world.node_id.clone());
     let home = world.start_as(&id("nod_home"), world.config()).await;
     let browser = connect(&home, "a").await;
     let mut caller = Caller::answered_by(&browser, &world, &mut node).await;
     reserve(&world).await;
     let call = browser.until_call("talking").await.unwrap()["call"].clone();
-    lose(&world, node, &world.node_id).await;
+    doomed.kill(&world).await;
     let again = caller.ua.request(Method::Invite).await;
     caller.ua.peer = home.sip;
     caller.rtp.to(&again);
@@ -457,4 +478,40 @@ async fn a_browser_keeps_its_call_when_the_node_of_the_contact_dies() {
     assert_eq!(browser.state()["call"], call);
     browser.command("hangUp", json!({}));
     assert_eq!(causes(&world.ended(1).await), [ContactEndCause::Completed]);
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_browser_whose_home_node_dies_is_called_again_at_the_next_one_and_answers_by_itself() {
+    let world = World::new().await;
+    let mut node = world.start(world.config()).await;
+    let (doomed, home) = Doomed::start(&world, id("nod_home"));
+    let browser = connect(&home, "a").await;
+    let mut caller = Caller::answered_by(&browser, &world, &mut node).await;
+    reserve(&world).await;
+    doomed.kill(&world).await;
+    drop(browser);
+    unregistered(&world).await;
+    let browser = connect(&node, "a").await;
+    browser.until_call("talking").await.unwrap();
+    caller.talks_with(&browser, AGENT);
+    caller.hang_up().await;
+    let facts = world.ended(1).await;
+    assert_eq!(names(&facts).iter().filter(|it| **it == "ContactConnected").count(), 1);
+    assert_eq!(causes(&facts), [ContactEndCause::Completed]);
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn the_caller_of_a_phone_that_is_given_up_waits_in_the_queue_again() {
+    let world = World::new().await;
+    let mut node = world.start(world.config()).await;
+    let browser = connect(&node, "a").await;
+    let _caller = Caller::answered_by(&browser, &world, &mut node).await;
+    // Removal gives the call up at once, as 20 s of silence do.
+    let removed =
+        DirectoryFact::DefinitionRetired { kind: DefinitionKind::Agent, key: "agt_anna".to_owned() };
+    world.revise(3, vec![removed]).await;
+    let queued_again = |facts: &[Recorded<ContactFact>]| {
+        names(facts).iter().filter(|it| **it == "ContactQueueRequested").count() == 2
+    };
+    assert!(causes(&world.facts_until("a second visit", queued_again).await).is_empty());
 }

@@ -1,0 +1,12 @@
+//! Phones, browsers and carriers: transports, registration and the limits of SIP.
+
+mod browser_phone;
+mod carriers;
+mod foreign;
+mod home_node;
+mod ipv6;
+mod refused;
+mod registration;
+mod secured;
+mod session_timers;
+mod sites;
