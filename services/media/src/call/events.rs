@@ -115,6 +115,7 @@ impl ContactTask {
 
     /// Notices that an agent's browser has lost the connection that carried the call, or that a lost device is back.
     pub(super) async fn devices_changed(&mut self, now: Timestamp, agent_id: AgentId) -> Result<(), Fenced> {
+        self.legs.follow_flows();
         let Some((LegRef::Agent(offer_id), call)) = self.engine.agent_call(&agent_id) else { return Ok(()) };
         let leg = self.legs.get(&Role::Party(LegRef::Agent(offer_id.clone())));
         let input = match call.phase {

@@ -190,6 +190,7 @@ impl InternalTask {
                 self.publish();
                 let _ = reply.send(done);
             }
+            CallMessage::DevicesChanged(_) => self.legs.follow_flows(),
             CallMessage::Drain => self.feed(InternalInput::Ended),
             // Any other message is about a caller, and there is none.
             _ => {}

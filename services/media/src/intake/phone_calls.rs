@@ -8,17 +8,16 @@ use std::sync::Arc;
 use tracing::info;
 use trunkline_media_rules::{Availability, CallFor, Target, dialled_target};
 use trunkline_model::facts::{About, Agent};
-use trunkline_model::vocabulary::{AgentId, OfferId, Timestamp};
+use trunkline_model::vocabulary::{AgentId, NodeId, OfferId, Timestamp};
 
 use crate::intake::outbound::{self, NotPlaced, OutboundCall};
 use crate::leg::Leg;
 use crate::node::Node;
 use crate::node::inbox::CallMessage;
-use crate::node::sites::{ANSWER_TIME_MAX, describe_node};
 use crate::registrar;
 use crate::sip::fields::Uri;
 use crate::sip::message::Message;
-use crate::sip::stack::{Peer, ServerTransaction, Transport};
+use crate::sip::stack::{Peer, ServerTransaction};
 
 /// The agent whose phone sent a call. `None` for a caller's call through a trunk.
 pub(crate) fn caller(node: &Node, invite: &Message, source: &Peer, now: Timestamp) -> Option<Agent> {
@@ -27,8 +26,11 @@ pub(crate) fn caller(node: &Node, invite: &Message, source: &Peer, now: Timestam
 
 /// Takes a call from an agent's phone. If the agent has a caller, the call belongs to that contact.
 pub(crate) fn take(node: &Arc<Node>, transaction: ServerTransaction, agent: &Agent) {
-    let ServerTransaction { request, arrived_at, responder, .. } = &transaction;
-    if let Err(answer) = registrar::authenticate(node, request, &agent.sip_user, *arrived_at) {
+    let ServerTransaction { request, source, arrived_at, responder, .. } = &transaction;
+    // A home node forwards a call only after it has checked the password.
+    if source.home.is_none()
+        && let Err(answer) = registrar::authenticate(node, request, &agent.sip_user, *arrived_at)
+    {
         return responder.respond(answer);
     }
     let user = request.uri().and_then(Uri::parse).map(|uri| uri.user).unwrap_or_default();
@@ -71,9 +73,10 @@ async fn first_call(
 ) -> Result<(), NotPlaced> {
     let agent = outbound::dial_party(node, agent_id).await;
     if let Availability::OnCall(offer_id) = &agent.availability
-        && let Some(moved) = to_callers_node(node, &transaction, offer_id).await
+        && transaction.source.home.is_none()
+        && let Some(holder) = other_node_with(node, offer_id)
     {
-        transaction.responder.respond(moved);
+        node.stack.forward(transaction, holder);
         return Ok(());
     }
     let Some(leg) = Leg::from_phone(node, transaction, None).await else { return Ok(()) };
@@ -82,22 +85,8 @@ async fn first_call(
     outbound::place(node, &agent, call).await.map(drop)
 }
 
-/// The response that sends a phone's second call to the node that has its caller (RFC 3261 §21.3.3). A phone sends all its
-/// calls to the node at which it has registered, and a caller arrives at any node.
-async fn to_callers_node(
-    node: &Node,
-    transaction: &ServerTransaction,
-    offer_id: &OfferId,
-) -> Option<Message> {
-    let holder = {
-        let phones = node.phones.read();
-        phones.reservation(offer_id).map(|it| it.node_id.clone()).filter(|it| *it != node.platform.node_id)?
-    };
-    let address = node.neighbours.lock().address(&holder)?.to_owned();
-    let other = describe_node(&address, ANSWER_TIME_MAX).await?;
-    let ServerTransaction { request, source, .. } = transaction;
-    let at = if source.transport == Transport::Tls { other.sip_tls_address } else { other.sip_address };
-    let (dialled, _) = request.uri()?.split_once('@').filter(|_| !at.is_empty())?;
-    let contact = format!("<{dialled}@{at}{}>", source.transport.suffix());
-    Some(Message::response(request, 302, "trunkline").with("Contact", contact))
+/// The other node that holds the contact of an offer. A phone sends all its calls to its home node, and a caller arrives at any node.
+fn other_node_with(node: &Node, offer_id: &OfferId) -> Option<NodeId> {
+    let holder = node.phones.read().reservation(offer_id)?.node_id.clone();
+    Some(holder).filter(|it| *it != node.platform.node_id)
 }

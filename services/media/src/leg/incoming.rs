@@ -9,8 +9,10 @@ use super::session::{SDP, Session, audio_near};
 use super::{EndReason, Leg, LegEvent, LegState};
 use crate::node::Node;
 use crate::node::inbox::{CallMessage, Inbox, LegSignal};
+use crate::registrar;
 use crate::sip::dialog::Dialog;
 use crate::sip::message::Message;
+use crate::sip::outbound::Binding;
 use crate::sip::privacy::WithheldNumbers;
 use crate::sip::refreshing::Refreshing;
 use crate::sip::reliable::{self, Repeated};
@@ -73,6 +75,11 @@ impl Leg {
         transaction: ServerTransaction,
         beside: Option<&Self>,
     ) -> Option<Self> {
+        let ServerTransaction { request, source, .. } = &transaction;
+        let binding =
+            registrar::sender(node, request, source, node.now()).and_then(|(_, uri)| Binding::parse(&uri));
+        let binding =
+            binding.filter(|it| it.flow.as_ref().is_some_and(|flow| flow.address == source.address));
         let mut leg = Self::incoming(node, transaction);
         if let Err(status) = leg.open_audio(beside) {
             leg.refuse_with(status);
@@ -80,10 +87,10 @@ impl Leg {
             return None;
         }
         // The Contact of a phone behind a NAT cannot be reached.
-        leg.dialog = leg.dialog.take().map(|dialog| {
-            let hidden = node.stack.outlook(&dialog.next_hop()).address.ip() != dialog.peer.address.ip();
-            if hidden { dialog.on_its_flow() } else { dialog }
-        });
+        if let Some(dialog) = &mut leg.dialog {
+            dialog.flow = node.stack.outlook(&dialog.next_hop()).address.ip() != dialog.peer.address.ip();
+            dialog.binding = binding.map(Box::new);
+        }
         Some(leg)
     }
 

@@ -70,6 +70,8 @@ pub(crate) struct Leg {
     withheld: Option<WithheldNumbers>,
     /// The re-INVITE of a failover is under way.
     resuming: bool,
+    /// A re-INVITE of ours is under way.
+    reinviting: bool,
     muted: bool,
 }
 
@@ -162,6 +164,7 @@ impl Leg {
             hops_left: HOPS_MAX,
             withheld: None,
             resuming: false,
+            reinviting: false,
             muted: false,
         }
     }
@@ -209,7 +212,8 @@ impl Leg {
 
     /// Tells the media plane where the party receives audio.
     fn address(&self) {
-        self.session.iter().for_each(|session| session.address(&self.node));
+        let signalling_ip = self.dialog.as_ref().map(|dialog| dialog.peer.address.ip());
+        self.session.iter().for_each(|session| session.address(&self.node, signalling_ip));
     }
 
     /// Acknowledges a dialled party's answer. Does nothing in any other state.

@@ -1,4 +1,4 @@
-//! Our re-INVITEs and UPDATEs: they continue the leg of a failed node, and refresh sessions (RFC 4028), so that a caller whose carrier
+//! Our re-INVITEs and UPDATEs: they continue the leg of a failed node, follow a phone to its next flow, and refresh sessions (RFC 4028), so that a caller whose carrier
 //! died without a BYE leaves the queue.
 
 use std::sync::Arc;
@@ -6,13 +6,14 @@ use std::time::Duration;
 
 use tracing::info;
 use trunkline_model::facts::SipDialog;
-use trunkline_model::vocabulary::{LegId, Timestamp};
+use trunkline_model::vocabulary::{LegId, Millis, Timestamp};
 
-use super::ringing::{bye, next_hop, send};
+use super::ringing::{bye, credentials, next_hop, send};
 use super::session::{CODECS, SDP, Session};
 use super::{EndReason, Leg, LegEvent, LegState};
+use crate::node::Node;
 use crate::node::inbox::{CallMessage, Inbox, LegSignal};
-use crate::node::{Node, numbers};
+use crate::registrar::{flow_changed, follow_device};
 use crate::sip::dialog::Dialog;
 use crate::sip::message::{Message, Method};
 use crate::sip::refreshing::{INTERVAL, Refreshing};
@@ -21,13 +22,17 @@ use crate::wire::Codec;
 
 /// How long a party of a failed node may take to answer.
 const ANSWERS_WITHIN: Duration = Duration::from_secs(5);
+/// How long a phone that has lost its flow may take to register again, before that.
+const RECONNECTS_WITHIN: Duration = Duration::from_secs(10);
 /// How often a party is invited: its phone may have a request of its own under way, and a trunk may ask for a password.
 const TRIES: u32 = 4;
 /// The pause after a 491 (RFC 3261 §14.1).
 const PAUSE: Duration = Duration::from_millis(700);
+/// The longest Retry-After that is waited for, in s. The shortest session is refreshed 45 s before its end.
+const RETRY_AFTER_S_MAX: u64 = 10;
 
 /// Hangs up on a party of a call that ended with its node.
-pub(crate) async fn hang_up_stored(node: &Node, stored: &SipDialog) {
+pub(crate) async fn hang_up_stored(node: &Arc<Node>, stored: &SipDialog) {
     if let Some(mut dialog) = Dialog::of_fact(stored) {
         bye(node, &mut dialog, None).await;
     }
@@ -58,25 +63,54 @@ impl Leg {
 
     /// Invites the party again in its old dialog. Returns whether it has one.
     pub(super) fn resume(&mut self, inbox: Inbox) -> bool {
-        let (Some(dialog), Some(session)) = (&self.dialog, &mut self.session) else { return false };
-        let offer = session.offer_over(dialog.peer.transport);
+        let (Some(_), Some(session)) = (&self.dialog, &mut self.session) else { return false };
+        let offer = session.offer_inherited();
         self.resuming = true;
         self.send_reinvite(offer, ANSWERS_WITHIN, inbox);
         true
     }
 
+    /// Re-INVITEs a phone that has moved to another flow, so that it sends its own requests there too.
+    pub(super) fn follow_flow(&mut self, inbox: &Inbox) {
+        let (LegState::Established, Some(dialog), Some(session)) =
+            (&self.state, &self.dialog, &mut self.session)
+        else {
+            return;
+        };
+        if !self.reinviting && flow_changed(&self.node, dialog) {
+            let offer = session.offer();
+            self.send_reinvite(offer, ANSWERS_WITHIN, inbox.clone());
+        }
+    }
+
     /// The final response comes as [`LegSignal::Reinvited`].
     fn send_reinvite(&mut self, offer: String, within: Duration, inbox: Inbox) {
         let Some(dialog) = &mut self.dialog else { return };
-        let (node, key, copy) = (Arc::clone(&self.node), self.key, dialog.clone());
+        let (node, key, mut copy) = (Arc::clone(&self.node), self.key, Box::new(dialog.clone()));
         dialog.skip(TRIES);
+        self.reinviting = true;
         tokio::spawn(async move {
-            let answer = tokio::time::timeout(within, reinvite(&node, copy, &offer)).await.ok().flatten();
-            let _ = inbox.send(CallMessage::Leg(LegSignal::Reinvited(key, answer.map(Box::new)))).await;
+            let mut answer = None;
+            if follow_device(&node, &mut copy, RECONNECTS_WITHIN).await {
+                let exchanged = exchange(&node, &mut copy, Some(&offer));
+                answer = tokio::time::timeout(within, exchanged).await.ok().flatten();
+            }
+            let answer = answer.map(|answer| (Box::new(answer), copy));
+            let _ = inbox.send(CallMessage::Leg(LegSignal::Reinvited(key, answer))).await;
         });
     }
 
-    pub(super) async fn reinvited(&mut self, answer: Option<Box<Message>>) -> Option<LegEvent> {
+    pub(super) async fn reinvited(
+        &mut self,
+        answer: Option<(Box<Message>, Box<Dialog>)>,
+    ) -> Option<LegEvent> {
+        self.reinviting = false;
+        let (answer, used) = answer.unzip();
+        if let (Some(dialog), Some(Dialog { binding: Some(binding), peer, .. })) =
+            (&mut self.dialog, used.map(|it| *it))
+        {
+            dialog.rebind(*binding, peer);
+        }
         let status = answer.as_ref().and_then(|answer| answer.status());
         let mut held = None;
         if let (Some(200..300), Some(answer), Some(dialog)) = (status, &answer, &mut self.dialog) {
@@ -108,14 +142,12 @@ impl Leg {
         if refreshing.theirs {
             tokio::spawn(async move { drop(inbox.send(expired).await) });
         } else if dialog.updates {
-            let contact = self.node.stack.contact("", &dialog.peer, Some(dialog.remote_target()));
-            let update = refreshing.again_by(dialog.request(Method::Update).with("Contact", contact));
-            let mut transaction = send(&self.node, dialog, update).await;
+            let (node, mut copy) = (Arc::clone(&self.node), dialog.clone());
+            dialog.skip(TRIES);
             tokio::spawn(async move {
-                while let Some(answer) = transaction.responses.recv().await {
-                    if is_gone(&answer) {
-                        return drop(inbox.send(expired).await);
-                    }
+                let reached = follow_device(&node, &mut copy, RECONNECTS_WITHIN).await;
+                if !reached || exchange(&node, &mut copy, None).await.is_some_and(|it| is_gone(&it)) {
+                    let _ = inbox.send(expired).await;
                 }
             });
         } else {
@@ -126,49 +158,50 @@ impl Leg {
     }
 }
 
-/// Whether an answer means that the dialog is gone (RFC 5057 §5). Any other refusal shows that the other side lives.
+/// Whether an answer means that the dialog is gone (RFC 4028 §10, RFC 5057 §5.1). Any other refusal shows that the other side lives.
 fn is_gone(answer: &Message) -> bool {
-    matches!(answer.status(), Some(404 | 408 | 410 | 481 | 503))
+    matches!(answer.status(), Some(404 | 408 | 410 | 481)) || answer.is_local_failure()
 }
 
-/// Sends re-INVITEs until one has its final response. `None` when none came.
-async fn reinvite(node: &Arc<Node>, mut dialog: Dialog, offer: &str) -> Option<Message> {
-    let target = next_hop(node, &dialog).await;
-    let (mut credentials, mut asked, mut interval) = (None, false, INTERVAL);
+/// Sends a re-INVITE with an offer, or an UPDATE without one, and repeats it when the refusal asks for that. Returns the last
+/// final response; `None` when none came.
+async fn exchange(node: &Node, dialog: &mut Dialog, offer: Option<&str>) -> Option<Message> {
+    let mut interval = dialog.refreshing.map_or(INTERVAL, Refreshing::interval);
+    let (mut proof, mut challenged, mut min_interval) = (None, false, None::<Millis>);
+    let mut last = None;
     for _ in 0..TRIES {
-        let contact = node.stack.contact("", &target, Some(dialog.remote_target()));
-        let invite = dialog.request(Method::Invite).with("Contact", contact).with("Allow", ALLOW);
-        let mut invite = Refreshing::ask(invite, interval);
-        if let Some((name, value)) = credentials.take() {
-            invite = invite.with(name, value);
-        }
-        let uri = invite.uri().unwrap_or_default().to_owned();
-        let mut call = node.stack.request(invite.with_body(SDP, offer), target.clone()).await;
-        let answer = loop {
-            let response = call.responses.recv().await?;
-            if response.status() >= Some(200) {
-                break response;
-            }
+        let contact = node.stack.contact("", &next_hop(node, dialog).await, Some(dialog.remote_target()));
+        let request = match offer {
+            Some(offer) => dialog.request(Method::Invite).with("Allow", ALLOW).with_body(SDP, offer),
+            None => dialog.request(Method::Update),
         };
-        match answer.status() {
-            Some(491) => tokio::time::sleep(PAUSE).await,
-            Some(422) => interval = Refreshing::longer(&answer)?,
+        let mut request = Refreshing::ask(request.with("Contact", contact), interval);
+        for (name, value) in
+            proof.take().into_iter().chain(min_interval.map(|it| ("Min-SE", (it.0 / 1_000).to_string())))
+        {
+            request.push(name, value);
+        }
+        let mut transaction = send(node, dialog, request).await;
+        let answer = transaction.final_response().await?;
+        match (answer.status(), retry_after(&answer), Refreshing::longer(&answer)) {
+            (Some(491), ..) => tokio::time::sleep(PAUSE).await,
+            (Some(500 | 503), Some(pause), _) => tokio::time::sleep(pause).await,
+            (Some(422), _, Some(longer)) => (interval, min_interval) = (longer, Some(longer)),
             // Once: wrong credentials are not repeated.
-            Some(401 | 407) if !asked => {
-                asked = true;
-                let account = {
-                    let directory = node.directory.read();
-                    let known = node.trunks.lock();
-                    let trunk =
-                        numbers::trunk_at(&directory, &known, target.address.ip(), node.now()).cloned();
-                    drop(known);
-                    trunk.and_then(|trunk| node.account(&trunk))
-                };
-                let Some(account) = account else { return Some(answer) };
-                credentials = account.answer(&answer, "INVITE", &uri, &node.stack.unique());
+            (Some(401 | 407), ..) if !challenged => {
+                (proof, challenged) = (credentials(node, &transaction, &answer), true);
+                if proof.is_none() {
+                    return Some(answer);
+                }
             }
             _ => return Some(answer),
         }
+        last = Some(answer);
     }
-    None
+    last
+}
+
+fn retry_after(answer: &Message) -> Option<Duration> {
+    let seconds: u64 = answer.value("retry-after")?.split([' ', ';', '(']).next()?.parse().ok()?;
+    Some(Duration::from_secs(seconds.min(RETRY_AFTER_S_MAX)))
 }

@@ -1,15 +1,16 @@
 //! Calls to phones and to external numbers: the INVITE, what comes of it, and the way of later requests.
 
 use std::sync::Arc;
+use std::time::Duration;
 
 use tokio::sync::mpsc;
 use trunkline_model::vocabulary::{Millis, Timestamp};
 
 use crate::leg::session::{Cancel, SDP, Session};
-use crate::node::Node;
 use crate::node::inbox::{CallMessage, CalledPhone, PhoneSignal};
-use crate::registrar::locate;
+use crate::node::{Node, numbers};
 pub(crate) use crate::registrar::next_hop;
+use crate::registrar::{follow_device, locate, try_next_hop};
 use crate::sip::dialog::Dialog;
 use crate::sip::fields::{NameAddr, Uri};
 use crate::sip::message::{Message, Method, Start};
@@ -48,6 +49,9 @@ const CANCELLED_WAIT_MAX: Millis = Millis(64 * 500);
 
 /// How many redirects of a carrier one attempt follows.
 pub(crate) const REDIRECT_COUNT_MAX: u32 = 2;
+
+/// How long a BYE waits for a phone that has lost its flow. Without the BYE, the phone stays in a silent call.
+const BYE_WAIT_MAX: Duration = Duration::from_secs(120);
 
 /// A phone, or a number at a trunk.
 pub(crate) struct Callee {
@@ -239,18 +243,56 @@ async fn redirect(node: &Node, invite: &mut Message, response: &Message, before:
 }
 
 /// Acknowledges an answer that came too late, and hangs up.
-pub(crate) async fn hang_up_late(node: &Node, mut dialog: Dialog) {
+pub(crate) async fn hang_up_late(node: &Arc<Node>, mut dialog: Dialog) {
     node.stack.acknowledge(dialog.ack_invite(), next_hop(node, &dialog).await).await;
     bye(node, &mut dialog, None).await;
 }
 
 /// Ends a dialog. `reason` is the value of the Reason header (RFC 3326).
-pub(crate) async fn bye(node: &Node, dialog: &mut Dialog, reason: Option<String>) {
-    let bye = reason.into_iter().fold(dialog.request(Method::Bye), |bye, reason| bye.with("Reason", reason));
-    send(node, dialog, bye).await;
+pub(crate) async fn bye(node: &Arc<Node>, dialog: &mut Dialog, reason: Option<String>) {
+    let next_bye = move |dialog: &mut Dialog| {
+        reason.iter().fold(dialog.request(Method::Bye), |bye, reason| bye.with("Reason", reason))
+    };
+    let bye = next_bye(dialog);
+    let mut transaction = send(node, dialog, bye).await;
+    let (node, mut dialog) = (Arc::clone(node), dialog.clone());
+    tokio::spawn(async move {
+        let Some(response) = transaction.final_response().await else { return };
+        if let Some((name, value)) = credentials(&node, &transaction, &response) {
+            let bye = next_bye(&mut dialog).with(name, value);
+            send(&node, &dialog, bye).await;
+        } else if response.is_local_failure()
+            && dialog.binding.is_some()
+            && follow_device(&node, &mut dialog, BYE_WAIT_MAX).await
+        {
+            let bye = next_bye(&mut dialog);
+            send(&node, &dialog, bye).await;
+        }
+    });
+}
+
+/// The header with which a request is repeated after a trunk's 401 or 407 (RFC 3261 §22.3). `None` for any other response, and
+/// without an account.
+pub(super) fn credentials(
+    node: &Node,
+    transaction: &ClientTransaction,
+    response: &Message,
+) -> Option<(&'static str, String)> {
+    if !matches!(response.status(), Some(401 | 407)) {
+        return None;
+    }
+    let ClientTransaction { request, target, .. } = transaction;
+    let trunk = {
+        let (directory, known) = (node.directory.read(), node.trunks.lock());
+        numbers::trunk_at(&directory, &known, target.address.ip(), node.now()).cloned()
+    };
+    node.account(&trunk?)?.answer(response, request.method()?.as_str(), request.uri()?, &node.stack.unique())
 }
 
 /// Sends a request inside a dialog.
 pub(crate) async fn send(node: &Node, dialog: &Dialog, request: Message) -> ClientTransaction {
-    node.stack.request(request, next_hop(node, dialog).await).await
+    match try_next_hop(node, dialog).await {
+        Some(target) => node.stack.request(request, target).await,
+        None => ClientTransaction::failed(request, dialog.peer.clone()),
+    }
 }

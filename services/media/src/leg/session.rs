@@ -64,10 +64,10 @@ impl Session {
         Self::open(node, other, near.map_or(node.audio, |peer| node.audio_near(peer.address.ip())))
     }
 
-    /// Tells the media plane where the other side receives audio.
-    pub fn address(&self, node: &Node) {
-        if let Some(Err(error)) = self.remote().map(|remote| node.plane.set_remote(self.media.handle, remote))
-        {
+    /// Tells the media plane where the other side receives audio. Behind a NAT, its audio comes from `signalling_ip`.
+    pub fn address(&self, node: &Node, signalling_ip: Option<IpAddr>) {
+        let remote = self.remote().map(|remote| RemoteMedia { signalling_ip, ..remote });
+        if let Some(Err(error)) = remote.map(|remote| node.plane.set_remote(self.media.handle, remote)) {
             tracing::warn!(%error, "the media plane refused the address of a phone");
         }
     }
@@ -81,13 +81,20 @@ impl Session {
         codecs: Vec<Codec>,
     ) -> Self {
         let session = Self::new(media, advertised, mint, codecs);
-        Self { id: kept.session_id, version: u64::from(kept.cseq), ..session }
+        let offered = Some(if Dialog::uses_srtp(kept) { Profile::Secured } else { Profile::Plain });
+        Self { id: kept.session_id, version: u64::from(kept.cseq), offered, ..session }
+    }
+
+    /// Our first offer in the session of a lost node. The audio stays encrypted, or plain.
+    pub fn offer_inherited(&mut self) -> String {
+        self.offer_as(self.offered.unwrap_or(Profile::Plain))
     }
 
     /// The dialog of this session for a fact.
     pub fn kept(&self, dialog: &Dialog, withheld: bool) -> SipDialog {
         let codec = self.agreed.map_or(Codec::Pcmu, |agreed| agreed.codec);
-        dialog.kept(self.id, codec.payload_type(), withheld)
+        let srtp = self.agreed.map_or(self.offered == Some(Profile::Secured), |agreed| agreed.keys.is_some());
+        SipDialog { withheld, ..dialog.kept(self.id, codec.payload_type(), srtp) }
     }
 
     fn local(&self) -> Local<'_> {

@@ -109,6 +109,11 @@ impl<R: Clone + PartialEq> Legs<R> {
         self.get_mut(role).is_some_and(|leg| leg.resume(inbox))
     }
 
+    /// Moves the legs of phones that have registered on another flow.
+    pub fn follow_flows(&mut self) {
+        self.legs.iter_mut().for_each(|(_, leg)| leg.follow_flow(&self.inbox));
+    }
+
     pub fn any_resuming(&self) -> bool {
         self.iter().any(|(_, leg)| leg.resuming)
     }

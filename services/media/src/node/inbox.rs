@@ -95,8 +95,9 @@ pub(crate) enum LegSignal {
     Progress(LegKey, PhoneSignal, Timestamp),
     /// The ACK of a re-INVITE without an offer: the answer to ours is in it.
     LateAnswer(LegKey, Box<Message>),
-    /// The final response to our re-INVITE. `None` when none came.
-    Reinvited(LegKey, Option<Box<Message>>),
+    /// The final response to our re-INVITE, with the dialog as it was sent: a phone may have moved to another flow. `None`
+    /// when no response came.
+    Reinvited(LegKey, Option<(Box<Message>, Box<Dialog>)>),
     /// The party no longer knows the call, or did not refresh the session in time.
     Expired(LegKey),
 }

@@ -239,15 +239,6 @@ fn granted(answer: &Message, contact: &str) -> Option<i64> {
 /// The final response of the trunk. `None` when it does not answer in time.
 async fn final_response(node: &Node, request: Message, peer: Peer) -> Option<Message> {
     let mut call = node.stack.request(request, peer).await;
-    let answer = async {
-        loop {
-            let answer = call.responses.recv().await?;
-            match answer.status()? {
-                100..200 => {}
-                _ if answer.is_local_failure() => return None,
-                _ => return Some(answer),
-            }
-        }
-    };
-    tokio::time::timeout(RESPONSE_TIME_MAX, answer).await.ok().flatten()
+    let response = tokio::time::timeout(RESPONSE_TIME_MAX, call.final_response()).await;
+    response.ok().flatten().filter(|it| !it.is_local_failure())
 }

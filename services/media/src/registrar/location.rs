@@ -11,9 +11,7 @@ use crate::sip::fields::Uri;
 use crate::sip::outbound::Binding;
 use crate::sip::stack::{Peer, ServerTransaction, Transport};
 
-/// How long a dialog waits for its phone to register again after its flow was lost.
-const RECONNECT_TIME_MAX: Duration = Duration::from_secs(15);
-/// The pause between two searches meanwhile.
+/// The pause between two searches for a phone that is reconnecting.
 const SEARCH_INTERVAL: Duration = Duration::from_millis(100);
 /// How long a home node without a lease may take to answer. It is more likely dead than slow.
 const ABSENT_ANSWER_TIME_MAX: Duration = Duration::from_millis(500);
@@ -63,19 +61,22 @@ pub(crate) async fn locate(node: &Node, last: &Binding) -> Option<(Binding, Peer
 
 /// Whether a phone's dialog has lost its flow, and the phone has another one. The dialog then needs a re-INVITE: until it gets
 /// one, the phone sends its requests to the old home node.
-#[allow(dead_code, reason = "call control is about to use it")]
 pub(crate) fn flow_changed(node: &Node, dialog: &Dialog) -> bool {
     let Some(last) = dialog.binding.as_deref() else { return false };
+    // Without its lease this node may have lost the call to another one, whose audio a re-INVITE would take away.
+    let leased = node.generation().is_some_and(|it| it.tenure().valid(node.now()));
+    if !leased || node.neighbours.lock().absent().any(|it| *it == node.platform.node_id) {
+        return false;
+    }
     let flows = flows_of(node, last);
     let current =
         |it: &Binding| it.same_flow(last) || it.peer(&node.platform.node_id).as_ref() == Some(&dialog.peer);
     !flows.is_empty() && !flows.iter().any(current)
 }
 
-/// Moves a phone's dialog to the phone's current flow, and waits for the phone to reconnect if it has none. Returns whether
+/// Moves a phone's dialog to the phone's current flow, and waits at most `wait_max` for the phone to reconnect. Returns whether
 /// the other side can be reached; at once for a dialog without a binding.
-#[allow(dead_code, reason = "call control is about to use it")]
-pub(crate) async fn follow_device(node: &Node, dialog: &mut Dialog) -> bool {
+pub(crate) async fn follow_device(node: &Node, dialog: &mut Dialog, wait_max: Duration) -> bool {
     let Some(last) = dialog.binding.clone() else { return true };
     let search = async {
         loop {
@@ -85,27 +86,31 @@ pub(crate) async fn follow_device(node: &Node, dialog: &mut Dialog) -> bool {
             tokio::time::sleep(SEARCH_INTERVAL).await;
         }
     };
-    let Ok((binding, peer)) = tokio::time::timeout(RECONNECT_TIME_MAX, search).await else { return false };
+    let Ok((binding, peer)) = tokio::time::timeout(wait_max, search).await else { return false };
     dialog.rebind(binding, peer);
     true
 }
 
 /// Where the next request of a dialog goes. A dialog stays on its flow while that is open. After that, a phone is reached on
 /// its next flow, and a carrier on a new connection to its Contact (RFC 3261 §12.2.1.1, §18.1.1).
-pub(crate) async fn next_hop(node: &Node, dialog: &Dialog) -> Peer {
-    let peer = &dialog.peer;
-    if let Some(last) = dialog.binding.as_deref() {
-        match locate(node, last).await {
-            // A phone that needs no flow follows the dialog's route like any other peer.
-            Some((binding, found))
-                if binding.direct && found.home.is_none() && found.transport == Transport::Udp =>
-            {
-                return node.stack.resolve(&dialog.next_hop()).await.unwrap_or(found);
-            }
-            Some((_, found)) => return found,
-            None => return peer.clone(),
-        }
+/// `None` while a phone has no flow.
+pub(crate) async fn try_next_hop(node: &Node, dialog: &Dialog) -> Option<Peer> {
+    let Some(last) = dialog.binding.as_deref() else { return Some(along_route(node, dialog).await) };
+    let (binding, found) = locate(node, last).await?;
+    // A phone that needs no flow follows the dialog's route like any other peer.
+    if binding.direct && found.home.is_none() && found.transport == Transport::Udp {
+        return Some(node.stack.resolve(&dialog.next_hop()).await.unwrap_or(found));
     }
+    Some(found)
+}
+
+/// As [`try_next_hop`], with the dialog's last peer as the last resort.
+pub(crate) async fn next_hop(node: &Node, dialog: &Dialog) -> Peer {
+    try_next_hop(node, dialog).await.unwrap_or_else(|| dialog.peer.clone())
+}
+
+async fn along_route(node: &Node, dialog: &Dialog) -> Peer {
+    let peer = &dialog.peer;
     let connected = peer.transport != Transport::Udp && node.stack.has_flow(peer);
     if dialog.flow || connected || peer.home.is_some() || peer.name.is_some() {
         return peer.clone();

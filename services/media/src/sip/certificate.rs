@@ -128,7 +128,7 @@ fn elements(mut der: &[u8]) -> impl Iterator<Item = (u8, &[u8])> {
     std::iter::from_fn(move || {
         let (len, rest) = match der {
             [_, 0x82, high, low, rest @ ..] => (usize::from(u16::from_be_bytes([*high, *low])), rest),
-            [_, 0x81, len, rest @ ..] | [_, len @ 0..0x80, rest @ ..] => (usize::from(*len), rest),
+            [_, 0x81, len, rest @ ..] | [_, len @ 0..=0x7f, rest @ ..] => (usize::from(*len), rest),
             _ => return None,
         };
         let (tag, (content, rest)) = (der[0], rest.split_at_checked(len)?);

@@ -11,6 +11,9 @@ use super::fields::{self, NameAddr};
 /// The longest message that media reads, in bytes.
 pub const MESSAGE_LEN_MAX: usize = 65_000;
 
+/// The reason phrase of the 503 that the stack makes for a request that it could not send.
+pub(super) const NOT_SENT: &str = "Request Not Sent";
+
 /// How many headers a message may have.
 const HEADER_COUNT_MAX: usize = 256;
 
@@ -258,7 +261,8 @@ impl Message {
 
     /// Whether the stack made this response itself, because the request could not be sent or got no response.
     pub fn is_local_failure(&self) -> bool {
-        matches!(self.status(), Some(408 | 503)) && self.to_tag().is_none()
+        // Inside a dialog the missing To tag cannot tell, so a request that was not sent has a reason phrase of its own.
+        matches!(&self.start, Start::Response { status: 408 | 503, reason } if reason == NOT_SENT || self.to_tag().is_none())
     }
 
     /// The Request-URI of a request.

@@ -53,9 +53,9 @@ impl Refreshing {
         refusal.value("min-se")?.split(';').next()?.trim().parse().ok().map(Millis::from_secs)
     }
 
-    /// The request of a refresh.
-    pub fn again_by(self, request: Message) -> Message {
-        Self::ask(request, self.interval)
+    /// The agreed session interval.
+    pub fn interval(self) -> Millis {
+        self.interval
     }
 
     /// What the other side agreed to. `None` when it knows no session timers.

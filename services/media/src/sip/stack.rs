@@ -28,7 +28,7 @@ pub use super::peer::{Peer, Transport};
 use super::srv::Servers;
 use super::tcp;
 use super::tls::Certificates;
-use super::transactions::Transactions;
+use super::transactions::{Transactions, local_response};
 use super::validator::{KEEPALIVE, MessageValidator, Verdict, response_address};
 
 /// How long the other side may repeat a 2xx, and so how long we keep its ACK: 64·T1.
@@ -117,6 +117,25 @@ pub struct ClientTransaction {
     /// The responses. The last one is final. When the request could not be sent or got no response, that is a 408 or
     /// 503 without a To tag.
     pub responses: mpsc::UnboundedReceiver<Message>,
+}
+
+impl ClientTransaction {
+    /// A request that could not be sent. Its only response is a local 503.
+    pub fn failed(request: Message, target: Peer) -> Self {
+        let (sender, responses) = mpsc::unbounded_channel();
+        let _ = sender.send(local_response(&request, 503));
+        Self { request, target, responses }
+    }
+
+    /// Waits for the final response.
+    pub async fn final_response(&mut self) -> Option<Message> {
+        loop {
+            let response = self.responses.recv().await?;
+            if response.status() >= Some(200) {
+                return Some(response);
+            }
+        }
+    }
 }
 
 /// Says whether an INVITE from outside the trunks is admitted.

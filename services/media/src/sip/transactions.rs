@@ -22,7 +22,7 @@ use trunkline_runtime::telemetry::Counter;
 
 use super::addresses::{LocalAddress, LocalAddresses};
 use super::fields::Via;
-use super::message::{Message, Method};
+use super::message::{Message, Method, NOT_SENT, Start};
 use super::stack::{Peer, Respond, Responder, ServerSignal, ServerTransaction, Shared, Transport};
 use super::validator::response_address;
 
@@ -166,9 +166,10 @@ impl Transactions {
     }
 }
 
-/// A response that we make ourselves because none can come. Its To has no tag.
+/// A response that we make ourselves because none can come. It adds no tag to To.
 pub(super) fn local_response(request: &Message, status: u16) -> Message {
     let mut response = Message::response(request, status, "local");
+    response.start = Start::Response { status, reason: NOT_SENT.to_owned() };
     for (name, value) in &mut response.headers {
         if name == "To" {
             *value = request.value("to").unwrap_or_default().to_owned();

@@ -280,7 +280,7 @@ async fn an_agent_consults_joins_and_hands_over_by_keys_and_reaches_no_forbidden
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn a_second_call_at_another_node_is_sent_to_the_node_that_has_the_caller() {
+async fn a_second_call_at_another_node_is_relayed_to_the_node_that_has_the_caller() {
     let mut centre = Centre::new().await;
     let (world, node_id) = (&centre.world, centre.world.node_id.clone());
     world.agent_state.tell(samples::leased(&node_id, 1, &centre.node.grpc)).await;
@@ -291,7 +291,10 @@ async fn a_second_call_at_another_node_is_sent_to_the_node_that_has_the_caller()
     let registrar = world.start_as(&id("nod_other"), world.config()).await;
     centre.anna.ua.peer = registrar.sip;
     centre.second_call("+49307770", &Rtp::new()).await;
-    let moved = centre.anna.ua.answer(Method::Invite).await;
-    let there = format!("<sip:+49307770@{}>", centre.node.sip);
-    assert_eq!((moved.status(), moved.value("contact")), (Some(302), Some(there.as_str())));
+    let called = centre.carrier.request(Method::Invite).await;
+    assert!(called.value("via").unwrap().contains(&centre.node.sip.to_string()), "{called:?}");
+    centre.carrier.answer_with(&called, Rtp::new().sdp()).await;
+    let ok = centre.anna.ua.answer(Method::Invite).await;
+    let home = format!("<sip:{}@{}>", centre.world.node_id, registrar.sip);
+    assert_eq!((ok.status(), ok.value("contact")), (Some(200), Some(home.as_str())));
 }

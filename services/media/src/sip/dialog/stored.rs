@@ -1,4 +1,7 @@
 //! Stores a dialog in a fact, so that another media node can take it over.
+//!
+//! A phone's binding and an unusual RTP profile are stored as parameters of the remote target. A node of an older release sends
+//! them to the peer, which ignores them.
 
 use trunkline_model::facts::SipDialog;
 
@@ -8,9 +11,12 @@ use crate::sip::message::Message;
 use crate::sip::outbound::{Binding, contact_of};
 use crate::sip::stack::{Peer, Transport};
 
+/// Ends a stored target when the audio is not what the transport suggests: SRTP without TLS, or plain RTP with it.
+const OTHER_PROFILE: &str = ";other-rtp-profile";
+
 impl Dialog {
     /// The dialog for a fact. The caller of this function knows the audio.
-    pub fn kept(&self, session_id: u64, payload_type: u8, withheld: bool) -> SipDialog {
+    pub fn kept(&self, session_id: u64, payload_type: u8, srtp: bool) -> SipDialog {
         // The other side chooses its Contact, so text in it that looks like a binding is removed.
         let contact = contact_of(&self.remote_target).to_owned();
         let remote_target = match self.binding.as_deref() {
@@ -18,6 +24,8 @@ impl Dialog {
             None if Binding::parse(&self.remote_target).is_some() => contact,
             None => self.remote_target.clone(),
         };
+        let other = if srtp == (self.peer.transport == Transport::Tls) { "" } else { OTHER_PROFILE };
+        let remote_target = format!("{}{other}", remote_target.trim_end_matches(OTHER_PROFILE));
         SipDialog {
             call_id: self.call_id.clone(),
             local: self.local.clone(),
@@ -30,21 +38,22 @@ impl Dialog {
             behind_nat: self.flow,
             session_id,
             payload_type,
-            withheld,
+            withheld: false,
         }
     }
 
     /// The dialog of a node that was lost. `None` when the fact has no tags or no address.
     pub fn of_fact(kept: &SipDialog) -> Option<Self> {
         let transport = Transport::named(&kept.transport)?;
-        let binding = Binding::parse(&kept.remote_target);
+        let target = kept.remote_target.trim_end_matches(OTHER_PROFILE);
+        let binding = Binding::parse(target);
         Some(Self {
             call_id: kept.call_id.clone(),
             local_tag: param(&kept.local, "tag")?,
             remote_tag: param(&kept.remote, "tag")?,
             local: kept.local.clone(),
             remote: kept.remote.clone(),
-            remote_target: binding.as_ref().map_or(&kept.remote_target, |it| &it.contact).clone(),
+            remote_target: binding.as_ref().map_or(target, |it| it.contact.as_str()).to_owned(),
             route_set: kept.route_set.clone(),
             local_cseq: kept.cseq,
             invited: 0,
@@ -56,6 +65,11 @@ impl Dialog {
             flow: kept.behind_nat,
             binding: binding.map(Box::new),
         })
+    }
+
+    /// Whether the audio of a stored dialog is encrypted.
+    pub fn uses_srtp(stored: &SipDialog) -> bool {
+        (stored.transport == Transport::Tls.name()) != stored.remote_target.ends_with(OTHER_PROFILE)
     }
 
     /// Leaves out some numbers, which requests made elsewhere may have.
@@ -87,6 +101,11 @@ mod tests {
             Dialog::of_caller(&Message::parse(raw.as_bytes()).unwrap(), "us", peer.clone()).unwrap();
         dialog.request(Method::Update);
         let mut next = Dialog::of_fact(&dialog.kept(7, 0, false)).unwrap();
+        for srtp in [false, true] {
+            let stored = dialog.kept(7, 0, srtp);
+            assert_eq!(Dialog::uses_srtp(&stored), srtp);
+            assert_eq!(Dialog::of_fact(&stored).unwrap().remote_target(), dialog.remote_target());
+        }
         let (ours, theirs) = (dialog.request(Method::Bye), next.request(Method::Bye));
         assert_eq!(ours.to_bytes(), theirs.to_bytes());
         assert_eq!((next.local_tag.as_str(), next.remote_tag.as_str(), next.peer), ("us", "them", peer));

@@ -144,6 +144,26 @@ async fn a_carrier_is_given_its_minimum_registration_time_and_the_node_s_host_na
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_bye_that_the_carrier_challenges_is_repeated_with_credentials() {
+    let mut carrier = Ua::new("127.0.0.1:9".parse().unwrap()).await;
+    let world = World::new().await;
+    let mut operator = support::carrier::operator_with(&carrier);
+    operator.trunks[0].user = "northwind".to_owned();
+    world.revise(3, vec![DirectoryFact::OperatorDefined(operator)]).await;
+    std::fs::write(world.dir.path().join("trk_carrier"), "hush").unwrap();
+    let node =
+        world.start(MediaConfig { trunk_password_dir: world.dir.path().to_owned(), ..world.config() }).await;
+    carrier.peer = node.sip;
+    carrier.call("4930111111", CLOSED, "challenged").await;
+    let bye = carrier.request(Method::Bye).await;
+    let challenge = "Digest realm=\"carrier\", nonce=\"n\"";
+    carrier.send(&Message::response(&bye, 407, "caller").with("Proxy-Authenticate", challenge)).await;
+    let again = carrier.request(Method::Bye).await;
+    assert!(again.value("proxy-authorization").unwrap().contains("username=\"northwind\""));
+    assert_eq!(again.cseq().unwrap().number, bye.cseq().unwrap().number + 1);
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_carrier_hears_who_calls_through_which_number_and_how_far_the_call_may_go() {
     let mut carrier = Ua::new("127.0.0.1:9".parse().unwrap()).await;
     let world = world_with_trunk(carrier.address.to_string()).await;

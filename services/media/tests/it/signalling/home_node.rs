@@ -5,6 +5,7 @@ use tonic::transport::Endpoint;
 use trunkline_media::MediaConfig;
 use trunkline_media::sip::message::{Message, Method};
 use trunkline_media::sip::outbound::Binding;
+use trunkline_media::wire::sdes::Suite;
 use trunkline_model::facts::AgentFact;
 use trunkline_model::samples::leased;
 use trunkline_model::vocabulary::{Cell, ContactEndCause, ContactId, Epoch, NodeId};
@@ -87,7 +88,7 @@ async fn register_contact(phone: &mut Ua, contact: &str, headers: &[(&str, &str)
         .with("Contact", contact);
     headers.iter().for_each(|(name, value)| request.push(name, *value));
     phone.with_password(request, "anna", ANNA_PASSWORD).await;
-    let ok = phone.answer(Method::Register).await;
+    let ok = phone.answer_keeping_requests().await;
     assert_eq!(ok.status(), Some(200), "{ok:?}");
     ok
 }
@@ -278,4 +279,104 @@ async fn a_phone_with_two_flows_rings_on_the_one_whose_node_lives() {
     let (_caller, _, contact_id) = cluster.caller().await;
     let invite = cluster.ring(&second, &contact_id).await;
     assert_eq!(invite.uri().map(str::to_lowercase), Some(second.uri("anna")));
+}
+
+/// A caller at the other node talks to Anna, whose phone is on TCP at `phone.peer`.
+async fn talk(cluster: &mut Cluster, phone: &mut Ua) -> (Ua, Rtp, Rtp, Message) {
+    register(phone, FLOW_1, &[]).await;
+    let (caller, mouth, contact_id) = cluster.caller().await;
+    let (invite, mut ear) = (cluster.ring(phone, &contact_id).await, Rtp::new());
+    ear.to(&invite);
+    phone.answer_with(&invite, ear.sdp()).await;
+    phone.request(Method::Ack).await;
+    cluster.world.fact("ContactConnected").await;
+    (caller, mouth, ear, invite)
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_call_follows_its_phone_to_the_next_home_node() {
+    let mut cluster = Cluster::new().await;
+    let mut first = on_tcp(&cluster.home).await;
+    let (caller, mut mouth, mut ear, invite) = talk(&mut cluster, &mut first).await;
+    cluster.lose_home().await;
+    let mut phone = on_tcp(&cluster.other).await;
+    register(&mut phone, FLOW_1, &[]).await;
+    let again = phone.request(Method::Invite).await;
+    assert_eq!((again.call_id(), again.to_tag().as_deref()), (invite.call_id(), Some("phone")));
+    assert!(again.value("contact").unwrap().contains(&cluster.other.sip.to_string()), "{again:?}");
+    phone.answer_with(&again, ear.sdp()).await;
+    phone.request(Method::Ack).await;
+    assert!(mouth.reaches(&ear, 0x21) && ear.reaches(&mouth, 0x42));
+    let bye = phone.inside_called(Method::Bye, &invite, 1);
+    phone.send(&bye).await;
+    caller.request(Method::Bye).await;
+    assert_eq!(causes(&cluster.world.ended(1).await), [ContactEndCause::Completed]);
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_call_outlives_its_node_whether_or_not_that_was_the_phone_s_home_too() {
+    for home_dies in [false, true] {
+        let mut cluster = Cluster::new().await;
+        let mut phone = on_tcp(if home_dies { &cluster.other } else { &cluster.home }).await;
+        let (mut caller, mut mouth, mut ear, invite) = talk(&mut cluster, &mut phone).await;
+        cluster.other.served.abort();
+        assert!((&mut cluster.other.served).await.unwrap_err().is_cancelled());
+        lapse(&cluster.world, &cluster.world.node_id).await;
+        caller.peer = cluster.home.sip;
+        let again = caller.request(Method::Invite).await;
+        mouth.to(&again);
+        caller.answer_with(&again, mouth.sdp()).await;
+        if home_dies {
+            phone = on_tcp(&cluster.home).await;
+            register(&mut phone, FLOW_1, &[]).await;
+        }
+        let again = phone.request(Method::Invite).await;
+        assert_eq!((again.call_id(), again.to_tag().as_deref()), (invite.call_id(), Some("phone")));
+        ear.to(&again);
+        phone.answer_with(&again, ear.sdp()).await;
+        phone.request(Method::Ack).await;
+        assert!(mouth.reaches(&ear, 0x21) && ear.reaches(&mouth, 0x42));
+    }
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_phone_that_had_no_flow_when_its_call_ended_gets_the_bye_on_its_next_one() {
+    let mut cluster = Cluster::new().await;
+    let mut first = on_tcp(&cluster.home).await;
+    register(&mut first, FLOW_1, &[]).await;
+    let mut caller = Ua::new(cluster.other.sip).await;
+    let (call, answer) = caller.call("4930111111", SALES, "ends-meanwhile").await;
+    let contact_id = cluster.world.fact("ContactQueueRequested").await.fact.contact_id().clone();
+    let invite = cluster.ring(&first, &contact_id).await;
+    first.respond(&invite, 200, true).await;
+    first.request(Method::Ack).await;
+    first.disconnect().await;
+    caller.bye(&call, &answer).await;
+    cluster.world.ended(1).await;
+    let mut phone = on_tcp(&cluster.home).await;
+    register(&mut phone, FLOW_1, &[]).await;
+    assert_eq!(phone.request(Method::Bye).await.call_id(), invite.call_id());
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_takeover_keeps_srtp_on_udp_and_repeats_a_request_that_the_carrier_defers() {
+    let mut cluster = Cluster::new().await;
+    let (mut caller, audio) = (Ua::new(cluster.other.sip).await, Rtp::secured(Suite::ALL[0], 7));
+    caller.call_with("4930111111", SALES, "stays-encrypted", audio.sdp()).await;
+    cluster.world.fact("ContactQueueRequested").await;
+    cluster.other.served.abort();
+    assert!((&mut cluster.other.served).await.unwrap_err().is_cancelled());
+    lapse(&cluster.world, &cluster.world.node_id).await;
+    caller.peer = cluster.home.sip;
+    let first = caller.request(Method::Invite).await;
+    assert!(String::from_utf8_lossy(&first.body).contains("RTP/SAVP"));
+    assert_eq!(first.uri(), Some(caller.uri("4930111111").as_str()));
+    caller.send(&Message::response(&first, 503, "caller").with("Retry-After", "0")).await;
+    let second = caller.request(Method::Invite).await;
+    caller.send(&Message::response(&second, 422, "caller").with("Min-SE", "3600")).await;
+    let third = caller.request(Method::Invite).await;
+    assert_eq!(
+        (third.value("session-expires"), third.value("min-se")),
+        (Some("3600;refresher=uac"), Some("3600"))
+    );
 }

@@ -75,7 +75,7 @@ async fn a_phone_may_want_a_session_timer_and_may_name_it_again() {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 #[ignore = "needs --long: it takes 45 s"]
-async fn the_session_of_a_phone_is_refreshed_and_one_that_has_forgotten_the_call_ends_it() {
+async fn the_session_of_a_phone_is_refreshed_and_one_that_has_forgotten_the_call_is_called_anew() {
     let world = World::new().await;
     let mut node = world.start(world.config()).await;
     let (phone, _) = timed_phone(&world, &mut node).await;
@@ -83,7 +83,10 @@ async fn the_session_of_a_phone_is_refreshed_and_one_that_has_forgotten_the_call
     let update = phone.request(Method::Update).await;
     assert_eq!(update.value("session-expires"), Some("90;refresher=uac"));
     phone.respond(&update, 481, false).await;
-    assert_eq!(causes(&world.ended(1).await), [ContactEndCause::Completed]);
+    // The caller is held while the phone is called anew.
+    world.fact("LegHeld").await;
+    let anew = phone.request(Method::Invite).await;
+    assert!(anew.call_id() != update.call_id() && anew.to_tag().is_none(), "{anew:?}");
     node.shutdown.begin();
     node.served.await.unwrap().unwrap();
 }

@@ -25,6 +25,8 @@ pub struct Ua {
     branch: u32,
     /// The requests and final responses that the test has had. The node repeats them when a busy machine delays the test.
     seen: Mutex<BTreeSet<Vec<u8>>>,
+    /// Requests that overtook a response.
+    kept: Mutex<Vec<Message>>,
 }
 
 impl Ua {
@@ -43,6 +45,7 @@ impl Ua {
             transport: Transport::Udp,
             branch: 0,
             seen: Mutex::default(),
+            kept: Mutex::default(),
         }
     }
 
@@ -72,7 +75,15 @@ impl Ua {
             read: Mutex::new((Box::new(read), Vec::new())),
             write: Mutex::new(Box::new(write)),
         };
-        Self { line, peer, address, transport: Transport::Tls, branch: 0, seen: Mutex::default() }
+        Self {
+            line,
+            peer,
+            address,
+            transport: Transport::Tls,
+            branch: 0,
+            seen: Mutex::default(),
+            kept: Mutex::default(),
+        }
     }
 
     /// Ends the phone's connection, and waits until the node has done the same.
@@ -151,6 +162,9 @@ impl Ua {
 
     /// The next message that the test has not had yet.
     async fn receive(&self) -> Message {
+        if let Some(request) = self.kept.lock().await.pop() {
+            return request;
+        }
         loop {
             let message = self.line.receive().await;
             if !self.seen.lock().await.contains(&message.to_bytes()[..]) {
@@ -198,6 +212,19 @@ impl Ua {
     pub async fn answer(&self, method: Method) -> Message {
         self.until(|m| m.status().is_some_and(|s| s >= 200) && m.cseq().is_some_and(|c| c.method == method))
             .await
+    }
+
+    /// The next final response. Requests that overtake it are kept, because a connection does not repeat them.
+    pub async fn answer_keeping_requests(&self) -> Message {
+        let mut requests = Vec::new();
+        loop {
+            let message = self.until(|it| it.status().is_none_or(|status| status >= 200)).await;
+            if message.status().is_some() {
+                *self.kept.lock().await = requests;
+                return message;
+            }
+            requests.insert(0, message);
+        }
     }
 
     /// The next request with this method.
