@@ -45,5 +45,5 @@ export default defineConfig({
       },
     },
   },
-  server: { proxy: { '/v1': gateway, '/session': gateway, '/openapi.json': gateway } },
+  server: { proxy: { '/v1': gateway, '/session': gateway, '^/call/.+/button$': gateway, '/openapi.json': gateway } },
 });

@@ -2,7 +2,7 @@ import './style/index.css';
 
 import { QueryClient, QueryClientProvider } from '@tanstack/react-query';
 import { RouterProvider } from '@tanstack/react-router';
-import { StrictMode } from 'react';
+import { lazy, StrictMode, Suspense } from 'react';
 import { createRoot } from 'react-dom/client';
 
 import { passing } from './api/problem';
@@ -14,6 +14,9 @@ import { firstMessagesOf, preferredLanguage } from './i18n/languages';
 import { session } from './session/key';
 
 const RELOADED = 'trunkline-reloaded';
+/** The page of a flow's call button is for visitors, and has neither the portal's frame nor a sign-in. */
+const calledFlow = /^\/call\/([\w-]+)$/.exec(location.pathname)?.[1];
+const CallPage = lazy(() => import('./phone/CallPage').then((it) => ({ default: it.CallPage })));
 
 // A page that outlived an update asks for parts that are gone. It is loaded anew, once.
 window.addEventListener('vite:preloadError', (event) => {
@@ -41,14 +44,20 @@ session.listen(() => queries.clear());
 
 const language = preferredLanguage();
 // The page's own part comes at the same time as the words.
-const [messages] = await Promise.all([firstMessagesOf(language), router.load()]);
+const [messages] = await Promise.all([firstMessagesOf(language), calledFlow ?? router.load()]);
 const root = document.getElementById('app');
 if (!root) throw new Error('the page has no place for the portal');
 createRoot(root).render(
   <StrictMode>
     <QueryClientProvider client={queries}>
       <LanguageProvider language={language} messages={messages}>
-        <RouterProvider router={router} />
+        {calledFlow ? (
+          <Suspense>
+            <CallPage flowId={calledFlow} />
+          </Suspense>
+        ) : (
+          <RouterProvider router={router} />
+        )}
       </LanguageProvider>
     </QueryClientProvider>
   </StrictMode>,
