@@ -46,8 +46,8 @@ use crate::plane::{DEFAULT_MUSIC, MediaPlane};
 use crate::recording::service::RecordingApi;
 use crate::recording::store::{self, RecordingStore};
 use crate::registrar;
-use crate::sip::addresses::Unusable;
-use crate::sip::digest::Guard;
+use crate::sip::addresses::BindError;
+use crate::sip::digest::DigestAuthenticator;
 use crate::sip::outbound::{FlowKey, SipRelayApi};
 use crate::sip::stack::{Stack, StackConfig};
 use crate::sip::tls::Certificates;
@@ -123,7 +123,7 @@ impl Media {
             (platform.clock.clone(), platform.mint.clone(), platform.telemetry.clone());
         let (stack, requests) = Stack::start(stack_config, clock, mint, telemetry, token.clone())
             .await
-            .map_err(|Unusable { address, source }| MediaError::Sip { address, source })?;
+            .map_err(|BindError { address, source }| MediaError::Sip { address, source })?;
         info!(address = %stack.local(), "listening for SIP over UDP and TCP");
         if let Some(port) = stack.tls_port() {
             info!(port, "listening for SIP over TLS");
@@ -139,7 +139,7 @@ impl Media {
             RecordingStore::open(&config.recordings, &platform.data_dir.join("media").join("recordings"));
         let recordings = recordings.map_err(MediaError::Config)?;
         recordings.migrate_voicemail(&platform.data_dir.join("media").join("voicemail"));
-        let passwords = Guard::new(secret);
+        let passwords = DigestAuthenticator::new(secret);
         let node = Node::new(config, platform, stack, plane, agent_state, audio, passwords, recordings);
         let node = Arc::new(node);
         let browsers = BrowserPhones::start(&node, &token).map_err(MediaError::Config)?;

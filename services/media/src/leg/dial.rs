@@ -16,7 +16,7 @@ use crate::node::Node;
 use crate::node::inbox::{CalledPhone, Inbox, PhoneSignal};
 use crate::plane::PlaneError;
 use crate::sip::message::Method;
-use crate::sip::refreshing::Refreshing;
+use crate::sip::session_timer::SessionTimer;
 use crate::sip::trunks::uri_at;
 
 /// Sequence numbers left to the PRACKs of an early dialog, below that of a NOTIFY.
@@ -91,7 +91,7 @@ impl Leg {
         call: PhoneCall<'_>,
     ) -> Result<Self, DialError> {
         // All devices are offered the same ports, which are near the first one.
-        let near = node.stack.outlook(call.uris.first().ok_or(DialError::NoDevice)?);
+        let near = node.stack.peer_hint(call.uris.first().ok_or(DialError::NoDevice)?);
         let mut session = Session::towards(node, beside.and_then(|it| it.session.as_ref()), Some(&near))?;
         let from = format!("\"{}\" <sip:{}@{}>", call.name, call.user, node.stack.advertised());
         let (mut invites, mut dialog_ids) = (Vec::new(), Vec::new());
@@ -100,7 +100,7 @@ impl Leg {
             call.contact_id.inspect(|it| invite.push("X-Trunkline-Contact", it.as_str()));
             match call.offer_id {
                 Some(offer_id) => invite.push("X-Trunkline-Offer", offer_id.as_str()),
-                None => invite = Refreshing::leave_to_callee(invite),
+                None => invite = SessionTimer::leave_to_callee(invite),
             }
             if !call.note.is_empty() {
                 invite.push("Subject", call.note);
@@ -149,7 +149,7 @@ impl Leg {
         };
         let first = trunks.first().ok_or(DialError::NoTrunk)?;
         let near = node.trunks.lock().peer(&first.trunk_id).cloned();
-        let near = near.unwrap_or_else(|| node.stack.outlook(&uri_at("", &first.address)));
+        let near = near.unwrap_or_else(|| node.stack.peer_hint(&uri_at("", &first.address)));
         let mut session = Session::towards(node, beside.and_then(|it| it.session.as_ref()), Some(&near))?;
         let address = |trunk: &Trunk, number: Option<&PhoneNumber>| {
             let user = number.map(|number| number_plan::for_trunk(trunk.number_plan.as_ref(), number));
@@ -169,7 +169,7 @@ impl Leg {
             let diverted = call.diverted_from.filter(|_| trunk.caller_id.is_none());
             let diversion =
                 diverted.map(|it| ("Diversion", address(&trunk, Some(it)) + ";reason=unconditional"));
-            let peer = node.stack.outlook(&uri);
+            let peer = node.stack.peer_hint(&uri);
             let (contact, offer) =
                 (node.stack.contact("", &peer, Some(&uri)), session.offer_over(peer.transport));
             let identity = asserted.into_iter().chain(diversion).collect();

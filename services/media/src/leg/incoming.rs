@@ -13,9 +13,9 @@ use crate::registrar;
 use crate::sip::dialog::Dialog;
 use crate::sip::message::Message;
 use crate::sip::outbound::Binding;
+use crate::sip::prack::{self, ReliableResponse};
 use crate::sip::privacy::WithheldNumbers;
-use crate::sip::refreshing::Refreshing;
-use crate::sip::reliable::{self, Repeated};
+use crate::sip::session_timer::SessionTimer;
 use crate::sip::stack::{Peer, Responder, ServerSignal, ServerTransaction};
 use crate::sip::validator::ALLOW;
 
@@ -48,7 +48,7 @@ impl Leg {
     fn incoming(node: &Arc<Node>, transaction: ServerTransaction) -> Self {
         let ServerTransaction { request: invite, source, responder, signals, .. } = transaction;
         let to_tag = node.stack.unique();
-        let dialog = Dialog::of_caller(&invite, &to_tag, source.clone());
+        let dialog = Dialog::from_invite(&invite, &to_tag, source.clone());
         let incoming =
             Incoming { invite, source, responder, to_tag, description: String::new(), refusal: 480 };
         let mut leg =
@@ -88,7 +88,7 @@ impl Leg {
         }
         // The Contact of a phone behind a NAT cannot be reached.
         if let Some(dialog) = &mut leg.dialog {
-            dialog.flow = node.stack.outlook(&dialog.next_hop()).address.ip() != dialog.peer.address.ip();
+            dialog.flow = node.stack.peer_hint(&dialog.next_hop()).address.ip() != dialog.peer.address.ip();
             dialog.binding = binding.map(Box::new);
         }
         Some(leg)
@@ -120,10 +120,11 @@ impl Leg {
     /// the call is answered.
     pub fn ring(&mut self, early_media: bool) {
         let LegState::Offered(incoming) = &self.state else { return };
-        if reliable::required(&incoming.invite) {
+        if prack::required(&incoming.invite) {
             let (ringing, number) =
                 (incoming.response(&self.node, 180), self.node.platform.mint.random() as u32);
-            self.ringing.get_or_insert_with(|| Repeated::send(incoming.responder.clone(), ringing, number));
+            self.ringing
+                .get_or_insert_with(|| ReliableResponse::send(incoming.responder.clone(), ringing, number));
         } else if early_media && !incoming.invite.body.is_empty() {
             incoming
                 .responder
@@ -137,10 +138,10 @@ impl Leg {
     /// Answers the party's call. Does nothing in any other state.
     pub fn answer(&mut self) {
         let (LegState::Offered(incoming), Some(dialog)) = (&self.state, &mut self.dialog) else { return };
-        self.ringing.iter_mut().for_each(Repeated::end);
-        dialog.refreshing = Refreshing::asked(&incoming.invite, self.node.now());
+        self.ringing.iter_mut().for_each(ReliableResponse::end);
+        dialog.session_timer = SessionTimer::requested(&incoming.invite, self.node.now());
         let ok = incoming.response(&self.node, 200).with_body(SDP, incoming.description.as_str());
-        incoming.responder.respond(dialog.refreshing.into_iter().fold(ok, |ok, it| it.confirm(ok)));
+        incoming.responder.respond(dialog.session_timer.into_iter().fold(ok, |ok, it| it.confirm(ok)));
         self.state = LegState::Established;
         self.address();
     }
@@ -154,7 +155,7 @@ impl Leg {
 
     pub(super) fn reject(&mut self, status: u16, reason: Option<String>) {
         let LegState::Offered(incoming) = &self.state else { return };
-        self.ringing.iter_mut().for_each(Repeated::end);
+        self.ringing.iter_mut().for_each(ReliableResponse::end);
         let refusal =
             reason.into_iter().fold(incoming.response(&self.node, status), |it, why| it.with("Reason", why));
         incoming.responder.respond(if status == 503 { refusal.with("Retry-After", "5") } else { refusal });

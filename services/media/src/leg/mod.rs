@@ -37,8 +37,8 @@ use crate::node::Node;
 use crate::node::inbox::LegKey;
 use crate::plane::LegHandle;
 use crate::sip::dialog::Dialog;
+use crate::sip::prack::ReliableResponse;
 use crate::sip::privacy::WithheldNumbers;
-use crate::sip::reliable::Repeated;
 use crate::sip::stack::ServerSignal;
 
 /// How many servers a call may pass that begins here (RFC 3261 §8.1.1.6).
@@ -63,7 +63,7 @@ pub(crate) struct Leg {
     /// Set when we answer an INVITE, and cancelled by its ACK or the end of the wait for it.
     awaits_ack: Option<CancellationToken>,
     /// Our reliable 180 (RFC 3262).
-    ringing: Option<Repeated>,
+    ringing: Option<ReliableResponse>,
     /// How many more servers a call may pass that continues this one (RFC 3261 §16.6).
     hops_left: u32,
     /// The numbers that no fact may contain. `None` unless the party withholds its number.

@@ -16,7 +16,7 @@ use crate::node::inbox::{CallMessage, Inbox, LegSignal};
 use crate::registrar::{flow_changed, follow_device};
 use crate::sip::dialog::Dialog;
 use crate::sip::message::{Message, Method};
-use crate::sip::refreshing::{INTERVAL, Refreshing};
+use crate::sip::session_timer::{INTERVAL, SessionTimer};
 use crate::sip::validator::ALLOW;
 use crate::wire::Codec;
 
@@ -33,7 +33,7 @@ const RETRY_AFTER_S_MAX: u64 = 10;
 
 /// Hangs up on a party of a call that ended with its node.
 pub(crate) async fn hang_up_stored(node: &Arc<Node>, stored: &SipDialog) {
-    if let Some(mut dialog) = Dialog::of_fact(stored) {
+    if let Some(mut dialog) = Dialog::from_fact(stored) {
         bye(node, &mut dialog, None).await;
     }
 }
@@ -46,7 +46,7 @@ impl Leg {
         stored: &SipDialog,
         beside: Option<&Self>,
     ) -> Option<Self> {
-        let dialog = Dialog::of_fact(stored)?;
+        let dialog = Dialog::from_fact(stored)?;
         let home = node.audio_near(dialog.peer.address.ip());
         let media = match beside.and_then(Self::handle) {
             Some(other) => node.plane.allocate_beside(other, home.ip),
@@ -115,7 +115,7 @@ impl Leg {
         let mut held = None;
         if let (Some(200..300), Some(answer), Some(dialog)) = (status, &answer, &mut self.dialog) {
             dialog.refreshed(answer);
-            dialog.refreshing = Refreshing::agreed(answer, self.node.now());
+            dialog.session_timer = SessionTimer::agreed(answer, self.node.now());
             let ack = dialog.ack(answer.cseq().map_or(0, |cseq| cseq.number));
             self.node.stack.acknowledge(ack, next_hop(&self.node, dialog).await).await;
             held = self.accept(&answer.body);
@@ -136,10 +136,10 @@ impl Leg {
     /// Refreshes the session if that is due, or reports that the party has not refreshed it.
     pub(super) async fn refresh(&mut self, now: Timestamp, inbox: &Inbox) {
         let (Some(dialog), Some(session)) = (&mut self.dialog, &mut self.session) else { return };
-        let Some(refreshing) = dialog.refreshing.filter(|it| it.due_at <= now) else { return };
-        dialog.refreshing = Some(refreshing.again(now)).filter(|it| !it.theirs);
+        let Some(timer) = dialog.session_timer.filter(|it| it.due_at <= now) else { return };
+        dialog.session_timer = Some(timer.again(now)).filter(|it| !it.theirs);
         let (expired, inbox) = (CallMessage::Leg(LegSignal::Expired(self.key)), inbox.clone());
-        if refreshing.theirs {
+        if timer.theirs {
             tokio::spawn(async move { drop(inbox.send(expired).await) });
         } else if dialog.updates {
             let (node, mut copy) = (Arc::clone(&self.node), dialog.clone());
@@ -166,7 +166,7 @@ fn is_gone(answer: &Message) -> bool {
 /// Sends a re-INVITE with an offer, or an UPDATE without one, and repeats it when the refusal asks for that. Returns the last
 /// final response; `None` when none came.
 async fn exchange(node: &Node, dialog: &mut Dialog, offer: Option<&str>) -> Option<Message> {
-    let mut interval = dialog.refreshing.map_or(INTERVAL, Refreshing::interval);
+    let mut interval = dialog.session_timer.map_or(INTERVAL, SessionTimer::interval);
     let (mut proof, mut challenged, mut min_interval) = (None, false, None::<Millis>);
     let mut last = None;
     for _ in 0..TRIES {
@@ -175,7 +175,7 @@ async fn exchange(node: &Node, dialog: &mut Dialog, offer: Option<&str>) -> Opti
             Some(offer) => dialog.request(Method::Invite).with("Allow", ALLOW).with_body(SDP, offer),
             None => dialog.request(Method::Update),
         };
-        let mut request = Refreshing::ask(request.with("Contact", contact), interval);
+        let mut request = SessionTimer::request(request.with("Contact", contact), interval);
         for (name, value) in
             proof.take().into_iter().chain(min_interval.map(|it| ("Min-SE", (it.0 / 1_000).to_string())))
         {
@@ -183,7 +183,7 @@ async fn exchange(node: &Node, dialog: &mut Dialog, offer: Option<&str>) -> Opti
         }
         let mut transaction = send(node, dialog, request).await;
         let answer = transaction.final_response().await?;
-        match (answer.status(), retry_after(&answer), Refreshing::longer(&answer)) {
+        match (answer.status(), retry_after(&answer), SessionTimer::min_interval(&answer)) {
             (Some(491), ..) => tokio::time::sleep(PAUSE).await,
             (Some(500 | 503), Some(pause), _) => tokio::time::sleep(pause).await,
             (Some(422), _, Some(longer)) => (interval, min_interval) = (longer, Some(longer)),

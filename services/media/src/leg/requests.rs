@@ -10,7 +10,7 @@ use crate::sip::dialog::Dialog;
 use crate::sip::fields::{NameAddr, Uri, param, unescape};
 use crate::sip::info;
 use crate::sip::message::{Message, Method};
-use crate::sip::refreshing::Refreshing;
+use crate::sip::session_timer::SessionTimer;
 use crate::sip::stack::{Responder, ServerSignal, ServerTransaction};
 use crate::sip::validator::ALLOW;
 
@@ -99,8 +99,9 @@ impl Leg {
             }
             (_, Some(Method::Invite | Method::Update)) => match self.renegotiate(&request) {
                 Ok(body) => {
-                    let (dialog, asked) = (self.dialog.as_mut()?, Refreshing::asked(&request, arrived_at));
-                    dialog.refreshing = asked.or(dialog.refreshing.map(|it| it.again(arrived_at)));
+                    let (dialog, asked) =
+                        (self.dialog.as_mut()?, SessionTimer::requested(&request, arrived_at));
+                    dialog.session_timer = asked.or(dialog.session_timer.map(|it| it.again(arrived_at)));
                     if request.body.is_empty() && body.is_some() {
                         tokio::spawn(forward_ack(signals, self.key, inbox.clone()));
                     }

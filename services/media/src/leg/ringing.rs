@@ -15,8 +15,8 @@ use crate::sip::dialog::Dialog;
 use crate::sip::fields::{NameAddr, Uri};
 use crate::sip::message::{Message, Method, Start};
 use crate::sip::outbound::{Binding, contact_of};
-use crate::sip::refreshing::{self, Refreshing};
-use crate::sip::reliable::{self, Early};
+use crate::sip::prack::{self, EarlyDialog};
+use crate::sip::session_timer::{self, SessionTimer};
 use crate::sip::stack::{ClientTransaction, Peer};
 use crate::sip::trunks::account::Account;
 
@@ -28,7 +28,7 @@ pub(crate) fn invitation(
     session: &mut Session,
 ) -> (Message, String, String) {
     let (local_tag, call_id) = (node.stack.unique(), node.stack.unique());
-    let peer = node.stack.outlook(uri);
+    let peer = node.stack.peer_hint(uri);
     let uri = contact_of(uri);
     let invite = Message::request(Method::Invite, uri.to_owned())
         .with("Max-Forwards", "70")
@@ -38,7 +38,7 @@ pub(crate) fn invitation(
         .with("CSeq", "1 INVITE")
         .with("Contact", node.stack.contact("", &peer, Some(uri)))
         .with("Allow", crate::sip::validator::ALLOW)
-        .with("Supported", format!("{}, {}", reliable::EXTENSION, refreshing::EXTENSION))
+        .with("Supported", format!("{}, {}", prack::EXTENSION, session_timer::EXTENSION))
         .with_body(SDP, session.offer_over(peer.transport));
     (invite, local_tag, call_id)
 }
@@ -134,7 +134,7 @@ pub(crate) async fn call_phone(
         };
         match response.status().unwrap_or(500) {
             100..200 => {
-                let prack = Early::acknowledge(&mut early, &call.request, &response, &target);
+                let prack = EarlyDialog::acknowledge(&mut early, &call.request, &response, &target);
                 if let Some(prack) = prack {
                     node.stack.request(prack, target.clone()).await;
                 }
@@ -152,7 +152,7 @@ pub(crate) async fn call_phone(
                 let talk = response.list("allow-events").iter().any(|it| it.eq_ignore_ascii_case("talk"));
                 if talk
                     && matches!(called, CalledPhone::Agent(_))
-                    && let Some(dialog) = Dialog::of_agent(&call.request, &response, target.clone())
+                    && let Some(dialog) = Dialog::from_response(&call.request, &response, target.clone())
                 {
                     // The NOTIFY goes the way of the INVITE.
                     tell(PhoneSignal::Answerable(Box::new(dialog.on_its_flow())), now).await;
@@ -162,12 +162,12 @@ pub(crate) async fn call_phone(
                 }
             }
             200..300 => {
-                let dialog = Dialog::of_agent(&call.request, &response, target.clone());
-                let Some(mut dialog) = dialog.map(|it| Early::confirmed(early.take(), it)) else {
+                let dialog = Dialog::from_response(&call.request, &response, target.clone());
+                let Some(mut dialog) = dialog.map(|it| EarlyDialog::confirmed(early.take(), it)) else {
                     tell(PhoneSignal::Unreachable, now).await;
                     return;
                 };
-                dialog.refreshing = Refreshing::agreed(&response, now);
+                dialog.session_timer = SessionTimer::agreed(&response, now);
                 // Without a binding, the parameter marks a NAT in a registration of an older release.
                 dialog.flow = binding.as_ref().map_or(uri.contains(";received="), |it| !it.direct);
                 dialog.binding = binding.take();

@@ -94,7 +94,7 @@ impl Session {
     pub fn kept(&self, dialog: &Dialog, withheld: bool) -> SipDialog {
         let codec = self.agreed.map_or(Codec::Pcmu, |agreed| agreed.codec);
         let srtp = self.agreed.map_or(self.offered == Some(Profile::Secured), |agreed| agreed.keys.is_some());
-        SipDialog { withheld, ..dialog.kept(self.id, codec.payload_type(), srtp) }
+        SipDialog { withheld, ..dialog.to_fact(self.id, codec.payload_type(), srtp) }
     }
 
     fn local(&self) -> Local<'_> {

@@ -167,7 +167,7 @@ impl<R: Clone + PartialEq> Legs<R> {
 
     /// When the next session must be refreshed, or ends without a refresh (RFC 4028).
     pub fn refresh_at(&self) -> Option<Timestamp> {
-        self.iter().filter_map(|(_, leg)| leg.dialog.as_ref()?.refreshing).map(|it| it.due_at).min()
+        self.iter().filter_map(|(_, leg)| leg.dialog.as_ref()?.session_timer).map(|it| it.due_at).min()
     }
 
     pub async fn refresh(&mut self) {

@@ -80,7 +80,7 @@ impl TrunkCall {
 
     /// The servers of a trunk, that which answered last first.
     async fn servers(&self, route: &Route) -> Vec<Option<Peer>> {
-        let Ok(mut servers) = self.node.stack.ways(&route.uri).await else { return vec![None] };
+        let Ok(mut servers) = self.node.stack.resolve_all(&route.uri).await else { return vec![None] };
         let answered = self.node.trunks.lock().peer(&route.trunk.trunk_id).cloned();
         servers.sort_by_key(|server| Some(server) != answered.as_ref());
         servers.into_iter().map(Some).collect()
@@ -113,7 +113,7 @@ impl TrunkCall {
                 message = signals.recv() => message,
                 () = node.platform.clock.sleep_until(deadline) => {
                     if !other_server && !responded {
-                        node.trunks.lock().heard(trunk_id, false);
+                        node.trunks.lock().set_responding(trunk_id, false);
                     }
                     // A late answer is hung up on.
                     own.cancel(None);
@@ -133,7 +133,7 @@ impl TrunkCall {
                 PhoneSignal::Trying => {
                     responded = true;
                     deadline = (!last && !rang).then(|| at + POST_DIAL_DELAY_MAX);
-                    node.trunks.lock().heard(trunk_id, true);
+                    node.trunks.lock().set_responding(trunk_id, true);
                     continue;
                 }
                 // Early media may be the ringing of the number too.

@@ -45,13 +45,13 @@ use crate::node::registry::ContactRegistry;
 use crate::node::writer::LeasedWriter;
 use crate::plane::{LegHandle, LegStats, MediaPlane};
 use crate::recording::store::RecordingStore;
-use crate::sip::digest::Guard;
+use crate::sip::digest::DigestAuthenticator;
 use crate::sip::stack::Stack;
 use crate::sip::trunks::Trunks;
 
 /// The node's addresses for audio of one kind, IPv4 or IPv6.
 #[derive(Debug, Clone, Copy)]
-pub(crate) struct AudioHome {
+pub(crate) struct AudioAddress {
     /// Where audio is received.
     pub ip: IpAddr,
     /// What peers are told.
@@ -66,7 +66,7 @@ pub(crate) struct Node {
     /// Keeps facts on this node's disk while the log cannot be written.
     pub spool: Spool,
     /// The main address for audio.
-    pub audio: AudioHome,
+    pub audio: AudioAddress,
     pub stack: Stack,
     pub plane: MediaPlane,
     pub agent_state: AgentStateClient,
@@ -76,7 +76,7 @@ pub(crate) struct Node {
     pub home_devices: Mutex<HomeDevices>,
     pub agent_calls: AgentCalls,
     /// Checks the passwords of agents' phones, and knows the nonces in use.
-    pub passwords: Mutex<Guard>,
+    pub passwords: Mutex<DigestAuthenticator>,
     /// The newest owner of each routing partition. Media refuses commands of older ones.
     pub routing_owners: Mutex<RoutingOwners>,
     /// The leases of the other media nodes.
@@ -114,8 +114,8 @@ impl Node {
         stack: Stack,
         plane: MediaPlane,
         agent_state: AgentStateClient,
-        audio: AudioHome,
-        passwords: Guard,
+        audio: AudioAddress,
+        passwords: DigestAuthenticator,
         recordings: RecordingStore,
     ) -> Self {
         let spool = SpoolOptions {
@@ -162,9 +162,9 @@ impl Node {
     }
 
     /// The addresses for audio that goes to `ip`. Those of the main kind when the node has no others.
-    pub fn audio_near(&self, ip: IpAddr) -> AudioHome {
+    pub fn audio_near(&self, ip: IpAddr) -> AudioAddress {
         match self.config.ipv6 {
-            Some(ipv6) if ip.is_ipv6() => AudioHome { ip: ipv6.into(), advertised: ipv6.into() },
+            Some(ipv6) if ip.is_ipv6() => AudioAddress { ip: ipv6.into(), advertised: ipv6.into() },
             _ => self.audio,
         }
     }

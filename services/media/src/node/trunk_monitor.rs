@@ -14,6 +14,7 @@ use crate::node::Node;
 use crate::sip::fields::{NameAddr, Uri};
 use crate::sip::message::{Message, Method};
 use crate::sip::stack::Peer;
+use crate::sip::trunks::account::Account;
 use crate::sip::trunks::uri_at;
 
 /// How often a trunk is pinged. One that does not answer is pinged three times as often.
@@ -53,7 +54,7 @@ pub(crate) async fn run(node: Arc<Node>, component: Component) {
         }
         let asked = monitored.values_mut().map(|it| it.poll(&node, now));
         futures::future::join_all(asked).await;
-        match node.trunks.lock().remark() {
+        match node.trunks.lock().health_remark() {
             Some(remark) => component.ready_with(remark),
             None => component.ready(),
         }
@@ -83,6 +84,13 @@ pub(crate) async fn unregister(node: &Node) {
     let _ = tokio::time::timeout(UNREGISTER_TIME_MAX, left).await;
 }
 
+impl Node {
+    /// The account of a trunk, if it has one with a password.
+    pub fn account(&self, trunk: &Trunk) -> Option<Account> {
+        Account::read(&self.config.trunk_password_dir, trunk)
+    }
+}
+
 impl MonitoredTrunk {
     fn new(node: &Node, trunk: Trunk, now: Timestamp) -> Self {
         let call_id = node.stack.unique();
@@ -98,7 +106,7 @@ impl MonitoredTrunk {
         if self.ping_at <= now {
             let answers = self.answers(node).await;
             let trunk_id = &self.trunk.trunk_id;
-            if node.trunks.lock().heard(trunk_id, answers) {
+            if node.trunks.lock().set_responding(trunk_id, answers) {
                 match answers {
                     true => info!(%trunk_id, "a trunk answers again"),
                     false => info!(%trunk_id, "a trunk does not answer: calls go through the others"),
@@ -111,7 +119,7 @@ impl MonitoredTrunk {
     /// The trunk's servers to which the node can connect.
     async fn reach(&self, node: &Node, uri: &str) -> Vec<Peer> {
         let trunk_id = &self.trunk.trunk_id;
-        let servers = node.stack.ways(uri).await;
+        let servers = node.stack.resolve_all(uri).await;
         let (mut reached, mut why) = (Vec::new(), servers.as_ref().err().cloned());
         for peer in servers.unwrap_or_default() {
             match node.stack.connect(&peer).await {
@@ -120,9 +128,9 @@ impl MonitoredTrunk {
             }
         }
         if !reached.is_empty() {
-            node.trunks.lock().found(trunk_id, reached.clone());
+            node.trunks.lock().set_peers(trunk_id, reached.clone());
         } else if let Some(why) = why
-            && node.trunks.lock().unreached(trunk_id, why.clone())
+            && node.trunks.lock().set_unreachable(trunk_id, why.clone())
         {
             warn!(%trunk_id, why, "could not reach a trunk");
         }
@@ -138,7 +146,7 @@ impl MonitoredTrunk {
                 if nth > 0 {
                     // Calls go there first.
                     servers.swap(0, nth);
-                    node.trunks.lock().found(&self.trunk.trunk_id, servers);
+                    node.trunks.lock().set_peers(&self.trunk.trunk_id, servers);
                 }
                 return Some(answer);
             }
@@ -191,7 +199,7 @@ impl MonitoredTrunk {
     /// Where the carrier reaches this node.
     fn contact(&self, node: &Node) -> String {
         let peer = node.trunks.lock().peer(&self.trunk.trunk_id).cloned();
-        let peer = peer.unwrap_or_else(|| node.stack.outlook(&uri_at("", &self.trunk.address)));
+        let peer = peer.unwrap_or_else(|| node.stack.peer_hint(&uri_at("", &self.trunk.address)));
         node.stack.contact(&self.trunk.user, &peer, None)
     }
 
@@ -216,7 +224,7 @@ impl MonitoredTrunk {
             warn!(%trunk_id, reason, "could not register a trunk's account");
         }
         let accepted = refused.is_none();
-        node.trunks.lock().registered(trunk_id, refused);
+        node.trunks.lock().set_registration(trunk_id, refused);
         if !accepted {
             return REFUSED_PAUSE;
         }

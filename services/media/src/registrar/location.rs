@@ -64,7 +64,7 @@ pub(crate) async fn locate(node: &Node, last: &Binding) -> Option<(Binding, Peer
 pub(crate) fn flow_changed(node: &Node, dialog: &Dialog) -> bool {
     let Some(last) = dialog.binding.as_deref() else { return false };
     // Without its lease this node may have lost the call to another one, whose audio a re-INVITE would take away.
-    let leased = node.generation().is_some_and(|it| it.tenure().valid(node.now()));
+    let leased = node.writer().is_some_and(|it| it.tenure().valid(node.now()));
     if !leased || node.neighbours.lock().absent().any(|it| *it == node.platform.node_id) {
         return false;
     }
@@ -120,7 +120,7 @@ async fn along_route(node: &Node, dialog: &Dialog) -> Peer {
     if let Some(trunk) = trunk {
         return trunk;
     }
-    for server in node.stack.ways(&dialog.next_hop()).await.unwrap_or_default() {
+    for server in node.stack.resolve_all(&dialog.next_hop()).await.unwrap_or_default() {
         // The requests of a dialog on TLS hold SRTP keys.
         let downgrade = peer.transport == Transport::Tls && server.transport != Transport::Tls;
         if !downgrade && node.stack.connect(&server).await.is_ok() {

@@ -33,13 +33,13 @@ impl LocalAddresses {
         tls_port: Option<u16>,
     ) -> io::Result<Self> {
         let mut advertised = advertised;
-        let home = |udp: UdpSocket| {
+        let address = |udp: UdpSocket| {
             let local = udp.local_addr()?;
-            let told = advertised.take().unwrap_or(local);
-            let port = if told.port() == 0 { local.port() } else { told.port() };
-            Ok(LocalAddress { udp: Arc::new(udp), local, advertised: SocketAddr::new(told.ip(), port) })
+            let public = advertised.take().unwrap_or(local);
+            let port = if public.port() == 0 { local.port() } else { public.port() };
+            Ok(LocalAddress { udp: Arc::new(udp), local, advertised: SocketAddr::new(public.ip(), port) })
         };
-        let all = udp.into_iter().map(home).collect::<io::Result<_>>()?;
+        let all = udp.into_iter().map(address).collect::<io::Result<_>>()?;
         Ok(Self { all, tls_port })
     }
 
@@ -57,7 +57,7 @@ impl LocalAddresses {
 
     /// The address from which the node talks to `ip`.
     pub fn near(&self, ip: IpAddr) -> &LocalAddress {
-        self.all.iter().find(|home| home.local.is_ipv4() == ip.is_ipv4()).unwrap_or_else(|| self.main())
+        self.all.iter().find(|address| address.local.is_ipv4() == ip.is_ipv4()).unwrap_or_else(|| self.main())
     }
 
     /// Whether the node has an address from which it can talk to `ip`.
@@ -66,7 +66,7 @@ impl LocalAddresses {
     }
 
     /// The address that a peer is told, for messages that travel in the same way.
-    pub fn told(&self, peer: &Peer) -> SocketAddr {
+    pub fn advertised_to(&self, peer: &Peer) -> SocketAddr {
         let mut advertised = self.near(peer.address.ip()).advertised;
         if let (Transport::Tls, Some(port)) = (peer.transport, self.tls_port) {
             advertised.set_port(port);
@@ -77,14 +77,14 @@ impl LocalAddresses {
 
 /// An address that the node cannot listen on.
 #[derive(Debug)]
-pub struct Unusable {
+pub struct BindError {
     /// The address.
     pub address: SocketAddr,
     /// The system's error.
     pub source: io::Error,
 }
 
-impl Unusable {
+impl BindError {
     pub(super) fn at(address: SocketAddr) -> impl FnOnce(io::Error) -> Self {
         move |source| Self { address, source }
     }
@@ -92,7 +92,7 @@ impl Unusable {
 
 /// Opens UDP and TCP on the same port of every address. With port 0 it tries several ports, because another program may have
 /// one of the sockets.
-pub(super) async fn bind(ips: &[IpAddr], port: u16) -> Result<(Vec<UdpSocket>, Vec<TcpListener>), Unusable> {
+pub(super) async fn bind(ips: &[IpAddr], port: u16) -> Result<(Vec<UdpSocket>, Vec<TcpListener>), BindError> {
     let mut attempts = if port == 0 { ATTEMPT_COUNT_MAX } else { 1 };
     loop {
         match bind_all(ips, port).await {
@@ -102,23 +102,23 @@ pub(super) async fn bind(ips: &[IpAddr], port: u16) -> Result<(Vec<UdpSocket>, V
     }
 }
 
-async fn bind_all(ips: &[IpAddr], port: u16) -> Result<(Vec<UdpSocket>, Vec<TcpListener>), Unusable> {
+async fn bind_all(ips: &[IpAddr], port: u16) -> Result<(Vec<UdpSocket>, Vec<TcpListener>), BindError> {
     let tcp = bind_tcp(ips, port).await?;
     let mut udp = Vec::new();
     for (ip, listener) in ips.iter().zip(&tcp) {
-        let address = listener.local_addr().map_err(Unusable::at(SocketAddr::new(*ip, port)))?;
-        udp.push(UdpSocket::bind(address).await.map_err(Unusable::at(address))?);
+        let address = listener.local_addr().map_err(BindError::at(SocketAddr::new(*ip, port)))?;
+        udp.push(UdpSocket::bind(address).await.map_err(BindError::at(address))?);
     }
     Ok((udp, tcp))
 }
 
 /// Opens TCP on the same port of every address.
-pub(super) async fn bind_tcp(ips: &[IpAddr], port: u16) -> Result<Vec<TcpListener>, Unusable> {
+pub(super) async fn bind_tcp(ips: &[IpAddr], port: u16) -> Result<Vec<TcpListener>, BindError> {
     let (mut listeners, mut port) = (Vec::new(), port);
     for ip in ips {
         let address = SocketAddr::new(*ip, port);
-        let listener = TcpListener::bind(address).await.map_err(Unusable::at(address))?;
-        port = listener.local_addr().map_err(Unusable::at(address))?.port();
+        let listener = TcpListener::bind(address).await.map_err(BindError::at(address))?;
+        port = listener.local_addr().map_err(BindError::at(address))?.port();
         listeners.push(listener);
     }
     Ok(listeners)

@@ -5,7 +5,7 @@ mod stored;
 use super::fields::{NameAddr, Uri};
 use super::message::{Message, Method};
 use super::outbound::Binding;
-use super::refreshing::Refreshing;
+use super::session_timer::SessionTimer;
 use super::stack::Peer;
 
 /// A dialog. The other side is a caller that called us, or a phone that we called.
@@ -27,12 +27,12 @@ pub struct Dialog {
     route_set: Vec<String>,
     local_cseq: u32,
     /// The number of our INVITE that began the dialog. 0 in a caller's dialog.
-    invited: u32,
+    invite_cseq: u32,
     remote_cseq: Option<u32>,
     /// Whether the other side says that it takes UPDATE (RFC 3311).
     pub updates: bool,
     /// When the session must be refreshed, if both sides agreed on that.
-    pub refreshing: Option<Refreshing>,
+    pub session_timer: Option<SessionTimer>,
     /// Where the dialog's first message came from or went to.
     pub peer: Peer,
     /// Whether every request goes to `peer`, because the other side's Contact cannot be reached: it is behind a NAT.
@@ -43,7 +43,7 @@ pub struct Dialog {
 
 impl Dialog {
     /// The dialog that a caller's INVITE begins, with our tag. `None` when the INVITE has no usable Contact.
-    pub fn of_caller(invite: &Message, local_tag: &str, peer: Peer) -> Option<Self> {
+    pub fn from_invite(invite: &Message, local_tag: &str, peer: Peer) -> Option<Self> {
         Some(Self {
             call_id: invite.call_id().to_owned(),
             local_tag: local_tag.to_owned(),
@@ -53,10 +53,10 @@ impl Dialog {
             remote_target: contact_uri(invite)?,
             route_set: invite.list("record-route"),
             local_cseq: 0,
-            invited: 0,
+            invite_cseq: 0,
             remote_cseq: Some(invite.cseq()?.number),
             updates: takes_update(invite),
-            refreshing: None,
+            session_timer: None,
             peer,
             flow: false,
             binding: None,
@@ -64,7 +64,7 @@ impl Dialog {
     }
 
     /// The dialog that a 2xx to our INVITE begins. `None` when the 2xx has no tag or no usable Contact.
-    pub fn of_agent(invite: &Message, response: &Message, peer: Peer) -> Option<Self> {
+    pub fn from_response(invite: &Message, response: &Message, peer: Peer) -> Option<Self> {
         let mut route_set = response.list("record-route");
         route_set.reverse();
         Some(Self {
@@ -76,10 +76,10 @@ impl Dialog {
             remote_target: contact_uri(response)?,
             route_set,
             local_cseq: invite.cseq()?.number,
-            invited: invite.cseq()?.number,
+            invite_cseq: invite.cseq()?.number,
             remote_cseq: None,
             updates: takes_update(response),
-            refreshing: None,
+            session_timer: None,
             peer,
             flow: false,
             binding: None,
@@ -104,13 +104,13 @@ impl Dialog {
 
     /// The same dialog, which goes on where its early one ended.
     #[must_use]
-    pub fn behind(self, early: &Self) -> Self {
+    pub fn continuing(self, early: &Self) -> Self {
         Self { local_cseq: early.local_cseq, ..self }
     }
 
     /// The ACK of the 2xx to our INVITE.
     pub fn ack_invite(&self) -> Message {
-        self.ack(self.invited)
+        self.ack(self.invite_cseq)
     }
 
     /// The next request inside the dialog.
@@ -218,7 +218,7 @@ mod tests {
     #[test]
     fn requests_follow_the_recorded_route_and_tags() {
         let more = "Record-Route: <sip:p1;lr>, <sip:p2;lr>\r\n";
-        let mut dialog = Dialog::of_caller(&invite(more), "us", peer()).unwrap();
+        let mut dialog = Dialog::from_invite(&invite(more), "us", peer()).unwrap();
         let bye = dialog.request(Method::Bye);
         assert_eq!(bye.uri(), Some("sip:a@10.0.0.1:5070"));
         assert_eq!(bye.list("route"), ["<sip:p1;lr>", "<sip:p2;lr>"]);
@@ -230,7 +230,8 @@ mod tests {
 
     #[test]
     fn a_strict_router_gets_the_request_uri() {
-        let mut dialog = Dialog::of_caller(&invite("Record-Route: <sip:strict>\r\n"), "us", peer()).unwrap();
+        let mut dialog =
+            Dialog::from_invite(&invite("Record-Route: <sip:strict>\r\n"), "us", peer()).unwrap();
         let bye = dialog.request(Method::Bye);
         assert_eq!(bye.uri(), Some("sip:strict"));
         assert_eq!(bye.list("route"), ["<sip:a@10.0.0.1:5070>"]);
@@ -238,7 +239,7 @@ mod tests {
 
     #[test]
     fn a_request_out_of_order_is_refused_and_a_reinvite_moves_the_target() {
-        let mut dialog = Dialog::of_caller(&invite(""), "us", peer()).unwrap();
+        let mut dialog = Dialog::from_invite(&invite(""), "us", peer()).unwrap();
         assert_eq!(dialog.admit(&invite("")), Err(500));
         let mut again = invite("");
         for (name, value) in &mut again.headers {

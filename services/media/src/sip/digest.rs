@@ -19,7 +19,7 @@ const NONCE_AGE_MAX: Millis = Millis(300_000);
 /// How many used nonces are kept. When there are more, new nonces are refused as stale.
 const USED_COUNT_MAX: usize = 100_000;
 /// How many phones are remembered that have not answered a challenge.
-const ASKED_COUNT_MAX: usize = 10_000;
+const CHALLENGED_COUNT_MAX: usize = 10_000;
 
 /// The result of a check.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -117,17 +117,17 @@ impl Credentials {
 
 /// Makes challenges and checks their answers.
 #[derive(Debug)]
-pub struct Guard {
+pub struct DigestAuthenticator {
     secret: [u8; 32],
     used: BTreeMap<String, (Timestamp, u32)>,
     /// The phones that were asked for an MD5 hash and have not answered, and when.
-    asked: BTreeMap<String, Timestamp>,
+    challenged: BTreeMap<String, Timestamp>,
 }
 
-impl Guard {
+impl DigestAuthenticator {
     /// `secret` signs the nonces.
     pub fn new(secret: [u8; 32]) -> Self {
-        Self { secret, used: BTreeMap::new(), asked: BTreeMap::new() }
+        Self { secret, used: BTreeMap::new(), challenged: BTreeMap::new() }
     }
 
     /// The value of `WWW-Authenticate`. `stale` is the hash of an answer whose nonce is too old.
@@ -136,11 +136,11 @@ impl Guard {
     /// phones refuse all when they do not know one of them. So a phone is asked for an MD5 hash, which every phone knows
     /// but those that refuse it. One that comes again without an answer is asked for a SHA-256 hash.
     pub fn challenge(&mut self, now: Timestamp, salt: u64, phone: &str, stale: Option<Algorithm>) -> String {
-        self.asked.retain(|_, at| now.since(*at) <= NONCE_AGE_MAX);
-        let unanswered = self.asked.remove(phone).is_some();
+        self.challenged.retain(|_, at| now.since(*at) <= NONCE_AGE_MAX);
+        let unanswered = self.challenged.remove(phone).is_some();
         let algorithm = stale.unwrap_or(if unanswered { Algorithm::Sha256 } else { Algorithm::Md5 });
-        if stale.is_none() && !unanswered && self.asked.len() < ASKED_COUNT_MAX {
-            self.asked.insert(phone.to_owned(), now);
+        if stale.is_none() && !unanswered && self.challenged.len() < CHALLENGED_COUNT_MAX {
+            self.challenged.insert(phone.to_owned(), now);
         }
         let (nonce, name) = (self.nonce(now, salt), algorithm.name());
         let stale = if stale.is_some() { ", stale=true" } else { "" };
@@ -149,7 +149,7 @@ impl Guard {
 
     /// A phone has answered.
     pub fn answered(&mut self, phone: &str) {
-        self.asked.remove(phone);
+        self.challenged.remove(phone);
     }
 
     /// Checks the credentials of a request with this method. `ha1` is the user's stored hash, `None` for an unknown
@@ -169,7 +169,7 @@ impl Guard {
         let ha2 = algorithm.hex(&format!("{method}:{uri}"));
         let expected =
             algorithm.hex(&format!("{}:{nonce}:{nc}:{cnonce}:{qop}:{ha2}", ha1.to_ascii_lowercase()));
-        if !same(expected.as_bytes(), credentials.response.as_bytes()) {
+        if !constant_time_eq(expected.as_bytes(), credentials.response.as_bytes()) {
             return Verdict::Wrong;
         }
         let (Some(made_at), Ok(count)) = (self.made_at(nonce), u32::from_str_radix(nc, 16)) else {
@@ -202,8 +202,8 @@ impl Guard {
     /// When a nonce was made. `None` when we did not sign it.
     fn made_at(&self, nonce: &str) -> Option<Timestamp> {
         let head = nonce.get(..28)?;
-        let seal = hex::encode(&hmac(&self.secret, head.as_bytes())[..16]);
-        let ours = same(seal.as_bytes(), nonce.get(28..)?.as_bytes());
+        let signature = hex::encode(&hmac(&self.secret, head.as_bytes())[..16]);
+        let ours = constant_time_eq(signature.as_bytes(), nonce.get(28..)?.as_bytes());
         ours.then(|| i64::from_str_radix(&head[..12], 16).ok().map(Timestamp)).flatten()
     }
 
@@ -227,7 +227,7 @@ fn hmac(key: &[u8; 32], text: &[u8]) -> [u8; 32] {
 }
 
 /// Compares in constant time, so that the time taken does not show where the texts differ.
-fn same(a: &[u8], b: &[u8]) -> bool {
+fn constant_time_eq(a: &[u8], b: &[u8]) -> bool {
     a.len() == b.len() && a.iter().zip(b).fold(0, |differs, (a, b)| differs | (a ^ b)) == 0
 }
 
@@ -237,7 +237,13 @@ mod tests {
 
     const HA1: &str = "anna:trunkline:secret";
 
-    fn answer(guard: &Guard, algorithm: Algorithm, now: i64, nc: u32, password_ha1: &str) -> Credentials {
+    fn answer(
+        guard: &DigestAuthenticator,
+        algorithm: Algorithm,
+        now: i64,
+        nc: u32,
+        password_ha1: &str,
+    ) -> Credentials {
         let nonce = guard.nonce(Timestamp(now), 7);
         let ha2 = algorithm.hex("REGISTER:sip:trunkline");
         let nc = format!("{nc:08x}");
@@ -252,12 +258,12 @@ mod tests {
     #[test]
     fn right_credentials_are_granted_once_per_count_and_wrong_ones_never() {
         for algorithm in Algorithm::ALL {
-            let mut guard = Guard::new([7; 32]);
+            let mut guard = DigestAuthenticator::new([7; 32]);
             let ha1 = algorithm.hex(HA1);
             let good = answer(&guard, algorithm, 1_000, 1, &ha1);
             let next = answer(&guard, algorithm, 1_000, 2, &ha1);
             let bad = answer(&guard, algorithm, 1_000, 3, &algorithm.hex("anna:trunkline:wrong"));
-            let foreign = answer(&Guard::new([8; 32]), algorithm, 1_000, 1, &ha1);
+            let foreign = answer(&DigestAuthenticator::new([8; 32]), algorithm, 1_000, 1, &ha1);
             let mut check = |at: i64, credentials: &Credentials, ha1: Option<&str>| {
                 guard.check(Timestamp(at), "REGISTER", credentials, ha1)
             };

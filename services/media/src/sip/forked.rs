@@ -20,7 +20,7 @@ impl Shared {
     /// Acknowledges a 2xx that no call waits for, and hangs up.
     pub fn hang_up_answer(self: &Arc<Self>, answer: Message, source: &Peer) {
         // The answer repeats what a dialog needs of our INVITE.
-        let Some(mut dialog) = Dialog::of_agent(&answer, &answer, source.clone()) else { return };
+        let Some(mut dialog) = Dialog::from_response(&answer, &answer, source.clone()) else { return };
         debug!(call_id = dialog.call_id, "hanging up on an answer that no call waits for");
         let (stack, source) = (Stack(Arc::clone(self)), source.clone());
         tokio::spawn(async move {

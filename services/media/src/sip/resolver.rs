@@ -34,7 +34,7 @@ impl Stack {
     }
 
     /// The transport and address family of a URI, without a name lookup. A host name counts as the node's main address.
-    pub fn outlook(&self, uri: &str) -> Peer {
+    pub fn peer_hint(&self, uri: &str) -> Peer {
         let binding = Binding::parse(uri);
         if let Some(flow) = binding.as_ref().and_then(|it| it.flow.as_ref()) {
             return flow.peer();
@@ -46,12 +46,12 @@ impl Stack {
         Peer::new(received.or_else(written).unwrap_or_else(|| self.local()), Transport::of(&uri))
     }
 
-    /// The address of a URI: the first of [`Stack::ways`].
+    /// The address of a URI: the first of [`Stack::resolve_all`].
     ///
     /// # Errors
-    /// As [`Stack::ways`].
+    /// As [`Stack::resolve_all`].
     pub async fn resolve(&self, uri: &str) -> Result<Peer, String> {
-        self.ways(uri).await?.into_iter().next().ok_or_else(|| "no server".to_owned())
+        self.resolve_all(uri).await?.into_iter().next().ok_or_else(|| "no server".to_owned())
     }
 
     /// The servers of a URI, in the order in which they are tried. A domain may name several in SRV records; a URI with a port or an
@@ -59,7 +59,7 @@ impl Stack {
     ///
     /// # Errors
     /// When the text is no SIP URI, no name has an address that the node can reach, or TLS is not set up.
-    pub async fn ways(&self, uri: &str) -> Result<Vec<Peer>, String> {
+    pub async fn resolve_all(&self, uri: &str) -> Result<Vec<Peer>, String> {
         let uri = Uri::parse(uri).filter(|uri| uri.scheme != "tel").ok_or("not a sip: URI")?;
         let transport = Transport::of(&uri);
         if transport == Transport::Tls && self.0.certificates.is_none() {
@@ -83,7 +83,7 @@ impl Stack {
         }
         let mut servers = Vec::new();
         if uri.port.is_none() {
-            servers = self.0.servers.of(&uri.host, transport, || self.0.mint.random()).await;
+            servers = self.0.srv.lookup(&uri.host, transport, || self.0.mint.random()).await;
         }
         if servers.is_empty() {
             servers.push((uri.host.clone(), port));
@@ -106,7 +106,7 @@ impl Stack {
         match tokio::time::timeout(Duration::from_secs(3), look_up).await {
             Ok(Ok(found)) => {
                 let main = self.local().is_ipv4();
-                let near = found.filter(|address| self.0.homes.reach(address.ip()));
+                let near = found.filter(|address| self.0.addresses.reach(address.ip()));
                 let best = near.min_by_key(|address| address.is_ipv4() != main);
                 best.ok_or_else(|| "no address that this node can reach".to_owned())
             }

@@ -13,23 +13,23 @@ use tracing::{debug, warn};
 use super::peer::Transport;
 
 /// How long a name server may take. A call waits for it.
-const ANSWERS_IN: Duration = Duration::from_secs(1);
+const QUERY_TIME_MAX: Duration = Duration::from_secs(1);
 /// How long all name servers together may take, over UDP and TCP.
 const LOOKUP_TIME_MAX: Duration = Duration::from_secs(3);
 
 /// Asks name servers. Their answers are kept for as long as they allow.
-pub(super) struct Servers(Option<TokioResolver>);
+pub(super) struct SrvResolver(Option<TokioResolver>);
 
 /// One SRV record.
 #[derive(Debug, Clone, PartialEq, Eq)]
-struct Server {
+struct SrvRecord {
     priority: u16,
     weight: u16,
     host: String,
     port: u16,
 }
 
-impl Servers {
+impl SrvResolver {
     /// `name_servers` are asked, or those of the system when there are none.
     pub fn new(name_servers: &[SocketAddr]) -> Self {
         let resolver = resolver(name_servers);
@@ -40,12 +40,12 @@ impl Servers {
     }
 
     /// Host and port of each server, in the order in which they are tried. Empty when the domain has no SRV records for this
-    /// transport. `chance` gives any number.
-    pub async fn of(
+    /// transport. `random` gives any number.
+    pub async fn lookup(
         &self,
         domain: &str,
         transport: Transport,
-        chance: impl FnMut() -> u64,
+        random: impl FnMut() -> u64,
     ) -> Vec<(String, u16)> {
         // A name without a dot is one of this machine or its network.
         let Some(resolver) = self.0.as_ref().filter(|_| domain.contains('.')) else { return Vec::new() };
@@ -69,7 +69,7 @@ impl Servers {
             }
         };
         let servers = found.answers().iter().filter_map(|record| match &record.data {
-            RData::SRV(it) => Some(Server {
+            RData::SRV(it) => Some(SrvRecord {
                 priority: it.priority,
                 weight: it.weight,
                 host: it.target.to_ascii().trim_end_matches('.').to_owned(),
@@ -78,7 +78,7 @@ impl Servers {
             _ => None,
         });
         // A single record for the root means that there is no such service.
-        ordered(servers.filter(|it| !it.host.is_empty()).collect(), chance)
+        ordered(servers.filter(|it| !it.host.is_empty()).collect(), random)
     }
 }
 
@@ -98,24 +98,24 @@ fn resolver(name_servers: &[SocketAddr]) -> Result<TokioResolver, NetError> {
         TokioResolver::builder_with_config(config, TokioRuntimeProvider::default())
     };
     let options = builder.options_mut();
-    (options.timeout, options.attempts) = (ANSWERS_IN, 1);
+    (options.timeout, options.attempts) = (QUERY_TIME_MAX, 1);
     builder.build()
 }
 
 /// The lowest priority first. Among equals, chance decides by weight (RFC 2782).
-fn ordered(mut servers: Vec<Server>, mut chance: impl FnMut() -> u64) -> Vec<(String, u16)> {
+fn ordered(mut servers: Vec<SrvRecord>, mut random: impl FnMut() -> u64) -> Vec<(String, u16)> {
     // Those without a weight come first, so that they have a small chance too.
     servers.sort_by_key(|it| (it.priority, it.weight));
     let mut order = Vec::new();
     while let Some(priority) = servers.first().map(|it| it.priority) {
         let rivals = servers.iter().take_while(|it| it.priority == priority);
         let total: u64 = rivals.clone().map(|it| u64::from(it.weight)).sum();
-        let (place, mut sum) = (chance() % (total + 1), 0);
+        let (place, mut sum) = (random() % (total + 1), 0);
         let chosen = rivals.map(|it| u64::from(it.weight)).position(|weight| {
             sum += weight;
             sum >= place
         });
-        let Server { host, port, .. } = servers.remove(chosen.unwrap_or(0));
+        let SrvRecord { host, port, .. } = servers.remove(chosen.unwrap_or(0));
         order.push((host, port));
     }
     order
@@ -128,7 +128,7 @@ mod tests {
     #[test]
     fn servers_are_tried_by_priority_and_among_equals_by_weight() {
         let server =
-            |host: &str, priority, weight| Server { priority, weight, host: host.to_owned(), port: 5060 };
+            |host: &str, priority, weight| SrvRecord { priority, weight, host: host.to_owned(), port: 5060 };
         let all = || {
             vec![server("spare", 20, 9), server("big", 10, 3), server("small", 10, 1), server("nil", 10, 0)]
         };
@@ -147,10 +147,10 @@ mod tests {
     async fn silent_name_servers_delay_a_call_by_a_bounded_time() {
         let silent = [(); 12].map(|()| std::net::UdpSocket::bind("127.0.0.1:0").unwrap());
         let addresses: Vec<_> = silent.iter().map(|it| it.local_addr().unwrap()).collect();
-        let servers = Servers::new(&addresses);
+        let servers = SrvResolver::new(&addresses);
         let found = tokio::time::timeout(
             LOOKUP_TIME_MAX * 2,
-            servers.of("carrier.example.com", Transport::Udp, || 0),
+            servers.lookup("carrier.example.com", Transport::Udp, || 0),
         );
         assert_eq!(found.await, Ok(Vec::new()));
     }

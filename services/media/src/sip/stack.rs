@@ -21,11 +21,11 @@ use trunkline_runtime::id_generator::IdGenerator;
 use trunkline_runtime::network::Network;
 use trunkline_runtime::telemetry::{Counter, Telemetry, names};
 
-use super::addresses::{self, LocalAddresses, Unusable};
+use super::addresses::{BindError, LocalAddresses, bind, bind_tcp};
 use super::message::{Message, Method};
 use super::outbound::{FlowKey, Relay, keepalive};
 pub use super::peer::{Peer, Transport};
-use super::srv::Servers;
+use super::srv::SrvResolver;
 use super::tcp;
 use super::tls::Certificates;
 use super::transactions::{Transactions, local_response};
@@ -146,7 +146,7 @@ type InviteFilter = Box<dyn Fn(&Message, &Peer) -> bool + Send + Sync>;
 pub struct Stack(pub(super) Arc<Shared>);
 
 pub(super) struct Shared {
-    pub homes: LocalAddresses,
+    pub addresses: LocalAddresses,
     pub certificates: Option<Certificates>,
     pub clock: Clock,
     pub mint: IdGenerator,
@@ -161,7 +161,7 @@ pub(super) struct Shared {
     telemetry: Telemetry,
     pub limits: Limits,
     trunks: Vec<Network>,
-    pub servers: Servers,
+    pub srv: SrvResolver,
     pub acks: Mutex<BTreeMap<String, (Message, Peer)>>,
     tag_salt: AtomicU64,
     admits: OnceLock<InviteFilter>,
@@ -184,25 +184,25 @@ impl Stack {
         mint: IdGenerator,
         telemetry: Telemetry,
         token: CancellationToken,
-    ) -> Result<(Self, mpsc::UnboundedReceiver<ServerTransaction>), Unusable> {
+    ) -> Result<(Self, mpsc::UnboundedReceiver<ServerTransaction>), BindError> {
         let StackConfig { listen, advertised, ipv6, tls, .. } = config;
         let ips = |main: SocketAddr| -> Vec<IpAddr> {
             std::iter::once(main.ip()).chain(ipv6.map(IpAddr::V6)).collect()
         };
-        let (udp, listeners) = addresses::bind(&ips(listen), listen.port()).await?;
+        let (udp, listeners) = bind(&ips(listen), listen.port()).await?;
         let (mut tls_listeners, mut certificates) = (Vec::new(), None);
         if let Some((listen, files)) = tls {
-            tls_listeners = addresses::bind_tcp(&ips(listen), listen.port()).await?;
+            tls_listeners = bind_tcp(&ips(listen), listen.port()).await?;
             certificates = Some(files);
         }
         let tls_port = tls_listeners.first().map(TcpListener::local_addr).transpose();
-        let tls_port = tls_port.map_err(Unusable::at(listen))?.map(|it| it.port());
-        let homes = LocalAddresses::new(udp, advertised, tls_port).map_err(Unusable::at(listen))?;
-        let (transactions, incoming) = Transactions::start(&homes, token.clone()).await;
+        let tls_port = tls_port.map_err(BindError::at(listen))?.map(|it| it.port());
+        let addresses = LocalAddresses::new(udp, advertised, tls_port).map_err(BindError::at(listen))?;
+        let (transactions, incoming) = Transactions::start(&addresses, token.clone()).await;
         let tag_salt = AtomicU64::new(mint.random());
         let (sender, requests) = mpsc::unbounded_channel();
         let shared = Arc::new(Shared {
-            homes,
+            addresses,
             certificates,
             clock,
             mint,
@@ -219,14 +219,14 @@ impl Stack {
                 connection_count_max: config.connection_count_max,
             },
             trunks: config.trunks,
-            servers: Servers::new(&config.name_servers),
+            srv: SrvResolver::new(&config.name_servers),
             acks: Mutex::default(),
             tag_salt,
             admits: OnceLock::new(),
         });
         shared.transactions.accept(&shared, incoming, sender);
-        for home in shared.homes.all() {
-            tokio::spawn(read_udp(Arc::clone(&shared), Arc::clone(&home.udp)));
+        for address in shared.addresses.all() {
+            tokio::spawn(read_udp(Arc::clone(&shared), Arc::clone(&address.udp)));
         }
         for listener in listeners {
             tokio::spawn(tcp::accept(Arc::clone(&shared), listener, Transport::Tcp));
@@ -239,28 +239,28 @@ impl Stack {
 
     /// Lets in the calls from outside the trunks for which `admits` is true: those of agents' phones, which may be anywhere.
     pub fn admit(&self, admits: impl Fn(&Message, &Peer) -> bool + Send + Sync + 'static) {
-        // It is said once, before the first phone registers.
+        // It is set once, before the first phone registers.
         let _ = self.0.admits.set(Box::new(admits));
     }
 
     /// The address that the stack listens on; the main one of two.
     pub fn local(&self) -> SocketAddr {
-        self.0.homes.main().local
+        self.0.addresses.main().local
     }
 
     /// The address that peers are told; the main one of two.
     pub fn advertised(&self) -> SocketAddr {
-        self.0.homes.main().advertised
+        self.0.addresses.main().advertised
     }
 
     /// The address that a peer is told, for messages that travel in the same way.
-    pub fn told(&self, peer: &Peer) -> SocketAddr {
-        self.0.homes.told(peer)
+    pub fn advertised_to(&self, peer: &Peer) -> SocketAddr {
+        self.0.addresses.advertised_to(peer)
     }
 
     /// The port for TLS. `None` without TLS.
     pub fn tls_port(&self) -> Option<u16> {
-        self.0.homes.tls_port()
+        self.0.addresses.tls_port()
     }
 
     /// How many transactions are open.
@@ -336,7 +336,7 @@ impl Stack {
 
     /// Sends a keep-alive on a UDP flow, so that the phone's NAT keeps its binding.
     pub async fn ping(&self, phone: SocketAddr) {
-        if let Err(error) = self.0.homes.near(phone.ip()).udp.send_to(keepalive::PING, phone).await {
+        if let Err(error) = self.0.addresses.near(phone.ip()).udp.send_to(keepalive::PING, phone).await {
             debug!(%error, "could not send a keep-alive");
         }
     }
@@ -368,8 +368,8 @@ impl Stack {
 
     fn host_port(&self, peer: &Peer) -> String {
         match self.0.advertised_host.as_str() {
-            "" => self.told(peer).to_string(),
-            host => format!("{host}:{}", self.told(peer).port()),
+            "" => self.advertised_to(peer).to_string(),
+            host => format!("{host}:{}", self.advertised_to(peer).port()),
         }
     }
 }
@@ -385,8 +385,8 @@ fn ack_key(message: &Message) -> String {
 }
 
 impl Shared {
-    /// Takes in one message. Returns an answer that needs no transaction.
-    pub async fn take(self: &Arc<Self>, raw: &[u8], source: &Peer) -> Option<Message> {
+    /// Handles one message from the network. Returns an answer that needs no transaction.
+    pub async fn receive(self: &Arc<Self>, raw: &[u8], source: &Peer) -> Option<Message> {
         let now = self.clock.now();
         let verdict = self.validator.lock().admit(raw, source.address, now);
         match verdict {
@@ -406,7 +406,7 @@ impl Shared {
                 }
                 let invites = message.method() == Some(&Method::Invite);
                 let admitted = || self.admits.get().is_some_and(|admits| admits(&message, source));
-                if invites && message.to_tag().is_none() && !self.of_a_trunk(source) && !admitted() {
+                if invites && message.to_tag().is_none() && !self.is_trunk(source) && !admitted() {
                     // Answered without a transaction, so that strangers cannot fill the table of transactions.
                     self.count("invite from outside the trunks");
                     return Some(Message::response(&message, 403, "refused"));
@@ -435,7 +435,7 @@ impl Shared {
     }
 
     /// Whether calls may come from this address.
-    pub fn of_a_trunk(&self, source: &Peer) -> bool {
+    pub fn is_trunk(&self, source: &Peer) -> bool {
         self.trunks.iter().any(|network| network.contains(source.address.ip()))
     }
 
@@ -467,7 +467,7 @@ impl Shared {
         match target.transport {
             Transport::Udp => {
                 if let Err(error) =
-                    self.homes.near(target.address.ip()).udp.send_to(&bytes, target.address).await
+                    self.addresses.near(target.address.ip()).udp.send_to(&bytes, target.address).await
                 {
                     debug!(%error, "could not send a datagram");
                 }
@@ -514,7 +514,7 @@ async fn read_udp(shared: Arc<Shared>, udp: Arc<UdpSocket>) {
             continue;
         }
         let source = Peer::new(address, Transport::Udp);
-        if let Some(answer) = shared.take(&buffer[..len], &source).await {
+        if let Some(answer) = shared.receive(&buffer[..len], &source).await {
             let to = response_address(&answer, address);
             if let Err(error) = udp.send_to(&answer.to_bytes(), to).await {
                 warn!(%error, "could not send a datagram");

@@ -89,8 +89,8 @@ pub(super) fn flow(shared: &Arc<Shared>, peer: &Peer) -> BoxFuture<'static, std:
 /// Connects from the address that the node listens on, because carriers admit their customers by address.
 async fn dial(shared: &Shared, address: SocketAddr) -> std::io::Result<TcpStream> {
     let socket = if address.is_ipv4() { TcpSocket::new_v4()? } else { TcpSocket::new_v6()? };
-    if shared.homes.reach(address.ip()) {
-        socket.bind(SocketAddr::new(shared.homes.near(address.ip()).local.ip(), 0))?;
+    if shared.addresses.reach(address.ip()) {
+        socket.bind(SocketAddr::new(shared.addresses.near(address.ip()).local.ip(), 0))?;
     }
     socket.connect(address).await
 }
@@ -222,21 +222,21 @@ async fn write_frames(
 }
 
 async fn read_frames(shared: &Arc<Shared>, mut read: impl AsyncRead + Unpin, source: &Peer, flow: &Flow) {
-    let idle_max = if shared.of_a_trunk(source) { TRUNK_IDLE_MAX } else { IDLE_MAX };
+    let idle_max = if shared.is_trunk(source) { TRUNK_IDLE_MAX } else { IDLE_MAX };
     let mut buffer: Vec<u8> = Vec::with_capacity(4_096);
     loop {
         while let Some(frame) = next_frame(&mut buffer) {
             match frame {
                 Frame::Ping => flow.write(keepalive::PONG.to_vec()),
                 Frame::Message(raw) => {
-                    if let Some(answer) = shared.take(&raw, source).await {
+                    if let Some(answer) = shared.receive(&raw, source).await {
                         flow.write(answer.to_bytes());
                     }
                 }
                 Frame::Broken(raw) => {
                     // The beginning of the next message is unknown. Answer this one if possible, then close the
                     // connection.
-                    if let Some(answer) = shared.take(&raw, source).await {
+                    if let Some(answer) = shared.receive(&raw, source).await {
                         flow.write(answer.to_bytes());
                         tokio::time::sleep(Duration::from_millis(20)).await;
                     }

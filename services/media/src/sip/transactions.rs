@@ -33,9 +33,9 @@ pub(super) struct Transactions {
 }
 
 impl Transactions {
-    pub async fn start(homes: &LocalAddresses, token: CancellationToken) -> (Self, TransactionReceiver) {
+    pub async fn start(addresses: &LocalAddresses, token: CancellationToken) -> (Self, TransactionReceiver) {
         let mut udp = Vec::new();
-        for LocalAddress { udp: conn, local, .. } in homes.all() {
+        for LocalAddress { udp: conn, local, .. } in addresses.all() {
             let inner = UdpInner { conn: conn.clone(), addr: sip_addr(&Peer::new(*local, Transport::Udp)) };
             let connection = UdpConnection::attach(inner, None, Some(token.clone())).await;
             udp.push((*local, SipConnection::Udp(connection)));
@@ -245,13 +245,13 @@ fn source_of(shared: &Shared, transaction: &Transaction, request: &Message) -> P
     if let Some(SipConnection::Channel(channel)) = &transaction.connection {
         let peer = channel.get_addr();
         let tls = peer.r#type == Some(rsipstack::sip::Transport::Tls);
-        let address = peer.get_socketaddr().unwrap_or(shared.homes.main().local);
+        let address = peer.get_socketaddr().unwrap_or(shared.addresses.main().local);
         return Peer::new(address, if tls { Transport::Tls } else { Transport::Tcp });
     }
     let top = request.list("via").into_iter().next().unwrap_or_default();
     let via = Via::parse(&top);
     let param = |name| via.as_ref().and_then(|via| via.param(name));
-    let ip = param("received").and_then(|ip| ip.parse().ok()).unwrap_or(shared.homes.main().local.ip());
+    let ip = param("received").and_then(|ip| ip.parse().ok()).unwrap_or(shared.addresses.main().local.ip());
     let port = param("rport").and_then(|port| port.parse().ok()).or(via.as_ref().and_then(|via| via.port));
     Peer::new(SocketAddr::new(ip, port.unwrap_or(5060)), Transport::Udp)
 }

@@ -11,7 +11,7 @@ use trunkline_model::vocabulary::{Millis, Timestamp};
 
 use super::fields::{self, Uri, Via};
 use super::message::{MESSAGE_LEN_MAX, Message, Method, Start};
-use super::reliable;
+use super::prack;
 
 /// The methods that we answer, for the `Allow` header.
 pub const ALLOW: &str = "INVITE, ACK, BYE, CANCEL, OPTIONS, REGISTER, INFO, UPDATE, REFER, PRACK";
@@ -20,7 +20,7 @@ pub const ALLOW: &str = "INVITE, ACK, BYE, CANCEL, OPTIONS, REGISTER, INFO, UPDA
 /// that comes in replaces another.
 fn supported(method: Option<&Method>, extension: &str) -> bool {
     match extension.to_ascii_lowercase().as_str() {
-        "timer" | reliable::EXTENSION => true,
+        "timer" | prack::EXTENSION => true,
         "outbound" | "path" => method == Some(&Method::Register),
         "replaces" => method != Some(&Method::Invite),
         _ => false,

@@ -110,7 +110,7 @@ impl SipCall {
         };
         let Ok(mut call) = Self::new(context, commands, user) else { return refuse(503) };
         let Some(description) = call.answer(&request.body, &source) else { return refuse(488) };
-        let Some(dialog) = Dialog::of_caller(&request, &context.node.stack.unique(), source) else {
+        let Some(dialog) = Dialog::from_invite(&request, &context.node.stack.unique(), source) else {
             return refuse(400);
         };
         if let Some(from) = request.from() {
@@ -173,8 +173,8 @@ impl SipCall {
             };
             node.browsers.visitor_calls.lock().remove(&call_id);
             let accepted = response.filter(|it| it.status() < Some(300));
-            let answered =
-                accepted.and_then(|it| Some((Dialog::of_agent(&sent.request, &it, peer.clone())?, it.body)));
+            let answered = accepted
+                .and_then(|it| Some((Dialog::from_response(&sent.request, &it, peer.clone())?, it.body)));
             let Some((mut dialog, body)) = answered else {
                 let _ = commands.send(Command::Call(id, CallSignal::Ended));
                 return;

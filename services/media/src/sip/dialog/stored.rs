@@ -16,7 +16,7 @@ const OTHER_PROFILE: &str = ";other-rtp-profile";
 
 impl Dialog {
     /// The dialog for a fact. The caller of this function knows the audio.
-    pub fn kept(&self, session_id: u64, payload_type: u8, srtp: bool) -> SipDialog {
+    pub fn to_fact(&self, session_id: u64, payload_type: u8, srtp: bool) -> SipDialog {
         // The other side chooses its Contact, so text in it that looks like a binding is removed.
         let contact = contact_of(&self.remote_target).to_owned();
         let remote_target = match self.binding.as_deref() {
@@ -43,26 +43,26 @@ impl Dialog {
     }
 
     /// The dialog of a node that was lost. `None` when the fact has no tags or no address.
-    pub fn of_fact(kept: &SipDialog) -> Option<Self> {
-        let transport = Transport::named(&kept.transport)?;
-        let target = kept.remote_target.trim_end_matches(OTHER_PROFILE);
+    pub fn from_fact(stored: &SipDialog) -> Option<Self> {
+        let transport = Transport::named(&stored.transport)?;
+        let target = stored.remote_target.trim_end_matches(OTHER_PROFILE);
         let binding = Binding::parse(target);
         Some(Self {
-            call_id: kept.call_id.clone(),
-            local_tag: param(&kept.local, "tag")?,
-            remote_tag: param(&kept.remote, "tag")?,
-            local: kept.local.clone(),
-            remote: kept.remote.clone(),
+            call_id: stored.call_id.clone(),
+            local_tag: param(&stored.local, "tag")?,
+            remote_tag: param(&stored.remote, "tag")?,
+            local: stored.local.clone(),
+            remote: stored.remote.clone(),
             remote_target: binding.as_ref().map_or(target, |it| it.contact.as_str()).to_owned(),
-            route_set: kept.route_set.clone(),
-            local_cseq: kept.cseq,
-            invited: 0,
+            route_set: stored.route_set.clone(),
+            local_cseq: stored.cseq,
+            invite_cseq: 0,
             updates: false,
-            refreshing: None,
+            session_timer: None,
             // The other side may have sent requests since. The next one is taken, whatever its number.
             remote_cseq: None,
-            peer: Peer::new(kept.peer.parse().ok()?, transport),
-            flow: kept.behind_nat,
+            peer: Peer::new(stored.peer.parse().ok()?, transport),
+            flow: stored.behind_nat,
             binding: binding.map(Box::new),
         })
     }
@@ -98,19 +98,20 @@ mod tests {
                    Record-Route: <sip:p1;lr>\r\n\r\n";
         let peer = Peer::new("[::1]:5060".parse().unwrap(), Transport::Tcp);
         let mut dialog =
-            Dialog::of_caller(&Message::parse(raw.as_bytes()).unwrap(), "us", peer.clone()).unwrap();
+            Dialog::from_invite(&Message::parse(raw.as_bytes()).unwrap(), "us", peer.clone()).unwrap();
         dialog.request(Method::Update);
-        let mut next = Dialog::of_fact(&dialog.kept(7, 0, false)).unwrap();
+        let mut next = Dialog::from_fact(&dialog.to_fact(7, 0, false)).unwrap();
         for srtp in [false, true] {
-            let stored = dialog.kept(7, 0, srtp);
+            let stored = dialog.to_fact(7, 0, srtp);
             assert_eq!(Dialog::uses_srtp(&stored), srtp);
-            assert_eq!(Dialog::of_fact(&stored).unwrap().remote_target(), dialog.remote_target());
+            assert_eq!(Dialog::from_fact(&stored).unwrap().remote_target(), dialog.remote_target());
         }
         let (ours, theirs) = (dialog.request(Method::Bye), next.request(Method::Bye));
         assert_eq!(ours.to_bytes(), theirs.to_bytes());
         assert_eq!((next.local_tag.as_str(), next.remote_tag.as_str(), next.peer), ("us", "them", peer));
         assert!(
-            Dialog::of_fact(&SipDialog { peer: "here".to_owned(), ..dialog.kept(7, 0, false) }).is_none()
+            Dialog::from_fact(&SipDialog { peer: "here".to_owned(), ..dialog.to_fact(7, 0, false) })
+                .is_none()
         );
     }
 }

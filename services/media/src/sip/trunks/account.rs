@@ -1,10 +1,11 @@
 //! Answers a carrier that asks for the password of an account (RFC 3261 §22, RFC 7616).
 
+use std::path::Path;
+
 use md5::{Digest as _, Md5};
 use sha2::Sha256;
 use trunkline_model::facts::Trunk;
 
-use crate::node::Node;
 use crate::sip::fields::split_list;
 use crate::sip::message::Message;
 
@@ -21,18 +22,17 @@ impl std::fmt::Debug for Account {
     }
 }
 
-impl Node {
+impl Account {
     /// The account of a trunk. The password is the text of the file with the trunk's id, which may be replaced at any
     /// time. `None` without an account or a password.
-    pub fn account(&self, trunk: &Trunk) -> Option<Account> {
-        let dir = &self.config.trunk_password_dir;
+    pub fn read(dir: &Path, trunk: &Trunk) -> Option<Self> {
         if trunk.user.is_empty() || dir.as_os_str().is_empty() {
             return None;
         }
         match std::fs::read_to_string(dir.join(trunk.trunk_id.as_str())) {
             Ok(password) => {
                 let password = password.trim_end_matches(['\r', '\n']).to_owned();
-                Some(Account { user: trunk.user.clone(), password })
+                Some(Self { user: trunk.user.clone(), password })
             }
             Err(error) => {
                 tracing::warn!(trunk_id = %trunk.trunk_id, %error, "could not read the password of a trunk's account");
@@ -40,9 +40,7 @@ impl Node {
             }
         }
     }
-}
 
-impl Account {
     /// The header that answers a 401 or 407. `None` when there is no challenge that we can answer.
     pub fn answer(
         &self,

@@ -33,18 +33,18 @@ pub(crate) struct Trunks {
     unregistered: BTreeMap<TrunkId, String>,
     /// Where each trunk was found: the server that answered last comes first.
     peers: BTreeMap<TrunkId, Vec<Peer>>,
-    /// Why a trunk cannot even be asked, for people.
-    unreached: BTreeMap<TrunkId, String>,
+    /// Why a trunk cannot be connected to, for the health report.
+    unreachable: BTreeMap<TrunkId, String>,
 }
 
 impl Trunks {
-    /// A trunk answered, or did not. Returns whether that is news.
-    pub fn heard(&mut self, trunk_id: &TrunkId, answers: bool) -> bool {
+    /// A trunk answered, or did not. Returns whether that is a change.
+    pub fn set_responding(&mut self, trunk_id: &TrunkId, answers: bool) -> bool {
         if answers { self.silent.remove(trunk_id) } else { self.silent.insert(trunk_id.clone()) }
     }
 
     /// The carrier took the registration, or says why not.
-    pub fn registered(&mut self, trunk_id: &TrunkId, refused: Option<String>) {
+    pub fn set_registration(&mut self, trunk_id: &TrunkId, refused: Option<String>) {
         match refused {
             Some(why) => drop(self.unregistered.insert(trunk_id.clone(), why)),
             None => drop(self.unregistered.remove(trunk_id)),
@@ -52,14 +52,14 @@ impl Trunks {
     }
 
     /// A trunk was found at these addresses.
-    pub fn found(&mut self, trunk_id: &TrunkId, peers: Vec<Peer>) {
-        self.unreached.remove(trunk_id);
+    pub fn set_peers(&mut self, trunk_id: &TrunkId, peers: Vec<Peer>) {
+        self.unreachable.remove(trunk_id);
         self.peers.insert(trunk_id.clone(), peers);
     }
 
-    /// A trunk has no address, or takes no connection. Returns whether that is news.
-    pub fn unreached(&mut self, trunk_id: &TrunkId, why: String) -> bool {
-        self.unreached.insert(trunk_id.clone(), why.clone()) != Some(why)
+    /// A trunk has no address, or takes no connection. Returns whether that is a change.
+    pub fn set_unreachable(&mut self, trunk_id: &TrunkId, why: String) -> bool {
+        self.unreachable.insert(trunk_id.clone(), why.clone()) != Some(why)
     }
 
     /// Where a trunk was found.
@@ -88,12 +88,12 @@ impl Trunks {
         self.silent.retain(there);
         self.unregistered.retain(|trunk_id, _| there(trunk_id));
         self.peers.retain(|trunk_id, _| there(trunk_id));
-        self.unreached.retain(|trunk_id, _| there(trunk_id));
+        self.unreachable.retain(|trunk_id, _| there(trunk_id));
     }
 
-    /// What is wrong with the trunks, for people. `None` when all of them answer.
-    pub fn remark(&self) -> Option<String> {
-        let silent = self.silent.iter().map(|trunk_id| match self.unreached.get(trunk_id) {
+    /// What is wrong with the trunks, for the health report. `None` when all of them answer.
+    pub fn health_remark(&self) -> Option<String> {
+        let silent = self.silent.iter().map(|trunk_id| match self.unreachable.get(trunk_id) {
             Some(why) => format!("{trunk_id} cannot be reached: {why}"),
             None => format!("{trunk_id} does not answer"),
         });
@@ -104,8 +104,8 @@ impl Trunks {
     }
 
     /// The trunks for a call, in the order in which they are tried: the named one, then one by weight, then the rest.
-    /// Trunks that do not answer come last. `chance` is any number.
-    pub fn order(&self, trunks: &[Trunk], named: Option<&TrunkId>, chance: u64) -> Vec<Trunk> {
+    /// Trunks that do not answer come last. `random` is a random number.
+    pub fn order(&self, trunks: &[Trunk], named: Option<&TrunkId>, random: u64) -> Vec<Trunk> {
         let mut left: Vec<&Trunk> = trunks.iter().collect();
         let mut order = Vec::new();
         if let Some(at) = left.iter().position(|trunk| Some(&trunk.trunk_id) == named) {
@@ -113,7 +113,7 @@ impl Trunks {
         }
         let total: u64 = left.iter().map(|trunk| u64::from(trunk.weight)).sum();
         if total > 0 {
-            let mut place = chance % total;
+            let mut place = random % total;
             let chosen = left.iter().position(|trunk| {
                 let weight = u64::from(trunk.weight);
                 let here = place < weight;
@@ -141,19 +141,22 @@ mod tests {
     fn calls_are_spread_by_weight_and_pass_over_trunks_that_do_not_answer() {
         let trunks = [trunk("spare", 0), trunk("one", 1), trunk("three", 3)];
         let mut known = Trunks::default();
-        let order = |known: &Trunks, named: Option<&str>, chance| {
+        let order = |known: &Trunks, named: Option<&str>, random| {
             let named = named.map(|name| TrunkId::from_name(name).unwrap());
-            let order = known.order(&trunks, named.as_ref(), chance);
+            let order = known.order(&trunks, named.as_ref(), random);
             order.iter().map(|it| it.trunk_id.as_str()[4..].to_owned()).collect::<Vec<_>>().join(" ")
         };
-        let firsts: Vec<String> = (0..4).map(|chance| order(&known, None, chance)).collect();
+        let firsts: Vec<String> = (0..4).map(|random| order(&known, None, random)).collect();
         assert_eq!(firsts, ["one three spare", "three one spare", "three one spare", "three one spare"]);
         assert_eq!(order(&known, Some("spare"), 0), "spare one three");
-        assert!(known.heard(&trunks[2].trunk_id, false) && !known.heard(&trunks[2].trunk_id, false));
+        assert!(
+            known.set_responding(&trunks[2].trunk_id, false)
+                && !known.set_responding(&trunks[2].trunk_id, false)
+        );
         assert_eq!(order(&known, None, 3), "one spare three");
-        assert_eq!(known.remark().as_deref(), Some("trk_three does not answer"));
-        known.heard(&trunks[2].trunk_id, true);
-        assert_eq!(known.remark(), None);
+        assert_eq!(known.health_remark().as_deref(), Some("trk_three does not answer"));
+        known.set_responding(&trunks[2].trunk_id, true);
+        assert_eq!(known.health_remark(), None);
     }
 
     #[test]
@@ -173,13 +176,14 @@ mod tests {
     fn a_trunk_that_cannot_be_asked_is_reported_with_the_reason_until_it_is_found() {
         let one = trunk("one", 1).trunk_id;
         let mut known = Trunks::default();
-        known.heard(&one, false);
+        known.set_responding(&one, false);
         assert!(
-            known.unreached(&one, "no route".to_owned()) && !known.unreached(&one, "no route".to_owned())
+            known.set_unreachable(&one, "no route".to_owned())
+                && !known.set_unreachable(&one, "no route".to_owned())
         );
-        assert_eq!(known.remark().as_deref(), Some("trk_one cannot be reached: no route"));
-        known.found(&one, vec![Peer::new("192.0.2.1:5060".parse().unwrap(), Transport::Udp)]);
-        assert_eq!(known.remark().as_deref(), Some("trk_one does not answer"));
+        assert_eq!(known.health_remark().as_deref(), Some("trk_one cannot be reached: no route"));
+        known.set_peers(&one, vec![Peer::new("192.0.2.1:5060".parse().unwrap(), Transport::Udp)]);
+        assert_eq!(known.health_remark().as_deref(), Some("trk_one does not answer"));
     }
 
     #[test]
@@ -190,7 +194,7 @@ mod tests {
             let trunk_peer = Peer { address: "192.0.2.1:5061".parse().unwrap(), transport, name, home: None };
             let mut known = Trunks::default();
             let other = Peer::new("192.0.2.7:5060".parse().unwrap(), Transport::Udp);
-            known.found(&trunk("one", 1).trunk_id, vec![other, trunk_peer]);
+            known.set_peers(&trunk("one", 1).trunk_id, vec![other, trunk_peer]);
             known.over_tls(&came_from).map(|peer| (peer.address.port(), peer.name.unwrap().to_string()))
         };
         assert_eq!(found(Transport::Tls), Some((5061, "sip.example.net".to_owned())));

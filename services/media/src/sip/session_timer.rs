@@ -16,7 +16,7 @@ pub const INTERVAL: Millis = Millis::from_secs(1_800);
 
 /// When a session ends without a refresh.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub struct Refreshing {
+pub struct SessionTimer {
     interval: Millis,
     /// Whether the other side refreshes the session.
     pub theirs: bool,
@@ -24,21 +24,21 @@ pub struct Refreshing {
     pub due_at: Timestamp,
 }
 
-impl Refreshing {
+impl SessionTimer {
     /// What a request of the other side asks for. `None` when it knows no session timers.
-    pub fn asked(request: &Message, now: Timestamp) -> Option<Self> {
+    pub fn requested(request: &Message, now: Timestamp) -> Option<Self> {
         let supported = ["supported", "require"]
             .iter()
             .any(|name| request.list(name).iter().any(|tag| tag.eq_ignore_ascii_case(EXTENSION)));
         let value = request.value("session-expires")?;
         let interval_s: i64 = value.split(';').next()?.trim().parse().ok()?;
-        let theirs = param(value, "refresher").is_none_or(|who| !who.eq_ignore_ascii_case("uas"));
+        let theirs = param(value, "refresher").is_none_or(|side| !side.eq_ignore_ascii_case("uas"));
         let interval = Millis::from_secs(interval_s.max(INTERVAL_S_MIN));
         supported.then(|| Self { interval, theirs, due_at: now }.again(now))
     }
 
     /// Asks the other side for a session timer, which we refresh.
-    pub fn ask(request: Message, interval: Millis) -> Message {
+    pub fn request(request: Message, interval: Millis) -> Message {
         let expires = format!("{};refresher=uac", interval.0 / 1_000);
         request.with("Supported", EXTENSION).with("Session-Expires", expires)
     }
@@ -49,7 +49,7 @@ impl Refreshing {
     }
 
     /// The interval for the next attempt, after the other side wanted a longer one (422).
-    pub fn longer(refusal: &Message) -> Option<Millis> {
+    pub fn min_interval(refusal: &Message) -> Option<Millis> {
         refusal.value("min-se")?.split(';').next()?.trim().parse().ok().map(Millis::from_secs)
     }
 
@@ -62,7 +62,7 @@ impl Refreshing {
     pub fn agreed(answer: &Message, now: Timestamp) -> Option<Self> {
         let value = answer.value("session-expires")?;
         let interval_s: i64 = value.split(';').next()?.trim().parse().ok()?;
-        let theirs = param(value, "refresher").is_some_and(|who| who.eq_ignore_ascii_case("uas"));
+        let theirs = param(value, "refresher").is_some_and(|side| side.eq_ignore_ascii_case("uas"));
         let interval = Millis::from_secs(interval_s.max(INTERVAL_S_MIN));
         Some(Self { interval, theirs, due_at: now }.again(now))
     }
@@ -98,7 +98,7 @@ mod tests {
     #[test]
     fn the_side_that_the_caller_names_refreshes_the_session() {
         let now = Timestamp(0);
-        let asked = |headers: &[(&str, &str)]| Refreshing::asked(&invite(headers), now);
+        let asked = |headers: &[(&str, &str)]| SessionTimer::requested(&invite(headers), now);
         let theirs =
             asked(&[("Supported", "100rel, timer"), ("Session-Expires", "1800;refresher=uac")]).unwrap();
         assert_eq!((theirs.theirs, theirs.due_at), (true, Timestamp(1_768_000)));

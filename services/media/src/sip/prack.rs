@@ -23,19 +23,19 @@ pub fn required(request: &Message) -> bool {
 
 /// A provisional response of ours, which is repeated until this is dropped.
 #[derive(Debug)]
-pub struct Repeated {
+pub struct ReliableResponse {
     number: u32,
-    going_on: Option<DropGuard>,
+    retransmission: Option<DropGuard>,
 }
 
-impl Repeated {
+impl ReliableResponse {
     /// Sends a response to an INVITE again and again. `number` is any number.
     pub fn send(responder: Responder, response: Message, number: u32) -> Self {
         // RFC 3262 §3: from 1 to 2^31 - 1.
         let number = (number >> 1).max(1);
         let response = response.with("Require", EXTENSION).with("RSeq", number.to_string());
         let stop = CancellationToken::new();
-        let going_on = Some(stop.clone().drop_guard());
+        let retransmission = Some(stop.clone().drop_guard());
         tokio::spawn(async move {
             for nth in 0..=REPETITION_COUNT {
                 responder.respond(response.clone());
@@ -45,12 +45,12 @@ impl Repeated {
                 }
             }
         });
-        Self { number, going_on }
+        Self { number, retransmission }
     }
 
     /// Repeats the response no more: the final one is sent.
     pub fn end(&mut self) {
-        self.going_on = None;
+        self.retransmission = None;
     }
 
     /// Takes a PRACK. Returns whether it is for this response.
@@ -66,12 +66,12 @@ impl Repeated {
 
 /// The dialog with a phone that has not answered yet, and the last provisional response that we acknowledged.
 #[derive(Debug)]
-pub struct Early {
+pub struct EarlyDialog {
     dialog: Dialog,
     sequence: u32,
 }
 
-impl Early {
+impl EarlyDialog {
     /// The PRACK for a response to our INVITE. `None` when the response wants none, or has been acknowledged.
     pub fn acknowledge(
         early: &mut Option<Self>,
@@ -87,7 +87,7 @@ impl Early {
                 return None;
             }
             Some(known) => known.dialog,
-            None => Dialog::of_agent(invite, response, peer.clone())?,
+            None => Dialog::from_response(invite, response, peer.clone())?,
         };
         let Self { dialog, .. } = early.insert(Self { dialog: known, sequence });
         let invite = invite.cseq()?.number;
@@ -97,7 +97,7 @@ impl Early {
     /// The dialog that a 2xx begins. Its requests are numbered behind our PRACKs.
     pub fn confirmed(early: Option<Self>, dialog: Dialog) -> Dialog {
         match early.filter(|early| early.dialog.remote_tag == dialog.remote_tag) {
-            Some(early) => dialog.behind(&early.dialog),
+            Some(early) => dialog.continuing(&early.dialog),
             None => dialog,
         }
     }
@@ -133,7 +133,7 @@ mod tests {
     async fn a_response_is_repeated_until_it_is_acknowledged() {
         let (sender, mut heard) = tokio::sync::mpsc::unbounded_channel();
         let ringing = Message::response(&invite(), 180, "them");
-        let mut repeated = Repeated::send(Responder(Arc::new(ProvisionalResult(sender))), ringing, 7);
+        let mut repeated = ReliableResponse::send(Responder(Arc::new(ProvisionalResult(sender))), ringing, 7);
         let first = heard.recv().await.unwrap();
         assert_eq!((first.value("rseq"), first.value("require")), (Some("3"), Some("100rel")));
         assert_eq!(heard.recv().await.unwrap().value("rseq"), Some("3"));
@@ -155,15 +155,15 @@ mod tests {
         };
         let mut early = None;
         let mut acknowledge = |status, number: &str| {
-            let prack = Early::acknowledge(&mut early, &invite(), &response(status, number), &peer)?;
+            let prack = EarlyDialog::acknowledge(&mut early, &invite(), &response(status, number), &peer)?;
             Some((prack.value("cseq")?.to_owned(), prack.value("rack")?.to_owned()))
         };
-        let told = |cseq: &str, rack: &str| Some((cseq.to_owned(), rack.to_owned()));
-        assert_eq!(acknowledge(183, "10"), told("4 PRACK", "10 3 INVITE"));
+        let prack = |cseq: &str, rack: &str| Some((cseq.to_owned(), rack.to_owned()));
+        assert_eq!(acknowledge(183, "10"), prack("4 PRACK", "10 3 INVITE"));
         assert_eq!(acknowledge(183, "10"), None);
-        assert_eq!(acknowledge(180, "11"), told("5 PRACK", "11 3 INVITE"));
+        assert_eq!(acknowledge(180, "11"), prack("5 PRACK", "11 3 INVITE"));
         let ok = response(200, "12");
-        let mut dialog = Early::confirmed(early, Dialog::of_agent(&invite(), &ok, peer).unwrap());
+        let mut dialog = EarlyDialog::confirmed(early, Dialog::from_response(&invite(), &ok, peer).unwrap());
         assert_eq!(dialog.ack_invite().value("cseq"), Some("3 ACK"));
         assert_eq!(dialog.request(Method::Bye).value("cseq"), Some("6 BYE"));
     }
