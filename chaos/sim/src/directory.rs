@@ -60,10 +60,10 @@ impl Directory {
     }
 
     pub(crate) fn tick(&mut self, turn: &mut Turn<'_>) {
-        if turn.sight.phase == Phase::Storm && turn.chance.happens(CHANGES) {
+        if turn.sight.phase == Phase::Storm && turn.rng.per_mille(CHANGES) {
             if self.roster.agents.len() < self.agents.len() {
                 self.complete();
-            } else if let Some((agent_id, _)) = turn.chance.pick(&self.agents) {
+            } else if let Some((agent_id, _)) = turn.rng.pick(&self.agents) {
                 self.roster.agents.remove(agent_id);
                 self.roster.revision += 1;
             }
@@ -100,10 +100,10 @@ pub(crate) fn served(agent_id: &AgentId) -> Channels {
 }
 
 /// At how many phones a queue's contacts may ring: one after the other, at two, or at one more and more.
-pub(crate) fn any_ring(chance: &mut Rng) -> Ring {
+pub(crate) fn any_ring(rng: &mut Rng) -> Ring {
     let one_more = Ring { at_once: 1, one_more_every_ms: Millis(700), most: 3 };
     let rings = [Ring::default(), Ring { at_once: 2, most: 2, ..Ring::default() }, one_more];
-    chance.pick(&rings).copied().unwrap_or_default()
+    rng.pick(&rings).copied().unwrap_or_default()
 }
 
 /// What the directory log says, once and for all: a queue, another that it overflows into, and every agent.

@@ -142,10 +142,10 @@ impl World {
         if self.sight.phase != Phase::Storm {
             return;
         }
-        let next = self.agenda.now() + Millis(self.chance.between(200, 1_500));
+        let next = self.agenda.now() + Millis(self.rng.between(200, 1_500));
         self.agenda.at(next, Event::Fault);
         let all: u32 = FAULTS.iter().map(|(_, weight)| weight).sum();
-        let mut drawn = self.chance.below(all as usize) as u32;
+        let mut drawn = self.rng.index(all as usize) as u32;
         for (fault, weight) in FAULTS {
             if drawn < weight {
                 return self.strike(fault);
@@ -170,16 +170,16 @@ impl World {
             Fault::PauseVoter => self.any_voter().map(|id| self.pause(Address::Voter(id))),
             Fault::PauseLeader => self.leader().map(|id| self.pause(Address::Voter(id))),
             Fault::LoseDisk => self.lose_disk(),
-            Fault::Isolate => self.anybody().map(|who| {
+            Fault::Isolate => self.any_actor().map(|who| {
                 self.net.mute.insert(who);
                 self.net.deaf.insert(who);
                 let over = self.later(500, 5_000);
                 self.agenda.at(over, Event::Mended(HealedFault::Heard(who)));
                 self.agenda.at(over, Event::Mended(HealedFault::Hears(who)));
             }),
-            Fault::CutOneWay => self.anybody().map(|who| {
+            Fault::CutOneWay => self.any_actor().map(|who| {
                 let over = self.later(500, 5_000);
-                if self.chance.happens(500) {
+                if self.rng.per_mille(500) {
                     self.net.mute.insert(who);
                     self.agenda.at(over, Event::Mended(HealedFault::Heard(who)));
                 } else {
@@ -187,15 +187,15 @@ impl World {
                     self.agenda.at(over, Event::Mended(HealedFault::Hears(who)));
                 }
             }),
-            Fault::CutPair => self.anybody().zip(self.anybody()).map(|(from, to)| {
+            Fault::CutPair => self.any_actor().zip(self.any_actor()).map(|(from, to)| {
                 self.net.cut.insert((from, to));
                 let over = self.later(500, 6_000);
                 self.agenda.at(over, Event::Mended(HealedFault::Pair(from, to)));
             }),
             Fault::BadNetwork => {
-                self.net.loss = self.chance.between(20, 300) as u32;
-                self.net.doubled = self.chance.between(0, 300) as u32;
-                self.net.delay_max = self.chance.between(50, 1_500);
+                self.net.loss = self.rng.between(20, 300) as u32;
+                self.net.doubled = self.rng.between(0, 300) as u32;
+                self.net.delay_max = self.rng.between(50, 1_500);
                 let over = self.later(500, 4_000);
                 self.agenda.at(over, Event::Mended(HealedFault::Network));
                 Some(())
@@ -230,43 +230,43 @@ impl World {
             }
             Fault::OwnerDies => self.renew_owner(),
             Fault::OwnerPauses => {
-                let at = self.chance.below(self.owners.len()) as u32;
+                let at = self.rng.index(self.owners.len()) as u32;
                 self.pause(Address::Owner(at));
                 Some(())
             }
             Fault::MediaDies => self.renew_media(true),
             Fault::MediaIsReplaced => self.renew_media(false),
             Fault::MediaPauses => {
-                let at = self.chance.below(self.medias.len()) as u32;
+                let at = self.rng.index(self.medias.len()) as u32;
                 self.pause(Address::Media(at));
                 Some(())
             }
             Fault::PartitionDies => self.renew_partition(),
             Fault::PartitionPauses => {
-                let at = self.chance.below(self.partitions.len()) as u32;
+                let at = self.rng.index(self.partitions.len()) as u32;
                 self.pause(Address::Partition(at));
                 Some(())
             }
             Fault::PartitionSleeps => self.suspend_owner(),
             Fault::PartitionHearsLate => {
-                let at = self.chance.below(self.partitions.len());
-                let log = if self.chance.happens(500) { LogName::Agents } else { LogName::Contacts };
+                let at = self.rng.index(self.partitions.len());
+                let log = if self.rng.per_mille(500) { LogName::Agents } else { LogName::Contacts };
                 let until = self.later(300, 3_500);
                 self.partitions[at].hears_late(log, until)
             }
             Fault::PartitionHearsAgain => {
-                let at = self.chance.below(self.partitions.len());
+                let at = self.rng.index(self.partitions.len());
                 self.partitions[at].hears_again()
             }
             Fault::NodeHearsLate => {
-                let at = self.chance.below(self.nodes.len());
+                let at = self.rng.index(self.nodes.len());
                 let until = self.later(300, 3_500);
                 self.nodes[at].hears_late(until);
                 Some(())
             }
             Fault::NodeDies => self.renew_node(),
             Fault::NodePauses => {
-                let at = self.chance.below(self.nodes.len()) as u32;
+                let at = self.rng.index(self.nodes.len()) as u32;
                 self.pause(Address::Node(at));
                 Some(())
             }
@@ -300,12 +300,12 @@ impl World {
     }
 
     fn later(&mut self, from: i64, to: i64) -> Timestamp {
-        self.agenda.now() + Millis(self.chance.between(from, to))
+        self.agenda.now() + Millis(self.rng.between(from, to))
     }
 
     fn any_voter(&mut self) -> Option<u32> {
         let up: Vec<u32> = self.voters.values().filter(|it| it.up).map(|it| it.id).collect();
-        self.chance.pick(&up).copied()
+        self.rng.pick(&up).copied()
     }
 
     /// The leader of the highest term.
@@ -314,15 +314,15 @@ impl World {
     }
 
     /// Mostly a voter, sometimes the leader, sometimes a client.
-    fn anybody(&mut self) -> Option<Address> {
-        match self.chance.below(12) {
+    fn any_actor(&mut self) -> Option<Address> {
+        match self.rng.index(12) {
             0..4 => self.leader().map(Address::Voter),
             4..7 => self.any_voter().map(Address::Voter),
-            7 => Some(Address::Owner(self.chance.below(self.owners.len()) as u32)),
-            9 => Some(Address::Partition(self.chance.below(self.partitions.len()) as u32)),
-            10 => Some(Address::Node(self.chance.below(self.nodes.len()) as u32)),
-            8 => Some(Address::Media(self.chance.below(self.medias.len()) as u32)),
-            _ => Some(Address::Person(1 + self.chance.below(self.sight.agents.len()) as u32)),
+            7 => Some(Address::Owner(self.rng.index(self.owners.len()) as u32)),
+            9 => Some(Address::Partition(self.rng.index(self.partitions.len()) as u32)),
+            10 => Some(Address::Node(self.rng.index(self.nodes.len()) as u32)),
+            8 => Some(Address::Media(self.rng.index(self.medias.len()) as u32)),
+            _ => Some(Address::Person(1 + self.rng.index(self.sight.agents.len()) as u32)),
         }
     }
 
@@ -378,8 +378,8 @@ impl World {
             return None;
         }
         let id = self.any_voter()?;
-        let by = if self.chance.happens(500) { far } else { -far };
-        self.voters.get_mut(&id)?.clock_ahead = Millis(by - self.chance.between(0, 500) * by.signum());
+        let by = if self.rng.per_mille(500) { far } else { -far };
+        self.voters.get_mut(&id)?.clock_ahead = Millis(by - self.rng.between(0, 500) * by.signum());
         let over = self.later(1_000, 6_000);
         self.agenda.at(over, Event::Mended(HealedFault::Clock(id)));
         Some(())
@@ -387,7 +387,7 @@ impl World {
 
     fn renew_owner(&mut self) -> Option<()> {
         self.life_count += 1;
-        let at = self.chance.below(self.owners.len());
+        let at = self.rng.index(self.owners.len());
         let owner = self.owners.get_mut(at)?;
         let (cell, ahead) = (owner.cell, owner.clock_ahead);
         *owner = Owner::new(node(&format!("o{at}-{}", self.life_count)), cell, ahead);
@@ -396,7 +396,7 @@ impl World {
 
     fn renew_partition(&mut self) -> Option<()> {
         self.life_count += 1;
-        let at = self.chance.below(self.partitions.len());
+        let at = self.rng.index(self.partitions.len());
         let partition = self.partitions.get_mut(at)?;
         *partition = Partition::new(node(&format!("r{at}-{}", self.life_count)), partition.clock_ahead);
         Some(())
@@ -413,7 +413,7 @@ impl World {
         let (who, until) = (Address::Partition(at as u32), self.later(1_500, 5_000));
         self.partitions[at].sleeps(until.since(self.agenda.now()));
         self.paused.insert(who, until);
-        if self.chance.happens(500) {
+        if self.rng.per_mille(500) {
             for id in self.voters.keys().copied().collect::<Vec<_>>() {
                 let pair = (Address::Voter(id), who);
                 self.net.cut.insert(pair);
@@ -426,7 +426,7 @@ impl World {
     /// It keeps its name, and with it the lane in which it has to end what it lost.
     fn renew_node(&mut self) -> Option<()> {
         self.life_count += 1;
-        let at = self.chance.below(self.nodes.len());
+        let at = self.rng.index(self.nodes.len());
         let node = self.nodes.get_mut(at)?;
         *node = Node::new(node.node_id.clone(), self.life_count);
         Some(())
@@ -434,7 +434,7 @@ impl World {
 
     fn renew_media(&mut self, keeps_name: bool) -> Option<()> {
         self.life_count += 1;
-        let at = self.chance.below(self.medias.len());
+        let at = self.rng.index(self.medias.len());
         let media = self.medias.get_mut(at)?;
         let fresh = node(&format!("m{at}-{}", self.life_count));
         let node_id = if keeps_name { media.node_id.clone() } else { fresh };

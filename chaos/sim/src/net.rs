@@ -50,13 +50,13 @@ impl Net {
         from: Address,
         to: Address,
         conn: Option<u64>,
-        chance: &mut Rng,
+        rng: &mut Rng,
     ) -> Route {
         let cut = self.mute.contains(&from) || self.deaf.contains(&to) || self.cut.contains(&(from, to));
-        let lost = cut || chance.happens(self.loss);
-        let mut at = now + Millis(chance.between(1, 12));
-        if self.delay_max > 0 && chance.happens(300) {
-            at = at + Millis(chance.between(0, self.delay_max));
+        let lost = cut || rng.per_mille(self.loss);
+        let mut at = now + Millis(rng.between(1, 12));
+        if self.delay_max > 0 && rng.per_mille(300) {
+            at = at + Millis(rng.between(0, self.delay_max));
         }
         if let Some(conn) = conn {
             let last = self.conns.entry(conn).or_insert(Some(now));
@@ -74,8 +74,8 @@ impl Net {
         if lost {
             return Route::default();
         }
-        let doubled = chance.happens(self.doubled);
-        Route { at: Some(at), again_at: doubled.then(|| at + Millis(chance.between(1, 400))) }
+        let doubled = rng.per_mille(self.doubled);
+        Route { at: Some(at), again_at: doubled.then(|| at + Millis(rng.between(1, 400))) }
     }
 }
 
@@ -85,12 +85,12 @@ mod tests {
 
     #[test]
     fn what_goes_over_one_connection_arrives_in_order_up_to_the_first_that_is_lost() {
-        let mut chance = Rng::new(3);
+        let mut rng = crate::rng::seeded(3);
         let mut net = Net { loss: 100, delay_max: 1_000, ..Net::default() };
         for conn in 0..50 {
             let routes: Vec<Option<Timestamp>> = (0..20)
                 .map(|sent| {
-                    net.route(Timestamp(sent), Address::Voter(1), Address::Log, Some(conn), &mut chance).at
+                    net.route(Timestamp(sent), Address::Voter(1), Address::Log, Some(conn), &mut rng).at
                 })
                 .collect();
             let arrived: Vec<Timestamp> = routes.iter().map_while(|at| *at).collect();

@@ -17,7 +17,7 @@ use crate::voter::disk::Entry;
 /// One turn. `now` is true time, which an actor sees only through its own, possibly wrong, clock.
 pub(crate) struct Turn<'a> {
     pub(crate) now: Timestamp,
-    pub(crate) chance: &'a mut Rng,
+    pub(crate) rng: &'a mut Rng,
     pub(crate) bug: Option<Bug>,
     pub(crate) sight: &'a ClientView,
     /// What is in the logs; reading them takes no time.

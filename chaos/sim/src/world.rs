@@ -51,7 +51,7 @@ pub(crate) enum Event {
 #[derive(Debug)]
 pub(crate) struct World {
     pub(crate) agenda: EventQueue<Event>,
-    pub(crate) chance: Rng,
+    pub(crate) rng: Rng,
     pub(crate) bug: Option<Bug>,
     pub(crate) net: Net,
     pub(crate) voters: BTreeMap<u32, Voter>,
@@ -77,22 +77,22 @@ pub(crate) struct World {
 
 impl World {
     pub(crate) fn new(seed: u64, storm: Millis, bug: Option<Bug>, printed: bool) -> Self {
-        let mut chance = Rng::new(seed);
-        let voter_count = if chance.happens(300) { 5 } else { 3 };
+        let mut rng = crate::rng::seeded(seed);
+        let voter_count = if rng.per_mille(300) { 5 } else { 3 };
         let members: BTreeSet<u32> = (1..=voter_count).collect();
-        let snapshot_every = chance.between(20, 120) as u64;
+        let snapshot_every = rng.between(20, 120) as u64;
         let voter = |id: u32| (id, Voter::new(id, Disk::founding(&members), snapshot_every));
         let agent_id = |number| AgentId::from_name(&format!("a{number}")).expect("a letter and a number");
         let agents: Vec<_> =
             (1..=AGENT_COUNT).map(|number| (agent_id(number), CELLS[number as usize % 2])).collect();
-        let mut skews = (0..PROCESS_COUNT).map(|_| Millis(chance.between(-400, 400))).collect::<Vec<_>>();
+        let mut skews = (0..PROCESS_COUNT).map(|_| Millis(rng.between(-400, 400))).collect::<Vec<_>>();
         skews.sort_unstable();
         let named = |kind: char| (0..PROCESS_COUNT).map(move |number| node(&format!("{kind}{number}")));
         let owners = named('o').zip(&skews).map(|(id, skew)| Owner::new(id, BLIND, *skew)).collect();
         let partitions = named('r').zip(&skews).map(|(id, skew)| Partition::new(id, *skew)).collect();
         let medias = named('m').map(|id| Media::new(id, 0)).collect();
         let nodes = named('q').map(|id| Node::new(id, 0)).collect();
-        let rings = [any_ring(&mut chance), any_ring(&mut chance)];
+        let rings = [any_ring(&mut rng), any_ring(&mut rng)];
         let defined = definitions(&agents, rings);
         let people = agents.iter().zip(1..).map(|((id, _), number)| Person::new(id.clone(), number));
         let mut world = Self {
@@ -126,7 +126,7 @@ impl World {
             checker: Checker::new(members, bug),
             tally: Tally::default(),
             trace: Trace::new(printed),
-            chance,
+            rng,
         };
         let now = world.agenda.now();
         for id in world.voters.keys().copied().collect::<Vec<_>>() {
@@ -215,7 +215,7 @@ impl World {
     pub(crate) fn start(&mut self, id: u32) {
         let now = self.agenda.now();
         let Some(voter) = self.voters.get_mut(&id).filter(|it| !it.up) else { return };
-        voter.start(now, &mut self.chance, self.bug);
+        voter.start(now, &mut self.rng, self.bug);
         let life = voter.life;
         self.trace.say(now, format_args!("voter {id} starts"));
         self.agenda.at(now, Event::Tick { voter: id, life });
@@ -224,7 +224,7 @@ impl World {
     pub(crate) fn crash(&mut self, id: u32) {
         let now = self.agenda.now();
         let Some(voter) = self.voters.get_mut(&id).filter(|it| it.up) else { return };
-        let lost = voter.crash(&mut self.chance);
+        let lost = voter.crash(&mut self.rng);
         self.tally.many("writes lost by crashes", lost as u64);
         self.trace.say(now, format_args!("voter {id} crashes, {lost} writes lost"));
     }
@@ -237,7 +237,7 @@ impl World {
     ) -> Result<(), Violation> {
         let mut given = Turn {
             now: self.agenda.now(),
-            chance: &mut self.chance,
+            rng: &mut self.rng,
             bug: self.bug,
             sight: &self.sight,
             logs: &self.logs,
@@ -268,7 +268,7 @@ impl World {
         if let Address::Voter(id) = who {
             self.tally.one("fault crash between append and reply");
             self.crash(id);
-            let back = self.agenda.now() + Millis(self.chance.between(200, 2_500));
+            let back = self.agenda.now() + Millis(self.rng.between(200, 2_500));
             self.agenda.at(back, Event::Start { voter: id });
         }
         Ok(())
@@ -281,7 +281,7 @@ impl World {
             Effect::Sync { through } => {
                 let Address::Voter(voter) = who else { return Ok(()) };
                 let slow = self.slow_disks.contains(&voter);
-                let took = if slow { self.chance.between(150, 1_500) } else { self.chance.between(1, 7) };
+                let took = if slow { self.rng.between(150, 1_500) } else { self.rng.between(1, 7) };
                 let Some(life) = self.voters.get(&voter).map(|it| it.life) else { return Ok(()) };
                 self.agenda.at(now + Millis(took), Event::Synced { voter, life, through });
             }
@@ -331,7 +331,7 @@ impl World {
             (Message::Log(ask), Address::Log) => Some(ask.conn),
             _ => None,
         };
-        let route = self.net.route(self.agenda.now(), from, to, conn, &mut self.chance);
+        let route = self.net.route(self.agenda.now(), from, to, conn, &mut self.rng);
         self.tally.one("messages sent");
         if let Some(at) = route.again_at {
             self.tally.one("messages doubled");

@@ -247,7 +247,7 @@ async fn watch(
             },
             Leader::Other { .. } if lag <= LAG_MAX => health.raft.ready(),
             Leader::Other { .. } => health.raft.not_ready(format!("catching up, {lag} entries behind")),
-            Leader::Nobody => health.raft.not_ready("no leader"),
+            Leader::Unknown => health.raft.not_ready("no leader"),
             Leader::Stopped(reason) => {
                 health.raft.not_ready("stopped");
                 return Err(AgentStateError::Stopped(reason.clone()));

@@ -129,7 +129,7 @@ impl Watcher {
             _ if self.stale_ok => Ok(true),
             Leader::Me { .. } => Err(unanswered(&ProposeError::NoQuorum)),
             Leader::Other { address } => Err(unanswered(&ProposeError::NotLeader { leader: address })),
-            Leader::Nobody => Err(Status::unavailable("no leader")),
+            Leader::Unknown => Err(Status::unavailable("no leader")),
             Leader::Stopped(reason) => Err(Status::unavailable(reason)),
         }
     }

@@ -125,12 +125,12 @@ impl Media {
 
     fn callers_come(&mut self, turn: &mut Turn<'_>) {
         let waiting = self.waiting().count();
-        if self.epoch.is_some() && waiting < WAITING_COUNT_MAX && turn.chance.happens(250) {
+        if self.epoch.is_some() && waiting < WAITING_COUNT_MAX && turn.rng.per_mille(250) {
             self.contact_count += 1;
             let name = self.node_id.as_str().trim_start_matches("nod_");
             let contact_id = ContactId::from_name(&format!("{name}-{}", self.contact_count))
                 .expect("letters, digits and dashes");
-            let until = turn.now + Millis(turn.chance.between(1_500, 8_000));
+            let until = turn.now + Millis(turn.rng.between(1_500, 8_000));
             self.calls.insert(contact_id, Call { stage: Stage::Waiting { until } });
         }
     }
@@ -174,10 +174,10 @@ impl Media {
                     None => self.untold.push((offer, ReleaseOutcome::Completed)),
                 }
             }
-            Stage::Talking { offer, .. } if turn.sight.phase == Phase::Storm && turn.chance.happens(30) => {
+            Stage::Talking { offer, .. } if turn.sight.phase == Phase::Storm && turn.rng.per_mille(30) => {
                 if let Some(media_epoch) = held {
                     let Offer { agent_id, offer_id, token, .. } = offer.clone();
-                    let (on_hold, node_id) = (turn.chance.happens(600), self.node_id.clone());
+                    let (on_hold, node_id) = (turn.rng.per_mille(600), self.node_id.clone());
                     let hold = Action::HoldReservation {
                         agent_id,
                         offer_id,
@@ -208,7 +208,7 @@ impl Media {
 
     fn bridge(&mut self, contact_id: &ContactId, offer: Offer, turn: &mut Turn<'_>) {
         let probing = turn.sight.phase != Phase::Storm;
-        let ends_at = turn.now + Millis(turn.chance.between(200, if probing { 400 } else { 4_000 }));
+        let ends_at = turn.now + Millis(turn.rng.between(200, if probing { 400 } else { 4_000 }));
         turn.effects.push(Effect::Bridged { contact_id: contact_id.clone(), token: offer.token });
         if let Some(call) = self.calls.get_mut(contact_id) {
             call.stage = Stage::Talking { offer, ends_at };
@@ -237,14 +237,14 @@ impl Media {
         if !matches!(call.stage, Stage::Waiting { .. }) {
             return;
         }
-        let answer = match turn.chance.below(100) {
+        let answer = match turn.rng.index(100) {
             _ if probing => RingEnd::Answered,
             0..70 => RingEnd::Answered,
             70..80 => RingEnd::Outcome(ReleaseOutcome::Declined),
             80..90 => RingEnd::Outcome(ReleaseOutcome::Unanswered),
             _ => RingEnd::Outcome(ReleaseOutcome::CallerGone),
         };
-        let answers_at = turn.now + Millis(turn.chance.between(100, if probing { 200 } else { 2_500 }));
+        let answers_at = turn.now + Millis(turn.rng.between(100, if probing { 200 } else { 2_500 }));
         call.stage = Stage::Ringing { offer, answers_at, answer };
     }
 

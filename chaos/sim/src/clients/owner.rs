@@ -54,7 +54,7 @@ impl Owner {
         }
         self.asks.tick(turn);
         self.lease.tick(&mut self.asks, turn);
-        if turn.sight.phase == Phase::Storm && turn.chance.happens(3) {
+        if turn.sight.phase == Phase::Storm && turn.rng.per_mille(3) {
             self.lease.give_back(&mut self.asks, turn);
         }
         let Some(epoch) = self.lease.epoch() else { return };
@@ -67,7 +67,7 @@ impl Owner {
             Phase::Probe => self.probe(epoch, turn),
             Phase::Calm | Phase::Quiet => Vec::new(),
         };
-        self.next_at = turn.now + Millis(turn.chance.between(150, 700));
+        self.next_at = turn.now + Millis(turn.rng.between(150, 700));
         if !wishes.is_empty() {
             let action = Action::ReserveAgents { cell: self.cell, routing_epoch: epoch, wishes };
             self.asks.ask(action, Some(PATIENCE), turn);
@@ -80,11 +80,11 @@ impl Owner {
         let agents: Vec<&AgentId> =
             sight.agents.iter().filter(|(_, cell)| *cell == self.cell).map(|(id, _)| id).collect();
         let mut wishes = Vec::new();
-        if turn.chance.happens(250)
-            && let Some((contact_id, node_id)) = turn.chance.pick(&sight.waiting)
+        if turn.rng.per_mille(250)
+            && let Some((contact_id, node_id)) = turn.rng.pick(&sight.waiting)
         {
             // It rings at all agents.
-            let expires_at = turn.now + self.clock_ahead + Millis(turn.chance.between(800, 3_500));
+            let expires_at = turn.now + self.clock_ahead + Millis(turn.rng.between(800, 3_500));
             let channel = any_channel(turn);
             for agent_id in agents {
                 let (agent_id, contact_id, node_id) = (agent_id.clone(), contact_id.clone(), node_id.clone());
@@ -93,10 +93,10 @@ impl Owner {
             }
             return wishes;
         }
-        for _ in 0..turn.chance.between(1, 2) {
-            let Some((contact_id, node_id)) = turn.chance.pick(&sight.waiting) else { break };
-            let Some(agent_id) = turn.chance.pick(&agents) else { break };
-            let expires_at = turn.now + self.clock_ahead + Millis(turn.chance.between(800, 3_500));
+        for _ in 0..turn.rng.between(1, 2) {
+            let Some((contact_id, node_id)) = turn.rng.pick(&sight.waiting) else { break };
+            let Some(agent_id) = turn.rng.pick(&agents) else { break };
+            let expires_at = turn.now + self.clock_ahead + Millis(turn.rng.between(800, 3_500));
             let (agent_id, contact_id, node_id) = ((*agent_id).clone(), contact_id.clone(), node_id.clone());
             let wish = self.wish(epoch, agent_id, contact_id, node_id, expires_at);
             wishes.push(Wish { channel: any_channel(turn), ..wish });
@@ -112,7 +112,7 @@ impl Owner {
             if *cell != self.cell || sight.served.contains(agent_id) {
                 continue;
             }
-            let Some(node_id) = turn.chance.pick(&sight.medias).cloned() else { break };
+            let Some(node_id) = turn.rng.pick(&sight.medias).cloned() else { break };
             let contact_id = ContactId::from_name(&format!("probe-{}-{}", epoch, self.offer_count))
                 .expect("letters, digits and dashes");
             let expires_at = turn.now + self.clock_ahead + Millis(6_000);
@@ -189,15 +189,15 @@ impl Owner {
         if let Some(at) = at {
             turn.send(Address::Media(at as u32), Message::Offer(offer.clone()));
         }
-        if turn.sight.phase == Phase::Storm && turn.chance.happens(150) {
-            self.rescinds.push((turn.now + Millis(turn.chance.between(100, 1_500)), offer));
+        if turn.sight.phase == Phase::Storm && turn.rng.per_mille(150) {
+            self.rescinds.push((turn.now + Millis(turn.rng.between(100, 1_500)), offer));
         }
     }
 }
 
 /// Calls as often as all the rest.
 fn any_channel(turn: &mut Turn<'_>) -> Channel {
-    let written = turn.chance.happens(500);
-    let any = turn.chance.pick(&[Channel::Chat, Channel::Email]).copied();
+    let written = turn.rng.per_mille(500);
+    let any = turn.rng.pick(&[Channel::Chat, Channel::Email]).copied();
     any.filter(|_| written).unwrap_or_default()
 }

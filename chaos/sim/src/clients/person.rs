@@ -50,22 +50,22 @@ impl Person {
         }
         let storm = turn.sight.phase == Phase::Storm;
         let action = if storm { self.whim(turn) } else { self.duty(turn) };
-        self.next_at = turn.now + if storm { Millis(turn.chance.between(200, 2_200)) } else { Millis(400) };
+        self.next_at = turn.now + if storm { Millis(turn.rng.between(200, 2_200)) } else { Millis(400) };
         // A client that times out does not know whether the command will take effect.
-        let patience = (storm && turn.chance.happens(300)).then_some(PATIENCE);
+        let patience = (storm && turn.rng.per_mille(300)).then_some(PATIENCE);
         self.asks.ask(action, patience, turn);
     }
 
     /// Anything an agent may do; mostly work.
     fn whim(&mut self, turn: &mut Turn<'_>) -> Action {
         let agent_id = self.agent_id.clone();
-        if !self.signed_in && turn.chance.happens(850) {
+        if !self.signed_in && turn.rng.per_mille(850) {
             return self.sign_in();
         }
-        match turn.chance.below(124) {
+        match turn.rng.index(124) {
             0..50 => Action::GoReady { agent_id, said: self.says() },
             50..62 => {
-                let duration = Millis(*turn.chance.pick(&[0, 400, 1_500, 4_000]).unwrap_or(&0));
+                let duration = Millis(*turn.rng.pick(&[0, 400, 1_500, 4_000]).unwrap_or(&0));
                 Action::GoNotReady { agent_id, reason: "break".to_owned(), duration, said: self.says() }
             }
             62..64 => Action::NoteContact { agent_id, offer_id: None, note: "calls again".to_owned() },
@@ -75,12 +75,12 @@ impl Person {
             80..97 => self.device(turn),
             100..104 => Action::RequestWrapUp { agent_id, offer_id: None },
             66..72 | 104..108 => {
-                let span = Millis(turn.chance.between(100, 900));
+                let span = Millis(turn.rng.between(100, 900));
                 Action::ExtendWrapUp { agent_id, offer_id: None, span }
             }
             108..112 => {
                 let rest = ForcedState::NotReady { reason: "break".to_owned(), duration: Millis(1_000) };
-                let force = match turn.chance.below(3) {
+                let force = match turn.rng.index(3) {
                     0 => ForcedState::Ready,
                     1 => rest,
                     _ => ForcedState::SignedOut,
@@ -102,7 +102,7 @@ impl Person {
 
     /// What makes an agent usable.
     fn duty(&mut self, turn: &mut Turn<'_>) -> Action {
-        match turn.chance.below(4) {
+        match turn.rng.index(4) {
             _ if !self.signed_in => self.sign_in(),
             0 => self.device(turn),
             1 => self.keep_session(),
@@ -137,11 +137,11 @@ impl Person {
     }
 
     fn device(&self, turn: &mut Turn<'_>) -> Action {
-        let number = turn.chance.between(1, 2);
+        let number = turn.rng.between(1, 2);
         let device = Device {
             contact_uri: format!("sip:{}@10.0.0.{number}", self.agent_id),
             node_id: NodeId::from_name("m1").expect("a letter and a digit"),
-            expires_at: turn.now + Millis(turn.chance.between(1_000, 12_000)),
+            expires_at: turn.now + Millis(turn.rng.between(1_000, 12_000)),
         };
         let device_id = DeviceId::from_name(&format!("phone-{number}")).expect("letters, a dash and a digit");
         Action::RegisterDevice { agent_id: self.agent_id.clone(), device_id, device }

@@ -69,7 +69,7 @@ impl PendingRequests {
             .expect("names of clients are letters and digits");
         turn.effects.push(Effect::Issued { command_id: command_id.clone(), action: action.clone() });
         let give_up_at = patience.map(|span| turn.now + span);
-        let again_at = turn.now + Millis(turn.chance.between(ANSWER_TIME_MAX.0, ANSWER_TIME_MAX.1));
+        let again_at = turn.now + Millis(turn.rng.between(ANSWER_TIME_MAX.0, ANSWER_TIME_MAX.1));
         self.send(command_id.clone(), action.clone(), turn);
         self.open.insert(command_id, PendingRequest { action, asked_at: turn.now, again_at, give_up_at });
     }
@@ -81,7 +81,7 @@ impl PendingRequests {
         let mut again = Vec::new();
         for (command_id, it) in &mut self.open {
             if it.again_at <= now {
-                it.again_at = now + Millis(turn.chance.between(ANSWER_TIME_MAX.0, ANSWER_TIME_MAX.1));
+                it.again_at = now + Millis(turn.rng.between(ANSWER_TIME_MAX.0, ANSWER_TIME_MAX.1));
                 again.push((command_id.clone(), it.action.clone()));
             }
         }
@@ -95,7 +95,7 @@ impl PendingRequests {
 
     fn send(&mut self, command_id: CommandId, action: Action, turn: &mut Turn<'_>) {
         let known = self.guess.filter(|it| turn.sight.voters.contains(it));
-        let Some(voter) = known.or_else(|| turn.chance.pick(&turn.sight.voters).copied()) else { return };
+        let Some(voter) = known.or_else(|| turn.rng.pick(&turn.sight.voters).copied()) else { return };
         self.guess = Some(voter);
         turn.send(Address::Voter(voter), Message::Ask { command_id, action });
     }
@@ -120,8 +120,7 @@ impl PendingRequests {
                 self.guess = leader;
                 open.again_at = turn.now + PAUSE;
                 if leader.is_some() {
-                    open.again_at =
-                        turn.now + Millis(turn.chance.between(ANSWER_TIME_MAX.0, ANSWER_TIME_MAX.1));
+                    open.again_at = turn.now + Millis(turn.rng.between(ANSWER_TIME_MAX.0, ANSWER_TIME_MAX.1));
                     let action = open.action.clone();
                     self.send(command_id, action, turn);
                 }

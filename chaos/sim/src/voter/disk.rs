@@ -167,8 +167,8 @@ impl Disk {
     }
 
     /// The machine under it stops. Gives the number of writes lost.
-    pub(crate) fn crash(&mut self, chance: &mut Rng) -> usize {
-        let kept = chance.below(self.cached.len() + 1);
+    pub(crate) fn crash(&mut self, rng: &mut Rng) -> usize {
+        let kept = rng.index(self.cached.len() + 1);
         let lost = self.cached.len() - kept;
         for (_, write) in self.cached.drain(..kept) {
             self.durable.take(&write);
@@ -198,7 +198,7 @@ mod tests {
             disk.sync_done(disk.write_count());
             (3..=5).for_each(|index| disk.write(entry(index)));
             assert_eq!(disk.image().last(), (5, 1), "the process sees what it wrote");
-            let lost = disk.crash(&mut Rng::new(seed));
+            let lost = disk.crash(&mut crate::rng::seeded(seed));
             assert_eq!(disk.image().last().0 as usize + lost, 5);
             lasts.insert(disk.image().last().0);
         }

@@ -99,6 +99,6 @@ impl Voter {
     }
 
     pub(super) fn wait_for_election(&mut self, turn: &mut Turn<'_>) {
-        self.election_at = turn.now + Millis(turn.chance.between(ELECTION.0, ELECTION.1));
+        self.election_at = turn.now + Millis(turn.rng.between(ELECTION.0, ELECTION.1));
     }
 }

@@ -109,7 +109,7 @@ impl Voter {
     }
 
     /// Starts from what the disk holds.
-    pub(crate) fn start(&mut self, now: Timestamp, chance: &mut Rng, bug: Option<Bug>) {
+    pub(crate) fn start(&mut self, now: Timestamp, rng: &mut Rng, bug: Option<Bug>) {
         self.up = true;
         self.life += 1;
         self.dies_before_reply = false;
@@ -123,14 +123,14 @@ impl Voter {
         self.deferred.clear();
         self.publisher = Publisher::default();
         self.read_members();
-        self.election_at = now + Millis(chance.between(ELECTION.0, ELECTION.1));
+        self.election_at = now + Millis(rng.between(ELECTION.0, ELECTION.1));
     }
 
     /// Ends at once; gives how many writes are lost.
-    pub(crate) fn crash(&mut self, chance: &mut Rng) -> usize {
+    pub(crate) fn crash(&mut self, rng: &mut Rng) -> usize {
         self.up = false;
         self.role = Role::Follower;
-        self.disk.crash(chance)
+        self.disk.crash(rng)
     }
 
     pub(crate) fn leads(&self) -> bool {

@@ -309,7 +309,7 @@ impl Consensus {
             Leader::Me { .. } if standing.deserted => Err(ChangeError::NotLeader { leader: String::new() }),
             Leader::Me { .. } => Ok(self.clocks.trust().permits()?),
             Leader::Other { address } => Err(ChangeError::NotLeader { leader: address }),
-            Leader::Nobody => Err(ChangeError::NotLeader { leader: String::new() }),
+            Leader::Unknown => Err(ChangeError::NotLeader { leader: String::new() }),
             Leader::Stopped(reason) => Err(ChangeError::Refused(reason)),
         }
     }

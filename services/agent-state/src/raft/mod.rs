@@ -81,7 +81,7 @@ pub enum Leader {
         address: String,
     },
     /// No leader is known.
-    Nobody,
+    Unknown,
     /// This replica has stopped permanently and must be started again.
     Stopped(String),
 }
@@ -91,7 +91,7 @@ impl Leader {
     pub fn elsewhere(self) -> Option<String> {
         match self {
             Self::Other { address } => Some(address),
-            Self::Me { .. } | Self::Nobody | Self::Stopped(_) => None,
+            Self::Me { .. } | Self::Unknown | Self::Stopped(_) => None,
         }
     }
 }
@@ -272,7 +272,7 @@ impl Consensus {
     pub fn stamp(&self) -> Result<Timestamp, ProposeError> {
         self.clocks.stamp().map_err(|error| match self.standing().leader {
             Leader::Other { address } => ProposeError::NotLeader { leader: address },
-            Leader::Me { .. } | Leader::Nobody | Leader::Stopped(_) => ProposeError::Clock(error),
+            Leader::Me { .. } | Leader::Unknown | Leader::Stopped(_) => ProposeError::Clock(error),
         })
     }
 
@@ -376,7 +376,7 @@ impl Consensus {
                 let node = metrics.membership_config.membership().get_node(&id);
                 Leader::Other { address: node.map(|node| node.addr.clone()).unwrap_or_default() }
             }
-            (Ok(()), _) => Leader::Nobody,
+            (Ok(()), _) => Leader::Unknown,
         };
         let role = match metrics.state {
             ServerState::Leader => Role::Leader,

@@ -95,9 +95,9 @@ impl Call {
     }
 
     /// The caller sends a DTMF digit soon, which may lead somewhere.
-    pub(super) fn presses(&mut self, now: Timestamp, chance: &mut Rng) {
-        let key = Key::of_event(chance.between(1, 6) as u8).expect("a digit");
-        self.plan(now + Millis(chance.between(100, 2_500)), Input::Key(key));
+    pub(super) fn presses(&mut self, now: Timestamp, rng: &mut Rng) {
+        let key = Key::of_event(rng.between(1, 6) as u8).expect("a digit");
+        self.plan(now + Millis(rng.between(100, 2_500)), Input::Key(key));
     }
 
     pub(super) fn handle(&mut self, now: Timestamp, input: Input) {
@@ -142,13 +142,13 @@ impl Call {
     }
 
     /// A phone rings: it answers, refuses, cannot be reached, or rings unanswered.
-    pub(super) fn ring(&mut self, now: Timestamp, offer_id: &OfferId, eager: bool, chance: &mut Rng) {
-        let alerting_at = now + Millis(chance.between(20, 200));
-        let then = alerting_at + Millis(chance.between(50, if eager { 150 } else { 2_200 }));
+    pub(super) fn ring(&mut self, now: Timestamp, offer_id: &OfferId, eager: bool, rng: &mut Rng) {
+        let alerting_at = now + Millis(rng.between(20, 200));
+        let then = alerting_at + Millis(rng.between(50, if eager { 150 } else { 2_200 }));
         let offer_id = offer_id.clone();
         self.ringing.insert(offer_id.clone());
         self.plan(alerting_at, Input::AgentAlerting { offer_id: offer_id.clone() });
-        match chance.below(100) {
+        match rng.index(100) {
             _ if eager => self.plan(then, Input::AgentAnswered { offer_id }),
             0..70 => self.plan(then, Input::AgentAnswered { offer_id }),
             70..80 => self.plan(then, Input::AgentRefused { offer_id, status: 486 }),
@@ -158,32 +158,32 @@ impl Call {
     }
 
     /// A phone is told to stop. Until it hears of it, it may answer.
-    pub(super) fn silence(&mut self, now: Timestamp, offer_id: &OfferId, chance: &mut Rng) {
+    pub(super) fn silence(&mut self, now: Timestamp, offer_id: &OfferId, rng: &mut Rng) {
         self.ringing.remove(offer_id);
-        let heard_at = now + Millis(chance.between(1, 150));
+        let heard_at = now + Millis(rng.between(1, 150));
         self.plans.retain(|(at, input)| *at <= heard_at || !about(input, offer_id));
     }
 
     /// They hear each other until one hangs up.
-    pub(super) fn talk(&mut self, now: Timestamp, offer_id: &OfferId, eager: bool, chance: &mut Rng) {
+    pub(super) fn talk(&mut self, now: Timestamp, offer_id: &OfferId, eager: bool, rng: &mut Rng) {
         self.bridged = true;
         self.plans.retain(|(_, input)| matches!(input, Input::AgentAnswered { .. }));
-        let ends_at = now + Millis(chance.between(200, if eager { 400 } else { 4_000 }));
+        let ends_at = now + Millis(rng.between(200, if eager { 400 } else { 4_000 }));
         let offer_id = offer_id.clone();
-        let input = if chance.happens(500) { Input::CallerBye } else { Input::AgentBye { offer_id } };
+        let input = if rng.per_mille(500) { Input::CallerBye } else { Input::AgentBye { offer_id } };
         self.plan(ends_at, input);
-        if !eager && chance.happens(400) {
-            self.hold(now, ends_at, chance);
+        if !eager && rng.per_mille(400) {
+            self.hold(now, ends_at, rng);
         }
     }
 
     /// One makes the other wait, and mostly comes back before the end.
-    fn hold(&mut self, now: Timestamp, ends_at: Timestamp, chance: &mut Rng) {
-        let by = if chance.happens(800) { Party::Agent } else { Party::Caller };
-        let held_at = now + Millis(chance.between(0, ends_at.since(now).0));
+    fn hold(&mut self, now: Timestamp, ends_at: Timestamp, rng: &mut Rng) {
+        let by = if rng.per_mille(800) { Party::Agent } else { Party::Caller };
+        let held_at = now + Millis(rng.between(0, ends_at.since(now).0));
         self.plan(held_at, Input::Direction { by, held: true });
-        if chance.happens(800) {
-            let back_at = held_at + Millis(chance.between(10, 600));
+        if rng.per_mille(800) {
+            let back_at = held_at + Millis(rng.between(10, 600));
             self.plan(back_at, Input::Direction { by, held: false });
         }
     }

@@ -29,17 +29,17 @@ pub(super) fn onward(
     to: Destination,
     caller: &PhoneNumber,
     now: Timestamp,
-    chance: &mut Rng,
+    rng: &mut Rng,
 ) -> NextDestination {
     match to {
         Destination::Queue(queue_id) => NextDestination::Queue(Box::new(terms(directory, &queue_id, now))),
         Destination::Flow(flow_id) => NextDestination::Flow(Box::new(service(directory, &flow_id, now))),
         Destination::Number(it) => NextDestination::External(Box::new(ExternalNumber {
-            leg_id: LegId::from_name(&format!("x{:016x}", chance.next())).expect("letters and digits"),
+            leg_id: LegId::from_name(&format!("x{:016x}", rng.next_u64())).expect("letters and digits"),
             number: it.number,
             trunk_id: it.trunk_id,
             ring_ms: it.ring_ms,
-            otherwise: onward(directory, it.otherwise, caller, now, chance),
+            otherwise: onward(directory, it.otherwise, caller, now, rng),
         })),
         Destination::Callback(terms) => {
             let (number, time_zone) = (caller.clone(), "UTC".to_owned());

@@ -50,10 +50,10 @@ impl Tenant<'_> {
             Output::Dial { leg: LegRef::Agent(offer_id), to: Endpoint::Agent { agent_id, .. }, .. } => {
                 // In the probe who has served already leaves the call to the others.
                 let served = turn.sight.served.contains(&agent_id);
-                call.ring(now + if served { HESITATES } else { Millis::ZERO }, &offer_id, eager, turn.chance);
+                call.ring(now + if served { HESITATES } else { Millis::ZERO }, &offer_id, eager, turn.rng);
             }
             Output::HangUp { cause: HangUpCause::AnsweredElsewhere, .. } if turn.has(Bug::LosersRingOn) => {}
-            Output::HangUp { leg: LegRef::Agent(offer_id), .. } => call.silence(now, &offer_id, turn.chance),
+            Output::HangUp { leg: LegRef::Agent(offer_id), .. } => call.silence(now, &offer_id, turn.rng),
             Output::Connect(legs) => {
                 let [LegRef::Caller, LegRef::Agent(offer_id)] = &legs[..] else { return None };
                 // The two are connected again after each hold.
@@ -62,12 +62,12 @@ impl Tenant<'_> {
                 }
                 let offer_id = offer_id.clone();
                 call.lets_go(&offer_id);
-                call.talk(now, &offer_id, eager, turn.chance);
+                call.talk(now, &offer_id, eager, turn.rng);
                 let token = call.tokens.get(&offer_id).copied().unwrap_or_default();
                 turn.effects.push(Effect::Bridged { contact_id: contact_id.clone(), token });
             }
-            Output::LeadOut { visit, reason, to } => {
-                let to = onward(&turn.sight.defined, to, &call.number, now, turn.chance);
+            Output::ResolveExit { visit, reason, to } => {
+                let to = onward(&turn.sight.defined, to, &call.number, now, turn.rng);
                 call.handle(now, Input::Leave { visit, reason, to });
             }
             Output::DetachCaller => call.part_caller(),
@@ -75,7 +75,7 @@ impl Tenant<'_> {
             Output::Dial { leg: LegRef::Caller, leg_id, .. } => {
                 turn.effects.push(Effect::CalledBack { contact_id: contact_id.clone() });
                 let waiting = call.hears_ringback.take();
-                call.call_back(now, &leg_id, waiting, turn.chance);
+                call.call_back(now, &leg_id, waiting, turn.rng);
                 call.callback_leg = Some(leg_id);
             }
             Output::HangUp { leg: LegRef::Caller, cause: HangUpCause::Normal } => {
@@ -84,7 +84,7 @@ impl Tenant<'_> {
                 }
                 call.part_caller();
             }
-            Output::Dial { leg: LegRef::External(leg_id), .. } => call.call_outside(now, &leg_id, turn.chance),
+            Output::Dial { leg: LegRef::External(leg_id), .. } => call.call_outside(now, &leg_id, turn.rng),
             Output::HangUp { leg: LegRef::External(leg_id), .. } => call.hang_up(&leg_id),
             Output::RequestAccept { .. } | Output::Hold { .. } | Output::Release { .. } => {
                 return self.ask(call, output, turn);

@@ -24,30 +24,30 @@ impl Call {
         now: Timestamp,
         leg_id: &LegId,
         agent: Option<OfferId>,
-        chance: &mut Rng,
+        rng: &mut Rng,
     ) {
         self.kept = agent.map(|offer_id| WaitingAgent { offer_id, until: now + RINGS_FOR });
-        if let Some(reached_at) = self.dial(now, leg_id, chance) {
-            if chance.happens(150) {
-                self.presses(reached_at, chance);
+        if let Some(reached_at) = self.dial(now, leg_id, rng) {
+            if rng.per_mille(150) {
+                self.presses(reached_at, rng);
             }
-            self.plan(reached_at + Millis(chance.between(1_000, 6_000)), Input::CallerBye);
+            self.plan(reached_at + Millis(rng.between(1_000, 6_000)), Input::CallerBye);
         }
     }
 
     /// Dials an external number for the caller. The external party may answer, and hangs up after a while.
-    pub(super) fn call_outside(&mut self, now: Timestamp, leg_id: &LegId, chance: &mut Rng) {
-        if let Some(answered_at) = self.dial(now, leg_id, chance) {
+    pub(super) fn call_outside(&mut self, now: Timestamp, leg_id: &LegId, rng: &mut Rng) {
+        if let Some(answered_at) = self.dial(now, leg_id, rng) {
             let (leg_id, signal) = (leg_id.clone(), CallSignal::HungUp);
-            let ends_at = answered_at + Millis(chance.between(200, 2_500));
+            let ends_at = answered_at + Millis(rng.between(200, 2_500));
             self.plan(ends_at, Input::Called { leg_id, signal });
         }
     }
 
     /// An external number answers, is busy, refuses, cannot be reached, or rings on. Gives when it answers.
-    fn dial(&mut self, now: Timestamp, leg_id: &LegId, chance: &mut Rng) -> Option<Timestamp> {
-        let at = now + Millis(chance.between(50, 1_200));
-        let signal = match chance.below(100) {
+    fn dial(&mut self, now: Timestamp, leg_id: &LegId, rng: &mut Rng) -> Option<Timestamp> {
+        let at = now + Millis(rng.between(50, 1_200));
+        let signal = match rng.index(100) {
             0..50 => CallSignal::Answered,
             50..70 => CallSignal::Failed(CallFailure::Busy),
             70..78 => CallSignal::Failed(CallFailure::Refused),

@@ -85,7 +85,7 @@ impl Lane {
 
     /// What was sent on the connection before may arrive yet: a reader knows it by its sequence.
     fn send_all(&mut self, turn: &mut Turn<'_>) {
-        self.conn = turn.chance.next();
+        self.conn = turn.rng.next_u64();
         self.sent_at = turn.now;
         for (sequence, outcome) in self.waiting.clone() {
             self.send(sequence, outcome, turn);

@@ -152,8 +152,8 @@ impl Node {
         let on_line = tenure.calls.values().filter(|call| !call.away()).count();
         let (few, patience) = match turn.sight.phase {
             Phase::Storm => {
-                let few = on_line < CALL_COUNT_MAX && turn.chance.happens(80);
-                (few, Millis(turn.chance.between(1_500, 9_000)))
+                let few = on_line < CALL_COUNT_MAX && turn.rng.per_mille(80);
+                (few, Millis(turn.rng.between(1_500, 9_000)))
             }
             Phase::Probe => (on_line == 0 && !turn.sight.all_served(CELL), Millis(15_000)),
             Phase::Calm | Phase::Quiet => return,
@@ -167,8 +167,8 @@ impl Node {
             let main = FlowId::from_name("main").expect("letters");
             let (node_id, service) = (self.node_id.clone(), service(&turn.sight.defined, &main, turn.now));
             let mut call = Call::invited(contact_id.clone(), node_id, caller, service, turn.now, patience);
-            if turn.sight.phase == Phase::Storm && turn.chance.happens(500) {
-                call.presses(turn.now, turn.chance);
+            if turn.sight.phase == Phase::Storm && turn.rng.per_mille(500) {
+                call.presses(turn.now, turn.rng);
             }
             tenure.calls.insert(contact_id, call);
         }
@@ -279,7 +279,7 @@ impl Node {
             Routed::TurnAway(command) => {
                 if let Some(call) = tenure.calls.get_mut(&command.contact_id) {
                     let (visit, reason, to) = (command.visit, command.way_out.reason, command.way_out.to);
-                    let to = onward(&turn.sight.defined, to, &call.number, now, turn.chance);
+                    let to = onward(&turn.sight.defined, to, &call.number, now, turn.rng);
                     call.handle(now, Input::Leave { visit, reason, to });
                 }
             }
