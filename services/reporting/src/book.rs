@@ -18,8 +18,8 @@ use trunkline_reporting_rules::{
 use trunkline_runtime::error_chain;
 use trunkline_runtime::event_log::FenceState;
 
+use crate::desks::Desks;
 use crate::rows::{SheetRow, StoredContact, Story, WatermarkRow};
-use crate::service::Desks;
 use crate::store::{
     Applied, AudioQuarters, Checkpoint, Recalled, RetentionDays, Store, StoreError, StoreSnapshot, day_of,
 };

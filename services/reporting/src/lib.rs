@@ -8,6 +8,7 @@ mod book;
 mod call_state;
 mod catch_up;
 mod config;
+mod desks;
 mod exports;
 mod fact_lines;
 mod folds;

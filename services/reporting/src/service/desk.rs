@@ -1,10 +1,7 @@
 //! A contact at an agent's desk: the customer's last contacts, and what the client wants agents to say and to write down.
 
-use std::collections::BTreeMap;
-
 use tonic::{Response, Status};
-use trunkline_model::facts::AgentFact;
-use trunkline_model::vocabulary::{AgentId, CompanyId, ContactId, LogName, PhoneNumber, QueueId, Timestamp};
+use trunkline_model::vocabulary::{AgentId, CompanyId, ContactId, LogName, PhoneNumber, QueueId};
 use trunkline_proto::convert::{recording_rule, wrap_up_code};
 use trunkline_proto::reporting::v1::{
     DeskScript, GetDeskContactRequest, GetDeskContactResponse, ListContactsRequest, PastContact,
@@ -22,55 +19,13 @@ use crate::story::{self, ContactStory};
 /// Earlier contacts of the same customer that are shown, at most.
 const PAST_MAX: u32 = 10;
 
-/// The contacts that agents are offered, serve or wrap up, and since when each agent is in its state. Not stored.
-#[derive(Debug, Default)]
-pub struct Desks {
-    contacts: BTreeMap<(AgentId, ContactId), (CompanyId, QueueId)>,
-    since: BTreeMap<AgentId, Timestamp>,
-}
-
-impl Desks {
-    /// When the agent's state began; `None` if that was before this process started.
-    pub(super) fn state_since(&self, agent_id: &AgentId) -> Option<Timestamp> {
-        self.since.get(agent_id).copied()
-    }
-
-    /// Takes a fact of an agent into account.
-    pub fn fold(&mut self, fact: &AgentFact, at: Timestamp) {
-        if let AgentFact::AgentSignedIn { agent_id, .. }
-        | AgentFact::AgentSignedOut { agent_id, .. }
-        | AgentFact::AgentBecameReady { agent_id, .. }
-        | AgentFact::AgentBecameNotReady { agent_id, .. }
-        | AgentFact::AgentReserved { agent_id, .. }
-        | AgentFact::ReservationReleased { agent_id, .. }
-        | AgentFact::WrapUpEnded { agent_id, .. } = fact
-        {
-            self.since.insert(agent_id.clone(), at);
-        }
-        match fact {
-            AgentFact::AgentReserved { agent_id, contact_id, company_id, queue_id, .. }
-            | AgentFact::WrapUpStarted { agent_id, contact_id, company_id, queue_id, .. } => {
-                let at = (agent_id.clone(), contact_id.clone());
-                self.contacts.insert(at, (company_id.clone(), queue_id.clone()));
-            }
-            // Wrap-up begins behind the release, in the same record.
-            AgentFact::ReservationReleased { agent_id, contact_id, .. }
-            | AgentFact::WrapUpEnded { agent_id, contact_id, .. } => {
-                self.contacts.remove(&(agent_id.clone(), contact_id.clone()));
-            }
-            AgentFact::AgentSignedOut { agent_id, .. } => self.contacts.retain(|(it, _), _| it != agent_id),
-            _ => {}
-        }
-    }
-}
-
 /// Where a contact is at a desk. After a restart those that were answered before are known by the work for them.
 pub(super) fn place(
     book: &ReportState,
     agent_id: &AgentId,
     contact_id: &ContactId,
 ) -> Option<(CompanyId, QueueId)> {
-    if let Some(place) = book.desks.contacts.get(&(agent_id.clone(), contact_id.clone())) {
+    if let Some(place) = book.desks.place(agent_id, contact_id) {
         return Some(place.clone());
     }
     let mut open = book.reporting.agents.handlings.open_of(agent_id);

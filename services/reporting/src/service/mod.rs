@@ -37,7 +37,6 @@ use trunkline_runtime::grpc::{RejectionKind, status_of};
 
 pub use self::answers::record_answer;
 pub use self::audio_quality::measured_leg;
-pub use self::desk::Desks;
 use crate::ReportingConfig;
 use crate::book::ReportState;
 use crate::catch_up::CatchUp;
