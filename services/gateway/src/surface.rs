@@ -348,11 +348,11 @@ fn file_content(rpc: &MethodDescriptor, name: &str) -> Result<FieldDescriptor, S
         .ok_or_else(|| format!("response_body is supported for the bytes of a stream only, not for {name}"))
 }
 
-/// The name of a field that a path can bind: a single text at the top of the request.
+/// The name of a field that a path can bind: a single text, or a number that JSON writes as text, at the top of the request.
 fn bindable(input: &MessageDescriptor, name: &str) -> Result<String, String> {
     let field = input.get_field_by_name(name).ok_or_else(|| format!("the request has no field {name}"))?;
-    if field.kind() != Kind::String || field.cardinality() == Cardinality::Repeated {
-        return Err(format!("field {name} is no single text, a path cannot bind it"));
+    if !matches!(field.kind(), Kind::String | Kind::Uint64) || field.cardinality() == Cardinality::Repeated {
+        return Err(format!("field {name} is no single text or number, a path cannot bind it"));
     }
     Ok(name.to_owned())
 }
