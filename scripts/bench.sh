@@ -75,6 +75,10 @@ bench() {
         # Each browser has a socket.
         ulimit -n "$(ulimit -Hn)"
         run_release trunkline-loadtest bench webrtc --dir "$dir" "${@:2}" ;;
+    floor)
+        say "building for release"
+        cargo build --locked --release -p trunkline
+        exec services/gateway/web/check --bench "$(target)/release/trunkline" ;;
     routing) run_release trunkline-bench-routing "${@:2}" ;;
     reports | fold) run_release trunkline-bench-reports --dir "$dir" "$@" ;;
     rate) run_release trunkline-bench-rating --dir "$dir" "${@:2}" ;;

@@ -19,5 +19,7 @@ export default defineConfig<object, WorkerOptions>({
     // One worker, because each worker starts a demo of its own.
     { name: 'demo', testMatch: DEMO, workers: 1, use: { withDemo: true } },
     { name: 'cluster', testMatch: /\.spec\.ts$/, testIgnore: DEMO, fullyParallel: true },
+    // Only `./dev bench floor` sets this: a benchmark is no test.
+    ...(process.env.TRUNKLINE_BENCH ? [{ name: 'bench', testMatch: /\.bench\.ts$/, timeout: 900_000 }] : []),
   ],
 });

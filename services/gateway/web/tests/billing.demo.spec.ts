@@ -7,7 +7,7 @@ import { until } from './support/until';
 
 const company_id = 'cmp_cygnus';
 
-test('an invoice is credited, cancelled, previewed and issued again', async ({ cluster, signIn }) => {
+test('an invoice is marked as paid, credited, cancelled, previewed and issued again', async ({ cluster, signIn }) => {
   const documents = async () => (await cluster.get('/v1/companies/{company_id}/invoices', { company_id })).invoices;
   const standing = async () =>
     (await documents()).find((it) => it.kind === 'INVOICE_KIND_INVOICE' && it.state !== 'INVOICE_STATE_CANCELLED')!;
@@ -25,12 +25,24 @@ test('an invoice is credited, cancelled, previewed and issued again', async ({ c
     claimedMicros: '2000000',
   };
   const dispute_id = (await cluster.post('/v1/companies/{company_id}/disputes', claim)).dispute!.disputeId;
-  const page = await signIn('administrator', `/admin/billing?month=${invoice.month}`);
+  const asked = new Set<string>();
+  const page = await signIn('administrator', `/admin/billing?month=${invoice.month}`, {
+    prepare: (it) => it.on('request', (request) => asked.add(new URL(request.url()).pathname)),
+  });
   await page.getByRole('row', { name: /^Cygnus Energie SE .* Too much €2\.00$/ }).waitFor();
+  expect([...asked].filter((it) => /^\/v1\/.*(billing|invoices|disputes)/.test(it))).toEqual(['/v1/billing/overview']);
   await cluster.post('/v1/companies/{company_id}/disputes/{dispute_id}:withdraw', { company_id, dispute_id });
   const row = page
     .getByRole('table', { name: 'Invoices and credit notes' })
     .getByRole('row', { name: new RegExp(`^${invoice.number}`) });
+  await row.getByRole('button', { name: 'Mark as paid' }).click();
+  await submit(page, 'Mark as paid', { 'Payment reference (optional)': 'Transfer 4711' });
+  await expect(row).toContainText('paid on');
+  expect(await standing()).toMatchObject({ paymentReference: 'Transfer 4711', outstandingMicros: '0' });
+  await row.getByRole('button', { name: 'Mark as unpaid' }).click();
+  await submit(page, 'Mark as unpaid');
+  await expect(row).not.toContainText('paid on');
+
   await row.getByRole('button', { name: 'Credit' }).click();
   await page.getByRole('dialog').getByRole('option').first().waitFor({ state: 'attached' });
   await page.getByLabel('Amount before VAT').fill('1,50');
@@ -60,11 +72,11 @@ test('an invoice is credited, cancelled, previewed and issued again', async ({ c
   }
 });
 
-test('a client whose invoices could not be read is named, and is not offered for invoicing', async ({ signIn }) => {
+test('when billing does not answer, nobody is offered for invoicing', async ({ signIn }) => {
   const page = await signIn('administrator', '/admin/billing', {
-    prepare: (it) => timeOut(it, /cmp_aurora\/(invoices|disputes)/),
+    prepare: (it) => timeOut(it, /billing\/overview/),
   });
-  await page.getByText('Missing or outdated here: Aurora Travel GmbH.').nth(1).waitFor();
+  await page.locator('main .late').waitFor();
   await expect(page.getByRole('button', { name: 'Issue invoice: Aurora' })).toHaveCount(0);
   await expect(page.getByText('No dispute is open.')).toHaveCount(0);
 });

@@ -2,6 +2,7 @@
 import type { Page } from '@playwright/test';
 
 import type { Cluster } from './support/cluster';
+import { submit } from './support/dialog';
 import { euros, followCounts } from './support/figures';
 import { expect, test } from './support/fixtures';
 import type { Phones } from './support/phones';
@@ -106,6 +107,53 @@ test('each of today’s figures opens as many calls, and the month’s cost lead
   const heading = await page.locator('.item h2').innerText();
   await page.reload();
   await expect(page.locator('.item h2')).toHaveText(heading);
+});
+
+test('a call of the running month is disputed from its page, and the operator answers', async ({
+  cluster,
+  phones,
+  signIn,
+}) => {
+  const contact = await answeredCall(cluster, phones);
+  const running = () => cluster.get('/v1/companies/{company_id}/invoices/running', { company_id });
+  await until('the call is charged', async () => (await running()).totalMicros === '600000');
+  const page = await signIn('manager', `/${HELIO}/calls/${contact}`);
+  await page.getByRole('button', { name: 'Dispute this call' }).click();
+  await submit(page, 'Dispute this call', { 'What is wrong?': 'A test call' });
+  await page.getByRole('heading', { level: 1, name: '€0.60 disputed' }).waitFor();
+  await page.getByRole('link', { name: /not invoiced yet$/ }).click();
+  const download = page.waitForEvent('download');
+  await page.getByRole('button', { name: 'Download the items so far' }).click();
+  expect(Buffer.concat(await (await (await download).createReadStream()).toArray()).toString()).toContain(contact);
+
+  const operator = await signIn('administrator', '/admin/billing');
+  await operator.getByRole('link', { name: 'A test call' }).click();
+  await operator.getByRole('button', { name: 'Answer' }).click();
+  await operator.getByLabel('Amount to credit').fill('0.60');
+  await submit(operator, 'Answer', { Answer: 'Agreed' });
+  await operator.getByText('The credit note comes with the month’s invoice.').waitFor();
+});
+
+test('the player marks a hold and a pause of the recording', async ({ cluster, phones, signIn }) => {
+  await phones.seat(VERA);
+  const caller = await phones.dial(SUPPORT.number);
+  const { contactId: contact_id } = await cluster.slot(VERA.id, 'TALKING');
+  await happened(cluster, contact_id, 'RecordingStarted');
+  const call = { contact_id, agentId: VERA.id };
+  await cluster.post('/v1/contacts/{contact_id}:hold', call);
+  await cluster.slot(VERA.id, 'ON_HOLD');
+  await cluster.post('/v1/contacts/{contact_id}:retrieve', call);
+  for (const action of ['RECORDING_ACTION_PAUSE', 'RECORDING_ACTION_RESUME'] as const) {
+    await cluster.post('/v1/contacts/{contact_id}:record', { ...call, action });
+  }
+  const resumedAt = Date.now();
+  await until('a second more is recorded', async () => Date.now() > resumedAt + 1000);
+  await caller.hangUp();
+  await happened(cluster, contact_id, 'RecordingEnded');
+  const page = await signIn('manager', `/${HELIO}/calls/${contact_id}`);
+  await page.getByRole('button', { name: 'Listen', exact: true }).click();
+  await expect(page.locator('.recording').getByRole('button')).toHaveText([/^Hold 0:/, /^Recording paused 0:/]);
+  await expect(page.locator('.waveform .mark')).toHaveCount(2);
 });
 
 test('a consultation and transfer is one contact with two agents, its final result and its note', async ({

@@ -1,50 +1,117 @@
 // A supervisor sees the floor change, finds an agent, and acts: each command arrives, with its reason.
 import { expectAccessible } from './support/axe';
+import type { Cluster } from './support/cluster';
 import { submit } from './support/dialog';
 import { expect, test } from './support/fixtures';
+import { addLargeFloor, LARGE_SETTINGS, seatLargeFloor } from './support/largeFloor';
 import { timeOut } from './support/outage';
 import { FORMULA, HELIO, HOSTILE, MARKUP, MIRA, OLGA, SUPPORT, TASKS, VERA } from './support/scene';
+import { until } from './support/until';
 
 const DRILL = { Reason: 'drill' };
 
-test('a supervisor finds an agent by keyboard, sees whose call it is, listens, whispers and barges', async ({
+test.use({ settings: LARGE_SETTINGS });
+
+test('a supervisor finds one agent of 5,000 by keyboard, listens, whispers, barges, stops and adds a skill', async ({
   cluster,
   phones,
   signIn,
 }) => {
+  await addLargeFloor(cluster);
+  await seatLargeFloor(cluster, 50);
   await phones.seat(VERA);
   const supervisorsPhone = await phones.seat(OLGA);
-  await phones.dial(SUPPORT.number);
+  await until('the media node takes calls', () => phones.dial(SUPPORT.number));
   const page = await signIn('supervisor', '/floor');
-  const row = page.getByRole('table', { name: 'Agents' }).locator('tbody tr', { hasText: 'Vera Schneider' });
-  await expect(row).toContainText('Helio Mobile · Technical support');
+  await page.getByRole('heading', { name: '52 of 5,004 signed in' }).waitFor();
+  const rows = page.getByRole('table', { name: 'Agents' }).locator('tbody tr');
+  expect(await rows.count(), 'only the rows in view are drawn').toBeLessThan(60);
   await page.keyboard.press('Slash');
   await page.keyboard.type('schneider vera');
   await page.getByText('1 agent', { exact: true }).waitFor();
-  for (const key of ['Tab', 'KeyJ', 'Enter']) await page.keyboard.press(key);
+  await expect(rows).toContainText('Helio Mobile · Technical support');
+  await page.getByRole('button', { name: 'Clear filters' }).focus();
+  for (const key of ['KeyJ', 'Enter']) await page.keyboard.press(key);
   const panel = page.getByRole('region', { name: 'Vera Schneider' });
   await panel.getByText(/^\+49 171.*··· 77$/).waitFor();
-  // The address holds search and panel.
-  await page.reload();
-  await panel.getByText('On a call').waitFor();
-  await expect(page.getByRole('searchbox', { name: 'Find an agent' })).toHaveValue('schneider vera');
 
-  const contact = { company_id: HELIO, contact_id: (await cluster.agent(VERA.id)).contactId };
-  const listenings = async () => {
-    const { facts } = await cluster.get('/v1/companies/{company_id}/contacts/{contact_id}', contact);
-    return facts.filter((it) => it.name === 'ListeningBegan').length;
-  };
   await page.keyboard.press('KeyL');
   await supervisorsPhone.connected();
-  await expect.poll(listenings).toBe(1);
+  await panel.getByText('You are listening').waitFor();
   await page.keyboard.press('KeyW');
-  await panel.getByText(/^Whisper to Vera Schneider requested/).waitFor();
+  await panel.getByText('You are whispering').waitFor();
+  // The address holds search and panel, and the media node holds the mode.
+  await page.reload();
+  await expect(panel.getByRole('button', { name: 'Whisper' })).toHaveAttribute('aria-pressed', 'true');
+  await expect(page.getByRole('searchbox', { name: 'Find an agent' })).toHaveValue('schneider vera');
   await page.keyboard.press('KeyB');
   await submit(page, 'Barge');
-  await expect.poll(listenings).toBe(3);
+  await panel.getByText('You are in the call').waitFor();
   await expectAccessible(page);
+  await page.keyboard.press('KeyS');
+  await expect(panel.getByRole('button', { name: 'Stop' })).toBeHidden();
+  await panel.getByText('On a call').waitFor();
+
+  await panel.getByRole('button', { name: 'Change skills' }).click();
+  await page.getByRole('dialog').getByRole('combobox').selectOption({ label: 'Helio refunds' });
+  await submit(page, 'Change skills', { 'Level, 1 to 10': '7' });
+  await panel.getByText('Helio refunds 7').waitFor();
   await page.keyboard.press('Escape');
   await expect(panel).toBeHidden();
+});
+
+/** Gives the scene's queue of tasks an alert after a second, and a waiting contact. */
+async function longWait(cluster: Cluster): Promise<string> {
+  await cluster.apply(cluster.document.replace("name: '=1+1',", '$& alerts: { wait: 1s },'));
+  return cluster.openContact(HOSTILE, TASKS.id, MARKUP);
+}
+
+test('one supervisor acknowledges an alert for all, and an added agent gets the waiting contact', async ({
+  cluster,
+  signIn,
+}) => {
+  await cluster.add({
+    agents: ["{ id: agt_tom, name: Tom, sip_user: '1100', sip_password: portal-test, channels: [{ channel: task }] }"],
+  });
+  await longWait(cluster);
+  await cluster.post('/v1/agents/{agent_id}:signIn', { agent_id: 'agt_tom' });
+  await cluster.post('/v1/agents/{agent_id}:goReady', { agent_id: 'agt_tom' });
+  const [page, other] = [await signIn('supervisor', '/floor'), await signIn('administrator', '/floor')];
+  const wallboard = await signIn('supervisor', `/wallboard?client=${HOSTILE}`);
+  await expect(wallboard.getByRole('row', { name: FORMULA }).locator('.missed')).toHaveText(/^\d+:\d\d$/);
+  await page.getByRole('button', { name: 'Acknowledge for 15 min' }).click();
+  await other.getByText('1 acknowledged').click();
+  await other.getByText(/^Acknowledged by olga until/).waitFor();
+  await other.getByRole('button', { name: 'Reopen' }).click();
+
+  await page.getByRole('list', { name: 'Alerts' }).getByRole('link', { name: 'Add agents' }).click();
+  // The alert proposes agents who serve this client already, and Tom serves none.
+  await page.waitForURL(/add=/);
+  await page.getByLabel('Filter by client').selectOption('');
+  await page.getByLabel('Select Tom').check();
+  await page.getByRole('button', { name: 'Add to queue' }).click();
+  await submit(page, 'Add to queue');
+  await expect.poll(async () => (await cluster.agent('agt_tom')).slots[0]?.queueId).toBe(TASKS.id);
+});
+
+test('a supervisor of one team sees only its agents and their clients', async ({ cluster, signIn }) => {
+  cluster.document = cluster.document.replace('name: Mira Lindt, sip_user', 'team: tem_refunds, $&');
+  await cluster.add({
+    teams: ['{ id: tem_refunds, name: Refunds team }'],
+    people: ['{ login: tina, name: Tina, role: supervisor, teams: [tem_refunds] }'],
+  });
+  await longWait(cluster);
+  await until('the alert is raised', async () => (await cluster.get('/v1/floor/alerts')).alerts.length);
+  const page = await signIn({ login: 'tina' }, '/floor');
+  await page.getByRole('heading', { level: 1, name: 'Nothing needs a decision' }).waitFor();
+  await expect(page.getByRole('table', { name: 'Agents' }).getByRole('rowheader')).toHaveText(['Mira Lindt']);
+  await page
+    .getByRole('row', { name: /Refunds/ })
+    .first()
+    .waitFor();
+  await expect(page.locator('body')).not.toContainText(FORMULA);
+  await page.goto(`/${HOSTILE}/calls`);
+  await expect(page.getByRole('link', { name: 'No. 1' }).or(page.getByText(MARKUP))).toHaveCount(0);
 });
 
 test('unreachable agents share one alert; a bulk action reports each refusal and can be undone', async ({
@@ -57,7 +124,10 @@ test('unreachable agents share one alert; a bulk action reports each refusal and
   }
   const page = await signIn('supervisor', '/floor?site=sit_portal');
   const alerts = page.getByRole('list', { name: 'Alerts' }).getByRole('listitem');
-  await alerts.filter({ hasText: '2 agents are unreachable' }).getByRole('link', { name: 'Show the 2' }).click();
+  await alerts
+    .filter({ hasText: '2 agents in Portal are unreachable' })
+    .getByRole('link', { name: 'Show the 2' })
+    .click();
   await page.waitForURL(/state=unreachable/);
   await page.getByRole('button', { name: 'Clear filters' }).click();
   for (const name of ['Vera Schneider', 'Mira Lindt']) await page.getByLabel(`Select ${name}`).check();
@@ -75,21 +145,21 @@ test('unreachable agents share one alert; a bulk action reports each refusal and
 
 test('without data the floor never says that all is well, nor shows zeros', async ({ signIn }) => {
   const page = await signIn('supervisor', `/floor?client=${HELIO}`, {
-    prepare: (it) => timeOut(it, /\/report\?|agents:watch/, 'reporting'),
+    prepare: (it) => timeOut(it, /floor\/figures|agents:watch/, 'reporting'),
   });
   await page.getByRole('heading', { level: 1, name: 'No data. Retrying' }).waitFor();
-  await expect(page.getByRole('row', { name: /^Refunds/ }).getByRole('cell')).toHaveText(['0', ...Array(7).fill('–')]);
+  await expect(page.getByRole('row', { name: /^Refunds/ })).toHaveText(/^Refunds[^\d]*0–{7}$/);
   await page.getByRole('button', { name: '– Available' }).waitFor();
 });
 
 test('a queue says why each contact waits, and is paused, resumed and moved from', async ({ cluster, signIn }) => {
-  const contact_id = await cluster.openContact(HOSTILE, TASKS.id, MARKUP);
+  const contact_id = await longWait(cluster);
   const explained = () => cluster.get('/v1/contacts/{contact_id}/explain', { contact_id });
-  const page = await signIn('supervisor', `/floor?wait=0&client=${HOSTILE}`);
+  const page = await signIn('supervisor', `/floor?client=${HOSTILE}`);
   const alerts = page.getByRole('list', { name: 'Alerts' }).getByRole('listitem');
   await alerts
     .filter({ hasText: `${MARKUP}, ${FORMULA}: 1 waiting` })
-    .getByRole('link')
+    .getByRole('link', { name: 'See who is waiting' })
     .click();
   await page.getByRole('cell', { name: 'No agent with the skills is signed in' }).waitFor();
   await page.getByRole('button', { name: 'Pause' }).click();

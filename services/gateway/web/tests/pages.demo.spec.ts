@@ -19,6 +19,7 @@ async function clientPages(api: Api): Promise<View[]> {
     '/cmp_aurora/live',
     `/cmp_aurora/reports?from=${from}&to=${to}`,
     [`/cmp_aurora/calls?from=${to}&to=${to}&outcome=abandoned`, '.range button'],
+    `/cmp_aurora/days/${to}`,
     `/cmp_aurora/calls/${contactId}`,
     `/cmp_aurora/invoices/${invoice.month}?line=${encodeURIComponent(lineId)}&item=${itemId}`,
     '/cmp_aurora/invoices',
@@ -32,7 +33,8 @@ async function clientPages(api: Api): Promise<View[]> {
 }
 
 const STAFF_PAGES: View[] = [
-  '/floor',
+  '/floor?agent=agt_hugo',
+  '/wallboard',
   '/queues/que_aurora-bookings',
   '/intraday',
   '/desk?agent=agt_hugo',

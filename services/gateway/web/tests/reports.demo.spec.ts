@@ -1,5 +1,6 @@
 // Terms, reports, lists and the agreement of the demo's client Aurora, against what the API says of last month.
 import type { Api } from './support/api';
+import { submit } from './support/dialog';
 import { AURORA, followCounts, lastInvoice, listOf, number } from './support/figures';
 import { expect, test } from './support/fixtures';
 
@@ -27,7 +28,10 @@ test('a month has its verdict, and a term opens only the contacts that it counts
   await listOf(page, term.shortAbandonCount).waitFor();
 });
 
-test('a daily term is judged on every day, and leads to the worst one', async ({ cluster, signIn }) => {
+test('a daily term is judged on every day, and the worst one says why, down to its contacts', async ({
+  cluster,
+  signIn,
+}) => {
   // The demo's bad day is one to three days ago, and in yesterday's month.
   const yesterday = new Date(`${new Intl.DateTimeFormat('sv', { timeZone: 'Europe/Berlin' }).format()}T00:00Z`);
   yesterday.setUTCDate(yesterday.getUTCDate() - 1);
@@ -42,7 +46,12 @@ test('a daily term is judged on every day, and leads to the worst one', async ({
   await page.getByRole('img', { name: /Service level of each day/ }).waitFor();
   await page.getByRole('link', { name: /^See the worst day/ }).click();
   await expect(page).toHaveURL(new RegExp(`${month}-\\d\\d`));
-  await expect(page.getByRole('table').first()).toBeVisible();
+  await page.getByText(/^Service level: .*; agreed: at least 80%/).waitFor();
+  await page.getByText(/The worst time was/).waitFor();
+  await page.getByRole('img', { name: /^Agents present and needed/ }).waitFor();
+  await page.getByRole('table', { name: 'The day by quarter-hour' }).waitFor();
+  // Offered contacts, and late or abandoned ones.
+  expect(await followCounts(page)).toBe(2);
 });
 
 test('a report has the totals of the API, and each count opens as many contacts', async ({ cluster, signIn }) => {
@@ -189,4 +198,20 @@ test('a manager’s export can be downloaded, and a reader cannot request one', 
   const reader = await signIn('reader', '/cmp_aurora/exports');
   await reader.getByText('Scheduled reports', { exact: true }).first().waitFor();
   await expect(reader.getByRole('button', { name: 'Export', exact: true })).toHaveCount(0);
+});
+
+test('a filtered list is exported with just its contacts', async ({ cluster, signIn }) => {
+  const { from, to } = await lastInvoice(cluster);
+  const page = await signIn('manager', `/cmp_aurora/calls?from=${from}&to=${to}&outcome=abandoned&longer=10`);
+  const heading = await page.getByRole('heading', { level: 1, name: /^[\d,]+ contacts$/ }).innerText();
+  await page.getByRole('button', { name: 'Export…' }).click();
+  await page.getByRole('dialog').getByLabel('Format').selectOption('csv');
+  await submit(page, 'Export…');
+  const download = page.waitForEvent('download');
+  await page
+    .getByRole('row', { name: /Contacts, filtered/ })
+    .getByRole('button')
+    .click();
+  const csv = Buffer.concat(await (await (await download).createReadStream()).toArray()).toString();
+  expect(csv.trim().split('\n').length - 1).toBe(Number(heading.replace(/\D/g, '')));
 });

@@ -23,12 +23,21 @@ export const namesQuery = (company = '') =>
 /** Ids that have caused a new request already. A client learns an agent's name only with that agent's first contact. */
 const requested = new Set<string>();
 
+/** Thousands of names are indexed once, however many components look them up. */
+const indexes = new WeakMap<object, Map<string, string>>();
+
+function indexOf(names: { id: string; name: string }[]): Map<string, string> {
+  const index = indexes.get(names) ?? new Map(names.map((it) => [it.id, it.name]));
+  indexes.set(names, index);
+  return index;
+}
+
 /** Looks up the name of an id: “…” until the server has answered, and the id unchanged when it has no name. */
 export function useNames(company = ''): (id: string) => string {
   const t = useText();
   const { data, isPending, refetch } = useQuery(namesQuery(company));
   return useMemo(() => {
-    const names = new Map(data?.names.map((it) => [it.id, it.name]));
+    const names = indexOf(data?.names ?? []);
     return (id) => {
       const name = names.get(id);
       if (name || !id) return name ?? '';
@@ -54,8 +63,11 @@ export function useResultNames(company: string): (code: string) => string {
   }, [data]);
 }
 
-/** The agents (`agt`) or queues (`que`) of a company to choose from, by name. Removed ones still have a past. */
-export function useNamed(company: string, prefix: 'agt' | 'que'): { id: string; name: string }[] {
+/** The agents, queues, teams or skills of a company to choose from, by name. Removed ones still have a past. */
+export function useNamed(
+  company: string,
+  prefix: 'agt' | 'que' | 'tem' | 'skl',
+): { id: string; name: string; removed: boolean }[] {
   const { data } = useQuery(namesQuery(company));
   return useMemo(
     () =>

@@ -6,7 +6,6 @@ import { api, body } from './client';
 import type { components } from './schema';
 
 type Schemas = components['schemas'];
-export type Cell = Schemas['trunkline.reporting.v1.IntervalCell'];
 export type Contact = Schemas['trunkline.reporting.v1.ContactRecord'];
 export type Callback = Schemas['trunkline.reporting.v1.Callback'];
 export type Fact = Schemas['trunkline.reporting.v1.FactLine'];
@@ -29,20 +28,6 @@ export const liveQuery = (company: string) =>
     queryFn: ({ signal }) =>
       body(api.GET('/v1/companies/{company_id}/live', { params: { path: { company_id: company } }, signal })),
     refetchInterval: LIVE_MS,
-  });
-
-/** The quarter-hours from one instant up to another; up to now when `to` is absent, and then counted again and again. */
-export const intervalsQuery = (company: string, from: number, to?: number) =>
-  queryOptions({
-    queryKey: ['intervals', company, from, to],
-    queryFn: ({ signal }) => {
-      const query = { fromMs: String(from), ...(to && { toMs: String(to) }) };
-      const params = { path: { company_id: company }, query };
-      return body(api.GET('/v1/companies/{company_id}/intervals', { params, signal }));
-    },
-    refetchInterval: !to || to > Date.now() ? RUNNING_MS : false,
-    // Figures of the same client stay until those of the new period are there.
-    placeholderData: (before, query) => (query?.queryKey[1] === company ? before : undefined),
   });
 
 export const callbacksQuery = (company: string) =>

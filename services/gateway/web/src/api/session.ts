@@ -27,6 +27,8 @@ export interface Session {
   callersMasked?: boolean;
   /** What the gateway lets this session do, as `invoices.read`. */
   permissions?: string[];
+  /** Whether a supervisor is limited to teams or clients. */
+  limited?: boolean;
   /** How long the gateway waits for a service: usually, and for requests that compute a month. */
   requestMsMax?: number;
   longRequestMsMax?: number;

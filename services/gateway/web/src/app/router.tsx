@@ -50,19 +50,38 @@ const operator = createRoute({ getParentRoute: () => root, id: 'operator', compo
 const floor = createRoute({
   getParentRoute: () => operator,
   path: '/floor',
-  validateSearch: values('client', 'site', 'wait', 'queues', 'q', 'state', 'sort', 'agent'),
+  validateSearch: values(
+    'client',
+    'site',
+    'channel',
+    'team',
+    'queues',
+    'q',
+    'state',
+    'skill',
+    'able',
+    'add',
+    'sort',
+    'agent',
+  ),
   component: lazyRouteComponent(() => import('../pages/floor/Floor'), 'Floor'),
+});
+const wallboard = createRoute({
+  getParentRoute: () => operator,
+  path: '/wallboard',
+  validateSearch: values('client', 'team', 'site'),
+  component: lazyRouteComponent(() => import('../pages/floor/Wallboard'), 'Wallboard'),
 });
 const queue = createRoute({
   getParentRoute: () => operator,
   path: '/queues/$queue',
   validateSearch: values('contact'),
-  component: lazyRouteComponent(() => import('../pages/floor/QueuePage'), 'QueuePage'),
+  component: lazyRouteComponent(() => import('../pages/floor/queue/QueuePage'), 'QueuePage'),
 });
 const intraday = createRoute({
   getParentRoute: () => operator,
   path: '/intraday',
-  validateSearch: values('client'),
+  validateSearch: values('client', 'add'),
   component: lazyRouteComponent(() => import('../pages/floor/Intraday'), 'Intraday'),
 });
 const administrator = createRoute({ getParentRoute: () => root, id: 'administrator', component: Administrator });
@@ -81,13 +100,13 @@ const margin = createRoute({
   getParentRoute: () => administrator,
   path: '/margin',
   validateSearch: values('client', 'month'),
-  component: lazyRouteComponent(() => import('../pages/admin/Margin'), 'Margin'),
+  component: lazyRouteComponent(() => import('../pages/billing/Margin'), 'Margin'),
 });
 const billing = createRoute({
   getParentRoute: () => administrator,
   path: '/admin/billing',
   validateSearch: values('month'),
-  component: lazyRouteComponent(() => import('../pages/admin/Billing'), 'Billing'),
+  component: lazyRouteComponent(() => import('../pages/billing/Billing'), 'Billing'),
 });
 const audit = createRoute({
   getParentRoute: () => administrator,
@@ -120,6 +139,12 @@ const reports = createRoute({
   path: '/reports',
   validateSearch: values('from', 'to', 'step', 'queue', 'agent', 'asof'),
   component: lazyRouteComponent(() => import('../pages/client/reports/Reports'), 'Reports'),
+});
+const day = createRoute({
+  getParentRoute: () => company,
+  path: '/days/$day',
+  validateSearch: values('term'),
+  component: lazyRouteComponent(() => import('../pages/client/days/Day'), 'Day'),
 });
 const calls = createRoute({
   getParentRoute: () => company,
@@ -185,14 +210,28 @@ const dispute = createRoute({
   component: lazyRouteComponent(() => import('../pages/client/invoices/DisputePage'), 'DisputePage'),
 });
 
-const ofClient = [overview, live, wall, reports, exports, agreement, calls, call, invoices, invoice, disputes, dispute];
+const ofClient = [
+  overview,
+  live,
+  wall,
+  reports,
+  day,
+  exports,
+  agreement,
+  calls,
+  call,
+  invoices,
+  invoice,
+  disputes,
+  dispute,
+];
 
 export const router = createRouter({
   routeTree: root.addChildren([
     home,
     welcome,
     desk,
-    operator.addChildren([floor, queue, intraday]),
+    operator.addChildren([floor, wallboard, queue, intraday]),
     administrator.addChildren([configuration, keys, audit, billing, margin]),
     company.addChildren(ofClient),
   ]),

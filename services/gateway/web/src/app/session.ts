@@ -15,6 +15,8 @@ export const roleOf = ({ role, scope }: Session): Role => role ?? (scope === 'op
 /** The permission that each of the portal's features needs. */
 const PERMISSIONS = {
   supervise: 'floor.read',
+  monitor: 'calls.monitor',
+  skills: 'agents.skills',
   handle: 'contacts.handle',
   plan: 'workforce.read',
   configure: 'configuration.read',

@@ -1,7 +1,6 @@
 import { expect, test } from 'vitest';
 
 import { asSheet } from './copy';
-import { servedSince } from './contacts/outcome';
 import { billingMonths, counted, phases } from './contacts/seconds';
 import { story } from './contacts/story';
 import { tallyOf } from './figures/tally';
@@ -126,19 +125,6 @@ test.each([
   ['2026-10-20T12:00Z', '2026-12-02T12:00Z', ['2026-10', '2026-11', '2026-12']],
 ])('work from %s to %s can be billed in %s', (from, to, months) => {
   expect(billingMonths({ from: Date.parse(from), to: Date.parse(to) })).toEqual(months);
-});
-
-const contact = (caller, connectedAtMs, endedAtMs) => ({ caller, connectedAtMs, endedAtMs });
-
-test('a caller that gave up counts as served only by a later call of the same number', () => {
-  const gone = contact('+491', '0', '500');
-  expect(servedSince(gone, [gone, contact('+491', '400', '600'), contact('+492', '700', '0')])).toBe(false);
-  expect(servedSince(gone, [gone, contact('+491', '700', '0')])).toBe(true);
-  // Two callers may have the same last digits.
-  for (const number of ['', '+…32']) {
-    const hidden = contact(number, '0', '500');
-    expect(servedSince(hidden, [hidden, contact(number, '700', '0')])).toBeNull();
-  }
 });
 
 test('a spreadsheet takes names for text, and numbers for numbers', () => {

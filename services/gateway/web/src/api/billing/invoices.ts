@@ -90,3 +90,9 @@ export function saveDocument(company: string, of: Issued, form: Form, language: 
   const name = `${of.number}${form === 'ITEMS' ? '-items' : ''}.${FORMS[form]}`;
   return save(`/v1/companies/${owner}/invoices/${id}/file?${query}`, name);
 }
+
+/** The items of a month that has no invoice yet. */
+export function saveRunningItems(company: string, month: string): Promise<void> {
+  const query = new URLSearchParams({ format: 'INVOICE_FORMAT_ITEMS', month });
+  return save(`/v1/companies/${encodeURIComponent(company)}/invoices/preview/file?${query}`, `${month}-items.csv`);
+}

@@ -11,12 +11,14 @@ import { session, type Signed as By } from '../../session/key';
 import { Header } from './Header';
 import { useLanguage } from './Language';
 import { useSeatedAgents } from '../agent/seat';
+import { may } from '../session';
 import { UsualZone } from '../zone';
 
 // Readers who are signed in do without it.
 const SignIn = lazy(() => import('../signIn/SignIn').then((it) => ({ default: it.SignIn })));
 const KeyInLink = lazy(() => import('../signIn/KeyInLink').then((it) => ({ default: it.KeyInLink })));
 const AgentSession = lazy(() => import('../agent/AgentSession').then((it) => ({ default: it.AgentSession })));
+const ListeningBar = lazy(() => import('../../pages/floor/ListeningBar').then((it) => ({ default: it.ListeningBar })));
 
 /** The frame of every page. Without a session it shows the sign-in instead, under the same address. */
 export function Shell(): ReactNode {
@@ -51,6 +53,9 @@ function Signed({ by }: { by: By }): ReactNode {
       </a>
       <Header session={known.data} />
       <Suspense>{whole && seated.map((it) => <AgentSession key={it} agentId={it} />)}</Suspense>
+      <Suspense>
+        {whole && known.data?.agentId && may(known.data, 'monitor') && <ListeningBar supervisor={known.data.agentId} />}
+      </Suspense>
       {known.data ? (
         (whole || first) && (
           <Suspense>

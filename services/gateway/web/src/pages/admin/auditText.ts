@@ -17,6 +17,7 @@ export const ACTIONS: Record<string, MessageId> = {
   invoice_issued: 'audit.invoiceIssued',
   invoice_cancelled: 'audit.invoiceCancelled',
   invoice_credited: 'audit.invoiceCredited',
+  invoice_payment_marked: 'audit.invoicePaymentMarked',
   dispute_opened: 'audit.disputeOpened',
   dispute_answered: 'audit.disputeAnswered',
   dispute_withdrawn: 'audit.disputeWithdrawn',

@@ -1,130 +1,119 @@
+import { useMutation, useQueryClient } from '@tanstack/react-query';
 import { Link } from '@tanstack/react-router';
-import { useState, type ReactNode } from 'react';
+import type { ReactNode } from 'react';
 
-import { useNames } from '../../api/names';
-import { duration } from '../../format/duration';
+import { acknowledge, type Alert } from '../../api/floor';
+import { useMay, useSession } from '../../app/session';
 import { useFormats, useText } from '../../i18n/text';
-import { isSnoozed, type Alert, type QueueCause, type Snoozed } from './alerts';
-import type { AgentRow, QueueRow } from './rows';
+import { Failed } from '../../parts/Why';
+import { keyOf, useAlertText } from './alertText';
 
-const SNOOZED = 'trunkline-snoozed';
-const SNOOZE_MS = 15 * 60_000;
-const NAMED_COUNT_MAX = 3;
+const MINUTE_MS = 60_000;
 
-interface Props {
-  alerts: Alert[];
-  now: number;
-  /** What the heading says while some source of alerts is not known. */
-  unknown: string;
-  /** Why some source is not known. */
-  children: ReactNode;
-}
-
-/** The alerts, each with the way to its remedy. */
-export function Decisions({ alerts, now, unknown, children }: Props): ReactNode {
+/** The open alerts, each with the way to its remedy, and below them the acknowledged ones. */
+export function Decisions({ alerts, now }: { alerts: Alert[]; now: number }): ReactNode {
   const t = useText();
   const { time } = useFormats();
-  const [snoozed, setSnoozed] = useState((): Snoozed => JSON.parse(sessionStorage.getItem(SNOOZED) ?? '{}'));
-  const keep = (next: Snoozed) => {
-    sessionStorage.setItem(SNOOZED, JSON.stringify(next));
-    setSnoozed(next);
+  const text = useAlertText(now);
+  const item = (alert: Alert) => {
+    const { title, detail, client } = text(alert);
+    // The floor knows since when an agent is ready, not since when the phone is gone.
+    const since = alert.kind === 'ALERT_KIND_UNREACHABLE' ? 0 : Number(alert.subjects[0]?.sinceMs);
+    return (
+      <li key={keyOf(alert)}>
+        <h2>{title}</h2>
+        <p>
+          {alert.acknowledgedBy
+            ? t('alert.acknowledgedBy', { name: alert.acknowledgedBy, time: time(alert.acknowledgedUntilMs) })
+            : detail}
+        </p>
+        <div className="acts">
+          <Remedy alert={alert} client={client} />
+          <Acknowledge alert={alert} />
+        </div>
+        {since > 0 && <time className="small quiet">{t('alert.since', { time: time(since) })}</time>}
+      </li>
+    );
   };
-  const snooze = ({ members }: Alert) => {
-    const running = Object.entries(snoozed).filter(([, until]) => until > now);
-    keep(Object.fromEntries([...running, ...members.map((member) => [member, now + SNOOZE_MS])]));
-  };
-  const open = alerts.filter((alert) => !isSnoozed(alert, snoozed, now));
+  const acknowledged = alerts.filter((it) => it.acknowledgedBy);
   return (
     <>
-      <h1>{unknown || t('floor.decisions', { count: open.length })}</h1>
-      {children}
       <ul className="decisions" aria-label={t('floor.alerts')}>
-        {open.map((alert) => (
-          <li key={alert.key}>
-            {'queues' in alert ? <OfQueues {...alert} now={now} /> : <OfAgents {...alert} now={now} />}
-            <button type="button" className="link small" onClick={() => snooze(alert)}>
-              {t('alert.snooze')}
-            </button>
-            {alert.since > 0 && <time className="small quiet">{t('alert.since', { time: time(alert.since) })}</time>}
-          </li>
-        ))}
+        {alerts.filter((it) => !it.acknowledgedBy).map(item)}
       </ul>
-      {open.length < alerts.length && (
-        <button type="button" className="link small" onClick={() => keep({})}>
-          {t('alert.snoozed', { count: alerts.length - open.length })}
-        </button>
+      {acknowledged.length > 0 && (
+        <details className="acknowledged">
+          <summary className="small">{t('alert.acknowledged', { count: acknowledged.length })}</summary>
+          <ul className="decisions">{acknowledged.map(item)}</ul>
+        </details>
       )}
     </>
   );
 }
 
-function useFirstNames(): (names: string[]) => string {
-  const t = useText();
-  return (names) => {
-    const [first, count] = [names.slice(0, NAMED_COUNT_MAX).join(', '), names.length - NAMED_COUNT_MAX];
-    return count > 0 ? t('alert.andMore', { first, count }) : first;
-  };
-}
+/** Narrows the table to some agents, whatever it showed before. */
+const agentsIn = (state: string) => ({ state, q: undefined, skill: undefined, able: undefined });
 
-function OfQueues({ cause, queues, now }: { cause: QueueCause; queues: QueueRow[]; now: number }): ReactNode {
+function Remedy({
+  alert: { kind, subjects, siteId },
+  client,
+}: {
+  alert: Alert;
+  client: string | undefined;
+}): ReactNode {
   const t = useText();
-  const name = useNames();
-  const firstNames = useFirstNames();
-  const { percent, shortPercent } = useFormats();
-  const [only, second] = queues;
-  if (!only || second) {
+  const maySkills = useMay('skills');
+  const queue = subjects[0]?.queueId;
+  if (!queue) {
+    const state = kind === 'ALERT_KIND_LONG_BREAK' ? 'overdue' : 'unreachable';
     return (
-      <>
-        <h2>{t('alert.moreQueues', { cause, count: queues.length })}</h2>
-        <p>{firstNames(queues.map(({ queue }) => `${queue.name} (${name(queue.companyId)})`))}</p>
-        <Link to="/floor" search={(old) => ({ ...old, queues: 'all' })} className="remedy">
-          {t('alert.showQueues')}
-        </Link>
-      </>
+      <Link to="/floor" search={(old) => ({ ...old, ...agentsIn(state), site: siteId || old.site })} className="remedy">
+        {t('alert.showAgents', { count: subjects.length })}
+      </Link>
     );
   }
-  const { queue, level = 0, target = 0 } = only;
-  const { switched } = queue;
-  const kind = cause === 'switched' && switched?.mode === 'QUEUE_MODE_DRAINED' ? 'drained' : cause;
-  const detail = {
-    longWait: () =>
-      t('alert.longest', { time: duration(now - Number(queue.longestWaitingSinceMs)), count: queue.readyAgentCount }),
-    switched: () => `${switched?.author}: ${switched?.reason}`,
-    belowTarget: () => t('alert.level', { level: percent(level), target: shortPercent(target) }),
-  };
+  if (subjects.length > 1) {
+    return (
+      <Link to="/floor" search={(old) => ({ ...old, queues: 'all' })} className="remedy">
+        {t('alert.showQueues')}
+      </Link>
+    );
+  }
+  const understaffed = maySkills && kind !== 'ALERT_KIND_QUEUE_STOPPED';
   return (
     <>
-      <h2>{t('alert.queue', { client: name(queue.companyId), queue: queue.name, kind, count: queue.waitingCount })}</h2>
-      <p>{detail[cause]()}</p>
-      <Link to="/queues/$queue" params={{ queue: queue.queueId }} className="remedy">
-        {t(cause === 'longWait' ? 'alert.showWaiting' : 'alert.showQueue')}
+      {understaffed && (
+        <Link
+          to="/floor"
+          search={(old) => ({ ...old, ...agentsIn('available'), client, add: queue })}
+          className="remedy"
+        >
+          {t('alert.addAgents')}
+        </Link>
+      )}
+      <Link to="/queues/$queue" params={{ queue }} className={understaffed ? 'small' : 'remedy'}>
+        {t(kind === 'ALERT_KIND_LONG_WAIT' ? 'alert.showWaiting' : 'alert.showQueue')}
       </Link>
     </>
   );
 }
 
-function OfAgents({ cause, agents, now }: { cause: string; agents: AgentRow[]; now: number }): ReactNode {
+/** Waiting callers bring their alert back sooner than anything else. */
+function Acknowledge({ alert }: { alert: Alert }): ReactNode {
   const t = useText();
-  const firstNames = useFirstNames();
-  const [longest] = agents;
-  if (!longest) return null;
-  const count = agents.length;
+  const { name = '' } = useSession();
+  const queries = useQueryClient();
+  const minutes = alert.acknowledgedBy ? 0 : alert.kind === 'ALERT_KIND_LONG_WAIT' ? 15 : 60;
+  const sending = useMutation({
+    mutationFn: () => acknowledge(alert, minutes * MINUTE_MS, name),
+    onSuccess: () => queries.invalidateQueries({ queryKey: ['alerts'] }),
+  });
   return (
     <>
-      <h2>{t(cause === 'overdue' ? 'alert.overdue' : 'alert.unreachable', { count })}</h2>
-      <p>
-        {cause === 'overdue'
-          ? t('alert.longestBreak', {
-              name: longest.name,
-              reason: longest.agent.reason,
-              time: duration(now - longest.since),
-              limit: duration(longest.exceededLimitMs),
-            })
-          : t('alert.noCalls', { names: firstNames(agents.map((it) => it.name)) })}
-      </p>
-      <Link to="/floor" search={(old) => ({ ...old, state: cause, q: undefined })} className="remedy">
-        {t('alert.showAgents', { count })}
-      </Link>
+      <button type="button" className="link small" disabled={sending.isPending} onClick={() => sending.mutate()}>
+        {minutes > 0 ? t('alert.acknowledge', { minutes }) : t('alert.reopen')}
+      </button>
+      <Failed of={sending} />
     </>
   );
 }

@@ -1,168 +1,132 @@
-import { useQueries, useQuery } from '@tanstack/react-query';
+import { keepPreviousData, useQuery } from '@tanstack/react-query';
 import { useNavigate, useSearch } from '@tanstack/react-router';
 import { useMemo, type ReactNode } from 'react';
 
-import { useLive } from '../../api/reports/live';
-import { intervalsQuery } from '../../api/queries';
-import { termsQuery } from '../../api/reports/reporting';
+import { intradayQuery } from '../../api/reports/intraday';
 import { useNow } from '../../app/now';
 import { useSession } from '../../app/session';
 import { useTitle } from '../../app/title';
-import { Columns } from '../../charts/Columns';
-import { dayOf, QUARTER_MS, startOfDay } from '../../format/time';
+import { QUARTER_MS } from '../../format/time';
 import { useFormats, useText } from '../../i18n/text';
 import { DataTable, type Column } from '../../parts/DataTable';
 import { Late } from '../../parts/Late';
-import { agentsNeeded, type Agreed } from '../../report/figures/forecast';
-import { slotsOf, type Slot } from '../../report/figures/slots';
-import { pastDayQueries, useForecast } from '../../report/figures/useForecast';
+import { IntervalCharts, tenths } from '../../report/figures/IntervalCharts';
+import { quartersOf, understaffed, type Quarter } from '../../report/figures/intervals';
+import { shown } from '../../report/figures/serviceCounts';
 
-/** What is asked for where no term says anything. */
-const USUAL: Agreed = { share: 0.8, withinMs: 20_000 };
+const EVERY_MS = 30_000;
+const WHAT_IF = [-20, -10, -5, -3, -2, -1, 0, 1, 2, 3, 5, 10, 20];
 
-/** Whether there are enough agents until tonight: calls expected and come, agents needed and here. */
+/** Whether there are enough agents until tonight: contacts forecast and offered, agents needed and present. */
 export function Intraday(): ReactNode {
   const t = useText();
-  const { companies } = useSession();
+  const { companies: all } = useSession();
   const search = useSearch({ from: '/operator/intraday' });
   const navigate = useNavigate({ from: '/intraday' });
   useTitle(t('nav.intraday'));
+  const companies = all.toSorted((one, other) => one.companyName.localeCompare(other.companyName));
   const company = companies.find((it) => it.companyId === search.client) ?? companies[0];
-  const open = (client: string) => void navigate({ search: (old) => ({ ...old, client }), replace: true });
+  const added = WHAT_IF.find((it) => it === Number(search.add)) ?? 0;
+  const change = (next: typeof search) => void navigate({ search: (old) => ({ ...old, ...next }), replace: true });
   return (
     <main id="main" className="page">
       <div className="heading">
         <h1>{t('nav.intraday')}</h1>
-        <select
-          aria-label={t('shell.client')}
-          value={company?.companyId ?? ''}
-          onChange={(event) => open(event.target.value)}
-        >
-          {companies.map((it) => (
-            <option key={it.companyId} value={it.companyId}>
-              {it.companyName}
-            </option>
-          ))}
-        </select>
+        <div className="acts">
+          <select
+            aria-label={t('shell.client')}
+            value={company?.companyId ?? ''}
+            onChange={(event) => change({ client: event.target.value })}
+          >
+            {companies.map((it) => (
+              <option key={it.companyId} value={it.companyId}>
+                {it.companyName}
+              </option>
+            ))}
+          </select>
+          <select
+            aria-label={t('intraday.whatIf')}
+            value={added}
+            onChange={({ target: { value } }) => change({ add: value === '0' ? undefined : value })}
+          >
+            {WHAT_IF.map((count) => (
+              <option key={count} value={count}>
+                {t(count < 0 ? 'intraday.fewer' : 'intraday.more', { count: Math.abs(count) })}
+              </option>
+            ))}
+          </select>
+        </div>
       </div>
-      {company && <Day key={company.companyId} company={company.companyId} />}
+      {company && <Day key={company.companyId} company={company.companyId} added={added} />}
     </main>
   );
 }
 
-function Day({ company }: { company: string }): ReactNode {
+function Day({ company, added }: { company: string; added: number }): ReactNode {
   const t = useText();
-  const { zone, time, number } = useFormats();
+  const { zone, time, shortPercent } = useFormats();
   const now = useNow(60_000);
-  const today = dayOf(now, zone);
-  const begun = startOfDay(today, zone);
-  const read = useQuery(intervalsQuery(company, begun));
-  const live = useLive(company);
-  const terms = useQuery(termsQuery(company));
-  const level = terms.data?.terms.find((term) => term.metric === 'service_level');
-  const agreed = useMemo(
-    (): Agreed => ({
-      share: level?.agreed ? level.agreed.basisPoints / 10_000 : USUAL.share,
-      withinMs: Number(level?.thresholdMs ?? 0) || USUAL.withinMs,
-    }),
-    [level],
-  );
-  const expected = useForecast(company, today, zone);
-  // Without a forecast, either there is too little history or it could not be read.
-  const past = useQueries({ queries: pastDayQueries(company, today, zone) });
-  const slots = useMemo(() => slotsOf(read.data?.cells ?? [], expected, begun), [read.data, expected, begun]);
-  const needed = (slot: Slot) => (expected ? agentsNeeded(slot.expected, expected.handlingMs, agreed) : 0);
-  const here = live.error || !terms.data ? undefined : live.board?.signedInAgentCount;
-  const next = slots.filter((slot) => slot.from + QUARTER_MS > now);
-  const short = next.find((slot) => here !== undefined && needed(slot) > here);
+  const query = intradayQuery(company, { timeZone: zone, addedAgentCount: added }, EVERY_MS);
+  const read = useQuery({ ...query, placeholderData: keepPreviousData });
+  const { data: day, dataUpdatedAt } = read;
+  const quarters = useMemo(() => (day ? quartersOf(day, dataUpdatedAt || now) : []), [day, dataUpdatedAt, now]);
+  if (!day) return <Late of={read} />;
+  const here = Math.max(0, day.signedInAgentCount + added);
+  const short = quarters.find((it) => it.from + QUARTER_MS > now && it.planned > here);
+  const weeks = day.forecastWeekCount;
   return (
     <>
-      <Late of={[read, terms, live, ...past].find((it) => it.error) ?? read} />
-      {past.every((it) => it.data) && !expected && <p className="lead quiet">{t('intraday.tooNew')}</p>}
-      {expected && here !== undefined && (
-        <p className="lead">
+      <Late of={read} />
+      {weeks === 0 && <p className="lead quiet">{t('intraday.tooNew')}</p>}
+      {weeks > 0 && (
+        <p className={short ? 'lead missed' : 'lead'}>
           {short
-            ? t('intraday.short', { here, needed: needed(short), time: time(Math.max(short.from, now)) })
+            ? t('intraday.short', { here, needed: short.planned, time: time(Math.max(short.from, now)) })
             : t('intraday.enough', { here })}
         </p>
       )}
-      <p className="key small">
-        <span>
-          <i className="fill-kept" />
-          {t('intraday.came')}
-        </span>
-        {expected && (
-          <span>
-            <i className="fill-ahead" />
-            {t('intraday.expected')}
-          </span>
-        )}
+      {quarters.length > 0 && (
+        <>
+          <IntervalCharts quarters={quarters} now={now} agentCount={here} />
+          <Quarters of={quarters} now={now} here={here} target={day.targetBasisPoints / 10_000} />
+        </>
+      )}
+      <p className="foot small quiet">
+        {t('intervals.how', {
+          weeks,
+          level: shortPercent(day.targetBasisPoints / 10_000),
+          seconds: Number(day.thresholdMs) / 1000,
+        })}
       </p>
-      <Columns
-        label={t('intraday.chart')}
-        unit={(count) => t('unit.calls', { count })}
-        now={{ at: (now - (slots[0]?.from ?? now)) / QUARTER_MS, text: time(now) }}
-        columns={slots.map((slot) => ({
-          key: slot.from,
-          tick: slot.from % (4 * QUARTER_MS) === 0 ? time(slot.from) : undefined,
-          says: t('intraday.says', {
-            time: time(slot.from),
-            came: number(slot.came),
-            expected: number(Math.round(slot.expected)),
-            needed: needed(slot),
-          }),
-          parts:
-            slot.from + QUARTER_MS <= now
-              ? [{ tone: 'kept', count: slot.came }]
-              : [
-                  { tone: 'kept', count: slot.came },
-                  { tone: 'ahead', count: Math.max(0, slot.expected - slot.came) },
-                ],
-        }))}
-      />
-      {slots.length > 0 && <Hours slots={slots} needed={expected && needed} now={now} />}
-      {expected && <p className="foot small quiet">{t('intraday.how', { seconds: agreed.withinMs / 1000 })}</p>}
     </>
   );
 }
 
-interface Hour {
-  from: number;
-  expected: number;
-  came: number;
-  needed: number;
-}
-
-/** An hour needs as many agents as its fullest quarter. */
-function Hours(props: { slots: Slot[]; needed: ((slot: Slot) => number) | null; now: number }): ReactNode {
-  const { slots, needed, now } = props;
+/** What was measured up to now, and from now on what is expected. */
+function Quarters({ of, now, here, target }: { of: Quarter[]; now: number; here: number; target: number }): ReactNode {
   const t = useText();
-  const { time, number } = useFormats();
-  const known = needed !== null;
-  const hours = new Map<number, Hour>();
-  for (const slot of slots) {
-    const from = slot.from - (slot.from % (4 * QUARTER_MS));
-    const hour = hours.get(from) ?? { from, expected: 0, came: 0, needed: 0 };
-    hour.expected += slot.expected;
-    hour.came += slot.came;
-    hour.needed = Math.max(hour.needed, needed?.(slot) ?? 0);
-    hours.set(from, hour);
-  }
-  const columns = useMemo(
-    (): Column<Hour>[] => [
-      { id: 'hour', title: t('step.hour'), cell: (it) => time(it.from) },
-      {
-        id: 'expected',
-        title: t('intraday.expected'),
-        cell: (it) => (known ? number(Math.round(it.expected)) : '–'),
-        figure: true,
-      },
-      { id: 'came', title: t('intraday.came'), cell: (it) => (it.from > now ? '–' : number(it.came)), figure: true },
-      { id: 'needed', title: t('intraday.needed'), cell: (it) => <b>{known ? it.needed : '–'}</b>, figure: true },
-    ],
-    [t, time, number, now, known],
-  );
-  return (
-    <DataTable label={t('nav.intraday')} columns={columns} rows={[...hours.values()]} id={(it) => String(it.from)} />
-  );
+  const { time, number, percent } = useFormats();
+  const columns = useMemo((): Column<Quarter>[] => {
+    const ahead = (it: Quarter) => it.from + QUARTER_MS > now;
+    const level = (it: Quarter) => (ahead(it) ? (it.expectedLevel ?? it.level) : it.level);
+    const marked = (text: string, bad: boolean) => (bad ? <b className="missed">{text}</b> : text);
+    const figure = (id: string, title: string, cell: (it: Quarter) => ReactNode) => ({ id, title, cell, figure: true });
+    return [
+      { id: 'time', title: t('intervals.from'), cell: (it) => time(it.from) },
+      figure('forecast', t('intervals.forecast'), (it) => shown(it.forecast, (count) => number(Math.round(count)))),
+      figure('offered', t('column.calls'), (it) => (it.from > now ? '–' : number(it.offered))),
+      figure('needed', t('intervals.needed'), (it) => number(ahead(it) ? Math.max(it.planned, it.needed) : it.needed)),
+      figure('present', t('intervals.present'), (it) =>
+        ahead(it) ? marked(number(here), here < it.planned) : marked(number(tenths(it.present)), understaffed(it)),
+      ),
+      figure('level', t('column.level'), (it) =>
+        marked(
+          shown(level(it), (share) => `${ahead(it) && it.expectedLevel !== undefined ? '≈ ' : ''}${percent(share)}`),
+          (level(it) ?? 1) < target,
+        ),
+      ),
+    ];
+  }, [t, time, number, percent, now, here, target]);
+  const rows = of.filter((it) => it.offered > 0 || it.forecast);
+  return <DataTable label={t('nav.intraday')} columns={columns} rows={rows} id={(it) => String(it.from)} />;
 }

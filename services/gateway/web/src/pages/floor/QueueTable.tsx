@@ -1,81 +1,81 @@
 import { Link } from '@tanstack/react-router';
-import type { ReactNode } from 'react';
+import { memo, type ReactNode } from 'react';
 
+import type { QueueToday } from '../../api/floor';
 import { useNames } from '../../api/names';
-import type { Figures } from '../../api/reports/reporting';
 import { duration } from '../../format/duration';
 import { useFormats, useText } from '../../i18n/text';
-import { USUAL } from '../../report/figures/tally';
-import { metricOf, type Today } from './figures';
-import { isHealthy, type QueueRow } from './rows';
+import { figuresOf, shown, type ServiceFigures } from '../../report/figures/serviceCounts';
+import { figuresOfRows, isTroubled, type QueueRow } from './queueRows';
 
 /** Healthy queues fill the table up to this many rows; the rest fold into one. */
 const ROW_COUNT_MIN = 6;
+const ROW_COUNT_MAX = 30;
 
 interface Props {
   /** Worst first. */
   rows: QueueRow[];
-  /** By client. A contact that passes through two queues is in two rows, but once in its client's total. */
-  totals: Today['known'];
+  total: ServiceFigures | undefined;
   unfolded: boolean;
   now: number;
-  waitMsMin: number;
 }
 
 /** The queues with what waits now and today's figures. */
-export function QueueTable({ rows, totals, unfolded, now, waitMsMin }: Props): ReactNode {
+export function QueueTable({ rows, total, unfolded, now }: Props): ReactNode {
   const t = useText();
-  const name = useNames();
-  const shownCount = Math.max(ROW_COUNT_MIN, rows.findLastIndex((it) => !isHealthy(it)) + 1);
-  const [shown, folded] = unfolded ? [rows, []] : [rows.slice(0, shownCount), rows.slice(shownCount)];
-  const cells = (of: QueueRow[], sums = of.flatMap((it) => it.figures ?? []), own?: QueueRow) => (
-    <Cells of={of} sums={sums} own={own} now={now} waitMsMin={waitMsMin} />
+  const count = unfolded
+    ? rows.length
+    : Math.min(ROW_COUNT_MAX, Math.max(ROW_COUNT_MIN, rows.filter(isTroubled).length));
+  const folded = rows.slice(count);
+  const column = (id: Parameters<typeof t>[0], className: string) => (
+    <th scope="col" className={className}>
+      {t(id)}
+    </th>
   );
   return (
     <table className="floor-table queue-table" aria-label={t('floor.queues')}>
       <thead>
         <tr>
-          <th scope="col">{t('floor.worstFirst')}</th>
-          <th scope="col">{t('floor.waiting')}</th>
-          <th scope="col">{t('floor.longest')}</th>
-          <th scope="col">{t('floor.level')}</th>
-          {(['floor.target', 'floor.offered', 'floor.abandoned', 'floor.asa', 'floor.aht'] as const).map((id) => (
-            <th key={id} scope="col" className="wide">
-              {t(id)}
-            </th>
-          ))}
+          {column('floor.worstFirst', '')}
+          {column('floor.waiting', 'narrow')}
+          {column('floor.longest', 'narrow')}
+          {column('floor.level', '')}
+          {column('floor.target', 'wide tight')}
+          {column('floor.trend', 'wide')}
+          {column('floor.offered', 'wide narrow')}
+          {column('floor.abandoned', 'wide')}
+          {column('floor.asa', 'wide tight')}
+          {column('floor.aht', 'wide tight')}
         </tr>
       </thead>
       <tbody>
-        {shown.map((row) => (
-          <tr key={row.queue.queueId}>
-            <th scope="row">
-              <Link to="/queues/$queue" params={{ queue: row.queue.queueId }} className="cut">
-                {row.queue.name} <span className="quiet">· {name(row.queue.companyId)}</span>
-              </Link>
-            </th>
-            {cells([row], row.figures, row)}
-          </tr>
+        {rows.slice(0, count).map((row) => (
+          <Row key={row.queue.queueId} {...row} now={row.queue.waitingCount > 0 ? now : 0} />
         ))}
         {folded.length > 0 && (
           <tr>
             <th scope="row">
               <Link to="/floor" search={(old) => ({ ...old, queues: 'all' })} className="cut fold">
-                {t('floor.folded', { count: folded.length })}
+                {t(folded.some(isTroubled) ? 'floor.more' : 'floor.folded', { count: folded.length })}
               </Link>
             </th>
-            {cells(folded)}
+            <Cells rows={folded} figures={figuresOfRows(folded)} now={now} />
           </tr>
         )}
       </tbody>
       {rows.length > 1 && (
         <tfoot>
           <tr>
-            <th scope="row">{t('floor.allQueues', { count: rows.length })}</th>
-            {cells(
-              rows,
-              [...totals.values()].flatMap((it) => it ?? []),
-            )}
+            <th scope="row">
+              {unfolded ? (
+                <Link to="/floor" search={(old) => ({ ...old, queues: undefined })} className="cut fold">
+                  {t('floor.fold', { count: rows.length })}
+                </Link>
+              ) : (
+                t('floor.allQueues', { count: rows.length })
+              )}
+            </th>
+            <Cells rows={rows} figures={total} now={now} />
           </tr>
         </tfoot>
       )}
@@ -83,40 +83,86 @@ export function QueueTable({ rows, totals, unfolded, now, waitMsMin }: Props): R
   );
 }
 
-const shown = (value: number | undefined, write: (value: number) => string) =>
-  value === undefined ? '–' : write(value);
+/** Of hundreds of queues, only those that changed or have a running timer are drawn again. */
+const Row = memo(function QueueTableRow({ now, ...row }: QueueRow & { now: number }): ReactNode {
+  const name = useNames();
+  const { queue, today } = row;
+  return (
+    <tr>
+      <th scope="row">
+        <Link to="/queues/$queue" params={{ queue: queue.queueId }} className="cut">
+          {queue.name} <span className="quiet">· {name(queue.companyId)}</span>
+        </Link>
+      </th>
+      <Cells rows={[row]} figures={today && figuresOf(today.counts)} own={row} now={now} />
+    </tr>
+  );
+});
 
-/** The figures of one queue (`own`), or the sum of several. A sum is unknown while one of its parts is. */
+/** The figures of one queue (`own`), or the sum of several. */
 function Cells(props: {
-  of: QueueRow[];
-  sums: Figures[];
-  own: QueueRow | undefined;
+  rows: QueueRow[];
+  figures: ServiceFigures | undefined;
+  own?: QueueRow;
   now: number;
-  waitMsMin: number;
 }): ReactNode {
-  const { of, sums, own, now, waitMsMin } = props;
+  const { rows, figures, own, now } = props;
   const t = useText();
   const { number, percent, shortPercent } = useFormats();
-  const known = of.every((it) => it.figures);
-  const figures = known ? sums : [];
-  const waiting = of.map((it) => it.queue).filter((it) => it.waitingCount > 0);
-  const waits = waiting.map((it) => now - Number(it.longestWaitingSinceMs));
-  const longest = waits.length > 0 ? Math.max(...waits) : undefined;
+  const waiting = rows.map((it) => it.queue).filter((it) => it.waitingCount > 0);
+  const longest =
+    waiting.length > 0 ? now - Math.min(...waiting.map((it) => Number(it.longestWaitingSinceMs))) : undefined;
+  const target = own?.today?.targetBasisPoints ? own.today.targetBasisPoints / 10_000 : undefined;
+  const onTarget = target !== undefined && (figures?.level ?? -1) >= target;
   return (
     <>
       <td>
         <b>{number(waiting.reduce((sum, it) => sum + it.waitingCount, 0))}</b>
       </td>
-      <td className={longest !== undefined && longest >= waitMsMin ? 'missed' : ''}>{shown(longest, duration)}</td>
-      <td className={own?.missed ? 'missed short' : ''}>
-        {shown(own ? own.level : metricOf(figures, 'service_level', USUAL), percent)}
-        {own?.missed && <span className="unseen">{t('floor.belowTarget')}</span>}
+      <td className={own?.longWait ? 'missed' : ''}>{shown(longest, duration)}</td>
+      <td className={own?.atRisk ? 'missed short' : onTarget ? 'outcome' : ''}>
+        {shown(figures?.level, percent)}
+        {own?.atRisk && <span className="unseen">{t('floor.atRisk')}</span>}
       </td>
-      <td className="wide quiet">{own && shown(own.target, shortPercent)}</td>
-      <td className="wide">{known ? number(figures.reduce((sum, it) => sum + Number(it.enteredCount), 0)) : '–'}</td>
-      <td className="wide">{shown(metricOf(figures, 'abandonment', 'of_entered'), percent)}</td>
-      <td className="wide">{shown(metricOf(figures, 'average_speed_of_answer'), duration)}</td>
-      <td className="wide">{shown(metricOf(figures, 'average_handling_time'), duration)}</td>
+      <td className="wide quiet">{own && shown(target, shortPercent)}</td>
+      <td className="wide">{own?.today && <Trend of={own.today} target={target} atRisk={own.atRisk} />}</td>
+      <td className="wide">{shown(figures?.offered, number)}</td>
+      <td className="wide">{shown(figures?.abandonRate, percent)}</td>
+      <td className="wide">{shown(figures?.asa, duration)}</td>
+      <td className="wide">{shown(figures?.aht, duration)}</td>
     </>
+  );
+}
+
+const TREND = { width: 72, height: 22 };
+
+/** The service level of each of the last quarter-hours, against the target. */
+function Trend({ of, target, atRisk }: { of: QueueToday; target: number | undefined; atRisk: boolean }): ReactNode {
+  const t = useText();
+  const { shortPercent, list } = useFormats();
+  const points = of.trend.flatMap(({ numerator, denominator }, index) =>
+    denominator === '0'
+      ? []
+      : [
+          {
+            x: 2 + (index * (TREND.width - 4)) / (of.trend.length - 1),
+            level: Number(numerator) / Number(denominator),
+          },
+        ],
+  );
+  if (points.length === 0) return null;
+  const least = Math.min(0.6, target ?? 1, ...points.map((it) => it.level));
+  const y = (level: number) => 2 + ((1 - level) / (1 - least)) * (TREND.height - 4);
+  const levels = list(points.map((it) => shortPercent(Math.round(it.level * 100) / 100)));
+  return (
+    <svg
+      {...TREND}
+      className={atRisk ? 'trend at-risk' : 'trend'}
+      role="img"
+      aria-label={t('floor.trendOf', { levels })}
+    >
+      {target !== undefined && <line x2={TREND.width} y1={y(target)} y2={y(target)} />}
+      <path d={`M${points.map((it) => `${it.x} ${y(it.level)}`).join('L')}h0.1`} />
+    </svg>
   );
 }

@@ -40,16 +40,18 @@ export const undecided = (line: InvoiceLine): boolean =>
 
 export const isCredit = (of: Issued): boolean => of.kind === 'INVOICE_KIND_CREDIT_NOTE';
 
+/** Whether it is an invoice that was not cancelled. */
+export const stands = (of: Issued): boolean => !isCredit(of) && of.state !== 'INVOICE_STATE_CANCELLED';
+
 /**
  * The document that an address names: by its id, or the invoice that stands for a month. Empty when the month is not invoiced,
  * or when its invoice was taken back.
  */
 export function documentOf(asked: string, all: Issued[]): string {
   if (asked.startsWith('inv_')) return asked;
-  const standing = (it: Issued) => it.month === asked && !isCredit(it) && it.state !== 'INVOICE_STATE_CANCELLED';
-  return all.find(standing)?.invoiceId ?? '';
+  return all.find((it) => it.month === asked && stands(it))?.invoiceId ?? '';
 }
 
-/** Whether the company can still object to it. */
-export const disputable = (of: Issued | null): of is Issued =>
-  of !== null && !isCredit(of) && of.state !== 'INVOICE_STATE_CANCELLED';
+/** Whether the company can still object to a line: it is a charge, of the running month or of an invoice that stands. */
+export const disputable = ({ issued }: Bill, line: InvoiceLine): boolean =>
+  BigInt(line.amountMicros) > 0n && (!issued || stands(issued));

@@ -17,15 +17,15 @@ const STATES: Record<
 
 export const isOpen = (of: Dispute): boolean => of.state === 'DISPUTE_STATE_OPEN';
 
-/** How it stands, as a sentence; the currency is its invoice's. */
-export function useDisputeText(): (of: Dispute, currency: string) => string {
+/** How it stands, as a sentence. */
+export function useDisputeText(): (of: Dispute) => string {
   const t = useText();
   const { money } = useFormats();
   return useMemo(
-    () => (of, currency) =>
+    () => (of) =>
       t(STATES[of.state], {
-        claimed: money(of.claimedMicros, currency),
-        credited: money(of.creditedMicros, currency),
+        claimed: money(of.claimedMicros, of.currency),
+        credited: money(of.creditedMicros, of.currency),
       }),
     [t, money],
   );

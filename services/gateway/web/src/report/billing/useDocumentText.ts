@@ -17,19 +17,24 @@ const TAXES: Record<string, 'vat.standard' | 'vat.zero' | 'vat.exempt' | 'vat.re
 /** Issued documents in the reader's words. */
 export function useDocumentText() {
   const t = useText();
-  const { money, month, shortPercent } = useFormats();
+  const { calendarDay, money, month, shortPercent } = useFormats();
   return useMemo(
     () => ({
       title: (of: Issued) => t(isCredit(of) ? 'document.credit' : 'invoice.title', { month: month(of.month) }),
       state: (of: Issued) => {
         if (isCredit(of)) return t('document.isCredit');
         if (of.state === 'INVOICE_STATE_CANCELLED') return t('document.cancelled');
-        if (of.state !== 'INVOICE_STATE_PARTLY_CREDITED') return t('document.stands');
-        return t('document.partly', { amount: money(of.creditedMicros, of.currency) });
+        const parts = [
+          of.paidOn && t('document.paid', { day: calendarDay(of.paidOn) }),
+          of.overdue && t('document.overdue'),
+          of.state === 'INVOICE_STATE_PARTLY_CREDITED' &&
+            t('document.partly', { amount: money(of.creditedMicros, of.currency) }),
+        ];
+        return parts.filter(Boolean).join(', ') || t('document.stands');
       },
       tax: (of: VatSum) =>
         t(TAXES[of.category] ?? 'vat.standard', { rate: shortPercent(of.rateMilliPercent / 100_000) }),
     }),
-    [t, money, month, shortPercent],
+    [t, calendarDay, money, month, shortPercent],
   );
 }

@@ -24,7 +24,7 @@ export interface CallSearch {
 
 export const OUTCOMES = ['answered', 'abandoned', 'left', 'live'] as const;
 
-/** The figures of a report whose contacts the server lists. */
+/** The figures of a report or a term whose contacts the server lists. */
 export const FIGURES = [
   'entered',
   'answered',
@@ -42,6 +42,7 @@ export const FIGURES = [
   'transferred',
   'consulted',
   'requeued_abandoned',
+  'missed',
 ] as const;
 export type Figure = (typeof FIGURES)[number];
 

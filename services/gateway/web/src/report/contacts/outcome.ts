@@ -28,10 +28,3 @@ export function outcomeId(of: Contact): MessageId {
   if (of.queueSegments.at(-1)?.outcome === 'waiting') return 'cause.waiting';
   return of.channel === 'voice' ? 'cause.greeted' : 'cause.opened';
 }
-
-/** Whether the same caller was served later, by the contacts at hand; `null` where numbers are masked or unknown. */
-export function servedSince(of: Contact, contacts: Contact[]): boolean | null {
-  if (!/^\+\d+$/.test(of.caller)) return null;
-  const later = (it: Contact) => Number(it.connectedAtMs) > Number(of.endedAtMs);
-  return contacts.some((it) => it.caller === of.caller && later(it));
-}

@@ -9,7 +9,7 @@ import { useMay } from '../../app/session';
 import { duration } from '../../format/duration';
 import { useText } from '../../i18n/text';
 import { Failed } from '../../parts/Why';
-import { marksOf, waveformOf, type Waveform } from './waveform';
+import { marksOf, waveformOf, type Mark, type Waveform } from './waveform';
 
 const BAR_COUNT = 160;
 const HEIGHT = 56;
@@ -68,9 +68,10 @@ function Recording({ company, contact, facts, start, number }: Props & { start: 
         </button>
       )}
       {waveform && <Channels of={waveform} playedMs={playedMs} marks={marks} seek={seek} />}
-      {marks.map(({ key, atMs, id }) => (
-        <button key={key} type="button" className="link small" onClick={() => seek(atMs)}>
-          {duration(atMs)} {t(id)}
+      {marks.map(({ key, kind, fromMs, toMs }) => (
+        <button key={key} type="button" className={`link small mark-${kind}`} onClick={() => seek(fromMs)}>
+          {t(`player.${kind}`)} {duration(fromMs)}
+          {toMs > fromMs && `–${duration(toMs)}`}
         </button>
       ))}
       <Failed of={read} />
@@ -81,7 +82,7 @@ function Recording({ company, contact, facts, start, number }: Props & { start: 
 interface Drawn {
   of: Waveform;
   playedMs: number;
-  marks: { key: string; atMs: number }[];
+  marks: Mark[];
   seek: (ms: number) => void;
 }
 
@@ -111,8 +112,8 @@ function Channels({ of: { channels, durationMs }, playedMs, marks, seek }: Drawn
       >
         <path d={bars(channels[0], -1)} className="fill-kept" />
         <path d={bars(channels[1], 1)} className="fill-wait" />
-        {marks.map(({ key, atMs }) => (
-          <path key={key} d={`M${x(atMs)} 0v${HEIGHT}`} className="mark" />
+        {marks.map(({ key, kind, fromMs, toMs }) => (
+          <path key={key} d={`M${x(fromMs)} 0v${HEIGHT}H${x(toMs)}V0`} className={`mark mark-${kind}`} />
         ))}
         <path d={`M${x(playedMs)} 0v${HEIGHT}`} className="played" />
       </svg>

@@ -30,6 +30,18 @@ const fact = (name, at) => ({ eventId: name, name, occurredAtMs: String(at) });
 
 test('marks count from the start of their recording and end with it', () => {
   const start = fact('RecordingStarted', 5000);
-  const facts = [fact('LegHeld', 1000), start, fact('RecordingPaused', 7000), fact('ContactTransferred', 20_000)];
-  expect(marksOf(facts, start, 10_000)).toEqual([{ key: 'RecordingPaused', atMs: 2000, id: 'story.recordingPaused' }]);
+  const facts = [
+    fact('LegHeld', 1000),
+    fact('LegRetrieved', 2000),
+    start,
+    fact('LegHeld', 6000),
+    fact('ContactTransferred', 8000),
+    fact('RecordingPaused', 9000),
+    fact('LegHeld', 20_000),
+  ];
+  expect(marksOf(facts, start, 10_000).map((it) => [it.kind, it.fromMs, it.toMs])).toEqual([
+    ['hold', 1000, 3000],
+    ['transfer', 3000, 3000],
+    ['pause', 4000, 10_000],
+  ]);
 });

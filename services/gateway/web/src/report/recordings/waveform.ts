@@ -1,7 +1,6 @@
 /** What the player draws of a recording: the loudness of both channels, and marks from the contact's facts. */
 
 import type { Fact } from '../../api/queries';
-import type { MessageId } from '../../i18n/languages';
 
 export interface Waveform {
   durationMs: number;
@@ -53,22 +52,30 @@ function peaks(samples: Uint8Array, channel: number, count: number): number[] {
   });
 }
 
-const MARKS: Record<string, MessageId> = {
-  LegHeld: 'story.held',
-  LegRetrieved: 'story.retrieved',
-  ContactTransferred: 'player.transfer',
-  RecordingPaused: 'story.recordingPaused',
-  RecordingResumed: 'story.recordingResumed',
+export interface Mark {
+  key: string;
+  kind: 'hold' | 'pause' | 'transfer';
+  fromMs: number;
+  /** Equal to `fromMs` for a transfer. */
+  toMs: number;
+}
+
+/** The fact that begins each kind of mark, and those that end it. */
+const MARKS: Record<string, { kind: Mark['kind']; until: string[] }> = {
+  LegHeld: { kind: 'hold', until: ['LegRetrieved', 'ContactTransferred'] },
+  RecordingPaused: { kind: 'pause', until: ['RecordingResumed'] },
+  ContactTransferred: { kind: 'transfer', until: ['ContactTransferred'] },
 };
 
-/** Holds, transfers and pauses within the recording that began with `start`. A pause is silence, so times need no correction. */
-export function marksOf(
-  facts: Fact[],
-  start: Fact,
-  durationMs: number,
-): { key: string; atMs: number; id: MessageId }[] {
-  return facts.flatMap((fact) => {
-    const [id, atMs] = [MARKS[fact.name], Number(fact.occurredAtMs) - Number(start.occurredAtMs)];
-    return id && atMs >= 0 && atMs < durationMs ? [{ key: fact.eventId, atMs, id }] : [];
+/** Holds, pauses and transfers within the recording that began with `start`. A pause is silence, so times need no correction. */
+export function marksOf(facts: Fact[], start: Fact, durationMs: number): Mark[] {
+  const offset = (fact: Fact) => Number(fact.occurredAtMs) - Number(start.occurredAtMs);
+  return facts.flatMap((fact, index) => {
+    const mark = MARKS[fact.name];
+    if (!mark) return [];
+    const end = facts.slice(index).find((it) => mark.until.includes(it.name));
+    const [fromMs, toMs] = [offset(fact), end ? offset(end) : durationMs];
+    if (toMs < 0 || fromMs >= durationMs) return [];
+    return [{ key: fact.eventId, kind: mark.kind, fromMs: Math.max(0, fromMs), toMs: Math.min(durationMs, toMs) }];
   });
 }

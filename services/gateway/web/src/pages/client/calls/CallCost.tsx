@@ -1,6 +1,6 @@
 import { useQueries, useQuery } from '@tanstack/react-query';
 import { Link } from '@tanstack/react-router';
-import type { ReactNode } from 'react';
+import { lazy, Suspense, type ReactNode } from 'react';
 
 import { invoiceQuery, itemsQuery, type Contact, type Fact, type Item } from '../../../api/queries';
 import { useLanguage } from '../../../app/shell/Language';
@@ -9,6 +9,8 @@ import { Late } from '../../../parts/Late';
 import { Why } from '../../../parts/Why';
 import { Cost } from '../../../report/billing/Cost';
 import { billingMonths } from '../../../report/contacts/seconds';
+
+const DisputeThis = lazy(() => import('../invoices/DisputeThis').then((it) => ({ default: it.DisputeThis })));
 
 export interface Charges {
   /** The contact's items by month; absent until billing has answered for every month. */
@@ -70,6 +72,9 @@ function MonthItems({ company, month, items }: { company: string; month: string;
         {invoice.lines.find((it) => it.lineId === item.lineId)?.name ?? t('news.see')}
       </Link>
       <Cost item={item} lines={invoice.lines} currency={invoice.currency} />
+      <Suspense>
+        <DisputeThis company={company} bill={invoice} line={item.lineId} contact={item.contactId} />
+      </Suspense>
     </div>
   ));
 }

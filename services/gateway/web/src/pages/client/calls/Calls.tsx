@@ -2,9 +2,10 @@ import '../reports/reports.css';
 
 import { useInfiniteQuery, useQuery } from '@tanstack/react-query';
 import { useNavigate, useParams, useSearch } from '@tanstack/react-router';
-import { useCallback, useMemo, type ReactNode } from 'react';
+import { lazy, Suspense, useCallback, useMemo, type ReactNode } from 'react';
 
 import { contactsQuery, newestQuery } from '../../../api/reports/reporting';
+import { useMay } from '../../../app/session';
 import { useTitle } from '../../../app/title';
 import { useFormats, useText } from '../../../i18n/text';
 import { DataTable } from '../../../parts/DataTable';
@@ -13,6 +14,8 @@ import { boundsOf, filterOf } from '../../../report/contacts/calls';
 import { useContactColumns } from '../../../report/contacts/contactColumns';
 import { CallFilters } from './CallFilters';
 import { NoCalls } from './NoCalls';
+
+const ExportList = lazy(() => import('../exports/ExportList'));
 
 const NEWEST_COUNT = 100;
 const NEWEST_MS = 5000;
@@ -30,7 +33,8 @@ export function Calls(): ReactNode {
   const read = useInfiniteQuery(contactsQuery(company, filter));
   const rows = useMemo(() => read.data?.pages.flatMap((page) => page.contacts) ?? [], [read.data]);
   const total = Number(read.data?.pages[0]?.totalCount ?? 0);
-  const { toMs } = boundsOf(search, zone);
+  const mayExport = useMay('export');
+  const { fromMs, toMs } = boundsOf(search, zone);
   const over = toMs !== null && toMs < read.dataUpdatedAt;
   const newest = useQuery(newestQuery(company, NEWEST_COUNT, over ? 0 : NEWEST_MS, filter)).data;
   const count = newCount(newest, rows[0]?.contactId, total);
@@ -44,11 +48,18 @@ export function Calls(): ReactNode {
     <main id="main" className="page">
       <div className="heading">
         <h1>{total > 0 ? t('calls.total', { count: total, calls: number(total) }) : t('nav.calls')}</h1>
-        {count > 0 && (
-          <button type="button" onClick={() => void read.refetch()}>
-            {t('calls.new', { count })}
-          </button>
-        )}
+        <div className="acts">
+          {count > 0 && (
+            <button type="button" onClick={() => void read.refetch()}>
+              {t('calls.new', { count })}
+            </button>
+          )}
+          {mayExport && total > 0 && (
+            <Suspense>
+              <ExportList company={company} what="contacts" filter={filter} fromMs={fromMs} toMs={toMs} />
+            </Suspense>
+          )}
+        </div>
       </div>
       <CallFilters company={company} search={search} change={change} />
       <Late of={read} />

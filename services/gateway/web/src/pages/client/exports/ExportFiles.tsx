@@ -18,7 +18,12 @@ export function ExportFiles(props: { company: string; read: UseQueryResult<{ exp
   const columns = useMemo(
     (): Column<Export>[] => [
       { id: 'file', title: t('exports.file'), cell: (it) => <File company={company} of={it} /> },
-      { id: 'what', title: t('exports.what'), cell: (it) => wordOf(t, it.what), wide: true },
+      {
+        id: 'what',
+        title: t('exports.what'),
+        cell: (it) => (it.filtered ? t('exports.filtered', { what: wordOf(t, it.what) }) : wordOf(t, it.what)),
+        wide: true,
+      },
       { id: 'period', title: t('reports.period'), cell: (it) => it.period.replace('..', ' – ') },
       { id: 'rows', title: t('exports.rows'), cell: (it) => number(it.rowCount), figure: true, wide: true },
       { id: 'made', title: t('exports.made'), cell: (it) => moment(it.createdAtMs), figure: true, wide: true },

@@ -7,8 +7,9 @@ import { dayOf } from '../../../format/time';
 import { useFormats, useText } from '../../../i18n/text';
 import { DateRange } from '../../../parts/DateRange';
 import { Failed } from '../../../parts/Why';
-import { FORMATS, KINDS, wordOf } from '../../../report/exportText';
+import { FORMATS, KINDS } from '../../../report/exportText';
 import { periodOf } from '../reports/period';
+import { Words } from './Words';
 
 interface Search {
   from?: string | undefined;
@@ -49,26 +50,5 @@ export function NewExport(props: { company: string; search: Search; change: (nex
       </button>
       <Failed of={making} />
     </form>
-  );
-}
-
-export function Words(props: {
-  name: string;
-  title: string;
-  of: readonly string[];
-  pick?: (word: string) => void;
-}): ReactNode {
-  const t = useText();
-  return (
-    <label>
-      {props.title}
-      <select name={props.name} onChange={(event) => props.pick?.(event.target.value)}>
-        {props.of.map((it) => (
-          <option key={it} value={it}>
-            {wordOf(t, it)}
-          </option>
-        ))}
-      </select>
-    </label>
   );
 }

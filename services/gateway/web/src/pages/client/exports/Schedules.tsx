@@ -9,10 +9,13 @@ import { Late } from '../../../parts/Late';
 import { Rows } from '../../../parts/Rows';
 import { Failed, Why } from '../../../parts/Why';
 import { EVERY, FORMATS, KINDS, wordOf } from '../../../report/exportText';
-import { Words } from './NewExport';
+import { Words } from './Words';
 
 /** What goes to which addresses, and when next. */
-export function Schedules(props: { company: string; read: UseQueryResult<{ schedules: Schedule[] }> }): ReactNode {
+export function Schedules(props: {
+  company: string;
+  read: UseQueryResult<{ schedules: Schedule[]; mailConfigured: boolean }>;
+}): ReactNode {
   const { company, read } = props;
   const t = useText();
   const { moment } = useFormats();
@@ -45,7 +48,8 @@ export function Schedules(props: { company: string; read: UseQueryResult<{ sched
         id={(it) => it.scheduleId}
       />
       <Late of={read} />
-      {may && <NewSchedule company={company} />}
+      {may && read.data?.mailConfigured && <NewSchedule company={company} />}
+      {may && read.data?.mailConfigured === false && <p className="quiet">{t('exports.noMail')}</p>}
     </>
   );
 }

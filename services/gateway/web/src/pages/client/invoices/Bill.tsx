@@ -7,7 +7,7 @@ import { LiveAge } from '../../../parts/LiveAge';
 import { undecided, type Bill as Shown } from '../../../report/billing/bill';
 import { useLineText } from '../../../report/billing/lineText';
 import { useDocumentText } from '../../../report/billing/useDocumentText';
-import { Downloads } from './Downloads';
+import { Downloads, RunningDownload } from './Downloads';
 
 interface Props {
   company: string;
@@ -73,6 +73,7 @@ export function Bill({ company, bill, read, line }: Props): ReactNode {
           </>
         )}
       </dl>
+      {!issued && bill.lines.length > 0 && <RunningDownload company={company} month={bill.month} />}
       {issued ? <Downloads company={company} of={issued} /> : <p className="small quiet">{t('invoice.later')}</p>}
       <p className="foot">
         <Link to="/$company/invoices" params={{ company }}>
@@ -107,7 +108,7 @@ function Particulars({ company, bill }: { company: string; bill: Shown }): React
   return (
     <>
       <p className="quiet">{t(issued.dueOn ? 'document.due' : 'document.issued', days)}</p>
-      {issued.state !== 'INVOICE_STATE_ISSUED' && <p>{document.state(issued)}</p>}
+      {(issued.state !== 'INVOICE_STATE_ISSUED' || issued.paidOn || issued.overdue) && <p>{document.state(issued)}</p>}
       {issued.reason && <p className="quiet">{issued.reason}</p>}
       {issued.correctsInvoiceId && (
         <p>

@@ -42,12 +42,12 @@ export function DisputePage(): ReactNode {
   if (absent(read.error)) return <Missing />;
   return (
     <main id="main" className="page dispute">
-      <h1>{dispute && invoice ? text(dispute, invoice.currency) : t('dispute.title')}</h1>
+      <h1>{dispute ? text(dispute) : t('dispute.title')}</h1>
       <Late of={read.error ? read : document} />
-      {dispute && invoice && (
+      {dispute && (
         <>
           <About company={company} of={dispute} invoice={invoice} />
-          {isOpen(dispute) && <DisputeActions company={company} of={dispute} currency={invoice.currency} />}
+          {isOpen(dispute) && <DisputeActions company={company} of={dispute} />}
           <div className="columns-2">
             <Statement title={t('disputes.claim')} at={dispute.openedAtMs} text={dispute.claim} />
             <Statement
@@ -55,6 +55,7 @@ export function DisputePage(): ReactNode {
               at={dispute.closedAtMs}
               text={dispute.answer || t(isOpen(dispute) ? 'dispute.noAnswer' : 'dispute.withoutAnswer')}
             >
+              {dispute.month && dispute.creditedMicros !== '0' && t('dispute.creditFollows')}
               {dispute.creditNoteId && (
                 <Link to="/$company/invoices/$month" params={{ company, month: dispute.creditNoteId }}>
                   {t('dispute.creditNote')}
@@ -62,29 +63,32 @@ export function DisputePage(): ReactNode {
               )}
             </Statement>
           </div>
-          <Evidence company={company} of={dispute} currency={invoice.currency} />
+          <Evidence company={company} of={dispute} />
         </>
       )}
     </main>
   );
 }
 
-/** Where on the invoice it is. */
-function About({ company, of, invoice }: { company: string; of: Dispute; invoice: Issued }): ReactNode {
+/** Where it is on the invoice, or among the charges of a month that has none yet. */
+function About({ company, of, invoice }: { company: string; of: Dispute; invoice: Issued | undefined }): ReactNode {
   const t = useText();
   const { month } = useFormats();
-  const line = invoice.lines.find((it) => it.lineId === of.lineId);
+  if (!invoice && !of.month) return null;
+  const line = invoice?.lines.find((it) => it.lineId === of.lineId);
   return (
     <p className="lead">
       <Link
         to="/$company/invoices/$month"
-        params={{ company, month: of.invoiceId }}
+        params={{ company, month: of.invoiceId || of.month }}
         search={{
           line: of.lineId,
           item: of.contactId ? of.evidence[0]?.itemId : undefined,
         }}
       >
-        {t('dispute.about', { number: invoice.number, month: month(invoice.month) })}
+        {invoice
+          ? t('dispute.about', { number: invoice.number, month: month(invoice.month) })
+          : t('dispute.running', { month: month(of.month) })}
       </Link>
       {line && `, ${line.name}`}
     </p>
@@ -104,7 +108,8 @@ function Statement(props: { title: string; at: string; text: string; children?: 
 }
 
 /** The company takes it back, the operator answers. */
-function DisputeActions({ company, of, currency }: { company: string; of: Dispute; currency: string }): ReactNode {
+function DisputeActions({ company, of }: { company: string; of: Dispute }): ReactNode {
+  const { currency } = of;
   const t = useText();
   const { money } = useFormats();
   const queries = useQueryClient();
@@ -115,6 +120,7 @@ function DisputeActions({ company, of, currency }: { company: string; of: Disput
       queries.invalidateQueries(disputeQuery(company, of.disputeId)),
       queries.invalidateQueries(disputesQuery(company)),
       queries.invalidateQueries({ queryKey: ['documents', company] }),
+      queries.invalidateQueries({ queryKey: ['billing'] }),
     ]);
   };
   const answer = (fields: FormData) =>
@@ -127,7 +133,9 @@ function DisputeActions({ company, of, currency }: { company: string; of: Disput
       {mayAnswer && (
         <Action
           title={t('dispute.reply')}
-          effect={t('dispute.replyEffect', { claimed: money(of.claimedMicros, currency) })}
+          effect={t(of.month ? 'dispute.replyEffectRunning' : 'dispute.replyEffect', {
+            claimed: money(of.claimedMicros, currency),
+          })}
           act={(_, fields) => done(answer(fields))}
           signed={false}
           main
@@ -152,7 +160,8 @@ function DisputeActions({ company, of, currency }: { company: string; of: Disput
 }
 
 /** The items as they were when it was opened. */
-function Evidence({ company, of, currency }: { company: string; of: Dispute; currency: string }): ReactNode {
+function Evidence({ company, of }: { company: string; of: Dispute }): ReactNode {
+  const { currency } = of;
   const t = useText();
   const { moment, exactMoney, number } = useFormats();
   const name = useNames(company);

@@ -3,8 +3,6 @@ import { useNavigate } from '@tanstack/react-router';
 import type { ReactNode } from 'react';
 
 import { disputesQuery, openDispute } from '../../../api/billing/disputes';
-import type { Issued } from '../../../api/billing/invoices';
-import type { InvoiceLine } from '../../../api/queries';
 import { useMay } from '../../../app/session';
 import { useText } from '../../../i18n/text';
 import { Action } from '../../../parts/Action';
@@ -12,14 +10,15 @@ import { Amount, amountIn } from '../../../parts/Amount';
 
 interface Props {
   company: string;
-  invoice: Issued;
-  line: InvoiceLine;
+  /** Without an invoice, the month's standing invoice is meant, or its running charges. */
+  bill: { month: string; currency: string; issued?: { invoiceId: string } | null };
+  line: string;
   /** Absent when the whole line is meant. */
   contact?: string;
 }
 
-/** Objects to a line of an issued invoice, or to one call on it. */
-export function DisputeThis({ company, invoice, line, contact = '' }: Props): ReactNode {
+/** Objects to a line of an invoice or of the running month, or to one call on it. */
+export function DisputeThis({ company, bill, line, contact = '' }: Props): ReactNode {
   const t = useText();
   const queries = useQueryClient();
   const navigate = useNavigate();
@@ -27,8 +26,8 @@ export function DisputeThis({ company, invoice, line, contact = '' }: Props): Re
   if (!may) return null;
   const act = async (fields: FormData) => {
     const wanted = {
-      invoiceId: invoice.invoiceId,
-      lineId: line.lineId,
+      ...(bill.issued ? { invoiceId: bill.issued.invoiceId } : { month: bill.month }),
+      lineId: line,
       contactId: contact,
       claim: String(fields.get('claim')).trim(),
       claimedMicros: amountIn(fields, 'claimed'),
@@ -48,7 +47,7 @@ export function DisputeThis({ company, invoice, line, contact = '' }: Props): Re
         {t('dispute.claim')}
         <textarea name="claim" required maxLength={2000} rows={4} />
       </label>
-      <Amount name="claimed" title={t('dispute.claimed')} currency={invoice.currency} />
+      <Amount name="claimed" title={t('dispute.claimed')} currency={bill.currency} />
     </Action>
   );
 }

@@ -49,7 +49,7 @@ export function Disputes(): ReactNode {
 
 function useColumns(company: string, documents: Issued[] | undefined): Column<Dispute>[] {
   const t = useText();
-  const { date } = useFormats();
+  const { date, month } = useFormats();
   const text = useDisputeText();
   return useMemo(() => {
     const invoices = new Map(documents?.map((it) => [it.invoiceId, it]));
@@ -66,19 +66,16 @@ function useColumns(company: string, documents: Issued[] | undefined): Column<Di
       {
         id: 'state',
         title: t('term.state'),
-        cell: (it) => (
-          <span className={`outcome ${isOpen(it) ? 'live' : 'kept'}`}>
-            {text(it, invoices.get(it.invoiceId)?.currency ?? '')}
-          </span>
-        ),
+        cell: (it) => <span className={`outcome ${isOpen(it) ? 'live' : 'kept'}`}>{text(it)}</span>,
       },
       { id: 'claim', title: t('disputes.claim'), cell: (it) => <span className="brief">{it.claim}</span>, wide: true },
       {
         id: 'invoice',
         title: t('disputes.invoice'),
-        cell: (it) => invoices.get(it.invoiceId)?.number ?? '–',
+        cell: (it) =>
+          it.month ? t('dispute.running', { month: month(it.month) }) : (invoices.get(it.invoiceId)?.number ?? '–'),
         wide: true,
       },
     ];
-  }, [t, date, text, documents, company]);
+  }, [t, date, month, text, documents, company]);
 }

@@ -1,7 +1,7 @@
 import { useMutation } from '@tanstack/react-query';
 import type { ReactNode } from 'react';
 
-import { FORMS, saveDocument, type Form, type Issued } from '../../../api/billing/invoices';
+import { FORMS, saveDocument, saveRunningItems, type Form, type Issued } from '../../../api/billing/invoices';
 import { useLanguage } from '../../../app/shell/Language';
 import { useText } from '../../../i18n/text';
 import { Why } from '../../../parts/Why';
@@ -21,6 +21,22 @@ export function Downloads({ company, of }: { company: string; of: Issued }): Rea
           {t(WORDS[form])}
         </button>
       ))}
+      <span role="alert" className="missed small">
+        <Why of={saving.error} />
+      </span>
+    </div>
+  );
+}
+
+/** A month without an invoice has only its items as a file. */
+export function RunningDownload({ company, month }: { company: string; month: string }): ReactNode {
+  const t = useText();
+  const saving = useMutation({ mutationFn: () => saveRunningItems(company, month) });
+  return (
+    <div className="acts downloads">
+      <button type="button" disabled={saving.isPending} onClick={() => saving.mutate()}>
+        {t('document.itemsSoFar')}
+      </button>
       <span role="alert" className="missed small">
         <Why of={saving.error} />
       </span>

@@ -82,6 +82,6 @@ function useColumns(company: string): Column<Issued>[] {
 
 function State({ of }: { of: Issued }): ReactNode {
   const text = useDocumentText();
-  const tone = of.state === 'INVOICE_STATE_CANCELLED' ? 'lost' : 'kept';
+  const tone = of.state === 'INVOICE_STATE_CANCELLED' || of.overdue ? 'lost' : 'kept';
   return isCredit(of) ? text.state(of) : <span className={`outcome ${tone}`}>{text.state(of)}</span>;
 }

@@ -54,8 +54,8 @@ export function ItemOfLine({ company, bill, line, itemId }: Props): ReactNode {
         <>
           <ContactItem company={company} item={item} line={line} bill={bill} />
           <div className="acts foot">
-            {disputable(bill.issued) && (
-              <DisputeThis company={company} invoice={bill.issued} line={line} contact={item.contactId} />
+            {disputable(bill, line) && (
+              <DisputeThis company={company} bill={bill} line={line.lineId} contact={item.contactId} />
             )}
             <Link to="/$company/calls/$contact" params={{ company, contact: item.contactId }}>
               {t('items.open')}

@@ -40,7 +40,7 @@ export function LineItems({ company, bill, line, chosen }: Props): ReactNode {
     <section className="items">
       <div className="heading">
         <h2>{line.name}</h2>
-        {disputable(bill.issued) && <DisputeThis company={company} invoice={bill.issued} line={line} />}
+        {disputable(bill, line) && <DisputeThis company={company} bill={bill} line={line.lineId} />}
       </div>
       {!undecided(line) && (
         <p className="formula">

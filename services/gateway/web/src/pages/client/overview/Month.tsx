@@ -14,7 +14,7 @@ const DAYS_MIN = 3;
 
 const share = (of: TermValue | undefined) => (of ? of.basisPoints / 10_000 : null);
 
-/** The service level of each day, by the term's own definition, against the agreed one. A day opens its report. */
+/** The service level of each day, by the term's own definition, against the agreed one. A day opens its explanation. */
 export function Month(props: { company: string; term: Term; month: JudgedMonth; zone: string }): ReactNode {
   const { company, term, month, zone } = props;
   const t = useText();
@@ -34,10 +34,10 @@ export function Month(props: { company: string; term: Term; month: JudgedMonth; 
     soFar: monthly ? share(known.get(from)?.soFar) : null,
     weight: Number(known.get(from)?.value?.denominator ?? 0),
   }));
-  const report = (from: number) => {
+  const explanation = (from: number) => {
     const day = dayOf(from, zone).toString();
-    const search = { from: day, to: day, ...(zone !== viewZone && { zone }) };
-    return { to: '/$company/reports', params: { company }, search } as const;
+    const search = { term: term.term, ...(zone !== viewZone && { zone }) };
+    return { to: '/$company/days/$day', params: { company, day }, search } as const;
   };
   const [worst] = bars
     .filter((it) => (it.level ?? 1) < agreed)
@@ -64,7 +64,7 @@ export function Month(props: { company: string; term: Term; month: JudgedMonth; 
           range: t('month.range', { low: written(expected?.low), high: written(expected?.high) }),
           worst: worst ? written(known.get(worst.key)?.value) : '',
         }}
-        open={(from) => void navigate(report(from))}
+        open={(from) => void navigate(explanation(from))}
       />
       <p className="key small">
         <span>
@@ -76,7 +76,7 @@ export function Month(props: { company: string; term: Term; month: JudgedMonth; 
           {t('month.below')}
         </span>
         <span>{t('month.width')}</span>
-        {worst && <Link {...report(worst.key)}>{t('month.worst', { day: dayName.format(worst.key) })}</Link>}
+        {worst && <Link {...explanation(worst.key)}>{t('month.worst', { day: dayName.format(worst.key) })}</Link>}
       </p>
     </>
   );

@@ -2,6 +2,7 @@ import { useQuery } from '@tanstack/react-query';
 import { Link } from '@tanstack/react-router';
 import { useMemo, type ReactNode } from 'react';
 
+import { intradayQuery, type Intraday } from '../../../api/reports/intraday';
 import { reportQuery, type Report } from '../../../api/reports/reporting';
 import { useNow } from '../../../app/now';
 import { Columns } from '../../../charts/Columns';
@@ -9,7 +10,6 @@ import { dayOf, QUARTER_MS, startOfDay } from '../../../format/time';
 import { useFormats, useText } from '../../../i18n/text';
 import { Late } from '../../../parts/Late';
 import { Key, outcomes, useOutcomeText } from '../../../report/figures/Key';
-import { useForecast } from '../../../report/figures/useForecast';
 import { tallyOf, type Tally } from '../../../report/figures/tally';
 
 const HOUR_MS = 4 * QUARTER_MS;
@@ -30,10 +30,11 @@ export function Today({ company, first }: Props): ReactNode {
   const now = useNow(60_000);
   const today = dayOf(now, formats.zone);
   const begun = startOfDay(today, formats.zone);
-  const ahead = useForecast(company, today, formats.zone);
   const Heading = first ? 'h1' : 'h2';
   const date = today.toString();
   const read = useQuery(reportQuery(company, { period: date, timeZone: formats.zone, step: 'quarter_hour' }));
+  // The forecast of a day does not change during it.
+  const forecast = useQuery(intradayQuery(company, { date, timeZone: formats.zone, withoutStaffing: true }, 0)).data;
   const report = read.data;
   const day = tallyOf(report?.total);
   return (
@@ -44,7 +45,7 @@ export function Today({ company, first }: Props): ReactNode {
       {report && (
         <>
           <Key of={day} company={company} calls={{ from: date, to: date }} />
-          <Quarters report={report} begun={begun} now={now} ahead={ahead?.calls ?? NONE} />
+          <Quarters report={report} begun={begun} now={now} ahead={forecast ? contactsOf(forecast) : NONE} />
         </>
       )}
       <p className="foot small quiet">
@@ -55,6 +56,12 @@ export function Today({ company, first }: Props): ReactNode {
       </p>
     </section>
   );
+}
+
+/** The forecast contacts of each quarter-hour, up to the last that has any. */
+function contactsOf({ intervals, forecastWeekCount }: Intraday): number[] {
+  const last = intervals.findLastIndex((it) => it.forecastNumerator !== '0');
+  return intervals.slice(0, last + 1).map((it) => Number(it.forecastNumerator) / forecastWeekCount);
 }
 
 function Verdict({ of }: { of: Tally }): ReactNode {

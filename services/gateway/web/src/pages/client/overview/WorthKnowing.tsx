@@ -6,7 +6,7 @@ import { disputesQuery, type Dispute } from '../../../api/billing/disputes';
 import { documentsQuery, type Issued } from '../../../api/billing/invoices';
 import { useFormats, useText } from '../../../i18n/text';
 import { Late } from '../../../parts/Late';
-import { isCredit } from '../../../report/billing/bill';
+import { stands } from '../../../report/billing/bill';
 import { isOpen, useDisputeText } from '../../../report/billing/useDisputeText';
 
 /** An answer is news for this long. */
@@ -19,19 +19,18 @@ export default function WorthKnowing({ company }: { company: string }): ReactNod
   const issued = useQuery(documentsQuery(company));
   const documents = issued.data ?? [];
   const disputes = useQuery(disputesQuery(company));
-  const invoice = documents.find((it) => !isCredit(it) && it.state !== 'INVOICE_STATE_CANCELLED');
+  const invoice = documents.find(stands);
   const fresh = (it: Dispute) => isOpen(it) || Number(it.closedAtMs) > disputes.dataUpdatedAt - NEWS_MS;
   const news = disputes.data?.filter(fresh).slice(0, DISPUTES_MAX) ?? [];
   const failed = [issued, disputes].find((it) => it.error);
   if (!invoice && news.length === 0 && !failed) return null;
-  const currencyOf = (it: Dispute) => documents.find((of) => of.invoiceId === it.invoiceId)?.currency ?? '';
   return (
     <section>
       <h2>{t('news.title')}</h2>
       <ul className="notes">
         {invoice && <Newest company={company} of={invoice} />}
         {news.map((it) => (
-          <Objection key={it.disputeId} company={company} of={it} currency={currencyOf(it)} />
+          <Objection key={it.disputeId} company={company} of={it} />
         ))}
       </ul>
       {failed && <Late of={failed} />}
@@ -47,7 +46,7 @@ function Newest({ company, of }: { company: string; of: Issued }): ReactNode {
     <li>
       <b>{t('news.invoice', { month: month(of.month) })}</b>
       <br />
-      <span className="quiet">{t(of.dueOn ? 'news.due' : 'news.amount', values)}</span>{' '}
+      <span className="quiet">{t(of.dueOn && !of.paidOn ? 'news.due' : 'news.amount', values)}</span>{' '}
       <Link to="/$company/invoices/$month" params={{ company, month: of.invoiceId }}>
         {t('news.see')}
       </Link>
@@ -55,12 +54,12 @@ function Newest({ company, of }: { company: string; of: Issued }): ReactNode {
   );
 }
 
-function Objection({ company, of, currency }: { company: string; of: Dispute; currency: string }): ReactNode {
+function Objection({ company, of }: { company: string; of: Dispute }): ReactNode {
   const t = useText();
   const text = useDisputeText();
   return (
     <li>
-      <b>{text(of, currency)}</b>
+      <b>{text(of)}</b>
       <br />
       <span className="quiet">
         {t(isOpen(of) ? 'dispute.noAnswer' : of.answer ? 'news.answered' : 'dispute.withoutAnswer')}

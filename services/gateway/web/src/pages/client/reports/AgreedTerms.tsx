@@ -116,7 +116,7 @@ function ShortAbandons({ company, term, judged }: { company: string; term: Term;
   );
 }
 
-/** The days or weeks that were missed by most; each opens its report. */
+/** The days or weeks that were missed by most; a day opens its explanation, a week its report. */
 function MissedPeriods({ company, term, zone }: { company: string; term: Term; zone: string }): ReactNode {
   const text = useTermText(company);
   const { locale, zone: viewZone } = useFormats();
@@ -127,10 +127,27 @@ function MissedPeriods({ company, term, zone }: { company: string; term: Term; z
     .slice(0, MISSED_SHOWN_MAX)
     .map((it) => {
       const [from, to] = [Number(it.fromMs), Number(it.toMs)];
-      const search = { ...stretch(from, to, zone), ...(zone !== viewZone && { zone }) };
-      return (
-        <Link key={from} to="/$company/reports" params={{ company }} search={search} className="small">
-          {days.formatRange(from, to - 1)}: {text.value(term, it.value)}
+      const [period, inZone] = [stretch(from, to, zone), zone === viewZone ? {} : { zone }];
+      const says = `${days.formatRange(from, to - 1)}: ${text.value(term, it.value)}`;
+      return period.from === period.to ? (
+        <Link
+          key={from}
+          to="/$company/days/$day"
+          params={{ company, day: period.from }}
+          search={{ term: term.term, ...inZone }}
+          className="small"
+        >
+          {says}
+        </Link>
+      ) : (
+        <Link
+          key={from}
+          to="/$company/reports"
+          params={{ company }}
+          search={{ ...period, ...inZone }}
+          className="small"
+        >
+          {says}
         </Link>
       );
     });

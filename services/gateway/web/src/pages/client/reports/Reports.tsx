@@ -6,6 +6,7 @@ import { lazy, Suspense, useMemo, type ReactNode } from 'react';
 
 import { judgedQuery } from '../../../api/reports/reporting';
 import { useNow } from '../../../app/now';
+import { useMay } from '../../../app/session';
 import { useTitle } from '../../../app/title';
 import { useFormats, useText } from '../../../i18n/text';
 import { Late } from '../../../parts/Late';
@@ -15,6 +16,7 @@ import { ReportFigures } from './ReportFigures';
 import { periodText, useReport, type Asked } from './reported';
 
 const ReportDetails = lazy(() => import('./ReportDetails'));
+const ExportList = lazy(() => import('../exports/ExportList'));
 const EarlierState = lazy(() => import('./Corrections').then((it) => ({ default: it.EarlierState })));
 
 /** How any period was, by the steps of the zone's calendar, by queue or by agent. */
@@ -35,12 +37,27 @@ export function Reports(): ReactNode {
   };
   const read = useReport(company, period, asked);
   const report = read.data;
+  // The exported quarter-hours are by queue, and as they are known now.
+  const exportable = useMay('export') && !asked.agent && !asked.asOfMs && Boolean(report?.rows.length);
   // Terms are about the whole company, as it is known now.
   const judged = !asked.queue && !asked.agent && !asked.asOfMs;
   const terms = useQuery({ ...judgedQuery(company, periodText(period), period.toMs < now), enabled: judged });
   return (
     <main id="main" className="page">
-      <h1>{t('nav.reports')}</h1>
+      <div className="heading">
+        <h1>{t('nav.reports')}</h1>
+        {exportable && (
+          <Suspense>
+            <ExportList
+              company={company}
+              what="intervals"
+              filter={{ queueId: asked.queue }}
+              fromMs={period.fromMs}
+              toMs={period.toMs}
+            />
+          </Suspense>
+        )}
+      </div>
       <ReportControls
         company={company}
         search={search}

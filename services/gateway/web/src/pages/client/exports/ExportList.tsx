@@ -1,0 +1,52 @@
+import { useQueryClient } from '@tanstack/react-query';
+import { useNavigate } from '@tanstack/react-router';
+import type { ReactNode } from 'react';
+
+import { exportsQuery, makeExport } from '../../../api/reports/exports';
+import type { ContactFilter } from '../../../api/reports/reporting';
+import { useNow } from '../../../app/now';
+import { dayOf } from '../../../format/time';
+import { useFormats, useText } from '../../../i18n/text';
+import { Action } from '../../../parts/Action';
+import { FORMATS } from '../../../report/exportText';
+import { Words } from './Words';
+
+interface Props {
+  company: string;
+  what: 'contacts' | 'intervals';
+  filter: ContactFilter;
+  /** The time that the list covers; `null` where it is open. */
+  fromMs: number | null;
+  toMs: number | null;
+}
+
+/** Exports a list as it is filtered, and opens the page on which the file appears. */
+export default function ExportList({ company, what, filter, fromMs, toMs }: Props): ReactNode {
+  const t = useText();
+  const { zone } = useFormats();
+  const queries = useQueryClient();
+  const navigate = useNavigate();
+  const now = useNow(60_000);
+  const last = dayOf(Math.min(now, (toMs ?? Infinity) - 1), zone);
+  // An export needs a period, so a list without one starts with its month.
+  const first = fromMs === null ? last.set({ day: 1 }) : dayOf(fromMs, zone);
+  const act = async (fields: FormData) => {
+    const period = `${fields.get('from')}..${fields.get('to')}`;
+    await makeExport(company, { what, filter, period, timeZone: zone, format: String(fields.get('format')) });
+    await queries.invalidateQueries(exportsQuery(company));
+    await navigate({ to: '/$company/exports', params: { company } });
+  };
+  return (
+    <Action title={t('exports.list')} effect={t(`exports.of.${what}`)} act={(_, fields) => act(fields)} signed={false}>
+      <label>
+        {t('exports.firstDay')}
+        <input name="from" type="date" required readOnly={fromMs !== null} defaultValue={first.toString()} />
+      </label>
+      <label>
+        {t('exports.lastDay')}
+        <input name="to" type="date" required readOnly={toMs !== null} defaultValue={last.toString()} />
+      </label>
+      <Words name="format" title={t('exports.format')} of={FORMATS} />
+    </Action>
+  );
+}

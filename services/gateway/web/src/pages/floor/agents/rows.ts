@@ -1,0 +1,114 @@
+/** The rows of the agent table, with their order and filters. */
+
+import type { FloorFilter, Roster, Skill } from '../../../api/floor';
+import type { Agent } from '../../../api/operator';
+import { stateOf, STATES, type State } from '../../staff/activity';
+
+/** What the configuration says of an agent. */
+export interface Member {
+  name: string;
+  /** Name and extension in lower case. */
+  searched: string;
+  extension: string;
+  teamId: string;
+  siteId: string;
+  skills: Skill[];
+  companyIds: string[];
+}
+
+export interface AgentRow extends Member {
+  id: string;
+  agent: Agent;
+  state: State;
+  since: number;
+  /** The limit of a break that has exceeded it; zero otherwise. */
+  exceededLimitMs: number;
+  /** The smaller, the sooner it needs attention. */
+  urgency: number;
+}
+
+export function membersOf({ agents, profiles }: Roster, name: (id: string) => string): Map<string, Member> {
+  return new Map(
+    agents.map(({ agentId, teamId, siteId, extension, profileIndex }) => {
+      const { skills = [], companyIds = [] } = profiles[profileIndex] ?? {};
+      const searched = `${name(agentId)} ${extension}`.toLowerCase();
+      return [agentId, { name: name(agentId), searched, extension, teamId, siteId, skills, companyIds }];
+    }),
+  );
+}
+
+/** An agent that the roster does not have yet. */
+export const unlisted = (name: string): Member => ({
+  name,
+  searched: name.toLowerCase(),
+  extension: '',
+  teamId: '',
+  siteId: '',
+  skills: [],
+  companyIds: [],
+});
+
+/** `limitMs` is that of the server's alert about this agent's break, if there is one. */
+export function agentRow(agent: Agent, member: Member, limitMs = 0): AgentRow {
+  const state = stateOf(agent);
+  const exceededLimitMs = state === 'break' ? limitMs : 0;
+  const urgency = exceededLimitMs > 0 ? 0.5 : STATES.indexOf(state);
+  return {
+    ...member,
+    siteId: agent.siteId || member.siteId,
+    id: agent.agentId,
+    agent,
+    state,
+    since: Number(agent.sinceMs),
+    exceededLimitMs,
+    urgency,
+  };
+}
+
+/** Whether the agent has each of the skills, at its level or above. */
+export const hasSkills = (member: Pick<Member, 'skills'>, wanted: Skill[]): boolean =>
+  wanted.every(({ skillId, level }) => member.skills.some((it) => it.skillId === skillId && it.level >= level));
+
+/** The filters of the whole page. A client's agents are those who can serve it, or do so now. */
+export const onFloor = (rows: AgentRow[], { client, team, site }: FloorFilter): AgentRow[] =>
+  rows.filter(
+    (row) =>
+      (!team || row.teamId === team) &&
+      (!site || row.siteId === site) &&
+      (!client || row.companyIds.includes(client) || row.agent.slots.some((it) => it.companyId === client)),
+  );
+
+export interface AgentFilter {
+  q?: string | undefined;
+  /** A state, or `overdue` for breaks over their limit. */
+  state?: string | undefined;
+  skills?: Skill[];
+}
+
+export function matching(rows: AgentRow[], { q = '', state, skills = [] }: AgentFilter): AgentRow[] {
+  const words = q.toLowerCase().split(/\s+/).filter(Boolean);
+  const inState = (row: AgentRow) => !state || (state === 'overdue' ? row.exceededLimitMs > 0 : row.state === state);
+  return rows.filter(
+    (row) => inState(row) && words.every((word) => row.searched.includes(word)) && hasSkills(row, skills),
+  );
+}
+
+export function countByState(rows: AgentRow[]): Map<State, number> {
+  const counts = new Map<State, number>();
+  for (const { state } of rows) counts.set(state, (counts.get(state) ?? 0) + 1);
+  return counts;
+}
+
+const collator = new Intl.Collator(undefined, { numeric: true });
+const signedOut = (row: AgentRow) => Number(row.state === 'out');
+
+const ORDERS: Record<string, (one: AgentRow, other: AgentRow) => number> = {
+  name: (one, other) => collator.compare(one.name, other.name),
+  time: (one, other) => signedOut(one) - signedOut(other) || one.since - other.since,
+};
+
+/** By `name` or `time`; otherwise the agents that need attention come first. */
+export const sorted = (rows: AgentRow[], by = ''): AgentRow[] =>
+  rows.toSorted(
+    Object.hasOwn(ORDERS, by) ? ORDERS[by] : (one, other) => one.urgency - other.urgency || one.since - other.since,
+  );
