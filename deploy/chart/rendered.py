@@ -210,11 +210,13 @@ gateway: http_listen
 media: site sip_listen advertised_ip rtp_ip trunks drain_ms
 media.plane: port_min port_max prompt_dir music_dir
 media.sip_tls: listen certificate key
+media.webrtc: listen
 """
 # Settings that no cluster on Kubernetes has, and why.
 WITHOUT = {
     "process.clock_offset_ms": "it is for rehearsals",
     "media.ipv6": "the chart's addresses are IPv4",
+    "media.webrtc.advertised": "each node has its own address, in media.advertised",
     "reporting.cells": "one pod reports all cells",
 }
 

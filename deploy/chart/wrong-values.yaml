@@ -37,6 +37,7 @@
 - {values: {media: {ports: {sip: 80}}}, says: "at '/media/ports/sip': minimum: got 80, want 1,024"}
 - {values: {media: {ports: {rtpMin: 20001}}}, says: "media.ports.rtpMin: must be even, and below media.ports.rtpMax, which is 29999"}
 - {values: {media: {ports: {grpc: 5060}}}, says: "media.ports: sip, grpc, ops must differ"}
+- {values: {media: {ports: {webrtc: 5060}}}, says: "media.ports: sip, grpc, ops, webrtc must differ"}
 - {values: {media: {tlsSecret: sip, ports: {grpc: 5061}}}, says: "media.ports: sip, grpc, ops, sipTls must differ"}
 - {values: {media: {files: [Trunk_passwords]}}, says: "at '/media/files/0'"}
 - {values: {settings: {gateway: {providers: [{id: corp}]}}}, says: "at '/settings/gateway/providers/0': missing properties"}

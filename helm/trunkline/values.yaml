@@ -73,6 +73,7 @@ media:
   advertised: {}           # node name: the address that peers are told, where it is not the node's own
   trunks: [10.0.0.0/8, 172.16.0.0/12, 192.168.0.0/16]   # where callers may come from; others hear 403
   drainSeconds: 1800       # how long calls may go on when the pod is to end
+  # Browsers connect at `webrtc`, with UDP and TCP. Without that key: 7600, or a free port where 7600 is taken.
   ports: {sip: 5060, sipTls: 5061, grpc: 7510, ops: 7590, rtpMin: 20000, rtpMax: 29999}
   tlsSecret: ""            # a Secret with tls.crt and tls.key, for carriers and phones that call over TLS; no TLS when empty
   files: []                # Secrets whose files are in /files/NAME of these pods alone, as carriers' passwords and the key of recordings

@@ -53,6 +53,7 @@
 {{- end }}
 {{- $used := list "sip" "grpc" "ops" }}
 {{- if $media.tlsSecret }}{{ $used = append $used "sipTls" }}{{ end }}
+{{- if $ports.webrtc }}{{ $used = append $used "webrtc" }}{{ end }}
 {{- $numbers := list }}
 {{- range $port := $used }}
 {{- $number := int (index $ports $port) }}

@@ -37,6 +37,9 @@ spec:
       (printf "media.sip_listen=$(POD_IP):%v" $of.ports.sip)
       "media.site=$(ZONE)")
     "env" (include "trunkline.zone" .) }}
+  {{- with $of.ports.webrtc }}
+  {{- $_ := set $pod "args" (append $pod.args (printf "media.webrtc.listen=$(POD_IP):%v" .)) }}
+  {{- end }}
   {{- if $of.advertised }}
   {{- $_ := set $pod "file" "$(NODE_NAME).toml" }}
   {{- $_ := set $pod "nodes" $of.advertised }}

@@ -31,6 +31,8 @@ spec:
     {{- if $.Values.media.tlsSecret }}
     - {port: sip-tls}
     {{- end }}
+    - {port: {{ $.Values.media.ports.webrtc | default 7600 }}, protocol: UDP}
+    - {port: {{ $.Values.media.ports.webrtc | default 7600 }}}
     - {port: {{ $.Values.media.ports.rtpMin }}, endPort: {{ $.Values.media.ports.rtpMax }}, protocol: UDP}
   {{- end }}
   {{- with index $grpc $service }}

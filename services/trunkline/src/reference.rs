@@ -49,6 +49,7 @@ fn sections() -> impl IntoIterator<Item = Section> {
         "media.recordings" "RecordingsConfig" in "../../media/src/recording/store.rs"
             = trunkline_media::RecordingsConfig;
         "media.sip_tls" "SipTlsConfig" in "../../media/src/sip/tls.rs" = trunkline_media::SipTlsConfig;
+        "media.webrtc" "WebrtcConfig" in "../../media/src/webrtc/config.rs" = trunkline_media::WebrtcConfig;
         "reporting" "ReportingConfig" in "../../reporting/src/config.rs" = trunkline_reporting::ReportingConfig;
         "reporting.exports" "ExportsConfig" in "../../reporting/src/exports/config.rs"
             = trunkline_reporting::ExportsConfig;
@@ -168,7 +169,12 @@ fn form(type_name: &str) -> Option<&'static str> {
     let inner =
         type_name.strip_prefix("Option<").and_then(|rest| rest.strip_suffix('>')).unwrap_or(type_name);
     Some(match inner {
-        "ExportsConfig" | "PlaneConfig" | "RecordingsConfig" | "SipTlsConfig" | "Vec<ProviderConfig>" => {
+        "ExportsConfig"
+        | "PlaneConfig"
+        | "RecordingsConfig"
+        | "SipTlsConfig"
+        | "WebrtcConfig"
+        | "Vec<ProviderConfig>" => {
             return None;
         }
         "SocketAddr" => "`IP:PORT`",
