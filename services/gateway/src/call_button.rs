@@ -12,7 +12,7 @@ use serde_json::json;
 use trunkline_model::vocabulary::FlowId;
 use trunkline_proto::media::v1::ConnectVisitorRequest;
 
-use crate::api::rest::{fresh_json, receive};
+use crate::json_body::{fresh_json, receive};
 use crate::problem::Problem;
 use crate::{Gateway, page};
 

@@ -8,10 +8,11 @@
 
 mod api;
 mod auth;
-mod directory_copy;
 mod call_button;
+mod directory_copy;
 mod edge;
 mod floor;
+mod json_body;
 mod page;
 mod problem;
 mod server;

@@ -7,18 +7,19 @@ use axum::body::Body;
 use axum::extract::State;
 use axum::response::{IntoResponse, Response};
 use bytes::Bytes;
-use http::header::{CACHE_CONTROL, CONTENT_LENGTH, CONTENT_TYPE};
-use http::{HeaderMap, HeaderValue, Method, Request, StatusCode};
+use http::header::CONTENT_TYPE;
+use http::{HeaderMap, Method, Request, StatusCode};
 use trunkline_runtime::keys::Caller;
 use trunkline_runtime::telemetry::names::{self, attribute, span};
 use trunkline_runtime::telemetry::{Span, TRACEPARENT, Traceparent};
 
+use crate::Gateway;
 use crate::api::{etag, events, files, passthrough, transcode};
 use crate::auth::principal::changes;
 use crate::auth::roles::{Access, access};
+use crate::json_body::{fresh_json, receive_up_to};
 use crate::problem::Problem;
 use crate::surface::{Body as BodyRule, Bound, Route, RouteMatch};
-use crate::{BODY_BYTES_MAX, Gateway};
 
 /// The document of what can be called. Needs no key: it says nothing about anybody.
 pub(crate) async fn openapi(State(gateway): State<Arc<Gateway>>, headers: HeaderMap) -> Response {
@@ -120,56 +121,8 @@ fn may_use(caller: &Caller, route: &Route, bound: &Bound) -> Access {
     access(caller, route, company_id)
 }
 
-/// The body, whole, which must be JSON.
-pub(crate) async fn receive(gateway: &Gateway, headers: &HeaderMap, body: Body) -> Result<Bytes, Problem> {
-    receive_up_to(BODY_BYTES_MAX, gateway, headers, body).await
-}
-
-async fn receive_up_to(
-    bytes_max: usize,
-    gateway: &Gateway,
-    headers: &HeaderMap,
-    body: Body,
-) -> Result<Bytes, Problem> {
-    let too_large = || {
-        let detail = format!("the body is larger than {bytes_max} bytes");
-        Problem::new(StatusCode::PAYLOAD_TOO_LARGE, "BODY_TOO_LARGE", detail)
-    };
-    let length = headers.get(CONTENT_LENGTH).and_then(|length| length.to_str().ok()?.parse::<u64>().ok());
-    if length.is_some_and(|length| length > bytes_max as u64) {
-        return Err(too_large());
-    }
-    let bytes =
-        match tokio::time::timeout(gateway.receive_time_max, axum::body::to_bytes(body, bytes_max)).await {
-            Ok(Ok(bytes)) => bytes,
-            // The two ways this fails are the limit and a client that went away; the second never sees the answer.
-            Ok(Err(_)) => return Err(too_large()),
-            Err(_) => {
-                let detail = "the body did not arrive in time";
-                return Err(Problem::new(StatusCode::REQUEST_TIMEOUT, "BODY_TOO_SLOW", detail));
-            }
-        };
-    let kind = headers.get(CONTENT_TYPE).map(|kind| kind.to_str().unwrap_or_default());
-    let json = kind.is_some_and(|kind| {
-        kind.split(';').next().is_some_and(|kind| kind.trim().eq_ignore_ascii_case("application/json"))
-    });
-    if !bytes.is_empty() && !json {
-        let detail = "the body must be application/json";
-        return Err(Problem::new(StatusCode::UNSUPPORTED_MEDIA_TYPE, "NOT_JSON", detail));
-    }
-    Ok(bytes)
-}
-
 /// The trace a client is in; empty when it says none.
 fn traceparent(headers: &HeaderMap) -> String {
     let text = headers.get(TRACEPARENT).and_then(|value| value.to_str().ok()).unwrap_or_default();
     Traceparent::parse(text).map(|it| it.to_string()).unwrap_or_default()
-}
-
-pub(crate) fn fresh_json(content: impl IntoResponse) -> Response {
-    let mut response = content.into_response();
-    let headers = response.headers_mut();
-    headers.insert(CONTENT_TYPE, HeaderValue::from_static("application/json"));
-    headers.insert(CACHE_CONTROL, HeaderValue::from_static("no-store"));
-    response
 }

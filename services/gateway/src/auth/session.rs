@@ -22,11 +22,11 @@ use trunkline_runtime::password;
 use trunkline_runtime::session_token::{PassKind, SessionToken};
 
 use crate::Gateway;
-use crate::api::rest::{fresh_json, receive};
 use crate::auth::audit::Actor;
 use crate::auth::login_attempts::Attempts;
 use crate::auth::principal::{COOKIE_NAME, Peer, cookie, cookie_named, from_portal, masked};
 use crate::auth::providers::Provider;
+use crate::json_body::{fresh_json, receive};
 use crate::problem::Problem;
 
 /// Passwords checked at a time: each takes a core and 19 MiB or more.
