@@ -307,7 +307,7 @@ fn nothing_names_a_folder_of_one_machine() {
 }
 
 /// What is asleep on the way from a caller who waits to the INVITE of an agent, and why it may be: it waits for what has failed,
-/// or for a time that somebody set. Nothing looks every so often whether there is something to do.
+/// or for a configured time. Nothing looks every so often whether there is something to do.
 const ASLEEP: &[(&str, usize, &str)] = &[
     ("services/routing/src/effects.rs", 3, "agent-state or media did not answer: asked again"),
     ("services/routing/src/owner.rs", 2, "until the router's next time; outcomes on which no offer stands"),
@@ -317,18 +317,19 @@ const ASLEEP: &[(&str, usize, &str)] = &[
         2,
         "until the contact's next time; until the caller's session needs a refresh",
     ),
+    ("services/media/src/call/internal.rs", 2, "the same for a call between colleagues"),
+    ("services/media/src/node/writer.rs", 1, "facts that no effect depends on"),
     (
-        "services/media/src/call/regaining.rs",
+        "services/media/src/leg/forking.rs",
         1,
-        "a phone of a lost node has a request under way: invited again",
+        "after one phone's refusal, until the agent's other phones had time to ring",
     ),
-    ("services/media/src/node/writer.rs", 1, "facts that nobody acts upon"),
     ("services/media/src/leg/ringing.rs", 1, "until a phone has been silent for too long"),
     ("services/media/src/call/reservation.rs", 1, "agent-state did not answer: asked again"),
     (
         "services/agent-state/src/outbox.rs",
         2,
-        "facts that nobody waits for; nothing to publish: whether what is published was written down",
+        "facts that no client waits for; nothing to publish: whether what is published was written down",
     ),
     (
         "services/agent-state/src/raft/propose.rs",
@@ -345,7 +346,11 @@ const ASLEEP: &[(&str, usize, &str)] = &[
     ("crates/runtime/src/event_log/kafka/client.rs", 1, "a broker that does not answer yet"),
     ("crates/runtime/src/event_log/kafka/late_topic.rs", 1, "a topic that a person creates"),
     ("crates/runtime/src/event_log/kafka/mod.rs", 1, "a broker that failed: asked again"),
-    ("crates/runtime/src/event_log/kafka/stream.rs", 1, "a reader in no hurry: nobody on the way is one"),
+    (
+        "crates/runtime/src/event_log/kafka/stream.rs",
+        1,
+        "an unhurried reader; none is on the path of an offer",
+    ),
     ("crates/runtime/src/event_log/kafka/topics.rs", 1, "topics that are being made"),
 ];
 
@@ -354,11 +359,10 @@ fn nothing_on_the_way_of_an_offer_waits_for_a_tick() {
     let way = [
         "services/routing/src/",
         "services/media/src/intake/arrival.rs",
-        "services/media/src/contact_task",
+        "services/media/src/call/",
         "services/media/src/node/writer.rs",
-        "services/media/src/leg/legs.rs",
+        "services/media/src/leg/forking.rs",
         "services/media/src/leg/ringing.rs",
-        "services/media/src/call/reservation.rs",
         "services/media/src/api/offers.rs",
         "services/agent-state/src/convert.rs",
         "services/agent-state/src/outbox.rs",
