@@ -46,7 +46,7 @@ test('an invoice is marked as paid, credited, cancelled, previewed and issued ag
   await row.getByRole('button', { name: 'Credit' }).click();
   await page.getByRole('dialog').getByRole('option').first().waitFor({ state: 'attached' });
   await page.getByLabel('Amount before VAT').fill('1,50');
-  await submit(page, 'Credit', { Reason: 'Goodwill' });
+  await submit(page, 'Credit', { 'Reason, shown on the credit note': 'Goodwill' });
   expect((await documents())[0]).toMatchObject({
     correctsInvoiceId: invoiceId,
     netMicros: '1500000',
@@ -54,7 +54,7 @@ test('an invoice is marked as paid, credited, cancelled, previewed and issued ag
   });
 
   await row.getByRole('button', { name: 'Cancel invoice' }).click();
-  await submit(page, 'Cancel invoice', { Reason: 'Wrong address' });
+  await submit(page, 'Cancel invoice', { 'Reason, shown on the credit note': 'Wrong address' });
   await page.getByRole('button', { name: 'Issue invoice: Cygnus' }).click();
   const total = await page.getByRole('dialog').getByRole('definition').last().innerText();
   await submit(page, 'Issue invoice');

@@ -22,15 +22,16 @@ function closure(id, found = { scripts: new Set(), styles: new Set() }) {
 
 const first = closure('index.html');
 for (const id of ['src/i18n/en.json', FIRST]) closure(id, first);
-const fonts = Object.values(manifest).filter(({ file }) => /golos.*(latin|cyrillic)-wght.*woff2$/.test(file));
+const files = new Set(Object.values(manifest).map((it) => it.file));
+const fonts = [...files].filter((file) => /golos.*(latin|cyrillic)-wght.*woff2$/.test(file));
 const rows = [
   ['first script', 'sign-in, shell and overview', kB(first.scripts)],
   ['first style', '', kB(first.styles)],
   // Fonts are packed by themselves.
-  ['fonts', 'Latin and Cyrillic', fonts.reduce((sum, { file }) => sum + read(file).length, 0) / 1000],
+  ['fonts', 'Latin and Cyrillic', fonts.reduce((sum, file) => sum + read(file).length, 0) / 1000],
 ];
 for (const [id, chunk] of Object.entries(manifest)) {
-  if (!chunk.isDynamicEntry || !id.startsWith('src/pages/') || id === FIRST) continue;
+  if (!chunk.isDynamicEntry || !/^src\/(pages|parts)\//.test(id) || id === FIRST) continue;
   const { scripts } = closure(id);
   rows.push(['further page', id, kB([...scripts].filter((it) => !first.scripts.has(it)))]);
 }

@@ -122,6 +122,13 @@ const desk = createRoute({
   component: lazyRouteComponent(() => import('../pages/desk/Desk'), 'Desk'),
 });
 
+const myDay = createRoute({
+  getParentRoute: () => root,
+  path: '/my-day',
+  validateSearch: values('agent'),
+  component: lazyRouteComponent(() => import('../pages/desk/MyDay'), 'MyDay'),
+});
+
 const company = createRoute({ getParentRoute: () => root, path: '/$company', component: Company });
 const overview = createRoute({
   getParentRoute: () => company,
@@ -232,6 +239,7 @@ export const router = createRouter({
     welcome,
     desk,
     operator.addChildren([floor, wallboard, queue, intraday]),
+    myDay,
     administrator.addChildren([configuration, keys, audit, billing, margin]),
     company.addChildren(ofClient),
   ]),

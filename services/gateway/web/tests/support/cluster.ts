@@ -83,12 +83,12 @@ export class Cluster extends Api {
     }
   }
 
-  /** Runs the demo for the duration of `provide`. `args` follow `trunkline-loadtest demo`. */
-  static async demo(args: string[], provide: (cluster: Cluster) => Promise<void>): Promise<void> {
+  /** Runs the demo for the duration of `provide`. */
+  static async demo(provide: (cluster: Cluster) => Promise<void>): Promise<void> {
     const child = new Program();
     try {
       const dir = path.join(child.dir, 'demo');
-      const output = await child.start('trunkline-loadtest', ['demo', '--dir', dir, ...args], /^data /);
+      const output = await child.start('trunkline-loadtest', ['demo', '--dir', dir], /^data /);
       const field = (pattern: RegExp) => pattern.exec(output)?.[1] ?? '';
       const [http, sip] = [field(/^REST +(http:\/\/[^/]+)/m), field(/^SIP +(\S+)/m)];
       const cluster = new Cluster(http, sip, path.join(dir, 'data'), child.log);

@@ -49,7 +49,7 @@ export const test = base.extend<Fixtures, WorkerOptions & { demo: Cluster | unde
   withDemo: [false, { option: true, scope: 'worker' }],
 
   demo: [
-    ({ withDemo }, provide) => (withDemo ? Cluster.demo(['--calls', '1'], provide) : provide(undefined)),
+    ({ withDemo }, provide) => (withDemo ? Cluster.demo(provide) : provide(undefined)),
     { scope: 'worker', timeout: DEMO_START_MS_MAX },
   ],
 

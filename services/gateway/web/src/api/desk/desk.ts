@@ -13,10 +13,8 @@ import { WrapUpDrafts, type DraftOwner } from './wrapUpDrafts';
 type Schemas = components['schemas'];
 export type Slot = Schemas['trunkline.agent_state.v1.AgentSlot'];
 type Message = Schemas['trunkline.agent_state.v1.WatchAgentsResponse'];
-export type Recording = NonNullable<Schemas['trunkline.media.v1.RecordCallRequest']['action']>;
 type Promised = Schemas['trunkline.media.v1.PromiseCallbackRequest'];
 type Placed = Schemas['trunkline.media.v1.PlaceCallRequest'];
-export type TransferTarget = { toAgentId: string } | { toQueueId: string } | { toNumber: string };
 export type AtDesk = Schemas['trunkline.reporting.v1.GetDeskContactResponse'];
 export type Past = Schemas['trunkline.reporting.v1.PastContact'];
 export type Note = Schemas['trunkline.reporting.v1.Note'];
@@ -57,7 +55,7 @@ export function useAgent(agentId: string, supervises: boolean): Snapshot<Agent> 
 const LATE_COUNT_MAX = 10;
 const LATE_MS = 250;
 
-/** Who the customer is, what to say, and what was before. */
+/** The customer, the script and the earlier contacts. */
 export const atDeskQuery = (agent: string, id: string) =>
   queryOptions({
     queryKey: ['at desk', agent, id],
@@ -65,7 +63,6 @@ export const atDeskQuery = (agent: string, id: string) =>
       const params = { path: { agent_id: agent, contact_id: id } };
       return body(api.GET('/v1/agents/{agent_id}/contacts/{contact_id}', { params, signal }));
     },
-    // An outage shows at once, because the recording's state may no longer be true.
     retry: (count, error) => count < LATE_COUNT_MAX && error instanceof Problem && error.status === 404,
     retryDelay: LATE_MS,
     refetchInterval: ({ state }) => (state.error ? KEEP_MS / 10 : false),
@@ -95,24 +92,12 @@ export const desk = {
     body(api.POST('/v1/agents/{agent_id}:finishWrapUp', { params: of(agent), body: { offerId, wrapUpCode } })),
   extend: (agent: string, offerId: string, byMs: number) =>
     body(api.POST('/v1/agents/{agent_id}:extendWrapUp', { params: of(agent), body: { offerId, byMs: String(byMs) } })),
-  transfer: (agentId: string, id: string, to: TransferTarget) =>
-    body(api.POST('/v1/contacts/{contact_id}:transfer', { params: contact(id), body: { agentId, ...to } })),
-  consult: (agentId: string, id: string, to: TransferTarget) =>
-    body(api.POST('/v1/contacts/{contact_id}:consult', { params: contact(id), body: { agentId, ...to } })),
-  join: (agentId: string, id: string) =>
-    body(api.POST('/v1/contacts/{contact_id}:join', { params: contact(id), body: { agentId } })),
-  handOver: (agentId: string, id: string) =>
-    body(api.POST('/v1/contacts/{contact_id}:handOver', { params: contact(id), body: { agentId } })),
-  resume: (agentId: string, id: string) =>
-    body(api.POST('/v1/contacts/{contact_id}:resume', { params: contact(id), body: { agentId } })),
   take: (agentId: string, id: string) =>
     body(api.POST('/v1/contacts/{contact_id}:take', { params: contact(id), body: { agentId } })),
   decline: (agentId: string, id: string) =>
     body(api.POST('/v1/contacts/{contact_id}:decline', { params: contact(id), body: { agentId } })),
   complete: (agentId: string, id: string) =>
     body(api.POST('/v1/contacts/{contact_id}:complete', { params: contact(id), body: { agentId } })),
-  record: (agentId: string, id: string, action: Recording) =>
-    body(api.POST('/v1/contacts/{contact_id}:record', { params: contact(id), body: { agentId, action } })),
   call: (agent: string, wanted: Placed) =>
     body(api.POST('/v1/agents/{agent_id}:call', { params: of(agent), body: wanted })),
   promise: (agent: string, wanted: Promised) =>

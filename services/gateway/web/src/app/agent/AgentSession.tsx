@@ -5,8 +5,8 @@ import { useEffect, type ReactNode } from 'react';
 import { desk, drafts, KEEP_MS, useAgent } from '../../api/desk/desk';
 import { RETRY_MS } from '../../api/desk/wrapUpDrafts';
 import { useText } from '../../i18n/text';
-import { liveCall } from '../../pages/staff/activity';
-import { CallBar } from '../../pages/staff/CallBar';
+import { CallBar, ContactBar } from '../../pages/desk/call/CallBar';
+import { useLine } from '../../pages/desk/call/line';
 import { useMay } from '../session';
 
 /** The agent's session, whatever page is open: it keeps the lease, saves unsaved notes, and shows the present contact. */
@@ -28,13 +28,14 @@ export function AgentSession({ agentId }: { agentId: string }): ReactNode {
   const atDesk = useMatches({
     select: (matches) => matches.some((it) => it.routeId === '/desk' && (it.search.agent ?? agentId) === agentId),
   });
-  const slot = agent && (liveCall(agent) ?? agent.slots[0]);
-  if (atDesk || !slot) return null;
-  return (
-    <CallBar slot={slot} outdated={Boolean(error)}>
-      <Link to="/desk" search={{ agent: agentId }}>
-        {t('desk.back')}
-      </Link>
-    </CallBar>
+  const line = useLine(agent);
+  const slot = agent?.slots[0];
+  if (atDesk) return null;
+  const back = (
+    <Link to="/desk" search={{ agent: agentId }}>
+      {t('desk.back')}
+    </Link>
   );
+  if (line) return <CallBar of={{ ...line, error: line.error ?? error }}>{back}</CallBar>;
+  return slot && <ContactBar of={slot}>{back}</ContactBar>;
 }

@@ -18,7 +18,7 @@ function listen(listener: () => void): () => void {
   return () => listeners.delete(listener);
 }
 
-/** The person's own agent, and the one that a supervisor has signed in from this tab. */
+/** The person's own agent, and the one that a supervisor has signed in from this tab. The first has the browser phone. */
 export function useSeatedAgents(who: Session | undefined): string[] {
   const taken = useSyncExternalStore(listen, () => sessionStorage.getItem(PLACE));
   return [...new Set([who?.agentId, who && may(who, 'supervise') ? taken : null])].flatMap((it) => it || []);

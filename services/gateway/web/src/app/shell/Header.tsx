@@ -37,6 +37,11 @@ export function Header({ session }: { session: Session | undefined }): ReactNode
                 {t(name)}
               </Link>
             ))}
+        {session && roleOf(session) === 'agent' && (
+          <Link to="/my-day" activeOptions={{ includeSearch: false }}>
+            {t('nav.myDay')}
+          </Link>
+        )}
         {session && known && <ClientPages session={session} company={known.companyId} />}
       </nav>
       {known && (

@@ -1,34 +1,39 @@
 import { useMutation } from '@tanstack/react-query';
-import type { ReactNode } from 'react';
+import type { ComponentProps, MouseEvent, ReactNode } from 'react';
 
 import { Failed } from '../../parts/Why';
+import { Icon, type IconName } from './Icon';
 
-interface Props {
+interface Look {
   title: string;
-  act: () => Promise<unknown>;
+  icon?: IconName;
   className?: string;
   disabled?: boolean;
+  /** The state of a toggle. */
+  pressed?: boolean;
   /** As `Alt+T`. */
   shortcut?: string;
 }
 
-/** A button that sends one command and shows its failure. It is not repeated: a late transfer would surprise the agent. */
-export function Command({ title, act, className = '', disabled = false, shortcut }: Props): ReactNode {
-  const sending = useMutation({ mutationFn: act });
+/** A button with an icon and its shortcut. */
+export function Control(props: Look & Pick<ComponentProps<'button'>, 'onClick' | 'ref' | 'aria-disabled'>): ReactNode {
+  const { title, icon, pressed, shortcut, ...rest } = props;
+  return (
+    <button type="button" aria-pressed={pressed} {...shortcutProps(shortcut)} {...rest}>
+      {icon && <Icon of={icon} />}
+      {title}
+      {shortcut && <kbd aria-hidden="true">{shortcut.replace('+', ' ')}</kbd>}
+    </button>
+  );
+}
+
+/** A control that sends one command and shows its failure. It is not repeated: a late transfer would surprise the agent. */
+export function Command({ act, ...look }: Look & { act: (event: MouseEvent) => unknown }): ReactNode {
+  const sending = useMutation({ mutationFn: async (event: MouseEvent) => act(event) });
   return (
     <>
-      <button
-        type="button"
-        className={className}
-        disabled={disabled}
-        // A disabled button would lose the focus.
-        aria-disabled={sending.isPending}
-        {...shortcutProps(shortcut)}
-        onClick={() => sending.isPending || sending.mutate()}
-      >
-        {title}
-        <Hint of={shortcut} />
-      </button>
+      {/* A disabled button would lose the focus. */}
+      <Control {...look} aria-disabled={sending.isPending} onClick={(it) => sending.isPending || sending.mutate(it)} />
       <Failed of={sending} />
     </>
   );
@@ -38,7 +43,3 @@ export const shortcutProps = (shortcut: string | undefined) => ({
   'data-key': shortcut,
   'aria-keyshortcuts': shortcut,
 });
-
-export function Hint({ of }: { of: string | undefined }): ReactNode {
-  return of && <kbd aria-hidden="true">{of.replace('+', ' ')}</kbd>;
-}

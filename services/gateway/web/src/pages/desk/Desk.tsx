@@ -1,25 +1,27 @@
 import './desk.css';
 
 import { useNavigate, useSearch } from '@tanstack/react-router';
-import { useState, type ReactNode } from 'react';
+import type { ReactNode } from 'react';
 
 import { useAgent, type Slot } from '../../api/desk/desk';
 import { useNames } from '../../api/names';
-import { useAgents, type Agent } from '../../api/operator';
+import { useAgents } from '../../api/operator';
 import { Missing } from '../../app/routes/Missing';
 import { may, useMay, useSession } from '../../app/session';
 import { useTitle } from '../../app/title';
 import { useFormats, useText } from '../../i18n/text';
 import { Late } from '../../parts/Late';
 import { Why } from '../../parts/Why';
-import { isVoice, liveCall, slotState, stateOf, takesCalls } from '../staff/activity';
+import { isVoice, slotState } from '../staff/activity';
 import { useSlotStatus } from '../staff/AgentState';
-import { CallBar } from '../staff/CallBar';
-import { Shortcuts } from '../staff/Shortcuts';
-import { Presence } from './Presence';
+import { CallBar } from './call/CallBar';
+import { InternalCall } from './call/InternalCall';
+import { useLine } from './call/line';
+import { Work } from './contact/Work';
+import { Idle } from './Idle';
+import { Rail } from './rail/Rail';
+import { useTabState } from './tabState';
 import { UnsavedEdits } from './UnsavedEdits';
-import { Work } from './Work';
-import { WorkList } from './WorkList';
 
 /** Where an agent works. Supervisors can open any agent's desk. */
 export function Desk(): ReactNode {
@@ -38,7 +40,8 @@ function AgentDesk({ agentId }: { agentId: string }): ReactNode {
   const { agent, all, error, heardAt } = useAgent(agentId, useMay('supervise'));
   // Calls come first.
   const slots = agent?.slots.toSorted((one, other) => Number(isVoice(other)) - Number(isVoice(one))) ?? [];
-  const call = agent && liveCall(agent);
+  const line = useLine(agent);
+  const call = line?.slot;
   const [open, choose] = useOpenSlot(slots, call);
   const offered = slots.find((it) => slotState(it) === 'ringing');
   useTitle(offered ? `${status(offered)}: ${name(offered.companyId)}` : t('nav.desk'));
@@ -53,49 +56,25 @@ function AgentDesk({ agentId }: { agentId: string }): ReactNode {
   }
   return (
     <main id="main" className="workplace desk">
-      <div className="pane rail">
-        <Presence agent={agent} outdated={Boolean(error)} />
-        <WorkList agent={agent} slots={slots} open={open} choose={choose} />
-        <div className="rail-end small">
-          <b>{name(agentId)}</b>
-          {takesCalls(agent) && !error && (
-            <p className={agent.reachable ? 'quiet' : 'missed'}>
-              {t(agent.reachable ? 'desk.phoneReady' : 'desk.noPhone')}
-            </p>
-          )}
-          <Shortcuts
-            of={[
-              ['Alt A', 'desk.take'],
-              ['Alt T', 'transfer.open'],
-              ['Alt C', 'transfer.conference'],
-              ['Alt R', 'shortcuts.recording'],
-              ['Alt N', 'desk.note'],
-              ['Alt W', 'shortcuts.finish'],
-              ['Alt 1…9', 'shortcuts.work'],
-              ['Esc', 'panel.close'],
-            ]}
-          />
-        </div>
-      </div>
+      <Rail agent={agent} slots={slots} open={open} choose={choose} outdated={Boolean(error)} />
       <div className="desk-main">
         {Boolean(error) && (
           <p className="desk-notice missed" role="status">
-            {t('floor.noDataSince', { time: clock(heardAt) })} (<Why of={error} />)
+            {t('desk.noDataSince', { time: clock(heardAt) })} (<Why of={error} />)
           </p>
         )}
-        {call && call !== open && (
-          <CallBar slot={call} outdated={Boolean(error)}>
-            <button type="button" className="small" onClick={() => choose(call)}>
-              {t('desk.backToCall')}
-            </button>
+        {line && open && call !== open && (
+          <CallBar of={line}>
+            {call && (
+              <button type="button" className="link" onClick={() => choose(call)}>
+                {t('desk.backToCall')}
+              </button>
+            )}
           </CallBar>
         )}
         <UnsavedEdits agent={agent} />
-        {open ? (
-          <Work key={open.offerId} agentId={agentId} slot={open} />
-        ) : (
-          <Idle agent={agent} outdated={Boolean(error)} />
-        )}
+        {open && <Work key={open.offerId} agentId={agentId} slot={open} line={call === open ? line : undefined} />}
+        {!open && (line ? <InternalCall of={line} /> : <Idle agent={agent} outdated={Boolean(error)} />)}
       </div>
     </main>
   );
@@ -103,23 +82,12 @@ function AgentDesk({ agentId }: { agentId: string }): ReactNode {
 
 /** The open work item. A new call opens by itself; any other new contact waits in the list. */
 function useOpenSlot(slots: Slot[], call: Slot | undefined): [Slot | undefined, (slot: Slot) => void] {
-  const [chosen, setChosen] = useState({ offerId: '', lastCall: '' });
+  const [chosen, setChosen] = useTabState('work', { offerId: '', lastCall: '' });
   const newCall = call && call.offerId !== chosen.lastCall ? call : undefined;
   const open = newCall ?? slots.find((it) => it.offerId === chosen.offerId) ?? slots[0];
   const choose = ({ offerId }: Slot) => setChosen({ offerId, lastCall: call?.offerId ?? '' });
   if (open && (newCall || open.offerId !== chosen.offerId)) choose(open);
   return [open, choose];
-}
-
-function Idle({ agent, outdated }: { agent: Agent; outdated: boolean }): ReactNode {
-  const t = useText();
-  const state = agent.lost ? 'lost' : stateOf(agent);
-  return (
-    <div className="pane">
-      <h1>{outdated ? t('desk.reconnecting') : t('desk.idle', { state })}</h1>
-      {!outdated && <p className="lead quiet">{t('desk.idleHelp', { state })}</p>}
-    </div>
-  );
 }
 
 function Choose(): ReactNode {

@@ -5,7 +5,7 @@ import type { ReactNode } from 'react';
 import type { Slot } from '../../api/desk/desk';
 import type { Agent } from '../../api/operator';
 import { useText } from '../../i18n/text';
-import { liveCall, slotState, STATE_NAMES, stateOf, type State } from './activity';
+import { INTERNAL_CALL, liveCall, slotState, STATE_NAMES, stateOf, type State } from './activity';
 
 export function StateMark({ of }: { of: State }): ReactNode {
   return <i className={`state-mark state-${of}`} />;
@@ -16,6 +16,7 @@ export function useStateName(): (agent: Agent) => string {
   const t = useText();
   return (agent) => {
     const state = stateOf(agent);
+    if (agent.reason === INTERNAL_CALL) return t('agent.internalCall');
     if (state === 'break') return agent.reason ? t('agent.breakFor', { reason: agent.reason }) : t('agent.notReady');
     if (state === 'talking' && liveCall(agent)) return t('agent.onCall');
     if (state === 'ringing' && !liveCall(agent)) return t('agent.offered');

@@ -10,8 +10,20 @@ export function shortcutOf(event: Pick<KeyboardEvent, 'code' | 'altKey' | 'shift
   return [...held.filter(Boolean), event.code.replace(/^(Key|Digit)/, '')].join('+');
 }
 
+/** Moves the focus to the next or the previous pane. */
+function nextPane(step: number): void {
+  const panes = [...document.querySelectorAll<HTMLElement>('.pane')];
+  const pane = panes.at((panes.findIndex((it) => it.contains(document.activeElement)) + step) % panes.length);
+  if (pane && !pane.hasAttribute('tabindex')) pane.tabIndex = -1;
+  pane?.focus();
+}
+
 function activate(event: KeyboardEvent): void {
-  if (event.repeat || document.querySelector('[role=dialog], :popover-open')) return;
+  if (event.repeat || event.defaultPrevented || document.querySelector('[role=dialog], :popover-open')) return;
+  if (event.code === 'F6' && document.querySelector('.pane')) {
+    event.preventDefault();
+    return nextPane(event.shiftKey ? -1 : 1);
+  }
   if (typing(event) && !event.altKey && event.code !== 'Escape') return;
   const target = document.querySelector<HTMLElement>(`[data-key="${shortcutOf(event)}"]:not(:disabled)`);
   if (!target) return;
@@ -20,16 +32,22 @@ function activate(event: KeyboardEvent): void {
   else target.click();
 }
 
+/** Makes the shortcuts work. Several components of a page may ask for that. */
+export function useShortcuts(): void {
+  useEffect(() => {
+    const listener = (event: KeyboardEvent) => activate(event);
+    document.addEventListener('keydown', listener);
+    return () => document.removeEventListener('keydown', listener);
+  }, []);
+}
+
 /**
  * Makes the page's shortcuts work, and lists them. A shortcut activates the control whose `data-key` names it, so it is
  * available exactly when the control is.
  */
 export function Shortcuts({ of }: { of: [keys: string, meaning: MessageId][] }): ReactNode {
   const t = useText();
-  useEffect(() => {
-    document.addEventListener('keydown', activate);
-    return () => document.removeEventListener('keydown', activate);
-  }, []);
+  useShortcuts();
   return (
     <>
       <button type="button" className="link small" popoverTarget="shortcuts" data-key="Shift+Slash">

@@ -29,6 +29,9 @@ const OF_ACTIVITY = {
   AGENT_ACTIVITY_ON_HOLD: 'hold',
 } as const satisfies Record<Agent['activity'], State>;
 
+/** The reason for which agents are not ready while they call each other. */
+export const INTERNAL_CALL = 'internal_call';
+
 /** The API uses the zero value of `Channel` for voice. */
 export const isVoice = ({ channel }: Pick<Slot, 'channel'>): boolean => channel === 'CHANNEL_UNSPECIFIED';
 

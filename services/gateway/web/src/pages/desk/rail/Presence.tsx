@@ -1,18 +1,20 @@
 import { useMutation } from '@tanstack/react-query';
 import { useRef, type ReactNode } from 'react';
 
-import { desk, draftOwner, drafts } from '../../api/desk/desk';
-import { useBreakReasons } from '../../api/desk/directory';
-import type { Agent } from '../../api/operator';
-import { passing } from '../../api/problem';
-import { takeSeat } from '../../app/agent/seat';
-import { Text, useFormats, useText } from '../../i18n/text';
-import { Action } from '../../parts/Action';
-import { Since } from '../../parts/Since';
-import { Why } from '../../parts/Why';
-import type { State } from '../staff/activity';
-import { AgentState, StateMark } from '../staff/AgentState';
-import { BreakFields, breakIn } from '../staff/BreakFields';
+import { desk, draftOwner, drafts } from '../../../api/desk/desk';
+import { useBreakReasons } from '../../../api/desk/directory';
+import type { Agent } from '../../../api/operator';
+import { passing } from '../../../api/problem';
+import { takeSeat } from '../../../app/agent/seat';
+import { Text, useFormats, useText } from '../../../i18n/text';
+import { Action } from '../../../parts/Action';
+import { Since } from '../../../parts/Since';
+import { Why } from '../../../parts/Why';
+import { usePhone } from '../../../phone';
+import type { State } from '../../staff/activity';
+import { AgentState, StateMark } from '../../staff/AgentState';
+import { BreakFields, breakIn } from '../../staff/BreakFields';
+import { shortcutProps } from '../Command';
 
 const RETRY_MS = 2000;
 
@@ -26,6 +28,7 @@ export function Presence({ agent, outdated }: { agent: Agent; outdated: boolean 
   const t = useText();
   const { clock } = useFormats();
   const reasons = useBreakReasons() ?? [];
+  const phone = usePhone();
   const latest = useRef<Choice>(null);
   // A choice is repeated while agent-state is away, until a newer one replaces it.
   const choosing = useMutation({
@@ -37,10 +40,10 @@ export function Presence({ agent, outdated }: { agent: Agent; outdated: boolean 
   const onBreak = agent.activity === 'AGENT_ACTIVITY_NOT_READY';
   const leaving = next?.presence === 'PRESENCE_WANTED_SIGNED_OUT';
   const reason = onBreak ? agent.reason : leaving ? undefined : next?.reason;
-  const button = (mark: State, title: string, pressed: boolean | undefined, send: Choice['send']) => {
+  const button = (mark: State, title: string, pressed: boolean | undefined, send: Choice['send'], key?: string) => {
     const choose = () => choosing.mutate((latest.current = { title, send }));
     return (
-      <button key={`${mark} ${title}`} type="button" aria-pressed={pressed} onClick={choose}>
+      <button key={`${mark} ${title}`} type="button" aria-pressed={pressed} {...shortcutProps(key)} onClick={choose}>
         <StateMark of={mark} />
         <span>{title}</span>
       </button>
@@ -48,6 +51,7 @@ export function Presence({ agent, outdated }: { agent: Agent; outdated: boolean 
   };
   const signIn = () => {
     takeSeat(agentId);
+    phone.resume();
     return desk.signIn(agentId);
   };
   const signOut = async () => {
@@ -75,7 +79,13 @@ export function Presence({ agent, outdated }: { agent: Agent; outdated: boolean 
       <div className="states">
         {agent.sessionId ? (
           <>
-            {button('available', t('agent.available'), !onBreak && !next && !agent.lost, () => desk.ready(agentId))}
+            {button(
+              'available',
+              t('agent.available'),
+              !onBreak && !next && !agent.lost,
+              () => desk.ready(agentId),
+              'Alt+G',
+            )}
             {reasons.map((it) =>
               button('break', it.reason, it.reason === reason, () => desk.pause(agentId, it.reason, '0')),
             )}
@@ -85,7 +95,7 @@ export function Presence({ agent, outdated }: { agent: Agent; outdated: boolean 
             {button('out', t('desk.signOut'), leaving, signOut)}
           </>
         ) : (
-          button('available', t('desk.signIn'), undefined, signIn)
+          button('available', t('desk.signIn'), undefined, signIn, 'Alt+G')
         )}
       </div>
       {next && !leaving && <p className="small quiet">{t('desk.thenBreak', { reason: next.reason })}</p>}

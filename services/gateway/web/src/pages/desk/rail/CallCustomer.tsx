@@ -1,19 +1,22 @@
 import { useQuery } from '@tanstack/react-query';
 import { useState, type ReactNode } from 'react';
 
-import { callQueuesQuery, desk } from '../../api/desk/desk';
-import { useNames } from '../../api/names';
-import { useText } from '../../i18n/text';
-import { Action } from '../../parts/Action';
+import { callQueuesQuery, desk } from '../../../api/desk/desk';
+import { useNames } from '../../../api/names';
+import { useText } from '../../../i18n/text';
+import { Action } from '../../../parts/Action';
+import { usePhone } from '../../../phone';
 
 /** Calls a customer through the agent's phone. It is not there when the operator lets agents call no number. */
 export function CallCustomer({ agentId }: { agentId: string }): ReactNode {
   const t = useText();
+  const { prepareCall } = usePhone();
   const queues = useQuery(callQueuesQuery(agentId)).data?.queueIds ?? [];
   if (queues.length === 0) return null;
-  const act = (fields: FormData) => {
+  const act = async (fields: FormData) => {
     const text = (name: string) => String(fields.get(name) ?? '').trim();
     const about = { subject: text('subject'), reference: text('reference') };
+    await prepareCall();
     return desk.call(agentId, { toNumber: text('number'), queueId: text('queue'), ...about });
   };
   return (

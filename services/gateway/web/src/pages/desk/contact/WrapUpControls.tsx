@@ -1,10 +1,10 @@
 import type { ReactNode } from 'react';
 
-import { desk, draftOwner, useDrafts, type Slot } from '../../api/desk/desk';
-import { useNow } from '../../app/now';
-import { duration } from '../../format/duration';
-import { useText } from '../../i18n/text';
-import { Command } from './Command';
+import { desk, draftOwner, useDrafts, type Slot } from '../../../api/desk/desk';
+import { useNow } from '../../../app/now';
+import { duration } from '../../../format/duration';
+import { useText } from '../../../i18n/text';
+import { Command } from '../Command';
 
 const EXTENSION_MS = 30_000;
 

@@ -1,8 +1,8 @@
 import type { ReactNode } from 'react';
 
-import type { Note } from '../../api/desk/desk';
-import { useNames } from '../../api/names';
-import { useFormats } from '../../i18n/text';
+import type { Note } from '../../../api/desk/desk';
+import { useNames } from '../../../api/names';
+import { useFormats } from '../../../i18n/text';
 
 /** What agents wrote down, in the order of time. */
 export function Notes({ of }: { of: Note[] }): ReactNode {

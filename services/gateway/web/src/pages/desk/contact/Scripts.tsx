@@ -1,8 +1,8 @@
 import { Children, type ReactNode } from 'react';
 
-import type { AtDesk } from '../../api/desk/desk';
-import { useText } from '../../i18n/text';
-import { blocksOf, type Block, type Piece } from '../../report/contacts/script';
+import type { AtDesk } from '../../../api/desk/desk';
+import { useText } from '../../../i18n/text';
+import { blocksOf, type Block, type Piece } from '../../../report/contacts/script';
 
 /** What to say and ask, as the client wants it. The first is open. */
 export function Scripts({ of }: { of: AtDesk['scripts'] }): ReactNode {

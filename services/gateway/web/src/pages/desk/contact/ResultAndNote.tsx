@@ -1,10 +1,10 @@
 import { useEffect, useMemo, type ReactNode } from 'react';
 
-import { draftOwner, useDrafts, type AtDesk, type Slot } from '../../api/desk/desk';
-import { RETRY_MS, type DraftView } from '../../api/desk/wrapUpDrafts';
-import { Text, useFormats, useText } from '../../i18n/text';
-import { Why } from '../../parts/Why';
-import { shortcutProps } from './Command';
+import { draftOwner, useDrafts, type AtDesk, type Slot } from '../../../api/desk/desk';
+import { RETRY_MS, type DraftView } from '../../../api/desk/wrapUpDrafts';
+import { Text, useFormats, useText } from '../../../i18n/text';
+import { Why } from '../../../parts/Why';
+import { shortcutProps } from '../Command';
 import { PromiseCallback } from './PromiseCallback';
 
 /** The wrap-up code and the note. Both are saved as they are entered. */

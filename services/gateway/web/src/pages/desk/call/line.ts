@@ -1,0 +1,59 @@
+import { callControl, useCall, type Call } from '../../../api/desk/call';
+import { draftOwner, drafts, type Slot } from '../../../api/desk/desk';
+import type { Agent } from '../../../api/operator';
+import { useSeatedAgents } from '../../../app/agent/seat';
+import { useSession } from '../../../app/session';
+import { useText } from '../../../i18n/text';
+import { usePhone } from '../../../phone';
+import { INTERNAL_CALL, liveCall, slotState } from '../../staff/activity';
+import { useSlotStatus } from '../../staff/AgentState';
+
+/** A command that ends the agent's part waits at most this long for the result and the note to be saved. */
+const SAVE_MS_MAX = 1500;
+
+/** An agent's present call, from agent-state, the media node and the browser phone. */
+export interface Line {
+  agentId: string;
+  /** Absent for a call between colleagues. */
+  slot: Slot | undefined;
+  /** Absent until the media node has answered. */
+  call: Call | undefined;
+  /** Why `call` may be outdated. */
+  error: unknown;
+  ringing: boolean;
+  control: ReturnType<typeof callControl>;
+  /** The phone of this tab, if the call is on it. */
+  browserPhone: ReturnType<typeof usePhone> | undefined;
+}
+
+export function useLine(agent: Agent | undefined): Line | undefined {
+  const agentId = agent?.agentId ?? '';
+  const phone = usePhone();
+  const browserPhone = useSeatedAgents(useSession())[0] === agentId && phone.call ? phone : undefined;
+  const slot = agent && liveCall(agent);
+  const view = useCall(agentId, Boolean(slot ?? browserPhone) || agent?.reason === INTERNAL_CALL);
+  const call = (slot ? view.call?.contactId === slot.contactId : view.call?.internal) ? view.call : undefined;
+  const contactId = (slot ?? call)?.contactId;
+  if (!contactId) return undefined;
+  const ringing = call ? call.phase === 'CALL_PHASE_RINGING' : slot !== undefined && slotState(slot) === 'ringing';
+  return { agentId, slot, call, error: view.error, ringing, control: callControl(agentId, contactId), browserPhone };
+}
+
+/** Saves result and note before the agent leaves the call. What is late stays a draft: the caller does not wait for it. */
+export async function saveDraft({ agentId, slot }: Line, how: 'sync' | 'publishNote' = 'sync'): Promise<void> {
+  if (!slot) return;
+  const saved = Promise.allSettled([drafts[how](draftOwner(agentId, slot))]);
+  await Promise.race([saved, new Promise((resolve) => setTimeout(resolve, SAVE_MS_MAX))]);
+}
+
+/** Where the call stands, as “Caller on hold”. */
+export function useLineStatus({ call, slot, ringing }: Line): string {
+  const t = useText();
+  const status = useSlotStatus();
+  if (call?.phase === 'CALL_PHASE_RECONNECTING') return t('control.reconnecting');
+  if (call?.phase === 'CALL_PHASE_DIALING') return t('control.dialling');
+  if (call?.held && !call.consultation) return t('control.held');
+  if (call?.heldByCaller) return t('control.heldByCaller');
+  if (slot && (ringing || !call)) return status(slot);
+  return t('desk.status', { state: ringing ? 'ringing' : 'talking', channel: '' });
+}

@@ -1,0 +1,55 @@
+import type { ReactNode } from 'react';
+
+import type { AtDesk, Past } from '../../../api/desk/desk';
+import { useNames } from '../../../api/names';
+import { duration } from '../../../format/duration';
+import { useFormats, useText } from '../../../i18n/text';
+import { outcomeId } from '../../../report/contacts/outcome';
+import { channelIcon, Icon } from '../Icon';
+
+/** The last contacts of the same customer with this client, with what was written down. */
+export function History({ of, codes }: { of: Past[]; codes: AtDesk['wrapUpCodes'] }): ReactNode {
+  const t = useText();
+  return (
+    <section aria-label={t('desk.before')}>
+      <h3>{t('desk.before')}</h3>
+      {of.length === 0 && <p className="quiet">{t('desk.first')}</p>}
+      <ul className="history">
+        {of.map((it) => (
+          <PastContact key={it.contact?.contactId} of={it} codes={codes} />
+        ))}
+      </ul>
+    </section>
+  );
+}
+
+function PastContact({
+  of: { contact, wrapUpCode, notes },
+  codes,
+}: {
+  of: Past;
+  codes: AtDesk['wrapUpCodes'];
+}): ReactNode {
+  const name = useNames();
+  const t = useText();
+  const { dayTime } = useFormats();
+  if (!contact) return null;
+  const result = codes.find((it) => it.code === wrapUpCode)?.meaning || wrapUpCode;
+  const talkedMs = Number(contact.talkedMs);
+  const details = [name(contact.agentId), name(contact.queueId), talkedMs > 0 && duration(talkedMs)];
+  return (
+    <li className="desk-row">
+      <Icon of={contact.origin === 'callback' ? 'clock' : channelIcon(contact.channel)} />
+      <span className="sentence">
+        {result || t(outcomeId(contact), { waited: duration(Number(contact.waitedMs)) })}
+      </span>
+      <span className="small quiet">{dayTime(contact.arrivedAtMs)}</span>
+      <span className="small quiet">{details.filter(Boolean).join(' · ')}</span>
+      {notes.map((it) => (
+        <span key={`${it.notedAtMs} ${it.text}`} className="small said">
+          {it.text}
+        </span>
+      ))}
+    </li>
+  );
+}

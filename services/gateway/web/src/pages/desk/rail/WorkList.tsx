@@ -1,0 +1,96 @@
+import { useQuery } from '@tanstack/react-query';
+import { Link } from '@tanstack/react-router';
+import type { ReactNode } from 'react';
+
+import { agentCallbacksQuery } from '../../../api/desk/day';
+import { atDeskQuery, type Slot } from '../../../api/desk/desk';
+import { useNames } from '../../../api/names';
+import type { Agent } from '../../../api/operator';
+import { useNow } from '../../../app/now';
+import { phone } from '../../../format/names';
+import { useFormats, useText } from '../../../i18n/text';
+import { Late } from '../../../parts/Late';
+import { Since } from '../../../parts/Since';
+import { isConnected, slotState } from '../../staff/activity';
+import { useSlotStatus } from '../../staff/AgentState';
+import { shortcutProps } from '../Command';
+import { channelIcon, Icon } from '../Icon';
+import { CallCustomer } from './CallCustomer';
+
+/** My day lists all of them. */
+const CALLBACK_COUNT_MAX = 2;
+
+interface Props {
+  agent: Agent;
+  slots: Slot[];
+  open: Slot | undefined;
+  choose: (slot: Slot) => void;
+}
+
+/** The agent's contacts, and the callbacks that are due next. */
+export function WorkList({ agent: { agentId, sessionId }, slots, open, choose }: Props): ReactNode {
+  const t = useText();
+  const name = useNames();
+  const { time, day, dayTime } = useFormats();
+  const today = day(useNow(60_000));
+  const read = useQuery(agentCallbacksQuery(agentId));
+  const callbacks = read.data?.callbacks.filter(
+    (it) => !slots.some((slot) => slot.contactId === it.contact?.contactId),
+  );
+  return (
+    <section className="work-list" aria-label={t('desk.myWork')}>
+      <div className="spread">
+        <b>{t('desk.myWork')}</b>
+        {sessionId && <CallCustomer agentId={agentId} />}
+      </div>
+      <ul>
+        {slots.map((slot, index) => (
+          <li key={slot.offerId}>
+            <button
+              type="button"
+              className="desk-row"
+              aria-current={slot === open}
+              {...shortcutProps(index < 9 ? `Alt+${index + 1}` : undefined)}
+              onClick={() => choose(slot)}
+            >
+              <Summary agentId={agentId} slot={slot} />
+            </button>
+          </li>
+        ))}
+        {callbacks?.slice(0, CALLBACK_COUNT_MAX).map(({ contact, dueAtMs }) => (
+          <li key={contact?.contactId}>
+            <Link to="/my-day" search={{ agent: agentId }} className="desk-row">
+              <Icon of="clock" />
+              <b className="cut">{phone(contact?.caller ?? '')}</b>
+              <span className="small">{day(dueAtMs) === today ? time(dueAtMs) : dayTime(dueAtMs)}</span>
+              <span className="cut small quiet">
+                {name(contact?.companyId ?? '')} · {t('myDay.callback')}
+              </span>
+              <span className="cut small">{contact?.about?.subject}</span>
+            </Link>
+          </li>
+        ))}
+      </ul>
+      <Late of={read} />
+    </section>
+  );
+}
+
+function Summary({ agentId, slot }: { agentId: string; slot: Slot }): ReactNode {
+  const name = useNames();
+  const status = useSlotStatus();
+  const { data } = useQuery(atDeskQuery(agentId, slot.contactId));
+  const client = data?.companyName || name(slot.companyId);
+  const own = data?.contact?.agentSegments.findLast((it) => it.agentId === agentId);
+  return (
+    <>
+      <Icon of={channelIcon(slot.channel)} />
+      <b className="cut">{phone(data?.contact?.caller ?? '') || data?.contact?.about?.subject || client}</b>
+      <span className="small">{own && isConnected(slot) && <Since at={own.beganAtMs} />}</span>
+      <span className="cut small quiet">
+        {client} · {data?.queueName || name(slot.queueId)}
+      </span>
+      <span className={slotState(slot) === 'ringing' ? 'cut small missed' : 'cut small'}>{status(slot)}</span>
+    </>
+  );
+}
