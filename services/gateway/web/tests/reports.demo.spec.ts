@@ -89,8 +89,10 @@ test('a report by agent has the agents’ names, and an earlier state says what 
   const day = `${invoice.month}-15`;
   await page.goto(`/cmp_aurora/reports?from=${day}&to=${day}`);
   await page.getByText(/Published on .*, revision \d/).waitFor();
-  const asOf = page.getByLabel('As known on');
-  await asOf.fill((await asOf.getAttribute('max')) ?? '');
+  await page.getByRole('group', { name: 'As known on' }).getByRole('spinbutton').first().click();
+  await page.keyboard.type(
+    new Intl.DateTimeFormat('en-GB', { timeZone: 'Europe/Berlin' }).format().replaceAll('/', ''),
+  );
   await page.getByText('These figures still stand.').waitFor();
   const offered = number((await report(cluster, day)).total?.enteredCount);
   await expect(page.getByRole('row', { name: `Offered ${offered} ${offered}` })).toBeVisible();

@@ -1,7 +1,7 @@
 import './dateRange.css';
 
-import type { DateValue } from '@internationalized/date';
-import type { ReactNode } from 'react';
+import type { CalendarDate, DateValue } from '@internationalized/date';
+import { useState, type ReactNode } from 'react';
 import {
   DateField as Field,
   DateInput,
@@ -11,6 +11,7 @@ import {
   type DateFieldProps,
 } from 'react-aria-components';
 
+import { dateOf } from '../format/time';
 import { useFormats } from '../i18n/text';
 
 /** A date, or a date and time, in the order of the portal's language. The browser's own field follows the browser's. */
@@ -26,4 +27,26 @@ export function DateField<T extends DateValue>({ label, ...props }: DateFieldPro
       </Field>
     </I18nProvider>
   );
+}
+
+interface DayProps extends Pick<DateFieldProps<DateValue>, 'name' | 'isRequired' | 'isReadOnly'> {
+  label: string;
+  /** Days are written as `2026-12-31`. */
+  defaultValue?: string | undefined;
+  /** Replaces what the field shows whenever it changes. */
+  value?: string;
+  max?: string;
+  /** Called for each whole day that is typed, and with `undefined` when the field is cleared. */
+  onChange?: (day: string | undefined) => void;
+}
+
+export function DayField({ defaultValue, value, max, onChange, ...props }: DayProps): ReactNode {
+  const [typed, setTyped] = useState({ over: value, day: dateOf(value ?? defaultValue) });
+  const change = (day: CalendarDate | null) => {
+    setTyped({ over: value, day });
+    // A year passes through 2, 20 and 202 while it is typed.
+    if (!day || day.year >= 1000) onChange?.(day?.toString());
+  };
+  if (typed.over !== value) setTyped({ over: value, day: dateOf(value) });
+  return <DateField {...props} value={typed.day} maxValue={dateOf(max)} onChange={change} />;
 }

@@ -10,6 +10,7 @@ import { dayOf } from '../../format/time';
 import { useFormats, useText } from '../../i18n/text';
 import { Action } from '../../parts/Action';
 import { Amount, amountIn } from '../../parts/Amount';
+import { DayField } from '../../parts/DateField';
 import { Late } from '../../parts/Late';
 import { Refusal } from '../../parts/Why';
 
@@ -123,10 +124,7 @@ export function MarkPaid({ of }: { of: Issued }): ReactNode {
       }
       signed={false}
     >
-      <label>
-        {t('billing.paidOn')}
-        <input name="day" type="date" required max={today} defaultValue={today} />
-      </label>
+      <DayField label={t('billing.paidOn')} name="day" isRequired max={today} defaultValue={today} />
       <label>
         {t('billing.reference')}
         <input name="reference" maxLength={100} autoComplete="off" />

@@ -16,16 +16,22 @@ import { Late } from '../../parts/Late';
 import { MarginDays } from './MarginDays';
 import { Suspended } from './Suspended';
 
+const MONTH_COUNT = 36;
+
 /** What a client brings and costs in a month, day by day, and its work that is not charged yet. */
 export function Margin(): ReactNode {
   const t = useText();
-  const { zone } = useFormats();
+  const { zone, month } = useFormats();
   const { companies } = useSession();
   const search = useSearch({ from: '/administrator/margin' });
   const navigate = useNavigate({ from: '/margin' });
   useTitle(t('nav.margin'));
   const company = companies.find((it) => it.companyId === search.client)?.companyId ?? companies[0]?.companyId ?? '';
-  const present = dayOf(useNow(60_000), zone).toString().slice(0, 7);
+  const today = dayOf(useNow(60_000), zone);
+  const present = today.toString().slice(0, 7);
+  const months = Array.from({ length: MONTH_COUNT }, (_, back) =>
+    today.subtract({ months: back }).toString().slice(0, 7),
+  );
   const read = useQuery(marginQuery(company, search.month));
   const change = (next: typeof search) => void navigate({ search: (old) => ({ ...old, ...next }), replace: true });
   if (absent(read.error)) return <Missing />;
@@ -45,12 +51,13 @@ export function Margin(): ReactNode {
         </label>
         <label>
           {t('step.month')}
-          <input
-            type="month"
-            value={search.month ?? present}
-            max={present}
-            onChange={(event) => change({ month: event.target.value || undefined })}
-          />
+          <select value={search.month ?? present} onChange={(event) => change({ month: event.target.value })}>
+            {[...new Set([...months, search.month ?? present])].map((it) => (
+              <option key={it} value={it}>
+                {month(it)}
+              </option>
+            ))}
+          </select>
         </label>
       </div>
       <Late of={read} />

@@ -11,6 +11,7 @@ import { useNow } from '../../../app/now';
 import { useTitle } from '../../../app/title';
 import { dayOf } from '../../../format/time';
 import { useFormats, useText } from '../../../i18n/text';
+import { DayField } from '../../../parts/DateField';
 import { Late } from '../../../parts/Late';
 import { useTermText } from '../../../report/figures/useTermText';
 import { asOfMs } from '../reports/period';
@@ -33,14 +34,7 @@ export function Agreement(): ReactNode {
     <main id="main" className="page agreement">
       <h1>{t('agreement.title')}</h1>
       <div className="controls">
-        <label>
-          {t('agreement.on')}
-          <input
-            type="date"
-            value={on ?? dayOf(now, zone).toString()}
-            onChange={(event) => change(event.target.value || undefined)}
-          />
-        </label>
+        <DayField label={t('agreement.on')} value={on ?? dayOf(now, zone).toString()} onChange={change} />
       </div>
       <section>
         <h2>{t('terms.title')}</h2>

@@ -9,6 +9,7 @@ import { dayOf } from '../../../format/time';
 import { useFormats, useText } from '../../../i18n/text';
 import { Action } from '../../../parts/Action';
 import { FORMATS } from '../../../report/exportText';
+import { DayField } from '../../../parts/DateField';
 import { Words } from './Words';
 
 interface Props {
@@ -38,14 +39,20 @@ export default function ExportList({ company, what, filter, fromMs, toMs }: Prop
   };
   return (
     <Action title={t('exports.list')} effect={t(`exports.of.${what}`)} act={(_, fields) => act(fields)} signed={false}>
-      <label>
-        {t('exports.firstDay')}
-        <input name="from" type="date" required readOnly={fromMs !== null} defaultValue={first.toString()} />
-      </label>
-      <label>
-        {t('exports.lastDay')}
-        <input name="to" type="date" required readOnly={toMs !== null} defaultValue={last.toString()} />
-      </label>
+      <DayField
+        label={t('exports.firstDay')}
+        name="from"
+        isRequired
+        isReadOnly={fromMs !== null}
+        defaultValue={first.toString()}
+      />
+      <DayField
+        label={t('exports.lastDay')}
+        name="to"
+        isRequired
+        isReadOnly={toMs !== null}
+        defaultValue={last.toString()}
+      />
       <Words name="format" title={t('exports.format')} of={FORMATS} />
     </Action>
   );

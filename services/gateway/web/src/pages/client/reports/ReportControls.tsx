@@ -4,6 +4,7 @@ import type { ReactNode } from 'react';
 import { useNamed, useNames } from '../../../api/names';
 import { dayOf } from '../../../format/time';
 import { useFormats, useText } from '../../../i18n/text';
+import { DayField } from '../../../parts/DateField';
 import { DateRange } from '../../../parts/DateRange';
 import { presets, type Period, type ReportSearch } from './period';
 
@@ -78,15 +79,12 @@ export function ReportControls(props: Props): ReactNode {
         </button>
       )}
       {states && (
-        <label>
-          {t('reports.asOf')}
-          <input
-            type="date"
-            value={search.asof ?? ''}
-            max={dayOf(now, zone).toString()}
-            onChange={(event) => change({ asof: event.target.value || undefined })}
-          />
-        </label>
+        <DayField
+          label={t('reports.asOf')}
+          value={search.asof ?? ''}
+          max={dayOf(now, zone).toString()}
+          onChange={(asof) => change({ asof })}
+        />
       )}
       <Link to="/$company/exports" params={{ company }} search={{ from: String(from), to: String(to) }}>
         {t('exports.link')}
