@@ -21,7 +21,7 @@ use crate::surface::Route;
 use crate::upstream::Upstreams;
 
 /// Open without such a field: a calculator, and lists whose every element names its company or agent.
-const UNSCOPED_RPCS: [&str; 3] = ["GetStaffing", "GetFloorFigures", "GetRoster"];
+const UNSCOPED_RPCS: [&str; 4] = ["GetStaffing", "GetAudioQuality", "GetFloorFigures", "GetRoster"];
 const SCOPING_FIELDS: [&str; 6] =
     ["company_id", "queue_id", "queue_ids", "agent_id", "agent_ids", "contact_id"];
 /// The endings of the names of fields with an id that a scope covers or not.
@@ -181,6 +181,8 @@ fn is_covered(scope: &SupervisorScope, element: &DynamicMessage) -> bool {
         |field: &str| Some(text(element, field)).filter(|it| !it.is_empty()).map(|it| scope.covers(&it));
     match element.descriptor().name() {
         "DisplayName" => covers("company_id").or_else(|| covers("id")).unwrap_or(true),
+        // A trunk carries the calls of all companies, and a row names its worst call.
+        "AudioQualityRow" => covers("agent_id") == Some(true) && covers("worst_company_id") != Some(false),
         "ContactRecord" => {
             let segments = element.get_field_by_name("agent_segments");
             let segments = segments.as_ref().and_then(|it| it.as_list()).unwrap_or_default();
@@ -265,6 +267,14 @@ mod tests {
                 json!({"callbacks": [{"contact": aurora}]}),
             ),
             ("reporting.v1.ListTimesheetsResponse", json!({"lines": [anna, bert]}), json!({"lines": [anna]})),
+            (
+                "reporting.v1.GetAudioQualityResponse",
+                json!({
+                    "agents": [anna, bert, {"agentId": "agt_anna", "worstCompanyId": "cmp_boreal"}],
+                    "trunks": [{"trunkId": "trk_main"}],
+                }),
+                json!({"agents": [anna]}),
+            ),
             (
                 "directory.v1.ListNamesResponse",
                 json!({"names": [{"id": "agt_anna"}, {"id": "agt_bert"}, {"id": "cmp_boreal"}, {"id": "tem_early"}]}),
