@@ -84,6 +84,12 @@ const intraday = createRoute({
   validateSearch: values('client', 'add'),
   component: lazyRouteComponent(() => import('../pages/floor/Intraday'), 'Intraday'),
 });
+const audioQuality = createRoute({
+  getParentRoute: () => operator,
+  path: '/audio-quality',
+  validateSearch: values('from', 'to'),
+  component: lazyRouteComponent(() => import('../report/audio/AudioQualityReport'), 'AudioQualityReport'),
+});
 const administrator = createRoute({ getParentRoute: () => root, id: 'administrator', component: Administrator });
 const configuration = createRoute({
   getParentRoute: () => administrator,
@@ -238,8 +244,8 @@ export const router = createRouter({
     home,
     welcome,
     desk,
-    operator.addChildren([floor, wallboard, queue, intraday]),
     myDay,
+    operator.addChildren([floor, wallboard, queue, intraday, audioQuality]),
     administrator.addChildren([configuration, keys, audit, billing, margin]),
     company.addChildren(ofClient),
   ]),

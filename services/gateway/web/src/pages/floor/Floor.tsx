@@ -14,6 +14,7 @@ import { useTitle } from '../../app/title';
 import { useFormats, useText } from '../../i18n/text';
 import { Late } from '../../parts/Late';
 import { LiveAge } from '../../parts/LiveAge';
+import { PoorAudio } from '../../report/audio/PoorAudio';
 import { CHANNELS, translated } from '../../report/contacts/contactWords';
 import { Agents } from './agents/Agents';
 import { Decisions } from './Decisions';
@@ -65,6 +66,7 @@ function Overview(): ReactNode {
         <Late of={failed ? { error: failed.error, dataUpdatedAt: 0 } : names} />
         {away.length > 0 && <p className="late">{t('floor.incomplete', { services: list(away) })}</p>}
         <Decisions alerts={shown} now={now} />
+        <PoorAudio />
       </div>
       <section className="pane" aria-label={t('floor.queues')}>
         <div className="heading">

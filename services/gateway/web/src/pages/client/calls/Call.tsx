@@ -14,6 +14,7 @@ import { duration } from '../../../format/duration';
 import { phone } from '../../../format/names';
 import { useFormats, useText } from '../../../i18n/text';
 import { Late } from '../../../parts/Late';
+import { LegQuality } from '../../../report/audio/LegQuality';
 import { useCaller } from '../../../report/contacts/caller';
 import { CHANNELS, ORIGINS, translated } from '../../../report/contacts/contactWords';
 import { outcomeId } from '../../../report/contacts/outcome';
@@ -28,7 +29,7 @@ export function Call(): ReactNode {
   const t = useText();
   const { company, contact: id } = useParams({ from: '/$company/calls/$contact' });
   const read = useQuery(contactQuery(company, id));
-  const { contact, facts = [] } = read.data ?? {};
+  const { contact, facts = [], legs = [] } = read.data ?? {};
   const charges = useCharges(company, contact, facts);
   useTitle(t('call.title'));
   if (read.error instanceof Problem && read.error.status === 404) return <Missing />;
@@ -45,6 +46,7 @@ export function Call(): ReactNode {
         <>
           <Notes company={company} of={contact} />
           <Segments company={company} of={contact} />
+          <LegQuality company={company} legs={legs} />
           <div className="columns-2">
             <section>
               <h2>{t('call.story')}</h2>
