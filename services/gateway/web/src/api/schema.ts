@@ -22,6 +22,26 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/v1/agents:changeSkills": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Gives agents skills or takes them away, as one revision that counts at once.
+         * @description Gives agents skills or takes them away, as one revision that counts at once.
+         */
+        post: operations["ChangeAgentSkills"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/v1/agents:watch": {
         parameters: {
             query?: never;
@@ -99,8 +119,8 @@ export interface paths {
         get?: never;
         put?: never;
         /**
-         * Extends after-contact work, as far as the queue allows.
-         * @description Extends after-contact work, as far as the queue allows.
+         * Extends wrap-up, as far as the queue allows.
+         * @description Extends wrap-up, as far as the queue allows.
          */
         post: operations["ExtendWrapUp"];
         delete?: never;
@@ -119,8 +139,8 @@ export interface paths {
         get?: never;
         put?: never;
         /**
-         * Ends after-contact work before its deadline.
-         * @description Ends after-contact work before its deadline.
+         * Ends wrap-up before its deadline.
+         * @description Ends wrap-up before its deadline.
          */
         post: operations["FinishWrapUp"];
         delete?: never;
@@ -221,8 +241,8 @@ export interface paths {
         get?: never;
         put?: never;
         /**
-         * The agent writes a note on the contact that it serves, or whose after-contact work it does.
-         * @description The agent writes a note on the contact that it serves, or whose after-contact work it does.
+         * The agent writes a note on the contact that it serves, also in wrap-up.
+         * @description The agent writes a note on the contact that it serves, also in wrap-up.
          */
         post: operations["NoteContact"];
         delete?: never;
@@ -262,9 +282,9 @@ export interface paths {
         get?: never;
         put?: never;
         /**
-         * Saves the wrap-up code and the note that the agent has entered so far, from the answer to the end of after-contact work.
-         * @description Saves the wrap-up code and the note that the agent has entered so far, from the answer to the end of after-contact work.
-         *     When that work ends, in whatever way, the draft becomes the contact's result and a note. From feature level 6 on.
+         * Saves the wrap-up code and the note that the agent has entered so far, from the answer to the end of wrap-up. When
+         * @description Saves the wrap-up code and the note that the agent has entered so far, from the answer to the end of wrap-up. When
+         *     wrap-up ends, in whatever way, the draft becomes the contact's result and a note. From feature level 6 on.
          */
         post: operations["SaveWrapUpDraft"];
         delete?: never;
@@ -308,6 +328,47 @@ export interface paths {
          * @description Ends a session and first releases its live reservations.
          */
         post: operations["SignOut"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/agents/{agent_id}/call": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Returns the state of an agent's live call. NOT_FOUND when the agent has none.
+         * @description Returns the state of an agent's live call. NOT_FOUND when the agent has none.
+         */
+        get: operations["GetCall"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/agents/{agent_id}/call:watch": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Streams the state of an agent's live call: at once, and at each change. The stream ends when the agent has left the
+         * @description Streams the state of an agent's live call: at once, and at each change. The stream ends when the agent has left the
+         *     call. NOT_FOUND when the agent has none.
+         */
+        get: operations["WatchCall"];
+        put?: never;
+        post?: never;
         delete?: never;
         options?: never;
         head?: never;
@@ -399,6 +460,26 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/v1/agents/{agent_id}/listening": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Returns the call that a supervisor listens to. NOT_FOUND when there is none.
+         * @description Returns the call that a supervisor listens to. NOT_FOUND when there is none.
+         */
+        get: operations["GetListening"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/v1/agents/{agent_id}/queues": {
         parameters: {
             query?: never;
@@ -451,6 +532,26 @@ export interface paths {
          * @description Returns the saved draft, as the leader has it.
          */
         get: operations["GetWrapUpDraft"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/audio-quality": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Reports packet loss, jitter, round-trip time and estimated MOS by agent and by trunk.
+         * @description Reports packet loss, jitter, round-trip time and estimated MOS by agent and by trunk.
+         */
+        get: operations["GetAudioQuality"];
         put?: never;
         post?: never;
         delete?: never;
@@ -599,6 +700,26 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/v1/billing/{company_id}/invoices/{invoice_id}:markPaid": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Marks an invoice as paid, or as unpaid again.
+         * @description Marks an invoice as paid, or as unpaid again.
+         */
+        post: operations["MarkInvoicePaid"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/v1/billing/{company_id}/suspended/{item_id}:release": {
         parameters: {
             query?: never;
@@ -613,6 +734,26 @@ export interface paths {
          * @description Releases a suspended piece of work: it is charged for the time that the operator says, or free.
          */
         post: operations["ReleaseWork"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/billing/overview": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Returns the invoices, outstanding amounts and open disputes of all companies.
+         * @description Returns the invoices, outstanding amounts and open disputes of all companies.
+         */
+        get: operations["GetBillingOverview"];
+        put?: never;
+        post?: never;
         delete?: never;
         options?: never;
         head?: never;
@@ -651,6 +792,26 @@ export interface paths {
          * @description Lists work that costs nothing because its company had no contract.
          */
         get: operations["ListUnpricedWork"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/companies/{company_id}/abandoned": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Lists the contacts that were abandoned in the last hour, and whether the same caller has been served since.
+         * @description Lists the contacts that were abandoned in the last hour, and whether the same caller has been served since.
+         */
+        get: operations["ListAbandonedContacts"];
         put?: never;
         post?: never;
         delete?: never;
@@ -717,8 +878,8 @@ export interface paths {
         get: operations["ListContacts"];
         put?: never;
         /**
-         * Opens a written contact: a chat, an e-mail or a task, by the channel of its queue.
-         * @description Opens a written contact: a chat, an e-mail or a task, by the channel of its queue.
+         * Opens a digital contact: a chat, an e-mail or a task, by the channel of its queue.
+         * @description Opens a digital contact: a chat, an e-mail or a task, by the channel of its queue.
          */
         post: operations["OpenContact"];
         delete?: never;
@@ -757,9 +918,8 @@ export interface paths {
         get?: never;
         put?: never;
         /**
-         * Ends a written contact, or cancels a promised callback.
-         * @description Ends a written contact, or cancels a promised callback.
-         *     It does not end calls: their callers hang up.
+         * Ends a digital contact, or cancels a promised callback. It does not end calls: their callers hang up.
+         * @description Ends a digital contact, or cancels a promised callback. It does not end calls: their callers hang up.
          */
         post: operations["CloseContact"];
         delete?: never;
@@ -971,6 +1131,26 @@ export interface paths {
          * @description Lists the 15-minute cells (UTC) of a company's queues.
          */
         get: operations["ListIntervals"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/companies/{company_id}/intraday": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Returns a day by quarter-hour: contacts forecast and offered, service level, and agents needed and present.
+         * @description Returns a day by quarter-hour: contacts forecast and offered, service level, and agents needed and present.
+         */
+        get: operations["GetIntraday"];
         put?: never;
         post?: never;
         delete?: never;
@@ -1253,8 +1433,8 @@ export interface paths {
             cookie?: never;
         };
         /**
-         * Compares the terms that a company agreed on with what happened.
-         * @description Compares the terms that a company agreed on with what happened.
+         * Compares a company's SLA terms with what happened.
+         * @description Compares a company's SLA terms with what happened.
          */
         get: operations["ListTerms"];
         put?: never;
@@ -1307,6 +1487,26 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/v1/contacts/{contact_id}:answer": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Makes the agent's ringing phone answer. Refused with CANNOT_ANSWER unless the phone supports the `talk` event.
+         * @description Makes the agent's ringing phone answer. Refused with CANNOT_ANSWER unless the phone supports the `talk` event.
+         */
+        post: operations["AnswerCall"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/v1/contacts/{contact_id}:complete": {
         parameters: {
             query?: never;
@@ -1317,8 +1517,8 @@ export interface paths {
         get?: never;
         put?: never;
         /**
-         * An agent completes a written contact.
-         * @description An agent completes a written contact.
+         * An agent completes a digital contact.
+         * @description An agent completes a digital contact.
          */
         post: operations["CompleteContact"];
         delete?: never;
@@ -1337,8 +1537,8 @@ export interface paths {
         get?: never;
         put?: never;
         /**
-         * Calls a colleague or an outside number while the caller waits with music.
-         * @description Calls a colleague or an outside number while the caller waits with music.
+         * Starts a warm transfer: calls a colleague, any agent of a queue or an external number. The caller is on hold.
+         * @description Starts a warm transfer: calls a colleague, any agent of a queue or an external number. The caller is on hold.
          */
         post: operations["ConsultCall"];
         delete?: never;
@@ -1357,8 +1557,8 @@ export interface paths {
         get?: never;
         put?: never;
         /**
-         * An agent declines an offered written contact.
-         * @description An agent declines an offered written contact.
+         * An agent declines an offered digital contact.
+         * @description An agent declines an offered digital contact.
          */
         post: operations["DeclineContact"];
         delete?: never;
@@ -1377,10 +1577,51 @@ export interface paths {
         get?: never;
         put?: never;
         /**
-         * Leaves the caller to the called person. The agent's call ends.
-         * @description Leaves the caller to the called person. The agent's call ends.
+         * Completes a warm transfer: the caller stays with the consulted party. The agent's call ends.
+         * @description Completes a warm transfer: the caller stays with the consulted party. The agent's call ends.
          */
         post: operations["HandOverCall"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/contacts/{contact_id}:hangUp": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Does what hanging up the phone does: declines a ringing call, ends a conversation, or leaves the caller with the
+         * @description Does what hanging up the phone does: declines a ringing call, ends a conversation, or leaves the caller with the
+         *     consulted party.
+         */
+        post: operations["HangUpCall"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/contacts/{contact_id}:hold": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Holds the caller, who hears music. Refused during a consultation.
+         * @description Holds the caller, who hears music. Refused during a consultation.
+         */
+        post: operations["HoldCall"];
         delete?: never;
         options?: never;
         head?: never;
@@ -1397,8 +1638,8 @@ export interface paths {
         get?: never;
         put?: never;
         /**
-         * Brings the caller, the agent and the called person together.
-         * @description Brings the caller, the agent and the called person together.
+         * A conference of the caller, the agent and the consulted party.
+         * @description A conference of the caller, the agent and the consulted party.
          */
         post: operations["JoinCall"];
         delete?: never;
@@ -1419,7 +1660,7 @@ export interface paths {
         /**
          * A supervisor listens to a conversation: its own phone is called. Asked again, it changes the sides that hear the
          * @description A supervisor listens to a conversation: its own phone is called. Asked again, it changes the sides that hear the
-         *     supervisor. Hanging up the phone ends it.
+         *     supervisor. Hanging up the phone or StopListening ends it.
          */
         post: operations["ListenToCall"];
         delete?: never;
@@ -1443,6 +1684,26 @@ export interface paths {
          *     Refused when that queue is full or drained.
          */
         post: operations["MoveContact"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/contacts/{contact_id}:mute": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Mutes or unmutes the agent in the media node. A muted agent is neither heard nor recorded.
+         * @description Mutes or unmutes the agent in the media node. A muted agent is neither heard nor recorded.
+         */
+        post: operations["MuteCall"];
         delete?: never;
         options?: never;
         head?: never;
@@ -1539,10 +1800,90 @@ export interface paths {
         get?: never;
         put?: never;
         /**
-         * Hangs up on the called person. The agent talks to the caller again.
-         * @description Hangs up on the called person. The agent talks to the caller again.
+         * Cancels a consultation: hangs up on the consulted party. The agent talks to the caller again.
+         * @description Cancels a consultation: hangs up on the consulted party. The agent talks to the caller again.
          */
         post: operations["ResumeCall"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/contacts/{contact_id}:retrieve": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Ends a hold. A hold that the phone began is ended on the phone.
+         * @description Ends a hold. A hold that the phone began is ended on the phone.
+         */
+        post: operations["RetrieveCall"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/contacts/{contact_id}:sendDtmf": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Sends DTMF digits to the parties that the agent talks to.
+         * @description Sends DTMF digits to the parties that the agent talks to.
+         */
+        post: operations["SendDtmf"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/contacts/{contact_id}:stopListening": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * A supervisor stops listening: its phone is hung up on. Does nothing when it does not listen.
+         * @description A supervisor stops listening: its phone is hung up on. Does nothing when it does not listen.
+         */
+        post: operations["StopListening"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/contacts/{contact_id}:swap": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Alternates between the caller and the consulted party. The other one hears music.
+         * @description Alternates between the caller and the consulted party. The other one hears music.
+         */
+        post: operations["SwapCall"];
         delete?: never;
         options?: never;
         head?: never;
@@ -1559,9 +1900,8 @@ export interface paths {
         get?: never;
         put?: never;
         /**
-         * An agent accepts an offered written contact.
-         * @description An agent accepts an offered written contact.
-         *     The call returns when this agent or another one has the contact.
+         * An agent accepts an offered digital contact. The call returns when this agent or another one has the contact.
+         * @description An agent accepts an offered digital contact. The call returns when this agent or another one has the contact.
          */
         post: operations["TakeContact"];
         delete?: never;
@@ -1601,12 +1941,12 @@ export interface paths {
         get?: never;
         put?: never;
         /**
-         * Hands the caller on. The agent's call ends, and after-contact work may follow.
-         * @description Hands the caller on. The agent's call ends, and after-contact work may follow.
+         * A blind transfer. The agent's call ends, and wrap-up may follow.
+         * @description A blind transfer. The agent's call ends, and wrap-up may follow.
          *
-         *     A queue gives the caller to any agent who can serve it. A colleague is offered the caller before all others for one
-         *     minute. When an outside number does not answer, the caller waits in the queue that it came from. A transferred caller
-         *     keeps the time it has waited.
+         *     A queue gives the caller to any agent who can serve it. A busy colleague is waited for one minute. A closed queue
+         *     is refused, and so is a colleague that is signed out or on a break. When a colleague or an external number does not
+         *     answer, the caller waits in the queue that it came from. A transferred caller keeps the time it has waited.
          */
         post: operations["TransferCall"];
         delete?: never;
@@ -1716,6 +2056,146 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/v1/directory/agent-import:plan": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Reads agents from a spreadsheet, and returns the edits of its good rows. Changes nothing.
+         * @description Reads agents from a spreadsheet, and returns the edits of its good rows. Changes nothing.
+         */
+        post: operations["PlanAgentImport"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/directory/audio": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Stores a part of an upload. A prompt then names it by its digest.
+         * @description Stores a part of an upload. A prompt then names it by its digest.
+         */
+        post: operations["StoreAudio"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/directory/audio/{sha256}": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Returns a part of an upload.
+         * @description Returns a part of an upload.
+         */
+        get: operations["GetAudio"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/directory/changes:apply": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Applies a change set as one revision, completely or not at all. What it does not name stays.
+         * @description Applies a change set as one revision, completely or not at all. What it does not name stays.
+         */
+        post: operations["ApplyChangeSet"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/directory/changes:plan": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Returns what a change set would do, or why it cannot be applied. Changes nothing.
+         * @description Returns what a change set would do, or why it cannot be applied. Changes nothing.
+         */
+        post: operations["PlanChangeSet"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/directory/definitions": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Lists the definitions in force, without secrets and API keys.
+         * @description Lists the definitions in force, without secrets and API keys.
+         */
+        get: operations["ListDefinitions"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/directory/document": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Returns the configuration as a document that applies without change. It contains no secret.
+         * @description Returns the configuration as a document that applies without change. It contains no secret.
+         */
+        get: operations["GetDocument"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/v1/directory/planned": {
         parameters: {
             query?: never;
@@ -1730,6 +2210,167 @@ export interface paths {
         get: operations["ListPlannedRevisions"];
         put?: never;
         post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/directory/revisions": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Lists revisions, newest first.
+         * @description Lists revisions, newest first.
+         */
+        get: operations["ListRevisions"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/directory/revisions/{revision}": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Returns a revision with all that it changed.
+         * @description Returns a revision with all that it changed.
+         */
+        get: operations["GetRevision"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/directory/revisions/{revision}/restore": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Returns the change set that leads back to the configuration of a revision. Changes nothing.
+         * @description Returns the change set that leads back to the configuration of a revision. Changes nothing.
+         */
+        get: operations["PlanRestore"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/floor/alerts": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Lists what needs a supervisor's decision, grouped by cause; callers come before agents.
+         * @description Lists what needs a supervisor's decision, grouped by cause; callers come before agents.
+         */
+        get: operations["ListAlerts"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/floor/alerts:acknowledge": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Acknowledges the alerts of one kind about some queues or agents, for all supervisors and for a limited time.
+         * @description Acknowledges the alerts of one kind about some queues or agents, for all supervisors and for a limited time.
+         */
+        post: operations["AcknowledgeAlerts"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/floor/figures": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Returns today's service level, abandons, ASA and AHT of all queues of all companies.
+         * @description Returns today's service level, abandons, ASA and AHT of all queues of all companies.
+         *     The figures are computed at most every five seconds.
+         */
+        get: operations["GetFloorFigures"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/floor/roster": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Returns the team, site and skills of every agent, and the skills that each queue requires.
+         * @description Returns the team, site and skills of every agent, and the skills that each queue requires.
+         */
+        get: operations["GetRoster"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/flows/{flow_id}:try": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Takes a simulated caller through a flow. Changes nothing, and calls no CRM.
+         * @description Takes a simulated caller through a flow. Changes nothing, and calls no CRM.
+         */
+        post: operations["TryFlow"];
         delete?: never;
         options?: never;
         head?: never;
@@ -2414,7 +3055,7 @@ export interface components {
              */
             wrapUpEndsAtMs: string;
         };
-        /** @description Extends after-contact work. */
+        /** @description Extends wrap-up. */
         "trunkline.agent_state.v1.ExtendWrapUpRequest": {
             /** @description The agent, `agt_…`. */
             agentId?: string;
@@ -2431,15 +3072,15 @@ export interface components {
              */
             offerId?: string;
         };
-        /** @description After-contact work ends later. */
+        /** @description Wrap-up ends later. */
         "trunkline.agent_state.v1.ExtendWrapUpResponse": {
             /**
              * Format: int64
-             * @description Unix time at which after-contact work now ends by itself.
+             * @description Unix time at which wrap-up now ends by itself.
              */
             endsAtMs: string;
         };
-        /** @description Ends after-contact work. */
+        /** @description Ends wrap-up. */
         "trunkline.agent_state.v1.FinishWrapUpRequest": {
             /** @description The agent, `agt_…`. */
             agentId?: string;
@@ -2456,7 +3097,7 @@ export interface components {
              */
             wrapUpCode?: string;
         };
-        /** @description After-contact work ended. */
+        /** @description Wrap-up ended. */
         "trunkline.agent_state.v1.FinishWrapUpResponse": Record<string, never>;
         /** @description A supervisor's decision about an agent. */
         "trunkline.agent_state.v1.ForcePresenceRequest": {
@@ -2713,7 +3354,7 @@ export interface components {
             /** @description The number of voters now. */
             voterCount: number;
         };
-        /** @description Asks for after-contact work. */
+        /** @description Asks for wrap-up. */
         "trunkline.agent_state.v1.RequestWrapUpRequest": {
             /** @description The agent, `agt_…`. */
             agentId?: string;
@@ -2750,9 +3391,9 @@ export interface components {
             commandId?: string;
             /**
              * Format: int64
-             * @description How long the desktop may be silent before the session is lost: one second to one hour. Zero when the desktop
-             *     sends no signs of life. Half an hour after the loss, the session gives its written contacts back and ends, unless
-             *     it still has a call. A lost session without contacts ends as soon as the agent begins another one.
+             * @description How long the desktop may be silent before the session is lost: one second to one hour. Zero when the desktop sends
+             *     no signs of life. Half an hour after the loss, the session gives its digital contacts back and ends, unless it still
+             *     has a call. A lost session without contacts ends as soon as the agent begins another one.
              */
             leaseMs?: string;
             /** @description The new session, `ses_…`; created when empty. */
@@ -3001,12 +3642,14 @@ export interface components {
             /** Format: int64 */
             creditedMicros: string;
             creditNoteId: string;
+            currency: string;
             disputeId: string;
             evidence: components["schemas"]["trunkline.billing.v1.RatedItem"][];
             /** Format: uint64 */
             evidenceCount: string;
             invoiceId: string;
             lineId: string;
+            month: string;
             /** Format: int64 */
             openedAtMs: string;
             /** @enum {string} */
@@ -3022,6 +3665,13 @@ export interface components {
             /** Format: int64 */
             durationMs: string;
             reason: string;
+        };
+        "trunkline.billing.v1.GetBillingOverviewResponse": {
+            invoices: components["schemas"]["trunkline.billing.v1.Invoice"][];
+            month: string;
+            openDisputes: components["schemas"]["trunkline.billing.v1.Dispute"][];
+            receivables: components["schemas"]["trunkline.billing.v1.Receivable"][];
+            uninvoicedCompanyIds: string[];
         };
         /** @description The digest of the ledger. */
         "trunkline.billing.v1.GetBillingStateResponse": {
@@ -3105,6 +3755,11 @@ export interface components {
             /** Format: int64 */
             netMicros: string;
             number: string;
+            /** Format: int64 */
+            outstandingMicros: string;
+            overdue: boolean;
+            paidOn: string;
+            paymentReference: string;
             pinned: string[];
             reason: string;
             sellerId: string;
@@ -3236,6 +3891,16 @@ export interface components {
             /** Format: int64 */
             workedMs: string;
         };
+        "trunkline.billing.v1.MarkInvoicePaidRequest": {
+            companyId?: string;
+            invoiceId?: string;
+            paidOn?: string;
+            reference?: string;
+            unpaid?: boolean;
+        };
+        "trunkline.billing.v1.MarkInvoicePaidResponse": {
+            invoice?: components["schemas"]["trunkline.billing.v1.Invoice"];
+        };
         "trunkline.billing.v1.OpenDisputeRequest": {
             claim?: string;
             /** Format: int64 */
@@ -3244,6 +3909,7 @@ export interface components {
             contactId?: string;
             invoiceId?: string;
             lineId?: string;
+            month?: string;
         };
         "trunkline.billing.v1.OpenDisputeResponse": {
             dispute?: components["schemas"]["trunkline.billing.v1.Dispute"];
@@ -3273,6 +3939,13 @@ export interface components {
             measuredMs: string;
             /** Format: int64 */
             occurredAtMs: string;
+        };
+        "trunkline.billing.v1.Receivable": {
+            currency: string;
+            /** Format: int64 */
+            outstandingMicros: string;
+            /** Format: int64 */
+            overdueMicros: string;
         };
         "trunkline.billing.v1.RecordCostsRequest": {
             companyId?: string;
@@ -3379,6 +4052,35 @@ export interface components {
             reference: string;
             subject: string;
         };
+        /** @description Acknowledges alerts. */
+        "trunkline.directory.v1.AcknowledgeAlertsRequest": {
+            /** @description The agents, `agt_…`, for a kind that is about agents; at most 10,000. An agent's next break is not covered. */
+            agentIds?: string[];
+            /** @description The author. Required, at most 128 bytes. */
+            author?: string;
+            /**
+             * Format: int64
+             * @description For how long: one minute to 12 hours; zero for 15 minutes.
+             */
+            forMs?: string;
+            /**
+             * @description Their kind.
+             * @enum {string}
+             */
+            kind?: "ALERT_KIND_UNSPECIFIED" | "ALERT_KIND_LONG_WAIT" | "ALERT_KIND_QUEUE_STOPPED" | "ALERT_KIND_SERVICE_LEVEL" | "ALERT_KIND_UNREACHABLE" | "ALERT_KIND_LONG_BREAK";
+            /** @description The queues, `que_…`, for a kind that is about queues; at most 10,000. */
+            queueIds?: string[];
+            /** @description Ends the acknowledgement instead. */
+            withdrawn?: boolean;
+        };
+        /** @description The acknowledgement is in the log. */
+        "trunkline.directory.v1.AcknowledgeAlertsResponse": {
+            /**
+             * Format: int64
+             * @description Unix time at which it ends.
+             */
+            expiresAtMs: string;
+        };
         /** @description A key to make. */
         "trunkline.directory.v1.AddApiKeyRequest": {
             /** @description As in AddPersonRequest. */
@@ -3406,7 +4108,7 @@ export interface components {
             agentId?: string;
             /** @description The author of the change; the person who asks, or the name of the key, when empty. */
             author?: string;
-            /** @description What a manager or a reader sees, `cmp_…`. Needed for these roles, and empty for all others. */
+            /** @description What a manager or a reader sees, `cmp_…`. Needed for these roles. It limits a supervisor to these companies. */
             companies?: string[];
             /** @description The language of the portal, as `de`; empty for that of the browser. */
             language?: string;
@@ -3421,11 +4123,27 @@ export interface components {
             role?: "ROLE_UNSPECIFIED" | "ROLE_ADMINISTRATOR" | "ROLE_SUPERVISOR" | "ROLE_AGENT" | "ROLE_MANAGER" | "ROLE_READER";
             /** @description The person at an identity provider, as `corp:00u1a2b3`; empty for none. */
             subject?: string;
+            /** @description The teams that a supervisor is limited to, `tem_…`; empty for no limit. */
+            teams?: string[];
         };
         /** @description The person is there. */
         "trunkline.directory.v1.AddPersonResponse": {
             /** @description As it is now. */
             person?: components["schemas"]["trunkline.directory.v1.PersonView"];
+        };
+        /** @description Why an agent was left out. */
+        "trunkline.directory.v1.AgentRefusal": {
+            /** @description The agent, `agt_…`. */
+            agentId: string;
+            /** @description The cause in words. */
+            reason: string;
+        };
+        /** @description A skill at a level. */
+        "trunkline.directory.v1.AgentSkill": {
+            /** @description From 1 to 10; zero for 10. */
+            level?: number;
+            /** @description The skill, `skl_…`. */
+            skillId?: string;
         };
         /** @description A key of the REST interface. */
         "trunkline.directory.v1.ApiKeyView": {
@@ -3453,6 +4171,34 @@ export interface components {
              */
             previousUntilMs: string;
         };
+        /** @description A change set to apply. */
+        "trunkline.directory.v1.ApplyChangeSetRequest": {
+            /** @description The author of the change; the person who asks, or the name of the key, when empty. */
+            author?: string;
+            /** @description Why the revision is made, for the history; at most 500 bytes. */
+            comment?: string;
+            /** @description Each definition that the plan retires, as `queue que_summer`. A removal that is not listed refuses the request. */
+            confirmedRemovals?: string[];
+            /** @description At most 20,000 edits, one for each definition. */
+            edits?: components["schemas"]["trunkline.directory.v1.Edit"][];
+            /**
+             * Format: int64
+             * @description Unix time from which it counts; zero for now.
+             */
+            effectiveAtMs?: string;
+        };
+        /** @description The result. */
+        "trunkline.directory.v1.ApplyChangeSetResponse": {
+            /** @description The changes in words. */
+            changes: components["schemas"]["trunkline.directory.v1.Change"][];
+            /** @description What it did, or why it was not applied. */
+            plan?: components["schemas"]["trunkline.directory.v1.ChangeSetPlan"];
+            /**
+             * Format: uint64
+             * @description The new revision; zero when nothing was applied.
+             */
+            revision: string;
+        };
         /** @description A document to apply. */
         "trunkline.directory.v1.ApplyDirectoryRequest": {
             /** @description The author of the change. */
@@ -3462,6 +4208,8 @@ export interface components {
              * @description The revision with which the plan was compared. The request is refused when another revision was applied since.
              */
             baseRevision?: string;
+            /** @description Why the revision is made, for the history; at most 500 bytes. */
+            comment?: string;
             /** @description The document in YAML. */
             document?: string;
             /**
@@ -3471,6 +4219,8 @@ export interface components {
             effectiveAtMs?: string;
             /** @description The name of the document, for the places of problems. */
             fileName?: string;
+            /** @description Whether the definitions in the document override what the portal changed last. */
+            forced?: boolean;
             /**
              * Format: uint64
              * @description A planned revision whose place it takes, with all others of its date; zero for none.
@@ -3501,9 +4251,23 @@ export interface components {
         "trunkline.directory.v1.Calendar": {
             calendarId: string;
             closedDates: string[];
+            name: string;
             open: components["schemas"]["trunkline.directory.v1.OpeningSpan"][];
             openDates: components["schemas"]["trunkline.directory.v1.OpenDate"][];
             timeZone: string;
+        };
+        /** @description Why a cell is refused. */
+        "trunkline.directory.v1.CellProblem": {
+            /** @description The cause for programs, as `TEAM_UNKNOWN`. */
+            code: string;
+            /** @description Its column, from 1; zero when the file lacks the column. */
+            columnNumber: number;
+            /** @description The cause in words. */
+            reason: string;
+            /** @description The skill, row or agent that the cause names. */
+            subject: string;
+            /** @description A value of the cell that would be accepted; may be empty. */
+            suggestion: string;
         };
         /** @description One difference between the present configuration and the document. */
         "trunkline.directory.v1.Change": {
@@ -3520,6 +4284,29 @@ export interface components {
             subjectKey: string;
             /** @description The kind of the definition, as `queue`. */
             subjectKind: string;
+        };
+        /** @description A change of the skills of some agents. Their other skills stay. */
+        "trunkline.directory.v1.ChangeAgentSkillsRequest": {
+            /** @description The agents, `agt_…`; at most 5,000. */
+            agentIds?: string[];
+            /** @description The author of the change; the person who asks, or the name of the key, when empty. */
+            author?: string;
+            /** @description Skills to take away, `skl_…`. */
+            removedSkillIds?: string[];
+            /** @description Skills to add, or to set to another level. */
+            skills?: components["schemas"]["trunkline.directory.v1.AgentSkill"][];
+        };
+        /** @description The result. */
+        "trunkline.directory.v1.ChangeAgentSkillsResponse": {
+            /** @description The changes in words. */
+            changes: components["schemas"]["trunkline.directory.v1.Change"][];
+            /** @description The agents that were left out. */
+            refusals: components["schemas"]["trunkline.directory.v1.AgentRefusal"][];
+            /**
+             * Format: uint64
+             * @description The new revision; zero when nothing changed.
+             */
+            revision: string;
         };
         /** @description What a person is to be. */
         "trunkline.directory.v1.ChangePersonRequest": {
@@ -3542,17 +4329,48 @@ export interface components {
             role?: "ROLE_UNSPECIFIED" | "ROLE_ADMINISTRATOR" | "ROLE_SUPERVISOR" | "ROLE_AGENT" | "ROLE_MANAGER" | "ROLE_READER";
             /** @description As in AddPersonRequest. */
             subject?: string;
+            /** @description The teams that a supervisor is limited to, `tem_…`; empty for no limit. */
+            teams?: string[];
         };
         /** @description The person is changed. */
         "trunkline.directory.v1.ChangePersonResponse": {
             /** @description As it is now. */
             person?: components["schemas"]["trunkline.directory.v1.PersonView"];
         };
+        /** @description What a change set does. */
+        "trunkline.directory.v1.ChangeSetPlan": {
+            /** @description Keys that need a new decision. */
+            conflicts: components["schemas"]["trunkline.directory.v1.Conflict"][];
+            /** @description The differences, removals first; empty when there are problems or conflicts. */
+            differences: components["schemas"]["trunkline.directory.v1.Difference"][];
+            /** @description Possible mistakes that it would introduce. */
+            notices: components["schemas"]["trunkline.directory.v1.FieldProblem"][];
+            /** @description The reasons why it cannot be applied. */
+            problems: components["schemas"]["trunkline.directory.v1.FieldProblem"][];
+        };
         "trunkline.directory.v1.ChannelRule": {
             /** @enum {string} */
             channel: "CHANNEL_UNSPECIFIED" | "CHANNEL_CHAT" | "CHANNEL_EMAIL" | "CHANNEL_TASK";
             contactCountMax: number;
             interruptedBy: ("CHANNEL_UNSPECIFIED" | "CHANNEL_CHAT" | "CHANNEL_EMAIL" | "CHANNEL_TASK")[];
+        };
+        /** @description A key that another revision changed after the author saw it. */
+        "trunkline.directory.v1.Conflict": {
+            /** @description The author of that revision. */
+            author: string;
+            /** @description The value in force, as JSON. */
+            currentJson: string;
+            /** @description The key of the definition; empty when the whole definition was added or removed. */
+            field: string;
+            /** @description Its id, number, name or login; of a contract also the version, as `ctr_aurora/2`. */
+            key: string;
+            /** @description The kind of the definition, as `queue`. */
+            kind: string;
+            /**
+             * Format: uint64
+             * @description The last revision that changed the definition.
+             */
+            revision: string;
         };
         "trunkline.directory.v1.Credit": {
             bonus: boolean;
@@ -3562,6 +4380,39 @@ export interface components {
             prices: string[];
             term: string;
             wholePoints: boolean;
+        };
+        /** @description One definition. */
+        "trunkline.directory.v1.Definition": {
+            /** @description The company of a queue, flow, number, script or contract, `cmp_…`. */
+            companyId: string;
+            /** @description A JSON object with its keys, as in a document. Keys with their default value are left out. */
+            json: string;
+            /** @description Its id, number, name or login; of a contract also the version, as `ctr_aurora/2`. */
+            key: string;
+            /** @description The kind of the definition, as `queue`. */
+            kind: string;
+        };
+        /** @description A definition before and after a change. */
+        "trunkline.directory.v1.Difference": {
+            /** @description The definition after; empty when it is retired. */
+            afterJson: string;
+            /** @description The definition before, as in Definition; empty when it is added. */
+            beforeJson: string;
+            /**
+             * @description What happens to it.
+             * @enum {string}
+             */
+            change: "CHANGE_KIND_UNSPECIFIED" | "CHANGE_KIND_ADDED" | "CHANGE_KIND_CHANGED" | "CHANGE_KIND_RETIRED";
+            /** @description The company of a queue, flow, number, script or contract, `cmp_…`. */
+            companyId: string;
+            /** @description The keys that a document set, and that documents leave alone after this change. */
+            fieldsTakenOver: string[];
+            /** @description Its id, number, name or login; of a contract also the version, as `ctr_aurora/2`. */
+            key: string;
+            /** @description The kind of the definition, as `queue`. */
+            kind: string;
+            /** @description Whether its password or key changes too. */
+            secretChanged: boolean;
         };
         /** @description The name of a company, queue, skill or agent. */
         "trunkline.directory.v1.DisplayName": {
@@ -3579,6 +4430,27 @@ export interface components {
             /** @description Whether the configuration no longer has it. */
             removed: boolean;
         };
+        /** @description A change of one definition. */
+        "trunkline.directory.v1.Edit": {
+            /**
+             * @description Whether the definition is added, changed or retired.
+             * @enum {string}
+             */
+            change: "CHANGE_KIND_UNSPECIFIED" | "CHANGE_KIND_ADDED" | "CHANGE_KIND_CHANGED" | "CHANGE_KIND_RETIRED";
+            /** @description The company of a new queue, flow, number, script or contract, `cmp_…`. */
+            companyId: string;
+            /** @description A JSON object with the keys to set, as in a document; null resets a key. Other keys keep their values. */
+            json: string;
+            /** @description Its id, number, name or login; of a contract also the version, as `ctr_aurora/2`. */
+            key: string;
+            /** @description The kind of the definition, as `queue`. */
+            kind: string;
+            /**
+             * @description A JSON object with the values that the author saw, null for a default. A key whose value has changed since is a
+             *     conflict. Keys that are missing here are overwritten.
+             */
+            previousJson: string;
+        };
         "trunkline.directory.v1.Fee": {
             /** @enum {string} */
             due: "DUE_UNSPECIFIED" | "DUE_ONCE";
@@ -3586,6 +4458,37 @@ export interface components {
             price?: components["schemas"]["trunkline.common.v1.Money"];
             prorated: boolean;
             unitCount: number;
+        };
+        /** @description A problem or notice about a definition. */
+        "trunkline.directory.v1.FieldProblem": {
+            /** @description The place in the definition, as `exits[0].to.queue`; empty for all of it. */
+            field: string;
+            /** @description Its id, number, name or login; of a contract also the version, as `ctr_aurora/2`. */
+            key: string;
+            /** @description The kind of the definition, as `queue`. */
+            kind: string;
+            /** @description The problem in words. */
+            reason: string;
+        };
+        /** @description The part. */
+        "trunkline.directory.v1.GetAudioResponse": {
+            /** @description As in StoreAudioRequest. */
+            samples: string;
+        };
+        /** @description The document. */
+        "trunkline.directory.v1.GetDocumentResponse": {
+            /** @description The document in YAML. */
+            document: string;
+            /**
+             * Format: uint64
+             * @description The revision that it describes.
+             */
+            revision: string;
+        };
+        /** @description The revision. */
+        "trunkline.directory.v1.GetRevisionResponse": {
+            /** @description With all its differences. */
+            revision?: components["schemas"]["trunkline.directory.v1.Revision"];
         };
         /** @description The division. Without shares, every site takes what it gets. */
         "trunkline.directory.v1.GetTrafficResponse": {
@@ -3628,6 +4531,16 @@ export interface components {
             /** @description Its wrap-up codes. */
             wrapUpCodes: components["schemas"]["trunkline.directory.v1.WrapUpCodeName"][];
         };
+        /** @description The definitions in force. */
+        "trunkline.directory.v1.ListDefinitionsResponse": {
+            /** @description All of them, by kind and key. */
+            definitions: components["schemas"]["trunkline.directory.v1.Definition"][];
+            /**
+             * Format: uint64
+             * @description The last revision.
+             */
+            revision: string;
+        };
         /** @description The operator's names. */
         "trunkline.directory.v1.ListNamesResponse": {
             /** @description Companies, queues, skills and agents, each kind by id. */
@@ -3646,6 +4559,16 @@ export interface components {
         "trunkline.directory.v1.ListPlannedRevisionsResponse": {
             /** @description One for each date. */
             revisions: components["schemas"]["trunkline.directory.v1.PlannedRevision"][];
+        };
+        /** @description Revisions, newest first. */
+        "trunkline.directory.v1.ListRevisionsResponse": {
+            /**
+             * Format: uint64
+             * @description The `before_revision` of the next page; zero on the last.
+             */
+            nextBeforeRevision: string;
+            /** @description Each with its first five differences, or with that of the definition asked for. */
+            revisions: components["schemas"]["trunkline.directory.v1.Revision"][];
         };
         "trunkline.directory.v1.Minimum": {
             afterCredits: boolean;
@@ -3691,7 +4614,7 @@ export interface components {
         "trunkline.directory.v1.PersonView": {
             /** @description The agent that the person is, `agt_…`; empty for a person who serves no contacts. */
             agentId: string;
-            /** @description The companies that a manager or a reader sees, `cmp_…`. */
+            /** @description The companies that a manager or a reader sees, or that a supervisor is limited to, `cmp_…`. */
             companies: string[];
             /** @description Whether documents leave the person alone, because the last change was made here. */
             kept: boolean;
@@ -3715,6 +4638,52 @@ export interface components {
             role: "ROLE_UNSPECIFIED" | "ROLE_ADMINISTRATOR" | "ROLE_SUPERVISOR" | "ROLE_AGENT" | "ROLE_MANAGER" | "ROLE_READER";
             /** @description The person at an identity provider, as `corp:00u1a2b3`; empty for a person who uses none. */
             subject: string;
+            /** @description The teams that a supervisor is limited to, `tem_…`. */
+            teams: string[];
+        };
+        /** @description A spreadsheet of agents. */
+        "trunkline.directory.v1.PlanAgentImportRequest": {
+            /** @description What each column means, as in SheetColumn; recognised from the headings when the list is empty. */
+            columns?: string[];
+            /** @description The file: CSV, XLSX, XLS or ODS, with at most 10,000 rows. */
+            content?: string;
+            /** @description Values to read instead of those in the file. */
+            corrections?: components["schemas"]["trunkline.directory.v1.SheetCell"][];
+            /** @description Pending edits, which count as applied. */
+            edits?: components["schemas"]["trunkline.directory.v1.Edit"][];
+        };
+        /** @description What the spreadsheet would change. */
+        "trunkline.directory.v1.PlanAgentImportResponse": {
+            /** @description The columns of the file. */
+            columns: components["schemas"]["trunkline.directory.v1.SheetColumn"][];
+            /** @description The edits of the good rows, relative to the pending ones. */
+            edits: components["schemas"]["trunkline.directory.v1.Edit"][];
+            /** @description The row with the headings, from 1. */
+            headingRowNumber: number;
+            /** @description The rows below the headings. */
+            rows: components["schemas"]["trunkline.directory.v1.SheetRow"][];
+            /** @description The sheet that was read; empty for CSV. */
+            sheet: string;
+        };
+        /** @description A change set to check. */
+        "trunkline.directory.v1.PlanChangeSetRequest": {
+            /** @description At most 20,000 edits, one for each definition. */
+            edits?: components["schemas"]["trunkline.directory.v1.Edit"][];
+            /**
+             * Format: int64
+             * @description Unix time from which it would count; zero for now.
+             */
+            effectiveAtMs?: string;
+        };
+        /** @description The result of the check. */
+        "trunkline.directory.v1.PlanChangeSetResponse": {
+            /**
+             * Format: uint64
+             * @description The revision with which it was compared.
+             */
+            baseRevision: string;
+            /** @description What it would do. */
+            plan?: components["schemas"]["trunkline.directory.v1.ChangeSetPlan"];
         };
         /** @description A document to check. */
         "trunkline.directory.v1.PlanDirectoryRequest": {
@@ -3727,6 +4696,8 @@ export interface components {
             effectiveAtMs?: string;
             /** @description The name of the document, for the places of problems. */
             fileName?: string;
+            /** @description Whether the definitions in the document override what the portal changed last. */
+            forced?: boolean;
             /**
              * Format: uint64
              * @description A planned revision whose place it would take; zero for none.
@@ -3763,6 +4734,11 @@ export interface components {
              * @description The last revision of that date.
              */
             revision: string;
+        };
+        /** @description The way back. */
+        "trunkline.directory.v1.PlanRestoreResponse": {
+            /** @description The change set. It leaves people, API keys and passwords alone, and gives a contract its old prices as a new version. */
+            edits: components["schemas"]["trunkline.directory.v1.Edit"][];
         };
         "trunkline.directory.v1.Price": {
             activities: ("ACTIVITY_UNSPECIFIED" | "ACTIVITY_RING" | "ACTIVITY_TALK" | "ACTIVITY_HOLD" | "ACTIVITY_CONSULTATION" | "ACTIVITY_WRAP_UP" | "ACTIVITY_OUTSIDE" | "ACTIVITY_AUTOMATED" | "ACTIVITY_LOST" | "ACTIVITY_IDLE" | "ACTIVITY_PAUSED")[];
@@ -3809,6 +4785,38 @@ export interface components {
         };
         /** @description The person is removed. */
         "trunkline.directory.v1.RemovePersonResponse": Record<string, never>;
+        /** @description One revision. */
+        "trunkline.directory.v1.Revision": {
+            /**
+             * Format: int64
+             * @description Unix time at which it was applied.
+             */
+            appliedAtMs: string;
+            /** @description Its author. */
+            author: string;
+            /** @description What it changed in words, in the same order. */
+            changes: components["schemas"]["trunkline.directory.v1.Change"][];
+            /** @description Why it was made; may be empty. */
+            comment: string;
+            /** @description How many definitions it changed. */
+            differenceCount: number;
+            /** @description What it changed, removals first. */
+            differences: components["schemas"]["trunkline.directory.v1.Difference"][];
+            /** @description Whether it came from a document. */
+            documented: boolean;
+            /**
+             * Format: int64
+             * @description Unix time from which it counts.
+             */
+            effectiveAtMs: string;
+            /**
+             * Format: uint64
+             * @description Its number.
+             */
+            revision: string;
+            /** @description Whether it was planned for later and withdrawn. */
+            withdrawn: boolean;
+        };
         /** @description The key is void. */
         "trunkline.directory.v1.RevokeApiKeyResponse": Record<string, never>;
         /** @description A key to replace. */
@@ -3830,6 +4838,41 @@ export interface components {
             /** @description The key itself. Only its digest is stored. */
             secret: string;
         };
+        /** @description A cell of a spreadsheet. */
+        "trunkline.directory.v1.SheetCell": {
+            /** @description Its column, from 1. */
+            columnNumber?: number;
+            /** @description Its row, from 1. */
+            rowNumber?: number;
+            /** @description Its value. */
+            value?: string;
+        };
+        /** @description A column of a spreadsheet. */
+        "trunkline.directory.v1.SheetColumn": {
+            /**
+             * @description One of `id`, `staff_number`, `name`, `first_name`, `last_name`, `email`, `team`, `site`, `skills`, `extension` and
+             *     `password`; empty for a column that is not imported.
+             */
+            field: string;
+            /** @description Its heading. */
+            heading: string;
+        };
+        /** @description A row of a spreadsheet. */
+        "trunkline.directory.v1.SheetRow": {
+            /** @description The agent that it describes, `agt_…`; empty when it is refused. */
+            agentId: string;
+            /** @description Its values, by column. Passwords are left out. */
+            cells: string[];
+            /**
+             * @description Whether the agent is added or changed; unspecified when it stays as it is, or the row is refused.
+             * @enum {string}
+             */
+            change: "CHANGE_KIND_UNSPECIFIED" | "CHANGE_KIND_ADDED" | "CHANGE_KIND_CHANGED" | "CHANGE_KIND_RETIRED";
+            /** @description Why it is refused; empty for a good row. */
+            problems: components["schemas"]["trunkline.directory.v1.CellProblem"][];
+            /** @description Its number, from 1. */
+            rowNumber: number;
+        };
         /** @description A person whose sessions are to end. */
         "trunkline.directory.v1.SignPersonOutRequest": {
             /** @description The login of the person. */
@@ -3850,6 +4893,16 @@ export interface components {
             rounding: "ROUNDING_UNSPECIFIED" | "ROUNDING_NEAREST";
             /** @enum {string} */
             seconds: "SECONDS_UNSPECIFIED" | "SECONDS_DOWN" | "SECONDS_UP";
+        };
+        /** @description A part of an upload. */
+        "trunkline.directory.v1.StoreAudioRequest": {
+            /** @description Linear PCM, 16 bits little-endian, mono, 8,000 samples a second; at most 30 s. */
+            samples?: string;
+        };
+        /** @description The part is stored. */
+        "trunkline.directory.v1.StoreAudioResponse": {
+            /** @description SHA-256 of the samples, hex. */
+            sha256: string;
         };
         "trunkline.directory.v1.Surcharge": {
             /** Format: int32 */
@@ -3875,6 +4928,39 @@ export interface components {
             /** @enum {string} */
             surchargesCombined: "COMBINED_UNSPECIFIED" | "COMBINED_ADDED";
             timeZone: string;
+        };
+        /** @description Something that happens to a simulated caller. */
+        "trunkline.directory.v1.TrialEvent": {
+            /**
+             * @description One of `prompt`, `language`, `note`, `open`, `closed`, `unreachable`, the questions `menu`, `digits` and `lookup`, `reply`,
+             *     and the ends `queue`, `callback`, `external`, `voicemail` and `hangup`.
+             */
+            kind: string;
+            /** @description The prompt, language, note, calendar, step, URL, reply, queue or number. */
+            subject: string;
+        };
+        /** @description A simulated call, with all that the caller has done so far. */
+        "trunkline.directory.v1.TryFlowRequest": {
+            /**
+             * Format: int64
+             * @description Unix time of the call; zero for now.
+             */
+            calledAtMs?: string;
+            /** @description The caller's number, E.164; an invented one when empty. */
+            caller?: string;
+            /** @description Pending edits, which count as applied. */
+            edits?: components["schemas"]["trunkline.directory.v1.Edit"][];
+            /** @description The flow, `flw_…`. */
+            flowId?: string;
+            /** @description The reply to each question so far: DTMF digits, or the answer of a CRM lookup. An empty one is silence. */
+            replies?: string[];
+        };
+        /** @description The call up to its end, or to the first question without a reply. */
+        "trunkline.directory.v1.TryFlowResponse": {
+            /** @description What happened, in order. */
+            events: components["schemas"]["trunkline.directory.v1.TrialEvent"][];
+            /** @description Why the flow cannot be tried. */
+            problems: components["schemas"]["trunkline.directory.v1.FieldProblem"][];
         };
         /** @description A planned revision to withdraw. */
         "trunkline.directory.v1.WithdrawRevisionRequest": {
@@ -3915,7 +5001,196 @@ export interface components {
             /** @description Whether the configuration no longer has it. */
             removed: boolean;
         };
-        /** @description Ends a written contact or cancels a callback. */
+        /** @description Queues or agents with the same cause for a decision. */
+        "trunkline.floor.v1.Alert": {
+            /** @description The supervisor who acknowledged it; empty while it is open. */
+            acknowledgedBy: string;
+            /**
+             * Format: int64
+             * @description Unix time at which the acknowledgement ends; zero while it is open.
+             */
+            acknowledgedUntilMs: string;
+            /**
+             * @description The cause.
+             * @enum {string}
+             */
+            kind: "ALERT_KIND_UNSPECIFIED" | "ALERT_KIND_LONG_WAIT" | "ALERT_KIND_QUEUE_STOPPED" | "ALERT_KIND_SERVICE_LEVEL" | "ALERT_KIND_UNREACHABLE" | "ALERT_KIND_LONG_BREAK";
+            /** @description The site of unreachable agents, `sit_…`; otherwise empty. */
+            siteId: string;
+            /** @description The queues or agents, the worst first. */
+            subjects: components["schemas"]["trunkline.floor.v1.AlertSubject"][];
+        };
+        /** @description One queue or agent in an alert. */
+        "trunkline.floor.v1.AlertSubject": {
+            /** @description The agent, `agt_…`; empty for a queue. */
+            agentId: string;
+            /** @description The service level at risk: that of the last 30 minutes if it is below the target, otherwise today's. */
+            levelBasisPoints: number;
+            /**
+             * Format: int64
+             * @description The threshold that this time has passed; zero for a kind without one.
+             */
+            limitMs: string;
+            /** @description The queue, `que_…`; empty for an agent. */
+            queueId: string;
+            /** @description Whether `level_basis_points` is that of the last 30 minutes. */
+            recent: boolean;
+            /**
+             * Format: int64
+             * @description Unix time at which the wait, the pause of the queue, or the agent's state began; zero for a service level.
+             */
+            sinceMs: string;
+            /** @description The target of the service level. */
+            targetBasisPoints: number;
+        };
+        /** @description Today's figures, in the operator's time zone. */
+        "trunkline.floor.v1.GetFloorFiguresResponse": {
+            /** @description With `by_agent`: the agents who handled a contact, once for each company. */
+            agents: components["schemas"]["trunkline.reporting.v1.AgentToday"][];
+            /** @description The companies, by id. One is missing while no process that reports it answers. */
+            companies: components["schemas"]["trunkline.reporting.v1.CompanyToday"][];
+        };
+        /** @description The agents and queues in force. NameService has their names. */
+        "trunkline.floor.v1.GetRosterResponse": {
+            /** @description The agents, by id. */
+            agents: components["schemas"]["trunkline.floor.v1.RosterAgent"][];
+            /** @description The distinct sets of skills that agents have. */
+            profiles: components["schemas"]["trunkline.floor.v1.SkillProfile"][];
+            /** @description The queues, by id. */
+            queues: components["schemas"]["trunkline.floor.v1.RosterQueue"][];
+        };
+        /** @description The alerts. */
+        "trunkline.floor.v1.ListAlertsResponse": {
+            /** @description Open alerts, the most urgent first, then acknowledged ones. */
+            alerts: components["schemas"]["trunkline.floor.v1.Alert"][];
+            /** @description The services that do not answer now, and whose alerts are missing: `agent-state`, `routing` or `reporting`. */
+            unavailableServices: string[];
+        };
+        /** @description An agent's place on the floor. */
+        "trunkline.floor.v1.RosterAgent": {
+            /** @description The agent, `agt_…`. */
+            agentId: string;
+            /** @description The user part of the phone's SIP address. */
+            extension: string;
+            /** @description The place of its skills in `profiles`, from 0. */
+            profileIndex: number;
+            /** @description The usual site, `sit_…`; empty for none. A session may name another. */
+            siteId: string;
+            /** @description The team, `tem_…`; empty for none. */
+            teamId: string;
+        };
+        /** @description What a queue asks of an agent. */
+        "trunkline.floor.v1.RosterQueue": {
+            /**
+             * @description The channel.
+             * @enum {string}
+             */
+            channel: "CHANNEL_UNSPECIFIED" | "CHANNEL_CHAT" | "CHANNEL_EMAIL" | "CHANNEL_TASK";
+            /** @description The company, `cmp_…`. */
+            companyId: string;
+            /** @description The queue, `que_…`. */
+            queueId: string;
+            /** @description The skills, at their lowest levels, that add an agent to the queue; of alternatives, the first. */
+            skills: components["schemas"]["trunkline.floor.v1.RosterSkill"][];
+            /** @description The teams with a member who can serve it, `tem_…`. */
+            teamIds: string[];
+        };
+        /** @description A skill at a level. */
+        "trunkline.floor.v1.RosterSkill": {
+            /** @description The level, from 1. */
+            level: number;
+            /** @description The skill, `skl_…`. */
+            skillId: string;
+        };
+        /** @description A set of skills, and what an agent can serve with it. */
+        "trunkline.floor.v1.SkillProfile": {
+            /** @description The companies with a queue that it can serve, `cmp_…`. */
+            companyIds: string[];
+            /** @description The skills. */
+            skills: components["schemas"]["trunkline.floor.v1.RosterSkill"][];
+        };
+        /** @description A live call, as one of its agents or supervisors sees it. */
+        "trunkline.media.v1.AgentCall": {
+            /** @description Whether AnswerCall works. */
+            canAnswer: boolean;
+            /** @description The agent's consultation; absent without one. */
+            consultation?: components["schemas"]["trunkline.media.v1.CallConsultation"];
+            /** @description The contact, `ctc_…`. For a call between colleagues it serves only for call control. */
+            contactId: string;
+            /**
+             * @description For SUPERVISOR: the sides that hear it.
+             * @enum {string}
+             */
+            heardBy: "LISTENING_UNSPECIFIED" | "LISTENING_SILENT" | "LISTENING_TO_AGENT" | "LISTENING_TO_BOTH";
+            /** @description Whether the agent holds the caller, from its desk or its phone. */
+            held: boolean;
+            /** @description Whether the caller holds the agent. */
+            heldByCaller: boolean;
+            /** @description Whether the agent's phone holds the caller. */
+            heldByPhone: boolean;
+            /** @description Whether it is a call between colleagues. */
+            internal: boolean;
+            /** @description Whether the agent is muted. */
+            muted: boolean;
+            /** @description The colleague of an internal call; for CONSULTED and SUPERVISOR the agent that has the caller. `agt_…`. */
+            otherAgentId: string;
+            /**
+             * @description How far the agent's leg has come.
+             * @enum {string}
+             */
+            phase: "CALL_PHASE_UNSPECIFIED" | "CALL_PHASE_RINGING" | "CALL_PHASE_DIALING" | "CALL_PHASE_TALKING" | "CALL_PHASE_RECONNECTING";
+            /**
+             * Format: int64
+             * @description With RECONNECTING: Unix time at which the caller returns to the queue.
+             */
+            reconnectUntilMs: string;
+            /**
+             * @description The state of the recording.
+             * @enum {string}
+             */
+            recording: "CALL_RECORDING_UNSPECIFIED" | "CALL_RECORDING_RUNNING" | "CALL_RECORDING_PAUSED";
+            /** @description The actions that RecordCall allows now. */
+            recordingActions: ("RECORDING_ACTION_UNSPECIFIED" | "RECORDING_ACTION_BEGIN" | "RECORDING_ACTION_PAUSE" | "RECORDING_ACTION_RESUME" | "RECORDING_ACTION_END")[];
+            /**
+             * @description Why the agent is on the call.
+             * @enum {string}
+             */
+            role: "CALL_ROLE_UNSPECIFIED" | "CALL_ROLE_AGENT" | "CALL_ROLE_CONSULTED" | "CALL_ROLE_SUPERVISOR";
+            /**
+             * Format: int64
+             * @description Unix time at which the ringing or the conversation began; zero until the phone rings.
+             */
+            sinceMs: string;
+        };
+        /** @description Answers a ringing call. */
+        "trunkline.media.v1.AnswerCallRequest": {
+            /** @description The agent, `agt_…`. */
+            agentId?: string;
+            /** @description The contact, `ctc_…`. */
+            contactId?: string;
+        };
+        /** @description The phone was asked to answer. */
+        "trunkline.media.v1.AnswerCallResponse": Record<string, never>;
+        /** @description A consultation, as the consulting agent sees it. */
+        "trunkline.media.v1.CallConsultation": {
+            /** @description The colleague, `agt_…`; empty for a number, and until an agent of a queue has answered. */
+            agentId: string;
+            /** @description The external number; empty for a colleague or a queue. */
+            number: string;
+            /**
+             * @description How far it has come.
+             * @enum {string}
+             */
+            phase: "CONSULTATION_PHASE_UNSPECIFIED" | "CONSULTATION_PHASE_RINGING" | "CONSULTATION_PHASE_TALKING" | "CONSULTATION_PHASE_HELD" | "CONSULTATION_PHASE_CONFERENCE";
+            /** @description The consulted queue, `que_…`; empty for a colleague or a number. */
+            queueId: string;
+            /**
+             * Format: int64
+             * @description Unix time at which the consulted party was called, or answered.
+             */
+            sinceMs: string;
+        };
+        /** @description Ends a digital contact or cancels a callback. */
         "trunkline.media.v1.CloseContactRequest": {
             /** @description The company, `cmp_…`. */
             companyId?: string;
@@ -3924,14 +5199,14 @@ export interface components {
         };
         /** @description The contact has ended. */
         "trunkline.media.v1.CloseContactResponse": Record<string, never>;
-        /** @description Completes a written contact. */
+        /** @description Completes a digital contact. */
         "trunkline.media.v1.CompleteContactRequest": {
             /** @description The agent, `agt_…`. */
             agentId?: string;
             /** @description The contact, `ctc_…`. */
             contactId?: string;
         };
-        /** @description The contact has ended. The agent's after-contact work may follow. */
+        /** @description The contact has ended. The agent's wrap-up may follow. */
         "trunkline.media.v1.CompleteContactResponse": Record<string, never>;
         /** @description Connects a browser phone. */
         "trunkline.media.v1.ConnectPhoneRequest": {
@@ -3951,7 +5226,7 @@ export interface components {
             /** @description The SDP answer. */
             answer: string;
         };
-        /** @description Calls another person. Names one of the two. */
+        /** @description Begins a consultation. Names one of the three targets. */
         "trunkline.media.v1.ConsultCallRequest": {
             /** @description The agent that talks to the caller, `agt_…`. */
             agentId?: string;
@@ -3959,10 +5234,12 @@ export interface components {
             contactId?: string;
             /** @description A colleague, `agt_…`. */
             toAgentId?: string;
-            /** @description An outside number, E.164, that a rule of `operator.agents_may_call` allows. */
+            /** @description An external number, E.164, that a rule of `operator.agents_may_call` allows. */
             toNumber?: string;
+            /** @description A queue of the same company, `que_…`. Its agents are asked before waiting callers, for at most ten minutes. */
+            toQueueId?: string;
         };
-        /** @description The person is being called. */
+        /** @description The consulted party is being called. */
         "trunkline.media.v1.ConsultCallResponse": Record<string, never>;
         /** @description Declines an offered contact. */
         "trunkline.media.v1.DeclineContactRequest": {
@@ -3973,6 +5250,16 @@ export interface components {
         };
         /** @description Routing offers the contact to another agent. */
         "trunkline.media.v1.DeclineContactResponse": Record<string, never>;
+        /** @description The agent's newest call. */
+        "trunkline.media.v1.GetCallResponse": {
+            /** @description The call. */
+            call?: components["schemas"]["trunkline.media.v1.AgentCall"];
+        };
+        /** @description The call that the supervisor listens to. */
+        "trunkline.media.v1.GetListeningResponse": {
+            /** @description The call. */
+            call?: components["schemas"]["trunkline.media.v1.AgentCall"];
+        };
         /** @description A message. */
         "trunkline.media.v1.GetVoicemailResponse": {
             /** @description The complete file. */
@@ -4001,6 +5288,24 @@ export interface components {
         };
         /** @description The agent's call has ended. */
         "trunkline.media.v1.HandOverCallResponse": Record<string, never>;
+        /** @description Ends an agent's leg. */
+        "trunkline.media.v1.HangUpCallRequest": {
+            /** @description The agent, `agt_…`. */
+            agentId?: string;
+            /** @description The contact, `ctc_…`. */
+            contactId?: string;
+        };
+        /** @description The agent's leg has ended. */
+        "trunkline.media.v1.HangUpCallResponse": Record<string, never>;
+        /** @description Holds the caller. */
+        "trunkline.media.v1.HoldCallRequest": {
+            /** @description The agent, `agt_…`. */
+            agentId?: string;
+            /** @description The contact, `ctc_…`. */
+            contactId?: string;
+        };
+        /** @description The caller hears music. */
+        "trunkline.media.v1.HoldCallResponse": Record<string, never>;
         /** @description Brings the three together. */
         "trunkline.media.v1.JoinCallRequest": {
             /** @description The agent that talks to the caller, `agt_…`. */
@@ -4029,7 +5334,18 @@ export interface components {
         };
         /** @description The supervisor's phone rings, or the supervisor is heard as wanted. */
         "trunkline.media.v1.ListenToCallResponse": Record<string, never>;
-        /** @description Opens a written contact. */
+        /** @description Mutes or unmutes an agent. */
+        "trunkline.media.v1.MuteCallRequest": {
+            /** @description The agent, `agt_…`. */
+            agentId?: string;
+            /** @description The contact, `ctc_…`. */
+            contactId?: string;
+            /** @description Whether the agent is muted from now on. */
+            muted?: boolean;
+        };
+        /** @description It is done. */
+        "trunkline.media.v1.MuteCallResponse": Record<string, never>;
+        /** @description Opens a digital contact. */
         "trunkline.media.v1.OpenContactRequest": {
             /** @description The author of the request. Required, at most 128 bytes. */
             author?: string;
@@ -4124,6 +5440,15 @@ export interface components {
         };
         /** @description Agent and caller hear each other. */
         "trunkline.media.v1.ResumeCallResponse": Record<string, never>;
+        /** @description Ends a hold. */
+        "trunkline.media.v1.RetrieveCallRequest": {
+            /** @description The agent, `agt_…`. */
+            agentId?: string;
+            /** @description The contact, `ctc_…`. */
+            contactId?: string;
+        };
+        /** @description Agent and caller hear each other. */
+        "trunkline.media.v1.RetrieveCallResponse": Record<string, never>;
         /** @description Arranges a callback. */
         "trunkline.media.v1.ScheduleCallbackRequest": {
             /**
@@ -4175,6 +5500,35 @@ export interface components {
             /** @description Whether a live contact already had the reference; `contact_id` is then its id. */
             known: boolean;
         };
+        /** @description Sends DTMF digits. */
+        "trunkline.media.v1.SendDtmfRequest": {
+            /** @description The agent, `agt_…`. */
+            agentId?: string;
+            /** @description The contact, `ctc_…`. */
+            contactId?: string;
+            /** @description 1 to 32 of `0` to `9`, `*`, `#` and `A` to `D`. */
+            digits?: string;
+        };
+        /** @description The digits are being sent. */
+        "trunkline.media.v1.SendDtmfResponse": Record<string, never>;
+        /** @description Stops listening to a conversation. */
+        "trunkline.media.v1.StopListeningRequest": {
+            /** @description The agent that the supervisor is, `agt_…`. */
+            agentId?: string;
+            /** @description The contact, `ctc_…`. */
+            contactId?: string;
+        };
+        /** @description The supervisor does not listen. */
+        "trunkline.media.v1.StopListeningResponse": Record<string, never>;
+        /** @description Alternates between the caller and the consulted party. */
+        "trunkline.media.v1.SwapCallRequest": {
+            /** @description The agent, `agt_…`. */
+            agentId?: string;
+            /** @description The contact, `ctc_…`. */
+            contactId?: string;
+        };
+        /** @description The agent talks to the other of the two. */
+        "trunkline.media.v1.SwapCallResponse": Record<string, never>;
         /** @description Accepts an offered contact. */
         "trunkline.media.v1.TakeContactRequest": {
             /** @description The agent, `agt_…`. */
@@ -4193,7 +5547,7 @@ export interface components {
         };
         /** @description Agent-state reserves the supervisor, who then has the caller. */
         "trunkline.media.v1.TakeOverCallResponse": Record<string, never>;
-        /** @description Hands the caller on. Names one of the three targets. */
+        /** @description A blind transfer. Names one of the three targets. */
         "trunkline.media.v1.TransferCallRequest": {
             /** @description The agent that talks to the caller, `agt_…`. */
             agentId?: string;
@@ -4203,13 +5557,27 @@ export interface components {
             note?: string;
             /** @description A colleague, `agt_…`. */
             toAgentId?: string;
-            /** @description An outside number, E.164, that a rule of `operator.agents_may_call` allows. */
+            /** @description An external number, E.164, that a rule of `operator.agents_may_call` allows. */
             toNumber?: string;
             /** @description A queue of the same company, `que_…`. */
             toQueueId?: string;
         };
         /** @description The agent's call has ended. */
         "trunkline.media.v1.TransferCallResponse": Record<string, never>;
+        /** @description The present state of the call. */
+        "trunkline.media.v1.WatchCallResponse": {
+            /** @description The call. */
+            call?: components["schemas"]["trunkline.media.v1.AgentCall"];
+        };
+        /** @description A contact whose caller gave up. */
+        "trunkline.reporting.v1.AbandonedContact": {
+            /** @description The contact. */
+            contact?: components["schemas"]["trunkline.reporting.v1.ContactRecord"];
+            /** @description Whether the caller's number is known. Otherwise a later contact cannot be matched. */
+            identified: boolean;
+            /** @description The first contact in which an agent talked to the same number afterwards, `ctc_…`; empty for none. */
+            servedContactId: string;
+        };
         /** @description One agent's part in a contact. */
         "trunkline.reporting.v1.AgentSegment": {
             /** @description The agent, `agt_…`. */
@@ -4248,6 +5616,49 @@ export interface components {
              */
             wrapUpMs: string;
         };
+        /** @description What an agent handled for a company today. */
+        "trunkline.reporting.v1.AgentToday": {
+            /** @description The agent, `agt_…`. */
+            agentId: string;
+            /** @description The company, `cmp_…`. */
+            companyId: string;
+            /**
+             * Format: uint64
+             * @description Contacts that the agent was in charge of.
+             */
+            handledCount: string;
+            /**
+             * Format: int64
+             * @description The agent's talk, hold and wrap-up.
+             */
+            handleMs: string;
+        };
+        "trunkline.reporting.v1.AudioQuality": {
+            /** Format: int64 */
+            durationMs: string;
+            inboundLossBasisPoints: number;
+            /** Format: int64 */
+            jitterMs: string;
+            mosHundredths: number;
+            outboundLossBasisPoints: number;
+            peakLossBasisPoints: number;
+            /** @enum {string} */
+            rating: "AUDIO_RATING_UNSPECIFIED" | "AUDIO_RATING_GOOD" | "AUDIO_RATING_FAIR" | "AUDIO_RATING_POOR";
+            /** Format: int64 */
+            roundTripMs: string;
+        };
+        "trunkline.reporting.v1.AudioQualityRow": {
+            agentId: string;
+            /** Format: uint64 */
+            legCount: string;
+            /** Format: uint64 */
+            poorLegCount: string;
+            quality?: components["schemas"]["trunkline.reporting.v1.AudioQuality"];
+            trunkId: string;
+            worstCompanyId: string;
+            worstContactId: string;
+            worstMosHundredths: number;
+        };
         /** @description An open callback. */
         "trunkline.reporting.v1.Callback": {
             /** @description The agent who calls, `agt_…`; empty for any free agent. */
@@ -4272,6 +5683,15 @@ export interface components {
             siteId: string;
             skills: string[];
             teamId: string;
+        };
+        /** @description Today's figures of a company. */
+        "trunkline.reporting.v1.CompanyToday": {
+            /** @description The company, `cmp_…`. */
+            companyId: string;
+            /** @description Its queues, by id. */
+            queues: components["schemas"]["trunkline.reporting.v1.QueueToday"][];
+            /** @description Its total. A contact that passes through two queues counts once here, and in each of the queues. */
+            total?: components["schemas"]["trunkline.reporting.v1.ServiceCounts"];
         };
         /** @description The record of one contact. */
         "trunkline.reporting.v1.ContactRecord": {
@@ -4362,6 +5782,11 @@ export interface components {
             commandId?: string;
             /** @description The company, `cmp_…`. */
             companyId?: string;
+            /**
+             * @description For `contacts`: only those that ListContacts gives with these filters, within `period`; company and paging are
+             *     ignored. For `intervals`: only `queue_id`.
+             */
+            filter?: components["schemas"]["trunkline.reporting.v1.ListContactsRequest"];
             /** @description `csv`, `csv_spreadsheet`, `xlsx` or `parquet`; `csv` when empty. */
             format?: string;
             /** @description `2026`, `2026-Q4`, `2026-12`, `2026-W51`, `2026-12-24`, or two of these with `..` between; the current month when empty. */
@@ -4449,6 +5874,8 @@ export interface components {
             exportId: string;
             /** @description The name of the file. */
             fileName: string;
+            /** @description Whether it has only the rows that a filter selects. */
+            filtered: boolean;
             /**
              * Format: int64
              * @description Unix time at which it became ready or failed; zero before.
@@ -4652,7 +6079,7 @@ export interface components {
             waits: components["schemas"]["trunkline.reporting.v1.WaitBucket"][];
             /**
              * Format: int64
-             * @description After-contact work.
+             * @description Wrap-up.
              */
             wrapUpMs: string;
         };
@@ -4675,6 +6102,11 @@ export interface components {
             /** @description The agent's time by activity. */
             lines: components["schemas"]["trunkline.reporting.v1.TimesheetLine"][];
         };
+        "trunkline.reporting.v1.GetAudioQualityResponse": {
+            agents: components["schemas"]["trunkline.reporting.v1.AudioQualityRow"][];
+            partial: boolean;
+            trunks: components["schemas"]["trunkline.reporting.v1.AudioQualityRow"][];
+        };
         /** @description One contact with its facts. */
         "trunkline.reporting.v1.GetContactResponse": {
             /** @description The record. */
@@ -4686,6 +6118,8 @@ export interface components {
              * @description Unix time of the report interval of its first visit; zero when it entered no queue.
              */
             intervalFromMs: string;
+            /** @description The audio quality of its legs that have ended, in the order in which they ended. */
+            legs: components["schemas"]["trunkline.reporting.v1.MeasuredLeg"][];
             /** @description The notes that agents wrote on it, in the order of time. */
             notes: components["schemas"]["trunkline.reporting.v1.Note"][];
             /** @description What it came to, as the last agent said; empty when none did. */
@@ -4722,10 +6156,28 @@ export interface components {
             recordingState: "RECORDING_STATE_UNSPECIFIED" | "RECORDING_STATE_RECORDING" | "RECORDING_STATE_PAUSED";
             /** @description The scripts for the queue, in the order of the configuration. */
             scripts: components["schemas"]["trunkline.reporting.v1.DeskScript"][];
-            /** @description Whether the agent must say what the contact came to before after-contact work ends. */
+            /** @description Whether the agent must say what the contact came to before wrap-up ends. */
             wrapUpCodeRequired: boolean;
             /** @description What the contact can come to; any word is allowed when the list is empty. */
             wrapUpCodes: components["schemas"]["trunkline.directory.v1.WrapUpCode"][];
+        };
+        /** @description A day by quarter-hour. */
+        "trunkline.reporting.v1.GetIntradayResponse": {
+            /** @description The earlier weeks whose same weekday makes the forecast, 2 to 8; zero without a forecast. */
+            forecastWeekCount: number;
+            /** @description Every quarter-hour of the day, in order. */
+            intervals: components["schemas"]["trunkline.reporting.v1.IntradayInterval"][];
+            /** @description The agents who can serve the queues and are signed in now. */
+            signedInAgentCount: number;
+            /** @description The service level that agents are computed for: that of the agreement, otherwise 80 %. */
+            targetBasisPoints: number;
+            /**
+             * Format: int64
+             * @description The longest wait that is in time.
+             */
+            thresholdMs: string;
+            /** @description The sum of the quarter-hours. */
+            total?: components["schemas"]["trunkline.reporting.v1.ServiceCounts"];
         };
         /** @description Live counts. */
         "trunkline.reporting.v1.GetLiveBoardResponse": {
@@ -4802,7 +6254,7 @@ export interface components {
             loadMs: string;
             /**
              * Format: int64
-             * @description The mean wait of all contacts; absent when the queue grows without end.
+             * @description The average speed of answer (ASA): the mean wait of all contacts; absent when the queue grows without end.
              */
             meanWaitMs: string;
             /** @description The part of their time that agents are taken. */
@@ -4939,6 +6391,36 @@ export interface components {
              */
             wrapUpMs: string;
         };
+        /** @description One quarter-hour. Agents are computed by Erlang C. */
+        "trunkline.reporting.v1.IntradayInterval": {
+            /** @description The contacts that were offered in it. */
+            counts?: components["schemas"]["trunkline.reporting.v1.ServiceCounts"];
+            /**
+             * @description The service level that the forecast contacts get from the agents signed in now, with `added_agent_count`. Absent
+             *     for a quarter-hour that is over, or has no forecast contacts.
+             */
+            expectedBasisPoints: number;
+            /** @description The agents that the forecast contacts need. */
+            forecastAgentCount: number;
+            /**
+             * Format: uint64
+             * @description The contacts that are forecast, times `forecast_week_count`.
+             */
+            forecastNumerator: string;
+            /**
+             * Format: int64
+             * @description Unix time of its beginning.
+             */
+            fromMs: string;
+            /** @description The agents that the offered contacts needed. */
+            neededAgentCount: number;
+            /**
+             * Format: int64
+             * @description The time for which agents worked for the company, or were ready and could serve its queues. Divided by the length
+             *     of the quarter-hour, it is the number of agents present.
+             */
+            staffedMs: string;
+        };
         /** @description One day, week, month or quarter of a term, judged by the version in force at its end. */
         "trunkline.reporting.v1.JudgedPeriod": {
             /**
@@ -4968,6 +6450,11 @@ export interface components {
              */
             visitCount: string;
         };
+        /** @description The abandoned contacts of the last hour. */
+        "trunkline.reporting.v1.ListAbandonedContactsResponse": {
+            /** @description The contacts, newest first; at most 100. */
+            contacts: components["schemas"]["trunkline.reporting.v1.AbandonedContact"][];
+        };
         /** @description An agent's open callbacks. */
         "trunkline.reporting.v1.ListAgentCallbacksResponse": {
             /** @description The callbacks, by the time from which they are due. */
@@ -4980,6 +6467,65 @@ export interface components {
         "trunkline.reporting.v1.ListCallbacksResponse": {
             /** @description The callbacks, by the time from which they are due. */
             callbacks: components["schemas"]["trunkline.reporting.v1.Callback"][];
+        };
+        /** @description Asks for contact records. */
+        "trunkline.reporting.v1.ListContactsRequest": {
+            /** @description Only contacts in which this agent took part, `agt_…`. */
+            agentId?: string;
+            /** @description Only contacts whose caller's number contains these digits. */
+            caller?: string;
+            /** @description Only contacts of this channel: `voice`, `chat`, `email` or `task`. */
+            channel?: string;
+            /** @description The company, `cmp_…`. */
+            companyId?: string;
+            /**
+             * @description Only the contacts that this figure of a report counts: `entered`, `answered`, `answered_in_time`, `answered_late`,
+             *     `abandoned`, `abandoned_short` (in less than 5 s), `abandoned_long`, `flowed_out`, `waiting`, `callback`,
+             *     `callback_answered`, `outbound`, `outbound_answered`, `handled`, `transferred`, `consulted`, `held`, `requeued` or
+             *     `requeued_abandoned`. The times, the queue, the agent and the waits then mean what they mean in the report.
+             *     With `term`: `numerator` (the default), `denominator`, `missed` (the contacts that count against the term) or
+             *     `abandoned_short` (those that the term leaves out as short abandons).
+             */
+            figure?: string;
+            /** @description With the figure `flowed_out`: only contacts that left for this reason, as `waited_too_long`. */
+            flowOutReason?: string;
+            /**
+             * Format: int64
+             * @description Only contacts that arrived at or after this Unix time; zero for all.
+             */
+            fromMs?: string;
+            /** @description Only contacts of this origin: `inbound`, `callback` or `manual_outbound`. */
+            origin?: string;
+            /** @description Only contacts with this outcome: `answered`, `abandoned`, `left`, `live`, or a cause such as `completed`. */
+            outcome?: string;
+            /** @description The greatest number of entries; zero for 100, at most 1,000. */
+            pageSize?: number;
+            /** @description `next_page_token` of the previous page; empty for the first page. */
+            pageToken?: string;
+            /** @description Only contacts that were in this queue at any time, `que_…`. */
+            queueId?: string;
+            /**
+             * @description Only the contacts that the SLA term of this name counts, by its queues, hours and exclusions. The times are those by
+             *     which the term counts.
+             */
+            term?: string;
+            /**
+             * Format: int64
+             * @description Only contacts that arrived before this Unix time; zero for all.
+             */
+            toMs?: string;
+            /**
+             * Format: int64
+             * @description Only contacts that waited at most so long; zero for any wait.
+             */
+            waitedMsMax?: string;
+            /**
+             * Format: int64
+             * @description Only contacts that waited at least so long.
+             */
+            waitedMsMin?: string;
+            /** @description Only contacts with this final result. */
+            wrapUpCode?: string;
         };
         /** @description Contact records. */
         "trunkline.reporting.v1.ListContactsResponse": {
@@ -5007,10 +6553,12 @@ export interface components {
         };
         /** @description The regular exports. */
         "trunkline.reporting.v1.ListSchedulesResponse": {
+            /** @description Whether reporting has a mail server, so that a schedule can have recipients. */
+            mailConfigured: boolean;
             /** @description The schedules, oldest first. */
             schedules: components["schemas"]["trunkline.reporting.v1.Schedule"][];
         };
-        /** @description The agreed terms. */
+        /** @description The SLA terms. */
         "trunkline.reporting.v1.ListTermsResponse": {
             /** @description The terms in force, in the order of the agreement. */
             terms: components["schemas"]["trunkline.reporting.v1.TermState"][];
@@ -5069,11 +6617,20 @@ export interface components {
              */
             sinceMs: string;
         };
+        "trunkline.reporting.v1.MeasuredLeg": {
+            agentId: string;
+            codec: string;
+            encrypted: boolean;
+            legId: string;
+            party: string;
+            quality?: components["schemas"]["trunkline.reporting.v1.AudioQuality"];
+            trunkId: string;
+        };
         /** @description A metric that is to be divided for display. */
         "trunkline.reporting.v1.Metric": {
             /**
              * Format: uint64
-             * @description Below the line; zero when there was nothing to measure.
+             * @description The denominator; zero when there was nothing to measure.
              */
             denominator: string;
             /** @description The metric, as `service_level`. */
@@ -5136,6 +6693,19 @@ export interface components {
             /** @description The queue, `que_…`. */
             queueId: string;
         };
+        /** @description Today's figures of a queue. */
+        "trunkline.reporting.v1.QueueToday": {
+            /** @description The figures. */
+            counts?: components["schemas"]["trunkline.reporting.v1.ServiceCounts"];
+            /** @description The queue, `que_…`. */
+            queueId: string;
+            /** @description The service level of the last 30 minutes. A caller who still waits counts as late once the threshold has passed. */
+            recent?: components["schemas"]["trunkline.reporting.v1.ServiceLevelRatio"];
+            /** @description The agreed service level; zero when no term covers the queue. */
+            targetBasisPoints: number;
+            /** @description The service level of each of the last eight quarter-hours, the present one last; empty without contacts in them. */
+            trend: components["schemas"]["trunkline.reporting.v1.ServiceLevelRatio"][];
+        };
         /** @description The figures of one step of a report. */
         "trunkline.reporting.v1.ReportRow": {
             /** @description The agent, `agt_…`, when there is a row for each. */
@@ -5190,6 +6760,54 @@ export interface components {
             timeZone: string;
             /** @description The table. */
             what: string;
+        };
+        /** @description Counts and sums of contacts, from which service level, abandon rate, ASA and AHT follow. */
+        "trunkline.reporting.v1.ServiceCounts": {
+            /**
+             * Format: uint64
+             * @description Of these, those whose caller gave up.
+             */
+            abandonedCount: string;
+            /**
+             * Format: uint64
+             * @description Of these, those that an agent answered.
+             */
+            answeredCount: string;
+            /**
+             * Format: int64
+             * @description The sum of the waits of answered contacts.
+             */
+            answeredWaitMs: string;
+            /**
+             * Format: uint64
+             * @description Contacts that an agent was in charge of.
+             */
+            handledCount: string;
+            /**
+             * Format: int64
+             * @description Talk, hold and wrap-up.
+             */
+            handleMs: string;
+            /**
+             * Format: uint64
+             * @description Contacts that were offered.
+             */
+            offeredCount: string;
+            /** @description The service level, by the definition of the agreed term. */
+            serviceLevel?: components["schemas"]["trunkline.reporting.v1.ServiceLevelRatio"];
+        };
+        /** @description A service level that is divided for display. */
+        "trunkline.reporting.v1.ServiceLevelRatio": {
+            /**
+             * Format: uint64
+             * @description Contacts that count; zero when there was nothing to measure.
+             */
+            denominator: string;
+            /**
+             * Format: uint64
+             * @description Contacts that were served in time.
+             */
+            numerator: string;
         };
         /** @description One day, measured by a term's own definition. */
         "trunkline.reporting.v1.TermDay": {
@@ -5305,12 +6923,12 @@ export interface components {
             basisPoints: number;
             /**
              * Format: uint64
-             * @description Below the line; zero for an agreed value.
+             * @description The denominator; zero for an agreed value.
              */
             denominator: string;
             /**
              * Format: uint64
-             * @description Above the line; zero for an agreed value.
+             * @description The numerator; zero for an agreed value.
              */
             numerator: string;
             /**
@@ -5735,7 +7353,7 @@ export interface components {
             ableCount: number;
             /** @description Agents who could be offered it now. */
             availableCount: number;
-            /** @description Agents with a contact, an offer, or after-contact work. */
+            /** @description Agents with a contact, an offer, or wrap-up. */
             busyCount: number;
             /** @description Agents who are free but have no phone that can be called. */
             noDeviceCount: number;
@@ -5830,6 +7448,39 @@ export interface operations {
                 };
                 content: {
                     "application/json": components["schemas"]["trunkline.agent_state.v1.ListAgentsResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    ChangeAgentSkills: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: {
+            content: {
+                "application/json": components["schemas"]["trunkline.directory.v1.ChangeAgentSkillsRequest"];
+            };
+        };
+        responses: {
+            /** @description The result. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.directory.v1.ChangeAgentSkillsResponse"];
                 };
             };
             /** @description What went wrong. */
@@ -5970,7 +7621,7 @@ export interface operations {
             };
         };
         responses: {
-            /** @description After-contact work ends later. */
+            /** @description Wrap-up ends later. */
             200: {
                 headers: {
                     [name: string]: unknown;
@@ -6006,7 +7657,7 @@ export interface operations {
             };
         };
         responses: {
-            /** @description After-contact work ended. */
+            /** @description Wrap-up ended. */
             200: {
                 headers: {
                     [name: string]: unknown;
@@ -6350,6 +8001,70 @@ export interface operations {
             };
         };
     };
+    GetCall: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description The agent, `agt_…`. */
+                agent_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description The agent's newest call. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.media.v1.GetCallResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    WatchCall: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description The agent, `agt_…`. */
+                agent_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description The present state of the call. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "text/event-stream": components["schemas"]["trunkline.media.v1.WatchCallResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
     ListAgentCallbacks: {
         parameters: {
             query?: never;
@@ -6457,7 +8172,7 @@ export interface operations {
             path: {
                 /** @description The agent, `agt_…`. */
                 agent_id: string;
-                /** @description The contact, `ctc_…`. The agent must be offered it, serve it, or do its after-contact work. */
+                /** @description The contact, `ctc_…`. The agent must be offered it, serve it, or be in its wrap-up. */
                 contact_id: string;
             };
             cookie?: never;
@@ -6503,6 +8218,38 @@ export interface operations {
                 };
                 content: {
                     "application/json": components["schemas"]["trunkline.reporting.v1.GetAgentDayResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    GetListening: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description The agent, `agt_…`. */
+                agent_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description The call that the supervisor listens to. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.media.v1.GetListeningResponse"];
                 };
             };
             /** @description What went wrong. */
@@ -6601,6 +8348,37 @@ export interface operations {
                 };
                 content: {
                     "application/json": components["schemas"]["trunkline.agent_state.v1.GetWrapUpDraftResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    GetAudioQuality: {
+        parameters: {
+            query?: {
+                fromMs?: string;
+                toMs?: string;
+            };
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.reporting.v1.GetAudioQualityResponse"];
                 };
             };
             /** @description What went wrong. */
@@ -6862,6 +8640,41 @@ export interface operations {
             };
         };
     };
+    MarkInvoicePaid: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                company_id: string;
+                invoice_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: {
+            content: {
+                "application/json": components["schemas"]["trunkline.billing.v1.MarkInvoicePaidRequest"];
+            };
+        };
+        responses: {
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.billing.v1.MarkInvoicePaidResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
     ReleaseWork: {
         parameters: {
             query?: never;
@@ -6884,6 +8697,36 @@ export interface operations {
                 };
                 content: {
                     "application/json": components["schemas"]["trunkline.billing.v1.ReleaseWorkResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    GetBillingOverview: {
+        parameters: {
+            query?: {
+                month?: string;
+            };
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.billing.v1.GetBillingOverviewResponse"];
                 };
             };
             /** @description What went wrong. */
@@ -6942,6 +8785,38 @@ export interface operations {
                 };
                 content: {
                     "application/json": components["schemas"]["trunkline.billing.v1.ListUnpricedWorkResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    ListAbandonedContacts: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description The company, `cmp_…`. */
+                company_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description The abandoned contacts of the last hour. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.reporting.v1.ListAbandonedContactsResponse"];
                 };
             };
             /** @description What went wrong. */
@@ -7091,8 +8966,8 @@ export interface operations {
                 /** @description Only contacts that were in this queue at any time, `que_…`. */
                 queueId?: string;
                 /**
-                 * @description Only the contacts that the agreed term of this name counts, by its queues, hours and exclusions. The times are
-                 *     those by which the term counts.
+                 * @description Only the contacts that the SLA term of this name counts, by its queues, hours and exclusions. The times are those by
+                 *     which the term counts.
                  */
                 term?: string;
                 /** @description Only contacts that arrived before this Unix time; zero for all. */
@@ -7649,6 +9524,49 @@ export interface operations {
             };
         };
     };
+    GetIntraday: {
+        parameters: {
+            query?: {
+                /** @description What if: so many agents more than are signed in now, or fewer; -10,000 to 10,000. */
+                addedAgentCount?: number;
+                /** @description The day, `2026-12-24`; today when empty. */
+                date?: string;
+                /** @description The agreed term whose queues count, and its service level if it has one; empty for all queues. */
+                term?: string;
+                /** @description The IANA time zone of the day; the operator's when empty. */
+                timeZone?: string;
+                /** @description Leaves out the agents that were present, which take longest to read. */
+                withoutStaffing?: boolean;
+            };
+            header?: never;
+            path: {
+                /** @description The company, `cmp_…`. */
+                company_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description A day by quarter-hour. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.reporting.v1.GetIntradayResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
     ListInvoices: {
         parameters: {
             query?: {
@@ -8164,7 +10082,7 @@ export interface operations {
         };
         requestBody?: never;
         responses: {
-            /** @description The agreed terms. */
+            /** @description The SLA terms. */
             200: {
                 headers: {
                     [name: string]: unknown;
@@ -8255,6 +10173,42 @@ export interface operations {
             };
         };
     };
+    AnswerCall: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description The contact, `ctc_…`. */
+                contact_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: {
+            content: {
+                "application/json": components["schemas"]["trunkline.media.v1.AnswerCallRequest"];
+            };
+        };
+        responses: {
+            /** @description The phone was asked to answer. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.media.v1.AnswerCallResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
     CompleteContact: {
         parameters: {
             query?: never;
@@ -8271,7 +10225,7 @@ export interface operations {
             };
         };
         responses: {
-            /** @description The contact has ended. The agent's after-contact work may follow. */
+            /** @description The contact has ended. The agent's wrap-up may follow. */
             200: {
                 headers: {
                     [name: string]: unknown;
@@ -8307,7 +10261,7 @@ export interface operations {
             };
         };
         responses: {
-            /** @description The person is being called. */
+            /** @description The consulted party is being called. */
             200: {
                 headers: {
                     [name: string]: unknown;
@@ -8386,6 +10340,78 @@ export interface operations {
                 };
                 content: {
                     "application/json": components["schemas"]["trunkline.media.v1.HandOverCallResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    HangUpCall: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description The contact, `ctc_…`. */
+                contact_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: {
+            content: {
+                "application/json": components["schemas"]["trunkline.media.v1.HangUpCallRequest"];
+            };
+        };
+        responses: {
+            /** @description The agent's leg has ended. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.media.v1.HangUpCallResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    HoldCall: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description The contact, `ctc_…`. */
+                contact_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: {
+            content: {
+                "application/json": components["schemas"]["trunkline.media.v1.HoldCallRequest"];
+            };
+        };
+        responses: {
+            /** @description The caller hears music. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.media.v1.HoldCallResponse"];
                 };
             };
             /** @description What went wrong. */
@@ -8494,6 +10520,42 @@ export interface operations {
                 };
                 content: {
                     "application/json": components["schemas"]["trunkline.routing.v1.MoveContactResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    MuteCall: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description The contact, `ctc_…`. */
+                contact_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: {
+            content: {
+                "application/json": components["schemas"]["trunkline.media.v1.MuteCallRequest"];
+            };
+        };
+        responses: {
+            /** @description It is done. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.media.v1.MuteCallResponse"];
                 };
             };
             /** @description What went wrong. */
@@ -8674,6 +10736,150 @@ export interface operations {
                 };
                 content: {
                     "application/json": components["schemas"]["trunkline.media.v1.ResumeCallResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    RetrieveCall: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description The contact, `ctc_…`. */
+                contact_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: {
+            content: {
+                "application/json": components["schemas"]["trunkline.media.v1.RetrieveCallRequest"];
+            };
+        };
+        responses: {
+            /** @description Agent and caller hear each other. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.media.v1.RetrieveCallResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    SendDtmf: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description The contact, `ctc_…`. */
+                contact_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: {
+            content: {
+                "application/json": components["schemas"]["trunkline.media.v1.SendDtmfRequest"];
+            };
+        };
+        responses: {
+            /** @description The digits are being sent. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.media.v1.SendDtmfResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    StopListening: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description The contact, `ctc_…`. */
+                contact_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: {
+            content: {
+                "application/json": components["schemas"]["trunkline.media.v1.StopListeningRequest"];
+            };
+        };
+        responses: {
+            /** @description The supervisor does not listen. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.media.v1.StopListeningResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    SwapCall: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description The contact, `ctc_…`. */
+                contact_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: {
+            content: {
+                "application/json": components["schemas"]["trunkline.media.v1.SwapCallRequest"];
+            };
+        };
+        responses: {
+            /** @description The agent talks to the other of the two. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.media.v1.SwapCallResponse"];
                 };
             };
             /** @description What went wrong. */
@@ -8962,6 +11168,231 @@ export interface operations {
             };
         };
     };
+    PlanAgentImport: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: {
+            content: {
+                "application/json": components["schemas"]["trunkline.directory.v1.PlanAgentImportRequest"];
+            };
+        };
+        responses: {
+            /** @description What the spreadsheet would change. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.directory.v1.PlanAgentImportResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    StoreAudio: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: {
+            content: {
+                "application/json": components["schemas"]["trunkline.directory.v1.StoreAudioRequest"];
+            };
+        };
+        responses: {
+            /** @description The part is stored. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.directory.v1.StoreAudioResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    GetAudio: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description SHA-256 of the samples, hex. */
+                sha256: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description The part. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.directory.v1.GetAudioResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    ApplyChangeSet: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: {
+            content: {
+                "application/json": components["schemas"]["trunkline.directory.v1.ApplyChangeSetRequest"];
+            };
+        };
+        responses: {
+            /** @description The result. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.directory.v1.ApplyChangeSetResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    PlanChangeSet: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: {
+            content: {
+                "application/json": components["schemas"]["trunkline.directory.v1.PlanChangeSetRequest"];
+            };
+        };
+        responses: {
+            /** @description The result of the check. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.directory.v1.PlanChangeSetResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    ListDefinitions: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description The definitions in force. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.directory.v1.ListDefinitionsResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    GetDocument: {
+        parameters: {
+            query?: {
+                /** @description A revision whose configuration is wanted; zero for the one in force. */
+                revision?: string;
+            };
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description The document. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.directory.v1.GetDocumentResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
     ListPlannedRevisions: {
         parameters: {
             query?: never;
@@ -8978,6 +11409,274 @@ export interface operations {
                 };
                 content: {
                     "application/json": components["schemas"]["trunkline.directory.v1.ListPlannedRevisionsResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    ListRevisions: {
+        parameters: {
+            query?: {
+                /** @description Only revisions below this one; zero for the newest. */
+                beforeRevision?: string;
+                /** @description The key of that definition. */
+                key?: string;
+                /** @description Only revisions that changed a definition of this kind and key; empty for all. */
+                kind?: string;
+                /** @description How many, at most 200; zero for 50. */
+                pageSize?: number;
+            };
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description Revisions, newest first. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.directory.v1.ListRevisionsResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    GetRevision: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description Its number. */
+                revision: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description The revision. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.directory.v1.GetRevisionResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    PlanRestore: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description Its number. */
+                revision: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description The way back. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.directory.v1.PlanRestoreResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    ListAlerts: {
+        parameters: {
+            query?: {
+                /** @description Only the queues of this company and the agents who can serve it, `cmp_…`. */
+                companyId?: string;
+                /** @description Only the agents at this site, `sit_…`. */
+                siteId?: string;
+                /** @description Only the agents of this team and the queues that they can serve, `tem_…`. */
+                teamId?: string;
+            };
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description The alerts. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.floor.v1.ListAlertsResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    AcknowledgeAlerts: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: {
+            content: {
+                "application/json": components["schemas"]["trunkline.directory.v1.AcknowledgeAlertsRequest"];
+            };
+        };
+        responses: {
+            /** @description The acknowledgement is in the log. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.directory.v1.AcknowledgeAlertsResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    GetFloorFigures: {
+        parameters: {
+            query?: {
+                /** @description Asks for the figures of agents instead of those of queues. */
+                byAgent?: boolean;
+            };
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description Today's figures, in the operator's time zone. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.floor.v1.GetFloorFiguresResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    GetRoster: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description The agents and queues in force. NameService has their names. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.floor.v1.GetRosterResponse"];
+                };
+            };
+            /** @description What went wrong. */
+            default: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    TryFlow: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description The flow, `flw_…`. */
+                flow_id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: {
+            content: {
+                "application/json": components["schemas"]["trunkline.directory.v1.TryFlowRequest"];
+            };
+        };
+        responses: {
+            /** @description The call up to its end, or to the first question without a reply. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["trunkline.directory.v1.TryFlowResponse"];
                 };
             };
             /** @description What went wrong. */
@@ -9838,7 +12537,7 @@ export interface operations {
                 agentCount?: number;
                 /** @description How many contacts come. */
                 contactCount?: number;
-                /** @description How long each takes an agent on average, wrap-up included. */
+                /** @description The average handle time (AHT), wrap-up included. */
                 handleMs?: string;
                 /** @description The most of their time that agents may be taken; zero for no limit. */
                 occupancyMaxBasisPoints?: number;
