@@ -12,6 +12,7 @@ use tonic::transport::Channel;
 use trunkline_directory::document::{Document, PlacedProblem};
 use trunkline_proto::directory::v1 as pb;
 use trunkline_proto::directory::v1::directory_service_client::DirectoryServiceClient;
+use trunkline_runtime::grpc;
 
 use crate::config::check::{SoundArgs, place, read, unheard};
 use crate::endpoints::{Addresses, DATA_DIR};
@@ -124,7 +125,8 @@ impl Cluster {
             return Err(Failure::usage(format!("could not ask directory: {problem}")));
         }
         let key = args.key.read()?;
-        let channel = trunkline_runtime::grpc::channel(&address);
+        // A document of thousands of agents takes longer than other requests.
+        let channel = grpc::channel_with_deadline(&address, grpc::REQUEST_TIME_MAX);
         let client = DirectoryServiceClient::with_interceptor(channel, key.clone());
         Ok(Self { address, client, key, author, sounds })
     }
