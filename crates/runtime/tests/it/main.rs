@@ -22,5 +22,6 @@ mod spool;
 #[cfg(feature = "kafka")]
 mod spool_kafka;
 mod spool_schedules;
+mod store_host;
 mod telemetry;
 mod tls;
