@@ -17,6 +17,8 @@ interface Probe {
 
 /** Runs in the page: its microphone plays a tone, and its connections can be inspected. */
 function probe(hz: number): void {
+  // A new tab is blank at first.
+  if (!navigator.mediaDevices) return;
   const found: Probe = { connections: [], microphones: [] };
   const Connection = RTCPeerConnection;
   const capture = navigator.mediaDevices.getUserMedia.bind(navigator.mediaDevices);

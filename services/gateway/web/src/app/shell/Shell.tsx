@@ -18,6 +18,7 @@ import { UsualZone } from '../zone';
 const SignIn = lazy(() => import('../signIn/SignIn').then((it) => ({ default: it.SignIn })));
 const KeyInLink = lazy(() => import('../signIn/KeyInLink').then((it) => ({ default: it.KeyInLink })));
 const AgentSession = lazy(() => import('../agent/AgentSession').then((it) => ({ default: it.AgentSession })));
+const PhoneDock = lazy(() => import('../../phone').then((it) => ({ default: it.PhoneDock })));
 const ListeningBar = lazy(() => import('../../pages/floor/ListeningBar').then((it) => ({ default: it.ListeningBar })));
 
 /** The frame of every page. Without a session it shows the sign-in instead, under the same address. */
@@ -52,6 +53,7 @@ function Signed({ by }: { by: By }): ReactNode {
         {t('shell.skip')}
       </a>
       <Header session={known.data} />
+      <Suspense>{whole && seated[0] && <PhoneDock agentId={seated[0]} />}</Suspense>
       <Suspense>{whole && seated.map((it) => <AgentSession key={it} agentId={it} />)}</Suspense>
       <Suspense>
         {whole && known.data?.agentId && may(known.data, 'monitor') && <ListeningBar supervisor={known.data.agentId} />}
