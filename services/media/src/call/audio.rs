@@ -151,12 +151,12 @@ impl Audio {
         let legs = self.conversation.iter().chain(barging).copied().filter(|_| runs).collect();
         let before = std::mem::replace(&mut active.captured, legs);
         for leg in before.iter().filter(|leg| !active.captured.contains(leg)) {
-            log_refusal(self.plane.hear_no_more(*leg), "stop recording a leg");
+            log_refusal(self.plane.untap(*leg), "stop recording a leg");
         }
         for leg in active.captured.iter().filter(|leg| !before.contains(leg)) {
             let caller = self.conversation.first() == Some(leg);
             let track = if caller { &active.recording.caller } else { &active.recording.others };
-            log_refusal(self.plane.listen(*leg, track.clone()), "record a leg");
+            log_refusal(self.plane.tap(*leg, track.clone()), "record a leg");
         }
     }
 }

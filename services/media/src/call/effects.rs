@@ -189,7 +189,7 @@ impl ContactTask {
             leg.answer();
             let Some(handle) = leg.handle() else { return };
             if self.node.config.feature_keys && matches!(party, LegRef::Agent(_)) {
-                log_refusal(self.node.plane.read_commands(handle), "read an agent's feature codes");
+                log_refusal(self.node.plane.read_feature_codes(handle), "read an agent's feature codes");
             }
             handles.push(handle);
         }

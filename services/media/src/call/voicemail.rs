@@ -17,9 +17,20 @@ impl ContactTask {
         };
         let (contact_id, outbox) = (&self.stream.contact_id, self.outbox.clone());
         let on_over = async move { drop(outbox.send(CallMessage::VoicemailOver).await) };
-        match VoicemailRecording::begin(&self.node.recordings, &company_id, contact_id, length_ms_max, on_over).await {
+        match VoicemailRecording::begin(
+            &self.node.recordings,
+            &company_id,
+            contact_id,
+            length_ms_max,
+            on_over,
+        )
+        .await
+        {
             Ok(recording) => {
-                super::audio::log_refusal(self.node.plane.listen(leg, recording.tap.clone()), "record a voicemail");
+                super::audio::log_refusal(
+                    self.node.plane.tap(leg, recording.tap.clone()),
+                    "record a voicemail",
+                );
                 self.recording = Some(recording);
                 self.play(BEEP).await;
             }

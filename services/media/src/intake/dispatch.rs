@@ -95,12 +95,12 @@ pub(crate) async fn audio(node: Arc<Node>, mut events: mpsc::Receiver<PlaneEvent
                 }
             }
             // A key is lost when the contact's inbox is full: the caller presses faster than the contact reads.
-            PlaneEvent::KeyPressed { leg, key } => {
+            PlaneEvent::Dtmf { leg, key } => {
                 if let Some(contact) = node.listener(leg) {
                     let _ = contact.try_send(CallMessage::Dtmf { leg, key });
                 }
             }
-            PlaneEvent::Typed { leg, command } => {
+            PlaneEvent::FeatureCode { leg, command } => {
                 if let Some(contact) = node.listener(leg) {
                     let _ = contact.try_send(CallMessage::FeatureCode { leg, command });
                 }

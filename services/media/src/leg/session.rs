@@ -184,7 +184,7 @@ fn new_key(suite: Suite, mint: &IdGenerator) -> Key {
     for part in master.chunks_mut(8) {
         part.copy_from_slice(&mint.random().to_le_bytes()[..part.len()]);
     }
-    Key { suite, master, number_len: 0 }
+    Key { suite, master, mki_len: 0 }
 }
 
 /// The description stays out of the log, because it may have keys.

@@ -17,13 +17,13 @@
 //!   when another prompt, music, stop, bridge or free cuts it.
 //! - **Encryption** is each leg's own: a leg with SRTP can hear one with plain RTP. A leg with keys takes and sends
 //!   nothing else.
-//! - **DTMF digits** (`dtmf/`) come back as [`PlaneEvent::KeyPressed`], once for each press. In a bridge or a mixer they
+//! - **DTMF digits** (`dtmf/`) come back as [`PlaneEvent::Dtmf`], once for each press. In a bridge or a mixer they
 //!   go to the other legs instead.
 //! - **RTCP** ends at each leg (`rtcp_session.rs`). The leg reports about every 5 s, also on hold, and measures its
 //!   quality from the peer's reports.
 //! - **Limits**: a shard has at most [`PlaneConfig::command_count_max`] waiting commands. Another one is refused as
-//!   [`PlaneError::Busy`]. Events that do not fit the channel wait in the shard, at most one for each prompt. Key
-//!   presses are then lost.
+//!   [`PlaneError::Busy`]. Events that do not fit the channel wait in the shard, at most one for each prompt. DTMF
+//!   digits are then lost.
 
 mod config;
 mod dtmf;
@@ -65,7 +65,7 @@ pub use self::uploads::Uploads;
 use crate::wire::Codec;
 use crate::wire::rtp::Header;
 
-/// The name of one leg. Never used again while the process runs.
+/// The id of a leg. Never used again while the process runs.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct LegHandle {
     shard: u16,
@@ -75,7 +75,7 @@ pub struct LegHandle {
 /// A new leg, and the address on which it receives.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct LegMedia {
-    /// The leg's name.
+    /// The leg's id.
     pub handle: LegHandle,
     /// The address for the session description. The port is even.
     pub local: SocketAddr,
@@ -96,21 +96,21 @@ pub enum PlaneEvent {
         /// Whether the prompt reached its end.
         end: PlayEnd,
     },
-    /// The other side pressed a key.
-    KeyPressed {
-        /// The leg on which the key was pressed.
+    /// The other side sent a DTMF digit.
+    Dtmf {
+        /// The leg that received it.
         leg: LegHandle,
-        /// The key.
+        /// The digit.
         key: Key,
     },
-    /// An agent typed a command, see [`MediaPlane::read_commands`].
-    Typed {
+    /// An agent dialled a feature code, see [`MediaPlane::read_feature_codes`].
+    FeatureCode {
         /// The agent's leg.
         leg: LegHandle,
         /// The command.
         command: KeyCommand,
     },
-    /// The address of the other side is settled. Audio from it is heard from now on.
+    /// The address of the other side is latched. Audio from it is heard from now on.
     Latched {
         /// The leg.
         leg: LegHandle,
@@ -314,23 +314,23 @@ impl MediaPlane {
     ///
     /// # Errors
     /// When the thread is busy.
-    pub fn listen(&self, leg: LegHandle, tap: mpsc::Sender<ReceivedAudio>) -> Result<(), PlaneError> {
+    pub fn tap(&self, leg: LegHandle, tap: mpsc::Sender<ReceivedAudio>) -> Result<(), PlaneError> {
         self.send(leg, Command::Tap { leg, tap: Some(tap) })
     }
 
-    /// Ends what [`MediaPlane::listen`] began.
+    /// Ends what [`MediaPlane::tap`] began.
     ///
     /// # Errors
     /// When the thread is busy.
-    pub fn hear_no_more(&self, leg: LegHandle) -> Result<(), PlaneError> {
+    pub fn untap(&self, leg: LegHandle) -> Result<(), PlaneError> {
         self.send(leg, Command::Tap { leg, tap: None })
     }
 
-    /// Reads an agent's commands out of the leg's keys, and keeps these keys from the other leg.
+    /// Reads an agent's feature codes from the leg's DTMF digits, and withholds these digits from other legs.
     ///
     /// # Errors
     /// When the thread is busy.
-    pub fn read_commands(&self, leg: LegHandle) -> Result<(), PlaneError> {
+    pub fn read_feature_codes(&self, leg: LegHandle) -> Result<(), PlaneError> {
         self.send(leg, Command::FeatureKeys { leg })
     }
 

@@ -26,8 +26,8 @@ use crate::wire::rtp::PACKET_LEN_MAX;
 const WAKE: Token = Token(0);
 /// How many packets are read from one port before the other ports have their turn.
 const READ_COUNT_MAX: usize = 64;
-/// How many events may wait before key presses are lost.
-const PENDING_KEYS_MAX: usize = 1_024;
+/// How many events may wait before DTMF digits are lost.
+const PENDING_COUNT_MAX: usize = 1_024;
 /// How long events wait before a full channel is tried again.
 const EVENT_RETRY: Duration = Duration::from_millis(5);
 
@@ -355,12 +355,12 @@ impl Worker {
             let key = leg.detect_dtmf(now, &packet, &self.buffer);
             let event = key.and_then(|key| match &mut leg.feature_keys {
                 Some(reader) => {
-                    reader.press(now, key).map(|command| PlaneEvent::Typed { leg: leg.handle, command })
+                    reader.press(now, key).map(|command| PlaneEvent::FeatureCode { leg: leg.handle, command })
                 }
                 None if bridged.is_some() || leg.mixer.is_some() => None,
-                None => Some(PlaneEvent::KeyPressed { leg: leg.handle, key }),
+                None => Some(PlaneEvent::Dtmf { leg: leg.handle, key }),
             });
-            if let Some(event) = event.filter(|_| self.pending.len() < PENDING_KEYS_MAX) {
+            if let Some(event) = event.filter(|_| self.pending.len() < PENDING_COUNT_MAX) {
                 self.pending.push_back(event);
             }
             let withheld = match packet.content {

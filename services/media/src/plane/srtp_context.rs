@@ -15,7 +15,7 @@ impl SrtpContext {
         Self { keys, sealer: Sealer::new(&keys.ours), opener: Opener::new(&keys.theirs) }
     }
 
-    /// Signalling named these keys. A stream whose key stays goes on, because a key must not begin a second stream
+    /// Signalling named these keys. A stream whose key stays continues, because a key must not begin a second stream
     /// (RFC 3711 §9.1).
     pub(super) fn signal(current: &mut Option<Box<Self>>, keys: Option<Keys>) {
         *current = keys.map(|keys| match current.take() {

@@ -30,7 +30,7 @@ pub(super) fn at_8_khz(samples: &[i16], rate: u32) -> Vec<i16> {
     (0..count).map(sample).collect()
 }
 
-/// The weights of the samples around one that lies `offset` behind the middle one: a low-pass under a Hann window.
+/// The weights of the samples around one that lies `offset` after the middle one: a low-pass under a Hann window.
 fn filter(rate: u32, offset: f64) -> Vec<f64> {
     let ratio = (f64::from(rate) / f64::from(CLOCK_HZ)).max(1.0);
     let half = (f64::from(REACH) * ratio).ceil();

@@ -81,7 +81,7 @@ impl<'a> Packet<'a> {
     }
 }
 
-/// Where the payload of a packet begins, padding not checked. It may lie behind the end of the datagram.
+/// Where the payload of a packet begins, padding not checked. It may lie past the end of the datagram.
 ///
 /// # Errors
 /// When the datagram has no whole header of version 2, or is RTCP.

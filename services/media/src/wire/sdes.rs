@@ -42,10 +42,10 @@ impl Suite {
 pub struct Key {
     /// What it is for.
     pub suite: Suite,
-    /// The master key, and behind it the salt.
+    /// The master key, followed by the salt.
     pub master: [u8; MASTER_LEN],
-    /// Bytes of the key's number, which stands in front of the tag of each packet. 0 when packets have none.
-    pub number_len: u8,
+    /// Bytes of the master key identifier (MKI), which precedes the tag of each packet. 0 when packets have none.
+    pub mki_len: u8,
 }
 
 impl std::fmt::Debug for Key {
@@ -82,12 +82,12 @@ impl Crypto {
         let suite = Suite::ALL.into_iter().find(|suite| suite.name() == name)?;
         let mut parts = fields.next()?.strip_prefix("inline:")?.split('|');
         let master = STANDARD.decode(parts.next()?).ok()?.try_into().ok()?;
-        // `2^20` is the key's lifetime and `1:4` its number. A call ends long before the shortest lifetime in use.
-        let number = parts.find_map(|part| Some(part.split_once(':')?.1));
-        let number_len = number.map_or(Some(0), |len| len.parse().ok().filter(|len| *len <= 128))?;
-        // RFC 4568 §6.3.7: a parameter with a minus may be ignored. WSH tells about the writer's own window.
+        // `2^20` is the key's lifetime and `1:4` its MKI. A call ends long before the shortest lifetime in use.
+        let mki = parts.find_map(|part| Some(part.split_once(':')?.1));
+        let mki_len = mki.map_or(Some(0), |len| len.parse().ok().filter(|len| *len <= 128))?;
+        // RFC 4568 §6.3.7: a parameter with a minus may be ignored. WSH is a hint about the writer's own replay window.
         let ignored = |param: &str| param.starts_with('-') || param.starts_with("WSH=");
-        fields.all(ignored).then_some(Self { tag, key: Key { suite, master, number_len } })
+        fields.all(ignored).then_some(Self { tag, key: Key { suite, master, mki_len } })
     }
 
     /// The line for a description.
@@ -108,7 +108,7 @@ mod tests {
         let read = |value: &str| {
             let Crypto { tag, key } = Crypto::parse(&value.replace('@', INLINE))?;
             assert_eq!(key.master, *b"=-n@%^x!Bjufr9)?,#5h\\`=&]{qiPQ");
-            Some((tag, key.suite.tag_len(), key.number_len))
+            Some((tag, key.suite.tag_len(), key.mki_len))
         };
         for (value, expected) in [
             ("1 AES_CM_128_HMAC_SHA1_80 @", Some((1, 10, 0))),
@@ -130,7 +130,7 @@ mod tests {
 
     #[test]
     fn a_written_line_is_read_back_and_a_printed_key_is_hidden() {
-        let key = Key { suite: Suite::Sha1Tag32, master: [7; MASTER_LEN], number_len: 0 };
+        let key = Key { suite: Suite::Sha1Tag32, master: [7; MASTER_LEN], mki_len: 0 };
         let crypto = Crypto { tag: 2, key };
         let line = crypto.line();
         assert_eq!(Crypto::parse(line.trim_end().strip_prefix("a=crypto:").unwrap()), Some(crypto));

@@ -64,10 +64,10 @@ impl Sealer {
         Some(packet)
     }
 
-    /// Encrypts a packet that lies in `buffer`, and writes its tag behind it. Returns where the packet ends now.
+    /// Encrypts a packet that lies in `buffer`, and writes its tag after it. Returns where the packet ends now.
     ///
     /// `None` when the tag has no room, or when a packet with this sequence was sent already: two packets under one key
-    /// stream give away what both say (RFC 3711 §9.1).
+    /// stream reveal both payloads (RFC 3711 §9.1).
     pub fn seal(&mut self, buffer: &mut [u8], packet: Range<usize>) -> Option<usize> {
         let end = packet.end + self.keys.tag_len;
         let (body, tag) = buffer.get_mut(packet.start..end)?.split_at_mut(packet.len());
@@ -85,7 +85,7 @@ impl Sealer {
 /// Decrypts the packets of one peer.
 pub struct Opener {
     keys: SessionKeys,
-    number_len: usize,
+    mki_len: usize,
     /// What has come from each source, the latest last.
     sources: Vec<(u32, ReplayWindow)>,
     /// The same under the key before this one.
@@ -100,7 +100,7 @@ impl Opener {
     pub fn new(key: &Key) -> Self {
         Self {
             keys: SessionKeys::rtp(key),
-            number_len: usize::from(key.number_len),
+            mki_len: usize::from(key.mki_len),
             sources: Vec::new(),
             before: Vec::new(),
             rtcp_keys: SessionKeys::rtcp(key),
@@ -114,11 +114,11 @@ impl Opener {
     /// When the packet is not to be read.
     pub fn open_rtcp(&mut self, datagram: &mut [u8]) -> Result<usize, SrtpError> {
         let ssrc = rtcp_ssrc(datagram).ok_or(SrtpError::Malformed)?;
-        let end = datagram.len().checked_sub(4 + self.number_len + RTCP_TAG_LEN);
+        let end = datagram.len().checked_sub(4 + self.mki_len + RTCP_TAG_LEN);
         let end = end.filter(|end| *end >= RTCP_HEADER_LEN).ok_or(SrtpError::Unauthentic)?;
         let signed = self.rtcp_keys.signer.clone().chain_update(&datagram[..end + 4]);
         signed
-            .verify_truncated_left(&datagram[end + 4 + self.number_len..])
+            .verify_truncated_left(&datagram[end + 4 + self.mki_len..])
             .map_err(|_| SrtpError::Unauthentic)?;
         let word = u32::from_be_bytes([0, 1, 2, 3].map(|at| datagram[end + at]));
         let index = u64::from(word & !RTCP_ENCRYPTED);
@@ -143,29 +143,28 @@ impl Opener {
     /// Checks and decrypts a datagram in place. Returns the length of the plain packet.
     ///
     /// # Errors
-    /// When the packet is not to be heard. The datagram is unchanged then.
+    /// When the packet is to be dropped. The datagram is unchanged then.
     pub fn open(&mut self, datagram: &mut [u8]) -> Result<usize, SrtpError> {
         let start = payload_start(datagram).map_err(|_| SrtpError::Malformed)?;
         let tag_at = datagram.len().checked_sub(self.keys.tag_len).ok_or(SrtpError::Unauthentic)?;
         let end =
-            tag_at.checked_sub(self.number_len).filter(|end| *end >= start).ok_or(SrtpError::Unauthentic)?;
+            tag_at.checked_sub(self.mki_len).filter(|end| *end >= start).ok_or(SrtpError::Unauthentic)?;
         let (body, rest) = datagram.split_at_mut(end);
         let (sequence, ssrc) = sequence_and_ssrc(body).ok_or(SrtpError::Malformed)?;
         let of_source =
             |sources: &[(u32, ReplayWindow)]| sources.iter().position(|(source, _)| *source == ssrc);
         let known = of_source(&self.sources);
         let mut window = known.map_or_else(ReplayWindow::default, |at| self.sources[at].1);
-        let right = |index: &u64| {
-            self.keys.sign(body, *index).verify_truncated_left(&rest[self.number_len..]).is_ok()
-        };
+        let authentic =
+            |index: &u64| self.keys.sign(body, *index).verify_truncated_left(&rest[self.mki_len..]).is_ok();
         // A source that has restarted may be ahead by more than half of all sequences. The tag says whether that is so.
-        let index = Some(window.index(sequence).unwrap_or(u64::from(sequence))).filter(right);
-        // With a new key some peers count wraps from 0 again. Others go on, as RFC 3711 §3.3.1 says.
-        let goes_on = || {
+        let index = Some(window.index(sequence).unwrap_or(u64::from(sequence))).filter(authentic);
+        // With a new key some peers count wraps from 0 again. Others continue, as RFC 3711 §3.3.1 says.
+        let continued = || {
             let at = of_source(&self.before).filter(|_| known.is_none())?;
-            self.before[at].1.index(sequence).filter(right)
+            self.before[at].1.index(sequence).filter(authentic)
         };
-        let index = index.or_else(goes_on).ok_or(SrtpError::Unauthentic)?;
+        let index = index.or_else(continued).ok_or(SrtpError::Unauthentic)?;
         if !window.take(index) {
             return Err(SrtpError::Replayed);
         }
@@ -173,7 +172,7 @@ impl Opener {
         match known {
             Some(at) if at + 1 == self.sources.len() => self.sources[at].1 = window,
             known => {
-                // Only packets with a right tag come here, so a stranger cannot push a source out.
+                // Only packets with a right tag come here, so a forged one cannot evict a source.
                 let forgotten = known.or_else(|| (self.sources.len() >= SOURCE_COUNT_MAX).then_some(0));
                 forgotten.map(|at| self.sources.remove(at));
                 self.sources.push((ssrc, window));
@@ -257,14 +256,14 @@ impl SessionKeys {
         let derive = |label: u128, derived: &mut [u8]| {
             xor_with_stream(&master, salt ^ ((first_label + label) << 64), derived);
         };
-        let (mut encrypts, mut signs, mut salts) = ([0; BLOCK_LEN], [0; 20], [0; BLOCK_LEN]);
-        derive(0, &mut encrypts);
-        derive(1, &mut signs);
-        derive(2, &mut salts[..MASTER_LEN - BLOCK_LEN]);
+        let (mut cipher_key, mut auth_key, mut session_salt) = ([0; BLOCK_LEN], [0; 20], [0; BLOCK_LEN]);
+        derive(0, &mut cipher_key);
+        derive(1, &mut auth_key);
+        derive(2, &mut session_salt[..MASTER_LEN - BLOCK_LEN]);
         Self {
-            cipher: Aes128Enc::new(&Array::from(encrypts)),
-            salt: u128::from_be_bytes(salts),
-            signer: Hmac::new_from_slice(&signs).expect("HMAC takes keys of every length"),
+            cipher: Aes128Enc::new(&Array::from(cipher_key)),
+            salt: u128::from_be_bytes(session_salt),
+            signer: Hmac::new_from_slice(&auth_key).expect("HMAC takes keys of every length"),
             tag_len,
         }
     }

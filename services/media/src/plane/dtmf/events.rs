@@ -1,11 +1,11 @@
 //! DTMF detection on a leg. Digits arrive as telephone-events (RFC 4733). Each press is reported once, even when its packets are
 //! lost, repeated or late.
 //!
-//! One press sends several packets. Each has the key and how long it has lasted, and the last one comes three times
+//! One press sends several packets. Each has the digit and how long it has lasted, and the last one comes three times
 //! with the end bit (§2.5.1.4). All have the timestamp at which the press began, so the first packet that arrives
 //! reports the press.
 //!
-//! A press that lasts longer than the 16 bits of the duration goes on with a new timestamp, which is where the first
+//! A press that lasts longer than the 16 bits of the duration continues with a new timestamp, which is where the first
 //! part ended (§2.5.1.3). Some phones give each packet a new timestamp. While the duration grows and no end bit has
 //! come, that is still the same press.
 //!
@@ -20,7 +20,7 @@ use trunkline_model::vocabulary::{Key, Millis};
 use crate::wire::rtp::Header;
 
 /// Two presses are at least this far apart: a tone and the pause after it last 40 ms each or longer (ITU-T Q.24).
-/// This limits how many keys a peer can report.
+/// This limits how many digits a peer can report.
 const INTERVAL_MIN: Duration = Duration::from_millis(40);
 
 /// Detects DTMF digits by tracking the latest packets of a key press.
@@ -38,7 +38,7 @@ struct KeyPress {
 }
 
 impl EventDetector {
-    /// Reads a telephone-event. Returns the key if this is the first packet of its press.
+    /// Reads a telephone-event. Returns the digit if this is the first packet of its press.
     pub(in crate::plane) fn detect(&mut self, now: Instant, header: &Header, payload: &[u8]) -> Option<Key> {
         let [event, flags, high, low, ..] = *payload else { return None };
         let (ended, duration) = (flags & 0x80 != 0, u16::from_be_bytes([high, low]));

@@ -254,7 +254,7 @@ async fn a_phone_without_telephone_events_presses_keys_by_tones() {
     loop {
         match fixture.event().await {
             PlaneEvent::Latched { .. } => {}
-            other => break assert_eq!(other, PlaneEvent::KeyPressed { leg, key: "5".parse().unwrap() }),
+            other => break assert_eq!(other, PlaneEvent::Dtmf { leg, key: "5".parse().unwrap() }),
         }
     }
 }
@@ -398,7 +398,7 @@ fn a_start_without_its_files_or_with_bad_numbers_fails_with_the_name() {
 #[tokio::test]
 async fn an_encrypted_leg_drops_and_counts_what_is_plain_foreign_or_repeated() {
     let fixture = Fixture::new();
-    let key = |byte| Key { suite: Suite::Sha1Tag80, master: [byte; 30], number_len: 0 };
+    let key = |byte| Key { suite: Suite::Sha1Tag80, master: [byte; 30], mki_len: 0 };
     let keys = Keys { ours: key(1), theirs: key(2) };
     let leg = fixture.plane.allocate(HOST).unwrap();
     let mut peer = Peer::new(leg.local, Codec::Pcmu);

@@ -42,7 +42,7 @@ impl Peer {
 #[tokio::test]
 async fn reports_go_to_the_rtcp_port_or_the_rtp_port_also_encrypted_and_on_hold() {
     let fixture = Fixture::new();
-    let key = |byte| Key { suite: Suite::Sha1Tag32, master: [byte; 30], number_len: 0 };
+    let key = |byte| Key { suite: Suite::Sha1Tag32, master: [byte; 30], mki_len: 0 };
     let keys = Keys { ours: key(1), theirs: key(2) };
     let (_, muxed, _) = fixture.leg_with(|it| RemoteMedia { keys: Some(keys), held: true, ..it });
     let mut control = Peer::new(muxed.leg, Codec::Pcmu);

@@ -7,8 +7,8 @@ use super::*;
 const OFFER: &str = "v=0\r\no=alice 1 2 IN IP4 192.0.2.1\r\ns=-\r\nc=IN IP4 192.0.2.1\r\nt=0 0\r\n";
 
 const KEYS: [Key; 2] = [
-    Key { suite: Suite::Sha1Tag80, master: [1; 30], number_len: 0 },
-    Key { suite: Suite::Sha1Tag32, master: [2; 30], number_len: 0 },
+    Key { suite: Suite::Sha1Tag80, master: [1; 30], mki_len: 0 },
+    Key { suite: Suite::Sha1Tag32, master: [2; 30], mki_len: 0 },
 ];
 
 fn local(direction: Direction, codecs: &[Codec]) -> Local<'_> {
@@ -198,7 +198,7 @@ fn an_answer_repeats_the_profile_and_rtcp_goes_where_the_offer_says() {
 
 /// The value of `a=crypto` with a key of one repeated byte.
 fn crypto(tag: u32, suite: Suite, byte: u8) -> String {
-    Crypto { tag, key: Key { suite, master: [byte; 30], number_len: 0 } }.line().trim_end().to_owned()
+    Crypto { tag, key: Key { suite, master: [byte; 30], mki_len: 0 } }.line().trim_end().to_owned()
 }
 
 fn keys(agreed: &NegotiatedAudio) -> Option<(&'static str, u8, u8)> {

@@ -9,7 +9,7 @@ fn bytes(text: &str) -> Vec<u8> {
 }
 
 fn key(suite: Suite, master: &str) -> Key {
-    Key { suite, master: bytes(master).try_into().unwrap(), number_len: 0 }
+    Key { suite, master: bytes(master).try_into().unwrap(), mki_len: 0 }
 }
 
 /// The master key and salt of RFC 3711 appendix B.3.
@@ -166,7 +166,7 @@ fn no_two_packets_are_encrypted_with_the_same_part_of_the_key_stream() {
 #[test]
 fn a_peer_may_change_its_source_and_the_number_of_a_key_is_passed_over() {
     let right = key(Suite::Sha1Tag80, MASTER);
-    let mut opener = Opener::new(&Key { number_len: 2, ..right });
+    let mut opener = Opener::new(&Key { mki_len: 2, ..right });
     for ssrc in 0..20 {
         let mut datagram = sealed(&mut Sealer::new(&right), ssrc, 9).unwrap();
         let tag_at = datagram.len() - 10;
@@ -197,7 +197,7 @@ fn with_a_new_key_a_peer_counts_wraps_on_or_again() {
 proptest! {
     #[test]
     fn no_datagram_makes_the_opener_panic(mut datagram in proptest::collection::vec(any::<u8>(), 0..200)) {
-        let key = Key { number_len: 4, ..key(Suite::Sha1Tag32, MASTER) };
+        let key = Key { mki_len: 4, ..key(Suite::Sha1Tag32, MASTER) };
         prop_assert!(Opener::new(&key).open(&mut datagram).is_err());
     }
 }

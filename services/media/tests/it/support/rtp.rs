@@ -39,7 +39,7 @@ impl Rtp {
 
     /// Audio with SRTP. `byte` fills the key.
     pub fn secured(suite: Suite, byte: u8) -> Self {
-        let crypto = Crypto { tag: 1, key: sdes::Key { suite, master: [byte; 30], number_len: 0 } };
+        let crypto = Crypto { tag: 1, key: sdes::Key { suite, master: [byte; 30], mki_len: 0 } };
         let secret = Secret { crypto, sealer: Sealer::new(&crypto.key), opener: Mutex::default() };
         Self { secret: Some(secret), ..Self::new() }
     }
