@@ -82,15 +82,17 @@ async fn converse(
         tokio::select! {
             received = socket.recv_from(&mut buffer) => {
                 let Ok((length, source)) = received else { continue };
-                let Some(packet) = buffer.get(..length).filter(|it| it.len() > HEADER_LEN && it[0] >> 6 == 2) else {
+                let Some(packet) = buffer.get(..length).filter(|it| is_rtp(it)) else {
                     continue;
                 };
                 if peer.is_none() {
                     peer = Some(source);
                     ticks.reset();
                 }
-                let entry = (unix_ms(), packet[1] & 0x7f, packet[HEADER_LEN..].to_vec());
-                heard.lock().packets.push(entry);
+                if !is_keepalive(packet) {
+                    let entry = (unix_ms(), packet[1] & 0x7f, packet[HEADER_LEN..].to_vec());
+                    heard.lock().packets.push(entry);
+                }
             }
             _ = ticks.tick() => {
                 let told = *told.lock();
@@ -103,6 +105,16 @@ async fn converse(
             }
         }
     }
+}
+
+/// Version 2 with a payload, and no packet type of RTCP (RFC 5761 §4).
+fn is_rtp(datagram: &[u8]) -> bool {
+    datagram.len() > HEADER_LEN && datagram[0] >> 6 == 2 && !(192..=223).contains(&datagram[1])
+}
+
+/// A node sends a marked packet of silence when it has nothing to send. That must not pass for audio.
+fn is_keepalive(packet: &[u8]) -> bool {
+    packet[1] & 0x80 != 0 && packet[HEADER_LEN..].iter().all(|code| matches!(code, 0xff | 0xd5))
 }
 
 /// One µ-law packet of a continuous tone. `audio` is what [`tone`] gives for it.
@@ -175,7 +187,10 @@ mod tests {
     async fn an_ear_answers_whom_it_hears_and_keeps_what_it_heard() {
         let ear = AudioProbe::open(400).await.unwrap();
         let peer = UdpSocket::bind(("127.0.0.1", 0)).await.unwrap();
-        peer.send_to(b"no audio", ("127.0.0.1", ear.port)).await.unwrap();
+        let report = [&[0x80, 200][..], &[1; 26]].concat();
+        for no_audio in [b"no audio".to_vec(), report] {
+            peer.send_to(&no_audio, ("127.0.0.1", ear.port)).await.unwrap();
+        }
         peer.send_to(&tone_packet(&tone(650), 650, 0), ("127.0.0.1", ear.port)).await.unwrap();
         let mut buffer = [0; 2_048];
         let (length, _) = tokio::time::timeout(Duration::from_secs(10), peer.recv_from(&mut buffer))
@@ -186,5 +201,8 @@ mod tests {
         let heard = ear.close();
         assert_eq!(heard.packets.len(), 1);
         assert!(tone_share(&heard.packets[0].2, 650) > 0.9 && heard.said_count >= 1);
+        let keepalives =
+            [(0, 0), (0, 1), (650, 0)].map(|(hz, count)| is_keepalive(&tone_packet(&tone(hz), hz, count)));
+        assert_eq!(keepalives, [true, false, false]);
     }
 }
