@@ -70,6 +70,10 @@ test('a manager gets from the overview to a recording by keyboard; a reader is n
     JSON.stringify(await cluster.get('/v1/audit')).includes('recording_heard'),
   );
   await page.getByRole('link', { name: 'Overview' }).click();
+  await page.getByRole('search').waitFor();
+  await page.keyboard.press('Shift+Slash');
+  await expect(page.getByRole('region', { name: 'Keyboard shortcuts' })).toBeVisible();
+  await page.keyboard.press('Escape');
   await page.keyboard.press('/');
   await page.keyboard.type(contact);
   await page.keyboard.press('Enter');

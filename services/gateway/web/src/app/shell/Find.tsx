@@ -2,8 +2,10 @@ import { useNavigate } from '@tanstack/react-router';
 import { useLayoutEffect, useRef, type FormEvent, type ReactNode } from 'react';
 
 import { useText } from '../../i18n/text';
+import { Shortcuts } from '../../pages/staff/Shortcuts';
 import { typing } from '../../parts/rowKeys';
 import { useSession } from '../session';
+import { useLanguage } from './Language';
 
 const CALL = /^ctc_\w+$/;
 
@@ -11,6 +13,7 @@ const CALL = /^ctc_\w+$/;
 export function Find({ company }: { company: string }): ReactNode {
   const t = useText();
   const { callersMasked: masked } = useSession();
+  const { whole } = useLanguage();
   const navigate = useNavigate();
   const field = useRef<HTMLInputElement>(null);
   useLayoutEffect(() => {
@@ -32,17 +35,30 @@ export function Find({ company }: { company: string }): ReactNode {
     }
   };
   return (
-    <form className="find" role="search" aria-label={t('find.label')} onSubmit={find}>
-      <input
-        ref={field}
-        type="search"
-        aria-label={t('find.label')}
-        placeholder={t('find.label')}
-        // A number with its usual signs, or the id of a call.
-        pattern={masked ? String.raw`\s*ctc_\w+\s*` : String.raw`\s*(ctc_\w+|[+\d][\d\s\(\)\-]*)\s*`}
-        title={t(masked ? 'find.byId' : 'find.title')}
-      />
-      <kbd aria-hidden="true">/</kbd>
-    </form>
+    <>
+      {whole && (
+        <span className="find-help">
+          <Shortcuts
+            of={[
+              ['/', 'find.label'],
+              ['J, K', 'shortcuts.nextRow'],
+              ['Enter', 'shortcuts.openRow'],
+            ]}
+          />
+        </span>
+      )}
+      <form className="find" role="search" aria-label={t('find.label')} onSubmit={find}>
+        <input
+          ref={field}
+          type="search"
+          aria-label={t('find.label')}
+          placeholder={t('find.label')}
+          // A number with its usual signs, or the id of a call.
+          pattern={masked ? String.raw`\s*ctc_\w+\s*` : String.raw`\s*(ctc_\w+|[+\d][\d\s\(\)\-]*)\s*`}
+          title={t(masked ? 'find.byId' : 'find.title')}
+        />
+        <kbd aria-hidden="true">/</kbd>
+      </form>
+    </>
   );
 }

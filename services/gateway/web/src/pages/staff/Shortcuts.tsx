@@ -1,3 +1,5 @@
+import './staff.css';
+
 import { useEffect, type ReactNode } from 'react';
 
 import type { MessageId } from '../../i18n/languages';
