@@ -49,7 +49,15 @@ async fn a_change_set_changes_what_it_names_and_keeps_passwords() {
         plan.differences.iter().find(|it| it.kind == "queue").unwrap().fields_taken_over,
         ["waiting_count_max", "wrap_up"]
     );
-    expect![[r#""#]].assert_debug_eq(&process.apply_edits(edits, &[]).await);
+    expect![[r#"
+        [
+            "Added team tem_late name Late",
+            "Changed queue que_aurora wrap_up 30s → 1m, waiting_count_max 50 → 0",
+            "Changed agent agt_anna team none → tem_late",
+            "Added agent agt_zoe name Zoë, cell 0",
+        ]
+    "#]]
+    .assert_debug_eq(&process.apply_edits(edits, &[]).await);
     let after = process.folded().await.0;
     let digest = |directory: &trunkline_directory_rules::Directory, id: &str| {
         directory.agent(&id.parse().unwrap(), NOW).unwrap().sip_ha1_md5.clone()
@@ -80,7 +88,19 @@ async fn each_problem_names_its_definition_and_field_and_nothing_is_applied() {
     ];
     let refused = process.try_edits(edits, &[]).await.unwrap();
     assert_eq!((refused.revision, process.folded().await.0.revision()), (0, 1));
-    expect![[r#""#]].assert_eq(&placed(&refused.plan.unwrap().problems));
+    expect![[r#"
+        queue que_aurora [offer_timeout] `soon` is not a span: expected as 250ms, 4s, 2m or 1m30s
+        queue que_borealis [priority] expected a whole number
+        person root [] administrators are changed at /v1/people
+        operator opr_northwind [] the operator cannot be removed
+        api_key aurora-portal [] API keys are changed at /v1/keys
+        queue que_lost [] it needs the company that it belongs to
+        flow flw_aurora [calendar] no calendar cal_office is defined
+        contract ctr_aurora/1 [] version 1 of ctr_aurora is agreed and cannot change (price 0.12 EUR per 1m → 0.13 EUR per 1m): add version 2
+        agent agt_anna [sip_user] SIP user bert is defined twice
+        agent agt_anna [skills[1]] no skill skl_none is defined
+        person a.b@c.example [name] a name cannot be empty
+    "#]].assert_eq(&placed(&refused.plan.unwrap().problems));
 }
 
 #[tokio::test]
@@ -136,11 +156,23 @@ async fn a_document_leaves_alone_what_the_portal_changed_last_unless_it_is_force
     let process = world.start().await;
     let edited =
         GOOD.replace("offer_timeout: 15s", "offer_timeout: 25s").replace("wrap_up: 30s", "wrap_up: 45s");
-    expect![[r#""#]].assert_eq(&planned(&process, &edited, false).await);
+    expect![[r#"
+        Changed queue que_aurora offer_timeout 15s → 25s
+        notice: team tem_late was added in the portal by sven (revision 2) and stays
+        notice: version 2 of ctr_aurora was added in the portal by sven (revision 2) and stays
+        notice: queue que_aurora was changed in the portal by sven (revision 2) and stays so without --force (wrap_up 45s → 1m)
+        notice: number +493055502001 was removed in the portal by sven (revision 2) and stays removed without --force
+    "#]].assert_eq(&planned(&process, &edited, false).await);
     // The field stays the portal's after the document has changed its neighbour.
     process.apply(&edited, 2).await.unwrap();
     assert!(process.plan(&edited).await.changes.is_empty());
-    expect![[r#""#]].assert_eq(&planned(&process, &edited, true).await);
+    expect![[r#"
+        Changed queue que_aurora wrap_up 1m → 45s
+        Added number +493055502001 flow flw_borealis, company cmp_borealis
+        notice: team tem_late was added in the portal by sven (revision 2) and stays
+        notice: version 2 of ctr_aurora was added in the portal by sven (revision 2) and stays
+    "#]]
+    .assert_eq(&planned(&process, &edited, true).await);
     let seen = process.document(0).await.replace("wrap_up: 1m", "wrap_up: 50s");
     assert_eq!(planned(&process, &seen, false).await, "Changed queue que_aurora wrap_up 1m → 50s\n");
     process.apply(&seen, 3).await.unwrap();
@@ -211,7 +243,11 @@ async fn the_history_says_who_changed_what_and_each_revision_can_be_restored() {
     let line = |it: &pb::Revision| {
         format!("{} {} {:?} {:?}\n", it.revision, it.author, it.comment, told(&it.changes))
     };
-    expect![[r#""#]].assert_eq(&listed.iter().map(line).collect::<String>());
+    expect![[r#"
+        2 sven "as agreed" ["Retired agent agt_bert "]
+        1 ada "" ["Added agent agt_bert name Bert, cell 0"]
+    "#]]
+    .assert_eq(&listed.iter().map(line).collect::<String>());
     assert!(!format!("{listed:?}").contains(&digest));
 
     world.hand.advance(Millis(1_000));
@@ -222,7 +258,16 @@ async fn the_history_says_who_changed_what_and_each_revision_can_be_restored() {
         .unwrap()
         .into_inner()
         .edits;
-    expect![[r#""#]].assert_debug_eq(&process.apply_edits(edits, &["skill skl_greek"]).await);
+    expect![[r#"
+        [
+            "Retired skill skl_greek ",
+            "Changed calendar cal_office closed_dates none → 2026-12-25, 2026-12-26",
+            "Added agent agt_bert name Bert, cell 0",
+            "Added contract ctr_borealis prices work again",
+            "Added contract ctr_aurora/3 version 3, price 0.12 EUR per 1m",
+        ]
+    "#]]
+    .assert_debug_eq(&process.apply_edits(edits, &["skill skl_greek"]).await);
     let (directory, now) = (process.folded().await.0, world.clock.now());
     assert_eq!(directory.agent(&"agt_bert".parse().unwrap(), now).unwrap().sip_ha1_md5, digest);
     let again =
@@ -286,6 +331,12 @@ async fn a_trial_follows_the_pending_flow_up_to_its_first_open_question() {
             events.iter().map(|it| format!("{} {}", it.kind, it.subject)).collect::<Vec<_>>()
         );
     }
-    expect![[r#""#]].assert_eq(&lines);
+    expect![[r#"
+        ["prompt menu", "menu main"]
+        ["prompt menu", "menu main", "reply 1", "queue que_borealis"]
+        ["prompt menu", "menu main", "reply ", "prompt bye", "hangup "]
+        ["hangup "]
+    "#]]
+    .assert_eq(&lines);
     assert_eq!(process.folded().await.0.revision(), 1);
 }

@@ -192,15 +192,15 @@ fn an_unknown_missing_or_repeated_key_is_told_with_its_place() {
         "  time_zone: Europe/Berlin\nskills",
         "  timezone: Europe/Berlin\nskills",
         expect![[r#"
-            4:3 unknown key `timezone`; known here: id, name, time_zone, number_plan, not_ready_reasons, waiting_count_max, trunks, number_zones, agents_may_call, agents_may_not_call, agent_names, sellers, callers_for_readers, pay
+            4:3 unknown key `timezone`; known here: id, name, time_zone, number_plan, not_ready_reasons, waiting_count_max, trunks, number_zones, agents_may_call, agents_may_not_call, agent_names, sellers, callers_for_readers, pay, alerts
         "#]],
     );
     check(
         "blocklist:",
         "blacklist:",
         expect![[r#"
-        82:1 unknown key `blacklist`; known here: operator, skills, calendars, companies, agents, api_keys, blocklist, people
-    "#]],
+            82:1 unknown key `blacklist`; known here: revision, operator, skills, teams, prompts, calendars, companies, agents, api_keys, blocklist, people
+        "#]],
     );
     check(
         "        offer_timeout: 20s\n",
@@ -220,8 +220,8 @@ fn an_unknown_missing_or_repeated_key_is_told_with_its_place() {
         "operator:\n",
         "company:\n",
         expect![[r#"
-        1:1 unknown key `company`; known here: operator, skills, calendars, companies, agents, api_keys, blocklist, people
-    "#]],
+            1:1 unknown key `company`; known here: revision, operator, skills, teams, prompts, calendars, companies, agents, api_keys, blocklist, people
+        "#]],
     );
 }
 

@@ -26,7 +26,7 @@ operator:
       vat_id: DE136695976
       tax_number: 22/333/44444
       registration: HRB 7
-      electronic_address: bills@meridian.example
+      electronic_address: "9930:DE136695976"
       contact: { name: Accounts, phone: "+49 40 5550100", email: bills@meridian.example }
       account: { number: DE89 3704 0044 0532 0130 00, holder: Meridian Holding, bic: COBADEFFXXX }
       number_prefix: ME-
@@ -79,7 +79,7 @@ companies:
         priority: -3
         offer_timeout: 25s
         wrap_up: 1m
-        wrap_up_mode: timed_forced
+        wrap_up_mode: timed
         wrap_up_code: required
         wrap_up_extension_max: 2m
         wait_max: 10m
@@ -108,7 +108,7 @@ companies:
           - { when: waited_too_long, to: { number: { number: "+12125550199", trunk: trk_main, ring: 20s, otherwise: { end: sorry } } } }
           - key: "#"
             to: { callback: { prompt: soon, first: caller, attempts: 2, retry: 5m, ring: 20s, within: 2d, hours: 09:00-20:00, trunk: trk_main } }
-      - { id: que_rest, name: Everything else, offer_timeout: 20s }
+      - { id: que_rest, name: Everything else, offer_timeout: 20s, wrap_up: 10s, wrap_up_mode: timed_forced }
       - { id: que_mail, name: Mail, channel: email, offer_timeout: 1m }
     flows:
       - id: flw_main
@@ -159,12 +159,17 @@ companies:
           - { name: Holidays, added: 100%, calendar: cal_bank }
           - { name: Quiet day, added: -12.5%, dates: [2027-08-16] }
         surcharges_combined: added
-        minimum: { amount: 3000 EUR, period: quarter, prorated: true, after_credits: true }
+        minimum: { amount: 3000 EUR, period: quarter, prorated: true }
         credits:
           - { term: SL, per_point: 2%, whole_points: true, prices: [Calls], max: 10%, contact_count_max: 9000 }
           - { term: SL, bonus: true, per_point: 0.5% }
         credits_max: 15%
         credits_include_top_up: true
+      - id: ctr_delphi
+        version: 3
+        effective_from: 2028-01-01
+        prices: [{ name: Calls, measure: contact_time, price: 0.55 EUR per minute }]
+        minimum: { amount: 1000 EUR, after_credits: true }
 agents:
   - id: agt_niko
     name: Niko

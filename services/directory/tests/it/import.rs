@@ -37,7 +37,12 @@ async fn a_table_is_read_alike_however_it_was_saved_and_a_second_import_changes_
     let world = World::new();
     let process = configured(&world).await;
     let edits = read(&process, PLAIN.as_bytes(), Vec::new()).await.edits;
-    expect![[r#""#]].assert_eq(
+    expect![[r#"
+        Added agt_zoe-gross {"id":"agt_zoe-gross","name":"Zoë Groß","sip_user":"1799","site":"sit_koln","skills":["skl_german 7","skl_claims"],"staff_number":"NW-1","team":"tem_travel"}
+        Added zoe@northwind.example {"agent":"agt_zoe-gross","login":"zoe@northwind.example","name":"Zoë Groß","role":"agent"}
+        Added agt_vera-ilina {"id":"agt_vera-ilina","name":"Вера Ильина","sip_user":"1002","site":"sit_moskva","skills":["skl_german 3"],"staff_number":"NW-2"}
+        Changed agt_anna {"team":"tem_travel"}
+    "#]].assert_eq(
         &edits.iter().map(|it| format!("{:?} {} {}\n", it.change(), it.key, it.json)).collect::<String>(),
     );
 
@@ -86,7 +91,19 @@ async fn a_refused_row_says_why_holds_up_no_other_and_can_be_mended() {
             format!("{}:{} {} {} [{}]\n", row.row_number, it.column_number, it.code, it.reason, it.suggestion)
         })
     });
-    expect![[r#""#]].assert_eq(&problems.collect::<String>());
+    expect![[r#"
+        3:2 EMAIL_INVALID this is no complete e-mail address []
+        4:3 TEAM_UNKNOWN there is no team Travle 2 [Travel 2]
+        5:4 LEVEL_INVALID a level is from 1 to 10 []
+        5:4 SKILL_UNKNOWN there is no skill Germn [Claims 11, German 2]
+        6:5 TAKEN Anna has this already [1002]
+        7:2 DUPLICATE row 2 has the same value []
+        7:5 DUPLICATE row 2 has the same value [1003]
+        8:5 DIGITS_LOST the spreadsheet has cut off digits: type them again []
+        9:1 NAME_MISSING an agent needs a name of at most 200 bytes []
+        10:0 ROW_TOO_LONG it has more cells than there are headings: put lists into quotation marks []
+        11:0 ROW_INCOMPLETE it has nothing but a name []
+    "#]].assert_eq(&problems.collect::<String>());
     assert!(!format!("{:?}", plan.rows).contains("sesame"));
     let mended = vec![pb::SheetCell { row_number: 4, column_number: 3, value: "Travel 2".to_owned() }];
     let edits = read(&process, table.as_bytes(), mended).await.edits;
