@@ -5,7 +5,7 @@ import { QUIET, VERA } from './support/scene';
 import { until } from './support/until';
 
 test('a document’s changes and mistakes are shown before it is applied', async ({ cluster, signIn }) => {
-  const page = await signIn('administrator', '/admin/configuration');
+  const page = await signIn('administrator', '/setup/document');
   const plan = async (document: string) => {
     await page.getByLabel('Document', { exact: true }).fill(document);
     await page.getByRole('button', { name: 'What would change?' }).click();
@@ -34,7 +34,7 @@ test('a document’s changes and mistakes are shown before it is applied', async
 });
 
 test('a person is added, gets a link that is shown once, and is removed', async ({ cluster, signIn }) => {
-  const page = await signIn('administrator', '/admin/keys');
+  const page = await signIn('administrator', '/setup/access');
   const login = 'lea@helio.example';
   await page.getByRole('button', { name: 'Add a person' }).click();
   await page
@@ -57,7 +57,7 @@ test('a person is added, gets a link that is shown once, and is removed', async 
 });
 
 test('a key works until it is revoked, and the audit log has that and a forced state', async ({ cluster, signIn }) => {
-  const page = await signIn('administrator', '/admin/keys');
+  const page = await signIn('administrator', '/setup/access');
   await page.getByRole('button', { name: 'Make a key' }).click();
   await page.getByLabel('What it is for').fill('wallboard');
   await submit(page, 'Make a key');
@@ -80,7 +80,7 @@ test('a key works until it is revoked, and the audit log has that and a forced s
     const actions = new Set((await cluster.get('/v1/audit')).entries.map((it) => it.entry?.action));
     return actions.has('key_revoked') && actions.has('agent_forced');
   });
-  await page.goto('/admin/audit');
+  await page.goto('/setup/audit');
   await page.getByText(/entries, none changed or removed since/).waitFor();
   await expect(page.getByRole('row').filter({ hasText: 'revoked a key' })).toContainText('wallboard');
   await expect(page.getByRole('row').filter({ hasText: 'forced an agent’s state' })).toContainText(

@@ -66,7 +66,7 @@ test('an invoice is marked as paid, credited, cancelled, previewed and issued ag
     const { entries } = await cluster.get('/v1/audit', { action: 'invoice_issued', pageSize: 5 });
     return entries.some(({ entry }) => entry?.detail.includes(again.number));
   });
-  await page.goto('/admin/audit?client=cmp_cygnus');
+  await page.goto('/setup/audit?client=cmp_cygnus');
   for (const words of ['opened a dispute', 'issued a credit note', 'cancelled an invoice', 'issued an invoice']) {
     await expect(page.getByRole('cell', { name: words }).first()).toBeVisible();
   }

@@ -5,6 +5,7 @@ import {
   createRoute,
   createRouter,
   lazyRouteComponent,
+  Navigate,
   retainSearchParams,
   stringifySearchWith,
 } from '@tanstack/react-router';
@@ -91,17 +92,65 @@ const audioQuality = createRoute({
   component: lazyRouteComponent(() => import('../report/audio/AudioQualityReport'), 'AudioQualityReport'),
 });
 const administrator = createRoute({ getParentRoute: () => root, id: 'administrator', component: Administrator });
-const configuration = createRoute({
+const setup = createRoute({
   getParentRoute: () => administrator,
-  path: '/admin/configuration',
-  component: lazyRouteComponent(() => import('../pages/admin/Configuration'), 'Configuration'),
+  path: '/setup',
+  validateSearch: values('id', 'q', 'kind', 'team', 'site', 'skill', 'queue', 'client', 'view'),
+  component: lazyRouteComponent(() => import('../pages/admin/Setup'), 'Setup'),
+});
+const firstSection = createRoute({
+  getParentRoute: () => setup,
+  path: '/',
+  component: () => <Navigate to="/setup/agents" replace />,
+});
+const section = createRoute({
+  getParentRoute: () => setup,
+  path: '/$section',
+  component: lazyRouteComponent(() => import('../pages/admin/lists/Section'), 'Section'),
+});
+const agents = createRoute({
+  getParentRoute: () => setup,
+  path: '/agents',
+  component: lazyRouteComponent(() => import('../pages/admin/agents/Agents'), 'Agents'),
+});
+const agentImport = createRoute({
+  getParentRoute: () => setup,
+  path: '/import',
+  component: lazyRouteComponent(() => import('../pages/admin/agents/Import'), 'Import'),
+});
+const clients = createRoute({
+  getParentRoute: () => setup,
+  path: '/clients',
+  component: lazyRouteComponent(() => import('../pages/admin/clients/Clients'), 'Clients'),
+});
+const flows = createRoute({
+  getParentRoute: () => setup,
+  path: '/flows',
+  component: lazyRouteComponent(() => import('../pages/admin/flows/Flows'), 'Flows'),
+});
+const revisions = createRoute({
+  getParentRoute: () => setup,
+  path: '/revisions',
+  component: lazyRouteComponent(() => import('../pages/admin/history/Revisions'), 'Revisions'),
+});
+const configuration = createRoute({
+  getParentRoute: () => setup,
+  path: '/document',
+  component: lazyRouteComponent(() => import('../pages/admin/document/Configuration'), 'Configuration'),
 });
 const keys = createRoute({
-  getParentRoute: () => administrator,
-  path: '/admin/keys',
+  getParentRoute: () => setup,
+  path: '/access',
   validateSearch: values('person'),
-  component: lazyRouteComponent(() => import('../pages/admin/PeopleAndKeys'), 'PeopleAndKeys'),
+  component: lazyRouteComponent(() => import('../pages/admin/access/PeopleAndKeys'), 'PeopleAndKeys'),
 });
+const audit = createRoute({
+  getParentRoute: () => setup,
+  path: '/audit',
+  validateSearch: values('from', 'to', 'action', 'actor', 'client', 'subject'),
+  component: lazyRouteComponent(() => import('../pages/admin/audit/Audit'), 'Audit'),
+});
+const ofSetup = [firstSection, section, agents, agentImport, clients, flows, revisions, configuration, keys, audit];
 const margin = createRoute({
   getParentRoute: () => administrator,
   path: '/margin',
@@ -113,12 +162,6 @@ const billing = createRoute({
   path: '/admin/billing',
   validateSearch: values('month'),
   component: lazyRouteComponent(() => import('../pages/billing/Billing'), 'Billing'),
-});
-const audit = createRoute({
-  getParentRoute: () => administrator,
-  path: '/admin/audit',
-  validateSearch: values('from', 'to', 'action', 'actor', 'client', 'subject'),
-  component: lazyRouteComponent(() => import('../pages/admin/Audit'), 'Audit'),
 });
 
 const desk = createRoute({
@@ -246,7 +289,7 @@ export const router = createRouter({
     desk,
     myDay,
     operator.addChildren([floor, wallboard, queue, intraday, audioQuality]),
-    administrator.addChildren([configuration, keys, audit, billing, margin]),
+    administrator.addChildren([setup.addChildren(ofSetup), billing, margin]),
     company.addChildren(ofClient),
   ]),
   // All values are texts, and stand in the address as they are.

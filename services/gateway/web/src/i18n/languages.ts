@@ -4,9 +4,10 @@ import type { MessageFormatElement } from 'react-intl';
 
 import type en from './en.json';
 import type more from './more/en.json';
+import type setup from './setup/en.json';
 import type staff from './staff/en.json';
 
-export type MessageId = keyof typeof en | keyof typeof more | keyof typeof staff;
+export type MessageId = keyof typeof en | keyof typeof more | keyof typeof staff | keyof typeof setup;
 /** Parsed when the portal is built (tools/messages.js), so that no browser has to. */
 export type Messages = Record<MessageId, MessageFormatElement[]>;
 
@@ -21,11 +22,13 @@ const loaders = {
     first: () => import('./en.json'),
     more: () => import('./more/en.json'),
     staff: () => import('./staff/en.json'),
+    setup: () => import('./setup/en.json'),
   },
   ru: {
     first: () => import('./ru.json'),
     more: () => import('./more/ru.json'),
     staff: () => import('./staff/ru.json'),
+    setup: () => import('./setup/ru.json'),
   },
 };
 

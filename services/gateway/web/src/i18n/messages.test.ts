@@ -5,12 +5,14 @@ import firstEn from './en.json';
 import moreEn from './more/en.json';
 import moreRu from './more/ru.json';
 import firstRu from './ru.json';
+import setupEn from './setup/en.json';
+import setupRu from './setup/ru.json';
 import staffEn from './staff/en.json';
 import staffRu from './staff/ru.json';
 
 const [en, ru] = [
-  { ...firstEn, ...moreEn, ...staffEn },
-  { ...firstRu, ...moreRu, ...staffRu },
+  { ...firstEn, ...moreEn, ...staffEn, ...setupEn },
+  { ...firstRu, ...moreRu, ...staffRu, ...setupRu },
 ];
 
 /** The names of the values that a message uses, in plurals too. */
@@ -29,7 +31,8 @@ test('both languages have the same messages', () => {
   expect(Object.keys(firstRu)).toEqual(Object.keys(firstEn));
   expect(Object.keys(moreRu)).toEqual(Object.keys(moreEn));
   expect(Object.keys(staffRu)).toEqual(Object.keys(staffEn));
-  expect(Object.keys(en)).toEqual([firstEn, moreEn, staffEn].flatMap((part) => Object.keys(part)));
+  expect(Object.keys(setupRu)).toEqual(Object.keys(setupEn));
+  expect(Object.keys(en)).toEqual([firstEn, moreEn, staffEn, setupEn].flatMap((part) => Object.keys(part)));
 });
 
 test.each(Object.keys(en))('%s has the same values in both languages', (id) => {

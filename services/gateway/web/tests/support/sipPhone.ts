@@ -52,6 +52,8 @@ export class SipPhone {
   remoteAnswer = true;
   /** The DTMF digits that it has received. */
   digits = '';
+  /** The RTP packets that it has received with more than silence in them. */
+  loudCount = 0;
   readonly address: string;
 
   readonly #events = new EventEmitter();
@@ -160,6 +162,7 @@ export class SipPhone {
 
   /** All packets of one digit have the same timestamp. */
   #hear(packet: Buffer): void {
+    if (new Set(packet.subarray(12)).size > 16) this.loudCount++;
     if (packet.length < 16 || (packet.readUInt8(1) & 0x7f) !== this.#remote.dtmf) return;
     if (packet.readUInt32BE(4) !== this.#lastDigitAt) this.digits += DTMF_DIGITS[packet.readUInt8(12)];
     this.#lastDigitAt = packet.readUInt32BE(4);

@@ -11,7 +11,7 @@ export type Person = Schemas['trunkline.directory.v1.PersonView'];
 export type Key = Schemas['trunkline.directory.v1.ApiKeyView'];
 export type Role = Person['role'];
 /** What can be said of a person. */
-export type Particulars = Pick<Person, 'name' | 'role' | 'companies' | 'agentId' | 'language' | 'subject'>;
+export type Particulars = Pick<Person, 'name' | 'role' | 'companies' | 'teams' | 'agentId' | 'language' | 'subject'>;
 
 const QUIET_MS = 30_000;
 

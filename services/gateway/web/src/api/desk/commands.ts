@@ -1,17 +1,10 @@
-/** What a supervisor and an administrator can have done. Each says by whom and why. */
-
-import { queryOptions } from '@tanstack/react-query';
+/** What a supervisor can have done. Each says by whom and why. */
 
 import { api, body } from '../client';
-import { unlessAbsent } from '../problem';
 import type { components } from '../schema';
 
 type Schemas = components['schemas'];
 export type Presence = NonNullable<Schemas['trunkline.agent_state.v1.ForcePresenceRequest']['presence']>;
-export type Plan = Schemas['trunkline.directory.v1.PlanDirectoryResponse'];
-export type Change = Schemas['trunkline.directory.v1.Change'];
-export type Planned = Schemas['trunkline.directory.v1.PlannedRevision'];
-export type Fault = Schemas['trunkline.directory.v1.Problem'];
 
 export interface Why {
   author: string;
@@ -43,25 +36,3 @@ export const takeOver = (id: string, agentId: string) =>
   body(api.POST('/v1/contacts/{contact_id}:takeOver', { params: contact(id), body: { agentId } }));
 export const reprioritise = (id: string, command: Why & { priority: number }) =>
   body(api.POST('/v1/contacts/{contact_id}:reprioritise', { params: contact(id), body: command }));
-
-export const planDirectory = (fileName: string, document: string) =>
-  body(api.POST('/v1/directory:plan', { body: { fileName, document } }));
-export const applyDirectory = (command: {
-  fileName: string;
-  document: string;
-  author: string;
-  baseRevision: string;
-  effectiveAtMs?: string;
-}) => body(api.POST('/v1/directory:apply', { body: command }));
-
-const QUIET_MS = 30_000;
-
-/** Revisions that do not count yet, by date. */
-export const plannedQuery = queryOptions({
-  queryKey: ['planned'],
-  queryFn: async ({ signal }) => (await body(api.GET('/v1/directory/planned', { signal }))).revisions,
-  refetchInterval: unlessAbsent(QUIET_MS),
-});
-
-export const withdrawRevision = (revision: string, author: string) =>
-  body(api.POST('/v1/directory:withdraw', { body: { revision, author } }));

@@ -61,11 +61,9 @@ const STAFF_PAGES = [
   ['/floor', 'nav.floor', 'supervise'],
   ['/intraday', 'nav.intraday', 'plan'],
   ['/desk', 'nav.desk', 'handle'],
-  ['/admin/configuration', 'nav.configuration', 'configure'],
+  ['/setup', 'nav.configuration', 'configure'],
   ['/admin/billing', 'nav.billing', 'invoice'],
   ['/margin', 'nav.margin', 'margins'],
-  ['/admin/keys', 'nav.keys', 'access'],
-  ['/admin/audit', 'nav.audit', 'audit'],
 ] as const;
 
 const staffPages = (session: Session) => STAFF_PAGES.filter(([, , feature]) => may(session, feature));

@@ -2,9 +2,9 @@ import { useQueryClient } from '@tanstack/react-query';
 import { Link } from '@tanstack/react-router';
 import type { ReactNode } from 'react';
 
-import { changePerson, invite, peopleQuery, removePerson, signPersonOut, type Person } from '../../api/admin/access';
-import { useText } from '../../i18n/text';
-import { Action } from '../../parts/Action';
+import { changePerson, invite, peopleQuery, removePerson, signPersonOut, type Person } from '../../../api/admin/access';
+import { useText } from '../../../i18n/text';
+import { Action } from '../../../parts/Action';
 import type { Secret } from './Once';
 import { particularsIn, PersonFields, ROLES } from './PersonFields';
 
@@ -51,7 +51,7 @@ export function ChosenPerson({ of, show }: { of: Person; show: (secret: Secret) 
         />
       </div>
       <p className="small">
-        <Link to="/admin/audit" search={{ actor: of.login }}>
+        <Link to="/setup/audit" search={{ actor: of.login }}>
           {t('people.audit')}
         </Link>
       </p>

@@ -1,15 +1,16 @@
 import { useQuery, useQueryClient } from '@tanstack/react-query';
 import { useMemo, type ReactNode } from 'react';
 
-import { addKey, keysQuery, revokeKey, rotateKey, type Key } from '../../api/admin/access';
-import { useNames } from '../../api/names';
-import { useSession } from '../../app/session';
-import { dateOf, startOfDay } from '../../format/time';
-import { useFormats, useText } from '../../i18n/text';
-import { Action } from '../../parts/Action';
-import type { Column } from '../../parts/DataTable';
-import { Late } from '../../parts/Late';
-import { Rows } from '../../parts/Rows';
+import { addKey, keysQuery, revokeKey, rotateKey, type Key } from '../../../api/admin/access';
+import { useNames } from '../../../api/names';
+import { useSession } from '../../../app/session';
+import { dateOf, startOfDay } from '../../../format/time';
+import { useFormats, useText } from '../../../i18n/text';
+import { Action } from '../../../parts/Action';
+import type { Column } from '../../../parts/DataTable';
+import { DayField } from '../../../parts/DateField';
+import { Late } from '../../../parts/Late';
+import { Rows } from '../../../parts/Rows';
 import type { Secret } from './Once';
 
 const HOUR_MS = 3_600_000;
@@ -91,10 +92,7 @@ function AddKey({ show }: { show: (secret: Secret) => void }): ReactNode {
           <option value="">{t('people.everything')}</option>
         </select>
       </label>
-      <label>
-        {t('keys.last')}
-        <input name="last" type="date" />
-      </label>
+      <DayField label={t('keys.last')} name="last" />
     </Action>
   );
 }

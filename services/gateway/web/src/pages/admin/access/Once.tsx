@@ -1,6 +1,6 @@
 import { useState, type ReactNode } from 'react';
 
-import { useText } from '../../i18n/text';
+import { useText } from '../../../i18n/text';
 
 export interface Secret {
   /** For whom it is, in a sentence. */

@@ -2,22 +2,25 @@ import { useQueryClient } from '@tanstack/react-query';
 import { Link, useNavigate } from '@tanstack/react-router';
 import { useMemo, type ReactNode } from 'react';
 
-import { addPerson, invite, peopleQuery, type Person } from '../../api/admin/access';
-import { useNames } from '../../api/names';
-import { useFormats, useText } from '../../i18n/text';
-import { Action } from '../../parts/Action';
-import { DataTable, type Column } from '../../parts/DataTable';
+import { addPerson, invite, peopleQuery, type Person } from '../../../api/admin/access';
+import { useNames } from '../../../api/names';
+import { useFormats, useText } from '../../../i18n/text';
+import { Action } from '../../../parts/Action';
+import { DataTable, type Column } from '../../../parts/DataTable';
 import type { Secret } from './Once';
+import { useSetup } from '../changes/context';
 import { particularsIn, PersonFields, ROLES } from './PersonFields';
 
 /** Everybody who signs in, with what each sees. A name leads to the person. */
 export function People({ of, chosen }: { of: Person[]; chosen: string | undefined }): ReactNode {
   const name = useNames();
+  const nameInSetup = useSetup().name;
   const t = useText();
   const { moment } = useFormats();
   const columns = useMemo((): Column<Person>[] => {
     const sees = (it: Person) => {
-      if (it.companies.length > 0) return it.companies.map(name).join(', ');
+      const limits = [...it.companies.map(name), ...it.teams.map(nameInSetup)];
+      if (limits.length > 0) return limits.join(', ');
       return it.agentId ? name(it.agentId) : t('people.everything');
     };
     return [
@@ -25,7 +28,7 @@ export function People({ of, chosen }: { of: Person[]; chosen: string | undefine
         id: 'name',
         title: t('people.name'),
         cell: (it) => (
-          <Link to="/admin/keys" search={{ person: it.login }} data-row="" resetScroll={false}>
+          <Link to="/setup/access" search={{ person: it.login }} data-row="" resetScroll={false}>
             {it.name}
           </Link>
         ),
@@ -45,7 +48,7 @@ export function People({ of, chosen }: { of: Person[]; chosen: string | undefine
         figure: true,
       },
     ];
-  }, [t, name, moment]);
+  }, [t, name, nameInSetup, moment]);
   return (
     <section>
       <h2>{t('people.title', { count: of.length })}</h2>
@@ -64,7 +67,7 @@ export function AddPerson({ show }: { show: (secret: Secret) => void }): ReactNo
     const particulars = particularsIn(fields);
     await addPerson(login, particulars);
     await queries.invalidateQueries(peopleQuery);
-    await navigate({ to: '/admin/keys', search: { person: login } });
+    await navigate({ to: '/setup/access', search: { person: login } });
     // Others sign in with their identity provider.
     if (!particulars.subject) show({ title: t('people.link', { name: particulars.name }), text: await invite(login) });
   };

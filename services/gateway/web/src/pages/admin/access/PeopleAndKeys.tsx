@@ -4,12 +4,12 @@ import { useQuery } from '@tanstack/react-query';
 import { useSearch } from '@tanstack/react-router';
 import { useState, type ReactNode } from 'react';
 
-import { peopleQuery } from '../../api/admin/access';
-import { absent } from '../../api/problem';
-import { Missing } from '../../app/routes/Missing';
-import { useTitle } from '../../app/title';
-import { useText } from '../../i18n/text';
-import { Late } from '../../parts/Late';
+import { peopleQuery } from '../../../api/admin/access';
+import { absent } from '../../../api/problem';
+import { Missing } from '../../../app/routes/Missing';
+import { useTitle } from '../../../app/title';
+import { useText } from '../../../i18n/text';
+import { Late } from '../../../parts/Late';
 import { ChosenPerson } from './ChosenPerson';
 import { Keys } from './Keys';
 import { AddPerson, People } from './People';
@@ -19,7 +19,7 @@ import { Once, type Secret } from './Once';
 export function PeopleAndKeys(): ReactNode {
   const t = useText();
   useTitle(t('nav.keys'));
-  const { person } = useSearch({ from: '/administrator/admin/keys' });
+  const { person } = useSearch({ from: '/administrator/setup/access' });
   const read = useQuery(peopleQuery);
   const [secret, setSecret] = useState<Secret | null>(null);
   if (absent(read.error)) return <Missing />;

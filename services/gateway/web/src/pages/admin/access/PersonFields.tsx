@@ -1,11 +1,13 @@
 import { useState, type ReactNode } from 'react';
 
-import type { Particulars, Person, Role } from '../../api/admin/access';
-import { useNames } from '../../api/names';
-import { useAgents } from '../../api/operator';
-import { useSession } from '../../app/session';
-import type { MessageId } from '../../i18n/languages';
-import { useText } from '../../i18n/text';
+import type { Particulars, Person, Role } from '../../../api/admin/access';
+import { useNames } from '../../../api/names';
+import { useAgents } from '../../../api/operator';
+import { useSession } from '../../../app/session';
+import type { MessageId } from '../../../i18n/languages';
+import { useText } from '../../../i18n/text';
+import { useSetup } from '../changes/context';
+import { titleOf } from '../changes/edits';
 
 export const ROLES: Record<Role, MessageId> = {
   ROLE_UNSPECIFIED: 'role.reader',
@@ -23,8 +25,10 @@ export function PersonFields({ of }: { of?: Person }): ReactNode {
   const name = useNames();
   const t = useText();
   const { companies } = useSession();
+  const teams = useSetup().items('team');
   const agents = useAgents().all ?? [];
   const [role, setRole] = useState<Role>(of?.role ?? 'ROLE_MANAGER');
+  const supervises = role === 'ROLE_SUPERVISOR';
   // The stream may come after the dialog: the person's own agent is there at once.
   const ids = [...new Set([of?.agentId ?? '', ...agents.map((it) => it.agentId)])].filter(Boolean);
   return (
@@ -43,9 +47,9 @@ export function PersonFields({ of }: { of?: Person }): ReactNode {
           ))}
         </select>
       </label>
-      {OF_CLIENT.has(role) ? (
+      {(OF_CLIENT.has(role) || supervises) && (
         <fieldset>
-          <legend>{t('people.sees')}</legend>
+          <legend>{t(supervises ? 'setup.access.limit' : 'people.sees')}</legend>
           {companies.map((it) => (
             <label key={it.companyId} className="choice">
               <input
@@ -57,8 +61,16 @@ export function PersonFields({ of }: { of?: Person }): ReactNode {
               {it.companyName}
             </label>
           ))}
+          {supervises &&
+            teams.map((it) => (
+              <label key={it.key} className="choice">
+                <input type="checkbox" name="teams" value={it.key} defaultChecked={of?.teams.includes(it.key)} />
+                {t('setup.kind.team')}: {titleOf(it)}
+              </label>
+            ))}
         </fieldset>
-      ) : (
+      )}
+      {!OF_CLIENT.has(role) && (
         <label>
           {t('column.agent')}
           <select key={ids.length} name="agentId" defaultValue={of?.agentId} required={role === 'ROLE_AGENT'}>
@@ -99,6 +111,7 @@ export function particularsIn(fields: FormData): Particulars {
     name: text('name'),
     role: text('role') as Role,
     companies: fields.getAll('companies').map(String),
+    teams: fields.getAll('teams').map(String),
     agentId: text('agentId'),
     language: text('language'),
     subject: text('subject'),

@@ -1,17 +1,17 @@
-import '../client/reports/reports.css';
+import '../../client/reports/reports.css';
 
 import { useInfiniteQuery, useQuery } from '@tanstack/react-query';
 import { useNavigate, useSearch } from '@tanstack/react-router';
 import { useCallback, useMemo, type ReactNode } from 'react';
 
-import { auditQuery, auditStateQuery } from '../../api/admin/audit';
-import { absent } from '../../api/problem';
-import { Missing } from '../../app/routes/Missing';
-import { useTitle } from '../../app/title';
-import { useFormats, useText } from '../../i18n/text';
-import { DataTable } from '../../parts/DataTable';
-import { Late } from '../../parts/Late';
-import { boundsOf } from '../../report/contacts/calls';
+import { auditQuery, auditStateQuery } from '../../../api/admin/audit';
+import { absent } from '../../../api/problem';
+import { Missing } from '../../../app/routes/Missing';
+import { useTitle } from '../../../app/title';
+import { useFormats, useText } from '../../../i18n/text';
+import { DataTable } from '../../../parts/DataTable';
+import { Late } from '../../../parts/Late';
+import { boundsOf } from '../../../report/contacts/calls';
 import { AuditFilters } from './AuditFilters';
 import { useAuditColumns } from './auditColumns';
 
@@ -19,8 +19,8 @@ import { useAuditColumns } from './auditColumns';
 export function Audit(): ReactNode {
   const t = useText();
   const { zone } = useFormats();
-  const search = useSearch({ from: '/administrator/admin/audit' });
-  const navigate = useNavigate({ from: '/admin/audit' });
+  const search = useSearch({ from: '/administrator/setup/audit' });
+  const navigate = useNavigate({ from: '/setup/audit' });
   useTitle(t('nav.audit'));
   const filter = useMemo(() => {
     const { fromMs, toMs } = boundsOf(search, zone);

@@ -1,11 +1,11 @@
 import type { FocusEvent, FormEvent, ReactNode } from 'react';
 
-import { useNow } from '../../app/now';
-import { useSession } from '../../app/session';
-import { dateOf, dayOf } from '../../format/time';
-import { useFormats, useText } from '../../i18n/text';
-import { Choice } from '../../parts/Choice';
-import { DateRange } from '../../parts/DateRange';
+import { useNow } from '../../../app/now';
+import { useSession } from '../../../app/session';
+import { dateOf, dayOf } from '../../../format/time';
+import { useFormats, useText } from '../../../i18n/text';
+import { Choice } from '../../../parts/Choice';
+import { DateRange } from '../../../parts/DateRange';
 import { ACTIONS } from './auditText';
 
 export interface AuditSearch {

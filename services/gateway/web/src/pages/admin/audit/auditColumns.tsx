@@ -1,10 +1,10 @@
 import { Link } from '@tanstack/react-router';
 import { useMemo, type ReactNode } from 'react';
 
-import type { Audited } from '../../api/admin/audit';
-import { useNames } from '../../api/names';
-import { useFormats, useText } from '../../i18n/text';
-import type { Column } from '../../parts/DataTable';
+import type { Audited } from '../../../api/admin/audit';
+import { useNames } from '../../../api/names';
+import { useFormats, useText } from '../../../i18n/text';
+import type { Column } from '../../../parts/DataTable';
 import { ACTIONS, ACTORS } from './auditText';
 
 type Entry = NonNullable<Audited['entry']>;
@@ -25,7 +25,7 @@ export function useAuditColumns(): Column<Audited>[] {
     return [
       column('at', t('audit.when'), (it) => moment(it.atMs)),
       column('who', t('audit.who'), (it) => (
-        <Link to="/admin/audit" search={{ actor: it.actor }} data-row="" className="token">
+        <Link to="/setup/audit" search={{ actor: it.actor }} data-row="" className="token">
           {it.actor || '–'}
         </Link>
       )),

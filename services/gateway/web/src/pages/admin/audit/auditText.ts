@@ -1,6 +1,6 @@
 /** Audited actions in the reader's words. */
 
-import type { MessageId } from '../../i18n/languages';
+import type { MessageId } from '../../../i18n/languages';
 
 export const ACTIONS: Record<string, MessageId> = {
   signed_in: 'audit.signedIn',
@@ -26,6 +26,8 @@ export const ACTIONS: Record<string, MessageId> = {
   agent_forced: 'audit.agentForced',
   configuration_applied: 'audit.configurationApplied',
   configuration_withdrawn: 'audit.configurationWithdrawn',
+  agent_skills_changed: 'setup.audit.skills',
+  audio_uploaded: 'setup.audit.audio',
   traffic_moved: 'audit.trafficMoved',
   person_added: 'audit.personAdded',
   person_changed: 'audit.personChanged',

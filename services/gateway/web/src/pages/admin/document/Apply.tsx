@@ -1,21 +1,24 @@
 import type { ReactNode } from 'react';
 
-import { applyDirectory, type Change, type Plan } from '../../api/desk/commands';
-import { useNames } from '../../api/names';
-import { useText } from '../../i18n/text';
-import { Action } from '../../parts/Action';
-import { Refusal } from '../../parts/Why';
+import { applyDirectory, type Change, type Plan } from '../../../api/admin/configuration';
+import { useNames } from '../../../api/names';
+import { useText } from '../../../i18n/text';
+import { Action } from '../../../parts/Action';
+import { DateField } from '../../../parts/DateField';
+import { Refusal } from '../../../parts/Why';
 
 interface Props {
   fileName: string;
   document: string;
+  /** Whether it overwrites what was changed in the portal. */
+  forced: boolean;
   plan: Plan;
   /** Called with the revision that it became. */
   done: (revision: string) => void;
 }
 
 /** Applies what was planned, now or at a time. Refused when another revision was applied since. */
-export function Apply({ fileName, document, plan, done }: Props): ReactNode {
+export function Apply({ fileName, document, forced, plan, done }: Props): ReactNode {
   const t = useText();
   const removals = plan.changes.filter((it) => it.kind === 'CHANGE_KIND_RETIRED');
   return (
@@ -26,7 +29,7 @@ export function Apply({ fileName, document, plan, done }: Props): ReactNode {
       act={async ({ author }, fields) => {
         const at = String(fields.get('at'));
         const effectiveAtMs = at ? String(new Date(at).getTime()) : '0';
-        const command = { fileName, document, author, baseRevision: plan.baseRevision, effectiveAtMs };
+        const command = { fileName, document, forced, author, baseRevision: plan.baseRevision, effectiveAtMs };
         const applied = await applyDirectory(command);
         const [problem] = applied.problems;
         if (problem) throw new Refusal(problem.reason);
@@ -34,10 +37,7 @@ export function Apply({ fileName, document, plan, done }: Props): ReactNode {
       }}
     >
       {removals.length > 0 && <Removals of={removals} />}
-      <label>
-        {t('config.at')}
-        <input name="at" type="datetime-local" />
-      </label>
+      <DateField granularity="minute" label={t('config.at')} name="at" />
     </Action>
   );
 }

@@ -3,44 +3,53 @@ import './configuration.css';
 import { useMutation, useQueryClient } from '@tanstack/react-query';
 import { useRef, useState, type ReactNode } from 'react';
 
-import { plannedQuery, planDirectory } from '../../api/desk/commands';
-import { useTitle } from '../../app/title';
-import { useText } from '../../i18n/text';
-import { Failed } from '../../parts/Why';
+import { DIRECTORY, documentOf, planDirectory } from '../../../api/admin/configuration';
+import { useTitle } from '../../../app/title';
+import { useText } from '../../../i18n/text';
+import { Failed } from '../../../parts/Why';
+import { PlannedRevisions } from '../history/PlannedRevisions';
+import { download } from '../lists/download';
 import { Apply } from './Apply';
 import { Editor, type EditorHandle } from './Editor';
 import { Faults } from './Faults';
 import { PlannedChanges } from './PlannedChanges';
-import { PlannedRevisions } from './PlannedRevisions';
 
 /** What a document would change, in words, before it is applied. */
 export function Configuration(): ReactNode {
   const t = useText();
-  useTitle(t('nav.configuration'));
+  useTitle(t('setup.nav.document'));
   const queries = useQueryClient();
   const editor = useRef<EditorHandle>(null);
   const [{ fileName, text }, setDocument] = useState({ fileName: 'operator.yaml', text: '' });
   const [revision, setRevision] = useState('');
-  const planning = useMutation({ mutationFn: () => planDirectory(fileName, text) });
+  const [forced, setForced] = useState(false);
+  const planning = useMutation({ mutationFn: () => planDirectory(fileName, text, forced) });
   const change = (next: { fileName?: string; text: string }) => {
     setDocument((old) => ({ ...old, ...next }));
     planning.reset();
     setRevision('');
   };
+  const loading = useMutation({ mutationFn: () => documentOf(), onSuccess: (inForce) => change({ text: inForce }) });
   const open = async (file: File | undefined) => {
     if (file) change({ fileName: file.name, text: await file.text() });
   };
   const applied = (next: string) => {
-    void queries.invalidateQueries(plannedQuery);
+    void queries.invalidateQueries({ queryKey: [DIRECTORY] });
     setRevision(next);
     planning.mutate();
   };
   const plan = planning.data;
   return (
     <main id="main" className="page">
-      <h1>{t('nav.configuration')}</h1>
+      <h1>{t('setup.nav.document')}</h1>
       <p className="lead quiet">{t('config.lead')}</p>
       <div className="acts">
+        <button type="button" disabled={loading.isPending} onClick={() => loading.mutate()}>
+          {t('setup.document.load')}
+        </button>
+        <button type="button" disabled={!text} onClick={() => download(fileName, text)}>
+          {t('setup.document.save')}
+        </button>
         <label className="file">
           {t('config.open')}
           <input type="file" accept=".yaml,.yml,.txt" onChange={(event) => void open(event.target.files?.[0])} />
@@ -53,8 +62,22 @@ export function Configuration(): ReactNode {
         >
           {t('config.plan')}
         </button>
-        {plan && plan.changes.length > 0 && <Apply fileName={fileName} document={text} plan={plan} done={applied} />}
+        {plan && plan.changes.length > 0 && (
+          <Apply fileName={fileName} document={text} forced={forced} plan={plan} done={applied} />
+        )}
       </div>
+      <label className="choice">
+        <input
+          type="checkbox"
+          checked={forced}
+          onChange={({ target }) => {
+            setForced(target.checked);
+            planning.reset();
+          }}
+        />
+        {t('setup.document.force')}
+      </label>
+      <Failed of={loading} />
       <p role="status">{revision && t('config.applied', { revision })}</p>
       <Failed of={planning} />
       <div className="columns-2">

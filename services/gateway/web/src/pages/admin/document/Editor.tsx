@@ -1,7 +1,7 @@
 import { useImperativeHandle, useRef, type ReactNode, type Ref } from 'react';
 
-import type { Fault } from '../../api/desk/commands';
-import { useText } from '../../i18n/text';
+import type { Fault } from '../../../api/admin/configuration';
+import { useText } from '../../../i18n/text';
 
 const LINE_PX = 20;
 /** Lines that stay in view above a chosen one. */

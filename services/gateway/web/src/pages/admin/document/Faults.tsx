@@ -1,7 +1,7 @@
 import type { ReactNode } from 'react';
 
-import type { Fault } from '../../api/desk/commands';
-import { useText } from '../../i18n/text';
+import type { Fault } from '../../../api/admin/configuration';
+import { useText } from '../../../i18n/text';
 
 /** What is wrong with a document, each with the way to its line. */
 export function Faults({ title, of, go }: { title: string; of: Fault[]; go: (line: number) => void }): ReactNode {

@@ -1,8 +1,8 @@
 import type { ReactNode } from 'react';
 
-import type { Change, Plan } from '../../api/desk/commands';
-import { useNames } from '../../api/names';
-import { useText } from '../../i18n/text';
+import type { Change, Plan } from '../../../api/admin/configuration';
+import { useNames } from '../../../api/names';
+import { useText } from '../../../i18n/text';
 
 const KINDS = {
   CHANGE_KIND_RETIRED: 'change.retired',

@@ -1,33 +1,27 @@
 import { useQuery, useQueryClient } from '@tanstack/react-query';
-import { Link } from '@tanstack/react-router';
 import type { ReactNode } from 'react';
 
-import { plannedQuery, withdrawRevision, type Planned } from '../../api/desk/commands';
-import { useFormats, useText } from '../../i18n/text';
-import { Action } from '../../parts/Action';
-import { Late } from '../../parts/Late';
-import { Refusal } from '../../parts/Why';
-import { ChangeList } from './PlannedChanges';
+import { DIRECTORY, plannedQuery, withdrawRevision, type Planned } from '../../../api/admin/configuration';
+import { useFormats, useText } from '../../../i18n/text';
+import { Action } from '../../../parts/Action';
+import { Late } from '../../../parts/Late';
+import { Refusal } from '../../../parts/Why';
+import { ChangeList } from '../document/PlannedChanges';
 
-/** Revisions that count from a later date on, and the way to the earlier ones. */
+/** Revisions that count from a later date on. */
 export function PlannedRevisions(): ReactNode {
   const t = useText();
   const read = useQuery(plannedQuery);
+  if (!read.isError && !read.data?.length) return null;
   return (
     <section>
       <h2>{t('planned.title')}</h2>
       <Late of={read} />
-      {read.data?.length === 0 && <p className="quiet">{t('planned.none')}</p>}
       <ul className="planned">
         {read.data?.map((it) => (
           <Revision key={it.revision} of={it} />
         ))}
       </ul>
-      <p className="foot">
-        <Link to="/admin/audit" search={{ action: 'configuration_applied' }}>
-          {t('planned.history')}
-        </Link>
-      </p>
     </section>
   );
 }
@@ -39,7 +33,7 @@ function Revision({ of }: { of: Planned }): ReactNode {
   const withdraw = async (author: string) => {
     const { problems } = await withdrawRevision(of.revision, author);
     if (problems[0]) throw new Refusal(problems[0].reason);
-    await queries.invalidateQueries(plannedQuery);
+    await queries.invalidateQueries({ queryKey: [DIRECTORY] });
   };
   const values = { revision: of.revision, time: dayTime(of.effectiveAtMs), author: of.author };
   return (

@@ -1,0 +1,177 @@
+import { Link } from '@tanstack/react-router';
+import type { ReactNode } from 'react';
+
+import { useText } from '../../../i18n/text';
+import { useSetup } from '../changes/context';
+import { add, idOf, partsOf, slug, textOf, titleOf, wordsOf, type Fields, type Item } from '../changes/edits';
+import { useWords } from '../changes/words';
+import {
+  DraftInput,
+  Labelled,
+  Options,
+  Problems,
+  ReferenceField,
+  SelectField,
+  TextField,
+  type Option,
+} from '../fields/Fields';
+import { More, Section } from '../fields/Groups';
+import { Form, useBound, usePlace } from '../fields/scope';
+import { serves, SkillsField } from '../fields/Skills';
+import { Editable, ItemActions, Kept, Tag } from '../lists/ItemParts';
+
+const CHANNELS = ['voice', 'chat', 'email', 'task'];
+const CAPACITY_MAX = 25;
+const NAMED_COUNT_MAX = 8;
+
+export function AgentForm({ of, sites, close }: { of: Item; sites: string[]; close: () => void }): ReactNode {
+  const t = useText();
+  const { items, name } = useSetup();
+  const queues = items('queue').filter((it) => it.change !== 'removed' && serves(it)(of));
+  const rules = partsOf(items('operator')[0]?.value.pay).map((it): Option => [textOf(it.name), textOf(it.name)]);
+  return (
+    <section className="pane column side-form" aria-label={titleOf(of)}>
+      <div className="spread">
+        <h2>
+          {titleOf(of)} <Tag of={of} />
+        </h2>
+        <button type="button" className="bare cross" data-key="Escape" aria-label={t('setup.close')} onClick={close}>
+          ×
+        </button>
+      </div>
+      <ItemActions of={of} />
+      <Form item={of}>
+        <Editable of={of}>
+          <div className="block pair">
+            <TextField k="name" label={t('people.name')} required />
+            <TextField k="staff_number" />
+            <SignIn />
+            <ReferenceField k="team" to="team" none="–" />
+            <TextField
+              k="site"
+              suggestions={sites.map(wordsOf)}
+              show={(it) => wordsOf(textOf(it))}
+              read={(it) => `sit_${slug(it)}`}
+            />
+            <TextField k="sip_user" required />
+            <TextField k="sip_password" type="password" placeholder={of.saved ? t('setup.agent.unchanged') : ''} />
+            <p className="whole small quiet">{t('setup.agent.phone')}</p>
+          </div>
+          <div className="block pair">
+            <SkillsField k="skills" />
+          </div>
+          <Channels />
+          <section className="block">
+            <h3>{t('setup.agent.gets')}</h3>
+            {queues.slice(0, NAMED_COUNT_MAX).map((it) => (
+              <p key={it.key} className="finding good">
+                {name(it.companyId)} · {titleOf(it)}
+              </p>
+            ))}
+            {queues.length > NAMED_COUNT_MAX && (
+              <p className="small quiet">{t('setup.andMore', { count: queues.length - NAMED_COUNT_MAX })}</p>
+            )}
+            {queues.length === 0 && <p className="finding odd">{t('setup.agent.nothing')}</p>}
+          </section>
+          <More keys="team_company pay">
+            <ReferenceField k="team_company" to="company" none="–" />
+            {rules.length > 0 && <SelectField k="pay" options={[['', '–'], ...rules]} />}
+          </More>
+        </Editable>
+      </Form>
+      <Kept />
+    </section>
+  );
+}
+
+/** The e-mail address with which the agent signs in. Typing one adds a person to the change set. */
+function SignIn(): ReactNode {
+  const t = useText();
+  const { item } = usePlace();
+  const { items, change, problems } = useSetup();
+  const person = items('person').find((it) => it.value.agent === item.key);
+  const login = textOf(person?.value.login);
+  const known = person !== undefined && person.change !== 'added';
+  // The login changes as it is typed, so the edit is named after the agent.
+  const subject = { kind: 'person', key: person?.key ?? item.key } as const;
+  const all = problems(subject).map((it) => it.reason);
+  const type = (text: string) =>
+    change((edits) =>
+      text
+        ? add(edits, subject, { login: text, name: item.value.name, role: 'agent', agent: item.key })
+        : edits.delete(idOf(subject)),
+    );
+  const link = known && (
+    <Link to="/setup/access" search={{ person: login }}>
+      {t('setup.agent.link')}
+    </Link>
+  );
+  return (
+    <Labelled
+      k="login"
+      wide
+      action={link}
+      bound={{ value: login, saved: undefined, edited: false, set: () => {}, own: all, all }}
+    >
+      {(control) => <DraftInput {...control} type="email" readOnly={known} value={login} change={type} />}
+    </Labelled>
+  );
+}
+
+/** How many contacts of each channel the agent takes at once. */
+function Channels(): ReactNode {
+  const t = useText();
+  const { option } = useWords();
+  const bound = useBound('channels');
+  const rules = bound.value ? partsOf(bound.value) : [{ channel: 'voice' } as Fields];
+  const calls = rules.some((it) => it.channel === 'voice');
+  const store = (next: Fields[]) => bound.set(next.length === 1 && next[0]?.channel === 'voice' ? undefined : next);
+  const choose = (channel: string, count: number) => {
+    const others = rules.filter((it) => it.channel !== channel);
+    const rule = { ...rules.find((it) => it.channel === channel), channel, capacity: count > 1 ? count : undefined };
+    const next = count > 0 ? [...others, rule] : others;
+    if (next.length > 0)
+      store(
+        next.toSorted((one, other) => CHANNELS.indexOf(textOf(one.channel)) - CHANNELS.indexOf(textOf(other.channel))),
+      );
+  };
+  const interrupt = (on: boolean) =>
+    store(
+      rules.map((it) =>
+        it.channel === 'voice' ? it : Object.assign({}, it, { interrupted_by: on ? ['voice'] : undefined }),
+      ),
+    );
+  return (
+    <Section title={t('setup.agent.atOnce')}>
+      {CHANNELS.map((channel) => {
+        const rule = rules.find((it) => it.channel === channel);
+        const counts = Array.from({ length: channel === 'voice' ? 2 : CAPACITY_MAX + 1 }, (_, count): Option => [
+          String(count),
+          t('setup.agent.upTo', { count }),
+        ]);
+        return (
+          <label key={channel} className="entry">
+            <span className="caption small quiet">{option(channel)}</span>
+            <select
+              value={rule ? textOf(rule.capacity ?? 1) : '0'}
+              onChange={({ target }) => choose(channel, Number(target.value))}
+            >
+              <Options of={counts} />
+            </select>
+          </label>
+        );
+      })}
+      {rules.length > 1 && (calls || rules.some((it) => it.interrupted_by)) && (
+        <label className="tick whole">
+          <input
+            type="checkbox"
+            checked={rules.some((it) => it.interrupted_by)}
+            onChange={({ target }) => interrupt(target.checked)}
+          />
+          {t('setup.agent.interrupt')}
+        </label>
+      )}
+      <Problems of={bound.all} />
+    </Section>
+  );
+}

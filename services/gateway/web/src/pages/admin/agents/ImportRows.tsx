@@ -1,0 +1,194 @@
+/** The rows of a spreadsheet: those to mend, and those that are ready. */
+
+import { useState, type ReactNode } from 'react';
+
+import type { ImportPlan, SheetCell } from '../../../api/admin/configuration';
+import type { MessageId } from '../../../i18n/languages';
+import { useText } from '../../../i18n/text';
+import { useSetup } from '../changes/context';
+import { textOf, textsOf, type Fields } from '../changes/edits';
+import { useWords } from '../changes/words';
+import { csv, download } from '../lists/download';
+
+type Row = ImportPlan['rows'][number];
+
+const REFUSED_COUNT_MAX = 100;
+const FIRST_COUNT = 8;
+
+const CAUSES: Record<string, MessageId> = {
+  TEAM_UNKNOWN: 'setup.cause.team',
+  SKILL_UNKNOWN: 'setup.cause.skill',
+  LEVEL_INVALID: 'setup.cause.level',
+  EMAIL_INVALID: 'setup.cause.email',
+  EXTENSION_INVALID: 'setup.cause.extension',
+  DIGITS_LOST: 'setup.cause.digits',
+  DUPLICATE: 'setup.cause.duplicate',
+  TAKEN: 'setup.cause.taken',
+  LOGIN_TAKEN: 'setup.cause.login',
+  LOGIN_DIFFERS: 'setup.cause.differs',
+  NAME_MISSING: 'setup.cause.name',
+  NAME_AMBIGUOUS: 'setup.cause.ambiguous',
+  ROW_INCOMPLETE: 'setup.cause.incomplete',
+  ROW_TOO_LONG: 'setup.cause.long',
+};
+
+const nameIn = ({ columns }: ImportPlan, row: Row) =>
+  ['first_name', 'name', 'last_name']
+    .map((field) => row.cells[columns.findIndex((it) => it.field === field)] ?? '')
+    .join(' ')
+    .trim();
+
+export function RefusedRows({ of, correct }: { of: ImportPlan; correct: (cell: SheetCell) => void }): ReactNode {
+  const t = useText();
+  const { kind } = useWords();
+  const rows = of.rows.filter((it) => it.problems.length > 0);
+  if (rows.length === 0) return null;
+  const why = ({ code, subject, reason }: Row['problems'][number]) =>
+    CAUSES[code] ? t(CAUSES[code], { subject }) : reason;
+  const heading = t('setup.import.why');
+  const save = () =>
+    download(
+      'refused-agents.csv',
+      csv([
+        [...of.columns.map((it) => it.heading), heading],
+        ...rows.map((it) => [...it.cells, it.problems.map(why).join(' ')]),
+      ]),
+    );
+  return (
+    <section className="area">
+      <div className="spread">
+        <h2>{t('setup.import.refusedRows')}</h2>
+        <button type="button" className="link small" onClick={save}>
+          {t('setup.import.download')}
+        </button>
+      </div>
+      <table className="data mending">
+        <thead>
+          <tr>
+            <th>{t('setup.import.row')}</th>
+            <th className="wide">{kind('agent')}</th>
+            <th className="wide">{t('setup.import.column')}</th>
+            <th>{t('setup.import.value')}</th>
+            <th>{heading}</th>
+          </tr>
+        </thead>
+        <tbody>
+          {rows.slice(0, REFUSED_COUNT_MAX).flatMap((row) =>
+            row.problems.map((problem) => {
+              const [{ rowNumber }, { columnNumber, suggestion }] = [row, problem];
+              const [column, value = ''] = [of.columns[columnNumber - 1]?.heading, row.cells[columnNumber - 1]];
+              const mend = (text: string) => text !== value && correct({ rowNumber, columnNumber, value: text });
+              return (
+                <tr key={`${rowNumber} ${columnNumber} ${problem.reason}`}>
+                  <td className="quiet">{rowNumber}</td>
+                  <td className="wide">{nameIn(of, row)}</td>
+                  <td className="wide quiet">{column}</td>
+                  <td>
+                    {column !== undefined && (
+                      <input
+                        key={value}
+                        aria-invalid
+                        aria-label={`${column}, ${t('setup.import.row')} ${rowNumber}`}
+                        defaultValue={value}
+                        onBlur={({ target }) => mend(target.value)}
+                        onKeyDown={(event) => event.key === 'Enter' && mend(event.currentTarget.value)}
+                      />
+                    )}
+                  </td>
+                  <td>
+                    <div className="heading small">
+                      {why(problem)}
+                      {suggestion && (
+                        <button type="button" className="small" onClick={() => mend(suggestion)}>
+                          {t('setup.import.use', { value: suggestion })}
+                        </button>
+                      )}
+                    </div>
+                  </td>
+                </tr>
+              );
+            }),
+          )}
+        </tbody>
+      </table>
+      {rows.length > REFUSED_COUNT_MAX && (
+        <p className="small quiet">{t('setup.andMore', { count: rows.length - REFUSED_COUNT_MAX })}</p>
+      )}
+    </section>
+  );
+}
+
+export function ReadyRows({ of }: { of: ImportPlan }): ReactNode {
+  const t = useText();
+  const { kind, label } = useWords();
+  const { item, name } = useSetup();
+  const [limit, setLimit] = useState(FIRST_COUNT);
+  const rows = of.rows.filter((it) => it.problems.length === 0);
+  if (rows.length === 0) return null;
+  const edits = new Map(of.edits.map((it) => [it.key, it.json]));
+  const cell = (row: Row, key: string) => {
+    const words = ({ [key]: value }: Fields) =>
+      key === 'skills'
+        ? textsOf(value)
+            .map((it) => it.replace(/^\S+/, name))
+            .join(', ')
+        : name(textOf(value));
+    const [old, next] = [
+      words(item('agent', row.agentId)?.value ?? {}),
+      words(JSON.parse(edits.get(row.agentId) ?? '{}') as Fields),
+    ];
+    return old && next ? (
+      <>
+        <del>{old}</del> <ins>{next}</ins>
+      </>
+    ) : (
+      next || old
+    );
+  };
+  const changes: Record<string, MessageId> = {
+    CHANGE_KIND_ADDED: 'setup.import.rowNew',
+    CHANGE_KIND_CHANGED: 'setup.import.rowUpdated',
+  };
+  return (
+    <section className="area">
+      <div className="spread">
+        <h2>{t('setup.import.readyRows')}</h2>
+        {rows.length > limit && (
+          <button type="button" className="link small" onClick={() => setLimit(limit * 25)}>
+            {t('setup.more')}
+          </button>
+        )}
+      </div>
+      <table className="data">
+        <thead>
+          <tr>
+            <th>{t('setup.import.row')}</th>
+            <th>{kind('agent')}</th>
+            <th>{t('setup.import.change')}</th>
+            {['team', 'site', 'skills'].map((key) => (
+              <th key={key} className="wide">
+                {label(key)}
+              </th>
+            ))}
+            <th className="r">{label('sip_user')}</th>
+          </tr>
+        </thead>
+        <tbody>
+          {rows.slice(0, limit).map((row) => (
+            <tr key={row.rowNumber}>
+              <td className="quiet">{row.rowNumber}</td>
+              <td>{cell(row, 'name')}</td>
+              <td>{t(changes[row.change] ?? 'setup.import.unchanged')}</td>
+              {['team', 'site', 'skills'].map((key) => (
+                <td key={key} className="wide">
+                  {cell(row, key)}
+                </td>
+              ))}
+              <td className="r">{cell(row, 'sip_user')}</td>
+            </tr>
+          ))}
+        </tbody>
+      </table>
+    </section>
+  );
+}

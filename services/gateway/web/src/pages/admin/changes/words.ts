@@ -1,0 +1,91 @@
+/** Definitions, their keys and their values in the reader's words. */
+
+import { useMemo } from 'react';
+import { useIntl } from 'react-intl';
+
+import { phone } from '../../../format/names';
+import type { MessageId } from '../../../i18n/languages';
+import { useFormats, useText } from '../../../i18n/text';
+import { msOfSpan } from '../fields/spans';
+import { useSetup } from './context';
+import { isFields, type Json, type Kind } from './edits';
+
+/** The section of the set-up that shows each kind. */
+export const SECTIONS: Record<Kind, string> = {
+  operator: 'settings',
+  company: 'clients',
+  skill: 'skills',
+  team: 'teams',
+  calendar: 'hours',
+  prompt: 'prompts',
+  queue: 'queues',
+  flow: 'flows',
+  number: 'numbers',
+  agent: 'agents',
+  contract: 'contracts',
+  script: 'scripts',
+  blocklist_entry: 'blocklist',
+  person: 'access',
+  api_key: 'access',
+};
+
+/** Keys whose values are the user's own text, which is never translated. */
+const TEXTS = new Set([
+  'name',
+  'title',
+  'text',
+  'code',
+  'meaning',
+  'reason',
+  'login',
+  'staff_number',
+  'sip_user',
+  'term',
+  'next',
+]);
+
+export interface Words {
+  /** The label of a key of the document. */
+  label: (key: string) => string;
+  /** One of the fixed words that a key accepts. */
+  option: (word: string) => string;
+  kind: (kind: string) => string;
+  value: (key: string, value: Json | undefined) => string;
+}
+
+export function useWords(): Words {
+  const t = useText();
+  const { messages } = useIntl();
+  const { exactNumber, calendarDay } = useFormats();
+  const { name } = useSetup();
+  return useMemo(() => {
+    const known = (group: string) => (word: string) => {
+      const id = `setup.${group}.${word}`;
+      return id in messages ? t(id as MessageId) : word;
+    };
+    const [label, option] = [known('key'), known('word')];
+    const value = (key: string, of: Json | undefined): string => {
+      if (of === undefined || of === null || of === '') return '–';
+      if (key === 'sip_password') return '••••';
+      if (key === 'audio') return t('setup.audio.parts', { digest: String(of).slice(0, 6) });
+      if (typeof of === 'boolean') return option(of ? 'yes' : 'no');
+      if (Array.isArray(of)) return of.map((it) => value(key, it)).join(of.some(isFields) ? '; ' : ', ') || '–';
+      if (isFields(of))
+        return (
+          Object.entries(of)
+            .map(([inner, it]) => `${label(inner)}: ${value(inner, it)}`)
+            .join(', ') || '✓'
+        );
+      const text = String(of);
+      if (TEXTS.has(key)) return text;
+      const ms = msOfSpan(text);
+      if (ms !== undefined)
+        return ms > 120_000 && ms % 60_000 === 0
+          ? exactNumber(String(ms / 60_000), 'minute')
+          : exactNumber(String(ms / 1000), 'second');
+      if (/^\d{4}-\d\d-\d\d$/.test(text)) return calendarDay(text);
+      return option(phone(text)).replaceAll(/\b[a-z]{3}_[a-z0-9-]+/g, name);
+    };
+    return { label, option, kind: known('kind'), value };
+  }, [t, messages, exactNumber, calendarDay, name]);
+}

@@ -1,0 +1,201 @@
+/** The keys of a company. */
+
+import { Link } from '@tanstack/react-router';
+import type { ReactNode } from 'react';
+
+import { useText } from '../../../i18n/text';
+import { useSetup } from '../changes/context';
+import { partsOf, textOf, type Fields } from '../changes/edits';
+import { useWords } from '../changes/words';
+import {
+  CountField,
+  Labelled,
+  Options,
+  PercentField,
+  ReferenceField,
+  SelectField,
+  SpanField,
+  TextField,
+  TickField,
+  WordField,
+  type Option,
+} from '../fields/Fields';
+import { More, Rows, Section } from '../fields/Groups';
+import { Part, useBound } from '../fields/scope';
+import { AddressFields } from '../forms/OperatorForms';
+import { QueuesField } from '../forms/SmallForms';
+
+/** Each metric with a usual target. */
+const METRICS: Record<string, Fields> = {
+  service_level: { target: '80 %' },
+  intervals_kept: { target: '70 %', interval_target: '80 %' },
+  abandonment: { target: '5 %' },
+  average_speed_of_answer: { target: '20s' },
+  average_handling_time: { target: '5m' },
+  longest_wait: { target: '10m' },
+};
+const UNTAXED = ['reverse_charge', 'outside_scope', 'export', 'exempt', 'zero'];
+
+export function Terms(): ReactNode {
+  const t = useText();
+  const { option } = useWords();
+  const blank = { name: option('service_level'), metric: 'service_level', target: '80 %', period: 'month' };
+  return (
+    <Rows k="terms" add={t('setup.client.addTerm')} blank={blank}>
+      {(term) => <Term of={term} />}
+    </Rows>
+  );
+}
+
+function Term({ of }: { of: Fields }): ReactNode {
+  const t = useText();
+  const { option } = useWords();
+  const [term, bound] = [useBound(), useBound('metric')];
+  const metric = textOf(of.metric);
+  const level = metric === 'service_level' || metric === 'intervals_kept';
+  const label = t(level ? 'setup.term.least' : 'setup.term.most');
+  const choose = (next: string) => {
+    const { period, queues, calendar } = of;
+    term.set({
+      name: of.name === option(metric) ? option(next) : of.name,
+      metric: next,
+      period,
+      queues,
+      calendar,
+      ...METRICS[next],
+    });
+  };
+  return (
+    <>
+      <Labelled k="metric" bound={bound}>
+        {(control) => (
+          <select {...control} value={metric} onChange={({ target }) => choose(target.value)}>
+            <Options of={Object.keys(METRICS).map((it) => [it, option(it)])} />
+          </select>
+        )}
+      </Labelled>
+      {level || metric === 'abandonment' ? (
+        <PercentField k="target" label={label} />
+      ) : (
+        <SpanField k="target" label={label} />
+      )}
+      <More
+        title={`${textOf(of.name)} · ${option(textOf(of.period))}`}
+        keys="name period threshold short_abandons interval_target queues calendar"
+      >
+        <TextField k="name" required />
+        <WordField k="period" of="day week month quarter" required />
+        {level && <SpanField k="threshold" hint={t('setup.queue.asClient')} />}
+        {(level || metric === 'abandonment') && <SpanField k="short_abandons" />}
+        {metric === 'intervals_kept' && <PercentField k="interval_target" />}
+        <ReferenceField k="calendar" to="calendar" none={t('setup.always')} />
+        <QueuesField />
+      </More>
+    </>
+  );
+}
+
+export function WrapUpCodes(): ReactNode {
+  const t = useText();
+  const note = t('setup.codes.note');
+  return (
+    <Rows k="wrap_up_codes" note={note} add={t('setup.codes.add')} blank={{ code: '' }}>
+      {() => (
+        <>
+          <TextField k="code" required />
+          <TextField k="meaning" />
+        </>
+      )}
+    </Rows>
+  );
+}
+
+export function ClientFields(): ReactNode {
+  const t = useText();
+  return (
+    <>
+      <Section title={t('setup.nav.settings')}>
+        <TextField k="name" required />
+        <SpanField k="service_level_threshold" />
+      </Section>
+      <More title={t('setup.client.invoicing')} keys="invoicing">
+        <Invoicing />
+      </More>
+      <More
+        title={t('setup.client.limits')}
+        keys="retention guaranteed_agents quota_agents agents_max waiting_count_max"
+      >
+        <CountField k="guaranteed_agents" />
+        <CountField k="quota_agents" />
+        <CountField k="agents_max" />
+        <CountField k="waiting_count_max" />
+        <Part at="retention">
+          <SpanField k="personal" unit="days" />
+          <SpanField k="contacts" unit="days" />
+          <SpanField k="recordings" unit="days" />
+          <TickField k="hold" on="yes" />
+        </Part>
+      </More>
+    </>
+  );
+}
+
+function Invoicing(): ReactNode {
+  const t = useText();
+  const { option } = useWords();
+  const sellers = partsOf(useSetup().items('operator')[0]?.value.sellers).map((it): Option => [
+    textOf(it.id),
+    textOf(it.name),
+  ]);
+  const invoicing = useBound('invoicing');
+  const vat = textOf((invoicing.value as Fields | undefined)?.vat);
+  const [first] = sellers;
+  if (!first) {
+    return (
+      <p className="whole">
+        <Link to="/setup/$section" params={{ section: 'settings' }}>
+          {t('setup.client.noSeller')}
+        </Link>
+      </p>
+    );
+  }
+  const taxed = !UNTAXED.includes(vat);
+  return (
+    <>
+      <TickField k="invoicing" label={t('setup.client.invoiced')} on={{ seller: first[0], address: {}, vat: '19 %' }} />
+      {invoicing.value && (
+        <Part at="invoicing">
+          <SelectField k="seller" options={sellers} />
+          <TextField k="name" label={t('setup.client.legalName')} />
+          <AddressFields />
+          <SelectField
+            k="vat"
+            options={[
+              [taxed ? vat : '19 %', t('setup.client.taxed')],
+              ...UNTAXED.map((it): Option => [it, option(it)]),
+            ]}
+          />
+          {taxed ? <PercentField k="vat" label={t('setup.client.vatRate')} /> : <TextField k="vat_reason" />}
+          <CountField k="payment_days" fallback={30} />
+          <TextField k="reference" />
+          <SelectField
+            k="language"
+            options={[
+              ['', 'English'],
+              ['de', 'Deutsch'],
+              ['ru', 'Русский'],
+            ]}
+          />
+          <SelectField
+            k="profile"
+            options={[
+              ['', 'EN 16931'],
+              ['peppol', 'Peppol BIS'],
+              ['xrechnung', 'XRechnung'],
+            ]}
+          />
+        </Part>
+      )}
+    </>
+  );
+}

@@ -1,0 +1,126 @@
+/** The parts of the operator: break reasons, trunks, and all the rest. */
+
+import type { ReactNode } from 'react';
+
+import { useText } from '../../../i18n/text';
+import { partsOf, unused } from '../changes/edits';
+import { CountField, SpanField, TextField, TextsField, TickField, WordField, ZoneField } from '../fields/Fields';
+import { Rows, Section } from '../fields/Groups';
+import { Part, useBound } from '../fields/scope';
+import { MoneyField } from './ContractForm';
+import { AlertFields } from './QueueForm';
+
+/** An id that no row of a list has. */
+function useNewId(k: string, stem: string): string {
+  const rows = partsOf(useBound(k).value);
+  return unused(stem, (id) => rows.some((it) => it.id === id));
+}
+
+export function BreakReasons(): ReactNode {
+  const t = useText();
+  const note = t('setup.breaks.note');
+  return (
+    <Rows k="not_ready_reasons" note={note} add={t('setup.breaks.add')} blank={{ reason: '' }}>
+      {() => (
+        <>
+          <TextField k="reason" required />
+          <SpanField k="limit" unit="minutes" />
+        </>
+      )}
+    </Rows>
+  );
+}
+
+export function Trunks(): ReactNode {
+  const t = useText();
+  const note = t('setup.trunks.note');
+  return (
+    <>
+      <Rows
+        k="trunks"
+        note={note}
+        add={t('setup.trunks.add')}
+        blank={{ id: useNewId('trunks', 'trk_carrier'), address: '' }}
+      >
+        {() => (
+          <>
+            <TextField k="address" placeholder="sip.example.net:5060" required />
+            <TextField k="caller_id" type="tel" />
+            <TextField k="user" />
+            <CountField k="weight" fallback={0} />
+            <TickField k="registers" on="yes" />
+          </>
+        )}
+      </Rows>
+      <Section title={t('setup.trunks.rules')}>
+        <TextsField k="agents_may_call" placeholder="+49, +43" />
+        <TextsField k="agents_may_not_call" placeholder="+49900" />
+      </Section>
+    </>
+  );
+}
+
+export function AddressFields(): ReactNode {
+  return (
+    <>
+      <Part at="address">
+        <TextField k="street" />
+        <TextField k="postcode" />
+        <TextField k="city" />
+        <TextField k="country" placeholder="DE" />
+      </Part>
+      <TextField k="vat_id" />
+      <TextField k="registration" />
+      <TextField k="electronic_address" />
+    </>
+  );
+}
+
+export function OperatorForm(): ReactNode {
+  const t = useText();
+  const defaults = t('setup.alerts.defaults');
+  return (
+    <>
+      <div className="block pair">
+        <TextField k="name" required />
+        <ZoneField k="time_zone" />
+        <WordField k="agent_names" of="shown hidden" />
+        <WordField k="callers_for_readers" of="masked shown" />
+      </div>
+      <Section title={t('setup.alerts')}>
+        <p className="whole small quiet">{defaults}</p>
+        <AlertFields />
+        <Part at="alerts">
+          <SpanField k="break" unit="minutes" />
+        </Part>
+      </Section>
+      <Rows
+        k="sellers"
+        add={t('setup.sellers.add')}
+        blank={{ id: useNewId('sellers', 'sel_main'), name: '', address: {} }}
+      >
+        {() => (
+          <>
+            <TextField k="name" required />
+            <AddressFields />
+            <TextField k="tax_number" />
+            <TextField k="number_prefix" />
+            <Part at="account">
+              <TextField k="number" label="IBAN" />
+              <TextField k="bic" label="BIC" />
+            </Part>
+          </>
+        )}
+      </Rows>
+      <Rows k="pay" add={t('setup.pay.add')} blank={{ name: '', price: '0.00 EUR per hour' }}>
+        {() => (
+          <>
+            <TextField k="name" required />
+            <WordField k="paid" of="signed_in productive" />
+            <MoneyField k="price" per={['per hour']} />
+          </>
+        )}
+      </Rows>
+    </>
+  );
+}

@@ -1,0 +1,126 @@
+// The set-up: forms, change sets, uploads and the import.
+import type { Page } from '@playwright/test';
+
+import { expectAccessible } from './support/axe';
+import { submit } from './support/dialog';
+import { expect, test } from './support/fixtures';
+import { SUPPORT } from './support/scene';
+
+const NUMBER = '+493023125000';
+
+const button = (page: Page, name: string | RegExp) => page.getByRole('button', { name, exact: true });
+const section = (page: Page, name: string) =>
+  page
+    .getByRole('navigation', { name: 'Set-up' })
+    .getByRole('link', { name: new RegExp(`^${name}`) })
+    .click();
+
+/** Applies the pending changes, and closes the review where it covers the page. */
+async function apply(page: Page, revision: number) {
+  await page.keyboard.press('Control+Enter');
+  await button(page, /^Apply \d+ change/).click();
+  await expect(page.getByText(`Revision ${revision} is applied.`)).toBeVisible();
+  await page.keyboard.press('Escape');
+}
+
+/** Half a second of a tone, in stereo at 44.1 kHz as a studio delivers it. */
+function wav(): Buffer {
+  const file = Buffer.alloc(44 + 22_050 * 4);
+  file.write('RIFF    WAVEfmt ');
+  file.write('data', 36);
+  const words = {
+    4: file.length - 8,
+    16: 16,
+    20: 0x2_0001,
+    24: 44_100,
+    28: 176_400,
+    32: 0x10_0004,
+    40: file.length - 44,
+  };
+  for (const [at, word] of Object.entries(words)) file.writeUInt32LE(word, Number(at));
+  for (let at = 44; at < file.length; at += 2) file.writeInt16LE(Math.round(8000 * Math.sin(at / 64)), at);
+  return file;
+}
+
+test.describe('from nothing', () => {
+  test.use({ seed: 'empty' });
+
+  test('a new client gets its first answered call without YAML', async ({ cluster, phones, signIn }) => {
+    const page = await signIn('administrator', '/setup/clients');
+    await button(page, 'Add a client').click();
+    await submit(page, 'Add a client', {
+      Name: 'Borealis',
+      'Phone number, with + and the country code': '+49 30 23125000',
+    });
+
+    await page.getByRole('link', { name: 'Main line' }).click();
+    await page.getByLabel('Add a step').selectOption('menu');
+    await page
+      .getByLabel('Upload')
+      .first()
+      .setInputFiles({ name: 'Welcome.wav', mimeType: 'audio/wav', buffer: wav() });
+    await button(page, 'Play welcome').click();
+    await expect.poll(() => page.locator('audio').evaluate((it: HTMLAudioElement) => it.duration)).toBeCloseTo(0.5, 1);
+    await expectAccessible(page);
+    await button(page, 'Test call').click();
+    await page.getByText('Hears “welcome”').waitFor();
+    await button(page, '1').click();
+    await expect(page.locator('.trial li').last()).toContainText('General');
+
+    await section(page, 'Agents');
+    await button(page, 'Add an agent').click();
+    await submit(page, 'Add an agent', { Name: 'Vera Lind' });
+    await page.getByLabel('Phone password').fill('a long phone password');
+    await page.getByText('Borealis · General').waitFor();
+    await apply(page, 2);
+
+    const phone = await phones.seat({ id: 'agt_vera-lind', user: '1001', password: 'a long phone password' });
+    const caller = await phones.dial(NUMBER);
+    await expect.poll(() => caller.loudCount, 'the caller hears the upload').toBeGreaterThan(10);
+    caller.press('1');
+    await phone.connected();
+    await cluster.slot('agt_vera-lind', 'TALKING');
+    expect(await cluster.run('get')).not.toContain('a long phone password');
+  });
+
+  test('agents come from a spreadsheet, and an earlier revision comes back', async ({ cluster, signIn }) => {
+    const page = await signIn('administrator', '/setup/import');
+    const rows = ['ФИО;E-mail;Группа', 'Анна Орлова;anna@example.com;Север', 'Иван Белов;ivan at example;Север'];
+    const buffer = Buffer.from(rows.join('\r\n'));
+    await page.getByLabel('Drop a spreadsheet here').setInputFiles({ name: 'staff.csv', mimeType: 'text/csv', buffer });
+    await page.getByText('1 of 2 rows').waitFor();
+    await expectAccessible(page);
+    await page.getByRole('table').getByRole('textbox').fill('ivan@example.com');
+    await page.getByText('2 of 2 rows').waitFor();
+    await button(page, /^Add \d+ changes/).click();
+    await apply(page, 2);
+    expect(await cluster.run('get')).toContain('Иван Белов');
+
+    await page.goto('/setup/revisions?id=1');
+    await button(page, 'Go back to this revision').click();
+    const confirmation = page.getByRole('checkbox', { name: /^Remove all/ });
+    await confirmation.waitFor();
+    await button(page, /^Apply \d+ change/).click();
+    await expect(confirmation, 'removals need their own confirmation').toBeFocused();
+    await confirmation.check();
+    await apply(page, 3);
+    expect(await cluster.run('get')).not.toContain('Иван Белов');
+  });
+});
+
+test('a mistake shows at its field, and a document leaves a form’s change alone', async ({ cluster, signIn }) => {
+  const page = await signIn('administrator', `/setup/queues?id=${SUPPORT}`);
+  const name = page.getByLabel('Name', { exact: true });
+  const wrapUp = page.getByLabel(/^Wrap-up/).first();
+  await wrapUp.fill('soon');
+  await expect(wrapUp).toHaveAttribute('aria-invalid', 'true');
+  await expect(button(page, 'Apply 1 change')).toBeDisabled();
+  await expectAccessible(page);
+  await wrapUp.fill('45');
+  await name.fill('Help desk');
+  await apply(page, 2);
+
+  await cluster.apply(cluster.document);
+  expect(await cluster.run('get')).toContain('name: Help desk');
+  expect(await cluster.run('get', '--history')).toContain('ada');
+});
