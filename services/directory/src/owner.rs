@@ -208,7 +208,11 @@ impl Owner<'_> {
         let ticket = match self.writer.append(&outcome) {
             Ok(ticket) => ticket,
             Err(error @ (LogError::TooLarge { .. } | LogError::Overloaded { .. })) => {
-                let reason = format!("nothing was applied: {error}");
+                let remedy = match error {
+                    LogError::TooLarge { .. } => "; apply it in parts, or raise log.record_bytes_max",
+                    _ => "",
+                };
+                let reason = format!("nothing was applied: {error}{remedy}");
                 return Ok(Err(grpc::status_of(
                     RejectionKind::ResourceExhausted,
                     "REVISION_TOO_LARGE",

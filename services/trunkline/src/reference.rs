@@ -92,7 +92,7 @@ Every key of the operator's document and every setting of a process. `trunkline 
 
 ## The document
 
-A *span* is written `250ms`, `4s`, `2m`, `8h`, `30d`, or put together, as `1m30s`. A *prompt* is a file in
+A *span* is written `250ms`, `4s`, `2m`, `8h`, `30d`, or put together, as `1m30s`. A *prompt* is an upload, or a file in
 `media.plane.prompt_dir` without its `.wav`, a *music class* one in `media.plane.music_dir`. A *destination* has the keys
 of the part of that name.
 ";

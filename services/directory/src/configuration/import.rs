@@ -15,6 +15,9 @@ use crate::document::{fields, sip_digests};
 use names::{Catalogue, slug};
 use sheet::{FIELDS, Sheet, field_of, folded};
 
+/// What stands in the row below a table, as [`folded`] makes it.
+const TOTALS: [&str; 7] = ["total", "grandtotal", "sum", "summe", "gesamt", "итого", "всего"];
+
 const TEXT_LEN_MAX: usize = 200;
 /// Agents without an extension get the first free one above this.
 const EXTENSIONS_ABOVE: u32 = 1_000;
@@ -356,6 +359,8 @@ impl<'a> Import<'a> {
                 "",
                 String::new(),
             );
+        } else if known.is_none() && TOTALS.contains(&folded(&name).as_str()) {
+            row.refuse("name", "ROW_TOTAL", "this is a total, not an agent".to_owned(), "", String::new());
         } else if known.is_none()
             && column_count > 2
             && row.cells.iter().filter(|it| !it.is_empty()).count() == 1

@@ -26,7 +26,7 @@ pub(super) type Text = Spanned<String>;
 pub(super) type DocumentSchema = Spanned<i64>;
 
 parts! {
-    /// The document. It states everything: what it leaves out is removed.
+    /// The document. It states everything: what it leaves out is removed, unless the portal added it.
     Document at "" {
         /// The revision that `trunkline get` printed this document from. The document overrides what the portal changed up to then.
         revision: Option<DocumentSchema> = "0", "number";

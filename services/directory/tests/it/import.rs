@@ -84,7 +84,8 @@ async fn a_refused_row_says_why_holds_up_no_other_and_can_be_mended() {
         Cut Off;;;;4.91714E+11;\n\
         ;;Travel 2;;;\n\
         Too Long;;;;2002;;more\n\
-        Total: 9\n";
+        Total: 9\n\
+        Summe;;;;5400;\n";
     let plan = read(&process, table.as_bytes(), Vec::new()).await;
     let problems = plan.rows.iter().flat_map(|row| {
         row.problems.iter().map(move |it| {
@@ -103,7 +104,9 @@ async fn a_refused_row_says_why_holds_up_no_other_and_can_be_mended() {
         9:1 NAME_MISSING an agent needs a name of at most 200 bytes []
         10:0 ROW_TOO_LONG it has more cells than there are headings: put lists into quotation marks []
         11:0 ROW_INCOMPLETE it has nothing but a name []
-    "#]].assert_eq(&problems.collect::<String>());
+        12:1 ROW_TOTAL this is a total, not an agent []
+    "#]]
+    .assert_eq(&problems.collect::<String>());
     assert!(!format!("{:?}", plan.rows).contains("sesame"));
     let mended = vec![pb::SheetCell { row_number: 4, column_number: 3, value: "Travel 2".to_owned() }];
     let edits = read(&process, table.as_bytes(), mended).await.edits;

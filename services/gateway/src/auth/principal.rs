@@ -25,6 +25,7 @@ const PORTAL: &str = "x-trunkline-portal";
 const FORWARDED_FOR: &str = "x-forwarded-for";
 /// The service whose changes a key signs with its name.
 const ACCESS: &str = "AccessService";
+const CONFIGURATION: &str = "ConfigurationService";
 
 /// The other end of a connection.
 #[derive(Debug, Clone, Copy)]
@@ -114,7 +115,7 @@ impl Gateway {
             agent_masking::uncover(message, &keys);
         }
         let Caller::Person(person) = &visitor.caller else {
-            if route.rpc.parent_service().name() == ACCESS {
+            if [ACCESS, CONFIGURATION].contains(&route.rpc.parent_service().name()) {
                 number_masking::sign_unsigned(message, &visitor.actor.name);
             }
             return Ok(());

@@ -4,7 +4,7 @@ import type { Page } from '@playwright/test';
 import { expectAccessible } from './support/axe';
 import { submit } from './support/dialog';
 import { expect, test } from './support/fixtures';
-import { SUPPORT } from './support/scene';
+import { HELIO, SUPPORT } from './support/scene';
 
 const NUMBER = '+493023125000';
 
@@ -123,4 +123,29 @@ test('a mistake shows at its field, and a document leaves a form’s change alon
   await cluster.apply(cluster.document);
   expect(await cluster.run('get')).toContain('name: Help desk');
   expect(await cluster.run('get', '--history')).toContain('ada');
+});
+
+const added = (kind: string, fields: { id: string } & Record<string, unknown>, companyId = '') =>
+  ({
+    kind,
+    key: fields.id,
+    companyId,
+    change: 'CHANGE_KIND_ADDED',
+    json: JSON.stringify({ name: fields.id, ...fields }),
+  }) as const;
+
+test('one of 5,000 agents is found and changed, beside 500 queues', async ({ cluster, signIn }) => {
+  const edits = [
+    ...Array.from({ length: 500 }, (_, at) => added('queue', { id: `que_q${at}`, offer_timeout: '20s' }, HELIO)),
+    ...Array.from({ length: 5000 }, (_, at) => added('agent', { id: `agt_a${at}`, sip_user: `a${at}` })),
+  ];
+  await cluster.post('/v1/directory/changes:apply', { edits });
+  const page = await signIn('administrator', '/setup/agents');
+  await page.getByRole('link', { name: 'agt_a0', exact: true }).waitFor();
+  expect(await page.getByRole('row').count(), 'only the visible rows are drawn').toBeLessThan(250);
+  await page.getByLabel('Name, e-mail or extension').fill('a4321');
+  await page.getByRole('link', { name: 'agt_a4321' }).click();
+  await page.getByLabel('Name', { exact: true }).fill('Wanda');
+  await apply(page, 3);
+  expect(await cluster.run('get', '--history'), 'a key signs with its name').toContain('operator');
 });

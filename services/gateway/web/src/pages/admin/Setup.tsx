@@ -1,4 +1,6 @@
 import '../staff/staff.css';
+import './fields/fields.css';
+import './flows/flows.css';
 import './setup.css';
 
 import { Link, Outlet, useLocation } from '@tanstack/react-router';
