@@ -5112,7 +5112,7 @@ export interface components {
         /** @description A live call, as one of its agents or supervisors sees it. */
         "trunkline.media.v1.AgentCall": {
             /** @description Whether AnswerCall works. */
-            canAnswer: boolean;
+            answerable: boolean;
             /** @description The agent's consultation; absent without one. */
             consultation?: components["schemas"]["trunkline.media.v1.CallConsultation"];
             /** @description The contact, `ctc_…`. For a call between colleagues it serves only for call control. */
@@ -5279,7 +5279,7 @@ export interface components {
             /** @description SHA-256 of the file, hex, as in VoicemailLeft. */
             sha256: string;
         };
-        /** @description Leaves the caller to the called person. */
+        /** @description Completes a warm transfer. */
         "trunkline.media.v1.HandOverCallRequest": {
             /** @description The agent that talks to the caller, `agt_…`. */
             agentId?: string;
@@ -5431,7 +5431,7 @@ export interface components {
         };
         /** @description It is done. */
         "trunkline.media.v1.RecordCallResponse": Record<string, never>;
-        /** @description Hangs up on the called person. */
+        /** @description Cancels a consultation. */
         "trunkline.media.v1.ResumeCallRequest": {
             /** @description The agent that talks to the caller, `agt_…`. */
             agentId?: string;
