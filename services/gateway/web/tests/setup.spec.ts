@@ -88,9 +88,11 @@ test.describe('from nothing', () => {
     const rows = ['ФИО;E-mail;Группа', 'Анна Орлова;anna@example.com;Север', 'Иван Белов;ivan at example;Север'];
     const buffer = Buffer.from(rows.join('\r\n'));
     await page.getByLabel('Drop a spreadsheet here').setInputFiles({ name: 'staff.csv', mimeType: 'text/csv', buffer });
+    await button(page, 'Add “Север”').first().click();
     await page.getByText('1 of 2 rows').waitFor();
     await expectAccessible(page);
     await page.getByRole('table').getByRole('textbox').fill('ivan@example.com');
+    await page.keyboard.press('Enter');
     await page.getByText('2 of 2 rows').waitFor();
     await button(page, /^Add \d+ changes/).click();
     await apply(page, 2);
@@ -109,9 +111,9 @@ test.describe('from nothing', () => {
 });
 
 test('a mistake shows at its field, and a document leaves a form’s change alone', async ({ cluster, signIn }) => {
-  const page = await signIn('administrator', `/setup/queues?id=${SUPPORT}`);
+  const page = await signIn('administrator', `/setup/queues?id=${SUPPORT.id}`);
   const name = page.getByLabel('Name', { exact: true });
-  const wrapUp = page.getByLabel(/^Wrap-up/).first();
+  const wrapUp = page.getByLabel('Wrap-up', { exact: true });
   await wrapUp.fill('soon');
   await expect(wrapUp).toHaveAttribute('aria-invalid', 'true');
   await expect(button(page, 'Apply 1 change')).toBeDisabled();
@@ -139,13 +141,15 @@ test('one of 5,000 agents is found and changed, beside 500 queues', async ({ clu
     ...Array.from({ length: 500 }, (_, at) => added('queue', { id: `que_q${at}`, offer_timeout: '20s' }, HELIO)),
     ...Array.from({ length: 5000 }, (_, at) => added('agent', { id: `agt_a${at}`, sip_user: `a${at}` })),
   ];
-  await cluster.post('/v1/directory/changes:apply', { edits });
+  // One revision holds about 3,500 new agents.
+  for (const part of [edits.slice(0, 2500), edits.slice(2500)])
+    await cluster.post('/v1/directory/changes:apply', { edits: part });
   const page = await signIn('administrator', '/setup/agents');
   await page.getByRole('link', { name: 'agt_a0', exact: true }).waitFor();
   expect(await page.getByRole('row').count(), 'only the visible rows are drawn').toBeLessThan(250);
   await page.getByLabel('Name, e-mail or extension').fill('a4321');
   await page.getByRole('link', { name: 'agt_a4321' }).click();
   await page.getByLabel('Name', { exact: true }).fill('Wanda');
-  await apply(page, 3);
+  await apply(page, 4);
   expect(await cluster.run('get', '--history'), 'a key signs with its name').toContain('operator');
 });

@@ -18,7 +18,7 @@ export function Header({ session }: { session: Session | undefined }): ReactNode
   const known = session?.companies.find((it) => it.companyId === company);
   const supervises = Boolean(session && may(session, 'supervise'));
   return (
-    <header className={session && !known && !may(session, 'configure') ? 'top few-tabs' : 'top'}>
+    <header className={session && !known ? 'top few-tabs' : 'top'}>
       <div className="house">
         <Link to="/">{session?.operatorName || 'Trunkline'}</Link>
         {supervises || (session && session.companies.length > 1 && roleOf(session) !== 'agent') ? (

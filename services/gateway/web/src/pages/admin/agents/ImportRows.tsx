@@ -6,7 +6,7 @@ import type { ImportPlan, SheetCell } from '../../../api/admin/configuration';
 import type { MessageId } from '../../../i18n/languages';
 import { useText } from '../../../i18n/text';
 import { useSetup } from '../changes/context';
-import { textOf, textsOf, type Fields } from '../changes/edits';
+import { add, textOf, textsOf, type Fields, type Kind } from '../changes/edits';
 import { useWords } from '../changes/words';
 import { csv, download } from '../lists/download';
 
@@ -30,7 +30,11 @@ const CAUSES: Record<string, MessageId> = {
   NAME_AMBIGUOUS: 'setup.cause.ambiguous',
   ROW_INCOMPLETE: 'setup.cause.incomplete',
   ROW_TOO_LONG: 'setup.cause.long',
+  ROW_TOTAL: 'setup.cause.total',
 };
+
+/** The causes that a new definition removes. */
+const MISSING: Record<string, Kind> = { TEAM_UNKNOWN: 'team', SKILL_UNKNOWN: 'skill' };
 
 const nameIn = ({ columns }: ImportPlan, row: Row) =>
   ['first_name', 'name', 'last_name']
@@ -41,6 +45,11 @@ const nameIn = ({ columns }: ImportPlan, row: Row) =>
 export function RefusedRows({ of, correct }: { of: ImportPlan; correct: (cell: SheetCell) => void }): ReactNode {
   const t = useText();
   const { kind } = useWords();
+  const { change, newId } = useSetup();
+  const define = (what: Kind, name: string) => {
+    const id = newId(what, name);
+    change((edits) => add(edits, { kind: what, key: id }, { id, name }));
+  };
   const rows = of.rows.filter((it) => it.problems.length > 0);
   if (rows.length === 0) return null;
   const why = ({ code, subject, reason }: Row['problems'][number]) =>
@@ -77,6 +86,7 @@ export function RefusedRows({ of, correct }: { of: ImportPlan; correct: (cell: S
             row.problems.map((problem) => {
               const [{ rowNumber }, { columnNumber, suggestion }] = [row, problem];
               const [column, value = ''] = [of.columns[columnNumber - 1]?.heading, row.cells[columnNumber - 1]];
+              const missing = MISSING[problem.code];
               const mend = (text: string) => text !== value && correct({ rowNumber, columnNumber, value: text });
               return (
                 <tr key={`${rowNumber} ${columnNumber} ${problem.reason}`}>
@@ -101,6 +111,11 @@ export function RefusedRows({ of, correct }: { of: ImportPlan; correct: (cell: S
                       {suggestion && (
                         <button type="button" className="small" onClick={() => mend(suggestion)}>
                           {t('setup.import.use', { value: suggestion })}
+                        </button>
+                      )}
+                      {missing && (
+                        <button type="button" className="small" onClick={() => define(missing, problem.subject)}>
+                          {t('setup.import.define', { name: problem.subject })}
                         </button>
                       )}
                     </div>
