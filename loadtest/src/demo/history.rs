@@ -27,6 +27,8 @@ const LATE_START_UNTIL: i64 = 10;
 const TRY_COUNT: usize = 24;
 /// The threshold of the service level, in seconds.
 const THRESHOLD: i64 = 20;
+/// Reporting waits so many seconds for a month's late facts.
+const PUBLISHED_AFTER: i64 = 15 * 60;
 const HOUR: i64 = 3_600;
 
 /// A client company's calls.
@@ -138,6 +140,16 @@ impl Weeks {
     /// The last month, `YYYY-MM`.
     pub fn last_month(&self) -> String {
         self.last_month_end.strftime("%Y-%m").to_string()
+    }
+
+    /// How long it is until reporting may publish the last month, whose invoices need its figures.
+    ///
+    /// # Errors
+    /// When the day is out of range.
+    pub fn until_published(&self) -> Result<std::time::Duration, Failure> {
+        let month_began = self.today.first_of_month().to_zoned(self.zone.clone()).map_err(Failure::new)?;
+        let secs = month_began.timestamp().as_second() + PUBLISHED_AFTER - self.now;
+        Ok(std::time::Duration::from_secs(secs.max(0).unsigned_abs()))
     }
 
     /// A client's calls as CSV, and their number.
@@ -276,6 +288,15 @@ mod tests {
         ] {
             let it = weeks(now);
             assert_eq!([it.first.to_string(), it.bad_day.to_string(), it.last_month()], expected, "{now}");
+        }
+    }
+
+    #[test]
+    fn only_the_first_quarter_of_an_hour_of_a_month_waits_for_the_last_one() {
+        for (now, secs) in
+            [("2026-12-31T23:05:00Z", 600), ("2026-12-31T23:15:00Z", 0), ("2026-12-31T22:59:00Z", 0)]
+        {
+            assert_eq!(weeks(now).until_published().unwrap().as_secs(), secs, "{now}");
         }
     }
 

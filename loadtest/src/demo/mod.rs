@@ -119,6 +119,11 @@ async fn add_history(cluster: &Cluster, options: &Options) -> Result<Vec<(&'stat
         trunkline.demand(&["import", &path.display().to_string(), "--company", client.company]).await?;
         call_count += count;
     }
+    let wait = weeks.until_published()?;
+    if !wait.is_zero() {
+        say(&format!("the month has just begun; the last one can be invoiced in {} s", wait.as_secs()));
+        tokio::time::sleep(wait).await;
+    }
     say(&format!("reporting and billing read {call_count} calls"));
     cluster.up_within(READ_TIME_MAX).await?;
     let (month, operator) = (weeks.last_month(), cluster.rest(OPERATOR_KEY));

@@ -40,7 +40,8 @@ export interface WorkerOptions {
   withDemo: boolean;
 }
 
-const DEMO_START_MS_MAX = 600_000;
+/** At the start of a month, the demo waits a quarter of an hour for the figures of the last one. */
+const DEMO_START_MS_MAX = 1_500_000;
 const LOCALES = { en: 'en-GB', ru: 'ru-RU' };
 
 export const test = base.extend<Fixtures, WorkerOptions & { demo: Cluster | undefined }>({
