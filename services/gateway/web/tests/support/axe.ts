@@ -30,6 +30,6 @@ export async function expectAccessible(page: Page, { width = 1440, colorScheme =
     });
     return violations.map(({ id, nodes: [it] }) => `${id}: ${it?.html.slice(0, 160)} (${it?.failureSummary})`);
   }, RULES);
-  expect(findings, `axe, ${colorScheme}, ${width} px`).toEqual([]);
+  expect.soft(findings, `axe, ${colorScheme}, ${width} px`).toEqual([]);
   if (before) await page.setViewportSize(before);
 }
