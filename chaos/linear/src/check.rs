@@ -32,8 +32,8 @@ pub trait Model {
     /// The state of a key before any request.
     fn initial(key: &Self::Key) -> Self::State;
 
-    /// The state after a call of `client` that was answered so; `None` when it would have been answered otherwise. Without
-    /// an answer, the state after the call took effect.
+    /// The state after a call of `client` that got this reply; `None` if the model would have replied differently. Without a
+    /// reply, the state after the call took effect.
     fn step(
         state: &Self::State,
         client: u32,
@@ -41,7 +41,7 @@ pub trait Model {
         reply: Option<&Self::Reply>,
     ) -> Option<Self::State>;
 
-    /// What the call would have been answered in that state, in words.
+    /// The model's reply to the call in that state, as text.
     fn expected(state: &Self::State, client: u32, call: &Self::Call) -> String;
 }
 
@@ -51,14 +51,14 @@ pub type OperationOf<M> = Operation<<M as Model>::Key, <M as Model>::Call, <M as
 /// The result of checking a history.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Verdict {
-    /// There is an order.
+    /// A valid order exists.
     Linearizable {
         /// Configurations visited, over all keys.
         visited: usize,
     },
-    /// There is none.
+    /// No valid order exists.
     Violation(Box<UnplacedOperation>),
-    /// The search of a key was given up. This is no pass.
+    /// The search of a key reached its limit. This is not a pass.
     Unknown {
         /// Which key.
         key: String,
@@ -67,8 +67,8 @@ pub enum Verdict {
     },
 }
 
-/// Checks a history, key by key, with so many configurations a key at most. A violation counts more than a search that was
-/// given up.
+/// Checks a history key by key, visiting at most `configuration_count_max` configurations per key. A violation takes precedence
+/// over an abandoned search.
 pub fn check<M: Model>(history: &[OperationOf<M>], configuration_count_max: usize) -> Verdict {
     let mut keys: BTreeMap<&M::Key, Vec<usize>> = BTreeMap::new();
     for (place, operation) in history.iter().enumerate() {
@@ -99,15 +99,15 @@ enum SearchResult {
     GivenUp,
 }
 
-/// Which operations of a key are placed: a bit set, kept as what differs from an unbroken run. At most as many operations
-/// as there are clients are ahead of the first one that is missing, so this stays short however long the history is.
+/// The placed operations of a key: a bit set, stored as a prefix and its exceptions. At most one operation per client is ahead
+/// of the first unplaced one, so this stays short however long the history is.
 #[derive(Debug, Clone, PartialEq, Eq, Hash, Default)]
 struct PlacedSet {
-    /// All answered operations before this one, by the order of their calls.
+    /// All answered operations before this one, in call order, are placed.
     before: u32,
-    /// Those behind it, in order.
+    /// The placed operations after `before`, in order.
     ahead: Vec<u32>,
-    /// Those whose fate is unknown, in order.
+    /// The placed operations without a reply, in order.
     unanswered: Vec<u32>,
 }
 
@@ -149,12 +149,12 @@ enum Candidate {
 struct Step<M: Model> {
     placed: PlacedSet,
     state: M::State,
-    /// What was placed to come here; `None` at the beginning.
+    /// The operation placed to reach this step; `None` at the start.
     last: Option<Candidate>,
     candidates: std::vec::IntoIter<Candidate>,
 }
 
-/// How far the search came in time: nothing it tried could place the operation that returned then.
+/// The furthest point in time that the search reached: no order could place the operation that returned then.
 struct DeepestPoint<S> {
     returned_at: u64,
     path: Vec<Candidate>,
@@ -164,9 +164,9 @@ struct DeepestPoint<S> {
 
 struct Search<'a, M: Model> {
     history: &'a [OperationOf<M>],
-    /// Places in the history of the answered operations, by the times of their calls.
+    /// History indexes of the answered operations, in call order.
     answered: Vec<usize>,
-    /// Of those without an answer, likewise.
+    /// History indexes of the unanswered operations, in call order.
     unanswered: Vec<usize>,
     visited: HashSet<(PlacedSet, M::State)>,
     furthest: Option<DeepestPoint<M::State>>,
@@ -195,7 +195,7 @@ impl<'a, M: Model> Search<'a, M> {
             let operation = &self.history[self.place(next)];
             let state = M::step(&step.state, operation.client, &operation.call, operation.reply());
             let unanswered = operation.reply().is_none();
-            // What changes nothing and was not answered is as good as not placed, and stays open.
+            // An unanswered operation that changes nothing need not be placed, and stays open.
             let Some(state) = state.filter(|state| !unanswered || *state != step.state) else { continue };
             let placed = step.placed.with(next);
             if !self.visited.insert((placed.clone(), state.clone())) {
@@ -219,7 +219,7 @@ impl<'a, M: Model> Search<'a, M> {
         }
     }
 
-    /// The step in which these are placed; `None` when every answered operation is.
+    /// The search step for this set of placed operations; `None` when every answered operation is placed.
     fn enter(
         &mut self,
         steps: &[Step<M>],
@@ -237,8 +237,8 @@ impl<'a, M: Model> Search<'a, M> {
         Some(Step { placed, state, last, candidates: candidates.into_iter() })
     }
 
-    /// The operation that must be placed before anything else that was called after it returned, and all that may be
-    /// placed now: whatever was called before that return, first what returned first.
+    /// The unplaced operation that returned first, and the candidates to place now: all that were called before that return,
+    /// ordered by return time.
     fn candidates(&self, placed: &PlacedSet) -> Option<(u32, Vec<Candidate>)> {
         let (mut open, mut first): (Vec<u32>, Option<u32>) = (Vec::new(), None);
         for number in placed.before..self.answered.len() as u32 {

@@ -17,11 +17,11 @@ use crate::model::{
 
 /// How long one call is tried. Shorter than a failover, so that some end without an answer.
 const CALL_TIME_MAX: Duration = Duration::from_millis(500);
-/// So often the same command is sent again, at most, by a client that wants to know what became of it.
+/// How often an insistent client sends the same command, at most, to learn its result.
 const ASKED_COUNT_MAX: u32 = 3;
-/// Reservation requests at one Raft index, by which tokens are made: see `trunkline_agent_state_rules::token`.
+/// Reservation requests per Raft index, the multiplier in a token: see `trunkline_agent_state_rules::token`.
 const TOKENS_AT_INDEX: u64 = 1024;
-/// How long leases are asked for, in ms: the longest there is.
+/// The requested time to live of leases, in ms: the maximum.
 pub const TTL_MS: i64 = 300_000;
 /// The media node of all offers.
 pub const NODE: &str = "nod_linear-media";
@@ -46,7 +46,7 @@ impl Names {
         format!("{prefix}l{}-{}", self.history, mark.0)
     }
 
-    /// The mark in a name; a name that is not of this history is a reply that no request can have caused.
+    /// Parses the mark in a name. A name from another history is an error, because no request can have caused that reply.
     fn mark(self, prefix: &str, text: &str) -> Result<Mark, Failure> {
         let own = format!("{prefix}l{}-", self.history);
         let mark = text.strip_prefix(&own).and_then(|mark| mark.parse().ok());
@@ -73,7 +73,7 @@ pub struct ClientConfig {
     pub routing_epoch: u64,
     /// The epoch of the lease of the media node.
     pub media_epoch: u64,
-    /// When all offers end, as Unix time: behind the history.
+    /// When all offers expire, as Unix time: after the end of the history.
     pub expires_at_ms: i64,
     /// What times are counted from.
     pub began: Instant,
@@ -83,16 +83,16 @@ pub struct ClientConfig {
 pub struct Client {
     number: u32,
     setting: ClientConfig,
-    /// Follows the leader, starting from the last known one.
+    /// The origin of all recorded times.
     group: AgentStateClient,
     /// Each begins at one voter, whether or not it leads: a deposed leader is asked too.
     voters: Vec<AgentStateClient>,
 }
 
-/// How an operation is put.
+/// How an operation is sent.
 #[derive(Debug, Clone, Copy)]
 pub struct SendMode {
-    /// Which voter is asked first; that which led last when `None`.
+    /// The voter to try first; the last known leader if `None`.
     pub first: Option<usize>,
     /// Whether an unanswered command is sent again, with the same command id.
     pub insists: bool,
@@ -102,7 +102,7 @@ pub struct SendMode {
 enum NoAnswerCause {
     /// The command may have taken effect.
     Undecided,
-    /// The answer makes no sense, or the request was wrong: nothing to judge.
+    /// The reply is invalid or the request was wrong, so there is nothing to check.
     Odd(Failure),
 }
 
@@ -118,11 +118,11 @@ impl Client {
         Self { number, setting, group: to(addresses), voters }
     }
 
-    /// Makes one call, and gives it as it goes into the history: a read is an operation on each agent. `name` is what no
-    /// other call of the history has.
+    /// Makes one call and returns its operations for the history; a read is one operation per agent. `name` is unique within the
+    /// history.
     ///
     /// # Errors
-    /// When the answer makes no sense.
+    /// When the reply is invalid.
     pub async fn perform(
         &self,
         key: Key,
@@ -174,7 +174,7 @@ impl Client {
         for agent in 0..self.setting.agents {
             let name = self.setting.names.agent(agent);
             let view = listed.agents.iter().find(|view| view.agent_id == name);
-            // The roster that has them was acknowledged before the history began.
+            // The roster with these agents was acknowledged before the history began.
             let view = view.ok_or_else(|| Failure::new(format!("{name} is missing in a read")))?;
             let reply = Reply::Seen(self.seen(view)?);
             let index = Some(Index::Through(listed.raft_index));
@@ -372,14 +372,14 @@ impl Client {
         }
     }
 
-    /// A refusal of the machine is an answer; anything else is none.
+    /// A rejection by the state machine counts as a reply; any other error does not.
     fn refusal(&self, status: &Status) -> Answer {
         if undecided(status) {
             return Err(NoAnswerCause::Undecided);
         }
         match reason_of(status) {
             Some(LEASE_HELD) => {
-                // "lease is held by nod_l3-5": the metadata that says so is for `runtime::lease` alone.
+                // Parses "lease is held by nod_l3-5": the metadata with the holder is private to `runtime::lease`.
                 let own = format!("lease is held by nod_l{}-", self.setting.names.history);
                 let holder = status.message().strip_prefix(&own).and_then(|client| client.parse().ok());
                 let holder = holder.ok_or_else(|| NoAnswerCause::Odd(odd("acquire_lease", status)))?;

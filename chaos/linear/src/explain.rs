@@ -5,20 +5,20 @@ use std::fmt;
 use crate::check::{Model, OperationOf};
 use crate::history::OperationResult;
 
-/// How many of the operations before the misfit are printed.
+/// How many operations before the unplaced one are printed.
 const SHOWN_COUNT_MAX: usize = 10;
 
-/// The operation that fits nowhere. Whatever was called after it returned plays no part: without the misfit, everything
-/// before has an order, of which `placed` is one.
+/// The operation that fits in no order. Operations called after it returned are irrelevant. Without it, all earlier ones have a
+/// valid order, such as `placed`.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct UnplacedOperation {
     /// The key.
     pub key: String,
-    /// The place in the history of the operation that fits nowhere.
+    /// The history index of the operation that fits in no order.
     pub misfit: usize,
-    /// The longest part of the history that has an order, in that order: places in the history.
+    /// The longest linearizable part of the history, as history indexes in linearization order.
     pub placed: Vec<usize>,
-    /// The state behind them.
+    /// The state after those operations.
     pub state: String,
     lines: Vec<String>,
 }
@@ -54,7 +54,7 @@ impl fmt::Display for UnplacedOperation {
     }
 }
 
-/// An operation on one line: when, who, what, and what came of it.
+/// An operation on one line: time, client, call and result.
 pub fn line<M: Model>(operation: &OperationOf<M>) -> String {
     let (until, reply) = match &operation.fate {
         OperationResult::Ok { reply, returned_at } => {

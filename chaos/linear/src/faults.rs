@@ -7,14 +7,14 @@ use trunkline_rig::{Cluster, Failure, Process, until};
 
 use crate::rng::Rng;
 
-/// How many vote.
+/// The number of voters.
 pub const VOTER_COUNT: usize = 3;
 /// How long a voter that was killed stays away.
 const AWAY: Duration = Duration::from_millis(500);
-/// How long one is stopped: longer than an election takes.
+/// How long a voter is paused: longer than an election takes.
 const PAUSED: Duration = Duration::from_secs(2);
 
-/// One fault, with its end.
+/// One fault and its repair.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Fault {
     /// kill -9 the leader, and start it again.
@@ -63,7 +63,7 @@ impl Fault {
         }
     }
 
-    /// Inflicts it and heals it. Afterwards all voters run, ready or not yet.
+    /// Injects the fault and heals it. Afterwards all voters run, but may not be ready yet.
     ///
     /// # Errors
     /// When no voter leads, or one does not start again.
@@ -98,7 +98,7 @@ impl Fault {
     }
 }
 
-/// The faults of a history, and after which share of its operations each strikes, in hundredths.
+/// The faults of a history, each with the percentage of operations after which it strikes.
 pub fn plan(history: u32, rng: &mut Rng) -> [(u64, Fault); 2] {
     let fault = |nth: usize| Fault::ALL[nth % Fault::ALL.len()];
     let first = 2 * history as usize;

@@ -9,11 +9,11 @@ use serde::{Deserialize, Serialize};
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum OperationResult<R> {
-    /// It was answered, by a refusal also: that too says what the state was at some instant in between.
+    /// A reply came. A rejection counts too: it shows the state at some instant between call and return.
     Ok {
         /// The answer.
         reply: R,
-        /// When it was heard.
+        /// When the reply was received.
         returned_at: u64,
     },
     /// It is known to have had no effect, and tells nothing.
@@ -22,24 +22,24 @@ pub enum OperationResult<R> {
     Unknown,
 }
 
-/// One thing that one client did to one key.
+/// One operation of one client on one key.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Operation<K, C, R> {
     /// The client. It waits for one operation before it begins the next, unless no reply came.
     pub client: u32,
-    /// What it is about. Operations on different keys never touch the same state.
+    /// The key. Operations on different keys never touch the same state.
     pub key: K,
-    /// What was asked.
+    /// The request.
     pub call: C,
     /// When it was sent for the first time.
     pub called_at: u64,
-    /// What came of it.
+    /// The result.
     pub fate: OperationResult<R>,
-    /// The Raft index that the answer tells, when it is that of this operation itself.
+    /// The Raft index in the reply, if it is that of this operation itself.
     pub index: Option<Index>,
 }
 
-/// The place of an operation in the Raft log, as its answer tells it.
+/// The position of an operation in the Raft log, according to its reply.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Index {
@@ -58,7 +58,7 @@ impl<K, C, R> Operation<K, C, R> {
         }
     }
 
-    /// What was answered; `None` when nothing was.
+    /// The reply; `None` if there was none.
     pub fn reply(&self) -> Option<&R> {
         match &self.fate {
             OperationResult::Ok { reply, .. } => Some(reply),

@@ -6,12 +6,12 @@
 
 use crate::history::{Index, Operation};
 
-/// Two operations whose indexes contradict the order in which clients saw them: places in the history.
+/// Two operations, as history indexes, whose Raft indexes contradict the order in which clients saw them.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Contradiction {
     /// It had returned before the other was called.
     pub earlier: usize,
-    /// It tells an index that is too low.
+    /// Its reply has a Raft index that is too low.
     pub later: usize,
 }
 
@@ -24,7 +24,7 @@ pub fn contradiction<K, C, R>(history: &[Operation<K, C, R>]) -> Option<Contradi
     returned.retain(|place| history[*place].returned_at().is_some());
     returned.sort_by_key(|place| history[*place].returned_at());
     let mut returned = returned.into_iter().peekable();
-    // The highest index told so far.
+    // The highest Raft index seen so far.
     let mut highest: Option<(u64, usize)> = None;
     for later in called {
         let before = |place: &usize| history[*place].returned_at() < Some(history[later].called_at);
@@ -36,7 +36,7 @@ pub fn contradiction<K, C, R>(history: &[Operation<K, C, R>]) -> Option<Contradi
         }
         let Some((highest, earlier)) = highest else { continue };
         let wrong = match history[later].index {
-            // An entry that was proposed after an index was told stands behind it.
+            // An entry proposed after an index was returned must have a higher index.
             Some(Index::Entry(index)) => index <= highest,
             Some(Index::Through(index)) => index < highest,
             None => false,

@@ -12,7 +12,7 @@ use crate::model::{AgentCall, Call, Key, LeaseCall, Op, Reply};
 pub enum PlantedFault {
     /// A read shows a session whose end had been acknowledged before.
     StaleRead,
-    /// A lease that was granted, and that its holder never gave back, is not there.
+    /// A lease that was granted and never released has disappeared.
     LostWrite,
     /// A lease is granted while another client holds it.
     DoubleGrant,
@@ -31,7 +31,8 @@ impl PlantedFault {
         }
     }
 
-    /// Puts it in; gives the place of the operation whose answer is wrong now, or `None` when the history has no room for it.
+    /// Plants the fault. Returns the index of the operation whose reply is now wrong, or `None` if the history has no suitable
+    /// operation.
     pub fn put(self, history: &mut [Op]) -> Option<usize> {
         let (place, wrong) = match self {
             Self::StaleRead => stale_read(history),
@@ -62,7 +63,7 @@ impl FromStr for PlantedFault {
     }
 }
 
-/// A session is begun by one operation alone, so it does not come back.
+/// Only one operation begins each session, so an ended session cannot return.
 fn stale_read(history: &[Op]) -> Option<(usize, Reply)> {
     let reads = || history.iter().enumerate().filter(|(_, it)| it.call == Call::Agent(AgentCall::Read));
     for ended in history.iter().filter(|it| it.call == Call::Agent(AgentCall::SignOut)) {
@@ -83,8 +84,8 @@ fn stale_read(history: &[Op]) -> Option<(usize, Reply)> {
     None
 }
 
-/// Only its holder moves a lease that does not lapse, and the holder asks one thing at a time; what it asked and was not
-/// answered might still move it.
+/// Only its holder changes a lease that does not lapse, and the holder sends one request at a time; an unanswered request of the
+/// holder might still change it.
 fn lost_write(history: &[Op]) -> Option<(usize, Reply)> {
     let kept =
         |it: &Op| matches!(it.call, Call::Lease(LeaseCall::Renew { .. })) && it.reply() == Some(&Reply::Done);

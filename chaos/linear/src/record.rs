@@ -15,14 +15,14 @@ use crate::history::OperationResult;
 use crate::model::{AgentCall, Call, MISS_COUNT_MAX, Op};
 use crate::workload::{Board, Width, Workload};
 
-/// What holds the leases that offers need.
+/// The resource and holder of a lease that offers need.
 const ROUTING: (&str, &str) = ("routing/0", "nod_linear-routing");
 const MEDIA: (&str, &str) = ("media/nod_linear-media", NODE);
 /// How long preparations may take.
 const PREPARED_WITHIN: Duration = Duration::from_secs(30);
-/// How far away the end of offers is, in ms; the machine takes 600 s at most.
+/// The time until offers expire, in ms; the state machine allows at most 600 s.
 const OFFER_MS: i64 = 540_000;
-/// From which level of rules on all that clients ask is taken.
+/// The lowest feature level that supports all requests of the clients.
 const FEATURE_LEVEL: u32 = 3;
 /// How long wrap-up lasts unless it is finished, in ms: a year.
 const WRAP_UP_MS: i64 = 365 * 24 * 3600 * 1000;
@@ -34,18 +34,18 @@ pub struct Shape {
     pub width: Width,
     /// How many operations: a read of all agents is one.
     pub operations: u64,
-    /// Decides what is asked, which voters are hit and when. The order of answers is up to the machine.
+    /// Determines the requests, and which voters are hit when. The order of replies depends on the test machine.
     pub seed: u64,
 }
 
-/// A history with what it is about.
+/// A history with its metadata.
 #[derive(Debug)]
 pub struct Recorded {
-    /// What clients did, in no order.
+    /// The clients' operations, unordered.
     pub history: Vec<Op>,
     /// How many operations that was, a read counted once.
     pub operations: u64,
-    /// What was done to the voters meanwhile.
+    /// The faults injected meanwhile.
     pub faults: Vec<&'static str>,
     /// How long it took.
     pub lasted: Duration,
@@ -54,7 +54,7 @@ pub struct Recorded {
 /// Records history `number`; no two on one group may have the same.
 ///
 /// # Errors
-/// When the group does not serve, or an answer makes no sense.
+/// When the group does not serve, or a reply is invalid.
 pub async fn record(group: &Cluster, number: u32, shape: Shape) -> Result<Recorded, Failure> {
     group.ready().await?;
     let patient = AgentStateClient::new(
@@ -102,7 +102,7 @@ pub async fn record(group: &Cluster, number: u32, shape: Shape) -> Result<Record
     Ok(Recorded { history, operations: shape.operations, faults, lasted })
 }
 
-/// Makes the agents known, and takes the leases that offers need.
+/// Defines the agents, and acquires the leases that offers need.
 async fn prepare(patient: &AgentStateClient, number: u32, width: Width) -> Result<ClientConfig, Failure> {
     let names = Names { history: number };
     let unprepared = |status: tonic::Status| Failure::new(format!("could not prepare: {}", status.message()));
@@ -151,7 +151,7 @@ async fn prepare(patient: &AgentStateClient, number: u32, width: Width) -> Resul
     Ok(ClientConfig { names, agents, routing_epoch, media_epoch, expires_at_ms, began: Instant::now() })
 }
 
-/// Waits until the newest rules hold: the voters of a group that was formed just now agree on them first.
+/// Waits until the required feature level is in force: the voters of a new group must first agree on it.
 async fn newest_rules(patient: &AgentStateClient) -> Result<(), Failure> {
     until(&format!("feature level {FEATURE_LEVEL}"), async || {
         match patient.list_agents(api::ListAgentsRequest::default()).await {
@@ -163,7 +163,7 @@ async fn newest_rules(patient: &AgentStateClient) -> Result<(), Failure> {
     .await
 }
 
-/// One client, until all operations are begun.
+/// Runs one client until all operations have been started.
 async fn ask(
     client: Client,
     mut workload: Workload,
@@ -190,7 +190,7 @@ async fn ask(
     Ok(told)
 }
 
-/// A reservation request that was asked for more than once may be answered with the token of another time.
+/// A reservation request that was sent more than once may return the token of another attempt.
 fn forget_ambiguous(history: &mut [Op]) {
     let mut asked = std::collections::BTreeMap::new();
     for operation in history.iter() {

@@ -15,10 +15,10 @@ use crate::order::contradiction;
 use crate::plant::PlantedFault;
 use crate::record::{Recorded, Shape, record};
 
-/// So many operations of a hundred must be answered: silence has an order always.
+/// The minimum percentage of answered operations: unanswered ones can always be ordered.
 const ANSWERED_PERCENT_MIN: u64 = 80;
 
-/// Snapshots are made far more often than usual, so that voters which begin again do so from one.
+/// Snapshots are made far more often than usual, so that restarted voters recover from one.
 const SETTINGS: &[&str] =
     &["agent_state.snapshot_every=500", "agent_state.log_keep=300", "agent_state.wal_segment_bytes=131072"];
 
@@ -27,27 +27,27 @@ const SETTINGS: &[&str] =
 pub struct Suite {
     /// How many histories.
     pub histories: u32,
-    /// What each is made of.
+    /// The parameters of each history.
     pub shape: Shape,
     /// Where voters keep data and logs; emptied first. Histories that do not pass are kept there.
     pub dir: PathBuf,
     /// The `trunkline` program.
     pub program: PathBuf,
-    /// What is put into each history, to see whether it is found.
+    /// The fault to plant in each history, to test the checker.
     pub plant: Option<PlantedFault>,
 }
 
 /// The result of checking one history.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Judgement {
-    /// There is an order.
+    /// The history is linearizable.
     Passed {
         /// Configurations the checker visited.
         visited: usize,
     },
-    /// There is none, and why.
+    /// The history is not linearizable; holds the explanation.
     Failed(String),
-    /// It could not be told. This is no pass.
+    /// The check was inconclusive. This is not a pass.
     Unknown(String),
 }
 
@@ -83,10 +83,10 @@ pub fn judge(history: &[Op]) -> Judgement {
 }
 
 impl Suite {
-    /// Records and judges all histories on one group; `each` is given each. Returns how many passed.
+    /// Records and checks all histories on one group, calling `each` for every one. Returns how many passed.
     ///
     /// # Errors
-    /// When the group does not serve, or an answer makes no sense.
+    /// When the group does not serve, or a reply is invalid.
     pub async fn run(&self, mut each: impl FnMut(&Value, &Judgement, &[Op])) -> Result<u32, Failure> {
         let dir = self.dir.join("voters");
         if dir.exists() {
@@ -130,7 +130,7 @@ impl Suite {
         Ok(passed)
     }
 
-    /// One line about all of them, of which so many passed.
+    /// A one-line summary of all histories.
     pub fn summary(&self, passed: u32) -> Value {
         let Shape { width, operations, seed } = &self.shape;
         json!({
@@ -148,7 +148,7 @@ impl Suite {
     }
 }
 
-/// Why an order of a history proves nothing, if it does not.
+/// Why a history is too weak to prove anything, if it is.
 fn unfit(recorded: &Recorded) -> Option<String> {
     if recorded.lasted > HISTORY_LEN_MAX {
         return Some("it took so long that time may have ended things".to_owned());
@@ -159,7 +159,7 @@ fn unfit(recorded: &Recorded) -> Option<String> {
     few.then(|| format!("only {answered} of {} operations were answered", recorded.operations))
 }
 
-/// One line a history.
+/// The report line of one history.
 fn said(number: u32, recorded: &Recorded, judgement: &Judgement) -> Value {
     let history = &recorded.history;
     let count = |wanted: &dyn Fn(&Op) -> bool| history.iter().filter(|it| wanted(it)).count();
@@ -182,7 +182,7 @@ fn said(number: u32, recorded: &Recorded, judgement: &Judgement) -> Value {
     })
 }
 
-/// Writes a history down, one operation a line; gives the path.
+/// Writes a history to a file, one operation per line; returns the path.
 ///
 /// # Errors
 /// When it cannot be written.
@@ -197,7 +197,7 @@ pub fn keep(dir: &Path, number: u32, history: &[Op]) -> Result<String, Failure> 
     Ok(path.display().to_string())
 }
 
-/// Reads one that was written down.
+/// Reads a history from a file.
 ///
 /// # Errors
 /// When it cannot be read.

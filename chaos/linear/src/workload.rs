@@ -6,7 +6,7 @@ use parking_lot::Mutex;
 use crate::model::{AgentCall, Call, Key, LeaseCall, Mark, Reply, ReservationEnd};
 use crate::rng::Rng;
 
-/// How wide a history is.
+/// The number of clients and keys in a history.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Width {
     /// Clients at once.
@@ -29,9 +29,9 @@ pub struct Workload {
     client: u32,
     width: Width,
     rng: Rng,
-    /// Marks this client has made up.
+    /// How many marks this client has generated.
     marks: u64,
-    /// Epochs of each lease that this client was told, the newest last.
+    /// The epochs of each lease that this client has received, the newest last.
     epochs: Vec<Vec<u64>>,
 }
 
@@ -47,7 +47,7 @@ type Offers = Vec<(Mark, Option<u64>)>;
 const OFFER_COUNT_MAX: usize = 4;
 
 impl Board {
-    /// Nothing known of so many agents.
+    /// An empty board for this many agents.
     pub fn new(agents: u32) -> Self {
         Self(Mutex::new(vec![Offers::new(); agents as usize]))
     }
@@ -69,13 +69,13 @@ impl Board {
 }
 
 impl Workload {
-    /// That of one client.
+    /// The workload of one client.
     pub fn new(client: u32, width: Width, seed: u64) -> Self {
         let rng = crate::rng::stream(seed, 1 + u64::from(client));
         Self { client, width, rng, marks: 0, epochs: vec![Vec::new(); width.leases as usize] }
     }
 
-    /// This client's chance, for whatever else it decides.
+    /// This client's random number generator, for its other decisions.
     pub fn rng(&mut self) -> &mut Rng {
         &mut self.rng
     }
@@ -86,7 +86,7 @@ impl Workload {
         Mark(u64::from(self.client) * 1_000_000 + self.marks)
     }
 
-    /// What is asked next. A read is of all agents; its key is the first.
+    /// The next request. A read covers all agents; its key is the first agent.
     pub fn next(&mut self, board: &Board) -> (Key, Call) {
         match self.rng.below(100) {
             0..12 => (Key::Agent(0), Call::Agent(AgentCall::Read)),
@@ -117,7 +117,7 @@ impl Workload {
     fn next_of_agent(&mut self, agent: u32, board: &Board) -> AgentCall {
         let offers = board.of(agent);
         let newest = offers.iter().rev().find_map(|(offer, token)| Some((*offer, (*token)?)));
-        // Now and then one that is over.
+        // Occasionally uses an offer that has ended.
         let older = self.rng.pick(&offers).and_then(|(offer, token)| Some((*offer, (*token)?)));
         let named = if self.rng.one_in(8) { older } else { newest };
         match (self.rng.below(100), named) {
@@ -130,7 +130,7 @@ impl Workload {
             (62..68, Some((offer, token))) => AgentCall::Hold { offer, token, on_hold: !self.rng.one_in(3) },
             (68..84, Some((offer, token))) => AgentCall::Release { offer, token, ending: self.ending() },
             _ => match self.rng.pick(&offers) {
-                // The same reservation request again, whatever became of it.
+                // Repeats a reservation request, whatever its result was.
                 Some((offer, _)) if self.rng.one_in(6) => AgentCall::Reserve { offer: *offer },
                 _ => {
                     let offer = self.mark();
@@ -152,7 +152,7 @@ impl Workload {
         }
     }
 
-    /// What was answered.
+    /// Records a reply.
     pub fn heard(&mut self, key: Key, call: Call, reply: &Reply, board: &Board) {
         match (key, call, reply) {
             (Key::Lease(lease), Call::Lease(LeaseCall::Acquire), Reply::Epoch(epoch)) => {

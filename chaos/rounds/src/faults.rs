@@ -10,9 +10,9 @@ use trunkline_rig::{Broker, Cluster, Failure, PartitionDirection, Process, State
 
 use crate::raft::netns;
 
-/// How long what was killed stays dead: long enough for leases and elections to move on.
+/// How long a killed process stays down: long enough for leases and elections to move on.
 const DEAD: Duration = Duration::from_secs(4);
-/// How long what was paused stands still.
+/// How long a process stays paused.
 const PAUSED: Duration = Duration::from_secs(10);
 
 /// How long a machine stays away. By then everything works without it.
@@ -21,7 +21,7 @@ const VANISHED: Duration = Duration::from_secs(15);
 /// How long a site stays away: longer than the other one may take to answer new calls.
 const SITE_AWAY: Duration = Duration::from_secs(16);
 
-/// What a process is started with to see a clock an hour ahead.
+/// The setting that starts a process with its clock an hour ahead.
 const AN_HOUR_AHEAD: &str = "process.clock_offset_ms=3600000";
 /// How long a clock stays wrong.
 const WRONG: Duration = Duration::from_secs(8);
@@ -30,26 +30,26 @@ const WRONG: Duration = Duration::from_secs(8);
 pub struct Fault {
     /// Its name.
     pub name: &'static str,
-    /// What happens, in words.
+    /// A description of the fault.
     pub what: &'static str,
     /// Whether `./dev test` runs it.
     pub short: bool,
-    /// The processes it is done to.
+    /// The target processes.
     pub whom: FaultTarget,
-    /// What is done to them.
+    /// The action applied to them.
     pub deed: FaultAction,
 }
 
-/// The processes that are hit, found when the time has come.
+/// The processes that a fault hits, resolved when it strikes.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum FaultTarget {
-    /// None: what the round itself costs.
+    /// No process: the baseline of a round.
     Nobody,
     /// The first media node.
     Media,
     /// The routing process that owns the cell.
     RoutingOwner,
-    /// The one that stands by.
+    /// The routing standby.
     RoutingStandby,
     /// The voter that leads.
     Leader,
@@ -59,7 +59,7 @@ pub enum FaultTarget {
     Only(&'static str),
     /// All that take no part in a call: directory, billing, reporting, gateway.
     BackOffice,
-    /// Every process but the brokers, and the log has lost its beginning to the archive.
+    /// Every process but the brokers, after the beginning of the log has moved to the archive.
     Everybody,
     /// The broker that leads the contacts log.
     BrokerLeader,
@@ -132,7 +132,7 @@ faults!(
 
 /// A process that was hit.
 pub enum Victim<'a> {
-    /// A process of ours.
+    /// A Trunkline process.
     Process(&'a Process),
     /// A broker.
     Broker(&'a Broker),
@@ -221,7 +221,7 @@ fn client(cluster: &Cluster) -> Result<BaseConsumer, KafkaError> {
 /// Waits until the brokers no longer have the beginning of the logs that every process folds.
 ///
 /// # Errors
-/// When they keep it.
+/// When the brokers do not delete it in time.
 pub async fn without_beginning(cluster: &Cluster) -> Result<(), Failure> {
     until("logs without their beginning", async || {
         let client = client(cluster).map_err(Failure::new)?;
@@ -252,7 +252,7 @@ fn broker_leader(cluster: &Cluster) -> Result<&Broker, Failure> {
 }
 
 impl Fault {
-    /// Whether it is done in a network of our own.
+    /// Whether the fault needs its own network namespaces.
     pub fn needs_namespaces(&self) -> bool {
         self.deed == FaultAction::Vanish || self.needs_sites()
     }
@@ -269,7 +269,7 @@ impl Fault {
 }
 
 impl FaultAction {
-    /// Does it to them. `phones` has the ports of the agents' phones at each site.
+    /// Injects the fault into the victims. `phones` has the ports of the agents' phones at each site.
     ///
     /// # Errors
     /// When one of them does not run.
@@ -298,7 +298,7 @@ impl FaultAction {
         Ok(())
     }
 
-    /// What should be seen while it lasts, and is not.
+    /// The symptoms that should be visible during the fault and are not.
     pub async fn unnoticed(self, cluster: &Cluster, victims: &[Victim<'_>]) -> Vec<String> {
         let mut silent = Vec::new();
         if self == Self::Vanish {
@@ -332,10 +332,10 @@ impl FaultAction {
         }
     }
 
-    /// Makes it good again.
+    /// Repairs the fault.
     ///
     /// # Errors
-    /// When something does not come back.
+    /// When a process does not come back.
     pub async fn heal(self, cluster: &Cluster, victims: &[Victim<'_>]) -> Result<(), Failure> {
         match self {
             Self::Nothing => {}

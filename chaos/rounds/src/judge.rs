@@ -12,23 +12,23 @@ use crate::repeat::repeatable;
 use crate::scene::Scene;
 use crate::wave::Call;
 
-/// The longest silence in a call that the fault could not harm, from the fault on, in ms. Both cores start brokers and sipp plays forty
-/// parties meanwhile; what is harmed by a fault is silent until its end.
+/// The longest allowed silence, from the fault on, in a call that the fault should not affect, in ms. Meanwhile both cores start
+/// brokers and sipp plays forty parties. An affected call is silent until it ends.
 const SILENCE_MS_MAX: i64 = 1_500;
 /// The same when a site returns: five processes and a broker start at once, on the two cores of all the others.
 const SILENCE_OF_SITES_MS_MAX: i64 = 4_000;
-/// How long before the end of a media node its callers may have left without its log telling so, in ms: a fact waits half a
-/// second for the log until it is spooled, and both cores are busy. Until then no service was told that it is written.
+/// How long before a media node's death a caller may have left without the log recording it, in ms. A fact waits half a second
+/// for the log before it is spooled, and both cores are busy. No service is told that the fact is written before then.
 const UNWRITTEN_MS_MAX: i64 = 2_000;
 /// How long a cell may be without an owner, in ms.
 const TAKE_OVER_MS_MAX: i64 = 3_000;
 
 /// How long after the loss of a site the next caller of the other one may wait for an agent, in ms.
 const SERVED_MS_MAX: i64 = 15_000;
-/// So long after it was cut off a site may take new calls, in ms: until its media node's lease runs out.
+/// How long a site may accept new calls after it is cut off, in ms: until its media node's lease expires.
 const ALONE_MS: i64 = 11_000;
 
-/// How things stood before the round.
+/// The counts before the round.
 pub struct Baseline {
     /// Contacts in the log.
     contact_count: usize,
@@ -44,11 +44,11 @@ pub struct RoundRecord {
     /// Unix times, in ms.
     pub hit_at: i64,
     pub healed_at: i64,
-    /// When the fault came.
+    /// The number of calls that were up when the fault struck.
     pub up_count: usize,
     pub talking_count: usize,
     pub calls: Vec<Call>,
-    /// What did not come back.
+    /// The failures to recover.
     pub troubles: Vec<String>,
 }
 
@@ -89,14 +89,14 @@ impl Outcome {
         repeatable(self.failed.len(), &self.overshoots_ms)
     }
 
-    /// Its row of the table under [`HEAD`]. `repeated_ms` are the overshoots of the plays before this one.
+    /// Its row of the table under [`HEAD`]. `repeated_ms` are the overshoots of earlier attempts.
     pub fn row(&self, repeated_ms: &[i64]) -> String {
         let failed = self.failed.iter().map(|(promise, found)| format!("{promise}: {found}"));
         let repeated = repeated_ms.iter().map(|ms| format!("repeated after an overshoot of {ms} ms"));
         let remarks: Vec<String> = failed.chain(repeated).collect();
         let verdict = if self.passed() { "ok" } else { "FAILED" };
         let (name, calls) = (self.told.fault.name, self.told.calls.len());
-        // A JSON value by itself does not keep to a width.
+        // A JSON value's `Display` ignores the width.
         let gap = self.figures["gap_ms_max"].to_string();
         let row = format!(
             "{name:<28} {:>7} {calls:>6} {:>6} {gap:>11} {:>7} {verdict:>8}  {}",
@@ -109,7 +109,7 @@ impl Outcome {
     }
 }
 
-/// What has to be known of the time before.
+/// Takes the baseline before a round.
 ///
 /// # Errors
 /// When the logs cannot be read.
@@ -126,7 +126,7 @@ async fn takings(scene: &Scene) -> Result<Vec<i64>, Failure> {
     Ok(facts.filter_map(|fact| fact["occurred_at_ms"].as_i64()).collect())
 }
 
-/// Looks at everything.
+/// Runs all checks.
 ///
 /// # Errors
 /// When the logs cannot be read or replayed.
@@ -155,15 +155,15 @@ pub async fn judge(
         (FaultTarget::Media, FaultAction::Kill | FaultAction::Pause | FaultAction::WrongClock) => node == 0,
         (whom, _) => whom == FaultTarget::Everybody,
     };
-    // A process that is woken again still knows what it had not written.
+    // A resumed process still has its unwritten facts.
     let unwritten_ms = if matches!(told.fault.deed, FaultAction::Pause) { 0 } else { UNWRITTEN_MS_MAX };
-    // Whether what was done could harm this call.
+    // Whether the fault could affect this call.
     let harmed = |call: &Call| {
         hit(call.node)
             && call.placed_at <= told.healed_at + 5_000
             && call.over_at >= told.hit_at - unwritten_ms
     };
-    // Whether the log may know nothing of this call: its node died before it had written what it began.
+    // Whether the log may lack this call because its node died before writing the first facts.
     let unwritten =
         |call: &Call| hit(call.node) && (told.hit_at - unwritten_ms..told.hit_at).contains(&call.placed_at);
     let silence_ms_max = if told.fault.needs_sites() { SILENCE_OF_SITES_MS_MAX } else { SILENCE_MS_MAX };
@@ -289,7 +289,7 @@ pub async fn judge(
     Ok(Outcome { told, seconds: began.elapsed().as_secs(), failed, overshoots_ms, figures })
 }
 
-/// Talks of one agent that overlap, by the facts' own times.
+/// Overlapping conversations of one agent, by the facts' own times.
 fn overlaps(history: &History) -> Vec<String> {
     let mut talks: Vec<(&str, i64, i64, &str)> = history
         .contacts

@@ -6,7 +6,7 @@ use trunkline_rig::http::{Rest, field, list, text};
 use trunkline_rig::{Cluster, Failure, Trunkline, unix_ms};
 
 const DOCUMENT: &str = "deploy/demo/operator.yaml";
-/// What the demo's operator lacks for them, each behind a line of the document.
+/// The additions that they need in the demo's configuration, each inserted after a line of the document.
 const CHANGES: [(&str, &str); 2] = [
     (
         "  time_zone: Europe/Berlin\n  sellers:\n",
@@ -57,7 +57,7 @@ impl LongLivedContacts {
         })
     }
 
-    /// What was lost of them. Ends both, so that the next round begins without them.
+    /// Returns what was lost of the two contacts. Ends both, so that the next round begins without them.
     pub async fn end(self, operator: &Rest) -> Vec<String> {
         let mut lost = Vec::new();
         match operator.get(&format!("/v1/contacts/{}/explain", self.letter)).await {

@@ -16,11 +16,11 @@ use crate::judge::{self, Outcome, RoundRecord};
 use crate::long_lived::LongLivedContacts;
 use crate::wave::Wave;
 
-/// Callers of a wave before the fault; twenty of them must be up when it comes.
+/// The number of callers before the fault; twenty of them must be up when it strikes.
 const CALLERS: usize = 26;
-/// How far apart they call. All at once, on a small machine, would be a fault of its own.
+/// The interval between calls. All at once would overload a small machine by itself.
 const APART: Duration = Duration::from_millis(220);
-/// A caller that is refused or leaves before the fault is replaced, as callers try again. So many call before it, at most.
+/// Maximum number of callers before the fault. A caller that is refused or leaves early is replaced, as real callers retry.
 const CALLERS_MAX: usize = 56;
 /// How long it may take until enough of them are up.
 const BUSY_WITHIN: Duration = Duration::from_secs(40);
@@ -33,11 +33,11 @@ const WARM_UP_CALLERS: usize = 16;
 const LATE_CALLERS: usize = 4;
 /// Callers while a site is away: one a second, at both sites in turns.
 const CALLERS_OF_SITES: usize = 15;
-/// How long the log keeps what is archived.
+/// How long the log retains archived records.
 const KEPT_MS: u64 = 15_000;
-/// After so many new records the states and the report store are copied beside the archive.
+/// After this many new records the states and the report store are copied beside the archive.
 const SNAPSHOT_EVERY: u64 = 200;
-/// How long the cluster may take to be as it was.
+/// How long the cluster may take to return to its idle state.
 const SETTLED_WITHIN: Duration = Duration::from_secs(60);
 
 /// A running cluster with agents at work.
@@ -49,7 +49,7 @@ pub struct Scene {
     /// The operator's view.
     pub operator: Rest,
     pub(crate) dir: PathBuf,
-    /// How long the machine kept it from running.
+    /// Measures how long the test machine stalled the run.
     pub(crate) withheld: StallMonitor,
     phones: Vec<Sipp>,
     seed: u64,
@@ -57,8 +57,8 @@ pub struct Scene {
 }
 
 impl Scene {
-    /// Makes a cluster in `dir`, emptied first, with the demo's operator, its phones registered and its agents ready. Its logs
-    /// lose what is older than some seconds when it is `archived`.
+    /// Creates a cluster in `dir`, emptied first, with the demo's operator, its phones registered and its agents ready. If
+    /// `archived`, its logs drop records after some seconds.
     ///
     /// # Errors
     /// When any of it fails; the message says what, and where to look.
@@ -108,7 +108,8 @@ impl Scene {
         Ok(scene)
     }
 
-    /// Calls that are not judged: brokers compile what they do often, and all of that at once is a fault of its own.
+    /// Warm-up calls that are not checked: the brokers JIT-compile their hot paths, and doing that all at once would be a fault
+    /// of its own.
     async fn warm_up(&self) -> Result<(), Failure> {
         let mut wave = Wave::new(self, 0, self.seed);
         wave.place(WARM_UP_CALLERS, Duration::from_millis(250));
@@ -116,7 +117,7 @@ impl Scene {
         self.settled().await
     }
 
-    /// One wave of calls with one fault in it, and what is to be said of it.
+    /// Runs one wave of calls with one fault, and returns the result.
     ///
     /// # Errors
     /// When the round cannot be carried through: there is no process to hit, or one does not come back.
@@ -167,7 +168,7 @@ impl Scene {
         vec![at(0), at(1)]
     }
 
-    /// Waits until enough calls are up; gives how many are up, and how many talk.
+    /// Waits until enough calls are up; returns how many are up, and how many are talking.
     async fn until_busy(&self, wave: &mut Wave) -> Result<(usize, usize), Failure> {
         within(BUSY_WITHIN, "a busy cluster", async || {
             let agents = self.operator.get("/v1/agents").await.unwrap_or_default();
@@ -200,7 +201,7 @@ impl Scene {
         .await
     }
 
-    /// Ends everything in order, unless it is to be kept.
+    /// Shuts the cluster down gracefully, unless `keep` is set.
     ///
     /// # Errors
     /// When something does not end.

@@ -16,7 +16,7 @@ use crate::scene::Scene;
 const STAY_MS_MIN: u64 = 13_000;
 const STAY_MS_MORE: u64 = 8_000;
 
-/// One call as its caller tells it.
+/// One call as its caller recorded it.
 #[derive(Debug, Clone)]
 pub struct Call {
     /// What its Call-ID begins with.
@@ -29,7 +29,7 @@ pub struct Call {
     pub over_at: i64,
     /// sipp's exit code.
     pub code: i32,
-    /// What sipp said last.
+    /// sipp's last output.
     pub last_words: String,
     /// What it sent and received.
     pub messages: Vec<Message>,
@@ -44,8 +44,8 @@ impl Call {
         finals.filter_map(|it| it.status).find(|status| *status >= 200)
     }
 
-    /// The longest time without a packet between the first and the last one heard, in ms, and when it began; of those that
-    /// were not over at an instant.
+    /// The longest gap between two received packets, in ms, and when it began. Considers only gaps that had not ended at
+    /// `since`.
     pub fn longest_gap(&self, since: i64) -> (i64, i64) {
         let gaps = self.heard_at.windows(2).filter(|pair| pair[1] >= since);
         gaps.map(|pair| (pair[1] - pair[0], pair[0])).max().unwrap_or((0, 0))
@@ -79,7 +79,7 @@ impl Wave {
         }
     }
 
-    /// Lets so many more call, one after the other.
+    /// Places `count` more calls, one after the other.
     pub fn place(&mut self, count: usize, apart: Duration) {
         for nth in 0..count {
             let index = self.placed_count;
@@ -122,7 +122,7 @@ impl Wave {
         self.up.load(Ordering::Relaxed)
     }
 
-    /// Waits until all have left; in the order in which they were placed.
+    /// Waits until all callers have left; returns the calls in the order in which they were placed.
     ///
     /// # Errors
     /// When a caller could not be started.

@@ -1,6 +1,6 @@
 //! Planted bugs. Each shows that an invariant finds the bug that it is for.
 
-/// A way in which a host, or a wrapper round the machine, is wrong.
+/// A planted bug in a host, or in a wrapper around the state machine.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Bug {
     /// The leader answers when it has appended, before a majority has.
@@ -11,7 +11,7 @@ pub enum Bug {
     LostDiskKeepsNumber,
     /// A replica stamps its own clock into a command while applying it.
     StampAtApply,
-    /// The answers kept for retries are not in the snapshot.
+    /// The replies cached for retries are not in the snapshot.
     ForgetAnswersOnRestart,
     /// The leader gives each request a command id of its own: a retry is a new command.
     MintAtTheDoor,
@@ -19,7 +19,7 @@ pub enum Bug {
     ForgetReservation,
     /// A media node connects caller and agent without asking agent-state.
     BridgeUnasked,
-    /// The leader does not keep time.
+    /// The leader does not propose the expiry of deadlines.
     NeverExpire,
     /// A lease is granted though another process holds it.
     GrantHeldLease,
@@ -29,7 +29,7 @@ pub enum Bug {
     PublishUnread,
     /// The leader records a fact as published before it is.
     AdvanceBeforePublish,
-    /// A fact is said to have happened when it was published.
+    /// A fact's time of occurrence is set to the time of publishing.
     StampAtPublishing,
     /// A lease never lapses.
     LeaseNeverLapses,
@@ -37,31 +37,31 @@ pub enum Bug {
     NeverAdvance,
     /// A new routing owner decides without having read its own log.
     TakeOverUnread,
-    /// A media node that comes back does not end what it had lost.
+    /// A restarted media node does not end the contacts that it lost.
     NeverRecover,
-    /// A media node that comes back ends what other nodes have.
+    /// A restarted media node ends the contacts of other nodes.
     RecoverOthers,
     /// A contact that rings at several phones keeps ringing after one agent has answered.
     RingOn,
-    /// An agent's rules of what it serves at once are not looked at.
+    /// An agent's channel capacity is ignored.
     ServeAnything,
-    /// A media node tells of a hold and of what comes after it at once, in whatever order that arrives.
+    /// A media node reports a hold and the next change concurrently, so that they may arrive out of order.
     TellAtOnce,
-    /// A media node does not tell the other phones of a contact that one was answered.
+    /// A media node does not cancel a contact's other ringing phones when one is answered.
     LosersRingOn,
-    /// A media node does what a routing owner says that was superseded.
+    /// A media node obeys a superseded routing owner.
     ObeyStale,
-    /// A new routing owner takes into account what a superseded one wrote behind its fence.
+    /// A new routing owner applies records that a superseded owner wrote after the fence.
     HeedVoid,
     /// A media node that comes back ends contacts whose callers were promised a callback.
     ForgetPromises,
-    /// It does not know how often they were called.
+    /// A restarted media node forgets the number of callback attempts.
     ForgetAttempts,
-    /// It does not know who of them has talked to an agent.
+    /// A restarted media node forgets which callback customers have talked to an agent.
     ForgetTalks,
-    /// It puts them at the end of the line.
+    /// A restarted media node puts callbacks at the end of the queue.
     LosePlace,
-    /// A media node does not give an agent back who waited for a caller that was not reached.
+    /// A media node does not release an agent who waited for a caller that was not reached.
     KeepAgent,
 }
 
@@ -100,7 +100,7 @@ impl Bug {
         Self::KeepAgent,
     ];
 
-    /// The word for it in `TRUNKLINE_SIM_BUG`.
+    /// The bug's name in `TRUNKLINE_SIM_BUG`.
     pub fn name(self) -> String {
         format!("{self:?}")
     }

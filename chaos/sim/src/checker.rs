@@ -44,7 +44,7 @@ pub struct Violation {
     pub message: String,
 }
 
-/// Says which invariant a verdict is of.
+/// Returns a function that makes a violation of this invariant from a message.
 fn of(invariant: &'static str) -> impl Fn(String) -> Violation {
     move |message| Violation { invariant, message }
 }
@@ -66,7 +66,7 @@ pub(crate) struct Checker {
 struct Watch {
     issued: BTreeMap<CommandId, Action>,
     applied: BTreeSet<CommandId>,
-    /// The place of the next fact.
+    /// The outbox key of the next fact.
     next_fact: Option<OutboxKey>,
     one_effect: OneEffect,
     one_reservation: OneReservation,
@@ -89,7 +89,7 @@ impl Checker {
         }
     }
 
-    /// The state behind the last committed entry.
+    /// The state after the last committed entry.
     pub(crate) fn state(&self) -> &State {
         self.reference.machine.state()
     }
@@ -153,7 +153,7 @@ impl Checker {
         Ok(())
     }
 
-    /// A client heard an answer.
+    /// A client received a reply.
     pub(crate) fn acknowledged(&mut self, now: Timestamp, command_id: &CommandId, reply: &Reply) -> Checked {
         self.watch.routing.acknowledged(now, command_id);
         self.kept.acknowledge(command_id, reply).map_err(of(acknowledged_is_kept::NAME))
@@ -169,17 +169,17 @@ impl Checker {
         promises_are_kept::called(history, contact_id).map_err(of(promises_are_kept::INVARIANT.name))
     }
 
-    /// A media node goes on with a contact of an earlier ownership.
+    /// A media node resumes a contact of an earlier tenure.
     pub(crate) fn resumed(&mut self, contact_id: &ContactId) {
         self.watch.one_reservation.resumed(contact_id);
     }
 
-    /// A media node does what a routing owner says.
+    /// A media node obeys a routing owner.
     pub(crate) fn obeyed(&mut self, node: Address, life: u32, epoch: Epoch) -> Checked {
         self.watch.obeyed.obeys(node, life, epoch).map_err(of(stale_epochs_are_void::NAME))
     }
 
-    /// Looks at whose phones ring, and who waits for them.
+    /// Checks the ringing phones and the agents who wait for them.
     pub(crate) fn phones(&self, nodes: &[Node]) -> Checked {
         phones_fall_silent::now(nodes).map_err(of(phones_fall_silent::NAME))?;
         agents_go_free::now(nodes).map_err(of(agents_go_free::NAME))
@@ -194,7 +194,7 @@ impl Checker {
         self.watch.facts.logged(cell, position, kept).map_err(of(facts_are_there_once::NAME))
     }
 
-    /// Looks at the time.
+    /// Checks the invariants that depend on the time.
     pub(crate) fn tick(
         &self,
         now: Timestamp,
@@ -208,7 +208,7 @@ impl Checker {
         becomes_usable::in_time(phase, since, self.state(), agents, served).map_err(of(becomes_usable::NAME))
     }
 
-    /// What must hold when everything is over.
+    /// Checks the invariants at the end of the run.
     pub(crate) fn end(&mut self, voters: &[(u32, u64, StateHash)], tally: &mut Tally) -> Checked {
         tally.many("commands acknowledged", self.kept.acknowledged_count() as u64);
         tally.many("facts read from the log", self.watch.facts.read_count() as u64);
@@ -224,7 +224,7 @@ impl Checker {
         facts.end().map_err(of(facts_are_there_once::NAME))
     }
 
-    /// What must hold of the routers that own a cell in the end.
+    /// Checks the routers that own a cell at the end of the run.
     pub(crate) fn routed<'a>(
         &self,
         mut routers: impl Iterator<Item = &'a Router>,
@@ -270,7 +270,7 @@ impl Watch {
     }
 }
 
-/// Counts what a command came to.
+/// Counts the outcome of a command.
 fn count(it: &Committed<'_>, tally: &mut Tally) {
     tally.one("commands applied");
     if it.repeated {
@@ -305,7 +305,7 @@ fn count(it: &Committed<'_>, tally: &mut Tally) {
     }
 }
 
-/// Counts what became of contacts and offers.
+/// Counts the outcomes of contacts and offers.
 fn count_contacts(history: &History, tally: &mut Tally) {
     let mut called = BTreeSet::new();
     for seen in history.contact_facts() {
@@ -352,7 +352,7 @@ fn count_contacts(history: &History, tally: &mut Tally) {
     }
 }
 
-/// The count of an outcome.
+/// The tally name of an outcome.
 fn outcome_name(outcome: &'static str) -> &'static str {
     match outcome {
         "completed" => "released: completed",

@@ -18,7 +18,7 @@ use crate::message::Message;
 use crate::rng::Rng;
 use crate::turn::{Phase, Turn};
 
-/// Between two looks at whether the roster should change, in ticks of clients: one in so many.
+/// The roster is considered for a change on one in this many client ticks.
 const CHANGES: u32 = 6;
 
 /// How long an external number rings.
@@ -84,7 +84,7 @@ impl Directory {
     }
 }
 
-/// What an agent serves at once: every other one has calls alone, the rest also two chats that a call may interrupt, and an
+/// An agent's channels. Every other agent serves only calls; the rest also serve two chats that a call may interrupt, and an
 /// e-mail that both may.
 pub(crate) fn served(agent_id: &AgentId) -> Channels {
     use Channel::{Chat, Email, Voice};
@@ -99,14 +99,14 @@ pub(crate) fn served(agent_id: &AgentId) -> Channels {
     Channels::new(some).expect("each channel once, within its bounds")
 }
 
-/// At how many phones a queue's contacts may ring: one after the other, at two, or at one more and more.
+/// A random ring strategy: one phone at a time, two at once, or a growing number.
 pub(crate) fn any_ring(rng: &mut Rng) -> Ring {
     let one_more = Ring { at_once: 1, one_more_every_ms: Millis(700), most: 3 };
     let rings = [Ring::default(), Ring { at_once: 2, most: 2, ..Ring::default() }, one_more];
     rng.pick(&rings).copied().unwrap_or_default()
 }
 
-/// What the directory log says, once and for all: a queue, another that it overflows into, and every agent.
+/// The fixed content of the directory log: a queue, another that it overflows into, and every agent.
 pub(crate) fn definitions(agents: &[(AgentId, Cell)], rings: [Ring; 2]) -> Outcome<DirectoryFact> {
     let step = |after_ms| Step { after_ms: Millis(after_ms), ..Step::default() };
     // A waiting contact gains priority, and finally overflows to a queue without ageing.
@@ -208,7 +208,7 @@ fn message() -> Destination {
     }))
 }
 
-/// Twice at most, and not for long: the promise is over before the simulation is.
+/// A callback with at most two attempts and a short deadline, so that it ends before the simulation does.
 fn callback(first: CalledFirst) -> Destination {
     Destination::Callback(Box::new(CallbackTerms {
         prompt: if first == CalledFirst::Agent { "soon".to_owned() } else { String::new() },

@@ -7,7 +7,7 @@ use trunkline_model::vocabulary::Timestamp;
 /// The instant every simulation begins at, so that nothing depends on the calendar.
 pub(crate) const BEGINNING: Timestamp = Timestamp(1_750_000_000_000);
 
-/// Events by time; of one instant, in the order they were put down.
+/// Events ordered by time; those of one instant in scheduling order.
 #[derive(Debug)]
 pub(crate) struct EventQueue<E> {
     now: Timestamp,
@@ -24,7 +24,7 @@ impl<E> EventQueue<E> {
         self.now
     }
 
-    /// How many events were put down so far.
+    /// How many events have been scheduled.
     pub(crate) fn count(&self) -> u64 {
         self.count
     }

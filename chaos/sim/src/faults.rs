@@ -30,7 +30,7 @@ pub(crate) enum Fault {
     BadNetwork,
     SlowDisk,
     SlowDisks,
-    /// All disks are slow, and soon the power fails: what was said before it was on a disk is gone.
+    /// All disks are slow, and soon the power fails: anything announced before it was durable is lost.
     PowerFails,
     ClockJump,
     ClockJumpFar,
@@ -42,7 +42,8 @@ pub(crate) enum Fault {
     MediaPauses,
     PartitionDies,
     PartitionPauses,
-    /// Suspended, and its clock with it: it wakes up while another owns the cell, and takes itself for the owner.
+    /// The owner is suspended together with its clock. It resumes while another process owns the cell, and still believes that
+    /// it is the owner.
     PartitionSleeps,
     PartitionHearsLate,
     PartitionHearsAgain,
@@ -60,11 +61,11 @@ pub(crate) enum HealedFault {
     Network,
     Disk(u32),
     Clock(u32),
-    /// Disks are as fast as ever, but first the power fails.
+    /// Disks return to normal speed, after a power failure.
     Power,
 }
 
-/// Every fault and how often it is chosen.
+/// Every fault and its weight.
 const FAULTS: [(Fault, u32); 30] = [
     (Fault::CrashVoter, 6),
     (Fault::CrashLeader, 8),
@@ -99,7 +100,7 @@ const FAULTS: [(Fault, u32); 30] = [
 ];
 
 impl Fault {
-    /// As it is counted.
+    /// The fault's name in the tally.
     pub(crate) fn name(&self) -> &'static str {
         match self {
             Self::CrashVoter => "fault voter crashes",
@@ -137,7 +138,7 @@ impl Fault {
 }
 
 impl World {
-    /// The next fault.
+    /// Injects the next fault.
     pub(crate) fn storm(&mut self) {
         if self.sight.phase != Phase::Storm {
             return;
@@ -372,7 +373,7 @@ impl World {
         Some(())
     }
 
-    /// One clock at a time: what most clocks say is the time.
+    /// Only one clock jumps at a time, because the majority of clocks defines the time.
     fn jump(&mut self, far: i64) -> Option<()> {
         if self.voters.values().any(|it| it.clock_ahead != Millis::ZERO) {
             return None;
@@ -423,7 +424,7 @@ impl World {
         Some(())
     }
 
-    /// It keeps its name, and with it the lane in which it has to end what it lost.
+    /// The node keeps its name, and therefore the lane in which it must end the contacts that it lost.
     fn renew_node(&mut self) -> Option<()> {
         self.life_count += 1;
         let at = self.rng.index(self.nodes.len());

@@ -44,15 +44,15 @@ use trunkline_model::vocabulary::Millis;
 
 use crate::world::World;
 
-/// How long the storm lasts, unless said otherwise.
+/// The default duration of the storm.
 pub const STORM: Millis = Millis(14_000);
 
 /// The parameters of a simulation run.
 #[derive(Debug, Clone, Copy)]
 pub struct Plan {
-    /// All chance comes from it.
+    /// The seed of all randomness.
     pub seed: u64,
-    /// How long things fail.
+    /// The duration of the storm.
     pub storm: Millis,
     /// A bug planted on purpose.
     pub bug: Option<Bug>,
@@ -61,7 +61,7 @@ pub struct Plan {
 }
 
 impl Plan {
-    /// A seed as it is run in the tests.
+    /// The plan that the tests use for a seed.
     pub fn of(seed: u64) -> Self {
         Self { seed, storm: STORM, bug: None, printed: false }
     }
@@ -81,9 +81,9 @@ impl Plan {
 pub struct Report {
     /// What was run.
     pub plan: Plan,
-    /// Of everything that happened.
+    /// The hash of the whole trace.
     pub trace_hash: u64,
-    /// How often what happened.
+    /// Event counts.
     pub tally: Tally,
     /// In virtual time.
     pub elapsed: Millis,

@@ -30,7 +30,7 @@ pub(crate) enum Address {
     Operator,
 }
 
-/// One thing said.
+/// One message.
 #[derive(Debug, Clone)]
 pub(crate) enum Message {
     Raft(Raft),
@@ -43,7 +43,7 @@ pub(crate) enum Message {
         command_id: CommandId,
         answer: Result<Reply, NotLeader>,
     },
-    /// The operator puts a voter in or out.
+    /// The operator adds or removes a voter.
     Change(Change),
     Log(LogAsk),
     Told(LogTold),
@@ -155,7 +155,7 @@ impl Outcomes {
     }
 }
 
-/// For a reader of the trace: each fact with its subject.
+/// Prints each fact with its subject, for the trace.
 impl fmt::Display for Outcomes {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         fn names<F: LogFact>(outcome: &Outcome<F>, f: &mut fmt::Formatter<'_>) -> fmt::Result {
@@ -177,7 +177,7 @@ pub(crate) enum Routed {
     TurnAway(TurnAwayCommand),
 }
 
-/// A reservation as the media node is told of it.
+/// A reservation as sent to the media node.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) struct Offer {
     pub(crate) offer_id: OfferId,

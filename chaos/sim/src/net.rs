@@ -7,14 +7,14 @@ use trunkline_model::vocabulary::{Millis, Timestamp};
 use crate::message::Address;
 use crate::rng::Rng;
 
-/// How the network is now.
+/// The current network conditions.
 #[derive(Debug, Default)]
 pub(crate) struct Net {
     /// In a thousand.
     pub(crate) loss: u32,
     /// In a thousand.
     pub(crate) doubled: u32,
-    /// On top of what every message takes.
+    /// The maximum delay added to the base latency.
     pub(crate) delay_max: i64,
     /// Nothing they send arrives.
     pub(crate) mute: BTreeSet<Address>,
@@ -36,7 +36,7 @@ pub(crate) struct Route {
 }
 
 impl Net {
-    /// Everything is well again.
+    /// Removes all network faults.
     pub(crate) fn heal(&mut self) {
         let conns = std::mem::take(&mut self.conns);
         *self = Self { conns, ..Self::default() };

@@ -8,11 +8,11 @@ use crate::invariants::becomes_usable;
 use crate::turn::Phase;
 use crate::world::World;
 
-/// How long it is quiet in the end: longer than any lease, so that deadlines are kept by the leader alone.
+/// The duration of the quiet phase: longer than any lease, so that only the leader drives deadlines.
 const QUIET: Millis = Millis(6_000);
 /// How long the last message may take to reach all actors.
 const LAST_WORDS: Millis = Millis(2_000);
-/// How long it is calm at least: what was under way in the storm has arrived by then.
+/// The minimum duration of the calm phase: the storm's messages in flight have arrived by then.
 const CALM: Millis = Millis(4_000);
 
 impl World {
@@ -28,7 +28,7 @@ impl World {
         equal || quiet_for > QUIET + LAST_WORDS
     }
 
-    /// The next phase begins when this one has come to its end.
+    /// Begins the next phase if the current one has ended.
     pub(crate) fn turn_page(&mut self) {
         let unusable = becomes_usable::unusable(self.checker.state(), &self.sight.agents);
         let next = match self.sight.phase {
@@ -63,7 +63,7 @@ impl World {
         self.trace.say(self.phase_since, format_args!("phase {phase:?}"));
     }
 
-    /// Nothing fails any more.
+    /// Ends all faults.
     pub(crate) fn calm(&mut self) {
         self.net.heal();
         self.slow_disks.clear();

@@ -6,7 +6,7 @@ use trunkline_model::vocabulary::Timestamp;
 
 use crate::event_queue::BEGINNING;
 
-/// Everything that is told goes into the hash, whether it is printed or not: the same seed gives the same hash.
+/// Every traced event goes into the hash, whether it is printed or not: the same seed gives the same hash.
 #[derive(Debug)]
 pub(crate) struct Trace {
     hash: u64,
@@ -22,12 +22,12 @@ impl Trace {
         self.hash
     }
 
-    /// Takes a number into account.
+    /// Adds a number to the hash.
     pub(crate) fn number(&mut self, number: u64) {
         self.hash = (self.hash ^ number).wrapping_mul(0x0000_0100_0000_01B3).rotate_left(23);
     }
 
-    /// Takes a line into account.
+    /// Adds a line to the trace.
     pub(crate) fn say(&mut self, now: Timestamp, line: fmt::Arguments<'_>) {
         let text = line.to_string();
         self.number(now.0 as u64);

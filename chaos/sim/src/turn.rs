@@ -46,7 +46,7 @@ pub(crate) enum Effect {
     Sync {
         through: u64,
     },
-    /// The process ends here: nothing behind this happens.
+    /// The process ends here; later effects are dropped.
     Die,
     Leads {
         term: u64,
@@ -65,11 +65,11 @@ pub(crate) enum Effect {
         contact_id: ContactId,
         token: u64,
     },
-    /// The phone of a caller is called who was promised it.
+    /// A promised callback is dialled.
     CalledBack {
         contact_id: ContactId,
     },
-    /// A media node goes on with a contact whose caller an earlier ownership promised a callback.
+    /// A media node resumes a contact whose callback an earlier tenure promised.
     Resumed {
         contact_id: ContactId,
     },
@@ -91,7 +91,7 @@ pub(crate) enum Effect {
 pub(crate) struct Applied {
     pub(crate) entry: Rc<Entry>,
     pub(crate) print: u64,
-    /// The whole state, now and then.
+    /// A periodic sample of the whole state.
     pub(crate) sample: Option<Box<State>>,
 }
 
@@ -99,16 +99,16 @@ pub(crate) struct Applied {
 #[derive(Debug)]
 pub(crate) struct ClientView {
     pub(crate) phase: Phase,
-    /// Where agent-state may answer.
+    /// The voters of agent-state.
     pub(crate) voters: Vec<u32>,
     pub(crate) agents: Vec<(AgentId, Cell)>,
     /// The blind media nodes.
     pub(crate) medias: Vec<NodeId>,
     /// The media nodes of the routed cell.
     pub(crate) nodes: Vec<NodeId>,
-    /// What the directory log says.
+    /// The content of the directory log.
     pub(crate) directory: Rc<Outcome<DirectoryFact>>,
-    /// What is defined by it.
+    /// The directory folded from it.
     pub(crate) defined: Directory,
     /// The contacts that wait on a blind media node.
     pub(crate) waiting: Vec<(ContactId, NodeId)>,
@@ -123,10 +123,10 @@ impl ClientView {
     }
 }
 
-/// How far a simulation is.
+/// The phase of a simulation.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Default)]
 pub(crate) enum Phase {
-    /// Everything happens, and everything fails.
+    /// All actors work while faults are injected.
     #[default]
     Storm,
     /// Nothing fails any more, and all agents want to work.

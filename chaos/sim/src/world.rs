@@ -47,7 +47,7 @@ pub(crate) enum Event {
     Calm,
 }
 
-/// Everything there is.
+/// The whole simulated world.
 #[derive(Debug)]
 pub(crate) struct World {
     pub(crate) agenda: EventQueue<Event>,
@@ -263,7 +263,7 @@ impl World {
         Ok(())
     }
 
-    /// Between append and reply.
+    /// Kills an actor between append and reply.
     fn die(&mut self, who: Address) -> Result<(), Violation> {
         if let Address::Voter(id) = who {
             self.tally.one("fault crash between append and reply");
@@ -410,7 +410,7 @@ impl World {
         Ok(())
     }
 
-    /// What clients see.
+    /// Refreshes the clients' view.
     fn look(&mut self) {
         self.sight.voters = self.voters.keys().copied().collect();
         self.sight.medias = self.medias.iter().map(|it| it.node_id.clone()).collect();

@@ -4,7 +4,7 @@ use serde::{Deserialize, Serialize};
 
 use super::{Answer, Mark, Reply, refused};
 
-/// So many offers missed in a row make an agent not ready; the workload's queue says so.
+/// This many offers missed in a row make an agent not ready, as configured in the workload's queue.
 pub const MISS_COUNT_MAX: u32 = 2;
 
 /// An operation on an agent.
@@ -25,7 +25,7 @@ pub enum AgentCall {
         /// For this reason.
         reason: Mark,
     },
-    /// Holds the agent for an offer; asked again, for the same one.
+    /// Reserves the agent for an offer; a retry names the same offer.
     Reserve {
         /// Which.
         offer: Mark,
@@ -100,7 +100,7 @@ pub enum Reason {
     Said(Mark),
 }
 
-/// An agent as a read has it.
+/// An agent as a read returns it.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct AgentView {
     /// What it does.
@@ -119,12 +119,12 @@ pub struct Agent {
     session: Option<Mark>,
     /// Ready, unless there is a reason.
     not_ready: Option<Reason>,
-    /// What becomes of it behind contact and wrap-up.
+    /// The presence to apply after the contact and wrap-up.
     next: Option<Reason>,
     held: Option<HeldReservation>,
     wrap_up: Option<Mark>,
     missed_count: u32,
-    /// The highest token that was told.
+    /// The highest token that a client has seen.
     highest: u64,
 }
 
@@ -142,7 +142,7 @@ impl Agent {
         let (mut after, answer) = self.answer(call);
         match (answer, reply) {
             (_, None) => Some(after),
-            // Tokens grow, as the places in the log that they are made of.
+            // Tokens increase, like the log indexes that they derive from.
             (Answer::NewToken | Answer::HiddenToken, Some(Reply::Token(token))) if *token > self.highest => {
                 after.highest = *token;
                 if let Some(held) = &mut after.held {

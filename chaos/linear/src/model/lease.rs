@@ -15,7 +15,7 @@ pub enum LeaseCall {
         /// Under this epoch.
         epoch: u64,
     },
-    /// Gives it back.
+    /// Releases the lease.
     Release {
         /// Under this epoch.
         epoch: u64,
@@ -27,7 +27,7 @@ pub enum LeaseCall {
 pub struct Lease {
     /// The client, and its epoch if a reply showed it.
     holding: Option<(u32, Option<u64>)>,
-    /// The highest epoch that was told.
+    /// The highest epoch that a client has seen.
     highest: u64,
 }
 

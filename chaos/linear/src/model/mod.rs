@@ -29,11 +29,11 @@ pub use self::lease::{Lease, LeaseCall};
 use crate::check::Model;
 use crate::history::Operation;
 
-/// The longest a history may last: nothing it asked for may end by itself before it is over. The shortest such end is that of
-/// a lease, 300 s.
+/// The maximum duration of a history: nothing that it requests may expire before it ends. The shortest expiry is that of a
+/// lease, 300 s.
 pub const HISTORY_LEN_MAX: Duration = Duration::from_secs(240);
 
-/// A name that one operation of a history made up, and no other: of a session, an offer with its contact, or a reason.
+/// A name that is unique to one operation of a history. It names a session, an offer with its contact, or a reason.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct Mark(pub u64);
 
@@ -76,7 +76,7 @@ pub enum Call {
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Reply {
-    /// Done, and nothing more to say.
+    /// Success, without a value.
     Done,
     /// The session that began or ended.
     Session(Mark),
@@ -84,13 +84,13 @@ pub enum Reply {
     Token(u64),
     /// Whether this call ended the reservation.
     Released(bool),
-    /// The agent as a read has it.
+    /// The agent as a read returns it.
     Seen(AgentView),
     /// The epoch of the lease.
     Epoch(u64),
     /// Another client holds the lease.
     HeldBy(u32),
-    /// Why not, by its code.
+    /// A rejection, by its code.
     Refused(String),
 }
 
@@ -147,11 +147,11 @@ impl Model for AgentState {
 enum Answer {
     /// Exactly this.
     Just(Reply),
-    /// A token above all that were told.
+    /// A token above all that clients have seen.
     NewToken,
     /// The token of a live reservation, which no client has seen.
     HiddenToken,
-    /// An epoch above all that were told.
+    /// An epoch above all that clients have seen.
     NewEpoch,
 }
 

@@ -133,7 +133,7 @@ fn what_nobody_answered_may_take_effect_later_or_never() {
     passes(&[given_back.to_vec(), later.to_vec()].concat());
     // It is held for ever.
     passes(&[given_back.to_vec(), later[..1].to_vec()].concat());
-    // It took effect once: what was taken again is not given back by it.
+    // The release takes effect once: it does not release a lease that was acquired again.
     let again = [ok(2, 22, 23, release(9), Reply::Done), ok(1, 24, 25, ACQUIRE, Reply::Epoch(12))];
     let freed = ok(2, 26, 27, ACQUIRE, Reply::Epoch(13));
     passes(&[given_back.to_vec(), later.to_vec(), again.to_vec()].concat());
@@ -180,7 +180,7 @@ fn what_failed_had_no_effect() {
 fn a_read_does_not_go_back() {
     let ready = [ok(1, 0, 1, SIGN_IN, Reply::Session(Mark(1))), ok(1, 2, 20, READY, Reply::Done)];
     let (new, old) = (seen(Activity::Ready), seen(Activity::NotReady));
-    // While it becomes ready, a read may have either, as long as no later read has the older.
+    // While the agent becomes ready, a read may see either state, as long as no later read sees the older one.
     let reads = |first: &Reply, second: &Reply| {
         [ok(2, 5, 6, READ, first.clone()), ok(3, 8, 9, READ, second.clone())].to_vec()
     };

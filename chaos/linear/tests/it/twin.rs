@@ -1,4 +1,4 @@
-//! The search agrees with a naive twin, which tries every order, on every short history.
+//! The search agrees with a naive reference, which tries every order, on every short history.
 use crate::single;
 
 use proptest::prelude::*;
@@ -10,7 +10,7 @@ use trunkline_linear::model::{
 };
 use trunkline_linear::workload::Width;
 
-/// Whether there is an order of what returned before `until` in a history of one key, by the definition and nothing else.
+/// Whether the operations of one key that returned before `until` are linearizable, checked directly by the definition.
 fn naive(history: &[Op], until: u64, placed: &mut Vec<bool>, state: &State) -> bool {
     let open = |place: usize, placed: &[bool], until: u64| {
         !placed[place] && history[place].returned_at().is_some_and(|at| at < until)
@@ -20,7 +20,7 @@ fn naive(history: &[Op], until: u64, placed: &mut Vec<bool>, state: &State) -> b
     }
     for place in 0..history.len() {
         let next = &history[place];
-        // Whatever returned before it was called must stand before it.
+        // Every operation that returned before this one was called must precede it.
         let early = (0..history.len()).any(|other| open(other, placed, next.called_at));
         if placed[place] || early || matches!(next.fate, OperationResult::Fail) {
             continue;
@@ -36,7 +36,7 @@ fn naive(history: &[Op], until: u64, placed: &mut Vec<bool>, state: &State) -> b
     false
 }
 
-/// The twin's verdict on one key.
+/// The naive reference's verdict on one key.
 fn ordered(history: &[Op], key: Key, until: u64) -> bool {
     let own: Vec<Op> = history.iter().filter(|it| it.key == key).cloned().collect();
     naive(&own, until, &mut vec![false; own.len()], &AgentState::initial(&key))
@@ -57,7 +57,7 @@ fn agree(history: &[Op]) -> bool {
     ordered
 }
 
-/// What is given as the longest part that has an order has it, and it is all that the misfit needs.
+/// Checks that the reported prefix is validly ordered, and is enough to show that the unplaced operation does not fit.
 fn explained(history: &[Op], misfit: usize, placed: &[usize]) {
     let key = history[misfit].key;
     let mut state = AgentState::initial(&key);
@@ -135,7 +135,7 @@ proptest! {
     }
 }
 
-/// Histories of a group, sound and not, cut to a length that the twin can bear.
+/// Correct and faulty histories, truncated to a length that the naive reference can handle.
 #[test]
 fn they_agree_on_what_a_group_answers() {
     let width = Width { clients: 4, agents: 1, leases: 1 };

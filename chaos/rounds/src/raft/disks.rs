@@ -12,16 +12,16 @@ use super::netns::run;
 /// The size of each, in bytes.
 const SIZE: u64 = 64 << 20;
 
-/// Disks that are there until this is dropped.
+/// Disks that stay mounted until this is dropped.
 #[derive(Debug, Default)]
 pub struct Disks {
     mounted: Vec<PathBuf>,
-    /// Why they are memory instead.
+    /// Why the disks are in memory instead, if they are.
     memory_reason: Option<String>,
 }
 
 impl Disks {
-    /// Makes one under the data of each of so many voters.
+    /// Mounts a disk at the data directory of each of `count` voters.
     ///
     /// # Errors
     /// When nothing can be mounted here.
@@ -52,7 +52,7 @@ impl Disks {
         Ok(())
     }
 
-    /// What is to be said of them in the round's line.
+    /// The note about the disks in the round's report line.
     pub fn note(&self) -> Value {
         match &self.memory_reason {
             None => json!({"disk": "ext4 on a loop device", "bytes": SIZE}),
@@ -61,7 +61,7 @@ impl Disks {
     }
 }
 
-/// The kernel gives the device back once no process uses what is mounted from it, this program included, however it ends.
+/// The kernel frees the loop device once no process uses its mount, this program included, however it ends.
 fn on_loop_device(data: &Path) -> Result<(), Failure> {
     let image = data.with_extension("ext4");
     File::create(&image)?.set_len(SIZE)?;

@@ -15,7 +15,7 @@ use super::netns::{self, Cut};
 use super::sites;
 use super::stage::{FaultRecord, Stage, term};
 
-/// One in so many that are killed is back by itself, and the longest it takes to come back, in µs.
+/// One in this many killed voters restarts on its own, and the longest time until it does, in µs.
 const BACK_ONE_IN: u64 = 4;
 const BACK_US_MAX: u64 = 1_500_000;
 /// Kills in one storm of restarts, and the longest pause between two of them, in µs.
@@ -50,7 +50,7 @@ pub enum VoterFault {
 pub struct VoterEnvironment {
     pub places: Vec<Place>,
     pub settings: &'static [&'static str],
-    /// What they keep their data on; outlives them.
+    /// The voters' disks, which outlive them.
     pub disks: Option<Disks>,
 }
 
@@ -60,7 +60,7 @@ impl VoterFault {
         matches!(self, Self::Partition | Self::LoseSite | Self::FillDisk)
     }
 
-    /// With fewer voters it makes no sense.
+    /// The minimum number of voters for this fault.
     pub fn voter_count_min(self) -> usize {
         if self == Self::LoseSite { sites::VOTER_COUNT_MIN } else { 3 }
     }
@@ -70,7 +70,7 @@ impl VoterFault {
         if self == Self::Flood { AGENT_COUNT + FLOODED_COUNT } else { AGENT_COUNT }
     }
 
-    /// Prepares where so many voters run.
+    /// Prepares the environment for `count` voters.
     ///
     /// # Errors
     /// When it cannot be prepared.
@@ -106,7 +106,7 @@ impl VoterFault {
     /// Does it once.
     ///
     /// # Errors
-    /// When nothing recovers, or what must happen does not.
+    /// When the cluster does not recover, or an expected event does not happen.
     pub async fn strike(self, stage: &mut Stage) -> Result<FaultRecord, Failure> {
         stage.well().await;
         let before = stage.term().await?;
@@ -134,12 +134,12 @@ impl VoterFault {
     }
 }
 
-/// When it was struck, and what exactly was done.
+/// When the fault was injected, and its exact kind.
 pub type InjectedFault = Result<(u64, &'static str), Failure>;
 
-/// Three of four stay dead until another leads and a reservation has succeeded, as one does whose machine is gone. The
-/// fourth comes back by itself: before, during or after the election of the next. One that is back before the others have
-/// missed it goes on as leader in its old term, and no election is held.
+/// Three of four killed leaders stay down until another voter leads and a reservation has succeeded, as if their machine were
+/// gone. The fourth restarts on its own: before, during or after the next election. If it is back before the others time out, it
+/// continues as leader in its old term, without an election.
 async fn kill_leader(stage: &mut Stage) -> InjectedFault {
     let leader = stage.leader().await?;
     let back = stage.once_in(BACK_ONE_IN);
@@ -182,7 +182,7 @@ async fn restart_storm(stage: &mut Stage) -> InjectedFault {
     for _ in 0..STORM_COUNT {
         let nth = stage.rng.below(stage.voters.processes.len() as u64) as usize;
         let Some(voter) = stage.voters.processes.get(nth) else { continue };
-        // It may not have got further than its start.
+        // The voter may have exited during its start.
         if voter.pid().is_some() {
             at = stage.load.now();
             voter.kill().await?;
@@ -213,7 +213,7 @@ fn clock_file(dir: &Path, voter: &str) -> PathBuf {
     dir.join(format!("{voter}.clock"))
 }
 
-/// The wall clock of a running voter is set an hour ahead or back, and right again.
+/// Sets the wall clock of a running voter an hour ahead or back, and then corrects it.
 async fn jump_clock(stage: &mut Stage) -> InjectedFault {
     let (voter, leads) = stage.anybody().await?;
     let (offset, kind) = match (leads, stage.once_in(2)) {
@@ -243,10 +243,10 @@ async fn empty_voter(stage: &mut Stage) -> InjectedFault {
     Ok((at, if leads { "leader" } else { "follower" }))
 }
 
-/// Has a new replica where a voter was, without anything that one had.
+/// Starts a new, empty replica in place of a voter.
 async fn begin_anew(stage: &Stage, voter: &Process, replaced: Option<&str>) -> Result<(), Failure> {
     voter.kill().await?;
-    // Not the event log beside it, which is the cluster's.
+    // Leaves the event log beside it, which belongs to the cluster.
     fs::remove_dir_all(voter.data.join("agent-state"))?;
     stage.recovered().await?;
     voter.start(&stage.voters.program)?;
@@ -260,8 +260,8 @@ async fn add(stage: &Stage, address: &str, replaced: Option<&str>) -> Result<(),
     change(stage, &words).await
 }
 
-/// Changes the members. Asked again as an operator would: the replica may not answer yet, or the voter that was asked may take
-/// itself for the leader still.
+/// Changes the membership, retrying as an operator would: the replica may not answer yet, or the contacted voter may still
+/// believe that it leads.
 async fn change(stage: &Stage, words: &[&str]) -> Result<(), Failure> {
     let voters = stage.voters.grpc("agent-state").join(",");
     let words = [&["raft"], words, &["--voters", &voters]].concat();
@@ -295,7 +295,7 @@ async fn partition(stage: &mut Stage) -> InjectedFault {
     let node_id = stage.node_id(&voter.grpc).await?;
     let asked = stage.rng.below(3);
     cuts.iter().try_for_each(|cut| cut.begin())?;
-    // Not before: between two cuts there may be a majority still.
+    // Take the time only now: a majority may still exist between two cuts.
     let at = stage.load.now();
     let kind = match (asked, kind) {
         (0, LEADER_ALONE) => "leader alone, removed",
@@ -308,7 +308,7 @@ async fn partition(stage: &mut Stage) -> InjectedFault {
             return change(stage, &["remove", &node_id]).await;
         }
         if asked == 1 {
-            // Whether it can be is not the point.
+            // The attempt may fail; that is not what is tested.
             let voters = stage.voters.grpc("agent-state").join(",");
             stage.voters.trunkline().run(&["raft", "transfer", "--voters", &voters]).await?;
         }
@@ -325,7 +325,7 @@ async fn partition(stage: &mut Stage) -> InjectedFault {
     Ok((at, kind))
 }
 
-/// The disk under one voter is full: it ends, says why, and goes on when there is room.
+/// Fills one voter's disk. The voter stops, reports why, and continues once there is space.
 async fn fill_disk(stage: &mut Stage) -> InjectedFault {
     let (voter, leads) = stage.anybody().await?;
     let ballast = voter.data.join("ballast");

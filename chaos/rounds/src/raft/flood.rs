@@ -17,18 +17,18 @@ use trunkline_runtime::agent_state_client::AgentStateClient;
 use super::load::{FLOODED_COUNT, Load, first_flooded};
 use super::stage::Stage;
 
-/// Entries between two snapshots, and entries kept behind one: an entry holds some hundred commands under such a load.
+/// Entries between two snapshots, and entries retained after one. Under this load an entry holds some hundred commands.
 pub const SETTINGS: &[&str] = &["agent_state.snapshot_every=50", "agent_state.log_keep=10"];
-/// How long the rate is measured that the voters reach, and by how many clients at once.
+/// How long the voters' peak rate is measured, and with how many concurrent clients.
 const MEASURED_FOR: Duration = Duration::from_secs(10);
 const MEASURED_BY: usize = 128;
-/// So much more is asked for then.
+/// The flood's rate as a multiple of the peak.
 const TIMES_THE_PEAK: u64 = 2;
 /// The most reservations in flight at once; any beyond that are not sent, and are counted.
 const UNDER_WAY_MAX: usize = 4_096;
-/// How often the next ones are begun.
+/// The interval at which new reservations are started.
 const BEGUN_EVERY: Duration = Duration::from_millis(5);
-/// The number of these clients, which is that of no other.
+/// The client number of the flood, distinct from all others.
 const CLIENT: usize = 1_000;
 
 /// Measures the rate that the voters reach, and asks for twice as much.
@@ -37,7 +37,7 @@ const CLIENT: usize = 1_000;
 /// When a command stays undecided.
 pub async fn flood(stage: &mut Stage) -> Result<(u64, &'static str), Failure> {
     let next = Arc::new(AtomicU64::new(0));
-    // Another process than the clients who ask decently meanwhile: these must not notice.
+    // A separate client from the well-behaved ones, which the flood must not affect.
     let client = stage.load.floor().other_client();
     let peak = peak(&stage.load, &client, &next).await?;
     let (wanted, at) = (peak * TIMES_THE_PEAK, stage.load.now());
@@ -75,11 +75,11 @@ pub async fn flood(stage: &mut Stage) -> Result<(u64, &'static str), Failure> {
         "peak_per_s": peak, "wanted_per_s": wanted, "seconds": (over - at) / 1_000_000,
         "asked": next.load(Ordering::Relaxed), "not_begun": skipped,
     }));
-    // What is measured is how soon a new reservation succeeds once it is over.
+    // The measured time is from the end of the flood until a new reservation succeeds.
     Ok((over, "flood"))
 }
 
-/// Reservations that are decided in a second, with so many clients that ask again at once.
+/// The reservations decided per second, with closed-loop clients.
 async fn peak(load: &Arc<Load>, client: &AgentStateClient, next: &Arc<AtomicU64>) -> Result<u64, Failure> {
     let over = Arc::new(AtomicBool::new(false));
     let (mut clients, before) = (JoinSet::<Result<(), Failure>>::new(), next.load(Ordering::Relaxed));

@@ -7,16 +7,16 @@ use trunkline_model::facts::{AgentFact, Recorded, ReleaseOutcome};
 
 use super::load::{OfferRecord, offer_id, offer_number};
 
-/// Findings of one promise that are told; there may be a million.
+/// Maximum number of reported findings per promise; there may be a million.
 const TOLD_COUNT_MAX: usize = 5;
 
-/// A fact about an agent, as far as it is judged.
+/// The checked parts of a fact about an agent.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Fact {
     /// The Raft index of the command that made it, and its place among the facts made there: its event id says both.
     pub index: u64,
     pub ordinal: u32,
-    /// Of which agent.
+    /// The agent's number.
     pub agent: usize,
     /// Its place in the agent's stream, from 1.
     pub sequence: u64,
@@ -39,7 +39,7 @@ pub enum FactKind {
 }
 
 impl Fact {
-    /// What is judged of a fact; `None` of one about a lease, and of one that is not named as ours are.
+    /// The checked parts of a fact; `None` for a lease fact, or one whose id agent-state did not generate.
     pub fn of(recorded: &Recorded<AgentFact>) -> Option<Self> {
         let agent = agent_number(recorded.fact.agent_id()?.as_str())?;
         let mut place = recorded.meta.event_id.as_str().split('-').skip(1);
@@ -60,9 +60,9 @@ impl Fact {
 /// Promises that did not hold, with what was found.
 pub type Failed = Vec<(&'static str, String)>;
 
-/// Holds the journal of the clients against the facts of all logs together.
+/// Compares the clients' journal with the facts of all logs together.
 pub fn judge(deals: &[OfferRecord], mut facts: Vec<Fact>) -> Failed {
-    // What two leaders published has two copies, which are equal.
+    // A fact that two leaders published has two equal copies.
     facts.sort_unstable();
     facts.dedup();
     let facts = Facts::new(&facts);
@@ -93,7 +93,7 @@ fn words(found: &[String]) -> Option<String> {
     }
 }
 
-/// The facts put together, with what is wrong with them by themselves.
+/// An index of the facts, with their internal inconsistencies.
 #[derive(Debug, Default)]
 struct Facts {
     /// Token and agent by offer.
@@ -107,7 +107,7 @@ struct Facts {
 }
 
 impl Facts {
-    /// Of facts in the order of the Raft log.
+    /// Builds the index from facts in Raft log order.
     fn new(facts: &[Fact]) -> Self {
         let mut it = Self::default();
         let mut last: Option<(u64, u32)> = None;
@@ -157,7 +157,7 @@ impl Facts {
         let mut lost = Vec::new();
         for deal in deals {
             let Some(granted) = deal.granted else { continue };
-            // One that had ended before would have run out; no offer here does, however long a failover takes.
+            // A reservation that had already ended would have expired, and no offer here expires, however long a failover takes.
             let outcome = self.released.get(&granted.token);
             if !granted.released || outcome != Some(&ReleaseOutcome::CallerGone) {
                 let (id, ended) = (offer_id(deal.offer), granted.released);
@@ -174,8 +174,7 @@ impl Facts {
     }
 }
 
-/// Agents that one client held, from the answer to its reservation until it asked for the release, when another was given
-/// the same.
+/// Agents that were granted to a second client while the first held them, from its reply until its release request.
 fn held_twice(deals: &[OfferRecord]) -> Vec<String> {
     let held =
         deals.iter().filter_map(|it| Some((it.agent, it.answered_at, it.granted?.released_at, it.offer)));

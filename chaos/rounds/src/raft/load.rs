@@ -24,11 +24,11 @@ const PROBED_COUNT: usize = 128;
 pub const AGENT_COUNT: usize = WANTED_COUNT + PROBED_COUNT;
 /// Agents of a flood, beside these.
 pub const FLOODED_COUNT: usize = 1_024;
-/// The longest an agent is held, and the longest a client waits after a refusal, in µs.
+/// The longest time that an agent is held, and that a client waits after a refusal, in µs.
 const PAUSE_US: u64 = 20_000;
-/// The only refusal there may be.
+/// The only expected rejection.
 const TAKEN: &str = "ALREADY_RESERVED";
-/// How long one attempt of a probe may take. What it asked for is found out later; the next attempt is another reservation.
+/// The timeout of one probe attempt. Its result is determined later; the next attempt is a new reservation.
 const PROBE_TIME_MAX: Duration = Duration::from_secs(1);
 /// After this a failover counts as one that never ends.
 pub const RECOVERED_WITHIN: Duration = Duration::from_secs(60);
@@ -36,15 +36,15 @@ pub const RECOVERED_WITHIN: Duration = Duration::from_secs(60);
 /// One offer as its client saw it. Times are in µs since the load began.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct OfferRecord {
-    /// Which, see [`offer_number`].
+    /// The offer's number, see [`offer_number`].
     pub offer: u64,
-    /// Of which agent.
+    /// The agent's number.
     pub agent: usize,
-    /// When it was asked for: before the first attempt.
+    /// When it was requested, before the first attempt.
     pub asked_at: u64,
-    /// When the answer was there.
+    /// When the reply arrived.
     pub answered_at: u64,
-    /// The answer: a token and what became of it, or a refusal.
+    /// The granted reservation; `None` for a refusal.
     pub granted: Option<Granted>,
 }
 
@@ -55,11 +55,11 @@ pub struct Granted {
     pub token: u64,
     /// When its release was asked for: until then the client held the agent.
     pub released_at: u64,
-    /// Whether the release ended it, as it was answered; else it had ended before.
+    /// Whether the release ended the reservation, according to its reply; otherwise it had already ended.
     pub released: bool,
 }
 
-/// Clients under way, and their journal.
+/// The running clients, and their journal.
 pub struct Load {
     floor: Floor,
     began: Instant,
@@ -71,7 +71,7 @@ pub struct Load {
 }
 
 impl Load {
-    /// Lets the clients begin.
+    /// Starts the clients.
     pub fn start(floor: Floor, seed: u64) -> Arc<Self> {
         let load = Arc::new(Self {
             floor,
@@ -88,7 +88,7 @@ impl Load {
         load
     }
 
-    /// What the clients stand on.
+    /// The test fixture that the clients use.
     pub fn floor(&self) -> &Floor {
         &self.floor
     }
@@ -98,17 +98,16 @@ impl Load {
         u64::try_from(self.began.elapsed().as_micros()).unwrap_or(u64::MAX)
     }
 
-    /// Reserves agents until it is granted one, each time with a new command; gives when that was, or `None` when it took
-    /// too long.
+    /// Requests reservations until one is granted, each with a new command. Returns the time of the grant, or `None` on timeout.
     ///
     /// # Errors
-    /// When something else than a change of leader is in the way.
+    /// On a failure other than a change of leader.
     pub async fn probe(self: &Arc<Self>) -> Result<Option<u64>, Failure> {
         let until = Instant::now() + RECOVERED_WITHIN;
         let client = self.floor.client().with_time_max(PROBE_TIME_MAX);
         while Instant::now() < until {
             let nth = self.probe_count.fetch_add(1, Ordering::Relaxed) as usize;
-            // Client 0, which is none of the others.
+            // Client number 0 is reserved for the probes.
             let offer = Offer { agent: WANTED_COUNT + nth % PROBED_COUNT, name: format!("0-{nth}") };
             let (request, asked_at) = (self.floor.reserve(&offer), self.now());
             match client.reserve_agents(request.clone()).await {
@@ -134,7 +133,7 @@ impl Load {
         Ok(None)
     }
 
-    /// Lets everybody finish what they began; gives the journal, and what went wrong for whom.
+    /// Lets all clients finish their requests; returns the journal and the clients' errors.
     pub async fn end(&self) -> (Vec<OfferRecord>, Vec<String>) {
         self.over.store(true, Ordering::Relaxed);
         let mut tasks = std::mem::take(&mut *self.tasks());
@@ -165,7 +164,7 @@ impl Load {
         Ok(())
     }
 
-    /// What follows an answer: an agent that was granted is held for a while and released. Gives whether it was.
+    /// Handles a reply: holds a granted agent for a while and releases it. Returns whether the agent was granted.
     pub async fn deal(
         &self,
         client: &AgentStateClient,

@@ -35,11 +35,11 @@ use crate::faults::Fault;
 pub struct Round {
     pub name: &'static str,
     pub what: &'static str,
-    /// How often it is done, unless said otherwise.
+    /// How often the fault is injected by default.
     pub times: usize,
     /// Whether `./dev test` runs it.
     pub short: bool,
-    /// Until a new reservation succeeds, in µs: of 99 in 100 blows, and of all.
+    /// The limits on the time until a new reservation succeeds, in µs: the 99th percentile and the maximum.
     bar: RecoveryLimit,
     deed: VoterFault,
 }
@@ -51,12 +51,12 @@ struct RecoveryLimit {
     max_us: u64,
 }
 
-/// What the failover of one leader may take.
+/// The limit for the failover of one leader.
 const FAILOVER: RecoveryLimit = RecoveryLimit { p99_us: 2_000_000, max_us: 10_000_000 };
-/// What it may take where a majority is away for a while, because of the fault itself.
+/// The limit when the fault itself takes a majority down for a while.
 const AWAY: RecoveryLimit = RecoveryLimit { p99_us: 10_000_000, max_us: 20_000_000 };
 
-/// Every kind there is.
+/// All kinds of round.
 pub const ROUNDS: &[Round] = &[
     Round {
         name: "raft-kill-leader",
@@ -146,7 +146,7 @@ impl Round {
         self.deed.needs_namespaces()
     }
 
-    /// With fewer voters it makes no sense.
+    /// The minimum number of voters for this round.
     pub fn voter_count_min(&self) -> usize {
         self.deed.voter_count_min()
     }
@@ -186,7 +186,7 @@ impl Outcome {
 /// Enters an environment in which the faults of these rounds can be injected; the program may restart for it.
 ///
 /// # Errors
-/// When this machine does not let us.
+/// When this machine does not permit it.
 pub fn enter(rounds: &[Options], faults: &[&Fault], packet_filter: bool) -> Result<(), Failure> {
     let needed = packet_filter
         || rounds.iter().any(|it| it.round.needs_namespaces())
@@ -248,7 +248,7 @@ pub async fn play(options: &Options) -> Result<Outcome, Failure> {
     check("all voters have one state", agreed.as_ref().err().map(|it| it.to_string()).into_iter().collect());
     let mut facts = Vec::new();
     for voter in &voters.processes {
-        // Whichever voter leads publishes into its own log. What two of them published has one event id.
+        // Each voter publishes into its own log while it leads. A fact that two of them published has the same event id in both.
         let log = open_to_read(&voter.data).await?;
         each_fact(&log, |recorded| facts.extend(Fact::of(&recorded))).await?;
     }
@@ -309,7 +309,7 @@ async fn strike_all(
     Ok(())
 }
 
-/// Agents who are not as they were before the load.
+/// Agents who are not free again after the load.
 async fn not_free(floor: &Floor, count: usize) -> Vec<String> {
     match floor.client().list_agents(ListAgentsRequest::default()).await {
         Ok(listed) if listed.agents.len() == count => {
@@ -321,8 +321,8 @@ async fn not_free(floor: &Floor, count: usize) -> Vec<String> {
     }
 }
 
-/// For each blow of these, the µs until the first reservation that was asked for after it was granted. A blow that nothing
-/// came after counts as long as was waited.
+/// For each fault, the µs until the first reservation requested after it was granted. A fault without a later grant counts as
+/// the whole time waited.
 fn recoveries(
     blows: &[FaultRecord],
     deals: &[OfferRecord],
@@ -331,7 +331,7 @@ fn recoveries(
     let granted = deals.iter().filter(|deal| deal.granted.is_some());
     let mut granted: Vec<_> = granted.map(|deal| (deal.asked_at, deal.answered_at)).collect();
     granted.sort_unstable();
-    // Of each, the earliest answer from there on.
+    // For each request, the earliest reply to it or a later one.
     let mut earliest = u64::MAX;
     for (_, answered_at) in granted.iter_mut().rev() {
         earliest = earliest.min(*answered_at);

@@ -8,15 +8,15 @@ use std::sync::atomic::{AtomicUsize, Ordering};
 
 use trunkline_rig::{Failure, Place};
 
-/// Set for the program within.
+/// Set in the process that runs inside the namespaces.
 const WITHIN: &str = "TRUNKLINE_WITHIN_NAMESPACES";
 /// Tells the voters that their clients, on the other side of the bridge, have no key: no directory runs here.
 const KEYLESS: &str = "TRUNKLINE_PROCESS__KEYLESS_NETWORKS";
 
-/// Begins the program again within namespaces of its own, unless it is.
+/// Restarts the program in its own namespaces, unless it already runs there.
 ///
 /// # Errors
-/// When this machine does not let us.
+/// When this machine does not permit it.
 pub fn enter() -> Result<(), Failure> {
     if std::env::var_os(WITHIN).is_some() {
         return run(&["ip", "link", "set", "lo", "up"]);
@@ -36,19 +36,19 @@ pub fn enter() -> Result<(), Failure> {
     )))
 }
 
-/// Makes a bridge and a namespace a voter; gives where each runs.
+/// Creates a bridge and one namespace per voter; returns where each voter runs.
 ///
 /// # Errors
 /// When a step is refused.
 pub fn open(count: usize) -> Result<Vec<Place>, Failure> {
     static OPENED: AtomicUsize = AtomicUsize::new(0);
     match OPENED.swap(count, Ordering::Relaxed) {
-        // Names of namespaces are files; those of others are not ours.
+        // Namespace names are files; keep ours apart from those of other programs.
         0 => {
             run(&["mount", "-t", "tmpfs", "tmpfs", "/run"])?;
             std::fs::create_dir_all("/run/netns")?;
         }
-        // Of the round before; its links go with it.
+        // The previous round's namespaces; their links are deleted with them.
         before => {
             (0..before).try_for_each(|place| run(&["ip", "netns", "del", &name(place)]))?;
             run(&["ip", "link", "del", "bridge"])?;
@@ -80,7 +80,7 @@ fn host(place: usize) -> String {
     format!("10.99.0.{}", place + 1)
 }
 
-/// One direction between two voters, by place, in which nothing arrives.
+/// One blocked direction between two voters, identified by position.
 #[derive(Debug, Clone, Copy)]
 pub struct Cut {
     pub from: usize,
@@ -110,7 +110,7 @@ impl Cut {
     }
 }
 
-/// From now on nothing arrives that these ports send or are sent.
+/// Drops all packets from and to these ports.
 ///
 /// # Errors
 /// When the filter is refused.
@@ -137,7 +137,7 @@ pub fn pass_packets() -> Result<(), Failure> {
 /// Runs a command of the system.
 ///
 /// # Errors
-/// When it fails, with what it said.
+/// When it fails; includes its output.
 pub fn run(words: &[&str]) -> Result<(), Failure> {
     let failed = |said: String| Failure::new(format!("`{}` failed: {said}", words.join(" ")));
     let (program, arguments) = words.split_first().ok_or_else(|| Failure::new("no command"))?;

@@ -1,4 +1,4 @@
-//! A site of three is cut off: its voters are a minority, whichever of them leads.
+//! One of three sites is cut off: its voters are a minority, whichever of them leads.
 //!
 //! Replicas at the other sites go on, within the time of a failover. The partitioned replicas must report that there is no
 //! quorum, and soon: their clients must turn to another site. They may serve reads that are marked as stale.
@@ -16,19 +16,19 @@ use super::faults::InjectedFault;
 use super::netns::Cut;
 use super::stage::Stage;
 
-/// Two and two and one.
+/// Two sites with two voters, and one with one.
 pub const VOTER_COUNT_MIN: usize = 5;
 const SITES: [&str; 3] = ["north", "south", "west"];
-/// As long after the cut a minority may not know yet that it is one: its leader waits for two election time-outs of 500 ms, and
-/// who follows that leader misses it after two more.
+/// How long after the cut a minority may take to notice it: its leader waits for two election timeouts of 500 ms, and that
+/// leader's follower times out after two more.
 const NOTICED_WITHIN: Duration = Duration::from_millis(2_500);
 /// From then on an answer takes no longer than this.
 const SAID_WITHIN: Duration = Duration::from_millis(500);
-/// The pause between two questions.
+/// The pause between two requests.
 const ASKED_EVERY: Duration = Duration::from_millis(100);
 const NO_QUORUM: &str = "NO_QUORUM";
 
-/// Each place at a site, in turns: no site has a majority.
+/// Assigns the voters to sites round-robin, so that no site has a majority.
 pub fn spread(mut places: Vec<Place>) -> Vec<Place> {
     for (nth, place) in places.iter_mut().enumerate() {
         place.settings.push(format!("agent_state.site={}", SITES[nth % SITES.len()]));
@@ -39,7 +39,7 @@ pub fn spread(mut places: Vec<Place>) -> Vec<Place> {
 /// Cuts one site off for a while.
 ///
 /// # Errors
-/// When the others do not recover, or those cut off answer otherwise than they must.
+/// When the other sites do not recover, or the isolated voters answer incorrectly.
 pub async fn lose(stage: &mut Stage) -> InjectedFault {
     let leader = stage.leader().await?;
     let count = stage.voters.processes.len();
@@ -88,13 +88,13 @@ pub async fn lose(stage: &mut Stage) -> InjectedFault {
 struct IsolatedAnswer {
     /// How often it said that there is no quorum.
     count: u64,
-    /// From the cut until it first did.
+    /// The time from the cut until its first such answer.
     noticed: Duration,
-    /// The longest it took for it, once it had noticed.
+    /// Its slowest answer after that.
     slowest: Duration,
 }
 
-/// Asks one that was cut off when it `began`, again and again.
+/// Polls a voter that was cut off at `began`.
 async fn ask(address: &str, began: Instant, until: Instant) -> Result<IsolatedAnswer, Failure> {
     let mut client = AgentStateServiceClient::new(channel(address));
     let mut asked = IsolatedAnswer::default();
@@ -133,7 +133,7 @@ async fn ask(address: &str, began: Instant, until: Instant) -> Result<IsolatedAn
     Ok(asked)
 }
 
-/// What is known is told as old, or not at all.
+/// A read must be marked as stale, or be refused.
 async fn read(client: &mut AgentStateServiceClient<Channel>, address: &str) -> Result<(), Failure> {
     for stale_ok in [false, true] {
         let answer = client.list_agents(api::ListAgentsRequest { stale_ok, agent_ids: Vec::new() }).await;

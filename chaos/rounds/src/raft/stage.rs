@@ -10,18 +10,18 @@ use trunkline_rig::{ClusterGuard, Failure, Process, until};
 
 use super::load::{Load, RECOVERED_WITHIN};
 
-/// How long all is well before the next blow, in µs: at least, and by how much more at most.
+/// The healthy period before the next fault, in µs: the minimum, and the maximum added to it.
 const WELL_US_MIN: u64 = 200_000;
 const WELL_US_MORE: u64 = 500_000;
 
-/// One blow, and what was seen of it.
+/// One injected fault and its observations.
 #[derive(Debug, Clone, Copy)]
 pub struct FaultRecord {
     /// µs since the load began.
     pub at: u64,
-    /// What exactly was done.
+    /// The exact kind of fault.
     pub kind: &'static str,
-    /// Terms that passed until all was well again.
+    /// The number of terms until the cluster had recovered.
     pub terms: u64,
 }
 
@@ -39,17 +39,17 @@ pub struct Stage {
 }
 
 impl Stage {
-    /// A while in which nothing is done.
+    /// Waits for a period without faults.
     pub async fn well(&mut self) {
         tokio::time::sleep(Duration::from_micros(WELL_US_MIN + self.rng.below(WELL_US_MORE))).await;
     }
 
-    /// Whether it happens, once in so many times.
+    /// Returns true with a probability of one in `times`.
     pub fn once_in(&mut self, times: u64) -> bool {
         self.rng.below(times) == 0
     }
 
-    /// How long something lasts: mostly a few seconds, once in ten as long as may be.
+    /// A random fault duration: mostly a few seconds, one time in ten the maximum.
     pub fn span(&mut self) -> Duration {
         let max = if self.once_in(10) { self.span_max } else { self.span_max.min(Duration::from_secs(5)) };
         let more = max.saturating_sub(Duration::from_secs(1)).as_millis();
@@ -64,7 +64,7 @@ impl Stage {
         until("a voter that leads", async || self.voters.leader().await.cloned().ok_or("none says so")).await
     }
 
-    /// One of those that do not lead.
+    /// A random follower.
     ///
     /// # Errors
     /// As of [`Stage::leader`].
@@ -76,7 +76,7 @@ impl Stage {
         others.into_iter().nth(chosen).ok_or_else(|| Failure::new("there is one voter only"))
     }
 
-    /// Either the leader or another.
+    /// The leader or a follower, at random.
     ///
     /// # Errors
     /// As of [`Stage::leader`].
@@ -95,10 +95,10 @@ impl Stage {
         Ok(term(&self.leader().await?).await)
     }
 
-    /// Waits until a new reservation succeeds; gives when it did.
+    /// Waits until a new reservation succeeds; returns when it did.
     ///
     /// # Errors
-    /// When none does, for so long that it counts as never.
+    /// When none succeeds within the time limit.
     pub async fn recovered(&self) -> Result<u64, Failure> {
         let within = RECOVERED_WITHIN.as_secs();
         let granted_at = self.load.probe().await?;
@@ -108,7 +108,7 @@ impl Stage {
     /// The node id of the member at an address.
     ///
     /// # Errors
-    /// When no voter says.
+    /// When no voter reports it.
     pub async fn node_id(&self, address: &str) -> Result<String, Failure> {
         let status = self.status().await?;
         let members = status["members"].as_array();
@@ -117,10 +117,10 @@ impl Stage {
         id.ok_or_else(|| Failure::new(format!("no member is at {address}: {status}")))
     }
 
-    /// What `trunkline raft status` tells.
+    /// The output of `trunkline raft status`.
     ///
     /// # Errors
-    /// When it tells nothing.
+    /// When the command gives no status.
     pub async fn status(&self) -> Result<Value, Failure> {
         let voters = self.voters.grpc("agent-state").join(",");
         let output = self.voters.trunkline().run(&["raft", "status", "--json", "--voters", &voters]).await?;

@@ -23,12 +23,12 @@ use crate::taking_over::Outcome;
 
 /// The name of the round.
 pub const NAME: &str = "real-phones";
-/// What happens, in words.
+/// A description of the round.
 pub const WHAT: &str = "kill -9 each media node in turn, with calls of pjsua on UDP, TCP and TLS, behind a filter, and of Chromium";
 
 /// How many calls have audio again in time after each kill, in percent.
 const KEPT_PERCENT_MIN: usize = 95;
-/// How long after the kill that is, in ms.
+/// The time after the kill by which audio must be back, in ms.
 const SILENCE_MS_MAX: i64 = 6_000;
 /// A shorter pause between two reports of a tone is no silence: peers report four times a second.
 const PAUSE_MS_MAX: i64 = 1_000;
@@ -96,7 +96,7 @@ impl Seat {
         1_800 + 50 * self.number
     }
 
-    /// Of the numbers kept free for films.
+    /// A number from the range reserved for fiction.
     fn dialled(self) -> String {
         format!("+4930231255{:02}", self.number)
     }
@@ -369,7 +369,7 @@ async fn run(command: &mut Command) -> Result<(), Failure> {
     Err(Failure::new(format!("{program} failed: {}", String::from_utf8_lossy(&output.stderr).trim())))
 }
 
-/// How long after `hit_at` a tone was back for good, in ms; 0 when it never stopped. `None` when it is not heard at `end_at`.
+/// How long after `hit_at` a tone was permanently back, in ms; 0 if it never stopped. `None` if it is not heard at `end_at`.
 fn audio_back_after(heard_at: &[i64], hit_at: i64, end_at: i64) -> Option<i64> {
     heard_at.last().filter(|last| end_at - **last < PAUSE_MS_MAX)?;
     let last_silence = heard_at.windows(2).rfind(|pair| pair[1] > hit_at && pair[1] - pair[0] > PAUSE_MS_MAX);

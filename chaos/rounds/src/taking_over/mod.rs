@@ -1,7 +1,7 @@
 //! The round `take-calls-over`: a media node is killed with all its calls up, and stays dead. The other one goes on with them.
 //!
-//! Each caller and each agent speaks a tone of its own and listens for the other's, so the round knows of every call whether
-//! it was kept, and how long each side heard nothing.
+//! Each caller and each agent plays its own tone and listens for the other's, so the round knows for every call whether it
+//! survived, and how long each side heard nothing.
 
 mod party;
 
@@ -24,14 +24,14 @@ use self::party::Party;
 
 /// The name of the round.
 pub const NAME: &str = "take-calls-over";
-/// What happens, in words.
+/// A description of the round.
 pub const WHAT: &str = "kill -9 a media node with 50 calls up, for good; the other node goes on with them";
 
 /// Calls that are up when the node dies.
 const CALL_COUNT: usize = 50;
-/// How many of them are kept, in percent.
+/// The percentage of calls that must survive.
 const KEPT_PERCENT_MIN: usize = 95;
-/// The longest silence of a kept call, in ms.
+/// The longest silence in a surviving call, in ms.
 const SILENCE_MS_MAX: i64 = 5_000;
 /// How far the end of a conversation in the log may be from the time at which all parties hang up, in ms.
 const TALK_OFF_MS_MAX: i64 = 2_000;
@@ -40,7 +40,7 @@ const UP_WITHIN: Duration = Duration::from_secs(60);
 /// How long the calls go on after the node's death.
 const GOES_ON: Duration = Duration::from_secs(12);
 const OPERATOR_KEY: &str = trunkline_loadtest::plan::OPERATOR_KEY;
-/// The number that is called; of those kept free for films.
+/// The dialled number, from the range reserved for fiction.
 const DIALLED: &str = "+493023125500";
 
 /// The result of a round in which calls change their media node.
@@ -51,7 +51,7 @@ pub struct Outcome {
     pub seconds: u64,
     /// Calls that were up.
     pub call_count: usize,
-    /// The longest silence of a kept call, in ms.
+    /// The longest silence in a surviving call, in ms.
     pub silence_ms_max: i64,
     /// Promises that did not hold, with what was found.
     pub failed: Vec<(&'static str, String)>,
@@ -241,7 +241,7 @@ async fn judge(
     let talk_off_ms = apart.max().unwrap_or(0);
     check("talk is counted to its end", talk_off_ms <= TALK_OFF_MS_MAX, format!("{talk_off_ms} ms apart"));
 
-    // The lost node stays dead. Everything else has to know of every call.
+    // The lost node stays down. All other services must know of every call.
     cluster.caught_up(&operator).await?;
     let report = operator.get("/v1/companies/cmp_keep/report?period=2020..2999").await?;
     let answered = int(field(&report, "total"), "answered_count");

@@ -1,6 +1,6 @@
 //! Callers and agents' phones for calls that change their media node.
 //!
-//! sipp sends every request of a call to one address. These parties go where a re-INVITE leads them, with their audio too.
+//! sipp sends every request of a call to one address. These parties follow a re-INVITE to its new address, with their audio too.
 
 use std::net::SocketAddr;
 use std::sync::Arc;
@@ -13,18 +13,18 @@ use tokio::task::JoinHandle;
 use trunkline_loadtest::sip_message::Message;
 use trunkline_rig::{AudioProbe, Failure, ReceivedAudio, tone_share};
 
-/// How much of a packet is the tone of a party, when it comes from there.
+/// The minimum share of a party's tone in a packet for the packet to count as that party's.
 const TONE_SHARE_MIN: f64 = 0.8;
-/// Between two sendings of what is not answered (RFC 3261 T1).
+/// The retransmission interval (RFC 3261 T1).
 const AGAIN: Duration = Duration::from_millis(500);
-/// How often the same is sent.
+/// Maximum number of transmissions of a request.
 const SENT_COUNT_MAX: usize = 20;
-/// How often a number is called.
+/// Maximum number of call attempts.
 const CALLED_COUNT_MAX: usize = 20;
 
-/// A party with one call at a time, that speaks a tone of its own.
+/// A party with one call at a time, which plays its own tone.
 pub struct Party {
-    /// Where it is called.
+    /// The address at which it receives calls.
     pub local: SocketAddr,
     /// Its tone.
     pub tone_hz: u32,
@@ -53,7 +53,7 @@ struct Dialog {
     answered: bool,
     /// Whether the party's INVITE was refused.
     refused: bool,
-    /// How often another node has invited the party again.
+    /// How many re-INVITEs the party has received from another node.
     again_count: u32,
     over: bool,
 }
@@ -131,7 +131,7 @@ impl Party {
         self.line.dialog().over
     }
 
-    /// How often another node has invited it again.
+    /// How many re-INVITEs it has received from another node.
     pub fn again_count(&self) -> u32 {
         self.line.dialog().again_count
     }
@@ -149,7 +149,7 @@ impl SipLeg {
         self.dialog.lock()
     }
 
-    /// The headers and the body that say where the party hears.
+    /// The headers and the SDP body with the party's audio address.
     fn described(&self, audio_port: u16) -> (String, String) {
         let extra = format!("Contact: <sip:{}>\r\nContent-Type: application/sdp\r\n", self.local);
         let body = format!(
@@ -196,7 +196,7 @@ fn address_of(uri: &str) -> &str {
     rest.split(';').next().unwrap_or(rest)
 }
 
-/// Where a session description says that its side hears.
+/// The audio address in a session description.
 fn audio_of(datagram: &[u8]) -> Option<SocketAddr> {
     let text = std::str::from_utf8(datagram).ok()?;
     let after = |name: &str| text.lines().find_map(|line| line.strip_prefix(name));
@@ -214,7 +214,7 @@ async fn listen(line: Arc<SipLeg>, ear: Arc<AudioProbe>) {
             Answer::Response(text) => (text, source.to_string()),
             Answer::Request(text, to) => (text, to),
         };
-        // What is lost is sent again by the other side.
+        // The other side retransmits if this is lost.
         let _ = line.socket.send_to(text.as_bytes(), to).await;
     }
 }

@@ -13,7 +13,7 @@ const TTL: Millis = Millis(2_500);
 const RENEW_EVERY: Millis = Millis(700);
 /// The retry interval for a lease that another process holds.
 const ACQUIRE_EVERY: Millis = Millis(600);
-/// For how long one of its commands is asked for.
+/// How long a lease command is retried.
 const PATIENCE: Millis = Millis(3_000);
 
 /// One resource, and whether this process owns it.
@@ -24,7 +24,7 @@ pub(crate) struct Lease {
     address: String,
     held: Option<HeldLease>,
     acquire_at: Timestamp,
-    /// When the ownership before this one was last heard of, by machine time.
+    /// The last renewal by the previous holder, in machine time.
     pub(crate) previous_renewed_at: Option<Timestamp>,
 }
 
@@ -46,7 +46,7 @@ impl Lease {
         self.held.map(|it| it.epoch)
     }
 
-    /// Looks at the time before anything else, then asks for it or keeps it.
+    /// Checks for expiry first, then acquires or renews the lease.
     pub(crate) fn tick(&mut self, asks: &mut PendingRequests, turn: &mut Turn<'_>) {
         if self.held.is_some_and(|held| turn.now >= held.until) {
             self.held = None;
@@ -69,14 +69,14 @@ impl Lease {
         }
     }
 
-    /// The holder's clock stood still for so long: it believes in what was left then.
+    /// Simulates the holder's clock stopping for `span`: the holder still assumes the time to live that was left then.
     pub(crate) fn stands_still(&mut self, span: Millis) {
         if let Some(held) = &mut self.held {
             (held.until, held.renew_at) = (held.until + span, held.renew_at + span);
         }
     }
 
-    /// Gives it back, if it is held.
+    /// Releases the lease, if it is held.
     pub(crate) fn give_back(&mut self, asks: &mut PendingRequests, turn: &mut Turn<'_>) {
         if let Some(HeldLease { epoch, .. }) = self.held.take() {
             let (resource, holder) = (self.resource.clone(), self.holder.clone());

@@ -12,20 +12,20 @@ use crate::bug::Bug;
 use crate::message::{Message, Offer};
 use crate::turn::{Effect, Phase, Turn};
 
-/// Contacts that wait at once.
+/// Maximum number of waiting contacts.
 const WAITING_COUNT_MAX: usize = 3;
 
-/// One media node, in one life.
+/// One incarnation of a media node.
 #[derive(Debug)]
 pub(crate) struct Media {
     pub(crate) node_id: NodeId,
     asks: PendingRequests,
     lease: Lease,
-    /// The epoch its calls are under.
+    /// The epoch of its calls.
     epoch: Option<Epoch>,
     calls: BTreeMap<ContactId, Call>,
     contact_count: u64,
-    /// What became of contacts whose end could not be said under the epoch they had.
+    /// Contact outcomes that could not be reported under their original epoch.
     untold: Vec<(Offer, ReleaseOutcome)>,
 }
 
@@ -40,13 +40,13 @@ enum Stage {
     Waiting {
         until: Timestamp,
     },
-    /// The device rings; `answers_at` is when the agent does something about it.
+    /// The device rings; `answers_at` is when the agent reacts.
     Ringing {
         offer: Offer,
         answers_at: Timestamp,
         answer: RingEnd,
     },
-    /// The agent answered; agent-state is asked whether it may be.
+    /// The agent answered; the acceptance is pending at agent-state.
     Accepting {
         offer: Offer,
     },
@@ -288,7 +288,7 @@ impl Media {
             (Some((contact_id, offer)), Ok(_)) => self.bridge(&contact_id, offer, turn),
             (Some((contact_id, _)), Err(_)) => drop(self.calls.remove(&contact_id)),
             (None, Ok(_)) => {
-                // The call was cut off while agent-state was asked.
+                // The call was cut off while the request to agent-state was pending.
                 let contact_id = ContactId::from_name("gone").expect("letters");
                 let expires_at = turn.now;
                 let offer = Offer { offer_id, agent_id, contact_id, token, expires_at };

@@ -15,7 +15,7 @@ use super::{Lease, PendingRequests};
 use crate::message::{Address, Message, Offer};
 use crate::turn::{Phase, Turn};
 
-/// For how long a turn's reservation requests are asked for.
+/// How long a turn's reservation requests are retried.
 const PATIENCE: Millis = Millis(3_000);
 
 /// One process that can own a partition.
@@ -28,7 +28,7 @@ pub(crate) struct Owner {
     lease: Lease,
     offer_count: u64,
     next_at: Timestamp,
-    /// Offers that will be taken back.
+    /// Offers that will be rescinded.
     rescinds: Vec<(Timestamp, Offer)>,
 }
 
@@ -74,7 +74,7 @@ impl Owner {
         }
     }
 
-    /// One or two contacts for one or two agents, or one for all of them, chosen without looking closely.
+    /// Requests one or two agents for one or two contacts, or all agents for one contact, without checking their state.
     fn wishes(&mut self, epoch: Epoch, turn: &mut Turn<'_>) -> Vec<Wish> {
         let sight = turn.sight;
         let agents: Vec<&AgentId> =
@@ -195,7 +195,7 @@ impl Owner {
     }
 }
 
-/// Calls as often as all the rest.
+/// A random channel; voice is as likely as all the others together.
 fn any_channel(turn: &mut Turn<'_>) -> Channel {
     let written = turn.rng.per_mille(500);
     let any = turn.rng.pick(&[Channel::Chat, Channel::Email]).copied();

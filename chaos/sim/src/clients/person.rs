@@ -11,7 +11,7 @@ use trunkline_agent_state_rules::Reply;
 /// How long a person waits for an answer before doing something else.
 const PATIENCE: Millis = Millis(2_500);
 
-/// How long a session lasts without a sign of life.
+/// How long a session lasts without a heartbeat.
 const SESSION_LEASE: Millis = Millis(4_000);
 
 /// One agent.
@@ -22,7 +22,7 @@ pub(crate) struct Person {
     /// As far as the desktop knows.
     signed_in: bool,
     session_count: u64,
-    /// The live session, as far as the desktop knows, and the number of what it said last in it.
+    /// The live session, as far as the desktop knows, and its last command sequence number.
     said: CommandSequence,
     next_at: Timestamp,
 }
@@ -56,7 +56,7 @@ impl Person {
         self.asks.ask(action, patience, turn);
     }
 
-    /// Anything an agent may do; mostly work.
+    /// A random agent action; mostly work.
     fn whim(&mut self, turn: &mut Turn<'_>) -> Action {
         let agent_id = self.agent_id.clone();
         if !self.signed_in && turn.rng.per_mille(850) {
@@ -100,7 +100,7 @@ impl Person {
         }
     }
 
-    /// What makes an agent usable.
+    /// The next action that makes the agent available.
     fn duty(&mut self, turn: &mut Turn<'_>) -> Action {
         match turn.rng.index(4) {
             _ if !self.signed_in => self.sign_in(),
@@ -110,7 +110,7 @@ impl Person {
         }
     }
 
-    /// The next of the desktop's words; of a session it does not know it does not count them.
+    /// The desktop's next command sequence number. Commands are not numbered while the session is unknown.
     fn says(&mut self) -> CommandSequence {
         if self.said.session_id.is_none() {
             return CommandSequence::default();
@@ -131,7 +131,7 @@ impl Person {
         let name = self.agent_id.as_str().trim_start_matches("agt_");
         let session_id = SessionId::from_name(&format!("{name}-{}", self.session_count))
             .expect("an agent's name and a number");
-        // Every other desktop gives signs of life.
+        // Every other session sends heartbeats.
         let lease = if self.session_count.is_multiple_of(2) { SESSION_LEASE } else { Millis::ZERO };
         Action::SignIn { agent_id: self.agent_id.clone(), session_id, site_id: None, lease }
     }
@@ -160,7 +160,7 @@ impl Person {
                 self.signed_in = true;
                 self.said = CommandSequence { session_id: Some(session_id), sequence: client_sequence };
             }
-            // A desktop that was opened twice, or whose first sign-in it was not told of.
+            // The desktop was opened twice, or the reply to its first sign-in was lost.
             (_, Err(Rejection::AlreadySignedIn { session_id } | Rejection::WrongSession { session_id })) => {
                 self.signed_in = true;
                 self.said = CommandSequence { session_id: Some(session_id), sequence: 0 };

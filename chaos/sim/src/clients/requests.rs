@@ -11,7 +11,7 @@ use crate::turn::{Effect, Turn};
 
 /// How long an answer is waited for.
 const ANSWER_TIME_MAX: (i64, i64) = (350, 700);
-/// Before another voter is asked, when no leader is known.
+/// The pause before trying another voter when no leader is known.
 const PAUSE: Millis = Millis(80);
 
 /// The commands of one client.
@@ -31,7 +31,7 @@ struct PendingRequest {
     give_up_at: Option<Timestamp>,
 }
 
-/// An answer and what it was asked.
+/// A reply with its request.
 pub(crate) struct Answered {
     pub(crate) action: Action,
     pub(crate) asked_at: Timestamp,
@@ -47,12 +47,12 @@ impl PendingRequests {
         self.open.is_empty()
     }
 
-    /// Whether something like that is under way.
+    /// Whether a matching request is pending.
     pub(crate) fn any(&self, which: impl Fn(&Action) -> bool) -> bool {
         self.open.values().any(|it| which(&it.action))
     }
 
-    /// Forgets what is under way. What was sent may still arrive.
+    /// Drops all pending requests. Messages already sent may still arrive.
     pub(crate) fn forget(&mut self) {
         self.open.clear();
     }
@@ -62,7 +62,7 @@ impl PendingRequests {
         self.open.retain(|_, it| !which(&it.action));
     }
 
-    /// Asks for something; for at most `patience`, for ever when there is none.
+    /// Sends a request, and retries it for at most `patience`; for ever if that is `None`.
     pub(crate) fn ask(&mut self, action: Action, patience: Option<Millis>, turn: &mut Turn<'_>) {
         self.count += 1;
         let command_id = CommandId::from_name(&format!("{}-{}", self.name, self.count))
@@ -74,7 +74,7 @@ impl PendingRequests {
         self.open.insert(command_id, PendingRequest { action, asked_at: turn.now, again_at, give_up_at });
     }
 
-    /// Asks again what was not answered.
+    /// Retries unanswered requests.
     pub(crate) fn tick(&mut self, turn: &mut Turn<'_>) {
         let now = turn.now;
         self.open.retain(|_, it| it.give_up_at.is_none_or(|at| at > now));
@@ -100,7 +100,7 @@ impl PendingRequests {
         turn.send(Address::Voter(voter), Message::Ask { command_id, action });
     }
 
-    /// Takes an answer; gives it once.
+    /// Handles a reply; returns it only the first time.
     pub(crate) fn hear(
         &mut self,
         command_id: CommandId,

@@ -13,7 +13,7 @@ use crate::voter::disk::Entry;
 
 pub(crate) const NAME: &str = "acknowledged_is_kept";
 
-/// The committed log, what it answered first, and what clients were told.
+/// The committed log, its first reply to each command, and the replies that clients received.
 #[derive(Debug, Default)]
 pub(crate) struct AcknowledgedIsKept {
     entries: Vec<Rc<Entry>>,
@@ -24,12 +24,12 @@ pub(crate) struct AcknowledgedIsKept {
 }
 
 impl AcknowledgedIsKept {
-    /// The index behind the last that is committed.
+    /// The index after the last committed one.
     pub(crate) fn next_index(&self) -> u64 {
         self.entries.len() as u64 + 1
     }
 
-    /// How many commands clients were told of.
+    /// How many commands were acknowledged to clients.
     pub(crate) fn acknowledged_count(&self) -> usize {
         self.acknowledged.len()
     }
@@ -38,7 +38,7 @@ impl AcknowledgedIsKept {
         self.entries.push(Rc::clone(entry));
     }
 
-    /// A voter applied an entry that is committed: it must be that one.
+    /// Checks that the entry that a voter applied equals the committed one.
     pub(crate) fn applied(&self, voter: u32, entry: &Rc<Entry>) -> Verdict {
         match self.entries.get(entry.index as usize - 1) {
             Some(known) if Rc::ptr_eq(known, entry) || known == entry => Ok(()),

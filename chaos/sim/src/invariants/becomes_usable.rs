@@ -12,7 +12,7 @@ use crate::turn::Phase;
 
 pub(crate) const NAME: &str = "becomes_usable";
 
-/// Until every agent is ready: an election, a clock that was ahead (5 s), leases that were spared, the grace of a lost
+/// The time until every agent is ready: an election, a clock that was ahead (5 s), extended leases, the grace period of a lost
 /// media node (10 s), a wrap-up.
 const READY_WITHIN: Millis = Millis(30_000);
 /// Until each has served a contact.

@@ -21,7 +21,7 @@ const BOUND: Millis = Millis(2_000);
 pub(crate) struct DeadlinesAreKept(BTreeMap<u64, Timestamp>);
 
 impl DeadlinesAreKept {
-    /// In machine time nothing happens to an offered reservation behind its deadline.
+    /// In machine time, nothing happens to an offered reservation after its deadline.
     pub(crate) fn committed(&mut self, it: &Committed<'_>) -> Verdict {
         for (_, posted) in it.facts {
             match &posted.fact {

@@ -51,7 +51,7 @@ impl FactsAreThereOnce {
         Ok(())
     }
 
-    /// The log has a record more; gives what it means to a reader.
+    /// Handles a new record of the log; returns a reader's verdict on it.
     pub(crate) fn logged(
         &mut self,
         cell: Cell,
@@ -114,7 +114,7 @@ impl FactsAreThereOnce {
         Ok(())
     }
 
-    /// In the end everything that was decided is there, and the log keeps the promises of the chaos suite.
+    /// Checks at the end that every decided fact is in the log, and that the log satisfies the invariants of the chaos suite.
     pub(crate) fn end(&mut self) -> Verdict {
         if let Some(missing) = self.decided.keys().find(|it| !self.read.contains(*it)) {
             let count = self.decided.len() - self.read.len();
@@ -130,7 +130,7 @@ impl FactsAreThereOnce {
         &self.history
     }
 
-    /// The facts of the agents log that count, in the order of each cell.
+    /// The non-void facts of the agents log, in the order of each cell.
     pub(crate) fn facts(&self) -> impl Iterator<Item = &Recorded<AgentFact>> {
         self.history.agents.iter().flat_map(|(_, record)| &record.outcome.facts)
     }

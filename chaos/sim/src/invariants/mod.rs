@@ -22,10 +22,10 @@ use trunkline_agent_state_rules::{Action, Command, OutboxFact, OutboxKey, Reply,
 pub(crate) struct Committed<'a> {
     pub(crate) index: u64,
     pub(crate) command: &'a Command,
-    /// What the client had asked for under that id; `None` for the leader's own.
+    /// The action that the client sent with that id; `None` for the leader's own commands.
     pub(crate) issued: Option<&'a Action>,
     pub(crate) reply: &'a Reply,
-    /// The state behind it.
+    /// The state after the command.
     pub(crate) state: &'a State,
     /// The facts it made.
     pub(crate) facts: &'a [(OutboxKey, OutboxFact)],

@@ -23,12 +23,12 @@ struct OccupiedSlot {
     token: Option<u64>,
 }
 
-/// The reservations by the facts, and who was connected.
+/// The reservations according to the facts, and the connected agents.
 #[derive(Debug, Default)]
 pub(crate) struct OneReservation {
     by_agent: BTreeMap<AgentId, BTreeMap<OfferId, OccupiedSlot>>,
     by_contact: BTreeMap<ContactId, BTreeSet<u64>>,
-    /// Those that let others ring beside them.
+    /// The reservations that allow other phones to ring too.
     ringing: BTreeSet<u64>,
     accepted: BTreeMap<ContactId, u64>,
     bridged: BTreeSet<ContactId>,
@@ -70,7 +70,7 @@ impl OneReservation {
                 if taken.and_then(|it| it.token) != Some(*token) {
                     return Err(format!("{token} was accepted and is no live reservation of {agent_id}"));
                 }
-                // Where the first agent waited for a caller who was not reached, there is a second.
+                // A second acceptance is allowed if the first agent waited for a caller who was not reached.
                 if let Some(other) = self.accepted.insert(contact_id.clone(), *token)
                     && (self.lives(contact_id, other) || self.bridged.contains(contact_id))
                 {
@@ -119,7 +119,7 @@ impl OneReservation {
         self.by_contact.get(contact_id).is_some_and(|live| live.contains(&token))
     }
 
-    /// A contact goes on whose node was lost: had its caller been connected, no log says so.
+    /// A contact resumes after its node was lost; no log shows whether its caller had been connected.
     pub(crate) fn resumed(&mut self, contact_id: &ContactId) {
         self.bridged.remove(contact_id);
     }

@@ -16,7 +16,7 @@ use crate::checker::Violation;
 
 const OF_THE_LOGS: [Invariant; 2] = [places_are_kept::INVARIANT, INVARIANT];
 
-/// The phone of a caller rings.
+/// Checks a callback attempt against the log.
 pub(crate) fn called(history: &History, contact_id: &ContactId) -> Verdict {
     let talked = |fact: &ContactFact| {
         matches!(fact, ContactFact::ContactConnected { .. } | ContactFact::OutsideConnected { .. })
@@ -28,7 +28,7 @@ pub(crate) fn called(history: &History, contact_id: &ContactId) -> Verdict {
     Ok(())
 }
 
-/// What the logs say in the end.
+/// Checks the logs at the end.
 pub(crate) fn end(history: &History) -> Result<(), Violation> {
     let found = OF_THE_LOGS.iter().flat_map(|it| (it.check)(history)).next();
     found.map_or(Ok(()), |it| {

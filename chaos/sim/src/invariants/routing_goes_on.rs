@@ -32,8 +32,8 @@ const SKEW_MAX: Millis = Millis(500);
 
 /// When a reservation for each contact was asked for, and when that was answered.
 ///
-/// The order in which contacts are served allows for a turn that waits for agent-state, but for five seconds only. Here it
-/// may wait longer, so what was under way is known exactly.
+/// The service-order invariant tolerates a turn that waits for agent-state for only five seconds. Here a turn may wait longer,
+/// so the pending requests are tracked exactly.
 #[derive(Debug, Default)]
 pub(crate) struct RoutingGoesOn {
     asked: BTreeMap<CommandId, (Timestamp, Vec<ContactId>)>,
@@ -70,7 +70,7 @@ impl RoutingGoesOn {
         }
     }
 
-    /// Whether a reservation for the contact that was skipped was under way.
+    /// Whether a reservation request for the skipped contact was pending.
     fn under_way(&self, violation: &Violation, history: &History) -> bool {
         let Ok(contact_id) = ContactId::parse(&violation.subject) else { return false };
         let of = |it: &&(Cell, Delivered<RoutingFact>)| {
@@ -89,7 +89,7 @@ impl RoutingGoesOn {
     }
 }
 
-/// A router that lived through everything is in the state of one that was replayed from the logs.
+/// Checks that a router that ran throughout has the same state as one replayed from the logs.
 pub(crate) fn replayed(live: &Router, logs: &EventLog, directory: &Outcome<DirectoryFact>) -> Verdict {
     let now = Timestamp(i64::MIN);
     let mut router = Router::new(CELL);

@@ -13,7 +13,7 @@ use super::{Committed, Verdict};
 
 pub(crate) const NAME: &str = "seconds_add_up";
 
-/// How long each agent was signed in, by what was decided: before it is published.
+/// How long each agent was signed in according to the committed decisions, before they are published.
 #[derive(Debug, Default)]
 pub(crate) struct SecondsAddUp(BTreeMap<AgentId, (Option<Timestamp>, Millis)>);
 
@@ -25,7 +25,7 @@ impl SecondsAddUp {
                 AgentFact::AgentSignedIn { agent_id, .. } => {
                     self.0.entry(agent_id.clone()).or_default().0 = Some(at);
                 }
-                // Not always at the time of a command: what a supervisor said, or a loss, takes effect at a deadline.
+                // Not always at the time of a command: a forced sign-out or a lost session takes effect at a deadline.
                 AgentFact::AgentSignedOut { agent_id, .. } => {
                     let (since, total) = self.0.entry(agent_id.clone()).or_default();
                     *total = *total + since.take().map_or(Millis::ZERO, |since| at.since(since));

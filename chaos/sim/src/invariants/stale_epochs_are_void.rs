@@ -14,7 +14,7 @@ use crate::message::Address;
 
 pub(crate) const NAME: &str = "stale_epochs_are_void";
 
-/// A command of an owner that was done though its epoch was not current.
+/// Checks that no owner's command was accepted under a stale epoch.
 pub(crate) fn committed(it: &Committed<'_>) -> Verdict {
     let Some(issued) = it.issued.filter(|_| !it.repeated) else { return Ok(()) };
     let done = match it.reply {
@@ -32,7 +32,7 @@ pub(crate) fn committed(it: &Committed<'_>) -> Verdict {
     Err(format!("{} under epoch {epoch} of {resource} had an effect; {current}", it.command.command_id))
 }
 
-/// The newest routing owner that each media node obeyed, by its lives.
+/// The newest routing epoch that each incarnation of a media node has obeyed.
 #[derive(Debug, Default)]
 pub(crate) struct AcceptedEpochs(BTreeMap<(Address, u32), Epoch>);
 

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use trunkline_agent_state_rules::clocks::{Verdict, judge, jumped, offset};
 use trunkline_model::vocabulary::{Millis, Timestamp};
 
-/// How far a clock may be ahead of the others' and lead.
+/// How far a leader's clock may be ahead of the others'.
 const SKEW_MAX: Millis = Millis(5_000);
 /// Between two comparisons.
 const ROUND: Millis = Millis(1_000);
@@ -13,15 +13,15 @@ const ROUND: Millis = Millis(1_000);
 /// The state of this voter's clock check. True time serves as the monotonic clock.
 #[derive(Debug, Default)]
 pub(crate) struct Clocks {
-    /// What this clock said when a round began that it passed, and when that was.
+    /// This clock's reading at the start of the last round that it passed, and the true time then.
     agreed: Option<(Timestamp, Timestamp)>,
-    /// The same of the round under way.
+    /// The same for the current round.
     began: Option<(Timestamp, Timestamp)>,
     offsets: BTreeMap<u32, Millis>,
 }
 
 impl Clocks {
-    /// Whether the others are to be asked now; if so what they said is judged first.
+    /// Whether a new round of clock requests is due; if so, first judges the replies of the last one.
     ///
     /// A round vouches for what the clock said when it began, as in the real shell: the others were compared with that. A
     /// clock that was set ahead since is caught by [`Clocks::agrees`].
@@ -30,7 +30,7 @@ impl Clocks {
             return false;
         }
         let offsets: Vec<Millis> = std::mem::take(&mut self.offsets).into_values().collect();
-        // A new voter that has not heard who votes is not alone: nothing is known of its clock.
+        // A new voter that does not know the membership yet does not count as the only voter: its clock is unverified.
         let judged = if voter_count == 0 { None } else { judge(&offsets, voter_count, SKEW_MAX) };
         match judged {
             Some(Verdict::Agrees) => self.agreed = self.began,
@@ -41,14 +41,14 @@ impl Clocks {
         true
     }
 
-    /// Another voter answered; what it says to an earlier round counts for nothing.
+    /// Records another voter's reply. Replies to an earlier round are ignored.
     pub(crate) fn told(&mut self, voter: u32, asked_at: Timestamp, answered_at: Timestamp, wall: Timestamp) {
         if self.began.is_some_and(|(said, _)| said == asked_at) {
             self.offsets.insert(voter, offset(asked_at, answered_at, wall));
         }
     }
 
-    /// Whether what the clock says may be stamped into a command.
+    /// Whether the clock's reading may be stamped into a command.
     pub(crate) fn agrees(&self, now: Timestamp, wall: Timestamp) -> bool {
         self.agreed.is_some_and(|(said, at)| jumped(said, now.since(at), wall, SKEW_MAX).is_none())
     }

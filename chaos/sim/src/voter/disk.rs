@@ -55,7 +55,7 @@ pub(crate) struct Image {
     pub(crate) term: u64,
     pub(crate) voted_for: Option<u32>,
     pub(crate) snapshot: Option<Rc<Snapshot>>,
-    /// Those behind the snapshot, without gaps.
+    /// The entries after the snapshot, without gaps.
     entries: Vec<Rc<Entry>>,
 }
 
@@ -75,7 +75,7 @@ impl Image {
         self.entries.get(at as usize)
     }
 
-    /// The term of an entry; `None` when it is not there, or covered and not the last that is.
+    /// The term of an entry; `None` if the entry is absent, or the snapshot covers it and it is not the snapshot's last.
     pub(crate) fn term_at(&self, index: u64) -> Option<u64> {
         let (base, term) = self.base();
         if index == base { Some(term) } else { self.entry(index).map(|it| it.term) }
@@ -105,7 +105,7 @@ impl Image {
                 self.entries.truncate(index.saturating_sub(self.base().0) as usize);
             }
             Write::Snapshot(snapshot) => {
-                // What it does not agree with is of another history.
+                // Entries that conflict with the snapshot belong to another history.
                 let agrees = self.term_at(snapshot.index) == Some(snapshot.term);
                 self.entries.retain(|it| agrees && it.index > snapshot.index);
                 self.snapshot = Some(Rc::clone(snapshot));
@@ -126,7 +126,7 @@ pub(crate) struct Disk {
 }
 
 impl Disk {
-    /// That of a voter the cluster begins with.
+    /// The disk of a founding voter.
     pub(crate) fn founding(members: &BTreeSet<u32>) -> Self {
         let state = State::default();
         let snapshot = Rc::new(Snapshot { index: 0, term: 0, members: members.clone(), state });
@@ -166,7 +166,7 @@ impl Disk {
         self.synced = self.synced.max(through);
     }
 
-    /// The machine under it stops. Gives the number of writes lost.
+    /// Simulates a crash of the host. Returns the number of lost writes.
     pub(crate) fn crash(&mut self, rng: &mut Rng) -> usize {
         let kept = rng.index(self.cached.len() + 1);
         let lost = self.cached.len() - kept;

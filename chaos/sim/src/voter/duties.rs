@@ -15,7 +15,7 @@ use crate::turn::{Effect, Turn};
 
 /// Between two heartbeats.
 const BEAT: Millis = Millis(150);
-/// A leader that no majority was heard by for so long leads no more.
+/// A leader steps down after this long without hearing from a majority.
 const UNHEARD: Millis = Millis(2_000);
 /// After this a tick that was not applied is proposed again.
 const EXPIRE_AGAIN: Millis = Millis(1_000);
@@ -35,7 +35,7 @@ pub(super) struct Leading {
     expire_at: Timestamp,
 }
 
-/// How far another voter is.
+/// The replication progress of another voter.
 #[derive(Debug)]
 pub(super) struct Peer {
     pub(super) next: u64,
@@ -115,7 +115,7 @@ impl Voter {
         }
     }
 
-    /// What the leader writes into a command: its clock, but never less than the machine knows already.
+    /// The timestamp for a command: the leader's clock, but never before the state machine's time.
     fn stamp(&self, now: Timestamp) -> Timestamp {
         self.wall(now).max(self.replica.machine.state().now)
     }
@@ -130,7 +130,7 @@ impl Voter {
         if self.leads() && !self.clocks.agrees(turn.now, self.wall(turn.now)) {
             self.follow(None, turn);
         }
-        // What needs newer rules waits for them.
+        // A command that needs a higher feature level waits for it.
         if !self.leads() || action.feature_level() > self.replica.machine.state().feature_level {
             let answer = Err(NotLeader { leader: self.leader.filter(|it| *it != self.id) });
             return turn.send(client, Message::Answer { command_id, answer });
@@ -145,7 +145,7 @@ impl Voter {
         self.take(command_id, action, origin, turn);
     }
 
-    /// Whatever is stamped was compared: also what the leader itself proposes.
+    /// Every timestamp comes from a checked clock, including those of the leader's own commands.
     fn take(&mut self, command_id: CommandId, action: Action, origin: Origin, turn: &mut Turn<'_>) {
         if !self.clocks.agrees(turn.now, self.wall(turn.now)) {
             return self.follow(None, turn);
@@ -158,7 +158,7 @@ impl Voter {
         self.flush(turn);
     }
 
-    /// Group commit: what waits while the disk is busy is one entry.
+    /// Group commit: the commands that arrive while the disk is busy form one entry.
     pub(super) fn flush(&mut self, turn: &mut Turn<'_>) {
         if self.disk.syncing {
             return;
@@ -202,7 +202,7 @@ impl Voter {
         }
     }
 
-    /// The planted bug: what the answer will be if nothing goes wrong.
+    /// The planted bug: replies early with the result that the command will have if nothing fails.
     fn reply_early(&mut self, index: u64, turn: &mut Turn<'_>) {
         let mut machine = Machine::from_state(self.replica.machine.state().clone());
         let mut replies = Vec::new();
@@ -223,7 +223,7 @@ impl Voter {
         }
     }
 
-    /// What follows from entries that were applied.
+    /// The leader's follow-up work after entries are applied.
     pub(super) fn after_apply(&mut self, turn: &mut Turn<'_>) {
         if self.settled() {
             self.publish(turn);
@@ -236,7 +236,7 @@ impl Voter {
         CommandId::from_name(&format!("v{}-{}", self.id, self.minted)).expect("letters, digits and a dash")
     }
 
-    /// The planted bug: the command with the epoch that is current, whatever it said.
+    /// The planted bug: replaces the command's epoch with the current one.
     fn filled_in(&self, action: Action) -> Action {
         let current = |resource: String, said: Epoch| {
             self.replica.machine.state().leases.get(&resource).and_then(Lease::epoch).unwrap_or(said)

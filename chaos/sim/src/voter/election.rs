@@ -25,7 +25,7 @@ impl Voter {
         self.defer(Deferred::Stand { term }, turn);
     }
 
-    /// The own vote is durable: the others are asked.
+    /// Requests votes from the others once this voter's own vote is durable.
     pub(super) fn stood(&mut self, term: u64, turn: &mut Turn<'_>) {
         if term != self.term() || !matches!(self.role, Role::Candidate(_)) {
             return;

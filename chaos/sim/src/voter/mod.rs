@@ -38,7 +38,7 @@ const ELECTION: (i64, i64) = (600, 1_200);
 pub(crate) struct Voter {
     pub(crate) id: u32,
     pub(crate) up: bool,
-    /// Counts starts: what belongs to an earlier life of the process is void.
+    /// The incarnation number: events of an earlier incarnation are ignored.
     pub(crate) life: u32,
     /// How far its clock is ahead of true time.
     pub(crate) clock_ahead: Millis,
@@ -77,7 +77,7 @@ enum Deferred {
         term: u64,
         index: u64,
     },
-    /// The vote for oneself counts.
+    /// The candidate's own vote becomes valid.
     Stand {
         term: u64,
     },
@@ -126,7 +126,7 @@ impl Voter {
         self.election_at = now + Millis(rng.between(ELECTION.0, ELECTION.1));
     }
 
-    /// Ends at once; gives how many writes are lost.
+    /// Crashes the voter; returns how many writes are lost.
     pub(crate) fn crash(&mut self, rng: &mut Rng) -> usize {
         self.up = false;
         self.role = Role::Follower;
@@ -190,7 +190,7 @@ impl Voter {
         }
     }
 
-    /// The disk has everything up to a write.
+    /// Called when the writes up to `through` are durable.
     pub(crate) fn synced(&mut self, through: u64, turn: &mut Turn<'_>) {
         self.disk.sync_done(through);
         while self.deferred.front().is_some_and(|(number, _)| *number <= through) {
@@ -206,7 +206,7 @@ impl Voter {
         self.disk.write(write);
     }
 
-    /// Has what was written made durable, unless that is under way.
+    /// Starts a sync, unless one is in progress.
     fn sync(&mut self, turn: &mut Turn<'_>) {
         let through = self.disk.write_count();
         if !self.disk.syncing && through > self.disk.synced() {
@@ -215,7 +215,7 @@ impl Voter {
         }
     }
 
-    /// Does something once all that was written so far is durable.
+    /// Defers an action until all writes so far are durable.
     fn defer(&mut self, deferred: Deferred, turn: &mut Turn<'_>) {
         let written = self.disk.write_count();
         if self.disk.synced() >= written || turn.has(Bug::AckBeforeSync) {

@@ -23,17 +23,17 @@ use crate::world::CELLS;
 
 /// The lane of agent-state's leader.
 pub(crate) const LANE: &str = "agents";
-/// Facts taken out of the state at once, about.
+/// The approximate maximum of facts taken from the state at once.
 const TAKE_COUNT_MAX: usize = 48;
-/// After this the log has failed.
+/// The timeout of a log request.
 const LOG_TIME_MAX: Millis = Millis(1_500);
-/// Before the lane is opened again.
+/// The pause before the lane is opened again.
 const PAUSE: Millis = Millis(300);
 
-/// One leader's hold on the lane.
+/// One leader's writer for the lane.
 #[derive(Debug, Default)]
 pub(super) struct Publisher {
-    /// Names the attempt: what is said to an earlier one is void.
+    /// Identifies the attempt; replies to an earlier one are ignored.
     conn: u64,
     since: Timestamp,
     stage: Stage,
@@ -58,7 +58,7 @@ struct Lane {
     cells: BTreeMap<Cell, CellLane>,
     /// Everything up to this index is in the log, as far as this leader knows.
     behind: u64,
-    /// What is under way, and the index it leads to.
+    /// The appends in flight, by cell and Raft index.
     under_way: BTreeSet<(Cell, u64)>,
     leads_to: u64,
     advancing: bool,
@@ -151,7 +151,7 @@ impl Voter {
         self.publish(turn);
     }
 
-    /// Appends what waits behind the last that was published.
+    /// Appends the facts after the last published index.
     fn publish_next(&mut self, turn: &mut Turn<'_>) {
         let Stage::Open(lane) = &mut self.publisher.stage else { return };
         let from = OutboxKey { index: lane.behind + 1, ordinal: 0 };
@@ -195,7 +195,7 @@ impl Voter {
         }
     }
 
-    /// Everything up to the index is acknowledged by the log.
+    /// Records the published index once the log has acknowledged everything up to it.
     fn record_progress(&mut self, turn: &mut Turn<'_>) {
         let term = self.term();
         let conn = self.publisher.conn;
@@ -224,7 +224,7 @@ impl Voter {
     }
 }
 
-/// The highest Raft index among the records that count.
+/// The highest Raft index among the non-void records.
 fn published(records: &[StoredRecord]) -> u64 {
     let mut fence = FenceState::new();
     let mut newest = None;

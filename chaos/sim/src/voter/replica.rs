@@ -45,8 +45,8 @@ impl Replica {
         }
     }
 
-    /// Applies the next entry. `wall` is what the clock of this host says, which must not matter. `each` is told of every
-    /// command, right after it.
+    /// Applies the next entry. `wall` is this host's clock reading, which must not affect the result. `each` is called right
+    /// after every command.
     pub(crate) fn apply(
         &mut self,
         entry: &Entry,
@@ -80,7 +80,7 @@ impl Replica {
         replies
     }
 
-    /// What a wrong wrapper round the machine does before a command; the same on every replica.
+    /// The planted bug of a wrapper around the state machine, run before a command; the same on every replica.
     fn spoil(&mut self, bug: Bug, index: u64, action: &Action) {
         match (bug, action) {
             (Bug::ForgetReservation, Action::ReserveAgents { wishes, .. }) if index.is_multiple_of(3) => {
@@ -125,8 +125,7 @@ impl Replica {
         self.machine = Machine::from_state(state);
     }
 
-    /// A number that differs when the state very likely does. Cheap, so that it is compared at every index; the whole
-    /// state is compared now and then.
+    /// A cheap fingerprint of the state, compared at every index; the whole state is compared periodically.
     pub(crate) fn print(&self, replies: &[Reply]) -> u64 {
         let state = self.machine.state();
         let mut print = 0xCBF2_9CE4_8422_2325_u64;
@@ -153,7 +152,7 @@ impl Replica {
     }
 }
 
-/// Everything at once.
+/// Channel rules that allow everything at once.
 fn anything() -> Channels {
     let rule = |channel| ChannelRule {
         channel,

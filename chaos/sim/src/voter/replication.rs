@@ -10,11 +10,11 @@ use crate::turn::{Applied, Effect, Turn};
 
 /// Entries in one message.
 const ENTRY_COUNT_MAX: usize = 32;
-/// At every so many indexes the whole state is compared.
+/// The whole state is compared at every index that is a multiple of this.
 pub(crate) const SAMPLE_EVERY: u64 = 64;
 
 impl Voter {
-    /// Puts an entry at the end of the leader's log and tells the others.
+    /// Appends an entry to the leader's log and replicates it.
     pub(super) fn propose(&mut self, payload: Payload, turn: &mut Turn<'_>) -> u64 {
         let (index, term) = (self.disk.image().last().0 + 1, self.term());
         let members = matches!(payload, Payload::Members(_));
@@ -33,7 +33,7 @@ impl Voter {
         }
     }
 
-    /// What a peer does not have yet, or a heartbeat.
+    /// Sends a peer the entries that it lacks, or a heartbeat.
     fn tell(&mut self, peer: u32, turn: &mut Turn<'_>) {
         let Role::Leader(leading) = &mut self.role else { return };
         let image = self.disk.image();

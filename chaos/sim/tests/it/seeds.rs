@@ -48,10 +48,10 @@ fn every_seed_keeps_every_promise() {
     }
 }
 
-/// What must have happened in thousands of seeds.
+/// Rare events, which must occur in a run of thousands of seeds.
 const RARELY_HAPPENED: &[&str] = &["ContactNoted"];
 
-/// What must have happened, or the seeds show nothing.
+/// Events that must occur; otherwise the seeds prove nothing.
 const HAPPENED: &[&str] = &[
     "fault voter crashes",
     "fault leader crashes",

@@ -17,7 +17,7 @@ use trunkline_model::vocabulary::{
 
 pub const FAR: i64 = 500_000;
 
-/// The machine, asked one thing at a time.
+/// The state machine, handling one request at a time.
 #[derive(Clone)]
 pub struct SerialMachine {
     pub machine: Machine,
@@ -86,7 +86,7 @@ impl SerialMachine {
     fn apply(&mut self, action: Action) -> core::Reply {
         self.index += 1;
         let command_id = CommandId::from_name(&self.index.to_string()).unwrap();
-        // A millisecond a command: nothing that lasts minutes ends within a history.
+        // One millisecond per command, so that no deadline of minutes expires within a history.
         let proposed_at = Timestamp(self.index.cast_signed());
         self.machine.apply(
             self.index,
@@ -276,8 +276,8 @@ enum Event {
     Return(usize),
 }
 
-/// Makes a history of so many operations by clients of one machine, in virtual ns. One command in forty stays without an
-/// answer: half of those take effect, some of them long after.
+/// Generates a history of `operations` operations against one machine, in virtual ns. One command in forty gets no reply; half
+/// of those take effect, some much later.
 pub fn make(seed: u64, width: Width, operations: usize, flaw: Flaw) -> GeneratedHistory {
     let mut rng = trunkline_linear::rng::stream(seed, 0);
     let mut single = SerialMachine::new(width.agents);

@@ -17,15 +17,15 @@ use crate::rng::Rng;
 #[derive(Debug)]
 pub(super) struct Call {
     contact: Contact,
-    /// What it asked for and was not given yet.
+    /// The contact's outputs that have not been carried out yet.
     pub(super) outputs: VecDeque<Output>,
-    /// What people do next.
+    /// The parties' scheduled inputs.
     pub(super) plans: Vec<(Timestamp, Input)>,
-    /// The sequence in the lane of the last outcome; what follows waits for it.
+    /// The lane sequence number of the last outcome; later outputs wait until it is durable.
     pub(super) waits_for: u64,
     /// The number of its last fact.
     fact_count: u64,
-    /// Where its caller is.
+    /// The caller's phone number.
     pub(super) number: PhoneNumber,
     /// The token of each offer that was made.
     pub(super) tokens: BTreeMap<OfferId, u64>,
@@ -43,7 +43,7 @@ pub(super) struct Call {
 }
 
 impl Call {
-    /// Nothing happened yet, behind the last of so many facts.
+    /// An idle call that continues after `fact_count` facts.
     pub(super) fn new(number: PhoneNumber, fact_count: u64) -> Self {
         Self {
             contact: Contact::default(),
@@ -114,7 +114,7 @@ impl Call {
         }
     }
 
-    /// What is due: its own timers, and what people do.
+    /// Fires the due timers and the parties' scheduled inputs.
     pub(super) fn tick(&mut self, now: Timestamp) {
         while self.contact.next_timeout().is_some_and(|at| at <= now) {
             self.handle(now, Input::Tick);
@@ -157,7 +157,7 @@ impl Call {
         }
     }
 
-    /// A phone is told to stop. Until it hears of it, it may answer.
+    /// Cancels a ringing phone. It may still answer until the cancellation arrives.
     pub(super) fn silence(&mut self, now: Timestamp, offer_id: &OfferId, rng: &mut Rng) {
         self.ringing.remove(offer_id);
         let heard_at = now + Millis(rng.between(1, 150));
@@ -177,7 +177,7 @@ impl Call {
         }
     }
 
-    /// One makes the other wait, and mostly comes back before the end.
+    /// Puts the call on hold, and usually retrieves it before the end.
     fn hold(&mut self, now: Timestamp, ends_at: Timestamp, rng: &mut Rng) {
         let by = if rng.per_mille(800) { Party::Agent } else { Party::Caller };
         let held_at = now + Millis(rng.between(0, ends_at.since(now).0));
@@ -188,7 +188,7 @@ impl Call {
         }
     }
 
-    /// Facts as they stand in the log.
+    /// The facts as recorded in the log.
     pub(super) fn recorded(
         &mut self,
         at: Timestamp,
@@ -204,7 +204,7 @@ impl Call {
     }
 }
 
-/// Whether a phone that is called under an offer does it.
+/// Whether the input comes from the phone that is called for this offer.
 fn about(input: &Input, offer: &OfferId) -> bool {
     match input {
         Input::AgentAlerting { offer_id }
@@ -215,7 +215,7 @@ fn about(input: &Input, offer: &OfferId) -> bool {
     }
 }
 
-/// An offer as the contact is told of it.
+/// The contact's input for an offer.
 pub(super) fn offered(command: &trunkline_routing_rules::OfferCommand) -> Input {
     let name = command.offer_id.as_str().trim_start_matches("ofr_");
     Input::Offer(Box::new(Offer {
@@ -229,7 +229,7 @@ pub(super) fn offered(command: &trunkline_routing_rules::OfferCommand) -> Input 
     }))
 }
 
-/// One fact with its meta; its name is a function of its contact and number.
+/// One fact with its metadata; its id derives from its contact and sequence number.
 pub(super) fn record(
     fact: ContactFact,
     sequence: u64,

@@ -12,7 +12,7 @@ use super::node::outcome;
 use crate::bug::Bug;
 use crate::turn::{Effect, Phase, Turn};
 
-/// How much later an agent answers who need not.
+/// The answer delay of an agent who has already served a contact in the probe.
 const HESITATES: Millis = Millis(400);
 
 /// A media node under one epoch.
@@ -23,7 +23,7 @@ pub(super) struct Tenant<'a> {
 }
 
 impl Tenant<'_> {
-    /// Does one thing a contact asks for; gives what agent-state is to be asked.
+    /// Performs one output of a contact; returns the request to agent-state, if any.
     pub(super) fn perform(
         &mut self,
         call: &mut Call,
@@ -48,7 +48,7 @@ impl Tenant<'_> {
                 call.handle(now, Input::VoicemailKept { voicemail });
             }
             Output::Dial { leg: LegRef::Agent(offer_id), to: Endpoint::Agent { agent_id, .. }, .. } => {
-                // In the probe who has served already leaves the call to the others.
+                // In the probe, an agent who has already served leaves the call to the others.
                 let served = turn.sight.served.contains(&agent_id);
                 call.ring(now + if served { HESITATES } else { Millis::ZERO }, &offer_id, eager, turn.rng);
             }
@@ -115,7 +115,7 @@ impl Tenant<'_> {
         None
     }
 
-    /// What agent-state is asked for a contact.
+    /// The request to agent-state for a contact's output.
     fn ask(&self, call: &mut Call, output: Output, turn: &Turn<'_>) -> Option<Action> {
         let (node_id, media_epoch) = (self.node_id.clone(), self.epoch);
         match output {

@@ -44,7 +44,7 @@ impl Call {
         }
     }
 
-    /// An external number answers, is busy, refuses, cannot be reached, or rings on. Gives when it answers.
+    /// An external number answers, is busy, refuses, cannot be reached, or keeps ringing. Returns when it answers.
     fn dial(&mut self, now: Timestamp, leg_id: &LegId, rng: &mut Rng) -> Option<Timestamp> {
         let at = now + Millis(rng.between(50, 1_200));
         let signal = match rng.index(100) {
@@ -58,12 +58,12 @@ impl Call {
         (signal == CallSignal::Answered).then_some(at)
     }
 
-    /// A call to an external number is ended, however far it has come: nothing more is heard of it.
+    /// Ends a call to an external number in any state; it produces no more inputs.
     pub(super) fn hang_up(&mut self, called: &LegId) {
         self.plans.retain(|(_, input)| !matches!(input, Input::Called { leg_id, .. } if leg_id == called));
     }
 
-    /// The caller is not on the line, or not any more: it does nothing there.
+    /// The caller is no longer on the line, and produces no more inputs there.
     pub(super) fn part_caller(&mut self) {
         self.plans.retain(|(_, input)| {
             !matches!(
@@ -78,7 +78,7 @@ impl Call {
         self.kept = self.kept.take().filter(|it| it.offer_id != *offer_id);
     }
 
-    /// An agent who waits though the phone has rung for as long as it may, or though the contact is `over`.
+    /// The offer of an agent who still waits although the ringing has timed out or the contact is `over`.
     pub(super) fn keeps_in_vain(&self, now: Timestamp, over: bool) -> Option<&OfferId> {
         self.kept.as_ref().filter(|it| over || it.until < now).map(|it| &it.offer_id)
     }

@@ -9,7 +9,7 @@ use trunkline_runtime::event_log::Record;
 use crate::message::{Address, LogAsk, LogSaid, LogTold, LogWhat, Message, Outcomes, StoredRecord};
 use crate::turn::Turn;
 
-/// Without an acknowledgement for so long, everything is sent again on a new connection.
+/// After this long without an acknowledgement, everything is resent on a new connection.
 const AGAIN_AFTER: Millis = Millis(700);
 
 /// A lane under one epoch.
@@ -18,7 +18,7 @@ pub(crate) struct Lane {
     cell: Cell,
     name: String,
     epoch: Epoch,
-    /// The last sequence given.
+    /// The last sequence number assigned.
     sequence: u64,
     /// What the log has not acknowledged, in order.
     waiting: VecDeque<(u64, Outcomes)>,
@@ -37,7 +37,7 @@ impl Lane {
         lane
     }
 
-    /// Where the fence record stands, once it does.
+    /// The position of the fence record, once it is durable.
     pub(crate) fn opened_at(&self) -> Option<Position> {
         self.opened_at
     }
@@ -47,12 +47,12 @@ impl Lane {
         self.waiting.front().is_none_or(|(first, _)| sequence < *first)
     }
 
-    /// Whether all of them are.
+    /// Whether all records are in the log.
     pub(crate) fn all_durable(&self) -> bool {
         self.waiting.is_empty()
     }
 
-    /// Puts a record behind the others; gives its sequence.
+    /// Appends a record; returns its sequence number.
     pub(crate) fn append(&mut self, outcome: Outcomes, turn: &mut Turn<'_>) -> u64 {
         self.sequence += 1;
         if self.waiting.is_empty() {
@@ -83,7 +83,7 @@ impl Lane {
         }
     }
 
-    /// What was sent on the connection before may arrive yet: a reader knows it by its sequence.
+    /// Records sent on the previous connection may still arrive; readers deduplicate them by sequence number.
     fn send_all(&mut self, turn: &mut Turn<'_>) {
         self.conn = turn.rng.next_u64();
         self.sent_at = turn.now;

@@ -26,20 +26,20 @@ use crate::turn::{Effect, Phase, Turn};
 /// Callers on one node at once.
 const CALL_COUNT_MAX: usize = 3;
 
-/// One media node, in one life.
+/// One incarnation of a media node.
 #[derive(Debug)]
 pub(crate) struct Node {
     pub(crate) node_id: NodeId,
     asks: PendingRequests,
     lease: Lease,
     tenure: Option<Tenure>,
-    /// What agent-state is told of reservations once it has decided about their holds before.
+    /// Reservation commands that wait until agent-state has decided the preceding hold commands.
     untold: VecDeque<Action>,
     call_count: u64,
     life: u32,
     /// The routers whose commands it accepts.
     owners: RoutingOwners,
-    /// Until when it hears nothing new of the agents log.
+    /// Until when its reads of the agents log are delayed.
     late_until: Timestamp,
     /// The phone that rang for a call that was over.
     rang_on: Option<String>,
@@ -47,12 +47,12 @@ pub(crate) struct Node {
     kept: Option<String>,
 }
 
-/// The time in which it holds its lease.
+/// One period in which the node holds its lease.
 #[derive(Debug)]
 pub(super) struct Tenure {
     pub(super) epoch: Epoch,
     pub(super) lane: Lane,
-    /// Whether it has ended what it had lost.
+    /// Whether it has ended the contacts of its previous tenure.
     recovered: bool,
     pub(super) calls: BTreeMap<ContactId, Call>,
     agents: Reader,
@@ -80,7 +80,7 @@ impl Node {
         }
     }
 
-    /// The agents log reaches it late, until then.
+    /// Delays its reads of the agents log until `until`.
     pub(crate) fn hears_late(&mut self, until: Timestamp) {
         self.late_until = until;
     }
@@ -94,7 +94,7 @@ impl Node {
         self.rang_on.clone().or(talking)
     }
 
-    /// An agent who is held for a caller who is not there, and whose phone does not ring any more.
+    /// An agent who is still reserved for an absent caller whose phone no longer rings.
     pub(crate) fn keeps_in_vain(&self) -> Option<String> {
         self.kept.clone()
     }
@@ -112,7 +112,7 @@ impl Node {
         self.lease.tick(&mut self.asks, turn);
         let epoch = self.lease.epoch();
         if self.tenure.as_ref().map(|it| it.epoch) != epoch {
-            // Calls end with the ownership; the next one says so in the log, from what stands there.
+            // Calls end with the tenure; the next tenure records that, based on the log.
             self.tenure = epoch.map(|epoch| Tenure::begin(&self.node_id, epoch, turn));
             self.asks.drop_those(|action| {
                 matches!(
@@ -174,7 +174,7 @@ impl Node {
         }
     }
 
-    /// Does what the contacts ask for, as far as it may be done.
+    /// Carries out the contacts' outputs that may run now.
     fn step(&mut self, turn: &mut Turn<'_>) {
         let Some(tenure) = &mut self.tenure else { return };
         let done_waiting = turn.sight.phase == Phase::Calm
@@ -198,7 +198,7 @@ impl Node {
                     asked => self.untold.extend(asked),
                 }
             }
-            // What is to be done about it may wait for the log.
+            // The resulting effects may have to wait for the log.
             if tenure.lane.durable(call.waits_for)
                 && let Some(offer_id) = call.keeps_in_vain(turn.now, over)
             {
@@ -214,7 +214,7 @@ impl Node {
         self.tell(turn);
     }
 
-    /// Tells what need not wait: of a reservation one thing after the other.
+    /// Sends the commands that need not wait, one at a time per reservation.
     fn tell(&mut self, turn: &mut Turn<'_>) {
         for action in std::mem::take(&mut self.untold) {
             let offer_id = offer_of(&action);

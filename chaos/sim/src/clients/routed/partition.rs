@@ -23,7 +23,7 @@ use crate::message::{Address, Message, Outcomes, Routed};
 use crate::turn::{Phase, Turn};
 use crate::world::CELLS;
 
-/// Between two times an offer is told to a media node that does not answer.
+/// The retry interval for an offer that a media node does not answer.
 const TELL_AGAIN: Millis = Millis(300);
 
 /// One process.
@@ -36,7 +36,7 @@ pub(crate) struct Partition {
     tenure: Option<Tenure>,
 }
 
-/// The time in which it owns the cell.
+/// One period in which the process owns the cell.
 #[derive(Debug)]
 struct Tenure {
     epoch: Epoch,
@@ -45,13 +45,13 @@ struct Tenure {
     router: Option<Router>,
     contacts: Reader,
     agents: BTreeMap<Cell, Reader>,
-    /// Which logs reach it late, and until when.
+    /// The logs whose reads are delayed, and until when.
     late: BTreeMap<LogName, Timestamp>,
     outgoing: Outgoing,
-    /// Since when an outcome is held.
+    /// Since when an outcome has been held back.
     held_since: Option<Timestamp>,
     outputs: VecDeque<Output>,
-    /// The sequence of the last outcome; what follows waits for it.
+    /// The sequence number of the last outcome; later outputs wait until it is durable.
     waits_for: u64,
     offers: BTreeMap<OfferId, (OfferCommand, Timestamp)>,
 }
@@ -63,18 +63,19 @@ impl Partition {
         Self { node_id, clock_ahead, asks, lease, tenure: None }
     }
 
-    /// The machine was suspended for so long, and its clock with it: it takes a lease for its own that has lapsed meanwhile.
+    /// Simulates a suspension of the machine and its clock for `span`: the process still believes in a lease that has lapsed
+    /// meanwhile.
     pub(crate) fn sleeps(&mut self, span: Millis) {
         self.lease.stands_still(span);
     }
 
-    /// A log reaches it late, until then, while the others do as ever.
+    /// Delays its reads of one log until `until`; the other logs are unaffected.
     pub(crate) fn hears_late(&mut self, log: LogName, until: Timestamp) -> Option<()> {
         self.tenure.as_mut()?.late.insert(log, until);
         Some(())
     }
 
-    /// Its logs are told once more from the beginning.
+    /// Redelivers its logs from the beginning.
     pub(crate) fn hears_again(&mut self) -> Option<()> {
         let tenure = self.tenure.as_mut().filter(|it| it.router.is_some())?;
         (tenure.contacts, tenure.agents) = readers();
@@ -111,7 +112,7 @@ impl Partition {
         self.step(Vec::new(), turn);
     }
 
-    /// Reads what is new, decides, and does what was decided, as far as it may.
+    /// Reads new records, runs the router, and carries out the outputs that may run now.
     fn step(&mut self, told: Vec<Input>, turn: &mut Turn<'_>) {
         let wall = turn.now + self.clock_ahead;
         let Some(tenure) = &mut self.tenure else { return };
@@ -223,7 +224,7 @@ impl Tenure {
         }
     }
 
-    /// A new owner's reading, in the order the router asks for.
+    /// Feeds a new owner's router the logs, in the order that the router requires.
     fn catch_up(&mut self, owner: NodeId, opened_at: Position, wall: Timestamp, turn: &Turn<'_>) {
         self.router = Some(Router::new(CELL));
         let mut own = Reader::new(LogName::Routing, CELL);
@@ -289,7 +290,7 @@ impl Tenure {
         self.outputs.extend(std::iter::from_fn(|| self.outgoing.poll()));
     }
 
-    /// What was held for long enough goes out.
+    /// Flushes the held outcome once its delay has expired.
     fn let_go(&mut self, now: Timestamp) {
         self.held_since = self.outgoing.holds().then(|| self.held_since.unwrap_or(now));
         if self.held_since.is_some_and(|since| now >= since + HELD_MAX) {
@@ -299,7 +300,7 @@ impl Tenure {
         }
     }
 
-    /// Offers whose node does not answer are told again until their deadline.
+    /// Resends unanswered offers until their deadline.
     fn tell_again(&mut self, wall: Timestamp, turn: &mut Turn<'_>) {
         let mut over = Vec::new();
         for (command, again_at) in self.offers.values_mut() {
@@ -317,21 +318,21 @@ impl Tenure {
         }
     }
 
-    /// What can be done now: nothing overtakes the outcome it stands on, but reservations and offers stand on none. In a service offers wait
-    /// for a log that is far behind; here they never do.
+    /// The next output that may run. No output overtakes the outcome that it depends on; reservations and offers depend on none.
+    /// In the service, offers wait for a log that lags far behind; here they never do.
     fn next_output(&mut self) -> Option<Output> {
         let free = matches!(self.outputs.front(), Some(Output::Reserve(_) | Output::Offer(_)));
         if free || self.lane.durable(self.waits_for) { self.outputs.pop_front() } else { None }
     }
 }
 
-/// Of the contacts log, and of each cell's agents log, from their beginnings.
+/// Readers of the contacts log and of each cell's agents log, from the beginning.
 fn readers() -> (Reader, BTreeMap<Cell, Reader>) {
     let agents = CELLS.into_iter().map(|cell| (cell, Reader::new(LogName::Agents, cell)));
     (Reader::new(LogName::Contacts, CELL), agents.collect())
 }
 
-/// Tells a media node something, wherever it is.
+/// Sends a command to a media node by its id.
 fn tell(epoch: Epoch, node_id: &NodeId, routed: Routed, turn: &mut Turn<'_>) {
     if let Some(at) = turn.sight.nodes.iter().position(|it| it == node_id) {
         turn.send(Address::Node(at as u32), Message::Routed { epoch, routed: Box::new(routed) });

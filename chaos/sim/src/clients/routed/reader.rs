@@ -6,14 +6,14 @@ use trunkline_runtime::event_log::{FenceState, Verdict};
 use crate::event_log::EventLog;
 use crate::message::StoredRecord;
 
-/// How far a partition was read.
+/// A read position in one partition.
 #[derive(Debug)]
 pub(crate) struct Reader {
     log: LogName,
     cell: Cell,
     fence: FenceState,
     next: usize,
-    /// A bug: it takes what a superseded owner wrote into account.
+    /// Planted bug: the reader accepts the records of a superseded owner.
     pub(crate) heeds_void: bool,
 }
 
@@ -22,7 +22,7 @@ impl Reader {
         Self { log, cell, fence: FenceState::new(), next: 0, heeds_void: false }
     }
 
-    /// The next record that counts, if one is there up to `through`.
+    /// The next non-void record up to `through`, if any.
     pub(crate) fn next<'a>(
         &mut self,
         logs: &'a EventLog,

@@ -61,7 +61,7 @@ fn left_open(node_id: &NodeId, opened_at: Position, turn: &Turn<'_>) -> LiveCont
     live
 }
 
-/// What a contact goes on with whose caller was promised a callback.
+/// The state with which a contact with a pending callback resumes.
 fn resumed(
     node_id: &NodeId,
     contact_id: &ContactId,
@@ -86,7 +86,7 @@ fn resumed(
 }
 
 impl Call {
-    /// Goes on with a contact behind its last fact.
+    /// Resumes a contact after its last fact.
     fn resumed(resumed: ResumedCallback, fact_count: u64, now: Timestamp) -> Self {
         let mut call = Self::new(resumed.promise.number.clone(), fact_count);
         call.handle(now, Input::Resumed(Box::new(resumed)));
