@@ -6,7 +6,7 @@ use trunkline_model::facts::{
 };
 use trunkline_model::vocabulary::{Cell, LogName, Position};
 
-/// All records that count, of each log by cell and position.
+/// All non-void records of each log, by cell and position.
 #[derive(Debug, Clone, Default)]
 pub struct History {
     /// A record of the directory log.
@@ -25,7 +25,7 @@ pub struct History {
     pub audit: Vec<(Cell, Delivered<AuditFact>)>,
 }
 
-/// Where a record stands.
+/// The location of a record.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub struct RecordLocation {
     /// The log.
@@ -36,7 +36,7 @@ pub struct RecordLocation {
     pub position: Position,
 }
 
-/// A fact where it stands.
+/// A fact with its location.
 #[derive(Debug)]
 pub struct LocatedFact<'a, F> {
     /// Where.

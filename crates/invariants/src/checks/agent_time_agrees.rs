@@ -197,9 +197,9 @@ impl AgentTime {
     }
 }
 
-/// The facts of each agent about each contact, after the sign-in of their session.
+/// The facts of each agent about each contact, preceded by the sign-in of their session.
 ///
-/// Left out is work that is not within one session. Only an import writes such work, when an earlier import has the session.
+/// Work that is not within one session is left out. Only an import writes such work, when an earlier import has the session.
 fn facts_by_agent(history: &History) -> BTreeMap<Key, Vec<&Recorded<AgentFact>>> {
     let mut sessions: BTreeMap<&AgentId, &Recorded<AgentFact>> = BTreeMap::new();
     let mut offered_in: BTreeMap<&OfferId, &EventId> = BTreeMap::new();

@@ -101,7 +101,8 @@ fn measure(
     Ok((known.chunks(2).map(within).sum(), from, to))
 }
 
-/// How long after the beginning of the work the part begins that the item prices, as its id says; `None` for all of the work.
+/// The offset from the beginning of the work to the part that the item prices, taken from its id; `None` if it prices all of the
+/// work.
 fn offset(item: &Item) -> Option<Millis> {
     let (kind, _) = item.item_id.as_str().strip_prefix("itm_")?.split_once('-')?;
     kind.get(1..)?.parse().ok().map(Millis)
@@ -112,7 +113,7 @@ fn increments(terms: &Terms, item: &Item) -> Option<String> {
         return Some(format!("no contract {} version {}", item.contract_id, item.contract_version));
     };
     let mut expected = billed(item.measured_ms, contract.first_increment_ms, contract.increment_ms);
-    // Time is rounded once for all parts of the work: what that adds is with the last one.
+    // Time is rounded once for all parts of the work, and the last part gets the difference.
     let added = item.billed_ms - item.measured_ms;
     let most = contract.first_increment_ms + contract.increment_ms;
     if offset(item).is_some() && Millis::ZERO <= added && added < most {

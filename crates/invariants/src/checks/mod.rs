@@ -37,7 +37,7 @@ pub struct Invariant {
 pub struct Violation {
     /// The name of the invariant.
     pub invariant: &'static str,
-    /// The record that breaks it; `None` when it is the whole that does not fit.
+    /// The record that breaks it; `None` if no single record does.
     pub place: Option<RecordLocation>,
     /// Its subject, as the text of an id.
     pub subject: String,

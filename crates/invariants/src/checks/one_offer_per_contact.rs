@@ -20,7 +20,7 @@ pub const INVARIANT: Invariant = Invariant {
     check,
 };
 
-/// An `OfferMade` that does not belong to the round that lives, or a `ReservationAccepted` while another one is accepted.
+/// Finds an `OfferMade` that does not belong to the live round, or a `ReservationAccepted` while another one is accepted.
 pub fn check(history: &History) -> Vec<Violation> {
     let mut found = offers(history);
     found.extend(accepted(history));
@@ -31,9 +31,9 @@ pub fn check(history: &History) -> Vec<Violation> {
 #[derive(Default)]
 struct Round<'a> {
     number: u32,
-    /// With whether others may ring beside it.
+    /// Each live offer's agent, and whether other phones may ring too.
     live: BTreeMap<&'a OfferId, (&'a AgentId, bool)>,
-    /// At how many phones it may ring by any plan it had: a turn may have been planned by the one before.
+    /// The most phones that any of the contact's plans allowed: a turn may have been planned under the previous plan.
     most: u32,
 }
 

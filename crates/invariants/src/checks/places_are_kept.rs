@@ -18,14 +18,14 @@ pub const INVARIANT: Invariant = Invariant {
     check,
 };
 
-/// A visit that counts from another time than the first, or a promised callback that found no room.
+/// Finds a visit whose wait counts from a different time than the first, or a promised callback that found no room.
 pub fn check(history: &History) -> Vec<Violation> {
     let mut found = moved(history);
     found.extend(taken(history));
     found
 }
 
-/// As media asks for it, or as routing queues it.
+/// Checks both media's queue requests and routing's enqueues.
 fn moved(history: &History) -> Vec<Violation> {
     let mut first: BTreeMap<&ContactId, Timestamp> = BTreeMap::new();
     let mut found = Vec::new();

@@ -32,7 +32,7 @@ struct OpenCallback<'a> {
     on_line: bool,
 }
 
-/// A call too many, and an end that is neither the caller's nor what was promised.
+/// Finds a call too many, and an end that neither the caller caused nor the promise allows.
 pub fn check(history: &History) -> Vec<Violation> {
     let retired = retired(history);
     let mut open: BTreeMap<&ContactId, OpenCallback> = BTreeMap::new();
@@ -84,7 +84,7 @@ pub fn check(history: &History) -> Vec<Violation> {
 }
 
 impl<'a> OpenCallback<'a> {
-    /// Takes a fact of its contact into account; says how it breaks the promise.
+    /// Applies a fact of its contact; returns how the fact breaks the promise, if it does.
     fn broken_by(&mut self, seen: &LocatedFact<'a, ContactFact>, retired: &BTreeSet<&str>) -> Option<String> {
         match seen.fact {
             ContactFact::CallbackBegun { .. } if self.missed_count >= self.terms.attempts_max => {
@@ -100,7 +100,7 @@ impl<'a> OpenCallback<'a> {
             ContactFact::ContactQueueRequested { queue_id, .. } => self.queue_id = queue_id,
             // The company does not want it any more, or the caller was served otherwise.
             ContactFact::ContactEnded { cause: ContactEndCause::CalledOff, .. } => {}
-            // The same, as it was recorded before.
+            // The same, as earlier versions recorded it.
             ContactFact::ContactEnded { cause: ContactEndCause::Abandoned, by: Party::Caller, .. } => {}
             ContactFact::ContactEnded { cause, .. } if !self.allows(*cause, seen.meta.occurred_at) => {
                 // No agent could serve it once its queue is gone.
@@ -113,7 +113,7 @@ impl<'a> OpenCallback<'a> {
         None
     }
 
-    /// Whether the contact may end so at this time.
+    /// Whether the contact may end with this cause at this time.
     fn allows(&self, cause: ContactEndCause, at: Timestamp) -> bool {
         let Self { since, terms, time_zone, .. } = self;
         match cause {

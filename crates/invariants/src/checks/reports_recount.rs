@@ -54,7 +54,7 @@ pub fn check(history: &History) -> Vec<Violation> {
     found
 }
 
-/// How a contact's wait in a queue stands.
+/// The state of a contact's wait in a queue.
 #[derive(Clone, Copy)]
 enum Wait {
     Waiting,
@@ -73,7 +73,7 @@ struct Contact<'a> {
     waits_in: Option<Queue<'a>>,
     /// It is in a queue, as an offered contact or not.
     queued: bool,
-    /// Its caller holds no line.
+    /// Its caller is not on the line.
     dialled: bool,
 }
 

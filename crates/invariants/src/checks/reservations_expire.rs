@@ -23,7 +23,7 @@ pub const INVARIANT: Invariant = Invariant {
 pub fn check(history: &History) -> Vec<Violation> {
     // By cell: a deadline counts in the time of its own partition.
     let mut deadlines: BTreeMap<(Cell, &OfferId), Timestamp> = BTreeMap::new();
-    // When an offer that is not accepted ends whatever becomes of its node.
+    // The deadline of an unaccepted offer, whatever happens to its node.
     let mut offered: BTreeMap<(Cell, &OfferId), Timestamp> = BTreeMap::new();
     let mut found = Vec::new();
     for seen in history.agent_facts() {

@@ -148,7 +148,7 @@ fn take<'a>(
             };
             waiting.insert((cell, contact_id), entry);
         }
-        // What it needs, and before whom it comes, is another from now on: a turn under way may have been planned before.
+        // Its requirements and rank change from now on; a pending turn may have been planned before the change.
         RoutingFact::StepBegan { contact_id, step, priority, required_skills, .. } => {
             if let Some(it) = waiting.get_mut(&(cell, contact_id)) {
                 it.rank.1 = *priority;
@@ -273,7 +273,7 @@ impl Reasons<'_> {
     }
 }
 
-/// The longest time any definition of a queue spares an agent a contact it missed.
+/// The longest re-offer delay in any definition of each queue.
 fn reoffer_spans(history: &History) -> BTreeMap<&QueueId, Millis> {
     let mut spans = BTreeMap::new();
     for seen in history.directory_facts() {

@@ -17,8 +17,8 @@ pub const INVARIANT: Invariant = Invariant {
     check,
 };
 
-/// A visit out of turn, an end without a visit, a contact that ended while it waited for another cause than the loss
-/// of its node.
+/// Finds a visit out of sequence, an end without a visit, or a contact that ended while it waited, for a cause other than the
+/// loss of its node.
 pub fn check(history: &History) -> Vec<Violation> {
     // The number of the last visit, and whether it is open.
     let mut visits: BTreeMap<&ContactId, (u32, bool)> = BTreeMap::new();

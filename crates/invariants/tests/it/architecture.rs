@@ -12,12 +12,12 @@ fn page() -> String {
     fs::read_to_string(root().join("docs/ARCHITECTURE.md")).unwrap()
 }
 
-/// What stands between backticks.
+/// The text between backticks.
 fn quoted(page: &str) -> Vec<&str> {
     page.lines().flat_map(|line| line.split('`').skip(1).step_by(2)).collect()
 }
 
-/// A path from the root, as `crates/…`; names of logs, lanes and files beside a named one are none.
+/// Whether the text is a path from the root, such as `crates/…`. Names of logs and lanes, and relative file names, are not.
 fn path(text: &str) -> bool {
     let folders = ["chaos/", "crates/", "deploy/", "docs/", "loadtest/", "proto/", "services/"];
     folders.iter().any(|folder| text.starts_with(folder)) && !text.contains(['<', '*', ' '])

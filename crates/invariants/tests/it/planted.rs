@@ -113,7 +113,7 @@ fn a_second_phone_that_rings_while_somebody_waits_for_a_first_is_found() {
     for (came_at, names) in [(111_000, &["served_in_order"][..]), (119_000, &[])] {
         check(names, |pen| {
             rings_at_two(pen);
-            // Behind contact 4, and nobody rings for it.
+            // It is behind contact 4, and no phone rings for it.
             pen.arrive(came_at, 5);
             pen.routing(120_000, vec![offer_made_to_many(4, 9, 2, 1)]);
         });
@@ -171,7 +171,7 @@ fn a_place_that_is_lost_is_found() {
             pen.contacts(110_000, vec![queue_requested(4, 2, since)]);
         });
     }
-    // Who was promised its place, and did not find it.
+    // A callback that was promised its place and did not get it.
     check(&["places_are_kept"], |pen| {
         let left = flowed_out(4, 1, FlowOutReason::CallbackPromised);
         pen.contacts(110_000, vec![left, callback_promised(4)]);
@@ -180,7 +180,7 @@ fn a_place_that_is_lost_is_found() {
     });
 }
 
-/// Contact 4 is promised to be called twice, at most, within a minute; then this happens.
+/// Contact 4 is promised at most two callback attempts within a minute; the facts in `then` follow.
 #[track_caller]
 fn check_promise(names: &[&str], then: &[(i64, ContactFact)]) {
     check(names, |pen| {
@@ -197,7 +197,7 @@ fn a_promise_that_is_forgotten_or_overdone_is_found() {
     let ends = |at, cause| [(at, ended(4, cause))];
     let (not_reached, broken) = (ContactEndCause::NotReached, &["promises_are_kept"][..]);
     check_promise(&[], &[&busy(120_000, 1)[..], &busy(130_000, 2), &ends(135_000, not_reached)].concat());
-    // Nobody was to be had in time.
+    // The customer was not reached in time.
     check_promise(&[], &ends(170_000, not_reached));
     for (then, what) in [
         (ends(120_000, not_reached).to_vec(), "given up at once"),
@@ -208,7 +208,7 @@ fn a_promise_that_is_forgotten_or_overdone_is_found() {
         println!("{what}");
         check_promise(broken, &then);
     }
-    // Who has talked to somebody is called no more.
+    // A customer who has talked to an agent is not called again.
     let talks = [(120_000, callback_begun(4, 1)), (121_000, outside_connected(4))];
     check_promise(&[], &talks);
     check_promise(broken, &[&talks[..], &busy(130_000, 2)].concat());
@@ -305,7 +305,7 @@ fn a_record_of_a_superseded_owner_is_found() {
 #[test]
 fn time_that_is_booked_for_no_session_is_found() {
     check(&["work_seconds_add_up"], |pen| {
-        // The clock goes back: the sheet books nothing for it, the session by its ends is shorter.
+        // The clock goes back: the timesheet books nothing for that, and the session measured by its end points is shorter.
         pen.agents(50_000, vec![signed_out(&agent(1))]);
     });
 }

@@ -1,5 +1,5 @@
-//! Who is paid for what when agents consult others, bring three together and hand callers on. Media's contact and
-//! agent-state's machine play each variant; timesheets, reports and billing fold the facts.
+//! Time accounting when agents consult, conference and transfer. Media's contact and agent-state's machine play each variant;
+//! timesheets, reports and billing fold the facts.
 //!
 //! Time belongs to participants: each agent has the time that it spent, and the caller pays for no second twice.
 
@@ -73,7 +73,7 @@ impl Centre {
         centre
     }
 
-    /// What happens at this second, and all that follows from it.
+    /// Gives the contact an input at this second, and carries out all its consequences.
     fn tell(&mut self, secs: i64, input: Input) {
         let now = Timestamp(secs * 1_000);
         self.world.now = now.0;

@@ -46,7 +46,7 @@ fn roster() -> Roster {
     }
 }
 
-/// What Ben serves: whatever it is, a call comes on top of it, and up to three of the rest go on at once.
+/// Ben's channels: a call may interrupt anything, and up to three other contacts run at once.
 fn many() -> Channels {
     let rule = |channel| {
         let others = Channel::ALL.into_iter().filter(|it| *it != channel && channel != Channel::Voice);
@@ -56,7 +56,7 @@ fn many() -> Channels {
     Channels::new(Channel::ALL.map(rule)).unwrap()
 }
 
-/// A machine and how far its log is.
+/// A state machine and its log index.
 pub struct World {
     pub machine: Machine,
     index: u64,
@@ -96,7 +96,7 @@ impl World {
             traceparent: String::new(),
             action,
         };
-        // A rejection is one of the histories too.
+        // Rejections are valid parts of a history.
         let _ = self.machine.apply(self.index, 1, command);
     }
 
@@ -107,7 +107,7 @@ impl World {
         let reason = if which.is_multiple_of(2) { "lunch" } else { "coffee" }.to_owned();
         let live = self.machine.state().agents.get(&agent_id);
         let held: Vec<_> = live.into_iter().flat_map(|it| it.held()).cloned().collect();
-        // Now and then one more is wished for beside what there is.
+        // Occasionally requests another reservation beside the existing ones.
         let more = held.is_empty() || which.is_multiple_of(3);
         let held = held.get(which as usize % held.len().max(1)).cloned().filter(|_| !more);
         match (what, held) {
@@ -189,7 +189,7 @@ impl World {
     }
 }
 
-/// Time belongs to whoever had the contact, not to the contact: who passes it on after a minute has a minute of it.
+/// Time belongs to the agent, not to the contact: an agent who transfers it after a minute is booked one minute.
 #[test]
 fn a_contact_that_is_passed_on_gives_each_agent_the_time_it_had_it() {
     let (mut world, node_id) = (World::new(), NodeId::parse("nod_m").unwrap());

@@ -59,7 +59,7 @@ impl HistoryBuilder {
         (CELL, Delivered { position, lane: format!("{}/0", F::LOG), outcome })
     }
 
-    /// A fact that was written, and is in no log.
+    /// Simulates a fact that was written but reached no log.
     pub fn lose<F: LogFact>(&mut self, at: i64, fact: F) {
         let _ = self.facts.write(at, fact);
     }
@@ -177,7 +177,7 @@ pub fn flowed_out(n: u32, visit: u32, reason: FlowOutReason) -> ContactFact {
 pub fn ended(n: u32, cause: ContactEndCause) -> ContactFact {
     call(n, 0, 0).ended(cause)
 }
-/// To be called twice, at most, within a minute.
+/// A callback with at most two attempts within a minute.
 pub fn callback_promised(n: u32) -> ContactFact {
     ContactFact::CallbackPromised {
         contact_id: contact(n),
@@ -246,7 +246,7 @@ pub fn offer_made_to_many(c: u32, o: u32, a: u32, its_round: u32) -> RoutingFact
     }
     fact
 }
-/// The contact may ring at so many from now on.
+/// A new plan that changes how many phones may ring for the contact.
 pub fn replanned(c: u32, ring: Ring) -> RoutingFact {
     planned(c, QueuePlan { ring, ..QueuePlan::default() })
 }
