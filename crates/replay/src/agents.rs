@@ -1,4 +1,4 @@
-//! The agents of a log: what each can serve, and when it was there.
+//! The agents of a log: what each can serve, and when it was present.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -7,7 +7,7 @@ use trunkline_model::vocabulary::{Millis, Timestamp};
 use crate::content::{LogContent, LoggedCall, without};
 use crate::day::{Agent, Shift};
 
-/// An agent who leaves a caller waiting for longer than this is not there.
+/// An agent who leaves a caller waiting for longer than this counts as absent.
 const AWAY_AFTER: Millis = Millis::from_secs(30);
 
 /// All of them.
@@ -17,7 +17,7 @@ pub(crate) struct Agents<'a> {
     /// By name.
     pub places: BTreeMap<&'a str, usize>,
     pub turnaround: Millis,
-    /// When they were there, all of them together, also while they missed calls.
+    /// The presence periods of all agents, including times in which they missed calls.
     pub present: Vec<Shift>,
     pub inferred_count: usize,
     pub missed_count: usize,
@@ -75,8 +75,8 @@ fn served(calls: &[LoggedCall]) -> (BTreeMap<&str, Served<'_>>, Waiting<'_>) {
 }
 
 impl Served<'_> {
-    /// From the first to the last conversation of each date, but for gaps in which a caller waited unanswered. Adds to `gaps` how
-    /// long it took to the next conversation where a caller waited when one was over.
+    /// Infers shifts from the first to the last conversation of each date, except for gaps in which a caller waited unanswered.
+    /// When a conversation ended while a caller waited, adds the time until the next conversation to `gaps`.
     fn shifts(&self, waiting: &Waiting<'_>, gaps: &mut Vec<Millis>) -> Vec<Shift> {
         let mut shifts = Vec::new();
         for (date, talks) in &self.talks {

@@ -4,9 +4,9 @@
 //! outcome, ser_start, ser_exit, ser_time, server`, by the names of its columns in any order, or in this order without names.
 //! Times are wall-clock times of the day in `date` (YYMMDD); they are taken as they stand and never converted.
 //!
-//! It tells which calls were offered (answered, or gave up in the queue), when they came to the queue, their kind and
-//! priority, how long was talked, and the patience of those who gave up. A call of priority 2 is queued as if it had come
-//! 90 s earlier, which was the discipline there. When agents were there is inferred, see [`crate::log`].
+//! The log shows which calls were offered (answered, or abandoned in the queue), when they entered the queue, their kind and
+//! priority, their talk time, and the patience of abandoning callers. A call of priority 2 is queued as if it had arrived 90 s
+//! earlier, which was the bank's queue discipline. Agents' presence is inferred, see [`crate::log`].
 
 use trunkline_model::vocabulary::{Millis, Timestamp};
 
@@ -17,13 +17,13 @@ use crate::table::notation::Notation;
 use crate::table::rows::{self, Field};
 use crate::table::values::{RowError, clock, seconds, whole};
 
-/// How much earlier than they came calls of priority 2 are queued.
+/// The head start of calls of priority 2.
 pub const HEAD_START: Millis = Millis::from_secs(90);
 const OUTCOMES: [&str; 3] = ["AGENT", "HANG", "PHANTOM"];
 /// The agent field of an answered call that reached no agent.
 const NO_SERVER: &str = "NO_SERVER";
 
-/// Where in a row what is needed stands.
+/// The positions of the required columns.
 #[derive(Debug, Clone)]
 pub(crate) struct Columns {
     priority: usize,
@@ -36,12 +36,12 @@ pub(crate) struct Columns {
     ser_start: usize,
     ser_time: usize,
     server: usize,
-    /// How many there are.
+    /// The number of columns.
     width: usize,
 }
 
 impl Columns {
-    /// By a row of names; `None` when it is something else.
+    /// Finds the columns in a header row; `None` if the row is not a header.
     pub(crate) fn named(row: &[Field<'_>]) -> Option<Result<Self, String>> {
         let names: [&[&str]; 10] = [
             &["priority"],
@@ -59,7 +59,7 @@ impl Columns {
         Some(rows::columns(row, names)?.map(|places| Self::at(places, width)))
     }
 
-    /// By a row of a table that has lost its names.
+    /// Infers the columns from a data row of a table without a header.
     pub(crate) fn unnamed(row: &[Field<'_>]) -> Option<Self> {
         let told = row.len() >= 17 && OUTCOMES.contains(&row[12].as_ref()) && row[9].contains(':');
         told.then(|| Self::at([3, 4, 5, 7, 9, 11, 12, 13, 15, 16], 17))
@@ -70,7 +70,7 @@ impl Columns {
         Self { priority, kind, date, vru_exit, q_start, q_time, outcome, ser_start, ser_time, server, width }
     }
 
-    /// The call of a row; `None` of one that was not offered.
+    /// The call of a row; `None` if it was not offered.
     pub(crate) fn read(&self, row: &[Field<'_>], notation: Notation) -> Result<Option<LoggedCall>, RowError> {
         let mut row: Vec<&str> = row.iter().map(AsRef::as_ref).collect();
         // In two lines of a later month priority and kind are in one field.
@@ -84,7 +84,7 @@ impl Columns {
             return Err(RowError::Unread(format!("expected {} fields, found {}", self.width, row.len())));
         }
         let queued_at = clock("q_start", row[self.q_start])?;
-        // What never happened has the first instant of the day.
+        // An event that never happened has the time 0:00:00.
         let queued = queued_at != Millis::ZERO;
         let outcome = match row[self.outcome].to_ascii_uppercase().as_str() {
             "AGENT" => Outcome::Answered,
@@ -159,7 +159,7 @@ mod tests {
 
     const HEAD: &str = "vru+line\tcall_id\tcustomer_id\tpriority\ttype\tdate\tvru_entry\tvru_exit\tvru_time\tq_start\tq_exit\tq_time\toutcome\tser_start\tser_exit\tser_time\tserver\n";
 
-    /// Priority, kind, when it was queued and for how long, what came of it, when and how long it talked, and the agent.
+    /// Priority, kind, queue time and wait, outcome, talk start and duration, and the agent.
     type Row<'a> = (&'a str, &'a str, &'a str, u32, &'a str, &'a str, u32, &'a str);
 
     fn text(rows: &[Row<'_>]) -> String {

@@ -17,7 +17,7 @@ const WHOLE: i64 = 1_000_000;
 pub struct Calibration {
     /// Calls that had to wait and got an estimate.
     pub told: usize,
-    /// The part of them that waited no longer than p50, p80 and p95.
+    /// The fraction of them that waited no longer than p50, p80 and p95.
     pub within: [f64; 3],
 }
 

@@ -1,4 +1,4 @@
-//! One routing partition and what is around it: agent-state that grants what is free, a media node that connects at once.
+//! One routing partition with stubs around it: an agent-state that grants every request, and a media node that connects at once.
 
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
@@ -54,8 +54,7 @@ fn id<T>(make: impl Fn(&str) -> Result<T, IdError>, name: &str) -> T {
     make(name).expect("1 to 60 small letters, digits and dashes are an id")
 }
 
-/// An id of a thing by its place. Names would do where they are ids, and two names that differ in what no id may hold would
-/// be one.
+/// An id made from an index. Names cannot serve as ids: two names that differ only in characters invalid in an id would collide.
 fn numbered<T>(make: impl Fn(&str) -> Result<T, IdError>, place: usize) -> T {
     id(make, &format!("{place:09}"))
 }
@@ -84,7 +83,7 @@ fn outcome<F: LogFact>(at: Timestamp, position: u64, facts: Vec<F>) -> Outcome<F
 }
 
 impl Cell {
-    /// With the queues and agents of a day. No agent is there yet.
+    /// Creates the partition with the queues and agents of a day. No agent is signed in yet.
     pub(crate) fn new(day: &Day, now: Timestamp) -> Self {
         let named = day.queues.iter().map(|it| &it.skills).chain(day.agents.iter().map(|it| &it.skills));
         let named: BTreeSet<&String> = named.flatten().collect();
@@ -153,7 +152,7 @@ impl Cell {
         })
     }
 
-    /// When routing wants to be woken, if nothing happens before.
+    /// The router's next timeout.
     pub(crate) fn next_timeout(&self) -> Option<Timestamp> {
         self.router.next_timeout()
     }
@@ -214,19 +213,19 @@ impl Cell {
         self.tell_contacts(vec![fact], heard);
     }
 
-    /// How long a call that waits is expected to.
+    /// The expected wait of a queued call.
     pub(crate) fn expected(&self, call: usize) -> Option<ExpectedWait> {
         self.router.expected_wait(&contact_id(call))
     }
 
-    /// A caller gives up, or its queue sends it elsewhere: for routing it is gone.
+    /// A caller abandons, or its queue sends it elsewhere; either way it leaves routing.
     pub(crate) fn gives_up(&mut self, at: Timestamp, call: usize, heard: &mut Vec<AnsweredCall>) {
         self.now = at;
         let ended = self.ended(call, ContactEndCause::Abandoned);
         self.tell_contacts(vec![ended], heard);
     }
 
-    /// A conversation ends. Its agent is free, or after its wrap-up; then the agent is given.
+    /// Ends a conversation. Its agent is free at once or after wrap-up; in the second case the agent is returned.
     pub(crate) fn hangs(
         &mut self,
         at: Timestamp,
@@ -311,7 +310,7 @@ impl Cell {
         Input::Contacts { position, outcome: outcome(self.now, position.0, facts) }
     }
 
-    /// Gives routing an input, and does at once whatever comes of it.
+    /// Gives routing an input, and carries out all its outputs at once.
     fn give(&mut self, input: Input, heard: &mut Vec<AnsweredCall>) {
         let mut inputs = VecDeque::from([input]);
         while let Some(input) = inputs.pop_front() {
@@ -330,7 +329,7 @@ impl Cell {
         }
     }
 
-    /// Agent-state grants all: an agent that routing asks for is free.
+    /// Grants every request: routing only requests free agents.
     fn grant(&mut self, wishes: Vec<ReservationRequest>) -> Vec<Input> {
         let mut answers = Vec::new();
         let mut reserved = Vec::new();

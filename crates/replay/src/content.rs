@@ -12,7 +12,7 @@ use crate::table::fault::Place;
 pub(crate) enum Outcome {
     Answered,
     GaveUp,
-    /// The queue's rules or a key of the caller's telephone led it elsewhere.
+    /// The queue's rules or a DTMF digit sent it elsewhere.
     FlowedOut,
 }
 
@@ -21,7 +21,7 @@ pub(crate) enum Outcome {
 pub(crate) struct LoggedCall {
     /// The call's id, which its other visits share; empty when the log has none.
     pub call: String,
-    /// A line about the visit.
+    /// The location of one of the visit's lines.
     pub place: Place,
     pub kind: String,
     /// As YYMMDD.
@@ -38,21 +38,21 @@ pub(crate) struct LoggedCall {
 #[derive(Debug, Clone)]
 pub(crate) struct Talk {
     pub from: Timestamp,
-    /// `None` where the log does not tell its end.
+    /// `None` if the log does not record its end.
     pub length: Option<Millis>,
     pub server: String,
-    /// How long the telephone rang before; nothing where the log does not tell.
+    /// The ring time before the answer; zero if the log does not record it.
     pub rang: Millis,
 }
 
-/// When one agent was there, as far as a log tells.
+/// One agent's presence, as far as the log records it.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub(crate) struct Presence {
     /// From adding to removing, or from sign-in to sign-out; `None` when the log has neither.
     pub there: Option<Vec<Shift>>,
     /// Pauses.
     pub paused: Vec<Shift>,
-    /// From a missed call to the next sign of life. That it was away then is assumed.
+    /// From each missed call to the agent's next activity. The agent is assumed to be away then.
     pub missed: Vec<Shift>,
 }
 
@@ -62,20 +62,20 @@ pub(crate) struct LogContent {
     pub calls: Vec<LoggedCall>,
     /// Calls that came to no queue.
     pub not_offered: usize,
-    /// Visits of which the log has no end or no beginning, so that it does not tell how long they took.
+    /// Visits whose beginning or end is not in the log, so that their duration is unknown.
     pub cut_off: usize,
     /// The lines of those visits.
     pub cut_off_lines: Vec<Place>,
     pub presence: BTreeMap<String, Presence>,
-    /// What agents served by the log's own word, beside what they were seen to serve.
+    /// The queues that the log explicitly assigns to each agent, in addition to those that it was seen to serve.
     pub serves: BTreeMap<String, BTreeSet<String>>,
-    /// The names of telephones that are taken for members, with the members' names.
+    /// Phone names that were matched to queue members, with the members' names.
     pub joined: Vec<(String, String)>,
-    /// Whether the times are instants, and not those of a clock.
+    /// Whether the times are absolute instants rather than local times.
     pub instants: bool,
 }
 
-/// What is left of some times when others are taken out; those to be taken out may overlap.
+/// Subtracts the periods `taken`, which may overlap, from `shifts`.
 pub(crate) fn without(shifts: &[Shift], taken: &[Shift]) -> Vec<Shift> {
     let mut taken = taken.to_vec();
     taken.sort_unstable_by_key(|it| it.from);

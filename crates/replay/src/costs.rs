@@ -1,7 +1,7 @@
-//! Costs in a table, as people save it: a carrier's bill, postage, licences.
+//! Reads a table of costs, such as a carrier's bill, postage or licences.
 //!
-//! The table needs the names of its columns, in any order and above any others: the day and the amount. Currency, price, reference,
-//! description and rate may stand beside. Every row must be read: money that is skipped would be lost.
+//! The table needs a header above its rows, with the day and the amount in any order. Currency, price, reference, description
+//! and rate are optional. Every row must be readable, because a skipped row would lose money.
 
 use jiff::civil::Date;
 
@@ -12,7 +12,7 @@ use crate::table::rows::{Field, Rows, SEPARATORS, column};
 use crate::table::text::Text;
 use crate::table::values::RowError;
 
-/// The names of columns are among so many lines at the beginning of a file.
+/// The header is within this many lines of the beginning of a file.
 const TITLES_MAX: usize = 100;
 
 const DATE: &[&str] = &["date", "day", "invoice_date", "datum", "rechnungsdatum"];
@@ -25,7 +25,7 @@ const DESCRIPTION: &[&str] = &["description", "what", "text", "item", "beschreib
 const RATE: &[&str] = &["rate", "exchange_rate", "fx_rate", "kurs"];
 const RATE_DATE: &[&str] = &["rate_date", "fx_date", "kursdatum"];
 
-/// A cost of a table. What its row does not say is empty.
+/// One row of a cost table. Missing values are empty.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub struct Cost {
     /// The row's line in the file.
@@ -36,13 +36,13 @@ pub struct Cost {
     pub micros: i64,
     /// Three capital letters.
     pub currency: String,
-    /// The price that passes it on.
+    /// The contract price under which the cost is passed on.
     pub price: String,
     /// Its unique reference.
     pub reference: String,
     /// What it was for.
     pub description: String,
-    /// What one unit of the currency was worth, in billionths.
+    /// The exchange rate of one unit of the currency, in billionths.
     pub rate_billionths: Option<i64>,
     /// On which day.
     pub rate_date: Option<Date>,
@@ -51,7 +51,7 @@ pub struct Cost {
 /// Reads the costs of a file.
 ///
 /// # Errors
-/// When the columns are not named, or a row cannot be read or has two meanings.
+/// When there is no header, or a row is unreadable or ambiguous.
 pub fn read(file: &Text, notation: Notation) -> Result<Vec<Cost>, Fault> {
     let fault = |line, reason| Fault { file: file.name.clone(), line, reason };
     let Some((columns, rows)) = find(file)? else {
@@ -74,7 +74,7 @@ pub fn read(file: &Text, notation: Notation) -> Result<Vec<Cost>, Fault> {
     Ok(costs)
 }
 
-/// Where in a row what stands.
+/// The positions of the columns.
 struct Columns {
     date: usize,
     amount: usize,
@@ -149,7 +149,7 @@ impl Columns {
     }
 }
 
-/// A date, also with a time behind it.
+/// Parses a date, optionally followed by a time.
 fn day(what: &str, text: &str, notation: Notation) -> Result<Date, RowError> {
     match moment(what, text, notation) {
         Ok(Moment::Local(local, _)) => Ok(local.date()),
@@ -159,7 +159,7 @@ fn day(what: &str, text: &str, notation: Notation) -> Result<Date, RowError> {
     }
 }
 
-/// An amount and the currency that stands with it: `12,50 €`, `USD 12.50`.
+/// Splits an amount from its currency: `12,50 €`, `USD 12.50`.
 fn money(text: &str) -> (&str, String) {
     let outer = |it: char| it.is_alphabetic() || it.is_whitespace() || "€$£".contains(it);
     let amount = text.trim_matches(outer);
@@ -172,16 +172,16 @@ fn money(text: &str) -> (&str, String) {
     (amount, currency)
 }
 
-/// What the marks in a number can be.
+/// The separators allowed in a number.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Marks {
-    /// Between thousands, or before a fraction; with the decimal mark, if it is known.
+    /// Thousands separators and a decimal mark; holds the decimal mark if it is known.
     Any(Option<DecimalMark>),
-    /// Before a fraction alone: a rate has no thousands.
+    /// Only a decimal mark: a rate has no thousands separators.
     Point,
 }
 
-/// A number with at most so many places, as a whole number of the last one: `1.234,50`, `1,234.50`, `1 234.5`, `-12`.
+/// Parses a number with at most `places` decimals as a scaled integer: `1.234,50`, `1,234.50`, `1 234.5`, `-12`.
 fn decimal(what: &str, text: &str, places: usize, marks: Marks) -> Result<i64, RowError> {
     let unread = || RowError::Unread(format!("{what}: expected a number such as 1234.50, found `{text}`"));
     let bare: String = text.chars().filter(|it| !it.is_whitespace() && *it != '\'' && *it != '’').collect();
@@ -220,7 +220,7 @@ fn decimal(what: &str, text: &str, places: usize, marks: Marks) -> Result<i64, R
     Ok(sign * number)
 }
 
-/// Whether a mark parts a number into thousands.
+/// Whether `mark` groups the number into thousands.
 fn groups(number: &str, mark: char) -> bool {
     let mut groups = number.split(mark);
     groups.next().is_some_and(|first| (1..=3).contains(&first.len())) && groups.all(|it| it.len() == 3)

@@ -1,4 +1,4 @@
-//! A day, and what becomes of its calls.
+//! A day of calls, and their outcomes.
 
 use std::cmp::Reverse;
 use std::collections::BinaryHeap;
@@ -17,12 +17,12 @@ pub struct Queue {
     pub skills: Vec<String>,
 }
 
-/// A time an agent is there, from its beginning to its end without it.
+/// A period in which an agent is present; the end is exclusive.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Shift {
     /// When it becomes ready.
     pub from: Timestamp,
-    /// When it takes no more contacts; what it has it finishes.
+    /// When it stops taking contacts; it finishes the current one.
     pub until: Timestamp,
 }
 
@@ -33,7 +33,7 @@ pub struct Agent {
     pub name: String,
     /// Its skills, by name.
     pub skills: Vec<String>,
-    /// When it is there, in order.
+    /// Its shifts, in order.
     pub shifts: Vec<Shift>,
 }
 
@@ -42,21 +42,21 @@ pub struct Agent {
 pub struct Call {
     /// When it comes to its queue.
     pub at: Timestamp,
-    /// Which, by its place in the day.
+    /// The index of its queue in the day.
     pub queue: usize,
     /// Smaller is served first.
     pub priority: i32,
-    /// It is queued as if it had come so much earlier.
+    /// It is queued as if it had arrived this much earlier.
     pub head_start: Millis,
-    /// How long it talks, once it is answered.
+    /// Its talk time, if it is answered.
     pub talk: Millis,
-    /// How long it waits at most; `None` for as long as it takes.
+    /// How long the caller waits before abandoning; `None` for no limit.
     pub patience: Option<Millis>,
-    /// How long its queue keeps it at most; `None` for as long as it takes.
+    /// How long it may wait before its queue sends it elsewhere; `None` for no limit.
     pub exit_after: Option<Millis>,
 }
 
-/// Everything there is.
+/// The queues, agents and calls of a replay.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct Day {
     /// The queues.
@@ -67,16 +67,16 @@ pub struct Day {
     pub calls: Vec<Call>,
     /// How long an agent takes from the end of one conversation until it could take the next.
     pub turnaround: Millis,
-    /// How every queue serves who waits.
+    /// The plan of every queue.
     pub plan: QueuePlan,
 }
 
-/// What became of a call.
+/// The outcome of a call.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum End {
     /// It was answered.
     Answered {
-        /// Which agent answered, by its place in the day.
+        /// The index in the day of the agent who answered.
         agent: usize,
         /// How long it had waited.
         waited: Millis,
@@ -91,12 +91,12 @@ pub enum End {
         /// How long it had waited.
         waited: Millis,
     },
-    /// It waits when nothing happens any more: no agent who could serve it is there.
+    /// It is still waiting at the end of the replay: no agent who could serve it is present.
     Left,
 }
 
-/// What happens, and in which order at one instant: agents become free before callers come, and callers come before others
-/// give up.
+/// The events, in their order within one instant: agents become free before calls arrive, and calls arrive before others are
+/// abandoned.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 enum Event {
     Begins { agent: usize },
@@ -108,12 +108,12 @@ enum Event {
     Leaves { agent: usize },
 }
 
-/// Plays a day. The outcome of each call is in its place.
+/// Replays a day. Returns the outcome of each call at the call's index.
 pub fn play(day: &Day) -> Vec<End> {
     play_and_tell(day, |_, _| {})
 }
 
-/// The same; each call that has to wait is told how long, as it comes.
+/// As `play`, and calls `tell` with the expected wait of each call that has to wait, on its arrival.
 pub fn play_and_tell(day: &Day, mut tell: impl FnMut(usize, ExpectedWait)) -> Vec<End> {
     let mut ends = vec![End::Left; day.calls.len()];
     let mut events: BinaryHeap<Reverse<(Timestamp, Event)>> = BinaryHeap::new();

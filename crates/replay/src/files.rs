@@ -1,4 +1,4 @@
-//! The files of one log together: which kind they are, their rows, and what has to be skipped.
+//! Reads the files of one log together: their format, their rows, and the lines to skip.
 
 use std::collections::HashMap;
 use std::hash::{DefaultHasher, Hash, Hasher};
@@ -15,16 +15,16 @@ use crate::table::text::Text;
 use crate::table::values::RowError;
 use crate::{bank, queue_log};
 
-/// The names of columns, or the first line that can be read, are among so many lines at the beginning of a file.
+/// The header, or the first readable line, is within this many lines of the beginning of a file.
 const TITLES_MAX: usize = 100;
 
-/// Where in the rows of a file what stands.
+/// The column layout of a file.
 enum Columns {
     Bank(bank::Columns),
     QueueLog(queue_log::Columns),
 }
 
-/// What a row says.
+/// The content of a row.
 enum Item {
     Call(LoggedCall),
     NotOffered,
@@ -74,13 +74,13 @@ impl Columns {
 /// What the files hold.
 #[derive(Default)]
 pub(crate) struct Files {
-    /// The kind of the first, and its name.
+    /// The format and the name of the first file.
     first: Option<(Source, String)>,
-    /// A list a file, in its order.
+    /// One list per file, in file order.
     calls: Vec<Vec<LoggedCall>>,
     events: Vec<Vec<queue_log::Event>>,
     not_offered: usize,
-    /// How often a row is in one of the files before, by its hash.
+    /// The highest count of each row in any earlier file, by its hash.
     before: HashMap<u64, usize>,
     pub(crate) unread: Unread,
     /// Repeated rows, which count once.
@@ -97,7 +97,7 @@ struct FileContent {
 }
 
 impl Files {
-    /// Takes the rows of a file, or of none when it is empty.
+    /// Reads the rows of a file; an empty file adds nothing.
     pub(crate) fn read(&mut self, file: &Text, notation: Notation) -> Result<(), Fault> {
         let fault = |line, reason| Fault { file: file.name.clone(), line, reason };
         let begins = begins(&file.text).map_err(|(line, reason)| fault(Some(line), reason))?;
@@ -131,7 +131,7 @@ impl Files {
                     );
                 }
                 Err(RowError::TwoMeanings(reason)) => return Err(fault(Some(line), reason)),
-                // Files that were joined have their names of columns inside.
+                // Concatenated files have header rows in the middle.
                 Err(RowError::Unread(reason)) => match row.as_deref().ok().and_then(Columns::named) {
                     Some(Ok(other)) if other.source() == columns.source() => columns = other,
                     _ => {
@@ -157,7 +157,7 @@ impl Files {
         Ok(())
     }
 
-    /// Keeps what a row says. A row that is in several files counts as often as in the one that has it most often.
+    /// Stores a row's content. A row that is in several files counts as often as in the file that has it most often.
     fn take(&mut self, item: Item, row: &[Field<'_>], place: Place, kept: &mut FileContent) {
         let mut hasher = DefaultHasher::new();
         match &item {
@@ -181,7 +181,7 @@ impl Files {
         }
     }
 
-    /// What all of it tells; `None` when all files are empty.
+    /// The combined content; `None` if all files are empty.
     pub(crate) fn told(self) -> Option<(Source, LogContent)> {
         let source = self.first?.0;
         let told = match source {
@@ -195,8 +195,8 @@ impl Files {
     }
 }
 
-/// What was written in the order in which it was written, whatever the order of files, and of lines in each: databases give
-/// the newest first.
+/// Restores the order in which rows were written, whatever the order of the files and of their lines: databases export the
+/// newest first.
 fn in_order<T>(mut files: Vec<Vec<T>>, at: impl Fn(&T) -> Timestamp) -> Vec<T> {
     for file in &mut files {
         let steps = file.windows(2).map(|pair| at(&pair[1]).cmp(&at(&pair[0])) as i64);
@@ -219,11 +219,11 @@ pub(crate) fn recognizes(file: &Text) -> bool {
 struct TableStart<'a> {
     columns: Columns,
     rows: Rows<'a>,
-    /// Lines above the names of columns.
+    /// Lines above the header.
     titles: Vec<usize>,
 }
 
-/// Finds what separates the fields of a text, and which is which; `None` when it is empty. Errors have their line.
+/// Detects a text's separator and columns; `None` if it is empty. Errors include their line.
 fn begins(text: &str) -> Result<Option<TableStart<'_>>, (usize, String)> {
     let mut place = Rows::new(text, SEPARATORS[0]);
     let mut titles = Vec::new();
@@ -236,7 +236,7 @@ fn begins(text: &str) -> Result<Option<TableStart<'_>>, (usize, String)> {
                 Some(Err(reason)) => return Err((line, reason)),
                 None => {}
             }
-            // What stands above is read like the rest, and says itself why it cannot be.
+            // The lines above are read like the rest, and each reports its own error.
             if let Some(columns) = Columns::unnamed(&row) {
                 let rows = Rows::new(text, separator);
                 return Ok(Some(TableStart { columns, rows, titles: Vec::new() }));
@@ -259,7 +259,7 @@ fn begins(text: &str) -> Result<Option<TableStart<'_>>, (usize, String)> {
     }
 }
 
-/// Not an empty row, nor the one in which spreadsheets keep their separator.
+/// Whether a line is neither empty nor a spreadsheet's separator declaration.
 pub(crate) fn says_something(line: &str) -> bool {
     !line.starts_with("sep=")
         && line.contains(|it: char| !it.is_whitespace() && it != '"' && !SEPARATORS.contains(&it))

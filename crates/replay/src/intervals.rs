@@ -1,10 +1,10 @@
-//! What a day came to: for each class and interval, the counts and sums that service levels are made of.
+//! The results of a day: for each class and interval, the counts and sums from which service levels are computed.
 
 use trunkline_model::vocabulary::Millis;
 
 use crate::day::{Call, End};
 
-/// Answered within so long counts for the service level.
+/// The service level threshold.
 pub const THRESHOLD: Millis = Millis::from_secs(20);
 
 /// Counts of calls, and sums of their times.
@@ -18,22 +18,22 @@ pub struct Counts {
     pub abandoned: u64,
     /// The calls that overflowed.
     pub flowed_out: u64,
-    /// Those that no agent came for and that did not give up.
+    /// The calls that were neither answered nor abandoned.
     pub left: u64,
-    /// Of the answered, those that had waited for no longer than [`THRESHOLD`].
+    /// The calls answered within [`THRESHOLD`].
     pub answered_in_time: u64,
-    /// How long the answered had waited, together.
+    /// The total wait of answered calls.
     pub waited_answered: Millis,
-    /// How long those that gave up had waited, together.
+    /// The total wait of abandoned calls.
     pub waited_abandoned: Millis,
-    /// How long those that flowed out had waited, together.
+    /// The total wait of calls that flowed out.
     pub waited_flowed_out: Millis,
-    /// How long was talked.
+    /// The total talk time.
     pub talked: Millis,
 }
 
 impl Counts {
-    /// Takes a call into account.
+    /// Counts a call.
     pub fn add(&mut self, call: &Call, end: &End) {
         self.offered += 1;
         match end {
@@ -62,22 +62,22 @@ impl Counts {
         counts
     }
 
-    /// Answered in time, of the offered; 0 when there were no calls.
+    /// The fraction of offered calls answered in time; 0 if there were no calls.
     pub fn service_level(&self) -> f64 {
         part(self.answered_in_time, self.offered)
     }
 
-    /// Gave up, of the offered.
+    /// The fraction of offered calls that were abandoned.
     pub fn abandon_rate(&self) -> f64 {
         part(self.abandoned, self.offered)
     }
 
-    /// How long the answered had waited on average, in seconds.
+    /// The average speed of answer (ASA), in seconds.
     pub fn speed_of_answer_s(&self) -> f64 {
         seconds(self.waited_answered) / (self.answered.max(1) as f64)
     }
 
-    /// How long all had waited on average, in seconds: those without an answer too.
+    /// The mean wait of all calls, including unanswered ones, in seconds.
     pub fn mean_wait_s(&self) -> f64 {
         let waited = self.waited_answered + self.waited_abandoned + self.waited_flowed_out;
         seconds(waited) / (self.offered.max(1) as f64)

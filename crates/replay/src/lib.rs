@@ -1,8 +1,8 @@
 //! A day of calls through the real routing core, in virtual time.
 //!
-//! [`day`] plays a [`Day`]: calls with the time they came, how long they would talk and how long they would wait, and agents
-//! with the times they were there. The router is the one that runs in production; agent-state, media nodes and logs are
-//! played by [`cell`], which grants what it is asked for and connects at once. Nothing here waits or reads a clock.
+//! [`day`] replays a [`Day`]: calls with their arrival time, talk time and patience, and agents with their shifts. The router is
+//! the production one; [`cell`] stubs agent-state, media nodes and logs, granting every request and connecting at once. Nothing
+//! here waits or reads a clock.
 //!
 //! What a log lacks is assumed, and the output lists the assumptions. See [`log`] for what is inferred, [`patience`] for how long
 //! answered callers would have waited, [`bank`] and [`queue_log`] for the supported logs, and [`text`] for their encodings.

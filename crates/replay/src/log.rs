@@ -1,4 +1,4 @@
-//! A call log as a [`Day`], whatever it was written by.
+//! A call log of any supported product as a [`Day`].
 //!
 //! Assumed, because no call log records it:
 //!
@@ -41,33 +41,33 @@ pub enum Source {
 pub struct Log {
     /// The product that wrote it.
     pub source: Source,
-    /// The day, as long as the log is.
+    /// The day to replay; it spans the whole log.
     pub day: Day,
     /// Which calls have priority.
     pub high: Vec<bool>,
-    /// What became of the calls.
+    /// The recorded outcome of each call.
     pub ends: Vec<End>,
-    /// How long each call talked; `None` where the log does not tell.
+    /// The talk time of each call; `None` if the log does not record it.
     pub talks: Vec<Option<Millis>>,
     /// On which date each call counts, as YYMMDD.
     pub dates: Vec<String>,
     /// From the first to the last conversation of each date.
     pub open: Vec<(Timestamp, Timestamp)>,
-    /// When agents were there, all of them together.
+    /// The presence periods of all agents.
     pub present: Vec<Shift>,
     /// The number of agents whose presence is inferred from their conversations.
     pub inferred_count: usize,
-    /// So many agents let calls ring, and are taken to be away then.
+    /// The number of agents who let calls ring out, and are assumed to be away then.
     pub missed_count: usize,
-    /// Names of telephones that are taken for members, with the members' names.
+    /// Phone names that were matched to queue members, with the members' names.
     pub joined: Vec<(String, String)>,
-    /// Whether its times are instants, as seconds since 1970 are, and not those of a clock in some time zone.
+    /// Whether its times are absolute instants, such as Unix time, rather than local times.
     pub instants: bool,
     /// Calls that came to no queue.
     pub not_offered: usize,
-    /// Visits to a queue of which the log tells too little to count them: most began before it, or ended after it.
+    /// Queue visits that the log records too incompletely to count; most began before it or ended after it.
     pub cut_off: usize,
-    /// What was skipped.
+    /// The skipped lines.
     pub unread: Unread,
     /// Repeated rows, which count once.
     pub repeated: usize,
@@ -90,10 +90,10 @@ fn alike<'a>(names: impl Iterator<Item = &'a String>) -> Vec<(String, String)> {
 }
 
 impl Log {
-    /// Reads a log of either kind, of one file or more in any order; `seed` decides what is drawn.
+    /// Reads a log of either format from one or more files in any order. `seed` determines the sampled values.
     ///
     /// # Errors
-    /// When a file is no log, no line of it can be read, or something in it has two meanings.
+    /// When a file is not a log, has no readable line, or has an ambiguous value.
     pub fn read(files: &[Text], seed: u64) -> Result<Self, Fault> {
         Self::read_in(files, seed, Notation::default())
     }
@@ -116,7 +116,7 @@ impl Log {
     }
 
     fn of(mut told: LogContent, seed: u64) -> Self {
-        // What came at one instant stays as it is written.
+        // A stable sort: calls of the same instant keep the log's order.
         told.calls.sort_by_key(|call| call.at);
         let calls = &told.calls;
         let kinds: BTreeSet<&str> = calls.iter().map(|call| call.kind.as_str()).collect();
@@ -167,7 +167,7 @@ impl Log {
             log.dates.push(call.date.clone());
             log.talks.push(length);
             log.ends.push(match call.outcome {
-                // By which agent is not always known.
+                // The answering agent is not always known.
                 Outcome::Answered => End::Answered {
                     agent: talk.map_or(usize::MAX, |talk| numbers[talk.server.as_str()]),
                     waited,

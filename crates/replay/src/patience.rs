@@ -1,24 +1,24 @@
 //! How long callers who were answered would have waited: a log shows the patience of abandoning callers only.
 //!
-//! The Kaplan–Meier estimate (Kaplan and Meier 1958): of those who waited for at least so long, the part that gave up just
-//! then. Callers who were answered count among those who waited, and then no more. A mean of the times of those who gave up would
-//! be too short by far: the patient are answered.
+//! Uses the Kaplan–Meier estimate (Kaplan and Meier 1958): at each time, the fraction of the callers still waiting who abandon
+//! just then. Answered callers are censored: they count as waiting until their answer. The mean wait of abandoning callers would
+//! be far too short, because patient callers get answered.
 
 use trunkline_model::kernel::Rng;
 use trunkline_model::vocabulary::Millis;
 
-/// For how many callers of a hundred patience outlasts a time: a curve that falls in steps.
+/// The survival function of callers' patience: a falling step curve.
 #[derive(Debug, Clone, Default, PartialEq)]
 pub struct Patience {
-    /// Times at which callers gave up, in order, each with the part that is still there after it.
+    /// The times at which callers abandoned, in order, each with the fraction that still waits after it.
     steps: Vec<(Millis, f64)>,
 }
 
 impl Patience {
-    /// From how long each waited, and whether it gave up then.
+    /// Estimates it from each caller's wait and whether the caller abandoned.
     pub fn of(waits: impl IntoIterator<Item = (Millis, bool)>) -> Self {
         let mut waits: Vec<_> = waits.into_iter().collect();
-        // Of an equal time, those who gave up come before those who were answered, who were still there.
+        // At equal times, abandons come before answers, because the answered callers were still waiting then.
         waits.sort_unstable_by_key(|(waited, gave_up)| (*waited, !gave_up));
         let (mut there, mut part) = (waits.len(), 1.0);
         let mut steps: Vec<(Millis, f64)> = Vec::new();
@@ -37,16 +37,16 @@ impl Patience {
         Self { steps }
     }
 
-    /// The part of callers whose patience outlasts a time.
+    /// The fraction of callers whose patience exceeds `waited`.
     pub fn outlasts(&self, waited: Millis) -> f64 {
         let passed = self.steps.partition_point(|(at, _)| *at <= waited);
         passed.checked_sub(1).map_or(1.0, |last| self.steps[last].1)
     }
 
-    /// A patience that is longer than the time a caller was seen to wait; `None` when it is longer than anything seen.
+    /// Samples a patience longer than the caller's observed wait; `None` if it exceeds every observed one.
     pub fn draw(&self, longer_than: Millis, rng: &mut Rng) -> Option<Millis> {
         let wanted = self.outlasts(longer_than) * (1.0 - crate::random::uniform(rng));
-        // The first step at which fewer than so many are left.
+        // The first step at which the remaining fraction is below `wanted`.
         let at = self.steps.partition_point(|(_, part)| *part >= wanted);
         self.steps.get(at).map(|(patience, _)| *patience)
     }
@@ -90,7 +90,7 @@ mod tests {
         assert!(drawn.iter().all(|it| it.is_some_and(|it| it > s(50))), "all had given up by 100 s");
         let mean = drawn.iter().flatten().map(|it| it.0 as f64 / 1_000.0).sum::<f64>() / drawn.len() as f64;
         assert!((mean - 75.5).abs() < 0.5, "{mean}");
-        // One of two gave up: the other outlasts all that was seen.
+        // One of two callers abandoned; the other's patience exceeds every observation.
         let half = Patience::of([(s(5), true), (s(9), false)]);
         let outlasting = (0..10_000).filter(|_| half.draw(Millis::ZERO, &mut rng).is_none()).count();
         assert!((4_800..5_200).contains(&outlasting), "{outlasting}");

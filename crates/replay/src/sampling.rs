@@ -8,7 +8,7 @@ use trunkline_model::vocabulary::Millis;
 use crate::content::{LoggedCall, Outcome};
 use crate::patience::Patience;
 
-/// With fewer callers of a kind who gave up, all kinds together say how long they would have waited.
+/// With fewer abandoning callers of a kind, patience is estimated from all kinds together.
 const GAVE_UP_MIN: usize = 100;
 
 pub(crate) struct DurationSampler {
@@ -16,7 +16,7 @@ pub(crate) struct DurationSampler {
     talks: BTreeMap<String, Vec<Millis>>,
     patience: BTreeMap<String, Patience>,
     of_all: Patience,
-    /// How long queues keep a caller, of those that sent one away.
+    /// The distribution of the time until a flow-out, for each queue that had one.
     exits: BTreeMap<String, Patience>,
 }
 
@@ -43,13 +43,13 @@ impl DurationSampler {
         Self { rng: Rng(seed), talks, patience, of_all: left(&all, Outcome::GaveUp), exits }
     }
 
-    /// When a caller would have given up that was seen to wait for so long.
+    /// Samples the patience of a caller who was seen to wait `longer_than`.
     pub(crate) fn patience(&mut self, kind: &str, longer_than: Millis) -> Option<Millis> {
         let patience = self.patience.get(kind).unwrap_or(&self.of_all);
         patience.draw(longer_than, &mut self.rng)
     }
 
-    /// When its queue would have sent it away.
+    /// Samples when its queue would have sent the caller elsewhere.
     pub(crate) fn exit_after(&mut self, kind: &str, longer_than: Millis) -> Option<Millis> {
         self.exits.get(kind)?.draw(longer_than, &mut self.rng)
     }

@@ -1,4 +1,4 @@
-//! Another way to serve the same day.
+//! An alternative routing strategy for the same day.
 
 use serde::Deserialize;
 use trunkline_model::vocabulary::{Millis, Preset, SelectionStrategy, Step};
@@ -10,19 +10,19 @@ use crate::log::Log;
 #[derive(Debug, Clone, Default, PartialEq, Deserialize)]
 #[serde(deny_unknown_fields, default)]
 pub struct Strategy {
-    /// How much earlier high-priority calls are queued than they came, in seconds.
+    /// The head start of high-priority calls, in seconds.
     pub head_start_s: Option<u32>,
     /// High-priority calls before all others, however long those wait.
     pub strict_priority: bool,
     /// Every agent serves every queue.
     pub pooled: bool,
-    /// Agents in addition who are there all day long and serve every queue.
+    /// Additional agents who are present all day and serve every queue.
     pub more_agents: u32,
-    /// Talk times as so many hundredths of what they were.
+    /// Talk times as a percentage of the recorded ones.
     pub talk_percent: Option<u32>,
-    /// Which of the agents who could serve it a call gets, as in a queue's definition: `longest_idle`, `fewest_contacts`, `rrmemory` …
+    /// The agent selection strategy, as in a queue's definition: `longest_idle`, `fewest_contacts`, `rrmemory` …
     pub strategy: Option<String>,
-    /// Callers who have waited for so many seconds are served by any agent.
+    /// Callers who have waited this many seconds are served by any agent.
     pub anybody_after_s: Option<u32>,
 }
 
@@ -38,7 +38,7 @@ impl Strategy {
     /// Reads one from YAML.
     ///
     /// # Errors
-    /// With the place and what is wrong there.
+    /// When the YAML is invalid; gives the location and the reason.
     pub fn parse(text: &str) -> Result<Self, StrategyError> {
         let it: Self = serde_saphyr::from_str(text).map_err(|error| StrategyError(error.to_string()))?;
         if it.more_agents > AGENTS_MAX {
@@ -62,7 +62,7 @@ impl Strategy {
         Preset::named(self.strategy.as_ref()?)
     }
 
-    /// A day of the log, served this way.
+    /// The log's day with this strategy applied.
     pub fn day(&self, log: &Log) -> Day {
         let mut day = log.day.clone();
         for (call, high) in day.calls.iter_mut().zip(&log.high) {

@@ -169,7 +169,7 @@ impl ColumnMapping {
 }
 
 impl Header {
-    /// Reads a row as a header; whether it is one, [`Header::missing`] says.
+    /// Reads a row as a header; [`Header::missing`] shows whether it is one.
     ///
     /// # Errors
     /// When two columns have the name of one meaning.

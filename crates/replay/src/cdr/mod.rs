@@ -70,7 +70,7 @@ pub struct CallRecords {
     pub attendance: BTreeMap<String, Attendance>,
     /// Whether a time had no offset, so that the calls depend on [`Options::zone`].
     pub has_local_times: bool,
-    /// What became of each row.
+    /// The account of all rows.
     pub report: RowReport,
 }
 
@@ -109,7 +109,7 @@ impl CallRecords {
 }
 
 impl Options {
-    /// Options that settle nothing but the zone.
+    /// Default options with this zone.
     pub fn in_zone(zone: TimeZone) -> Self {
         Self {
             zone,

@@ -4,7 +4,7 @@ use std::fmt;
 
 use crate::table::fault::Fault;
 
-/// What became of each row. Headers, titles and empty lines are not rows.
+/// The account of all rows. Headers, titles and empty lines are not rows.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct RowReport {
     /// Rows that went into a call or an agent's attendance.

@@ -17,9 +17,9 @@ use crate::table::rows::{Field, Rows, SEPARATORS};
 use crate::table::text::Text;
 use crate::table::values::RowError;
 
-/// The header is among so many lines at the beginning of a file.
+/// The header is within this many lines of the beginning of a file.
 const TITLES_MAX: usize = 100;
-/// A message lists at most so many names.
+/// Maximum number of names in a message.
 const NAMES_MAX: usize = 60;
 
 /// Whether a file is a table of calls.

@@ -1,6 +1,6 @@
 //! The agents' time with imported calls, as facts of the agents log: sessions, and in them ringing, talk, hold and after-call work.
 //!
-//! An agent has one call at a time. Where a log gives it two at once, a second counts for the call that was answered first.
+//! An agent has one call at a time. Where a log gives it two at once, the overlap counts for the call that was answered first.
 
 use std::collections::BTreeMap;
 

@@ -43,7 +43,7 @@ impl Definitions {
         self.codes.extend(codes);
     }
 
-    /// The defined queue with this id, with this id behind `que_`, or with this name. Case does not count.
+    /// The defined queue with this id, with this id after `que_`, or with this name. Case-insensitive.
     pub fn queue(&self, name: &str) -> Option<QueueId> {
         let name = name.to_lowercase();
         let as_id =

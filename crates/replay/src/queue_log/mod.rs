@@ -1,4 +1,5 @@
-//! Asterisk's `queue_log`: `time|call id|queue|member|event|data…`, a line an event, or the table of a database with the same.
+//! Asterisk's `queue_log`: one event per line as `time|call id|queue|member|event|data…`, or a database table with the same
+//! fields.
 //!
 //! | event | taken as |
 //! |---|---|
@@ -11,8 +12,8 @@
 //! | `ADDMEMBER`, `REMOVEMEMBER`, `AGENTLOGIN`, `AGENTLOGOFF`, `AGENTCALLBACKLOGIN`, `AGENTCALLBACKLOGOFF` | the member is there, or gone |
 //! | `PAUSE`, `UNPAUSE`, `PAUSEALL`, `UNPAUSEALL` | the member is away when it is paused in all its queues |
 //!
-//! Older versions leave data out: a wait that no line states is what lies between two lines. Visits that were under way when
-//! the log begins are taken with what their later lines tell. Lines may come in any order. There are no priorities.
+//! Older versions omit data: a wait that no line states is computed from the times of two lines. Visits in progress when the log
+//! begins are reconstructed from their later lines. Lines may come in any order. There are no priorities.
 
 mod names;
 mod presence;
@@ -31,11 +32,11 @@ use crate::table::notation::Notation;
 use crate::table::rows::{self, Field};
 use crate::table::values::{RowError, milliseconds, seconds};
 
-/// A line that matters.
+/// A relevant line of the log.
 #[derive(Debug, Clone, PartialEq, Eq, Hash)]
 pub(crate) struct Event {
     pub at: Timestamp,
-    /// Whether the time is an instant, and not that of a clock.
+    /// Whether the time is an absolute instant rather than a local time.
     pub instant: bool,
     pub call: String,
     pub queue: String,
@@ -80,7 +81,7 @@ impl QueueEvent {
     }
 }
 
-/// In 1999 there was no Asterisk yet: a smaller number in front of a line is no time.
+/// Asterisk did not exist at the start of 1999, so a smaller number at the start of a line is not a time.
 const FIRST_LOG: Timestamp = Timestamp(915_148_800_000);
 
 /// Events that say nothing about calls or members' time.
@@ -96,7 +97,7 @@ const OTHERS: [&str; 9] = [
     "RINGINUSE",
 ];
 
-/// Where in a row what is needed stands.
+/// The positions of the required columns.
 #[derive(Debug, Clone)]
 pub(crate) struct Columns {
     pub time: usize,
@@ -111,12 +112,12 @@ pub(crate) struct Columns {
 enum Data {
     /// All fields from here on.
     From(usize),
-    /// These fields, and one that has them all, with `|` between.
+    /// These fields, and one that has them all, separated by `|`.
     In(Vec<usize>, Option<usize>),
 }
 
 impl Columns {
-    /// By a row of names; `None` when it is something else.
+    /// Finds the columns in a header row; `None` if the row is not a header.
     pub(crate) fn named(row: &[Field<'_>]) -> Option<Result<Self, String>> {
         let names: [&[&str]; 5] = [
             &["time", "timestamp", "epoch", "eventtime", "datetime", "created"],
@@ -139,12 +140,13 @@ impl Columns {
         Some(Ok(Self { time, call, queue, member, event, data }))
     }
 
-    /// By a line without names: the fields around its event. A database may have put a number in front.
+    /// Infers the columns of a line without a header from the position of its event. A database may have put a row number in
+    /// front.
     pub(crate) fn unnamed(row: &[Field<'_>]) -> Option<Self> {
         let known = |field: &Field<'_>| {
             OTHERS.contains(&field.as_ref()) || matches!(what(field, &[], Notation::default()), Ok(Some(_)))
         };
-        // Not what stands among the data of an event that is not known.
+        // Avoids matching a word in the data of an unknown event.
         let time = |field: &Field<'_>| event_time("time", field, Notation::default());
         let begins = row.first().is_some_and(|first| time(first).is_ok_and(|(at, _)| at >= FIRST_LOG));
         let event = (4..row.len().min(8)).find(|place| known(&row[*place]))?;
@@ -180,7 +182,7 @@ impl Columns {
         }
     }
 
-    /// The event of a row; `None` of one that says nothing here.
+    /// The event of a row; `None` if it is irrelevant.
     pub(crate) fn read(&self, row: &[Field<'_>], notation: Notation) -> Result<Option<Event>, RowError> {
         let last = [self.time, self.call, self.queue, self.member, self.event].into_iter().max().unwrap_or(0);
         if row.len() <= last {
@@ -208,7 +210,7 @@ impl Columns {
             at,
             instant,
             call: if of_call { needed("call id", self.call)? } else { String::new() },
-            // Asterisk takes names of queues for the same in any case.
+            // Asterisk's queue names are case-insensitive.
             queue: queue.to_lowercase(),
             member: if of_member { needed("member", self.member)? } else { String::new() },
             what,
@@ -217,7 +219,7 @@ impl Columns {
     }
 }
 
-/// What an event says; `None` when that is nothing here.
+/// Parses an event; `None` if it is irrelevant.
 fn what(event: &str, data: &[&str], notation: Notation) -> Result<Option<QueueEvent>, RowError> {
     let span = |name: &str, place: usize| match data.get(place) {
         None | Some(&"") => Ok(None),
@@ -229,7 +231,7 @@ fn what(event: &str, data: &[&str], notation: Notation) -> Result<Option<QueueEv
     };
     Ok(Some(match event.to_ascii_uppercase().as_str() {
         "ENTERQUEUE" => QueueEvent::Entered,
-        // What stands in the third place differs between versions, and is only needed to tell when the ringing began.
+        // The third data field differs between versions, and is only needed to compute when the ringing began.
         "CONNECT" => {
             QueueEvent::Connected { waited: span("holdtime", 0)?, rang: span("ringtime", 2).unwrap_or(None) }
         }
@@ -262,13 +264,13 @@ fn what(event: &str, data: &[&str], notation: Notation) -> Result<Option<QueueEv
     }))
 }
 
-/// What the events of a log tell together; they are in the order of the log.
+/// Combines the events, given in log order, into the log's content.
 pub(crate) fn tell(mut events: Vec<Event>) -> LogContent {
     events.sort_by_key(|event| (event.at, event.what.rank()));
     let joined = names::join(&mut events);
     let (mut visits, mut members) = (Visits::default(), Members::of(&events));
     for event in &events {
-        // Before the visit is over: when it began says since when a member has let it wait.
+        // Before the visit is closed: its start shows since when a member has let it wait.
         members.take(event, visits.entered(event));
         visits.take(event);
     }
@@ -278,5 +280,5 @@ pub(crate) fn tell(mut events: Vec<Event>) -> LogContent {
     LogContent { calls, cut_off, cut_off_lines, presence, serves, joined, instants, ..LogContent::default() }
 }
 
-/// Queues, or anything else, by the name of what has them.
+/// A map keyed by name.
 type By<T> = BTreeMap<String, T>;

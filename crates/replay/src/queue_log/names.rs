@@ -1,10 +1,10 @@
-//! One name for one member.
+//! Matches phone names to member names, so that each member has one name.
 //!
-//! `ADDMEMBER` and `REMOVEMEMBER` name the member's telephone (`PJSIP/101`) where the lines of calls name the member itself
-//! (`Anna`), unless Asterisk's `log_membername_as_agent` is on. No line says which belong together. Taken for one are a
-//! telephone and a member, of which neither has lines of the other kind, when the member's name has that of the telephone in
-//! it; and else when the telephone was in the queue each time that the member was called there. Members who came and went
-//! at the same times may be mistaken for each other, which changes no figure.
+//! `ADDMEMBER` and `REMOVEMEMBER` name the member's phone (`PJSIP/101`), while call events name the member (`Anna`), unless
+//! Asterisk's `log_membername_as_agent` is on. No line links the two. A phone and a member, neither of which has lines of the
+//! other kind, are matched if the member's name contains the phone's, or else if the phone was in the queue each time that the
+//! member was called there. Members who came and went at the same times may be confused with each other, which changes no
+//! figure.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -22,7 +22,7 @@ type Phones<'a> = BTreeMap<&'a str, BTreeMap<&'a str, Vec<Shift>>>;
 /// When members were called, and in which queue.
 type Calls<'a> = BTreeMap<&'a str, Vec<(&'a str, Timestamp)>>;
 
-/// Gives the events of telephones the names of their members. Returns both names of each.
+/// Renames the phones in the events to their members. Returns each matched pair of names.
 pub(super) fn join(events: &mut [Event]) -> Vec<(String, String)> {
     let (phones, calls) = (phones(events), calls(events));
     let phones: Phones<'_> = phones.into_iter().filter(|(name, _)| !calls.contains_key(name)).collect();
@@ -33,7 +33,7 @@ pub(super) fn join(events: &mut [Event]) -> Vec<(String, String)> {
     for (member, phone) in &members {
         owners.entry(phone).or_default().push(member);
     }
-    // One telephone may have been several members' in turn.
+    // Several members may have used one phone in turn.
     for (member, calls) in
         calls.iter().filter(|(name, calls)| !members.contains_key(*name) && !calls.is_empty())
     {
@@ -62,7 +62,7 @@ pub(super) fn join(events: &mut [Event]) -> Vec<(String, String)> {
     joined
 }
 
-/// Whether a line says that its member came or went.
+/// Whether a line records that its member joined or left.
 fn places(event: &Event) -> bool {
     matches!(
         event.what,
@@ -79,7 +79,7 @@ fn phones(events: &[Event]) -> Phones<'_> {
         let times = phones.entry(&event.member).or_default().entry(&event.queue);
         match event.what {
             QueueEvent::Added { .. } => times.or_default().begin(event.at),
-            // It was there since the log begins.
+            // It has been present since the beginning of the log.
             _ => times.or_insert_with(|| Times::since(first.at)).end(event.at),
         }
     }
@@ -113,14 +113,14 @@ fn within(time: &Shift, at: Timestamp) -> bool {
     time.from - SECOND <= at && at <= time.until + SECOND
 }
 
-/// Whether a telephone was in the queue each time.
+/// Whether a phone was in the queue at each of these calls.
 fn covers(phone: &BTreeMap<&str, Vec<Shift>>, calls: &[(&str, Timestamp)]) -> bool {
     calls
         .iter()
         .all(|(queue, at)| phone.get(queue).is_some_and(|times| times.iter().any(|time| within(time, *at))))
 }
 
-/// The time in a queue that an event begins or ends, or that it is in.
+/// The phone's period in a queue that an event begins, ends or falls within.
 fn time_of(event: &Event, phone: &BTreeMap<&str, Vec<Shift>>) -> Option<Shift> {
     let mut times = phone.iter().filter(|(queue, _)| event.queue.is_empty() || **queue == event.queue);
     times.find_map(|(_, times)| {
@@ -132,7 +132,7 @@ fn time_of(event: &Event, phone: &BTreeMap<&str, Vec<Shift>>) -> Option<Shift> {
     })
 }
 
-/// The telephone of each member, as far as there is one.
+/// The phone of each member that has one.
 fn matched<'a>(phones: &Phones<'a>, calls: &Calls<'a>) -> BTreeMap<&'a str, &'a str> {
     let mut phone_of = BTreeMap::new();
     let named = |phone: &str, member: &str| {
@@ -158,7 +158,7 @@ fn matched<'a>(phones: &Phones<'a>, calls: &Calls<'a>) -> BTreeMap<&'a str, &'a 
         let could_be = free.filter(|(_, queues)| covers(queues, calls)).map(|(phone, _)| *phone);
         could.insert(member, could_be.collect());
     }
-    // As many members as possible get a telephone (Kuhn 1955).
+    // Maximum bipartite matching of members to phones (Kuhn 1955).
     let mut member_of = BTreeMap::new();
     for member in could.keys() {
         place(member, &could, &mut member_of, &mut BTreeSet::new());
@@ -167,7 +167,7 @@ fn matched<'a>(phones: &Phones<'a>, calls: &Calls<'a>) -> BTreeMap<&'a str, &'a 
     phone_of
 }
 
-/// Finds a telephone for a member, if need be by finding another one for the member that has it.
+/// Finds a phone for a member, reassigning other members along an augmenting path if necessary.
 fn place<'a>(
     member: &'a str,
     could: &BTreeMap<&'a str, Vec<&'a str>>,

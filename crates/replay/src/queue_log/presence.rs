@@ -1,13 +1,13 @@
-//! When members were there.
+//! The presence of queue members.
 //!
-//! A member is there from being added to a queue, or signing in, until it is in no queue any more, or signs out; but for the time
-//! in which it is paused in all of its queues. One that is removed or signs out before anything says that it came was there
-//! since the log begins. Of a member that the configuration of the queue names, the log tells pauses alone.
+//! A member is present from being added to a queue, or signing in, until it is in no queue or signs out, except while it is
+//! paused in all of its queues. A member that is removed or signs out without an earlier arrival has been present since the
+//! beginning of the log. For static members, which the queue's configuration names, the log records only pauses.
 //!
-//! Members who never sign out go home all the same: then they miss the calls that ring at their telephones. One that lets a
-//! call ring out is taken to be away from when that call came, or from its own last sign of life if that is later, until
-//! the next: an answer, the end of a conversation, being added, signing in, a pause or its end. One whose telephone stops
-//! ringing because the caller hangs up is taken to be away for that call alone.
+//! Members who never sign out still go home, and then miss the calls to their phones. A member who lets a call ring out counts
+//! as away from that call's arrival, or from its own last activity if that is later, until its next activity: an answer, the end
+//! of a conversation, being added, signing in, a pause or its end. If the ringing stops because the caller hangs up, the member
+//! counts as away for that call only.
 
 use std::collections::BTreeSet;
 
@@ -17,10 +17,10 @@ use super::{By, Event, QueueEvent};
 use crate::content::Presence;
 use crate::day::Shift;
 
-/// The shortest time: what happens at an instant happens before or after it.
+/// The smallest time step, used to order events within one instant.
 const MOMENT: Millis = Millis(1);
 
-/// Times of one kind, of which the last may be under way.
+/// Periods of one kind, of which the last may still be open.
 #[derive(Default)]
 pub(super) struct Times {
     since: Option<Timestamp>,
@@ -57,7 +57,7 @@ struct Member {
     serves: BTreeSet<String>,
     /// The log records when it signed in or out.
     told: bool,
-    /// Such a line has come.
+    /// A line that records its sign-in or sign-out has been read.
     placed: bool,
     /// The queues it was added to.
     queues: BTreeSet<String>,
@@ -79,7 +79,7 @@ impl Member {
         self.sign_at = Some(at);
     }
 
-    /// Whether it is away follows from where it is paused.
+    /// Updates whether the member is away, from the queues in which it is paused.
     fn pause(&mut self, at: Timestamp) {
         let all = self.present_in().is_subset(&self.paused) && !self.paused.is_empty();
         if all { self.pauses.begin(at) } else { self.pauses.end(at) }
@@ -187,7 +187,7 @@ pub(super) struct Members {
 }
 
 impl Members {
-    /// With what has to be known of the whole log beforehand. Events are in order.
+    /// Initialises the members from a first pass over the whole log. Events must be in order.
     pub(super) fn of(events: &[Event]) -> Self {
         let mut members: By<Member> = By::new();
         for event in events.iter().filter(|event| !event.member.is_empty()) {
@@ -213,7 +213,7 @@ impl Members {
         }
     }
 
-    /// By member: when it was there, and what it serves. `last` is when the log ends.
+    /// Each member's presence and queues. `last` is when the log ends.
     pub(super) fn told(self, last: Timestamp) -> (By<Presence>, By<BTreeSet<String>>) {
         let (mut presence, mut serves) = (By::new(), By::new());
         for (name, member) in self.members {

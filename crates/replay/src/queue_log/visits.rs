@@ -10,7 +10,7 @@ use crate::table::fault::Place;
 struct Visit {
     call: String,
     queue: String,
-    /// `None` when the log begins later.
+    /// `None` if the call entered before the log begins.
     entered: Option<Timestamp>,
     connected: Option<Connected>,
     lines: Vec<Place>,
@@ -23,7 +23,7 @@ struct Connected {
     member: String,
 }
 
-/// Visits under way, and those that are over.
+/// Open and finished visits.
 #[derive(Default)]
 pub(super) struct Visits {
     open: By<Vec<Visit>>,
@@ -59,7 +59,7 @@ impl Visits {
     /// The complete visits, and the number and the lines of the incomplete ones.
     pub(super) fn told(mut self) -> (Vec<LoggedCall>, usize, Vec<Place>) {
         for mut visit in std::mem::take(&mut self.open).into_values().flatten() {
-            // It was answered, whatever became of it then.
+            // The visit counts as answered, whatever happened afterwards.
             match visit.connected.take() {
                 Some(connected) => self.answered(visit, connected, None),
                 None => self.cut_off.push(visit),

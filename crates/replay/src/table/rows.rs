@@ -1,4 +1,4 @@
-//! Text as rows of fields, each with its line: what programs write with `|`, and tables that were exported.
+//! Splits text into rows of fields with their line numbers: `|`-separated logs and exported tables.
 
 use std::borrow::Cow;
 use std::cell::{OnceCell, RefCell};
@@ -9,9 +9,9 @@ use unicode_normalization::UnicodeNormalization;
 /// One field, without the blanks around it.
 pub(crate) type Field<'a> = Cow<'a, str>;
 
-/// What may stand between two fields.
+/// The supported field separators.
 pub(crate) const SEPARATORS: [char; 4] = ['|', '\t', ';', ','];
-/// A field in quotation marks may go over so many lines.
+/// Maximum number of lines in a quoted field.
 const LINES_MAX: usize = 100;
 
 /// The rows of a text that are not empty, with the number of the line on which each begins.
@@ -29,12 +29,12 @@ impl<'a> Rows<'a> {
         Self { rest: text, line: 1, separator, reader: Rc::default() }
     }
 
-    /// The same place of the text, cut at another separator.
+    /// The same position in the text, with another separator.
     pub(crate) fn cut_at(&self, separator: char) -> Self {
         Self { separator, reader: Rc::default(), ..*self }
     }
 
-    /// Passes one line, whatever is in it.
+    /// Skips one line, whatever it contains.
     pub(crate) fn pass_line(&mut self) -> Option<(usize, &'a str)> {
         if self.rest.is_empty() {
             return None;
@@ -72,7 +72,7 @@ impl<'a> Iterator for Rows<'a> {
     }
 }
 
-/// Without blanks, empty where a database means nothing, and with one spelling for letters that Unicode has several for.
+/// Trims a field, turns database nulls into empty text, and normalises Unicode.
 pub(crate) fn clean(field: &str) -> Field<'_> {
     match field.trim_matches(|it: char| it.is_whitespace() || it == '\0') {
         "\\N" | "NULL" => "".into(),
@@ -94,7 +94,7 @@ fn quoted<'a>(text: &str, reader: &mut csv_core::Reader) -> (usize, usize, Resul
         }
         end += 1;
     }
-    // The mark is a letter like any other, and the next line a row of its own.
+    // Treat the quotation mark as an ordinary character, and the next line as a new row.
     let first = text.find('\n').unwrap_or(text.len());
     (first, 1, Err("a quotation mark is opened and never closed".to_owned()))
 }
@@ -123,7 +123,7 @@ pub(crate) fn bare(name: &str) -> String {
     name.chars().filter(|it| it.is_alphanumeric()).flat_map(char::to_lowercase).collect()
 }
 
-/// The place of a column, which may have one of several names; the first that is there counts.
+/// The position of a column that may have one of several names; the first name found counts.
 pub(crate) fn column(row: &[Field<'_>], names: &[&str]) -> Result<Option<usize>, String> {
     let row: Vec<String> = row.iter().map(|name| bare(name)).collect();
     for name in names {
@@ -138,7 +138,7 @@ pub(crate) fn column(row: &[Field<'_>], names: &[&str]) -> Result<Option<usize>,
     Ok(None)
 }
 
-/// The places of columns in a row that has their names. `None` when it has no more than half of them, and so is something else.
+/// The positions of columns in a header row. `None` if the row has no more than half of the names, and so is not the header.
 pub(crate) fn columns<const N: usize>(
     row: &[Field<'_>],
     wanted: [&[&str]; N],

@@ -1,7 +1,7 @@
 //! A file as text, whatever saved it: the one place that unpacks and decodes.
 //!
-//! A byte-order mark says what the file is in; without one it is UTF-8, or UTF-16 when every other byte is zero. Nothing marks
-//! a code page in a file, so a file in one needs its name. Line ends become `\n`. A sheet of a workbook becomes CSV.
+//! A byte-order mark determines the encoding; without one it is UTF-8, or UTF-16 if every other byte is zero. A code page cannot
+//! be detected, so the user must name it. Line ends become `\n`. A sheet of a workbook becomes CSV.
 
 use std::borrow::Cow;
 use std::fs::File;
@@ -14,10 +14,10 @@ use flate2::read::MultiGzDecoder;
 use crate::table::fault::Fault;
 use crate::table::{rows, workbook};
 
-/// A log may have so many bytes when it is unpacked.
+/// Maximum unpacked size of a log, in bytes.
 pub const BYTES_MAX: usize = 2_000_000_000;
 
-/// How files begin that hold a log in a way that is not read here, and what to do with them.
+/// The magic bytes of unsupported file formats, each with advice for the user.
 const OTHER_KINDS: [(&[u8], &str); 4] = [
     (b"BZh", "this is compressed by bzip2: unpack it with `bunzip2` first"),
     (b"\xfd7zXZ\0", "this is compressed by xz: unpack it with `unxz` first"),
@@ -41,7 +41,7 @@ pub fn encoding(label: &str) -> Option<&'static Encoding> {
 }
 
 impl Text {
-    /// Reads a file. `encoding` counts where no byte-order mark says otherwise.
+    /// Reads a file. `encoding` applies unless a byte-order mark overrides it.
     ///
     /// # Errors
     /// When the file cannot be read, is too large, or is not text in a known encoding.
