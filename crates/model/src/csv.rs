@@ -2,7 +2,7 @@
 
 use std::fmt::{Display, Write};
 
-/// A row in the making. [`Row::end`] gives its text and begins the next one.
+/// A row under construction. [`Row::end`] returns its text and starts the next one.
 #[derive(Debug)]
 pub struct Row {
     /// The cells so far, each followed by the separator.
@@ -22,7 +22,7 @@ impl Row {
         Self { text: String::new(), separator }
     }
 
-    /// A number, a date or a word of this program, which needs no quotes.
+    /// Appends a number, a date or a fixed keyword, which needs no quotes.
     pub fn plain(&mut self, value: impl Display) -> &mut Self {
         write!(self.text, "{value}{}", self.separator).expect("a string takes all that is written");
         self

@@ -19,23 +19,23 @@ facts! {
         AgentBecameReady { agent_id: AgentId },
         /// The agent takes no contacts, and why; `until` is when it returns by itself.
         AgentBecameNotReady { agent_id: AgentId, reason: String, until: Option<Timestamp> },
-        /// A supervisor decided what the agent is to be. What follows from it at once comes behind; what waits for the end
-        /// of a contact comes then.
+        /// A supervisor forced the agent's state. The immediate effects follow this fact; the others follow when the contact
+        /// ends.
         AgentForced {
             agent_id: AgentId,
             presence: ForcedPresence,
             author: String,
             reason: String,
-            /// Why the agent takes none; empty unless it is not ready.
+            /// The reason code; empty unless the forced state is not ready.
             not_ready_reason: String,
-            /// How long from when it takes effect; zero until said otherwise.
+            /// The duration from when it takes effect; zero means indefinitely.
             duration_ms: Millis,
         },
-        /// The agent changed its presence too often since then; told once until it is steady again.
+        /// The agent changed presence too often since `since`; emitted once until the presence is steady again.
         AgentPresenceUnsteady { agent_id: AgentId, change_count: u32, since: Timestamp },
-        /// The agent has been not ready for as long as the operator grants for this reason, and still is.
+        /// The agent is still not ready after the time limit that the operator set for this reason.
         PauseLimitExceeded { agent_id: AgentId, reason: String, limit_ms: Millis },
-        /// Nothing was heard of the session's desktop for as long as it had said. The session goes on.
+        /// The session's desktop did not renew its lease in time. The session continues.
         SessionLost { agent_id: AgentId, session_id: SessionId },
         /// A device can be called for the agent until `expires_at`.
         DeviceRegistered {
@@ -63,8 +63,8 @@ facts! {
         },
         /// The agent answered: the reservation has no deadline any more.
         ReservationAccepted { agent_id: AgentId, offer_id: OfferId, contact_id: ContactId, token: u64 },
-        /// The contact is on hold: one of the two makes the other wait. When `consulting`, the caller waits while the agent talks
-        /// to a colleague or to an external number.
+        /// The contact is on hold, by either party. When `consulting`, the caller waits while the agent talks to a colleague or
+        /// to an external number.
         ReservationHeld {
             agent_id: AgentId,
             offer_id: OfferId,
@@ -116,7 +116,7 @@ facts! {
             offer_id: OfferId,
             contact_id: ContactId,
             finished_by_agent: bool,
-            /// What the contact came to; empty when the agent did not say.
+            /// The disposition; empty when the agent chose none.
             wrap_up_code: String,
         },
         /// The agent wrote a note on a contact that it serves, also in wrap-up.
@@ -134,13 +134,13 @@ facts! {
         },
         /// The owner did not renew in time.
         LeaseLapsed { resource: String, holder: NodeId, epoch: Epoch },
-        /// The owner gave the resource back.
+        /// The owner released the lease.
         LeaseReleased { resource: String, holder: NodeId, epoch: Epoch },
     }
 
     /// The agent it is about; `None` for a lease.
     some agent_id: AgentId;
-    /// The contact it is part of the story of.
+    /// The contact that the fact relates to.
     some contact_id: ContactId;
     /// What is leased.
     some resource: String;
@@ -149,11 +149,11 @@ facts! {
 /// The presence that a supervisor forces on an agent.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub enum ForcedPresence {
-    /// It takes contacts.
+    /// The agent accepts contacts.
     Ready,
-    /// It takes none.
+    /// The agent accepts no contacts.
     NotReady,
-    /// Its session ends.
+    /// The agent's session ends.
     SignedOut,
 }
 
@@ -189,7 +189,7 @@ pub enum ReleaseOutcome {
     MediaLost,
     /// The agent signed out or was forced out.
     SignedOut,
-    /// Nothing was heard of the agent's desktop for too long, and there is no phone that could end it.
+    /// The agent's desktop was silent for too long, and there is no phone that could end the reservation.
     SessionLost,
 }
 
@@ -226,8 +226,8 @@ impl ReleaseOutcome {
 }
 
 impl AgentFact {
-    /// Whether no reader of the log has to learn of it at once: it makes no agent free and takes none away, or the service that
-    /// asked for it was answered. A fact that is not named here is written at once, which is always right.
+    /// Whether the write may be delayed: the fact does not change an agent's availability, or the requesting service already has
+    /// its reply. Facts not listed here are written at once, which is always safe.
     pub fn may_wait(&self) -> bool {
         matches!(
             self,

@@ -15,10 +15,10 @@ facts! {
     }
 }
 
-/// An entry in its place.
+/// An audit entry with its position in the hash chain.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct ActionAudited {
-    /// Its place in the log, from 1 without gaps.
+    /// Its sequence number in the log, from 1 without gaps.
     pub number: u64,
     /// The action.
     pub entry: AuditEntry,
@@ -44,9 +44,9 @@ pub struct AuditEntry {
 }
 
 impl AuditEntry {
-    /// SHA-256, hex, of the digest before it, its number and its fields, each text with its length in front.
+    /// Hex SHA-256 of the previous digest, the entry's number and its fields, with each string length-prefixed.
     ///
-    /// What is hashed never changes: auditors compare digests that they noted years ago.
+    /// The hash input must never change: auditors compare digests that they noted years ago.
     pub fn digest(&self, before: &str, number: u64) -> String {
         let Self {
             source,
@@ -86,18 +86,18 @@ pub struct AuditChain {
     pub number: u64,
     /// Its digest; empty before the first.
     pub digest: String,
-    /// The first entry that does not follow from those before it.
+    /// The first entry that breaks the chain.
     pub broken: Option<u64>,
 }
 
 impl AuditChain {
-    /// The entry in its place behind the others.
+    /// Chains `entry` after the last one.
     pub fn next(&self, entry: AuditEntry) -> ActionAudited {
         let number = self.number + 1;
         ActionAudited { digest: entry.digest(&self.digest, number), number, entry }
     }
 
-    /// Takes the next entry into account, and says whether it fits.
+    /// Applies the next entry and returns whether it continues the chain.
     pub fn take(&mut self, it: &ActionAudited) -> bool {
         let fits = *it == self.next(it.entry.clone());
         if !fits && self.broken.is_none() {

@@ -29,26 +29,26 @@ facts! {
             /// Price of one `price_per_ms`.
             price: Money,
             price_per_ms: Millis,
-            /// Which invoice period it falls in: when the work ended.
+            /// When the work ended; determines the invoice period.
             occurred_at: Timestamp,
             /// The facts that bound the work.
             causes: Vec<EventId>,
         },
         /// A fact could not be priced, and why; it is not lost, and not billed.
         UsageUnrated { item_id: ItemId, company_id: CompanyId, reason: String, causes: Vec<EventId> },
-        /// The operator decided about a suspended piece of work. What it costs, if anything, say the facts behind it in the same record.
+        /// The operator resolved a suspended piece of work. Any charge follows as further facts in the same record.
         WorkReleased {
             item_id: ItemId,
             company_id: CompanyId,
             /// Whether it is charged; else it is free.
             charged: bool,
-            /// How long it took, as measured, or else as the operator says.
+            /// The duration, as measured or else as entered by the operator.
             measured_ms: Millis,
-            /// Which month it falls in.
+            /// Determines the invoice month.
             occurred_at: Timestamp,
             /// Why, in the operator's words.
             reason: String,
-            /// The facts that bound the work, as far as there are some.
+            /// The facts that mark the start and end of the work, if any.
             causes: Vec<EventId>,
         },
         /// A piece of work was measured for a company whose contract has a tariff. What it costs depends on the whole month.
@@ -56,13 +56,13 @@ facts! {
             item_id: ItemId,
             company_id: CompanyId,
             contact_id: Option<ContactId>,
-            /// `None` of a caller's time without an agent: announcements, voicemail, numbers outside.
+            /// `None` for a caller's time without an agent: announcements, voicemail, external numbers.
             agent_id: Option<AgentId>,
             session_id: Option<SessionId>,
             queue_id: Option<QueueId>,
-            /// What the contact came to; empty when the agent did not say.
+            /// The disposition; empty when the agent chose none.
             wrap_up_code: String,
-            /// What the time was spent with, in order.
+            /// The time by activity, in order.
             spans: Vec<WorkSpan>,
             /// When it began.
             began_at: Timestamp,
@@ -70,19 +70,19 @@ facts! {
             ended_at: Timestamp,
             /// The facts that bound the work.
             causes: Vec<EventId>,
-            /// How the contact came; a call unless it was written.
+            /// The contact's channel; a call unless it is a digital contact.
             channel: Channel,
         },
-        /// A cost was recorded that the company's contract passes on. The item's id follows from its reference, so a cost that is
-        /// recorded again is the same item.
+        /// A pass-through cost was recorded for the company. The item id is derived from the cost's reference, so recording it
+        /// again gives the same item.
         CostRecorded {
             item_id: ItemId,
             company_id: CompanyId,
             cost: Box<PassedCost>,
-            /// Which invoice period it falls in.
+            /// Determines the invoice period.
             occurred_at: Timestamp,
         },
-        /// An invoice was issued; its number follows the one before it of its seller without a gap.
+        /// An invoice was issued. Each seller's invoice numbers have no gaps.
         InvoiceIssued {
             invoice_id: InvoiceId,
             company_id: CompanyId,
@@ -104,7 +104,7 @@ facts! {
             number: u64,
             /// Before VAT; negative.
             total: Money,
-            /// The fact that caused it, if it was not the operator's wish alone.
+            /// The fact that caused it; `None` when the operator issued it on its own initiative.
             cause: Option<EventId>,
             /// There is one in everything that was ever written.
             document: Option<Box<IssuedDocument>>,
@@ -120,12 +120,12 @@ facts! {
             claim: String,
             /// Before VAT.
             claimed: Money,
-            /// The first of the items that it is about, as they were.
+            /// A snapshot of the first disputed items.
             evidence: Vec<RatedItem>,
-            /// How many items it is about.
+            /// The total number of disputed items.
             evidence_count: u64,
         },
-        /// The operator answered a dispute: with nothing, it was refused.
+        /// The operator answered a dispute; an answer that grants nothing is a refusal.
         DisputeAnswered {
             dispute_id: DisputeId,
             company_id: CompanyId,
@@ -134,7 +134,7 @@ facts! {
             credited: Money,
             credit_note_id: Option<InvoiceId>,
         },
-        /// A company took a dispute back.
+        /// A company withdrew a dispute.
         DisputeWithdrawn { dispute_id: DisputeId, company_id: CompanyId },
         /// A company objected to a line of a month that has no invoice yet, or to one contact on it.
         ChargeDisputed {
@@ -154,7 +154,7 @@ facts! {
         InvoicePaymentMarked {
             invoice_id: InvoiceId,
             company_id: CompanyId,
-            /// The place of this mark among those of the invoice, from 1.
+            /// The sequence number of this mark for the invoice, from 1.
             number: u64,
             /// `YYYY-MM-DD`; empty for unpaid.
             paid_on: String,
@@ -164,16 +164,16 @@ facts! {
 
     /// The company whose account it concerns.
     each company_id: CompanyId;
-    /// The contact it is part of the story of.
+    /// The contact that the fact relates to.
     some contact_id: ContactId;
-    /// The item that it decides about.
+    /// The item that the fact concerns.
     some item_id: ItemId;
-    /// The dispute that it is a part of.
+    /// The dispute that the fact belongs to.
     some dispute_id: DisputeId;
 }
 
 impl BillingFact {
-    /// Whether it is about work. Issued documents and disputes have folds of their own.
+    /// Whether the fact belongs to the work ledger. Issued documents and disputes have their own folds.
     pub fn of_ledger(&self) -> bool {
         match self {
             Self::UsageRated { .. }
@@ -192,23 +192,23 @@ impl BillingFact {
     }
 }
 
-/// A part of a piece of work that was spent with one thing.
+/// A part of a piece of work with a single activity.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct WorkSpan {
     /// With what.
     pub activity: Activity,
-    /// Its first instant.
+    /// The start, inclusive.
     pub from: Timestamp,
-    /// The first instant behind it.
+    /// The end, exclusive.
     pub to: Timestamp,
     /// How many contacts the agent had at the same time, this one included.
     pub at_once: u32,
-    /// The place of this one among them, from 0: so the milliseconds that cannot be divided go to one of them.
+    /// This contact's index among the concurrent ones, from 0. It decides which gets the milliseconds left over after division.
     pub place: u32,
 }
 
 impl WorkSpan {
-    /// A span of an agent who had nothing else.
+    /// A span without concurrent contacts.
     pub fn new(activity: Activity, from: Timestamp, to: Timestamp) -> Self {
         Self { activity, from, to, at_once: 1, place: 0 }
     }
@@ -246,8 +246,8 @@ impl LogFact for BillingFact {
         self.arm()
     }
 
-    /// Documents are in the stream of their seller, where the place of a fact is its number. A cost is a stream of its own,
-    /// and so are the payment marks of an invoice.
+    /// Documents are in their seller's stream, where a fact's sequence is the document number. Each cost has its own stream, as
+    /// do the payment marks of an invoice.
     fn stream(&self) -> String {
         if let Self::CostRecorded { item_id, .. } = self {
             return item_id.to_string();

@@ -20,11 +20,11 @@ pub enum CalendarError {
 /// Reads a local day, `YYYY-MM-DD`.
 ///
 /// # Errors
-/// When it is not written so, or no day of the calendar.
+/// When the format is wrong or the date does not exist.
 pub fn parse_date(text: &str) -> Result<Date, CalendarError> {
     let bad = || CalendarError::Date(text.chars().take(40).collect());
     let date: Date = text.parse().map_err(|_| bad())?;
-    // `Date` also reads `20261231` and times; only one spelling is a key that can be compared.
+    // `Date` also parses `20261231` and times, but dates are compared as keys, so only one spelling is allowed.
     if date.to_string() == text { Ok(date) } else { Err(bad()) }
 }
 
@@ -106,7 +106,7 @@ mod tests {
         let own =
             |date: &str, from_minute, to_minute| OpenDate { date: date.to_owned(), from_minute, to_minute };
         let mut calendar = calendar("Europe/Berlin", &[(4, 480, 1080)], &[]);
-        // Thursday, 24 December, until noon; and the Sunday before, which the week has closed, twice.
+        // Thursday, 24 December, until noon; and two spans on the Sunday before, which is normally closed.
         calendar.open_dates =
             vec![own("2026-12-24", 480, 720), own("2026-12-20", 600, 660), own("2026-12-20", 720, 780)];
         check(

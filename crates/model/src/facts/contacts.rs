@@ -15,7 +15,7 @@ facts! {
     #[derive(Debug, Clone, PartialEq, Eq)]
     #[allow(missing_docs, reason = "field meanings stand once, in proto/trunkline/contacts/v1")]
     pub enum ContactFact {
-        /// An INVITE was taken in. CSTA: ServiceInitiated.
+        /// An INVITE was received. CSTA: ServiceInitiated.
         ContactArrived {
             contact_id: ContactId,
             /// `None` when no company owns the dialled number.
@@ -63,7 +63,8 @@ facts! {
             node_id: NodeId,
             /// The agent that the contact belongs to.
             owner: Option<Owner>,
-            /// Whether it has a place there already, however full it is: its caller was promised one, or it comes back.
+            /// Whether the contact is admitted even to a full queue: the caller was promised a place, or the contact is
+            /// returning.
             keeps_place: bool,
         },
         /// The agent's device alerts (SIP 180). CSTA: Delivered.
@@ -141,7 +142,7 @@ facts! {
             talked_ms: Millis,
             by: Party,
         },
-        /// A person whom the agent had called hears the caller from now on. A colleague's talk time starts here.
+        /// A party that the agent had called is now connected to the caller. A colleague's talk time starts here.
         ContactJoined {
             contact_id: ContactId,
             company_id: CompanyId,
@@ -155,7 +156,7 @@ facts! {
         ContactTransferred {
             contact_id: ContactId,
             company_id: CompanyId,
-            /// The queue that the agent had the contact from.
+            /// The queue from which the agent got the contact.
             queue_id: QueueId,
             agent_id: AgentId,
             to_queue_id: Option<QueueId>,
@@ -170,9 +171,9 @@ facts! {
             visit: u32,
             waited_ms: Millis,
         },
-        /// The caller pressed a key that leads out of its queue.
+        /// The caller pressed a DTMF key that exits the queue.
         KeyPressed { contact_id: ContactId, queue_id: QueueId, visit: u32, key: Key },
-        /// The contact goes through another flow than it came to, from its beginning.
+        /// The contact moves to the start of another flow.
         FlowEntered { contact_id: ContactId, company_id: CompanyId, flow_id: FlowId },
         /// The contact leaves an IVR step.
         FlowStepTaken {
@@ -181,18 +182,18 @@ facts! {
             flow_id: FlowId,
             /// The step's name.
             step: String,
-            /// What came out of it: a key, `open`, or the word of a company's program. Empty when only one thing can.
+            /// The step's result: a DTMF key, `open`, or the result of a CRM lookup. Empty when the step has only one outcome.
             outcome: String,
-            /// What the caller typed. Empty for nothing, and for what is secret.
+            /// The DTMF digits that the caller entered. Empty if there are none or they are secret.
             digits: String,
-            /// The language in which the caller hears prompts from here on. Empty when it stays.
+            /// The language of the caller's prompts from here on. Empty when unchanged.
             language: String,
             /// Why a CRM lookup failed. Empty for every other outcome.
             failure: String,
         },
         /// An external number is called for the contact, which has left its queue.
         OutsideCalled { contact_id: ContactId, company_id: CompanyId, leg_id: LegId, number: PhoneNumber },
-        /// Caller and number hear each other.
+        /// The caller is connected to the external number.
         OutsideConnected {
             contact_id: ContactId,
             company_id: CompanyId,
@@ -207,7 +208,7 @@ facts! {
         },
         /// The number was not reached; the contact goes on.
         OutsideFailed { contact_id: ContactId, leg_id: LegId, reason: CallFailure, rang_ms: Millis },
-        /// Caller and number no longer hear each other.
+        /// The caller is disconnected from the external number.
         OutsideDisconnected {
             contact_id: ContactId,
             company_id: CompanyId,
@@ -217,7 +218,7 @@ facts! {
             talked_ms: Millis,
             by: Party,
         },
-        /// The caller asked to be called back: it may hang up, and keeps its place.
+        /// The caller asked for a callback, and may hang up without losing the place in the queue.
         CallbackPromised {
             contact_id: ContactId,
             company_id: CompanyId,
@@ -225,10 +226,10 @@ facts! {
             /// The visit that it left.
             visit: u32,
             number: PhoneNumber,
-            /// Where the caller is; its clock says when it may be called.
+            /// The caller's time zone, which determines the permitted calling hours.
             time_zone: String,
             terms: CallbackTerms,
-            /// From when on it is called; at once when absent.
+            /// The earliest time of the callback; at once when absent.
             due_at: Option<Timestamp>,
             /// The agent that makes the callback, if one was promised.
             owner: Option<Owner>,
@@ -239,18 +240,18 @@ facts! {
         CallbackBegun {
             contact_id: ContactId,
             leg_id: LegId,
-            /// How often it was called, this one included.
+            /// The attempt number, from 1.
             attempt: u32,
         },
         /// The caller was not reached; it is tried again, or the contact ends.
         CallbackFailed { contact_id: ContactId, leg_id: LegId, reason: CallFailure, rang_ms: Millis },
-        /// The caller leaves a message from now on.
+        /// Voicemail recording began.
         VoicemailBegun { contact_id: ContactId, company_id: CompanyId },
-        /// The caller left a message; it is on the disk of its node.
+        /// The caller left a voicemail, which is stored on the media node's disk.
         VoicemailLeft {
             contact_id: ContactId,
             company_id: CompanyId,
-            /// The queue it had left; none when it came to none.
+            /// The queue that the contact had left; `None` if it never entered one.
             queue_id: Option<QueueId>,
             /// The visit that led there; zero when there was none.
             visit: u32,
@@ -259,7 +260,7 @@ facts! {
             byte_count: u64,
             sha256: String,
         },
-        /// A recording of the conversation begins. Behind this fact the first sample is kept.
+        /// A recording of the conversation begins. Audio is stored only after this fact.
         RecordingStarted {
             contact_id: ContactId,
             company_id: CompanyId,
@@ -270,7 +271,7 @@ facts! {
             /// The agent who asked for it, or the system.
             by: Party,
         },
-        /// The agent has paused the recording: what is said from now on is not kept.
+        /// The agent paused the recording: audio is not stored from here on.
         RecordingPaused { contact_id: ContactId, recording: u32 },
         /// The recording goes on.
         RecordingResumed { contact_id: ContactId, recording: u32 },
@@ -282,11 +283,11 @@ facts! {
             recorded_ms: Millis,
             reason: RecordingEnd,
         },
-        /// A supervisor listens to the conversation, or is heard by others than before.
+        /// A supervisor began to monitor the conversation, or changed which parties hear the supervisor.
         ListeningBegan {
             contact_id: ContactId,
             company_id: CompanyId,
-            /// The agent that the supervisor is.
+            /// The supervisor's agent id.
             agent_id: AgentId,
             heard_by: MonitorMode,
         },
@@ -302,7 +303,7 @@ facts! {
             trunk_id: Option<TrunkId>,
             quality: LegQuality,
         },
-        /// The contact left the queue without an agent and without the caller's will; closes the queue visit.
+        /// The contact left the queue neither answered nor abandoned; closes the queue visit.
         ContactFlowedOut {
             contact_id: ContactId,
             company_id: CompanyId,
@@ -334,7 +335,7 @@ facts! {
 pub struct About {
     /// How it reaches an agent.
     pub channel: Channel,
-    /// Its name where it comes from, as a ticket's number; of its company's contacts no two that live have the same.
+    /// Its id in the source system, such as a ticket number. Unique among the company's live contacts.
     pub reference: String,
     /// What an agent reads before taking it.
     pub subject: String,
@@ -397,7 +398,7 @@ pub enum CallFailure {
     Unanswered,
     /// The call was refused: no such number, not allowed, or not now.
     Refused,
-    /// No trunk is there, it did not respond, or with nothing that can be heard. No phone rang.
+    /// There is no trunk, or it did not respond, or it offered no usable audio. No phone rang.
     Unreachable,
     /// The call was cancelled: the waiting party hung up, or the node stopped.
     TakenBack,
@@ -419,7 +420,7 @@ impl CallFailure {
         }
     }
 
-    /// Whether it is one of the attempts that a caller is promised; what failed on our side is not.
+    /// Whether the failure uses up one of the promised callback attempts; failures on our side do not.
     pub const fn counts(self) -> bool {
         matches!(self, Self::Busy | Self::Unanswered | Self::Refused)
     }
@@ -438,7 +439,7 @@ pub enum FlowOutReason {
     MediaLost,
     /// The cluster drained.
     Drained,
-    /// A step of the plan sent it on, or an operator did.
+    /// A step of the plan or an operator moved the contact on.
     Overflowed,
     /// An operator drained the queue, so it accepts no contacts.
     QueueDrained,
@@ -446,15 +447,15 @@ pub enum FlowOutReason {
     NobodyCan,
     /// No qualified agent is ready or handling a contact, and the plan says to leave.
     NobodyReady,
-    /// The caller pressed a key that leads out.
+    /// The caller pressed an exit key.
     ExitKey,
-    /// The caller is called back.
+    /// The caller was promised a callback.
     CallbackPromised,
-    /// Its turn has come, and its phone is called first.
+    /// The callback reached its turn, and the customer's phone is called first.
     CallbackBegun,
-    /// It did not answer; the agent who waited for it is free again.
+    /// The customer did not answer; the reserved agent is free again.
     CallbackFailed,
-    /// It is not to be called any more.
+    /// The callback was cancelled.
     CalledOff,
 }
 
@@ -534,8 +535,8 @@ impl LogFact for ContactFact {
 }
 
 impl ContactFact {
-    /// Whether no service acts upon it at once, so that it may come to the log a moment later, together with others. A fact
-    /// that is not named here is written at once, which is always right.
+    /// Whether the write may be delayed and batched, because no service acts on the fact at once. Facts not listed here are
+    /// written at once, which is always safe.
     pub fn may_wait(&self) -> bool {
         matches!(
             self,

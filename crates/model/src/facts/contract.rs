@@ -12,7 +12,7 @@ pub struct Contract {
     pub company_id: CompanyId,
     /// From 1; a version never changes.
     pub version: u32,
-    /// From when it prices work.
+    /// When this version takes effect.
     pub effective_at: Timestamp,
     /// In what.
     pub currency: Currency,
@@ -24,13 +24,13 @@ pub struct Contract {
     pub price_per_ms: Millis,
     /// The least that is charged for one piece of work.
     pub first_increment_ms: Millis,
-    /// What is beyond is rounded up to whole increments of this.
+    /// Time beyond the first increment is rounded up to multiples of this.
     pub increment_ms: Millis,
     /// The least a calendar month costs; zero for none.
     pub monthly_minimum: Money,
-    /// Several prices, fees and conditions. When there is one, the single price above says nothing.
+    /// Several prices, fees and conditions. When present, the single price above is ignored.
     pub tariff: Option<Box<Tariff>>,
-    /// What prices by the piece, first increments, short-call rules and caps apply to.
+    /// The unit to which per-piece prices, first increments, short-call rules and caps apply.
     pub priced_per: PricedPer,
 }
 
@@ -55,7 +55,7 @@ impl Contract {
         (amount.micros > 0).then_some(minimum)
     }
 
-    /// Its tariff. Of a contract with one price, the tariff that charges the same.
+    /// The tariff; for a single-price contract, an equivalent one.
     pub fn as_tariff(&self) -> Tariff {
         if let Some(tariff) = &self.tariff {
             return Tariff::clone(tariff);
@@ -78,7 +78,7 @@ impl Contract {
     }
 }
 
-/// Several prices, and what goes with them.
+/// Several prices, with their fees and conditions.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub struct Tariff {
     /// IANA zone of its months, hours and holidays; the operator's when empty.
@@ -89,11 +89,11 @@ pub struct Tariff {
     pub fees: Vec<Fee>,
     /// Other prices at certain times.
     pub surcharges: Vec<Surcharge>,
-    /// How surcharges that hold at the same time go together.
+    /// How overlapping surcharges combine.
     pub surcharges_combined: Combined,
     /// The least that a month or quarter costs.
     pub minimum: Option<Minimum>,
-    /// What service below or above the SLA terms changes.
+    /// Credits and bonuses for service below or above the SLA terms.
     pub credits: Vec<Credit>,
     /// All credits together take off at most this part of the fees at risk, in hundredths of a percent; zero for no limit.
     pub credit_limit_basis_points: u32,
@@ -117,43 +117,43 @@ pub struct Price {
     pub name: String,
     /// What is counted.
     pub measure: Measure,
-    /// What one `per_ms` or `per_count` costs. Nothing is said by it when costs are passed through.
+    /// The price of one `per_ms` or `per_count`. Ignored for pass-through costs.
     pub price: Money,
-    /// Of time: one minute or one hour.
+    /// The unit of a time price: one minute or one hour.
     pub per_ms: Millis,
-    /// Of what is counted: so many. Only whole ones are sold.
+    /// The number of pieces that the price is for. Only whole blocks are sold.
     pub per_count: u32,
     /// Only contacts of these queues; all when empty.
     pub queues: Vec<QueueId>,
     /// Only contacts with one of these wrap-up codes; all when empty.
     pub wrap_up_codes: Vec<String>,
-    /// Which seconds count.
+    /// The activities whose time is charged.
     pub activities: Vec<Activity>,
-    /// Whether an agent's second is charged to each contact that it was for, or divided among them.
+    /// Whether time on concurrent contacts is charged to each in full, or divided among them.
     pub simultaneous: Simultaneous,
     /// How time is rounded.
     pub steps: Steps,
-    /// Of each contact, what is before this is not charged by this price.
+    /// This price does not charge this much time at the start of each contact.
     pub after_ms: Millis,
-    /// Of each contact, at most so long is charged by this price; zero for no limit.
+    /// The most time that this price charges per contact; zero for no limit.
     pub length_ms_max: Millis,
     /// Contacts with less time than this are free; zero for none.
     pub short_ms: Millis,
-    /// So many short contacts a month are free; zero for all.
+    /// The maximum number of free short contacts a month; zero for no limit.
     pub short_count_max: u32,
-    /// So much time a month is free.
+    /// The monthly allowance of free time.
     pub free_ms: Millis,
-    /// So many a month are free.
+    /// The monthly allowance of free pieces.
     pub free_count: u32,
-    /// Other prices for more; in order.
+    /// Prices for higher quantities, in order.
     pub bands: Vec<Band>,
     /// Whether a band's price is for what is within it, or for everything.
     pub band_rule: BandRule,
     /// Whether the monthly allowance counts towards the bands; else they count only what is charged.
     pub bands_count_free: bool,
-    /// Where work is cut that goes over a change of price or the end of a month.
+    /// How work is priced that spans a price change or the end of a month.
     pub boundary: Boundary,
-    /// Of costs and values that are passed through: this part, in hundredths of a percent; 11,000 for a mark-up of 10 %.
+    /// The part of a pass-through amount that is charged, in hundredths of a percent; 11,000 for a mark-up of 10 %.
     pub passed_basis_points: u32,
 }
 
@@ -169,11 +169,11 @@ pub enum Measure {
     AutomatedTime,
     /// Contacts that an agent served.
     Contacts,
-    /// Contacts with a certain result, as a sale: by wrap-up code.
+    /// Contacts with a certain result, such as a sale, by wrap-up code.
     Results,
     /// Digital contacts that an agent served: chats, e-mails and tasks.
     Messages,
-    /// Costs or values in money, as a carrier's bill.
+    /// Pass-through amounts of money, such as a carrier's bill.
     Passed,
 }
 
@@ -207,7 +207,7 @@ impl Measure {
         matches!(self, Self::ContactTime | Self::TeamTime | Self::AutomatedTime)
     }
 
-    /// The seconds that count when the contract does not say which.
+    /// The activities that are charged when the contract names none.
     pub fn activities(self) -> Vec<Activity> {
         match self {
             Self::ContactTime => {
@@ -223,14 +223,14 @@ impl Measure {
     }
 }
 
-/// What a second was spent with.
+/// How a span of time was spent.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Activity {
     /// An agent's phone rang.
     Ring,
     /// Caller and agent heard each other.
     Talk,
-    /// One of them made the other wait.
+    /// One party put the other on hold.
     Hold,
     /// The agent consulted a colleague or an external number while the caller was on hold.
     Consultation,
@@ -280,7 +280,7 @@ impl Activity {
     }
 }
 
-/// What an agent's second costs that was for several contacts at once.
+/// How an agent's time on concurrent contacts is charged.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Default)]
 pub enum Simultaneous {
     /// One second, divided among the contacts.
@@ -295,11 +295,11 @@ pub enum Simultaneous {
 pub struct Steps {
     /// The least that is charged.
     pub first_ms: Millis,
-    /// What is beyond is rounded to whole ones of these.
+    /// Time beyond `first_ms` is rounded to multiples of this.
     pub next_ms: Millis,
     /// Up, or to the nearest.
     pub rounding: Rounding,
-    /// What becomes of parts of a second before that.
+    /// How fractions of a second are treated before rounding.
     pub seconds: Seconds,
 }
 
@@ -321,11 +321,11 @@ pub enum Rounding {
     /// Up.
     #[default]
     Up,
-    /// To the nearest, up from the half.
+    /// To the nearest; halves round up.
     Nearest,
 }
 
-/// What becomes of parts of a second before time is rounded.
+/// How fractions of a second are treated before rounding.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Default)]
 pub enum Seconds {
     /// They count: 60.4 s are more than a minute.
@@ -337,16 +337,16 @@ pub enum Seconds {
     Up,
 }
 
-/// Another price for what is above a quantity.
+/// A different price above a threshold quantity.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Band {
-    /// It begins above so much time.
+    /// The threshold for a time price.
     pub above_ms: Millis,
-    /// It begins above so many.
+    /// The threshold for a piece price.
     pub above_count: u32,
     /// What one `per_ms` or `per_count` costs in it.
     pub price: Money,
-    /// What is due once when it is reached.
+    /// A flat fee, due once when the band is reached.
     pub flat: Money,
 }
 
@@ -360,13 +360,13 @@ pub enum BandRule {
     Volume,
 }
 
-/// Where work is cut that goes over a change of price or the end of a month.
+/// How work is priced that spans a price change or the end of a month.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Default)]
 pub enum Boundary {
-    /// At the change: each part has the price and month of its time.
+    /// Split at the boundary: each part has its own price and month.
     #[default]
     Split,
-    /// Nowhere: the beginning decides.
+    /// Not split: the start decides the price and month.
     Start,
 }
 
@@ -381,7 +381,7 @@ pub struct Fee {
     pub unit_count: u32,
     /// How often it is due.
     pub due: Due,
-    /// Whether a month that the contract does not fill costs its part, by calendar days.
+    /// Whether a partial month is prorated by calendar days.
     pub prorated: bool,
 }
 
@@ -421,7 +421,7 @@ pub struct SurchargeHours {
     pub to_minute: u16,
 }
 
-/// How surcharges that hold at the same time go together.
+/// How overlapping surcharges combine.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Default)]
 pub enum Combined {
     /// The highest counts.
@@ -436,11 +436,11 @@ pub enum Combined {
 pub struct Minimum {
     /// So much.
     pub amount: Money,
-    /// In each of these.
+    /// The period to which the minimum applies.
     pub period: MinimumPeriod,
-    /// Whether a period that the contract does not fill has its part, by calendar days.
+    /// Whether a partial period is prorated by calendar days.
     pub prorated: bool,
-    /// Whether credits and bonuses are counted in first. Then a credit does not take the sum below the minimum.
+    /// Whether credits and bonuses are applied before the minimum, so that a credit cannot take the sum below it.
     pub after_credits: bool,
 }
 
@@ -450,16 +450,16 @@ pub enum MinimumPeriod {
     /// Each calendar month.
     #[default]
     Month,
-    /// Each quarter of the year; the rest is due with its last month.
+    /// Each calendar quarter; the shortfall is due with its last month.
     Quarter,
 }
 
-/// What service below or above an SLA term changes.
+/// A credit or bonus for service below or above an SLA term.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Credit {
     /// The name of the company's term.
     pub term: String,
-    /// Whether it is for service above the target and adds to the bill; else it is for service below and takes off.
+    /// Whether it is a bonus for service above the target; else it is a credit for service below it.
     pub bonus: bool,
     /// For each percentage point, this part of the fees at risk, in hundredths of a percent.
     pub point_basis_points: u32,
@@ -469,12 +469,12 @@ pub struct Credit {
     pub prices: Vec<String>,
     /// At most this part of the fees at risk, in hundredths of a percent; zero for no limit.
     pub limit_basis_points: u32,
-    /// There is none in a month with more contacts than this, as when more came than was forecast; zero for no limit.
+    /// Does not apply in a month with more contacts than this, such as when volume exceeds the forecast; zero for no limit.
     pub contact_count_max: u32,
 }
 
 impl Price {
-    /// A price of which nothing else is said: everything counts to the millisecond and nothing is free.
+    /// A price with defaults: time is charged to the millisecond and nothing is free.
     pub fn new(name: &str, measure: Measure, price: Money) -> Self {
         Self {
             name: name.to_owned(),
@@ -511,7 +511,7 @@ impl Price {
         if self.measure.timed() { self.free_ms.0.max(0) } else { i64::from(self.free_count) }
     }
 
-    /// Above how much a band begins, in milliseconds or pieces.
+    /// A band's threshold, in milliseconds or pieces.
     pub fn above(&self, band: &Band) -> i64 {
         if self.measure.timed() { band.above_ms.0.max(0) } else { i64::from(band.above_count) }
     }

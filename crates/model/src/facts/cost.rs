@@ -1,4 +1,4 @@
-//! Costs that an operator has for a company and passes on. Data only; `billing` charges them.
+//! Costs that the operator incurs for a company and passes on. Data only; `billing` charges them.
 
 use crate::vocabulary::{Currency, Exact, Money};
 
@@ -7,11 +7,11 @@ use crate::vocabulary::{Currency, Exact, Money};
 pub struct PassedCost {
     /// The price of the contract that passes it on, by its name.
     pub price_name: String,
-    /// What tells it from all other costs of the company, as the number of a carrier's invoice.
+    /// A reference that is unique among the company's costs, such as a carrier's invoice number.
     pub reference: String,
     /// What it was for, in words; may be empty.
     pub description: String,
-    /// What was paid; negative when it was given back.
+    /// The amount paid; negative for a refund.
     pub amount: Money,
     /// The rate at which it is charged; `None` when it was paid in the contract's currency.
     pub exchange: Option<ExchangeRate>,
@@ -20,7 +20,7 @@ pub struct PassedCost {
 /// What one unit of a currency was worth in another one.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct ExchangeRate {
-    /// The other one.
+    /// The target currency.
     pub currency: Currency,
     /// In billionths: 913,700,000 for 0.9137.
     pub billionths: i64,
@@ -34,7 +34,7 @@ impl ExchangeRate {
 }
 
 impl PassedCost {
-    /// What it comes to in the currency in which it is charged, exactly; `None` when that leaves 128 bits.
+    /// The exact amount in the billing currency; `None` when it overflows 128 bits.
     pub fn value(&self) -> Option<Exact> {
         let amount = Exact::from_money(self.amount);
         match &self.exchange {

@@ -53,7 +53,7 @@ macro_rules! facts {
             $(#[$of_field])*
             #[allow(unused_variables, reason = "of each fact the one field is taken, if it has it")]
             pub fn $field(&self) -> Option<&$type> {
-                // An arm that binds the field hides this one.
+                // Shadowed in the arms that bind the field.
                 let $field = None::<&$type>;
                 match self {
                     $(Self::$arm { $($other),* } => Option::<&$type>::from($field),)*

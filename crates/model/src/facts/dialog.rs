@@ -4,10 +4,10 @@ use std::fmt;
 
 use crate::vocabulary::Timestamp;
 
-/// How far the number of our next request rises for each second since the line was answered. Media sends a few requests
-/// a minute inside a dialog, so the next node's number is surely higher than any that the lost node used.
+/// CSeq increase per second since the leg was answered. Media sends a few requests a minute inside a dialog, so the next node's
+/// CSeq is certain to exceed any that the lost node used.
 const CSEQ_PER_SECOND: i64 = 10;
-/// How far it rises at once. Covers clocks that are some seconds apart.
+/// Fixed CSeq increase, which covers some seconds of clock skew.
 const CSEQ_AT_ONCE: i64 = 1_000;
 /// RFC 3261 §8.1.1.5: "The sequence number value MUST be … less than 2**31."
 const CSEQ_MAX: i64 = (1 << 31) - 1_000;
@@ -39,7 +39,7 @@ pub struct SipDialog {
     pub session_id: u64,
     /// The payload type of the agreed codec (RFC 3551): 0 for PCMU, 8 for PCMA.
     pub payload_type: u8,
-    /// Whether the party does not want its number to be shown.
+    /// Whether the party withheld its number.
     pub withheld: bool,
 }
 

@@ -26,7 +26,7 @@ facts! {
     #[derive(Debug, Clone, PartialEq, Eq)]
     #[allow(missing_docs, reason = "field meanings stand once, in proto/trunkline/directory/v1")]
     pub enum DirectoryFact {
-        /// A revision begins, with its author and the time from which it counts.
+        /// A revision begins, with its author and effective time.
         RevisionApplied {
             revision: u64,
             author: String,
@@ -57,12 +57,12 @@ facts! {
             sha256: String,
             samples: AudioSamples,
         },
-        /// Something defined before is no longer there; `kind` and `key` name it (`agent`, `agt_anna`).
+        /// A definition was removed; `kind` and `key` name it (`agent`, `agt_anna`).
         DefinitionRetired {
             kind: DefinitionKind,
             key: String,
         },
-        /// What was planned to count from this instant on no longer does: all revisions of that date are void.
+        /// All revisions scheduled to take effect at this instant are void.
         RevisionWithdrawn {
             effective_at: Timestamp,
         },
@@ -70,7 +70,7 @@ facts! {
         ContractRestored {
             contract_id: ContractId,
         },
-        /// From now on gateways sign passes with this secret. It comes with each revision that defines people.
+        /// From now on gateways sign session tokens with this secret. Each revision that defines people includes one.
         PassKeyMinted {
             secret: String,
             minted_at: Timestamp,
@@ -93,7 +93,7 @@ facts! {
             author: String,
             expires_at: Timestamp,
         },
-        /// Sites take other shares of new calls, and of agents' phones.
+        /// The sites' shares of new calls and of agents' phones changed.
         TrafficMoved {
             shares: Vec<SiteShare>,
             percent_per_minute: u32,
@@ -104,12 +104,12 @@ facts! {
     }
 }
 
-/// How much a site takes.
+/// A site's share of the traffic.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct SiteShare {
     /// Its name, as in `media.site`.
     pub site: String,
-    /// In percent of everything.
+    /// In percent of all traffic.
     pub percent: u32,
 }
 
@@ -185,7 +185,7 @@ pub struct Operator {
     pub name: String,
     /// IANA zone of its invoices' months.
     pub time_zone: String,
-    /// Why its agents may be not ready; any word will do when none is listed.
+    /// The allowed not-ready reason codes; any code is accepted when empty.
     pub not_ready_reasons: Vec<NotReadyReason>,
     /// The most contacts that may wait in a cell, over all companies; zero for `CELL_WAITING_COUNT_MAX`.
     pub waiting_count_max: u32,
@@ -195,7 +195,7 @@ pub struct Operator {
     pub number_zones: Vec<NumberZone>,
     /// The external numbers that agents may call and transfer to. A number that matches no rule's prefix is refused.
     pub call_rules: Vec<CallRule>,
-    /// Whether client companies see agents by number alone.
+    /// Whether client companies see agents' numbers instead of their names.
     pub agents_unnamed: bool,
     /// Whether readers see whole telephone numbers of callers.
     pub callers_shown: bool,
@@ -207,12 +207,12 @@ pub struct Operator {
     pub alerts: AlertThresholds,
 }
 
-/// A word for why agents are not ready.
+/// A not-ready reason code.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct NotReadyReason {
     /// The word.
     pub reason: String,
-    /// For how long, before that is told; zero for no limit.
+    /// The time limit after which an overrun is reported; zero for no limit.
     pub limit_ms: Millis,
 }
 
@@ -227,21 +227,21 @@ pub struct Company {
     pub cell: Cell,
     /// Answered within this counts for the service level.
     pub service_level_threshold_ms: Millis,
-    /// What it may take of what it shares with others.
+    /// Its share of the resources that companies have in common.
     pub share: Share,
-    /// The terms of service that it agreed on.
+    /// Its SLA terms.
     pub terms: Vec<Term>,
-    /// So many days after the end of a contact, reports forget whose it was; zero for never.
+    /// Days after a contact ends until reports erase its personal data; zero for never.
     pub personal_day_count: u32,
-    /// So many days after the end of a contact, reports forget the contact and keep its interval; zero for never.
+    /// Days after a contact ends until reports delete it and keep only its interval's figures; zero for never.
     pub contact_day_count: u32,
-    /// So many days after a recording was made, it is deleted; zero for never.
+    /// Retention of recordings, in days; zero for never deleting them.
     pub recording_day_count: u32,
-    /// Whether no recording is deleted for now, whatever its age.
+    /// Whether deletion of recordings is suspended, whatever their age.
     pub recordings_held: bool,
     /// How it is invoiced. Without it, its months have no invoice.
     pub invoicing: Option<Box<Invoicing>>,
-    /// What its contacts can come to; any word will do when none is listed.
+    /// The allowed wrap-up codes; any code is accepted when empty.
     pub wrap_up_codes: Vec<WrapUpCode>,
 }
 
@@ -281,15 +281,15 @@ pub struct Queue {
     pub reoffer_after_ms: Millis,
     /// Whether there is wrap-up, and whether the agent or a timer ends it.
     pub wrap_up_mode: WrapUpMode,
-    /// Whether the agent must say what the contact came to before it ends wrap-up.
+    /// Whether the agent must choose a wrap-up code before ending wrap-up.
     pub wrap_up_code_required: bool,
-    /// By how much the agent may put the end of wrap-up off, altogether.
+    /// The total time by which the agent may extend wrap-up.
     pub wrap_up_extension_ms_max: Millis,
-    /// Why an agent is not ready that missed too many offers; empty for *missed offers*.
+    /// The not-ready reason of an agent who missed too many offers; empty for *missed offers*.
     pub miss_reason: String,
-    /// When it is ready again by itself; zero for never.
+    /// How long until that agent becomes ready again automatically; zero for never.
     pub miss_return_ms: Millis,
-    /// How it serves who waits.
+    /// The routing rules for waiting contacts.
     pub plan: QueuePlan,
     /// Answered within this counts for the service level; zero for its company's.
     pub service_level_threshold_ms: Millis,
@@ -302,8 +302,8 @@ pub struct Queue {
 }
 
 impl Company {
-    /// After how many days a recording is deleted; zero for never. Without a time of their own, recordings go with the other personal
-    /// parts of a contact.
+    /// Retention of recordings, in days; zero for never deleting them. Without their own setting, recordings are deleted with
+    /// the contact's other personal data.
     pub fn recordings_last_days(&self) -> u32 {
         match (self.recordings_held, self.recording_day_count) {
             (true, _) => 0,
@@ -314,8 +314,8 @@ impl Company {
 }
 
 impl Queue {
-    /// A queue of which nothing else is said. Every agent can serve it. Offers ring for 20 s, and return after 30 s to an agent that
-    /// missed them. There is no wrap-up and no limit.
+    /// A queue with defaults. Every agent can serve it. Offers ring for 20 s, and return after 30 s to an agent that missed
+    /// them. There is no wrap-up and no limit.
     pub fn new(queue_id: QueueId, company_id: CompanyId) -> Self {
         Self {
             name: queue_id.to_string(),
@@ -355,7 +355,7 @@ pub enum WrapUpMode {
     TimedForced,
     /// It has no deadline: only the agent ends it.
     Mandatory,
-    /// As timed, but only when the agent asked for it while it talked.
+    /// Like `Timed`, but only if the agent requested it during the conversation.
     OnRequest,
 }
 
@@ -394,7 +394,7 @@ pub struct Flow {
     pub calendar_id: Option<CalendarId>,
     /// Played when closed. A name in the prompt library.
     pub closed_prompt: String,
-    /// Where a contact goes behind it; it ends when absent.
+    /// Where a contact goes after the closed prompt; it ends when absent.
     pub closed_to: Option<Destination>,
     /// Played on arrival.
     pub greeting_prompt: String,
@@ -402,7 +402,7 @@ pub struct Flow {
     pub music: String,
     /// Where it waits.
     pub queue_id: QueueId,
-    /// What the caller goes through before the queue. Empty for nothing.
+    /// The IVR steps before the queue; may be empty.
     pub steps: Vec<FlowStep>,
     /// The flow for a caller whose agent has hung up.
     pub survey_flow_id: Option<FlowId>,
@@ -411,7 +411,7 @@ pub struct Flow {
 }
 
 impl Flow {
-    /// A flow of which nothing else is said: it is always open, says nothing and leads to its queue.
+    /// A flow with defaults: always open, without prompts, leading straight to its queue.
     pub fn new(flow_id: FlowId, company_id: CompanyId, queue_id: QueueId) -> Self {
         Self {
             flow_id,
@@ -456,7 +456,7 @@ pub struct Agent {
     pub skills: Vec<SkillLevel>,
     /// User part of its phone's address and digest user name.
     pub sip_user: String,
-    /// MD5 of `user:realm:password`, hex (RFC 7616 §3.4.2), for phones that know no better.
+    /// MD5 of `user:realm:password`, hex (RFC 7616 §3.4.2), for phones that support only MD5.
     pub sip_ha1_md5: String,
     /// SHA-256 of `user:realm:password`, hex (RFC 7616).
     pub sip_ha1_sha256: String,
@@ -466,7 +466,7 @@ pub struct Agent {
     pub staff_number: String,
     /// The company that it is dedicated to, for contracts by signed-in time.
     pub team_company_id: Option<CompanyId>,
-    /// What it serves; one call at a time when none is named.
+    /// The channels that the agent serves; one call at a time when empty.
     pub channels: Vec<ChannelRule>,
     /// The name of the rule by which it is paid; the operator's first when empty.
     pub pay_rule: String,
@@ -493,7 +493,7 @@ impl Agent {
     }
 }
 
-/// A caller who hears busy.
+/// A blocked caller, who gets a busy signal.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct BlocklistEntry {
     /// E.164; `None` for all callers who withhold their number.
@@ -505,7 +505,7 @@ pub struct BlocklistEntry {
 }
 
 impl BlocklistEntry {
-    /// What stands for callers who withhold their number.
+    /// The key for callers who withhold their number.
     pub const WITHHELD: &str = "withheld";
 
     /// Its key: the number or `withheld`, and the company when it is for one alone, as `+4930123456/cmp_aurora`.
@@ -519,7 +519,7 @@ impl BlocklistEntry {
 }
 
 impl DirectoryFact {
-    /// What it defines or retires, and its key; `None` for the revision itself, for passes and for traffic.
+    /// The kind and key of what the fact defines or retires; `None` for the revision itself, session tokens and traffic.
     pub fn subject(&self) -> Option<(DefinitionKind, String)> {
         match self {
             Self::RevisionApplied { .. }

@@ -1,4 +1,4 @@
-//! What invoices and credit notes say, and what stands behind a dispute. Data only.
+//! The content of invoices and credit notes, and the evidence of disputes. Data only.
 
 use super::{Activity, Invoicing, Seller};
 use crate::vocabulary::{AgentId, ContactId, EventId, ItemId, Millis, Timestamp};
@@ -139,17 +139,17 @@ pub enum InvoiceLineKind {
     Time,
     /// Pieces.
     Pieces,
-    /// Costs and values that were passed through.
+    /// Pass-through costs and values.
     Passed,
-    /// What is due once when a band is reached.
+    /// A flat fee, due once when a band is reached.
     Flat,
-    /// What is due without regard to the work done.
+    /// A fixed fee, independent of the work done.
     Fee,
-    /// The rest up to the minimum.
+    /// The top-up to the minimum.
     Minimum,
-    /// What is taken off for service below a term.
+    /// A credit for service below an SLA term.
     Credit,
-    /// What is added for service above a term.
+    /// A bonus for service above an SLA term.
     Bonus,
 }
 
@@ -178,7 +178,7 @@ pub struct VatSum {
     pub taxable_micros: i64,
     /// The tax, in micro-units.
     pub tax_micros: i64,
-    /// Why there is none, where the category asks for a reason in words.
+    /// The exemption reason, where the category requires one.
     pub reason: String,
 }
 
@@ -216,15 +216,15 @@ pub struct IssuedDocument {
     pub vat: Vec<VatSum>,
     /// The sum of the VAT, in micro-units.
     pub tax_micros: i64,
-    /// Charges by day, without corrections and what is due by the month.
+    /// Charges by day, without corrections and monthly charges.
     pub days: Vec<ChargedDay>,
     /// SHA-256 of the month's items, hex.
     pub items_hash: String,
     /// The last fact of the company's stream that was taken into account.
     pub items_sequence: u64,
-    /// Where the time of the month went, as it was known. Empty on a credit note, and on what was issued before it was kept.
+    /// The breakdown of the month's time as known at issue. Empty on credit notes, and on documents issued before it was stored.
     pub balance: Vec<WorkPart>,
-    /// The definitions that the amounts follow from, in the versions that counted.
+    /// The versions of the definitions from which the amounts were computed.
     pub pinned: Vec<String>,
     /// The number of the invoice that a credit note corrects.
     pub corrected_number: String,
@@ -232,13 +232,13 @@ pub struct IssuedDocument {
     pub corrected_issued_on: String,
     /// Why a credit note was issued, in words.
     pub reason: String,
-    /// What the request for a credit note was called, so that a repeated one is recognised.
+    /// The idempotency key of the request for a credit note.
     pub request_key: String,
-    /// Whether a credit note gives back all that was left, so that the month can be invoiced again.
+    /// Whether a credit note refunds the whole remainder, so that the month can be invoiced again.
     pub cancelling: bool,
 }
 
-/// What became of time.
+/// The billing status of time.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub enum WorkFate {
     /// It is on the invoice.
@@ -249,10 +249,10 @@ pub enum WorkFate {
     Suspended,
 }
 
-/// Time of a month with one fate and reason.
+/// A month's time with one billing status and reason.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct WorkPart {
-    /// What became of it.
+    /// The billing status.
     pub fate: WorkFate,
     /// The rule or cause, in words; empty for charged time.
     pub reason: String,
@@ -279,7 +279,7 @@ pub struct RatedItem {
     pub billed_ms: Millis,
     /// When the work ended.
     pub occurred_at: Timestamp,
-    /// The facts that bound the work.
+    /// The facts that mark the start and end of the work.
     pub causes: Vec<EventId>,
     /// The exact amount, as `numerator/denominator` micro-units.
     pub exact_amount: String,

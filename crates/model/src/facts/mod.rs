@@ -47,7 +47,7 @@ use crate::vocabulary::{Cell, ContactId, Epoch, EventId, InputPosition, LogName,
 /// The metadata that every fact carries.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Meta {
-    /// Names the fact for ever: a function of its log, stream and sequence where replays must agree, else generated.
+    /// The fact's permanent id: derived from its log, stream and sequence where replays must agree, else generated.
     pub event_id: EventId,
     /// The partition it is in.
     pub cell: Cell,
@@ -59,7 +59,7 @@ pub struct Meta {
     pub occurred_at: Timestamp,
     /// When the writer put it into the log.
     pub recorded_at: Timestamp,
-    /// The contact whose story it belongs to.
+    /// The contact that the fact relates to.
     pub correlation_id: Option<ContactId>,
     /// The fact that directly caused it.
     pub causation_id: Option<EventId>,
@@ -79,7 +79,7 @@ pub struct Recorded<F> {
 /// A record as a reader gets it.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Delivered<F> {
-    /// Where it stands.
+    /// Its position in the log.
     pub position: Position,
     /// The writer: the resource whose lease fences the writer, as `routing/0` or `media/nod_x`.
     pub lane: String,
@@ -87,10 +87,10 @@ pub struct Delivered<F> {
     pub outcome: Outcome<F>,
 }
 
-/// One record of a log: the facts of one decision, and what the decision had taken into account.
+/// One record of a log: the facts of one decision, and the input positions that it consumed.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Outcome<F> {
-    /// The owner's fence.
+    /// The writer's fencing token.
     pub epoch: Epoch,
     /// The input records consumed by this decision, at most one per log and cell.
     pub consumed: Vec<InputPosition>,
@@ -106,7 +106,7 @@ pub trait LogFact: Clone + std::fmt::Debug + PartialEq + Send + Sync + 'static {
     fn name(&self) -> &'static str;
     /// The stream it belongs to: the text of the id of what it is about.
     fn stream(&self) -> String;
-    /// The contact it is part of the story of.
+    /// The contact that the fact relates to.
     fn contact(&self) -> Option<&ContactId>;
 }
 

@@ -72,7 +72,7 @@ pub struct Invoicing {
     pub language: String,
     /// What the company asked to see on its invoices, such as a cost centre.
     pub reference: String,
-    /// So many days after the day of issue the payment is due.
+    /// Days from the date of issue until payment is due.
     pub payment_day_count: u32,
     /// By EN 16931: S, Z, E, AE, G or O.
     pub vat_category: String,

@@ -6,7 +6,7 @@ use crate::vocabulary::Money;
 /// What an hour of an agent costs the operator.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct PayRule {
-    /// Its name, by which agents have it.
+    /// The name by which agents' definitions refer to it.
     pub name: String,
     /// What an hour costs.
     pub price: Money,
@@ -14,7 +14,7 @@ pub struct PayRule {
     pub paid: PaidTime,
     /// More or less pay at certain times, in the operator's time zone.
     pub surcharges: Vec<Surcharge>,
-    /// How surcharges that hold at the same time go together.
+    /// How overlapping surcharges combine.
     pub surcharges_combined: Combined,
 }
 

@@ -15,7 +15,7 @@ pub struct Person {
     pub companies: Vec<CompanyId>,
     /// The teams that a supervisor is limited to.
     pub teams: Vec<TeamId>,
-    /// The agent that the person is.
+    /// The person's agent id.
     pub agent_id: Option<AgentId>,
     /// The language of the portal for this person, as `de`; empty for the browser's.
     pub language: String,
@@ -23,9 +23,9 @@ pub struct Person {
     pub password_hash: String,
     /// The person at an identity provider, as `corp:00u1a2b3`; empty for a person who signs in by password alone.
     pub subject: String,
-    /// Whether documents leave the person alone, because the last change was made in the portal.
+    /// Whether configuration documents skip this person, because the last change was made in the portal.
     pub kept: bool,
-    /// Whether documents leave the password alone, because the person chose it.
+    /// Whether configuration documents skip the password, because the person chose it.
     pub password_chosen: bool,
 }
 
@@ -34,22 +34,22 @@ pub struct Person {
 pub struct ApiKey {
     /// What the operator calls it.
     pub name: String,
-    /// SHA-256 of the key, hex. The key itself is nowhere.
+    /// SHA-256 of the key, hex. The key itself is not stored.
     pub key_sha256: String,
     /// The one company it may see; `None` for the operator's own.
     pub company_id: Option<CompanyId>,
-    /// When it ends; zero for never.
+    /// When it expires; zero for never.
     pub expires_at: Timestamp,
     /// SHA-256 of the key before the last rotation; empty for none.
     pub previous_sha256: String,
-    /// Until when that one counts too.
+    /// Until when the previous key stays valid.
     pub previous_until: Timestamp,
-    /// Whether documents leave it alone, because the last change was made in the portal.
+    /// Whether configuration documents skip this key, because the last change was made in the portal.
     pub kept: bool,
 }
 
 impl ApiKey {
-    /// Whether a key with this SHA-256, in lower-case hex, lets its client in at an instant.
+    /// Whether a key with this SHA-256, in lower-case hex, is valid at `at`.
     pub fn opens(&self, key_sha256: &str, at: Timestamp) -> bool {
         let lasts = self.expires_at == Timestamp(0) || at < self.expires_at;
         let previous = !self.previous_sha256.is_empty() && at < self.previous_until;
@@ -66,9 +66,9 @@ pub enum Role {
     Supervisor,
     /// Serves contacts.
     Agent,
-    /// Of a client company: sees all of it, and opens disputes, schedules and exports.
+    /// A client company's user who sees all its data and creates disputes, schedules and exports.
     Manager,
-    /// Of a client company: reads.
+    /// A client company's user with read-only access.
     Reader,
 }
 

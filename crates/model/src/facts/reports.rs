@@ -1,10 +1,10 @@
-//! The facts of the reports log, which reporting writes: the figures that it vouches for.
+//! The facts of the reports log, which reporting writes: the published figures.
 
 use super::LogFact;
 use crate::vocabulary::{CompanyId, ContactId, EventId, LogName, QueueId, Timestamp};
 
 facts! {
-    /// A fact about what the operator told a client company.
+    /// A fact about the figures published to a client company.
     #[derive(Debug, Clone, PartialEq, Eq)]
     pub enum ReportFact {
         /// The figures of a complete period were published, for the first time or again with corrections.
@@ -12,7 +12,7 @@ facts! {
     }
 }
 
-/// The figures of one period of a company, as reporting vouches for them.
+/// The published figures of one company for one period.
 #[derive(Debug, Clone, PartialEq, Eq)]
 #[allow(missing_docs, reason = "field meanings stand once, in proto/trunkline/reports/v1")]
 pub struct FiguresPublished {
@@ -24,7 +24,7 @@ pub struct FiguresPublished {
     pub to: Timestamp,
     /// From 1. A higher one replaces the ones before it.
     pub revision: u32,
-    /// In the order of queue, with the company first, and name.
+    /// Sorted by queue (company totals first), then by name.
     pub figures: Vec<Figure>,
     /// What differs from the revision before, in the same order; empty in the first one.
     pub corrections: Vec<Correction>,
@@ -36,7 +36,7 @@ pub struct FiguresPublished {
     pub rule_change: String,
 }
 
-/// One number of a period, not divided yet.
+/// One figure of a period, as numerator and denominator.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
 #[allow(missing_docs, reason = "field meanings stand once, in proto/trunkline/reports/v1")]
 pub struct Figure {
@@ -50,7 +50,7 @@ pub struct Figure {
 }
 
 impl Figure {
-    /// What stands before the name of a term. No other figure has a space in its name.
+    /// The prefix of an SLA term's figure name. No other figure has a space in its name.
     const TERM: &str = "term ";
 
     /// The name under which an SLA term is published.

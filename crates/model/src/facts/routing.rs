@@ -19,12 +19,12 @@ facts! {
             visit: u32,
             priority: i32,
             enqueued_at: Timestamp,
-            /// All of these must hold of its agent.
+            /// The agent must satisfy all of these.
             required_skills: Vec<Clause>,
             node_id: NodeId,
             /// Its place at entry, from 1.
             place: u32,
-            /// What changes while it waits; the queue's definition as it came.
+            /// The rules that apply while the contact waits, copied from the queue's definition at entry.
             plan: QueuePlan,
             /// Identifies the caller; set only if a queue of the company uses last-agent routing.
             caller_digest: Option<CallerDigest>,
@@ -51,9 +51,9 @@ facts! {
             contact_id: ContactId,
             queue_id: QueueId,
             visit: u32,
-            /// As if it had come with it; steps and ageing count on from there.
+            /// Treated as the priority at entry; steps and ageing apply on top of it.
             priority: i32,
-            /// As if it had come with them.
+            /// Treated as the skills required at entry.
             required_skills: Vec<Clause>,
             plan: QueuePlan,
             /// Since it came to the queue.
@@ -72,7 +72,7 @@ facts! {
             author: String,
             reason: String,
         },
-        /// A contact that wanted one agent waits for it no longer: any agent with the skills may get it.
+        /// A contact stopped waiting for its preferred agent: any agent with the skills may get it.
         ContactOpened {
             contact_id: ContactId,
             queue_id: QueueId,
@@ -94,13 +94,13 @@ facts! {
             token: u64,
             node_id: NodeId,
             expires_at: Timestamp,
-            /// The round's number within the visit, from 1: offers that are live together are of one.
+            /// The round's number within the visit, from 1. Concurrent offers share a round.
             round: u32,
-            /// Why not the others: the best candidates that were passed over, at most five.
+            /// The best candidates that were passed over, with reasons; at most five.
             passed_over: Vec<PassedOver>,
-            /// Whether others may ring beside it.
+            /// Whether other offers of the contact may ring at the same time.
             ring_many: bool,
-            /// How its company's contacts stood towards those of others.
+            /// The rank of the company's contacts against other companies'.
             claim: Claim,
         },
         /// The agent took it.
@@ -116,17 +116,18 @@ facts! {
             queue_id: QueueId,
             visit: u32,
             node_id: NodeId,
-            /// How many waited where there was no room, or in the queue; itself too if it did.
+            /// The number of contacts waiting under the exceeded limit, or else in the queue; includes this contact if it was
+            /// waiting.
             waiting_count: u32,
             /// Why, and where it goes.
             way_out: WayOut,
-            /// Where there was no room, if that is why.
+            /// The capacity limit that was reached, if that is the reason.
             room: CapacityLimit,
         },
         /// A callback was arranged for a certain time. Until then its contact is in no queue.
         CallbackArranged {
             queue_id: QueueId,
-            /// The contact by which the caller is to be called.
+            /// The contact that the callback will use.
             callback_id: ContactId,
             caller_digest: Option<CallerDigest>,
         },
@@ -142,7 +143,7 @@ facts! {
         PartitionTaken { owner: NodeId, epoch: Epoch },
     }
 
-    /// The contact it is part of the story of.
+    /// The contact that the fact relates to.
     some contact_id: ContactId;
 }
 
@@ -161,7 +162,7 @@ impl QueueMode {
     /// Every mode, in declaration order.
     pub const ALL: [QueueMode; 3] = [Self::Open, Self::Paused, Self::Drained];
 
-    /// The word for programs and people.
+    /// The name used in the API and for display.
     pub const fn as_str(self) -> &'static str {
         match self {
             Self::Open => "open",
@@ -183,7 +184,7 @@ pub struct PassedOver {
 /// Why a candidate was not chosen.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub enum PassedOverReason {
-    /// Ready and skilled, but idle for less long than the one chosen.
+    /// Ready and skilled, but idle for less time than the chosen agent.
     IdleLessLong,
     /// Lacks a required skill.
     LacksSkill,
@@ -195,9 +196,9 @@ pub enum PassedOverReason {
     MissedThisContact,
     /// Has no reachable device.
     NoDevice,
-    /// Could serve it too, but comes behind the one chosen in the order of selection.
+    /// Eligible, but ranked below the chosen agent.
     RanksBehind,
-    /// Could serve it too, but the contact wants one agent first.
+    /// Eligible, but the contact prefers another agent.
     AnotherWanted,
 }
 
@@ -229,22 +230,22 @@ impl PassedOverReason {
     }
 }
 
-/// Why a contact does not wait for the agent it wanted any more.
+/// Why a contact stopped waiting for its preferred agent.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub enum OpenedReason {
-    /// It waited as long as it was to.
+    /// The wait timed out.
     TimeOver,
     /// The agent is not signed in.
     SignedOut,
-    /// It takes no contacts, or none after the one it has.
+    /// The agent is not ready, or will not be after the current contact.
     NotReady,
-    /// It cannot be called.
+    /// The agent has no reachable device.
     NoDevice,
-    /// It has another contact, and is not to be waited for.
+    /// The agent has another contact, and the contact does not wait for busy agents.
     Busy,
-    /// It cannot do what the contact needs.
+    /// The agent lacks a required skill.
     LacksSkill,
-    /// It was offered the contact, and did not take it.
+    /// The agent missed the offer.
     Missed,
 }
 
@@ -283,7 +284,7 @@ pub enum OfferEnd {
     Unanswered,
     /// The caller left or was taken elsewhere.
     Withdrawn,
-    /// Nothing was heard of it until its deadline.
+    /// No response arrived before the deadline.
     Lapsed,
     /// It could not be carried out.
     Failed(OfferFailure),

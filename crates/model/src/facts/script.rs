@@ -22,6 +22,6 @@ pub struct Script {
 pub struct WrapUpCode {
     /// The word that is stored.
     pub code: String,
-    /// What agents read; the word itself when empty.
+    /// The label shown to agents; the code itself when empty.
     pub meaning: String,
 }

@@ -1,15 +1,16 @@
-//! The ways to the telephone network, and how numbers are written, called and timed.
+//! Trunks to the telephone network, with number formats, call rules and time zones.
 
 use crate::vocabulary::{PhoneNumber, TrunkId};
 
-/// A way to the telephone network.
+/// A SIP trunk to the telephone network.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Trunk {
     /// Its id.
     pub trunk_id: TrunkId,
     /// Where it takes calls, as `sip.example.net:5060`; over TCP with `;transport=tcp`, over TLS with `;transport=tls`.
     pub address: String,
-    /// The number shown to the called party. When absent the caller's, or to the caller the number it had dialled.
+    /// The number shown to the called party. When absent, the caller's number; on a call to the caller, the number that the
+    /// caller had dialled.
     pub caller_id: Option<PhoneNumber>,
     /// How the trunk writes numbers; in E.164 form when absent.
     pub number_plan: Option<NumberPlan>,
@@ -41,37 +42,37 @@ impl Trunk {
 pub struct NumberPlan {
     /// The country code, digits only.
     pub country: String,
-    /// What stands before an area code; empty where nothing does.
+    /// The prefix before an area code; empty if there is none.
     pub national_prefix: String,
-    /// What stands before a country code.
+    /// The prefix before a country code.
     pub international_prefix: String,
     /// Whether numbers of the country are sent in its national form. All others have the international prefix then.
     pub national: bool,
-    /// What is changed in numbers that the trunk sends, before they are read. The first that fits counts.
+    /// Rewrites of numbers from the trunk, applied before parsing. The first match wins.
     pub incoming: Vec<Rewrite>,
-    /// What is changed in numbers before the trunk gets them. The first that fits counts.
+    /// Rewrites of numbers sent to the trunk. The first match wins.
     pub outgoing: Vec<Rewrite>,
 }
 
-/// Another beginning for numbers that begin alike.
+/// Replaces a prefix of a number.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Rewrite {
-    /// How they begin.
+    /// The prefix to match.
     pub from: String,
-    /// What stands there instead.
+    /// Its replacement.
     pub to: String,
 }
 
-/// Whether agents may call numbers that begin alike.
+/// Whether agents may call numbers with a prefix.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct CallRule {
     /// How they begin: `+` and digits. The longest that fits a number counts.
     pub prefix: String,
-    /// Whether they may.
+    /// Whether calls are allowed.
     pub allowed: bool,
 }
 
-/// The time zone of numbers that begin alike.
+/// The time zone of numbers with a prefix.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct NumberZone {
     /// How they begin: `+` and digits. The longest that fits a number counts.

@@ -2,7 +2,7 @@
 
 use crate::vocabulary::Timestamp;
 
-/// A thing whose rules say yes or no to commands, and whose state is the fold of its facts.
+/// An entity that accepts or rejects commands, and whose state is the fold of its facts.
 pub trait Decider: Default {
     /// A request, named in the imperative.
     type Command;
@@ -14,14 +14,14 @@ pub trait Decider: Default {
     /// All business rules. Pure: the same state, command and time give the same events.
     ///
     /// # Errors
-    /// The rejection, when the rules say no; the state is then untouched.
+    /// The rejection, when the rules refuse the command; the state is then unchanged.
     fn decide(&self, now: Timestamp, command: Self::Command) -> Result<Vec<Self::Event>, Self::Rejection>;
 
     /// Bookkeeping only. Cannot fail: the event has already happened.
     fn evolve(&mut self, event: &Self::Event);
 }
 
-/// The state after `events`, from nothing.
+/// The state after applying `events` to the default state.
 pub fn replay<'a, D>(events: impl IntoIterator<Item = &'a D::Event>) -> D
 where
     D: Decider,

@@ -2,7 +2,7 @@
 
 use crate::vocabulary::Timestamp;
 
-/// Something that takes inputs one at a time and puts out what the shell must do.
+/// A state machine that takes inputs one at a time and emits actions for the shell.
 ///
 /// The contract with the shell: after every [`Engine::handle`], call [`Engine::poll`] until it returns
 /// `None`; then sleep until [`Engine::next_timeout`] or the next input, whichever is first.

@@ -21,7 +21,7 @@ struct Mixed(u64);
 
 impl Mixed {
     fn mix(&mut self, word: u64) {
-        // An odd number without pattern (2⁶⁴ / φ) carries every bit upwards; the shift brings them down again.
+        // Multiplying by an odd constant (2⁶⁴ / φ) spreads each bit upwards; the shift mixes the high bits back down.
         let product = (self.0.rotate_left(23) ^ word).wrapping_mul(0x9e37_79b9_7f4a_7c15);
         self.0 = product ^ (product >> 32);
     }
@@ -56,7 +56,7 @@ impl<K, V> Default for Index<K, V> {
 }
 
 impl<K: Eq + Hash, V> Index<K, V> {
-    /// What is there under a key.
+    /// The value for `key`.
     pub fn get<Q: Eq + Hash + ?Sized>(&self, key: &Q) -> Option<&V>
     where
         K: Borrow<Q>,
@@ -64,7 +64,7 @@ impl<K: Eq + Hash, V> Index<K, V> {
         self.0.get(key)
     }
 
-    /// The same, to change it.
+    /// A mutable reference to the value for `key`.
     pub fn get_mut<Q: Eq + Hash + ?Sized>(&mut self, key: &Q) -> Option<&mut V>
     where
         K: Borrow<Q>,
@@ -72,7 +72,7 @@ impl<K: Eq + Hash, V> Index<K, V> {
         self.0.get_mut(key)
     }
 
-    /// Whether anything is.
+    /// Whether `key` is present.
     pub fn contains_key<Q: Eq + Hash + ?Sized>(&self, key: &Q) -> bool
     where
         K: Borrow<Q>,
@@ -80,12 +80,12 @@ impl<K: Eq + Hash, V> Index<K, V> {
         self.0.contains_key(key)
     }
 
-    /// Puts a value under a key; gives the one that was there.
+    /// Inserts a value and returns the previous one.
     pub fn insert(&mut self, key: K, value: V) -> Option<V> {
         self.0.insert(key, value)
     }
 
-    /// Takes a value out.
+    /// Removes and returns the value for `key`.
     pub fn remove<Q: Eq + Hash + ?Sized>(&mut self, key: &Q) -> Option<V>
     where
         K: Borrow<Q>,
@@ -93,7 +93,7 @@ impl<K: Eq + Hash, V> Index<K, V> {
         self.0.remove(key)
     }
 
-    /// The value under a key, which is put there if there is none.
+    /// The value for `key`, inserted first if absent.
     pub fn of(&mut self, key: &K) -> &mut V
     where
         K: Clone,
@@ -102,17 +102,17 @@ impl<K: Eq + Hash, V> Index<K, V> {
         self.0.entry(key.clone()).or_default()
     }
 
-    /// How many there are.
+    /// The number of entries.
     pub fn len(&self) -> usize {
         self.0.len()
     }
 
-    /// Whether there is none.
+    /// Whether the table is empty.
     pub fn is_empty(&self) -> bool {
         self.0.is_empty()
     }
 
-    /// All of them, by key. Sorts them each time.
+    /// All entries in key order. Sorts on every call.
     pub fn in_order(&self) -> impl Iterator<Item = (&K, &V)>
     where
         K: Ord,
@@ -131,7 +131,7 @@ impl<K: Eq + Hash + Ord, V: PartialEq> PartialEq for Index<K, V> {
 
 impl<K: Eq + Hash + Ord, V: Eq> Eq for Index<K, V> {}
 
-/// By key, as an ordered map prints: equal tables have equal texts.
+/// Prints in key order, so that equal tables give equal text.
 impl<K: Eq + Hash + Ord + fmt::Debug, V: fmt::Debug> fmt::Debug for Index<K, V> {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.debug_map().entries(self.in_order()).finish()
@@ -144,7 +144,7 @@ mod tests {
 
     use super::*;
 
-    /// By chance, 10,000 take 20,000 · (1 - e^-½) = 7,869 of 20,000 places.
+    /// With a random hash, 10,000 keys fill 20,000 · (1 - e^-½) = 7,869 of 20,000 buckets.
     #[test]
     fn names_that_differ_little_are_not_put_in_the_same_places() {
         let place = |nth: u32| {

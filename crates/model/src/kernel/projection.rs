@@ -4,6 +4,6 @@
 pub trait Projection {
     /// The type of event that is folded.
     type Event;
-    /// Takes one event into account. Cannot fail: the event has already happened.
+    /// Applies one event. Cannot fail: the event has already happened.
     fn fold(&mut self, event: &Self::Event);
 }

@@ -17,7 +17,7 @@ use super::Index;
 pub trait Saved: Sized {
     /// Appends the value.
     fn save(&self, out: &mut Vec<u8>);
-    /// Takes a value from the front; `None` when there is none.
+    /// Decodes a value from the front of `input`; `None` when there is no valid one.
     fn restore(input: &mut &[u8]) -> Option<Self>;
 }
 
@@ -28,7 +28,7 @@ pub fn saved(value: &impl Saved) -> Vec<u8> {
     out
 }
 
-/// The value of these bytes; `None` when they are not exactly one.
+/// Decodes a value; `None` unless the bytes are exactly one value.
 pub fn restored<T: Saved>(mut bytes: &[u8]) -> Option<T> {
     let value = T::restore(&mut bytes)?;
     bytes.is_empty().then_some(value)
@@ -160,7 +160,7 @@ impl<T: Saved> Saved for Option<T> {
     }
 }
 
-/// Both sides, of which one is there.
+/// Saved as two optional sides, of which one is present.
 impl<T: Saved + Clone, E: Saved + Clone> Saved for Result<T, E> {
     fn save(&self, out: &mut Vec<u8>) {
         self.clone().ok().save(out);

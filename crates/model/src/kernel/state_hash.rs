@@ -53,9 +53,9 @@ impl StateHasher {
     /// Adds a value by its `Debug` text. For states made of ordered maps and plain data, whose `Debug` is derived.
     pub fn debug(&mut self, value: &dyn fmt::Debug) -> &mut Self {
         use fmt::Write as _;
-        // Most values are longer than what a text begins with.
+        // Preallocated, because most values would outgrow a small initial buffer.
         let mut text = String::with_capacity(TEXT_LEN);
-        // A text takes everything.
+        // Writing to a `String` cannot fail.
         let _ = write!(text, "{value:?}");
         self.text(&text)
     }

@@ -27,7 +27,7 @@ impl<K: Ord + Hash + Clone> Timers<K> {
         self.by_time.insert((at, name));
     }
 
-    /// Forgets a deadline; says whether there was one.
+    /// Cancels a deadline; returns whether it was set.
     pub fn cancel(&mut self, name: &K) -> bool {
         match self.by_name.remove(name) {
             Some(at) => self.by_time.remove(&(at, name.clone())),

@@ -14,7 +14,7 @@ pub fn signed_out(agent_id: &AgentId) -> AgentFact {
     AgentFact::AgentSignedOut { agent_id: agent_id.clone(), session_id: id("ses_one"), reason: String::new() }
 }
 
-/// The agent's phone, which has its name, can be called through that node for ever.
+/// Registers the agent's phone, named after the agent, at `node_id` without expiry.
 pub fn registered(agent_id: &AgentId, node_id: &NodeId) -> AgentFact {
     let name = agent_id.as_str().trim_start_matches("agt_");
     AgentFact::DeviceRegistered {
@@ -26,7 +26,7 @@ pub fn registered(agent_id: &AgentId, node_id: &NodeId) -> AgentFact {
     }
 }
 
-/// It can no longer be called.
+/// Unregisters the agent's phone.
 pub fn unregistered(agent_id: &AgentId) -> AgentFact {
     AgentFact::DeviceUnregistered {
         agent_id: agent_id.clone(),
@@ -39,7 +39,7 @@ fn phone_of(agent_id: &AgentId) -> DeviceId {
     id(&agent_id.as_str().replacen("agt_", "dev_", 1))
 }
 
-/// The media node has its lease for ever, and answers at that address.
+/// Grants the media node a lease that never expires, with this address.
 pub fn leased(node_id: &NodeId, epoch: u64, address: &str) -> AgentFact {
     AgentFact::LeaseGranted {
         resource: format!("media/{node_id}"),

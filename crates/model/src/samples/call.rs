@@ -21,7 +21,7 @@ pub struct Call {
     pub node_id: NodeId,
     /// Where it waits.
     pub queue_id: QueueId,
-    /// For which time, from 1.
+    /// The visit number, from 1.
     pub visit: u32,
     /// Smaller is served first.
     pub priority: i32,
@@ -29,7 +29,7 @@ pub struct Call {
     pub enqueued_at: Timestamp,
     /// What its agent must be able to do.
     pub required_skills: Vec<Clause>,
-    /// Says whether its caller called before.
+    /// Identifies a repeat caller.
     pub caller_digest: Option<CallerDigest>,
     /// The agent whose contact it is.
     pub owner: Option<Owner>,
@@ -37,7 +37,7 @@ pub struct Call {
     pub offer_id: OfferId,
     /// The agent who gets the offer.
     pub agent_id: AgentId,
-    /// The fence of the reservation.
+    /// The reservation's fencing token.
     pub token: u64,
     /// Under which epoch routing asked for the reservation.
     pub routing_epoch: Epoch,
@@ -346,7 +346,7 @@ impl Call {
         }
     }
 
-    /// It waits no longer.
+    /// The call left the queue.
     pub fn dequeued(&self, reason: DequeueReason) -> RoutingFact {
         RoutingFact::ContactDequeued {
             contact_id: self.contact_id.clone(),
@@ -359,7 +359,7 @@ impl Call {
 
 /// What agent-state writes.
 impl Call {
-    /// The agent is held for it.
+    /// The agent is reserved for the call.
     pub fn reserved(&self) -> AgentFact {
         AgentFact::AgentReserved {
             agent_id: self.agent_id.clone(),
@@ -385,7 +385,7 @@ impl Call {
         }
     }
 
-    /// One of the two waits for the other, or no longer.
+    /// The call is put on hold, or retrieved.
     pub fn held(&self, on_hold: bool) -> AgentFact {
         let (agent_id, offer_id) = (self.agent_id.clone(), self.offer_id.clone());
         let (contact_id, token) = (self.contact_id.clone(), self.token);
@@ -406,7 +406,7 @@ impl Call {
         }
     }
 
-    /// Its media node is lost; that ends the reservation at that time, unless the node or another one is heard of.
+    /// The media node is lost. The reservation ends at `resolves_at`, unless the node returns or another takes over.
     pub fn unconfirmed(&self, resolves_at: i64) -> AgentFact {
         AgentFact::ReservationUnconfirmed {
             agent_id: self.agent_id.clone(),
@@ -417,7 +417,7 @@ impl Call {
         }
     }
 
-    /// The agent is held no longer.
+    /// The reservation is released.
     pub fn released(&self, outcome: ReleaseOutcome) -> AgentFact {
         AgentFact::ReservationReleased {
             agent_id: self.agent_id.clone(),

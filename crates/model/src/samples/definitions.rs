@@ -7,7 +7,7 @@ use crate::facts::{
 };
 use crate::vocabulary::{Cell, CompanyId, Currency, Millis, Money, PhoneNumber, Share, Timestamp};
 
-/// The password of [`person`], hashed with the least effort.
+/// The password hash of [`person`], with minimal cost parameters.
 const CORRECT_HORSE: &str =
     "$argon2id$v=19$m=64,t=1,p=1$dHJ1bmtsaW5lLXNhbHQ$6Ir5/vTYJ4TAL3U7IJuDHKJ1V9esmVXHUWh4UTnV2Nc";
 
@@ -15,7 +15,7 @@ fn company_id() -> CompanyId {
     id(&format!("cmp_{COMPANY}"))
 }
 
-/// A revision that counts from that time on. Its definitions come behind it.
+/// A revision effective from `effective_at`. Its definitions follow it.
 pub fn revision(revision: u64, effective_at: i64) -> DirectoryFact {
     DirectoryFact::RevisionApplied {
         revision,
@@ -84,7 +84,7 @@ pub fn number(number: &str, flow: &str) -> Number {
 /// Reads a telephone number.
 ///
 /// # Panics
-/// When it is none.
+/// When the number is invalid.
 #[track_caller]
 pub fn phone(number: &str) -> PhoneNumber {
     PhoneNumber::parse(number).unwrap_or_else(|error| panic!("{number}: {error}"))
@@ -116,10 +116,10 @@ pub fn person(login: &str, role: Role) -> Person {
     }
 }
 
-/// So much in euros, as `0.48`.
+/// Parses an amount in euros, such as `0.48`.
 ///
 /// # Panics
-/// When it is no amount.
+/// When the amount is invalid.
 #[track_caller]
 pub fn euros(amount: &str) -> Money {
     let currency = Currency::parse("EUR").expect("three capitals");

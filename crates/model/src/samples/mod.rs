@@ -21,13 +21,13 @@ pub use recorder::{FactRecorder, record};
 
 use crate::vocabulary::IdError;
 
-/// The company of everything that names no other: `cmp_aurora`.
+/// The default company: `cmp_aurora`.
 pub const COMPANY: &str = "aurora";
 
 /// Reads an id of whatever kind is wanted: `id("que_orders")`.
 ///
 /// # Panics
-/// When it is none.
+/// When the id is invalid.
 #[track_caller]
 pub fn id<T: std::str::FromStr<Err = IdError>>(text: &str) -> T {
     text.parse().unwrap_or_else(|error| panic!("{error}"))

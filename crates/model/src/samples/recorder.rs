@@ -26,8 +26,8 @@ impl FactRecorder {
     }
 }
 
-/// The facts of one decision, as the record at that position of their log. Cheaper than a [`FactRecorder`], which it needs none of: every
-/// fact is the first of its stream, and its id follows from the position.
+/// The facts of one decision, as the record at `position`. Cheaper than a [`FactRecorder`]: every fact is the first of its
+/// stream, and its id is derived from the position.
 pub fn record<F: LogFact>(at: i64, position: u64, facts: impl IntoIterator<Item = F>) -> Outcome<F> {
     let log = &F::LOG.as_str()[..1];
     let facts = facts.into_iter().enumerate();

@@ -25,17 +25,17 @@ pub struct Phone {
     pub registered_at: Timestamp,
 }
 
-/// All of an agent's devices, those included whose time is over.
+/// All of an agent's devices, including those whose registration has expired.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct AgentPhones(BTreeMap<DeviceId, Phone>);
 
 impl AgentPhones {
-    /// One is registered, for the first time or again.
+    /// Adds or refreshes a registration.
     pub fn register(&mut self, device_id: DeviceId, device: Phone) {
         self.0.insert(device_id, device);
     }
 
-    /// One is not registered any more.
+    /// Removes a registration.
     pub fn unregister(&mut self, device_id: &DeviceId) {
         self.0.remove(device_id);
     }
@@ -45,18 +45,18 @@ impl AgentPhones {
         self.0.iter()
     }
 
-    /// Those that can be called at `at`.
+    /// The phones whose registration is valid at `at`.
     pub fn registered(&self, at: Timestamp) -> impl Iterator<Item = (&DeviceId, &Phone)> {
         self.0.iter().filter(move |(_, device)| device.expires_at > at)
     }
 
-    /// The one to call at `at`: of those that can be, the one registered last.
+    /// The phone to call at `at`: the most recently registered valid one.
     pub fn to_call(&self, at: Timestamp) -> Option<&Phone> {
         let registered = self.registered(at).map(|(_, device)| device);
         registered.max_by_key(|device| (device.registered_at, device.expires_at))
     }
 
-    /// Until when there is one to call, unless it is registered again.
+    /// When the last registration expires, unless refreshed.
     pub fn until(&self) -> Option<Timestamp> {
         self.0.values().map(|device| device.expires_at).max()
     }

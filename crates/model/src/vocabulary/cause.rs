@@ -40,8 +40,7 @@ pub enum ContactEndCause {
     SignallingFailed,
     /// The caller was to be called back, and was not reached.
     NotReached,
-    /// The caller was to be called back, and that was called off: its company did, or the caller has an earlier promise or
-    /// was served in the meantime.
+    /// The callback was cancelled: by its company, or because the caller has an earlier callback or was served in the meantime.
     CalledOff,
 }
 

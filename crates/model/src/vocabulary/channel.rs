@@ -5,14 +5,14 @@ use std::collections::{BTreeMap, BTreeSet};
 /// The most contacts of one channel an agent serves at once.
 pub const CAPACITY_MAX: u32 = 25;
 
-/// How a contact reaches an agent. The order is that of precedence: a person who does two things at once mainly does the
-/// first of them.
+/// How a contact reaches an agent. Ordered by precedence: with concurrent contacts, the first channel is the agent's main
+/// activity.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Default)]
 pub enum Channel {
     /// A call. An agent has one at a time.
     #[default]
     Voice,
-    /// A conversation in writing that waits for each answer.
+    /// A live text conversation.
     Chat,
     /// An e-mail that is answered once.
     Email,
@@ -41,7 +41,7 @@ impl std::fmt::Display for Channel {
     }
 }
 
-/// How many contacts of one channel an agent serves at once, and what may be put on top of them.
+/// How many contacts of one channel an agent serves at once, and which channels may interrupt them.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct ChannelRule {
     /// The channel.
@@ -52,29 +52,29 @@ pub struct ChannelRule {
     pub interrupted_by: BTreeSet<Channel>,
 }
 
-/// Why rules are none.
+/// Why channel rules are invalid.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
 pub enum ChannelsError {
     /// An agent that does not serve a channel must omit it.
     #[error("{0} has capacity 0; leave the channel out instead")]
     NoCapacity(Channel),
-    /// More than a person can do.
+    /// The capacity exceeds the channel's maximum.
     #[error("{channel} has capacity {capacity}; the most is {max}")]
     TooMuch {
         /// Of which channel.
         channel: Channel,
         /// The capacity that was given.
         capacity: u32,
-        /// What may be said.
+        /// The maximum capacity.
         max: u32,
     },
     /// Two rules for one channel.
     #[error("{0} is there twice")]
     Twice(Channel),
-    /// More of the same is a matter of the capacity.
+    /// A channel lists itself as interrupting; its capacity governs that.
     #[error("{0} is interrupted by itself; that is what its capacity is for")]
     ByItself(Channel),
-    /// Its contacts would never be offered.
+    /// An interrupting channel is not served, so its contacts would never be offered.
     #[error("{channel} is interrupted by {by}, which the agent does not serve")]
     NotServed {
         /// The channel.
@@ -96,10 +96,10 @@ impl Default for Channels {
 }
 
 impl Channels {
-    /// What an agent serves by these rules; no rule at all is the default.
+    /// Validates the rules; an empty list gives the default.
     ///
     /// # Errors
-    /// When a rule cannot be, with the first that cannot.
+    /// For the first invalid rule.
     pub fn new(rules: impl IntoIterator<Item = ChannelRule>) -> Result<Self, ChannelsError> {
         let mut by_channel = BTreeMap::new();
         for rule in rules {

@@ -10,7 +10,7 @@ const COUNTRIES: &str = "\
     SI SJ SK SL SM SN SO SR SS ST SV SX SY SZ TC TD TF TG TH TJ TK TL TM TN TO TR TT TV TW TZ UA UG UM US UY UZ VA VC VE VG \
     VI VN VU WF WS XI YE YT ZA ZM ZW";
 
-/// What follows the code of the country in the VAT ids of the EU that have a fixed count of digits and nothing else.
+/// The number of digits after the country code, for the EU VAT ids that are numeric and of fixed length.
 const DIGITS: [(&str, usize); 14] = [
     ("DE", 9),
     ("DK", 8),
@@ -33,7 +33,7 @@ pub fn country(code: &str) -> bool {
     code.len() == 2 && COUNTRIES.split(' ').any(|it| it == code)
 }
 
-/// Why a VAT id cannot be one; `None` when it can. It is compact: `DE136695976`.
+/// Why a VAT id is invalid; `None` when it is valid. Expects the compact form: `DE136695976`.
 pub fn vat_id_fault(vat_id: &str) -> Option<String> {
     let (prefix, rest) = vat_id.split_at_checked(2).unwrap_or_default();
     if prefix != "EL" && !country(prefix) {
@@ -51,8 +51,8 @@ pub fn vat_id_fault(vat_id: &str) -> Option<String> {
     }
 }
 
-/// Whether the check digits of an IBAN are right, by ISO 13616: moved behind the rest, country and check digits make the whole 1
-/// modulo 97. A number that does not begin as an IBAN is another kind of account, and right.
+/// Whether an IBAN's check digits are right (ISO 13616): with the country code and check digits moved to the end, the number is
+/// 1 modulo 97. A number that does not begin like an IBAN is another kind of account, and passes.
 pub fn iban_holds(number: &str) -> bool {
     let compact: Vec<u8> = number.bytes().filter(|b| *b != b' ').collect();
     let [a, b, c, d, rest @ ..] = compact.as_slice() else { return true };

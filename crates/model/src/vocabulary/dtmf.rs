@@ -25,7 +25,7 @@ impl Key {
         self.0
     }
 
-    /// As it stands on the telephone.
+    /// The symbol on the keypad.
     pub fn as_str(self) -> &'static str {
         KEYS[usize::from(self.0)]
     }

@@ -16,66 +16,66 @@ pub struct FlowStep {
     pub name: String,
     /// What happens in it.
     pub act: StepAction,
-    /// Where the contact goes from here, by what came out.
+    /// The branches from this step, by outcome.
     pub ways: Vec<StepWay>,
-    /// Where it goes when none of them fits.
+    /// The target when no branch matches.
     pub otherwise: StepTarget,
 }
 
 /// The action of an IVR step, and its possible outcomes.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
 pub enum StepAction {
-    /// The caller hears a prompt. Nothing comes out.
+    /// Plays a prompt. No outcome.
     Say {
         /// Its name in the prompt library.
         prompt: String,
     },
-    /// The caller sends a DTMF digit, which comes out.
+    /// The caller sends a DTMF digit, which is the outcome.
     Menu(Asking),
-    /// The caller types digits. [`StepAction::NOTHING`] comes out when it does not.
+    /// Collects digits. The outcome is [`StepAction::NOTHING`] when the caller enters none.
     Digits {
-        /// How it is asked.
+        /// The prompt, timeout and number of tries.
         asking: Asking,
-        /// How many digits it types.
+        /// The minimum number of digits.
         count_min: u32,
-        /// The last one ends the step; before that, `#` does.
+        /// The maximum number of digits. Reaching it ends the step; `#` ends it earlier.
         count_max: u32,
-        /// Whether the digits are written down nowhere.
+        /// Whether the digits are secret, and never stored or logged.
         secret: bool,
     },
-    /// [`StepAction::OPEN`] or [`StepAction::CLOSED`] comes out, by a calendar.
+    /// Checks a calendar. The outcome is [`StepAction::OPEN`] or [`StepAction::CLOSED`].
     Hours {
         /// The calendar.
         calendar_id: CalendarId,
     },
-    /// From now on the caller hears prompts in this language. Nothing comes out.
+    /// Sets the language of the caller's prompts. No outcome.
     Language {
         /// Its code, as `de`.
         language: String,
     },
-    /// From now on the caller is served earlier or later. Nothing comes out.
+    /// Changes the caller's priority. No outcome.
     Priority {
         /// What is added to the priority of queues; a smaller number is served first.
         by: i32,
     },
-    /// A telephone number or the caller's digits decide: the longest beginning among the ways counts.
+    /// Branches on a telephone number or the caller's digits; the longest matching prefix wins.
     Number {
         /// Which.
         of: NumberOf,
     },
-    /// A program of the company says what comes out. [`StepAction::FAILED`] does when it does not answer in time.
+    /// A CRM lookup supplies the outcome, which is [`StepAction::FAILED`] when it does not answer in time.
     Lookup {
-        /// Where it is asked.
+        /// The lookup's URL.
         url: String,
-        /// How long it has.
+        /// The lookup's timeout.
         wait_ms: Millis,
     },
 }
 
-/// How a caller is asked for keys.
+/// How the caller is prompted for DTMF digits.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Asking {
-    /// What it hears. A key cuts it short. Empty for nothing.
+    /// The prompt, which a key press interrupts. Empty for none.
     pub prompt: String,
     /// How long the step waits for the next key once the prompt is over.
     pub wait_ms: Millis,
@@ -83,7 +83,7 @@ pub struct Asking {
     pub tries: u32,
 }
 
-/// Where digits come from that decide about a way.
+/// The source of the digits that select a branch.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Default)]
 pub enum NumberOf {
     /// The caller's number.
@@ -95,10 +95,10 @@ pub enum NumberOf {
     Digits,
 }
 
-/// One way from a step.
+/// One branch of a step.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
 pub struct StepWay {
-    /// What has to come out.
+    /// The outcome that selects this branch.
     pub when: String,
     /// Where it leads.
     pub way: StepTarget,
@@ -128,16 +128,16 @@ impl NumberOf {
 }
 
 impl StepAction {
-    /// Comes out when a calendar is open.
+    /// The outcome when the calendar is open.
     pub const OPEN: &'static str = "open";
-    /// Comes out when a calendar is closed.
+    /// The outcome when the calendar is closed.
     pub const CLOSED: &'static str = "closed";
-    /// Comes out when a caller pressed no key.
+    /// The outcome when the caller pressed no key.
     pub const NOTHING: &'static str = "nothing";
-    /// Comes out when a program did not answer.
+    /// The outcome when a CRM lookup did not answer.
     pub const FAILED: &'static str = "failed";
 
-    /// How the caller is asked for keys; `None` for a step that goes on by itself.
+    /// How the caller is prompted for digits; `None` for a step without input.
     pub fn asking(&self) -> Option<&Asking> {
         match self {
             Self::Menu(asking) | Self::Digits { asking, .. } => Some(asking),
@@ -155,7 +155,7 @@ impl StepAction {
 }
 
 impl FlowStep {
-    /// The way that something leads which came out. Of a number, the longest beginning counts.
+    /// The target for an outcome. For a number, the longest matching prefix wins.
     pub fn way(&self, outcome: &str) -> &StepTarget {
         let fits = |it: &&StepWay| match self.act {
             StepAction::Number { .. } => outcome.starts_with(&it.when),
@@ -165,13 +165,13 @@ impl FlowStep {
         found.map_or(&self.otherwise, |it| &it.way)
     }
 
-    /// Every way, with the place in the document of each.
+    /// Every branch, with its path in the configuration document.
     pub fn all_ways(&self) -> impl Iterator<Item = (String, &StepTarget)> {
         let named = self.ways.iter().enumerate().map(|(index, it)| (format!(".on[{index}]"), &it.way));
         named.chain([(String::new(), &self.otherwise)])
     }
 
-    /// The ways that a contact may go without its caller pressing a key.
+    /// The branches that a contact can take without a key press.
     pub fn ways_by_itself(&self) -> impl Iterator<Item = &StepTarget> {
         let asks = self.act.asking().is_some();
         let silent = matches!(self.act, StepAction::Digits { .. }).then(|| self.way(StepAction::NOTHING));

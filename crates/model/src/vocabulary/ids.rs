@@ -18,24 +18,24 @@ pub struct IdError {
     pub prefix: &'static str,
 }
 
-/// A kind of id as a person says it: `an agent id`.
+/// An id kind for messages: `an agent id`.
 fn in_words(kind: &str) -> String {
     let name = kind.strip_suffix("Id").unwrap_or(kind).to_ascii_lowercase();
     let article = if name.starts_with(['a', 'e', 'i', 'o', 'u']) { "an" } else { "a" };
     format!("{article} {name} id")
 }
 
-/// The head of an id, if it is one.
+/// Validates an id and returns its head (see `head_of`).
 fn read(text: &str, prefix: &'static str, kind: &'static str) -> Result<u64, IdError> {
     let name = text.strip_prefix(prefix).and_then(|rest| rest.strip_prefix('_'));
     let name = name.filter(|name| text.len() <= ID_LEN_MAX && !name.is_empty());
     name.and_then(head_of).ok_or_else(|| IdError { text: text.chars().take(80).collect(), kind, prefix })
 }
 
-/// How many characters of a name its head has: as many as 64 bits hold of 38, the end included.
+/// The characters of a name in its head: as many as fit in 64 bits in base 38, which includes an end marker.
 const HEAD_LEN: usize = 12;
 
-/// The number of each character that a name may have, in their order. The end of a name and all other characters have 0.
+/// The sort rank of each allowed character. The end of a name and all other characters have 0.
 const ORDER: [u8; 256] = {
     let mut order = [0; 256];
     let alphabet = b"-0123456789abcdefghijklmnopqrstuvwxyz";
@@ -47,10 +47,10 @@ const ORDER: [u8; 256] = {
     order
 };
 
-/// The first characters of a name as one number, in the order of names. `None` when a character may not be in a name.
+/// Packs the first characters of a name into a number that sorts like the name. `None` when a character is not allowed.
 ///
-/// Ids are compared at each step through a map of waiting contacts. Their texts lie anywhere in memory; with the head beside the
-/// key, few comparisons read them. The head of a generated name is its time, to the millisecond, and some random bits.
+/// Lookups in the map of waiting contacts compare ids at every step. With the head stored inline, few comparisons read the
+/// heap-allocated text. The head of a generated name is its time, to the millisecond, and some random bits.
 fn head_of(name: &str) -> Option<u64> {
     let (first, rest) = name.as_bytes().split_at(name.len().min(HEAD_LEN));
     let mut head = 0;
@@ -180,7 +180,7 @@ ids! {
     SkillId "skl";
     /// A group of agents.
     TeamId "tem";
-    /// A way to the telephone network.
+    /// A SIP trunk to the telephone network.
     TrunkId "trk";
 }
 
@@ -214,7 +214,7 @@ mod tests {
         #[test]
         fn ids_are_in_the_order_of_their_texts(one in "[a-c0-1-]{1,14}", other in "[a-z0-9-]{1,60}") {
             let id = |name: &str| ContactId::from_name(name).unwrap();
-            // Also where one begins as the other does.
+            // Also when the two names share a prefix.
             for (one, other) in [(&one, &other), (&one, &format!("{one}{}", &other[..1])), (&one, &one)] {
                 prop_assert_eq!(id(one).cmp(&id(other)), one.cmp(other));
                 prop_assert_eq!(id(one) == id(other), one == other);

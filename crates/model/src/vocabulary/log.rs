@@ -68,9 +68,8 @@ impl fmt::Display for Cell {
     }
 }
 
-/// The fence of an owner: the Raft log index of the grant of its lease; for the agents log that of an entry its leader
-/// has just committed.
-/// Higher is newer; a lower one has no effect.
+/// An owner's fencing token: the Raft index of its lease grant; for the agents log, that of an entry that the leader has just
+/// committed. Higher is newer; a write with a lower one has no effect.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Default)]
 pub struct Epoch(pub u64);
 
@@ -80,7 +79,7 @@ impl fmt::Display for Epoch {
     }
 }
 
-/// Where a record stands in its partition. The event log alone makes positions and says which comes next.
+/// A record's index in its partition. Only the event log assigns positions and knows which comes next.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Position(pub u64);
 
@@ -90,13 +89,13 @@ impl fmt::Display for Position {
     }
 }
 
-/// A record of another log that a decision took into account.
+/// A record of another log that a decision consumed.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct InputPosition {
     /// The log.
     pub log: LogName,
     /// Its partition.
     pub cell: Cell,
-    /// The last record of it that was taken into account.
+    /// The last record consumed.
     pub position: Position,
 }

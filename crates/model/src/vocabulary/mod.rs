@@ -1,4 +1,4 @@
-//! The words that all modules share: ids, time, exact money, phone numbers, causes.
+//! The types that all modules share: ids, time, exact money, phone numbers, causes.
 
 mod agent_phones;
 mod alert;

@@ -15,7 +15,7 @@ pub enum MoneyError {
     /// Not a decimal number, or finer than a micro-unit.
     #[error("`{0}` is not an amount: expected digits with at most six decimals, as in 0.125")]
     Amount(String),
-    /// Two currencies met.
+    /// The operands have different currencies.
     #[error("cannot add {0} to {1}")]
     Mixed(Currency, Currency),
     /// Outside the range of 64-bit micro-units (about nine trillion).
@@ -180,25 +180,25 @@ impl Exact {
         self.denominator
     }
 
-    /// The exact sum; `None` when it leaves 128 bits.
+    /// The exact sum; `None` on 128-bit overflow.
     pub fn checked_add(self, other: Exact) -> Option<Exact> {
         let left = self.numerator.checked_mul(other.denominator)?;
         let right = other.numerator.checked_mul(self.denominator)?;
         Exact::new(left.checked_add(right)?, self.denominator.checked_mul(other.denominator)?)
     }
 
-    /// The exact difference; `None` when it leaves 128 bits.
+    /// The exact difference; `None` on 128-bit overflow.
     pub fn checked_sub(self, other: Exact) -> Option<Exact> {
         self.checked_add(Exact { numerator: other.numerator.checked_neg()?, ..other })
     }
 
-    /// The exact part `of / whole`; `None` when `whole` is not positive or the result leaves 128 bits.
+    /// The exact part `of / whole`; `None` when `whole` is not positive or on 128-bit overflow.
     pub fn part(self, of: i64, whole: i64) -> Option<Exact> {
         let denominator = self.denominator.checked_mul(i128::from(whole))?;
         Exact::new(self.numerator.checked_mul(i128::from(of))?, denominator)
     }
 
-    /// The exact product with a whole number; `None` when it leaves 128 bits.
+    /// The exact product with a whole number; `None` on 128-bit overflow.
     pub fn checked_mul(self, factor: i128) -> Option<Exact> {
         Exact::new(self.numerator.checked_mul(factor)?, self.denominator)
     }

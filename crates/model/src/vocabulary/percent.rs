@@ -1,4 +1,4 @@
-//! Percentages in words.
+//! Formats percentages.
 
 /// Hundredths of a percent, as a document has them: `12.5%`.
 pub fn percent(basis_points: i64) -> String {

@@ -47,7 +47,7 @@ impl PhoneNumber {
         fits.then(|| Self(digits.to_owned()))
     }
 
-    /// Reads a number out of a log: in E.164 form, or as a trunk sent it.
+    /// Parses a stored number: in E.164 form, or as a trunk sent it.
     ///
     /// # Errors
     /// When it is neither.

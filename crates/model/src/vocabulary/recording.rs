@@ -33,7 +33,7 @@ pub enum RecordingEnd {
     Over,
     /// The agent ended it.
     Stopped,
-    /// The disk took no more of it, or it had reached the greatest length.
+    /// The disk accepted no more data, or the recording reached its maximum length.
     Cut,
     /// The media node was lost.
     MediaLost,
@@ -59,7 +59,7 @@ impl RecordingEnd {
 pub enum MonitorMode {
     /// Neither side.
     Silent,
-    /// The agent alone.
+    /// Only the agent hears the supervisor (whisper).
     ToAgent,
     /// Both sides.
     ToBoth,

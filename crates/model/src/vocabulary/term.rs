@@ -28,7 +28,7 @@ pub struct Term {
 }
 
 impl Term {
-    /// A term of which nothing else is said: about all queues, at all hours, by the usual definition, and without a target.
+    /// A term with defaults: all queues, all hours, the usual definition and no target.
     pub fn new(name: &str, metric: TermMetric, period: TermPeriod) -> Self {
         Self {
             name: name.to_owned(),
@@ -90,7 +90,7 @@ impl TermMetric {
         matches!(self, Self::ServiceLevel | Self::IntervalsKept | Self::Abandonment)
     }
 
-    /// Whether more is better: the target is then the least that keeps the term, else the most.
+    /// Whether more is better: the target is then a minimum, else a maximum.
     pub const fn more_is_better(self) -> bool {
         matches!(self, Self::ServiceLevel | Self::IntervalsKept)
     }
@@ -185,11 +185,11 @@ pub struct ServiceLevel {
     pub threshold_ms: Millis,
     /// Callers who gave up sooner than this don't count; zero when all do.
     pub short_ms: Millis,
-    /// Of callers who gave up.
+    /// The treatment of abandoned calls.
     pub abandons: Treatment,
-    /// Of contacts that left the queue without an agent, except for a callback.
+    /// The treatment of contacts that left the queue without an agent, except for a callback.
     pub flow_outs: Treatment,
-    /// Of callers who asked to be called back.
+    /// The treatment of callback requests.
     pub callbacks: Treatment,
 }
 

@@ -1,4 +1,4 @@
-//! The serial form of ids, times, plans and the other shared words.
+//! The serial form of ids, times, plans and the other shared types.
 
 use super::{Saved, restore_text, save_text};
 use crate::vocabulary::*;

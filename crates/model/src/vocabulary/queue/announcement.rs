@@ -25,7 +25,7 @@ pub enum Spoken {
     Wait,
 }
 
-/// What an announcement with this name tells. `None` for every other prompt.
+/// The variable part that this prompt name stands for; `None` for an ordinary prompt.
 pub fn spoken(prompt: &str) -> Option<Spoken> {
     match prompt {
         "say/place" => Some(Spoken::Place),
@@ -35,7 +35,7 @@ pub fn spoken(prompt: &str) -> Option<Spoken> {
 }
 
 impl Announcement {
-    /// When it comes again that was due at `due_at` and has been said by `now`: at the next of its times, not at those it missed.
+    /// When to repeat an announcement that was due at `due_at` and has been played by `now`. Missed repetitions are skipped.
     pub fn again(&self, due_at: Timestamp, now: Timestamp) -> Option<Timestamp> {
         let missed = now.since(due_at).0.max(0).checked_div(self.every_ms.0)?;
         Some(due_at + Millis((missed + 1) * self.every_ms.0))

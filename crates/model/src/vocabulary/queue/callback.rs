@@ -5,20 +5,20 @@ use jiff::tz::TimeZone;
 
 use crate::vocabulary::{Millis, Owner, PhoneNumber, Timestamp, TrunkId};
 
-/// How a caller is called back who asked for it.
+/// The settings for callbacks that callers request.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
 pub struct CallbackTerms {
-    /// Heard before the caller is hung up on; none when empty.
+    /// Played before hanging up; none when empty.
     pub prompt: String,
     /// Which party is called first.
     pub first: CalledFirst,
-    /// How often the caller is called, at most.
+    /// The maximum number of attempts.
     pub attempts_max: u32,
     /// From one attempt to the next.
     pub retry_ms: Millis,
     /// How long the caller's phone rings.
     pub ring_ms: Millis,
-    /// How long after it was given the promise is kept, at the latest.
+    /// The deadline for the callback, counted from the promise.
     pub within_ms: Millis,
     /// When the caller may be called.
     pub hours: CallingHours,
@@ -27,7 +27,7 @@ pub struct CallbackTerms {
 }
 
 impl CallbackTerms {
-    /// Whether a caller may be called at all before a promise is over that is given now, by the clock of where it is.
+    /// Whether a callback promised now has any calling hours, in the caller's time zone, before its deadline.
     pub fn can_be_kept(&self, now: Timestamp, zone: &str) -> bool {
         self.hours.next(now, zone) < now + self.within_ms
     }
@@ -62,7 +62,7 @@ impl CalledFirst {
 pub struct CallingHours {
     /// The first.
     pub from_minute: u16,
-    /// The first that is no longer part of it; 1440 is the day's end.
+    /// The end, exclusive; 1440 is the end of the day.
     pub until_minute: u16,
 }
 
@@ -70,7 +70,7 @@ impl CallingHours {
     /// The whole day.
     pub const ALWAYS: CallingHours = CallingHours { from_minute: 0, until_minute: 1_440 };
 
-    /// The first instant from `from` on that is in these hours in a time zone. In one that is not known the clock is UTC.
+    /// The first instant at or after `from` within these hours in `zone`. An unknown zone is treated as UTC.
     pub fn next(self, from: Timestamp, zone: &str) -> Timestamp {
         let Some((zone, local)) = local(from, zone) else { return from };
         let minute = i32::from(local.hour()) * 60 + i32::from(local.minute());
@@ -83,7 +83,7 @@ impl CallingHours {
         begins.map_or(from, |it| it.max(from))
     }
 
-    /// When these hours are over that an instant is in; `None` when they never are.
+    /// The end of the window that contains `within`; `None` when it never ends.
     pub fn end(self, within: Timestamp, zone: &str) -> Option<Timestamp> {
         if self.from_minute == 0 && self.until_minute >= 1_440 {
             return None;
@@ -97,14 +97,14 @@ impl CallingHours {
     }
 }
 
-/// What the clock shows at an instant in a time zone.
+/// The local time of an instant in a time zone.
 fn local(at: Timestamp, zone: &str) -> Option<(TimeZone, DateTime)> {
     let zone = TimeZone::get(zone).unwrap_or(TimeZone::UTC);
     let instant = jiff::Timestamp::from_millisecond(at.0).ok()?;
     Some((zone.clone(), instant.to_zoned(zone).datetime()))
 }
 
-/// When the clock shows a minute of a day. An hour that the clocks skip begins when they have skipped it.
+/// The instant of a local day and minute. A skipped hour begins at the end of the gap.
 fn instant(day: Date, minute: u16, zone: TimeZone) -> Option<Timestamp> {
     let part = |minutes: u16| i8::try_from(minutes).unwrap_or_default();
     let zoned = day.at(part(minute / 60), part(minute % 60), 0, 0).to_zoned(zone).ok()?;
@@ -114,13 +114,13 @@ fn instant(day: Date, minute: u16, zone: TimeZone) -> Option<Timestamp> {
 /// The callback that a caller was promised.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Promise {
-    /// Where it is called.
+    /// The number to call.
     pub number: PhoneNumber,
     /// The time zone there.
     pub time_zone: String,
     /// How.
     pub terms: CallbackTerms,
-    /// From when on; at once when absent.
+    /// The earliest time of the callback; at once when absent.
     pub due_at: Option<Timestamp>,
     /// The agent that was promised, if any.
     pub owner: Option<Owner>,

@@ -4,15 +4,15 @@ use std::fmt;
 
 use crate::vocabulary::{CallbackTerms, FlowId, Key, Millis, PhoneNumber, QueueId, TrunkId, VoicemailTerms};
 
-/// Ways out of one queue, at most; those of its steps are not counted.
+/// The maximum number of exits of a queue, not counting those of its steps.
 pub const EXITS_MAX: usize = 20;
 
-/// A way out of a queue.
+/// A rule that takes a contact out of a queue without an agent.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Exit {
-    /// What opens it.
+    /// The trigger.
     pub when: ExitCause,
-    /// For how long that has to be so before a contact leaves; zero for at once, and then who comes does not even join.
+    /// How long the trigger must hold before a contact leaves. With zero it leaves at once, and new contacts do not join.
     pub after_ms: Millis,
     /// Where it goes.
     pub to: Destination,
@@ -25,7 +25,7 @@ pub enum ExitCause {
     Unserved(Unserved),
     /// The caller presses this key.
     Key(Key),
-    /// The queue holds as many as it may when the contact comes.
+    /// The queue is full when the contact arrives.
     QueueFull,
     /// The contact has reached the maximum wait.
     WaitedTooLong,
@@ -46,9 +46,9 @@ pub enum Unserved {
 /// Where a contact goes that leaves its queue without an agent.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Destination {
-    /// Another queue, with the time it has waited.
+    /// Another queue; the waiting time carries over.
     Queue(QueueId),
-    /// Another flow, from its beginning: hours, greeting, queue; there too with the time it has waited.
+    /// The start of another flow (hours, greeting, queue); the waiting time carries over.
     Flow(FlowId),
     /// An external number.
     Number(Box<OutsideNumber>),
@@ -77,7 +77,7 @@ pub struct OutsideNumber {
 }
 
 impl Unserved {
-    /// Every degree, the most that is missing first.
+    /// Every variant, most severe first.
     pub const ALL: [Unserved; 3] = [Self::NobodyCan, Self::NobodySignedIn, Self::NobodyReady];
 }
 
@@ -107,7 +107,7 @@ impl fmt::Display for ExitCause {
 }
 
 impl Destination {
-    /// Hang-up, without a word.
+    /// Hangs up without a prompt.
     pub const fn end() -> Self {
         Self::End { prompt: String::new() }
     }
@@ -131,7 +131,7 @@ impl fmt::Display for Destination {
 mod tests {
     use super::*;
 
-    /// A plan takes the first cause that holds for long enough: this order makes it the one that says most.
+    /// A plan takes the first cause that has held long enough; this order makes that the most specific one.
     #[test]
     fn what_is_missing_most_comes_first() {
         assert!(Unserved::ALL.is_sorted() && ExitCause::ALL.is_sorted());

@@ -18,7 +18,7 @@ pub const CONSULTATION_PRIORITY: i32 = -1001;
 pub struct QueuePlan {
     /// Contacts of a lower tier are served before those of a higher one, whatever their priorities.
     pub tier: u32,
-    /// It is served as if it had come so much earlier.
+    /// The contact is ranked as if it had arrived this much earlier.
     pub head_start_ms: Millis,
     /// By how much its priority changes while it waits.
     pub ageing: Option<Ageing>,
@@ -30,9 +30,9 @@ pub struct QueuePlan {
     pub ring: Ring,
     /// Last-agent routing: whether the agent that the caller last talked to is offered the contact first.
     pub last_agent: Option<LastAgent>,
-    /// Whether agents may take who waits here out of turn.
+    /// Whether agents may pull this queue's contacts out of turn.
     pub pullable: bool,
-    /// The ways out besides those of the steps, each cause once.
+    /// The exits other than those of the steps; at most one per cause.
     pub exits: Vec<Exit>,
     /// The channel on which this queue's contacts reach an agent.
     pub channel: Channel,
@@ -43,9 +43,9 @@ pub struct QueuePlan {
 pub struct Ageing {
     /// How often.
     pub every_ms: Millis,
-    /// By how much the priority becomes smaller each time.
+    /// The decrease in the priority value at each interval.
     pub by: u32,
-    /// By how much it becomes smaller altogether, at most.
+    /// The maximum total decrease.
     pub most: u32,
 }
 
@@ -58,7 +58,7 @@ pub struct Step {
     pub required_skills: Option<Vec<Clause>>,
     /// Its priority from then on, ageing apart; as before when absent.
     pub priority: Option<i32>,
-    /// It leaves its queue for there; the last step.
+    /// The destination for which the contact leaves the queue; only on the last step.
     pub to: Option<Destination>,
 }
 
@@ -67,13 +67,13 @@ pub struct Step {
 pub struct Selection {
     /// Agents that meet the first of these clauses come first, then those that meet the second, and so on; then all others.
     pub prefer: Vec<Clause>,
-    /// Among those that are equal so far.
+    /// Orders the agents that `prefer` ranks equally.
     pub strategy: SelectionStrategy,
     /// What idle time is counted from.
     pub idle_since: IdleBasis,
 }
 
-/// How one is chosen among equals.
+/// How an agent is chosen among equally preferred ones.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Default)]
 pub enum SelectionStrategy {
     /// The longest-idle agent.
@@ -98,7 +98,7 @@ pub enum SelectionStrategy {
 /// The event from which idle time is counted.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Default)]
 pub enum IdleBasis {
-    /// Since it could take a contact: a pause begins it anew.
+    /// Since the agent became available: a pause resets it.
     #[default]
     Available,
     /// Since its last contact ended, wrap-up included, or it signed in: a pause does not matter.
@@ -161,12 +161,12 @@ pub struct PlanState {
     pub required_skills: Vec<Clause>,
     /// Its priority, ageing included.
     pub priority: i32,
-    /// It leaves its queue for there.
+    /// The destination, if the contact is to leave the queue.
     pub to: Option<Destination>,
 }
 
 impl QueuePlan {
-    /// Where a contact stands that came with a need and a priority and has waited for so long.
+    /// The plan's state for a contact that entered with these skills and this priority, after waiting for `waited`.
     pub fn at(&self, required_skills: &[Clause], priority: i32, waited: Millis) -> PlanState {
         let begun = self.steps.iter().take_while(|step| step.after_ms <= waited);
         let mut state = PlanState { step: 0, required_skills: required_skills.to_vec(), priority, to: None };
@@ -182,8 +182,8 @@ impl QueuePlan {
         state
     }
 
-    /// The plan for a contact that comes back to its place after so long: what it needs and its priority are as if it had stayed, but
-    /// where it goes counts from now.
+    /// The plan for a contact that returns to its place after `away`. Skills and priority are as if it had stayed, but the time
+    /// until it leaves the queue counts from now.
     #[must_use]
     pub fn resumed(mut self, away: Millis) -> Self {
         let away = away.max(Millis::ZERO);
@@ -195,12 +195,12 @@ impl QueuePlan {
         self
     }
 
-    /// Where a way out leads that this opens.
+    /// The destination of the exit with this trigger.
     pub fn exit(&self, when: ExitCause) -> Option<&Destination> {
         self.exits.iter().find(|exit| exit.when == when).map(|exit| &exit.to)
     }
 
-    /// When something changes next for a contact that has waited for so long; `None` when nothing will any more.
+    /// When the plan next changes for a contact that has waited for `waited`; `None` when no change remains.
     pub fn next_change_after(&self, waited: Millis) -> Option<Millis> {
         let step = self.steps.iter().map(|step| step.after_ms).find(|after| *after > waited);
         let aged = self.ageing.filter(|ageing| self.aged(waited) < ageing.most && ageing.every_ms.0 > 0);

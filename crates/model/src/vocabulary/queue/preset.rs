@@ -25,7 +25,7 @@ use crate::vocabulary::{IdleBasis, Millis, RINGS_MAX, Ring, SelectionStrategy};
 /// The settings that a named strategy stands for.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
 pub struct Preset {
-    /// How one is chosen among equals.
+    /// How an agent is chosen among equally preferred ones.
     pub strategy: SelectionStrategy,
     /// What idle time is counted from, where the queue does not say.
     pub idle_since: IdleBasis,
@@ -34,11 +34,11 @@ pub struct Preset {
 }
 
 const ALL: Ring = Ring { at_once: RINGS_MAX, one_more_every_ms: Millis::ZERO, most: RINGS_MAX };
-/// `ring-progressively-delay` is 10 s unless it is said.
+/// `ring-progressively-delay` defaults to 10 s.
 const PROGRESSIVELY: Ring = Ring { at_once: 1, one_more_every_ms: Millis(10_000), most: RINGS_MAX };
 
 impl Preset {
-    /// The names of others.
+    /// The strategy names of other products.
     pub const NAMES: [&str; 19] = [
         "ringall",
         "ring-all",
@@ -61,7 +61,7 @@ impl Preset {
         "top-down",
     ];
 
-    /// What a name stands for, one of these or a strategy's own.
+    /// The preset for another product's name, or for one of our strategy names.
     pub fn named(name: &str) -> Option<Self> {
         let of = |strategy| Self { strategy, ..Self::default() };
         Some(match name {

@@ -8,11 +8,11 @@ pub const RINGS_MAX: u32 = 32;
 /// How many phones ring for a contact: some from the start, and more the longer it stays unanswered.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Ring {
-    /// From the beginning.
+    /// The number of phones that ring from the start.
     pub at_once: u32,
-    /// At one more each time so long has passed, while the others ring on; zero for never.
+    /// The interval at which one more phone is added while the others keep ringing; zero for never.
     pub one_more_every_ms: Millis,
-    /// At so many at once, at most: `at_once` where none is added.
+    /// The maximum number of phones ringing at once; equals `at_once` when none are added.
     pub most: u32,
 }
 
@@ -29,13 +29,13 @@ impl Ring {
         self.most > 1
     }
 
-    /// At how many phones a contact may ring that has rung for so long.
+    /// How many phones may ring after ringing for `rung`.
     pub fn at(&self, rung: Millis) -> u32 {
         let added = rung.0.max(0).checked_div(self.one_more_every_ms.0).unwrap_or(0);
         self.at_once.saturating_add(u32::try_from(added).unwrap_or(u32::MAX)).min(self.most)
     }
 
-    /// After how long of ringing it may ring at one more, for a contact that has rung for so long; `None` when it never may.
+    /// The ringing time at which the next phone is added, given `rung` so far; `None` when no more are added.
     pub fn next_after(&self, rung: Millis) -> Option<Millis> {
         let every = self.one_more_every_ms.0;
         let times = rung.0.max(0).checked_div(every)?;

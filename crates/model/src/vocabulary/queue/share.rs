@@ -1,22 +1,22 @@
 //! A company's share of common resources: agents, and room to wait.
 
-/// How many may wait in a cell when the operator does not say. Each takes about 2 kB of its owner's memory.
+/// The default limit of waiting contacts in a cell. Each takes about 2 kB of its owner's memory.
 pub const CELL_WAITING_COUNT_MAX: u32 = 20_000;
 
-/// A company's part. Zero is no guarantee, no quota, no bound.
+/// A company's share. Zero means no guarantee, quota or limit.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
 pub struct Share {
-    /// While fewer agents serve it, its contacts come before those of others.
+    /// While fewer agents than this serve the company, its contacts come before other companies'.
     pub guaranteed_agent_count: u32,
-    /// While so many are, or more, they come after those of others.
+    /// While at least this many agents serve the company, its contacts come after other companies'.
     pub quota_agent_count: u32,
-    /// More never are: its contacts wait though agents are free.
+    /// The most agents that serve the company at once; further contacts wait even if agents are free.
     pub agent_count_max: u32,
-    /// More never wait, in all its queues together.
+    /// The most contacts that may wait in all its queues together.
     pub waiting_count_max: u32,
 }
 
-/// How the contacts of a company stand towards those of others that could have the same agent. The first comes first.
+/// The rank of a company's contacts against other companies' that compete for an agent. Earlier variants are served first.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Default)]
 pub enum Claim {
     /// Fewer agents serve it than it is guaranteed.
@@ -36,6 +36,6 @@ pub enum CapacityLimit {
     Queue,
     /// Its company, in all its queues together.
     Company,
-    /// Its cell, of which its company has an even part already.
+    /// The cell's limit; the company already has an equal share of it.
     Cell,
 }

@@ -31,10 +31,10 @@ pub struct SkillLevel {
     pub level: u8,
 }
 
-/// A skill that is, or is not, at one of some levels.
+/// A test of whether a skill's level is within a range.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Condition {
-    /// Whether it must not be so.
+    /// Whether the test is negated.
     pub negated: bool,
     /// Which.
     pub skill_id: SkillId,
@@ -51,7 +51,7 @@ pub struct Clause {
     pub conditions: Vec<Condition>,
 }
 
-/// Why a text is no skill, or no clause.
+/// Why a text is not a valid skill or clause.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum SkillError {
     /// It does not read as one.
@@ -68,16 +68,16 @@ pub enum SkillError {
         /// What stood there.
         text: String,
     },
-    /// The id is none.
+    /// The skill id is invalid.
     #[error(transparent)]
     Id(#[from] crate::vocabulary::IdError),
-    /// The level is none.
+    /// The level is invalid.
     #[error("`{text}` is no level: a level is from 1 to {LEVEL_MAX}")]
     Level {
         /// What stood there.
         text: String,
     },
-    /// From more to less.
+    /// The range is empty: its minimum exceeds its maximum.
     #[error("no level is from {from} to {to}")]
     NoLevel {
         /// The lowest.
@@ -85,7 +85,7 @@ pub enum SkillError {
         /// The highest.
         to: u8,
     },
-    /// Too long a clause.
+    /// The clause has too many conditions.
     #[error("{count} conditions stand in one clause, at most {CONDITIONS_MAX} can")]
     TooMany {
         /// How many.

@@ -2,7 +2,7 @@
 
 use crate::vocabulary::Millis;
 
-/// How a message is taken.
+/// The settings for recording a voicemail.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
 pub struct VoicemailTerms {
     /// Heard before the tone; none when empty.

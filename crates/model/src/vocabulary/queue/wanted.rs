@@ -53,7 +53,7 @@ impl WantedAgent {
         !matches!(self.because, WantedBecause::LastAgent | WantedBecause::Owner)
     }
 
-    /// Whether it gets that agent whatever it needs.
+    /// Whether the agent gets the contact regardless of required skills.
     pub fn whatever_it_needs(&self) -> bool {
         matches!(
             self.because,
@@ -76,7 +76,7 @@ pub enum WantedBecause {
     Pushed,
     /// This agent took it out of turn.
     Pulled,
-    /// It came as this agent's: it waits also while the agent is away, and after the agent missed it.
+    /// The contact arrived with this agent as its owner: it waits even while the agent is away, and after the agent missed it.
     Promised,
     /// The agent that has the contact wants to consult this one. The contact's caller does not wait in the queue.
     Consulted,
@@ -96,7 +96,7 @@ impl WantedBecause {
         Self::Transferred,
     ];
 
-    /// The word for programs.
+    /// The name in the API.
     pub const fn as_str(self) -> &'static str {
         match self {
             Self::LastAgent => "last_agent",
@@ -110,7 +110,7 @@ impl WantedBecause {
     }
 }
 
-/// Says which callers of one company are the same, without their number. A company's callers cannot be found among another's.
+/// Identifies repeat callers of one company without their number. Digests of different companies cannot be matched.
 ///
 /// Personal data all the same: there are so few telephone numbers that the digest can be reversed by trying them all. So it is
 /// written only where it is needed, and `Debug` does not print it.
@@ -118,7 +118,7 @@ impl WantedBecause {
 pub struct CallerDigest(NonZeroU64);
 
 impl CallerDigest {
-    /// Of a caller of a company: the first eight bytes of SHA-256 over both.
+    /// The first eight bytes of the SHA-256 of company and caller.
     pub fn of(company_id: &CompanyId, caller: &PhoneNumber) -> Self {
         let mut hasher = Sha256::new();
         hasher.update(company_id.as_str());
@@ -127,7 +127,7 @@ impl CallerDigest {
         Self(NonZeroU64::new(start).unwrap_or(NonZeroU64::MIN))
     }
 
-    /// As it was written; zero is none.
+    /// Restores a stored digest; `None` for zero.
     pub fn new(number: u64) -> Option<Self> {
         NonZeroU64::new(number).map(Self)
     }
