@@ -19,11 +19,11 @@ use crate::tls::Identity;
 
 /// The metadata key under which a follower names the leader's address; empty while there is none.
 pub const LEADER_KEY: &str = "trunkline-leader";
-/// The reason a leader gives that has too many commands waiting.
+/// The error reason of a leader with too many pending commands.
 pub const OVERLOADED: &str = "OVERLOADED";
-/// The metadata key under which it says after how many milliseconds there is room again.
+/// The metadata key of an overloaded leader's retry delay, in milliseconds.
 pub const AGAIN_AFTER_KEY: &str = "trunkline-again-after-ms";
-/// How long a call is tried altogether, by default.
+/// The default timeout of a call, across all attempts.
 pub const CALL_TIME_MAX: Duration = Duration::from_secs(5);
 /// How long one attempt of it may take.
 const ATTEMPT_TIME_MAX: Duration = Duration::from_secs(2);
@@ -31,7 +31,7 @@ const ATTEMPT_TIME_MAX: Duration = Duration::from_secs(2);
 const PAUSE_MIN: Duration = Duration::from_millis(25);
 const PAUSE_MAX: Duration = Duration::from_millis(400);
 
-/// Speaks to whichever voter leads. Cheap to clone; clones share connections.
+/// Sends requests to the current leader. Cheap to clone; clones share connections.
 ///
 /// Every call carries a command id, generated here when the request has none; all attempts of a call carry the same one, so that
 /// a command whose answer was lost takes effect once.
@@ -50,7 +50,7 @@ struct Shared {
 
 #[derive(Default)]
 struct LeaderCache {
-    /// Where the last answer came from, or who was named as leader.
+    /// The presumed leader: the last replica to answer, or the one named in a redirect.
     leader: Option<String>,
     /// The voter tried next when no leader is known.
     next: usize,
@@ -114,8 +114,8 @@ macro_rules! calls {
             $(#[$doc])*
             ///
             /// # Errors
-            /// The leader's refusal; UNAVAILABLE or DEADLINE_EXCEEDED when no leader answered in time, and then the
-            /// command may or may not have taken effect: the same command id finds out.
+            /// The leader's refusal; UNAVAILABLE or DEADLINE_EXCEEDED when no leader answered in time. The command may then have
+            /// taken effect; retry with the same command id to find out.
             pub async fn $method(&self, request: api::$request) -> Result<api::$response, Status> {
                 self.call(request, |mut voter, request| async move { voter.$method(request).await }).await
             }
@@ -129,15 +129,15 @@ calls! {
     keep_session(KeepSessionRequest) -> KeepSessionResponse;
     /// Ends a session.
     sign_out(SignOutRequest) -> SignOutResponse;
-    /// The agent takes contacts from now on.
+    /// Makes the agent ready.
     go_ready(GoReadyRequest) -> GoReadyResponse;
-    /// The agent takes no contacts from now on.
+    /// Makes the agent not ready.
     go_not_ready(GoNotReadyRequest) -> GoNotReadyResponse;
-    /// A supervisor decides for the agent.
+    /// A supervisor forces the agent's presence.
     force_presence(ForcePresenceRequest) -> ForcePresenceResponse;
     /// Asks for wrap-up.
     request_wrap_up(RequestWrapUpRequest) -> RequestWrapUpResponse;
-    /// Puts the end of wrap-up off.
+    /// Extends wrap-up.
     extend_wrap_up(ExtendWrapUpRequest) -> ExtendWrapUpResponse;
     /// Saves the wrap-up code and the note entered so far.
     save_wrap_up_draft(SaveWrapUpDraftRequest) -> SaveWrapUpDraftResponse;
@@ -149,13 +149,13 @@ calls! {
     list_agents(ListAgentsRequest) -> ListAgentsResponse;
     /// Lists the leases and their holders, as the leader sees them.
     list_leases(ListLeasesRequest) -> ListLeasesResponse;
-    /// A device can be called.
+    /// Registers a device.
     register_device(RegisterDeviceRequest) -> RegisterDeviceResponse;
-    /// A device can no longer be called.
+    /// Unregisters a device.
     unregister_device(UnregisterDeviceRequest) -> UnregisterDeviceResponse;
     /// The part of the directory that the state machine needs.
     define_roster(DefineRosterRequest) -> DefineRosterResponse;
-    /// Holds agents for offers.
+    /// Reserves agents for offers.
     reserve_agents(ReserveAgentsRequest) -> ReserveAgentsResponse;
     /// The agent answered.
     accept_reservation(AcceptReservationRequest) -> AcceptReservationResponse;
@@ -165,13 +165,13 @@ calls! {
     report_internal_call(ReportInternalCallRequest) -> ReportInternalCallResponse;
     /// A media node carries the contact from now on.
     take_over_reservation(TakeOverReservationRequest) -> TakeOverReservationResponse;
-    /// The reservation is over.
+    /// Releases a reservation.
     release_reservation(ReleaseReservationRequest) -> ReleaseReservationResponse;
-    /// Takes a lease.
+    /// Acquires a lease.
     acquire_lease(AcquireLeaseRequest) -> AcquireLeaseResponse;
-    /// Keeps a lease.
+    /// Renews a lease.
     renew_lease(RenewLeaseRequest) -> RenewLeaseResponse;
-    /// Gives a lease back.
+    /// Releases a lease.
     release_lease(ReleaseLeaseRequest) -> ReleaseLeaseResponse;
 }
 
@@ -219,7 +219,7 @@ impl AgentStateClient {
     /// take, and must send the same command each time.
     ///
     /// # Errors
-    /// As of the other calls.
+    /// The same as for the other calls.
     pub async fn follow<A, F>(&self, attempt: impl Fn(Channel, Duration) -> F) -> Result<A, Status>
     where
         F: Future<Output = Result<Response<A>, Status>>,
@@ -287,7 +287,7 @@ impl AgentStateClient {
     fn forget_leader(&self, address: &str) {
         let mut known = self.known();
         known.leader = None;
-        // Beginning behind the voter that failed; a leader outside the list leaves the order as it is.
+        // Continues with the voter after the failed one; a leader outside the list leaves the order unchanged.
         if let Some(place) = self.shared.voters.iter().position(|voter| voter == address) {
             known.next = (place + 1) % self.shared.voters.len();
         }
@@ -317,7 +317,7 @@ enum RetryAction {
     Wait(Duration),
     /// The leader's final answer.
     GiveUp,
-    /// This one leads.
+    /// Redirect to this leader.
     Follow(String),
     /// The leader is unknown, or this replica is unreachable.
     TryAnother,
@@ -333,7 +333,7 @@ fn next_step(status: &Status) -> RetryAction {
     if let Some(span) = status.metadata().get(AGAIN_AFTER_KEY).and_then(|it| it.to_str().ok()?.parse().ok()) {
         return RetryAction::Wait(Duration::from_millis(span));
     }
-    // A status with a source was made on this side: the connection broke, and the command may have been taken.
+    // A status with a source was created locally: the connection broke, and the command may have been accepted.
     let broken = status.source().is_some();
     match status.code() {
         Code::Unavailable | Code::DeadlineExceeded => RetryAction::TryAnother,

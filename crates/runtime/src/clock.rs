@@ -18,8 +18,8 @@ use trunkline_model::vocabulary::{Millis, Timestamp};
 /// was set forward is noticed.
 const LOOK_AGAIN: Duration = Duration::from_secs(1);
 
-/// While the machine's clock is behind this one, this one runs slower by one part in so many: an hour in three days, too little to
-/// matter for a lease.
+/// While the system clock is behind this one, this one runs slower by one part in this many: an hour in three days, too little
+/// to matter for a lease.
 const CATCH_UP_PARTS: i64 = 64;
 
 /// Reads the wall time and sleeps until a time. Cheap to clone.
@@ -43,7 +43,7 @@ impl Clock {
         Self::shifted(Millis::ZERO)
     }
 
-    /// The clock of the machine, wrong by so much: for rehearsals.
+    /// The system clock shifted by `offset`, to simulate clock skew.
     pub fn shifted(offset: Millis) -> Self {
         let steady = Steady { at: system_now() + offset, since: Instant::now() };
         Self(Source::System(Arc::new(Mutex::new(steady)), offset))
@@ -122,12 +122,12 @@ impl ManualClock {
         self.0.send_replace(to);
     }
 
-    /// Moves the time on.
+    /// Advances the time.
     pub fn advance(&self, by: Millis) {
         self.0.send_modify(|now| *now = *now + by);
     }
 
-    /// The time it stands at.
+    /// The current time.
     pub fn now(&self) -> Timestamp {
         *self.0.borrow()
     }
@@ -141,7 +141,7 @@ struct Steady {
 }
 
 impl Steady {
-    /// The reading when the machine's clock shows `wall`: the same, unless that would go back.
+    /// The time to report when the system clock shows `wall`: `wall` itself, unless that would go backwards.
     fn tell(&mut self, wall: Timestamp, now: Instant) -> Timestamp {
         let elapsed = now.saturating_duration_since(self.since).as_millis();
         let elapsed = i64::try_from(elapsed).unwrap_or(i64::MAX);

@@ -37,7 +37,7 @@ pub struct ConfigError(String);
 pub struct Secret(String);
 
 impl Secret {
-    /// The text itself, for the one place that needs it.
+    /// The secret text, for the one place that needs it.
     pub fn reveal(&self) -> &str {
         &self.0
     }
@@ -55,7 +55,7 @@ impl fmt::Display for Secret {
     }
 }
 
-/// Whether a value is within its bounds, as a section's check says it.
+/// Checks that a value is within its bounds, with an error in the form that section checks use.
 ///
 /// # Errors
 /// `key: expected MIN to MAX`.
@@ -70,8 +70,8 @@ pub fn within<T: PartialOrd + fmt::Display>(
     Err(format!("{key}: expected {} to {}", bounds.start(), bounds.end()))
 }
 
-/// All sources merged, later over earlier, value by value. Printed, it is one line a value that is not a default,
-/// secrets hidden.
+/// All sources merged value by value; later ones override earlier ones. Prints one line per non-default value, with secrets
+/// hidden.
 #[derive(Default)]
 pub struct Settings {
     sections: BTreeMap<String, Node>,

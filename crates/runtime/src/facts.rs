@@ -23,7 +23,7 @@ use crate::event_log::{
 /// The header that carries the W3C trace context of an outcome.
 pub const TRACEPARENT: &str = "traceparent";
 
-/// A reader lets other tasks run after so many bytes: a long log would else keep a thread for seconds, on which leases are renewed.
+/// A reader yields after this many bytes: otherwise a long log would block, for seconds, a thread that also renews leases.
 const BYTES_AT_ONCE: usize = 64 * 1024;
 
 /// The one writer of a lane in one epoch. It numbers the records; a failure poisons it permanently, so that no gap can arise.
@@ -67,11 +67,11 @@ impl<F: WireFact> FactWriter<F> {
         Ok((writer, position))
     }
 
-    /// Appends one outcome behind all earlier ones. It is durable when the ticket says so.
+    /// Appends one outcome after all earlier ones. It is durable when the ticket resolves successfully.
     ///
     /// # Errors
-    /// [`LogError::Overloaded`] and [`LogError::TooLarge`]: nothing was taken, the writer goes on.
-    /// Every other error, at once or through a ticket, poisons the writer; from then on [`LogError::Interrupted`].
+    /// [`LogError::Overloaded`] and [`LogError::TooLarge`]: nothing was accepted, and the writer stays usable. Every other
+    /// error, immediate or through a ticket, poisons the writer, which then returns [`LogError::Interrupted`].
     ///
     /// # Panics
     /// When the outcome carries another epoch than the writer's: a decision of another owner.
@@ -122,23 +122,23 @@ impl<F: WireFact> FactWriter<F> {
     }
 }
 
-/// Reads what counts of one partition, in order.
+/// Reads the valid records of one partition in order, skipping void ones and duplicates.
 pub struct FactReader<F> {
     log: SharedLog,
     cell: Cell,
-    /// Never locked: it lets tasks hold a reference to the reader while they wait, which a stream alone does not.
+    /// Never locked: the mutex only makes the reader `Sync`, so that tasks can hold a reference to it across an await.
     stream: Mutex<Box<dyn RecordStream>>,
     fence: FenceState,
     position: Option<Position>,
-    /// Bytes taken since other tasks could run.
+    /// Bytes read since the last yield.
     taken: usize,
-    /// Once a record could not be taken, every later call says so again: nothing is skipped.
+    /// After a record could not be read, every later call returns the same error, so that nothing is skipped.
     stopped: Option<LogError>,
     facts: PhantomData<fn() -> F>,
 }
 
 impl<F: WireFact> FactReader<F> {
-    /// A reader that delivers what counts behind `from`.
+    /// A reader that delivers the valid records after `from`.
     ///
     /// From [`ReadFrom::After`] it first reads everything before, to know the epochs; [`FactReader::open_at`] avoids that with a
     /// saved [`FenceState`].
@@ -163,7 +163,7 @@ impl<F: WireFact> FactReader<F> {
         Ok(reader)
     }
 
-    /// A reader behind `position`, with the [`FenceState`] that was saved when that position had been read.
+    /// A reader that resumes after `position`, with the [`FenceState`] saved at that position.
     ///
     /// # Errors
     /// As of [`crate::event_log::EventLog::read`].
@@ -192,7 +192,7 @@ impl<F: WireFact> FactReader<F> {
         self.stream.get_mut()
     }
 
-    /// How soon it is to learn of what comes, from now on.
+    /// Sets how soon the reader sees new records.
     pub fn pace(&mut self, pace: Pace) {
         self.stream().pace(pace);
     }
@@ -288,7 +288,7 @@ impl<F: WireFact> FactReader<F> {
         self.position
     }
 
-    /// One record, judged and decoded: `None` when it does not count.
+    /// Reads, classifies and decodes one record; `None` when it does not count.
     async fn step(&mut self) -> Result<Option<Delivered<F>>, LogError> {
         let stored = self.peeked().await?;
         if self.fence.verdict(&stored.record) != Verdict::Counts {
@@ -325,7 +325,7 @@ impl<F: WireFact> FactReader<F> {
         Err(self.stop(LogError::Undecodable { log: F::LOG, cell: self.cell, position, reason }))
     }
 
-    /// Takes a record into account: fence and position move together, so that what is saved fits.
+    /// Advances fence state and position together, so that they are consistent when saved.
     fn settle(&mut self, stored: &Stored) -> Result<(), LogError> {
         if let Verdict::Gap { expected } = self.fence.judge(&stored.record) {
             return Err(self.stop(LogError::Gap {

@@ -7,7 +7,7 @@ use std::path::Path;
 /// Writes a file durably, whole or not at all, by way of `<path>.partial`.
 ///
 /// # Errors
-/// When the system refuses. A file that was at `path` is then unchanged or completely replaced.
+/// When an I/O operation fails. An existing file at `path` is then unchanged or completely replaced.
 pub fn write_atomically(path: &Path, content: impl AsRef<[u8]>) -> io::Result<()> {
     let mut partial = path.as_os_str().to_owned();
     partial.push(".partial");
@@ -18,7 +18,7 @@ pub fn write_atomically(path: &Path, content: impl AsRef<[u8]>) -> io::Result<()
 /// Makes a finished file durable and renames it to `path`, in the same folder. The new name is durable too.
 ///
 /// # Errors
-/// When the system refuses.
+/// When an I/O operation fails.
 pub fn rename_into_place(partial: &Path, path: &Path) -> io::Result<()> {
     File::open(partial)?.sync_all()?;
     fs::rename(partial, path)?;

@@ -16,8 +16,8 @@ use crate::health::Health;
 use crate::shutdown::Shutdown;
 use crate::tls::{self, ConnectionInfo, Identity, Mode, Tls};
 
-/// The largest message a server decodes, in bytes. A generated server that takes other than small messages says so with
-/// `max_decoding_message_size(MESSAGE_BYTES_MAX)`; it is also tonic's default.
+/// The largest message a server decodes, in bytes; also tonic's default. A generated server that takes large messages sets it
+/// with `max_decoding_message_size(MESSAGE_BYTES_MAX)`.
 pub const MESSAGE_BYTES_MAX: usize = 4 * 1024 * 1024;
 /// How long a server works on one request before it answers with CANCELLED, unless the request's own deadline is shorter.
 pub const REQUEST_TIME_MAX: Duration = Duration::from_secs(30);
@@ -34,7 +34,7 @@ pub const CONNECT_TIME_MAX: Duration = Duration::from_secs(2);
 /// The metadata key of the machine-readable reason.
 pub const REASON_KEY: &str = "trunkline-reason";
 
-/// Why a server ended otherwise than asked.
+/// Why a server ended unexpectedly.
 #[derive(Debug, thiserror::Error)]
 pub enum ServeError {
     /// The socket cannot be used.
@@ -48,8 +48,8 @@ pub enum ServeError {
 /// Serves `routes` and `grpc.health.v1.Health` on an open socket until shutdown begins, then finishes what is under way,
 /// for no longer than [`DRAIN_TIME_MAX`].
 ///
-/// The health service answers for the process as a whole (service name empty) as `health` has it. A process that has a certificate
-/// takes encrypted connections, and others.
+/// The health service reports `health` for the whole process (empty service name). A process with a certificate accepts both TLS
+/// and plaintext connections.
 ///
 /// # Errors
 /// When the socket cannot be used or the server fails.
@@ -150,8 +150,8 @@ pub fn channel_with_deadline(address: &str, deadline: Duration) -> Channel {
     endpoint(address, deadline).connect_lazy()
 }
 
-/// As [`channel_with_deadline`], to a service of this cluster: encrypted, when this process has a certificate, and made only when the
-/// other side has that of the service.
+/// As [`channel_with_deadline`], to a service of this cluster. If this process has a certificate, it uses TLS and requires that
+/// service's certificate from the peer.
 pub fn channel_to(service: Identity, address: &str, deadline: Duration) -> Channel {
     channel_as(Tls::of_process(), service, address, deadline)
 }
@@ -182,10 +182,11 @@ fn connect(tls: Option<&Tls>, service: Identity, endpoint: &Endpoint) -> Channel
 /// of this. With its default of 1 MiB, 5,000 requests that a busy process had not read yet would end all calls on the connection.
 const UNREAD_BYTES_MAX: u32 = 32 << 20;
 
-/// Requests of one connection that were given up before the server had time for them: with more, the library closes it.
+/// The most requests per connection that may be cancelled before the server accepts them; beyond that the library closes the
+/// connection.
 const UNHEARD_COUNT_MAX: usize = 100_000;
 
-/// Requests of one connection that were given up and may still be answered: so many are remembered.
+/// How many cancelled requests per connection are remembered, because their responses may still arrive.
 const GIVEN_UP_COUNT_MAX: usize = 1_024;
 
 fn endpoint(address: &str, deadline: Duration) -> Endpoint {
@@ -291,8 +292,8 @@ pub fn status_of(kind: RejectionKind, reason: &'static str, message: impl Into<S
     status
 }
 
-/// Whether a machine-readable reason has the one form: words of capital letters and digits, the first a letter's,
-/// joined by single underscores.
+/// Whether a machine-readable reason is upper snake case: words of capital letters and digits joined by single underscores,
+/// starting with a letter.
 pub fn well_formed(reason: &str) -> bool {
     reason.starts_with(|first: char| first.is_ascii_uppercase())
         && reason.split('_').all(|word| {

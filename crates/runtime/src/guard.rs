@@ -1,12 +1,12 @@
-//! Asks people on other machines for an operator's key, and processes there for their certificate.
+//! Requires an operator's key from users on other machines, and a certificate from processes there.
 //!
-//! A person may send every RPC that has a `google.api.http` annotation. The gateway asks each client for a key, and passes
-//! it on; for a person who signed in it vouches itself. A client that reaches a service without the gateway shows the key
-//! here, if the RPC changes anything. On the same machine none is needed. Commands between processes carry epochs and tokens
-//! instead (docs/adr/0009).
+//! A user may send every RPC that has a `google.api.http` annotation. The gateway requires a key from each client and forwards
+//! it; for a signed-in user it sends its own token. A client that bypasses the gateway must present the key here if the RPC
+//! changes anything, unless it is on the same machine. Commands between processes carry epochs and tokens instead
+//! (docs/adr/0009).
 //!
-//! In a cluster whose services have certificates ([`crate::tls`]), a process may call what the table of callers says, and a person
-//! without a certificate shows the key for questions, too.
+//! In a cluster whose services have certificates ([`crate::tls`]), a process may call what the table of callers allows, and a
+//! user without a certificate needs the key for read-only RPCs too.
 
 use std::collections::BTreeMap;
 use std::net::{SocketAddr, TcpListener};
@@ -39,9 +39,9 @@ use crate::tls::{ConnectionInfo, Identity, Mode, Tls, callers};
 
 /// The paths that a company's key may use begin with this.
 const COMPANY_SCOPE: &str = "/v1/companies/{company_id}/";
-/// RPCs that only gateways may call, because they would let an unknown client in.
+/// RPCs that only gateways may call, because they would admit an unknown client.
 const ADMIT_PERSON: &str = "/trunkline.directory.v1.AccessService/AdmitPerson";
-/// How much later than others this process may hear of a new key.
+/// How much later than others this process may learn of a new key.
 const KNOWN_WITHIN: Duration = Duration::from_millis(500);
 /// The pause before the directory log is read again after a failure.
 const AGAIN_AFTER: Duration = Duration::from_secs(1);
@@ -60,9 +60,9 @@ pub(crate) enum RequiredKey {
 pub(crate) enum Kind {
     /// Between processes.
     Internal,
-    /// A person may send it, and it changes nothing.
+    /// A read-only RPC that users may send.
     Question,
-    /// A person may send it, and it changes something.
+    /// A mutating RPC that users may send.
     Change(RequiredKey),
 }
 
@@ -84,8 +84,7 @@ struct Guard {
 }
 
 impl Platform {
-    /// As [`grpc::serve`]. When other machines can reach the socket, people there need an operator's key for everything that
-    /// changes something.
+    /// As [`grpc::serve`]. Users on other machines need an operator's key for every mutating RPC.
     ///
     /// # Errors
     /// As of [`grpc::serve`].
@@ -155,7 +154,7 @@ impl Guard {
             secured: Tls::of_process().map(|tls| Secured { mode: tls.mode(), callers: callers::by_path() }),
             keyless: platform.endpoints.keyless.clone(),
             keys: Shared::default(),
-            // Not of the process: without the keys everything else works.
+            // Not part of the process's health: everything else works without the keys.
             following: Health::new().component("keys"),
             clock: platform.clock.clone(),
         };
@@ -248,7 +247,7 @@ impl Secured {
         if !clients.is_empty() {
             let callers = self.callers.get(path).copied().unwrap_or_default();
             if clients.iter().any(|client| callers.contains(client)) {
-                // What a person changes needs the person's key as well.
+                // A change on behalf of a user needs that user's key as well.
                 return Ok(change);
             }
             let clients: Vec<_> = clients.iter().map(|client| client.name()).collect();
@@ -353,7 +352,7 @@ struct Options {
     permission: String,
 }
 
-/// Of `google.api.HttpRule` the paths by method, of which there is one.
+/// The path fields of `google.api.HttpRule`, one per HTTP method; only one is set.
 #[derive(Clone, PartialEq, Message)]
 struct Http {
     #[prost(string, tag = "3")]
@@ -506,7 +505,7 @@ mod tests {
             let said = ask(&guard, path, client, encrypted, key);
             assert_eq!(said, answer, "{path} {client:?} {encrypted} {key}");
         }
-        // On the way there, others are asked for what they always were, and services with a certificate are held to it.
+        // During the migration, clients without a certificate are treated as before, and services with one are restricted by it.
         guard.secured = secured(Mode::Offer);
         assert_eq!(ask(&guard, RESERVE, &[], false, ""), "goes on");
         assert_eq!(ask(&guard, LIST_AGENTS, &[], false, ""), "goes on");
@@ -514,7 +513,7 @@ mod tests {
         assert_eq!(ask(&guard, RESERVE, &[Media], true, ""), "NOT_A_CALLER");
     }
 
-    /// A person's pass opens gateways alone: they know the roles.
+    /// A user's session token is accepted only by gateways, which know the roles.
     #[test]
     fn a_gateway_vouches_for_people_and_they_cannot_for_themselves() {
         let guard = guard();

@@ -9,7 +9,7 @@ use std::sync::Arc;
 use parking_lot::Mutex;
 use tokio::sync::watch;
 
-/// What a component says until it says something else.
+/// A component's initial not-ready reason.
 const STARTING: &str = "starting";
 
 /// The health that the components of a process report. Cheap to clone; clones share their state.
@@ -28,7 +28,7 @@ enum State {
     NotReady(String),
 }
 
-/// One part of a process, not ready until it says so.
+/// One part of a process; not ready until it reports ready.
 #[derive(Clone)]
 pub struct Component {
     health: Health,
@@ -72,7 +72,7 @@ impl Health {
         said.collect()
     }
 
-    /// What components that are ready want to be known: component and remark, by component.
+    /// The remarks of ready components, as (component, remark), sorted by component.
     pub fn remarks(&self) -> Vec<(String, String)> {
         let components = self.0.components.lock();
         let said = components.iter().filter_map(|(name, state)| match state {
@@ -109,12 +109,12 @@ impl Health {
 }
 
 impl Component {
-    /// It has caught up and serves.
+    /// Reports that the component has caught up and serves.
     pub fn ready(&self) {
         self.health.put(self.name, State::Ready);
     }
 
-    /// It serves, and this should be known: a short phrase for the operator, as `stands by: nod_x has routing/0`.
+    /// Reports ready with a short remark for the operator, such as `stands by: nod_x has routing/0`.
     pub fn ready_with(&self, remark: impl Into<String>) {
         self.health.put(self.name, State::Remarking(remark.into()));
     }
@@ -125,7 +125,7 @@ impl Component {
         matches!(components.get(self.name), Some(State::Ready | State::Remarking(_)))
     }
 
-    /// It does not serve as it should, and why: a short phrase for the operator, as `waits for lease routing/0`.
+    /// Reports not ready with a short reason for the operator, such as `waits for lease routing/0`.
     pub fn not_ready(&self, reason: impl Into<String>) {
         self.health.put(self.name, State::NotReady(reason.into()));
     }

@@ -13,7 +13,7 @@ use crate::clock::Clock;
 
 /// Crockford's base 32 in lower case: no i, l, o, u.
 const ALPHABET: &[u8; 32] = b"0123456789abcdefghjkmnpqrstvwxyz";
-/// Random bits behind the 48 bits of milliseconds.
+/// The random bits after the 48 bits of milliseconds.
 const RANDOM_MASK: u128 = (1 << 80) - 1;
 
 /// Generates names that are unique without coordination, and that sort by creation time.
@@ -101,7 +101,7 @@ impl IdGenerator {
         named(DisputeId::from_name(&self.name()))
     }
 
-    /// A new event, where no function of its stream names it.
+    /// A new event id, for events whose id is not derived from their stream.
     pub fn event(&self) -> EventId {
         named(EventId::from_name(&self.name()))
     }

@@ -1,5 +1,5 @@
-//! Identifies the caller: by an API key, of which the directory knows the SHA-256, or by the session token of a person who signed
-//! in. The gateway asks for one from every client, the services from people on other machines ([`crate::guard`]).
+//! Identifies the caller: by an API key, whose SHA-256 the directory knows, or by a signed-in person's session token. The
+//! gateway requires one from every client; the services require one from users on other machines ([`crate::guard`]).
 
 use std::sync::Arc;
 
@@ -16,7 +16,7 @@ use crate::session_token::{PassKind, SessionToken, SessionTokens};
 
 /// The longest key that is accepted, in bytes.
 const KEY_BYTES_MAX: usize = 512;
-/// For how long a service takes a gateway's word.
+/// How long a service accepts a gateway's token.
 const VOUCHED_FOR: Millis = Millis(60_000);
 
 /// The client of a request.
@@ -26,7 +26,7 @@ pub enum Caller {
     Operator,
     /// Sees one company.
     Company(CompanyId),
-    /// Signed in; the role says what it sees.
+    /// A signed-in person, whose role determines what is visible.
     Person(Arc<Person>),
 }
 
@@ -82,20 +82,20 @@ impl Projection for Keys {
 }
 
 impl Keys {
-    /// Takes the next fact of the directory log into account, and forgets what has ended by then.
+    /// Applies the next fact of the directory log, and drops what has expired by then.
     pub fn take_recorded(&mut self, recorded: &Recorded<DirectoryFact>) {
         self.take(&recorded.fact);
         self.passes.forget_before(recorded.meta.occurred_at);
     }
 
-    /// Takes one fact of the directory into account.
+    /// Applies one fact of the directory log.
     pub fn take(&mut self, fact: &DirectoryFact) {
         self.directory.evolve(fact);
         self.passes.take(fact);
         self.agent_numbers.take(fact);
     }
 
-    /// Whether the operator shows companies no names of agents.
+    /// Whether the operator hides agents' names from companies.
     pub fn agents_unnamed(&self, at: Timestamp) -> bool {
         self.directory.operator(at).is_some_and(|operator| operator.agents_unnamed)
     }
@@ -113,7 +113,7 @@ impl Keys {
     /// The caller that the request's key identifies; `None` when it has none or it is unknown.
     pub fn caller(&self, headers: &HeaderMap, at: Timestamp) -> Option<Caller> {
         let key = bearer(headers)?;
-        // Looked up by digest: how long it takes says nothing about the key.
+        // Looked up by digest, so that timing reveals nothing about the key.
         let key = self.directory.api_key(&hex::encode(Sha256::digest(key)), at)?;
         Some(match &key.company_id {
             Some(company_id) => Caller::Company(company_id.clone()),
@@ -139,14 +139,14 @@ impl Keys {
         Some((pass, person))
     }
 
-    /// A gateway's word that it has checked what it asks for, for the header `authorization`.
+    /// A token by which a gateway attests that it has authorised the request, for the `authorization` header.
     pub fn vouch(&self, pass_id: String, at: Timestamp) -> Option<String> {
         let (kind, login) = (PassKind::Gateway, String::new());
         let pass = SessionToken { kind, pass_id, login, minted_at: at, expires_at: at + VOUCHED_FOR };
         self.sign(&pass).map(|text| format!("Bearer {text}"))
     }
 
-    /// Whether a request carries a gateway's word.
+    /// Whether a request carries a valid gateway token.
     pub fn vouched(&self, headers: &HeaderMap, at: Timestamp) -> bool {
         bearer(headers).is_some_and(|text| self.pass(PassKind::Gateway, text, at).is_some())
     }
@@ -158,7 +158,7 @@ impl Keys {
         self.passes.read(text, at, |pass| self.bound(pass, at).filter(|_| pass.kind == kind))
     }
 
-    /// The value that invalidates a session token when it changes: how its person signs in.
+    /// The value that a session token is bound to: its person's credentials. A change invalidates the token.
     fn bound(&self, pass: &SessionToken, at: Timestamp) -> Option<String> {
         if pass.kind == PassKind::Gateway {
             return Some(String::new());
@@ -177,7 +177,7 @@ impl Keys {
     }
 }
 
-/// The key or pass of a request.
+/// The API key or session token of a request.
 fn bearer(headers: &HeaderMap) -> Option<&str> {
     let (scheme, key) = headers.get(AUTHORIZATION)?.to_str().ok()?.split_once(' ')?;
     let key = key.trim();

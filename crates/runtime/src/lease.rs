@@ -33,7 +33,7 @@ const LEFT_KEY: &str = "trunkline-lease-left-ms";
 const TTL_MIN: Millis = Millis(30);
 /// The pause between two attempts for a lease that expires soon, should have expired, or has no known expiry.
 const PAUSE_SOON: Millis = Millis(100);
-/// The least time given to one call about a lease, so that a short lease does not make every answer a late one.
+/// The minimum timeout of a lease call, so that a short TTL does not make every call time out.
 const CALL_TIME_MIN: Millis = Millis(250);
 
 /// How far a clock may be ahead of agent-state's. A process further ahead would record future times, and its deadlines would be
@@ -58,7 +58,7 @@ pub enum AcquireError {
         /// The time left unless it is renewed, if agent-state gave it.
         left: Option<Millis>,
     },
-    /// It would be granted, but this side's clock is wrong: it is ahead of agent-state's by so much.
+    /// The lease would be granted, but the local clock is ahead of agent-state's by this much.
     Ahead {
         /// How far.
         by: Millis,
@@ -120,9 +120,9 @@ pub enum ExpiryPolicy {
 impl Candidate<'_> {
     /// Asks once.
     ///
-    /// The lease counts from the moment the request was sent, so that this side never believes in it for longer than agent-state
-    /// does, whatever the two wall clocks say. So a late answer must not be that of an earlier request: every try is a command of
-    /// its own. A process that already holds the lease gets a newer one.
+    /// Requests the lease once. It counts from when the request was sent, so the holder never relies on it for longer than
+    /// agent-state does, whatever the clock skew. Each attempt is a separate command, so that a late response cannot belong to
+    /// an earlier request. A process that already holds the lease gets a newer one.
     ///
     /// # Errors
     /// When there is no lease.
@@ -154,7 +154,7 @@ impl Candidate<'_> {
         Ok(Lease::kept(self, tenure, previous_renewed_at, until, ttl))
     }
 
-    /// Gives back what was granted and is not wanted. Should that fail, it lapses by itself.
+    /// Releases a lease that was granted but is not wanted. If that fails, it expires by itself.
     async fn give_back(&self, epoch: Epoch) {
         let request = ReleaseLeaseRequest {
             command_id: String::new(),
@@ -167,10 +167,10 @@ impl Candidate<'_> {
         }
     }
 
-    /// Asks until it is granted. `denied` gets every refusal but the last.
+    /// Retries until the lease is granted. `denied` gets every refusal but the last.
     ///
     /// # Errors
-    /// When shutdown begins, or agent-state finds the request itself wrong.
+    /// When shutdown begins, or agent-state rejects the request as invalid.
     pub async fn wait(
         &self,
         shutdown: &Shutdown,
@@ -214,7 +214,7 @@ impl Candidate<'_> {
             AcquireError::Held { left: None, .. } | AcquireError::Unanswered(_) | AcquireError::Never(_) => {
                 PAUSE_SOON
             }
-            // A person sets it right, or the machine's own time service.
+            // An operator or the machine's time service will correct the clock.
             AcquireError::Ahead { .. } => usual,
         };
         soon.min(usual)
@@ -254,9 +254,9 @@ impl std::error::Error for AcquireError {}
 
 /// The ownership of a resource, renewed in the background every third of its time to live until dropped or lost.
 pub struct Lease {
-    /// What, as `routing/0`.
+    /// The leased resource, such as `routing/0`.
     pub resource: String,
-    /// The fence: the Raft index of the grant.
+    /// The fencing token: the Raft index of the grant.
     pub epoch: Epoch,
     /// When the lease before this one was last renewed; `None` when there was none.
     pub previous_renewed_at: Option<Timestamp>,
@@ -285,15 +285,14 @@ enum State {
 }
 
 impl Tenure {
-    /// A tenure that is over at `until`, unless a [`Lease`] prolongs it. Made by itself it is for tests of what is done
-    /// under one.
+    /// A tenure that ends at `until` unless a [`Lease`] extends it. Without a lease it serves to test code that runs under one.
     pub fn new(resource: &str, epoch: Epoch, clock: &Clock, until: Timestamp, doubt: ExpiryPolicy) -> Self {
         let (resource, clock) = (resource.to_owned(), clock.clone());
         let (state, _) = watch::channel(State::Held { until });
         Self(Arc::new(Shared { resource, epoch, clock, doubt, state }))
     }
 
-    /// Resolves when a renewal was refused, the lease ran out unrenewed (unless doubt lasts), or it was given back.
+    /// Resolves when a renewal is refused, the lease expires (unless the policy keeps it in doubt), or it is released.
     /// Cancel-safe.
     ///
     /// The time is checked at every poll. Polled before the work under the lease, it stops that work once the lease has expired,
@@ -336,7 +335,7 @@ impl Tenure {
         }
     }
 
-    /// It is held until then, unless it is over already; says whether it is held.
+    /// Extends the tenure to `until` unless it has ended; returns whether it is held.
     fn prolong(&self, until: Timestamp) -> bool {
         self.0.state.send_if_modified(|state| {
             let held = *state != State::Over;
@@ -386,7 +385,7 @@ impl Lease {
     ) -> Self {
         let (resource, epoch) = (tenure.0.resource.clone(), tenure.0.epoch);
         let keeper = LeaseRenewer {
-            // A renewal that hears nothing leaves the other voters their turn before the lease lapses.
+            // A short timeout, so that an unanswered renewal leaves time to try the other voters before the lease expires.
             client: by.client.with_time_max(call_time_max(ttl)),
             request: RenewLeaseRequest {
                 command_id: String::new(),
@@ -424,7 +423,7 @@ impl Lease {
         self.renewals.tenure.valid(now)
     }
 
-    /// Gives it back, so that the next owner need not wait. Should that fail, the lease lapses by itself.
+    /// Releases the lease, so that the next owner need not wait. If that fails, the lease expires by itself.
     pub async fn release(self) {
         drop(self.renewals);
         let request = ReleaseLeaseRequest {
@@ -487,7 +486,7 @@ impl LeaseRenewer {
     async fn keep(self, mut until: Timestamp) {
         let clock = &self.tenure.0.clock;
         let lasts = self.tenure.0.doubt == ExpiryPolicy::Lasts;
-        // What lasts through doubt is never over by time alone.
+        // A lease that stays in doubt never ends by expiry alone.
         let over_at = |until| if lasts { None } else { Some(until) };
         let pause = Millis(self.ttl.0 / 3);
         let mut renew_at = until - self.ttl + pause;
@@ -506,7 +505,7 @@ impl LeaseRenewer {
             match answer {
                 Ok(renewed) => {
                     if let Some(by) = ahead(sent_at, renewed.expires_at_ms, self.ttl) {
-                        // It was set forward: what is held stays held for no longer than it was.
+                        // The clock was set forward, so this renewal does not extend the tenure.
                         tracing::warn!(
                             resource = self.request.resource,
                             ahead_ms = by.0,

@@ -28,7 +28,7 @@ impl Network {
     }
 }
 
-/// Whether an address can be reached from everywhere. The others lead into this machine or the networks around it.
+/// Whether an address is globally routable, as opposed to local or private.
 pub fn is_public(ip: IpAddr) -> bool {
     match ip.to_canonical() {
         IpAddr::V4(ip) => {
@@ -43,7 +43,7 @@ pub fn is_public(ip: IpAddr) -> bool {
                 || shared
                 || reserved)
         }
-        // Of the rest, only this range is given out (IANA, IPv6 global unicast).
+        // Of the rest, only this range is allocated (IANA, IPv6 global unicast).
         IpAddr::V6(ip) => {
             let [first, second, ..] = ip.segments();
             (first & 0xe000) == 0x2000 && (first, second) != (0x2001, 0x0db8) && first != 0x2002

@@ -1,4 +1,5 @@
-//! Hashes passwords with Argon2id, and checks them. Both take some 20 ms and 19 MiB: never on a thread that serves.
+//! Hashes and verifies passwords with Argon2id. Both take about 20 ms and 19 MiB, so never run them on a thread that serves
+//! requests.
 
 use argon2::Argon2;
 use argon2::password_hash::phc::PasswordHash;
@@ -7,7 +8,7 @@ use argon2::password_hash::{PasswordHasher, PasswordVerifier};
 /// The longest password that is accepted, in bytes.
 pub const PASSWORD_BYTES_MAX: usize = 1_000;
 
-/// A shorter one is guessed too soon, in characters.
+/// The minimum password length, in characters; shorter ones are too easy to guess.
 const CHARACTERS_MIN: usize = 8;
 
 /// Why a password is refused, as a sentence.
@@ -27,7 +28,7 @@ pub fn hash(password: &str) -> Result<String, String> {
     hash.map(|hash| hash.to_string()).map_err(|error| error.to_string())
 }
 
-/// Whether a hash was made of this password. What is no hash was made of none.
+/// Whether the password matches the hash. A malformed hash matches nothing.
 pub fn matches(hash: &str, password: &str) -> bool {
     if password.len() > PASSWORD_BYTES_MAX {
         return false;

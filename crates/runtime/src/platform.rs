@@ -16,7 +16,7 @@ use crate::telemetry::Telemetry;
 /// The name of the file that keeps the node's identity, under the data directory.
 const NODE_ID_FILE: &str = "node_id";
 
-/// The process around a service.
+/// The process-wide resources that a service uses.
 #[derive(Clone)]
 pub struct Platform {
     /// The cluster's logs.
@@ -27,17 +27,17 @@ pub struct Platform {
     pub mint: IdGenerator,
     /// Spans and metrics; each service takes its own by [`Platform::for_service`].
     pub telemetry: Telemetry,
-    /// Of the process. A service keeps its files under `data_dir.join("<service>")`.
+    /// The process's data directory. A service keeps its files under `data_dir.join("<service>")`.
     pub data_dir: PathBuf,
     /// The id under which this process holds leases.
     pub node_id: NodeId,
     /// The readiness of the process.
     pub health: Health,
-    /// Where the services answer.
+    /// The services' addresses.
     pub endpoints: Endpoints,
 }
 
-/// Where the services answer gRPC, as `host:port`.
+/// The services' gRPC addresses, as `host:port`.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct Endpoints {
     /// Every voter of agent-state.

@@ -9,11 +9,11 @@ use ring::hmac;
 use trunkline_model::facts::DirectoryFact;
 use trunkline_model::vocabulary::{Millis, Timestamp};
 
-/// How every pass begins.
+/// The prefix of every session token.
 const PREFIX: &str = "pass-";
 /// The longest lifetime of a session token.
 pub const LIFE_MAX: Millis = Millis(7 * 24 * 3_600_000);
-/// For how long after a new key a gateway may not have heard of it.
+/// How long a gateway may take to learn of a new signing key.
 const KEY_KNOWN_WITHIN: Millis = Millis(300_000);
 
 /// The purpose of a session token.
@@ -21,11 +21,11 @@ const KEY_KNOWN_WITHIN: Millis = Millis(300_000);
 pub enum PassKind {
     /// A person is signed in.
     SignedIn,
-    /// A person may sign in with it, once.
+    /// A one-time sign-in link.
     Link,
     /// A gateway asks a service, on behalf of a person whose role it has checked.
     Gateway,
-    /// A person may choose a password with it. The new password makes it void.
+    /// Lets a person set a password, which then invalidates the token.
     Password,
 }
 
@@ -47,7 +47,7 @@ impl PassKind {
 pub struct SessionToken {
     /// What it is for.
     pub kind: PassKind,
-    /// Names it. Known to gateways and to its person.
+    /// The token's id, known to gateways and to its person.
     pub pass_id: String,
     /// The person's login; empty in a gateway's token.
     pub login: String,
@@ -79,14 +79,14 @@ impl SessionToken {
 pub struct SessionTokens {
     /// Each with the time from which it is used, in order.
     keys: Vec<(Timestamp, hmac::Key)>,
-    /// By the time at which they would have ended by themselves.
+    /// The revoked tokens, ordered by expiry.
     ended: BTreeSet<(Timestamp, String)>,
     /// For each login, the time up to which its session tokens are revoked.
     signed_out: BTreeMap<String, Timestamp>,
 }
 
 impl SessionTokens {
-    /// Takes one fact of the directory into account.
+    /// Applies one fact of the directory log.
     pub fn take(&mut self, fact: &DirectoryFact) {
         match fact {
             DirectoryFact::PassKeyMinted { secret, minted_at } => {
@@ -103,7 +103,7 @@ impl SessionTokens {
         }
     }
 
-    /// Forgets what has ended by itself before this instant.
+    /// Drops what has expired before `at`.
     pub fn forget_before(&mut self, at: Timestamp) {
         while self.ended.first().is_some_and(|(expires_at, _)| *expires_at <= at) {
             self.ended.pop_first();

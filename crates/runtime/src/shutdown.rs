@@ -78,11 +78,11 @@ impl Shutdown {
         }
     }
 
-    /// The same on a thread of its own, for a task that can take the processor for long, such as one that folds logs. The other
-    /// tasks of the process, which also renew its leases, do not wait for it.
+    /// The same on a dedicated thread, for a CPU-heavy task such as folding logs, so that it does not delay the other tasks,
+    /// which also renew the leases.
     ///
     /// # Panics
-    /// The task, when the system gives no thread.
+    /// The task panics when the thread cannot be spawned.
     pub fn spawn_thread(&self, name: &'static str, task: impl Future<Output = ()> + Send + 'static) {
         let (runtime, cut_off) = (Handle::current(), CancellationToken::new());
         let (sender, ended) = oneshot::channel();
@@ -105,8 +105,8 @@ impl Shutdown {
         });
     }
 
-    /// Begins, waits until every task has ended, and at the deadline cuts off those that have not.
-    /// Returns the names of the tasks cut off, sorted; empty when all ended by themselves.
+    /// Begins shutdown, waits for every task, and aborts those still running at the deadline. Returns the names of the aborted
+    /// tasks, sorted.
     pub async fn drained(&self, deadline: Duration) -> Vec<&'static str> {
         self.begin();
         let until = Instant::now() + deadline;

@@ -1,4 +1,4 @@
-//! Audits the changes that reach a service without a gateway, as those of the command line do.
+//! Audits changes that bypass the gateway, such as those from the command line.
 
 use std::collections::BTreeMap;
 use std::sync::{Arc, LazyLock};

@@ -14,7 +14,7 @@ use trunkline_proto::directory::v1::{
 /// The subject is the first of these fields that the request has.
 const SUBJECT_FIELDS: [&str; 8] =
     ["contact_id", "export_id", "invoice_id", "login", "name", "dispute_id", "item_id", "agent_id"];
-/// So many changed definitions are named; the others are only counted.
+/// The most changed definitions that are listed by name; the rest are only counted.
 const CHANGES_NAMED_MAX: usize = 10;
 
 /// The entry for a successful call, without action and actor. `response` is absent for a file. `None` when the response

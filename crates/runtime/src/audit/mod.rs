@@ -1,7 +1,7 @@
 //! The audit trail: buffers audit entries on this node's disk, and has the directory service write them to the audit log.
 //!
-//! A request waits for no log: a note is one write into a file, which outlives the process. Notes are sent in order until
-//! directory has them, again after a restart, and directory passes over what it has already (docs/adr/0026).
+//! A request does not wait for the log: each entry is one write to a local file, which survives the process. Entries are sent in
+//! order until directory has them, also after a restart, and directory skips duplicates (docs/adr/0026).
 
 mod direct;
 mod entry;
@@ -30,21 +30,21 @@ use crate::shutdown::Shutdown;
 use crate::telemetry::{Gauge, names};
 use crate::tls::Identity;
 
-/// The metadata key of a request whose gateway notes it. The service then does not.
+/// The metadata key that marks a request as audited by its gateway, so that the service does not audit it again.
 pub const AUDITED: &str = "trunkline-audited";
 /// The metadata key with which a command names its user, for requests that have no field `author`. UTF-8.
 pub const AUTHOR: &str = "trunkline-author-bin";
-/// Notes sent at a time.
+/// Entries per batch.
 const BATCH: usize = 200;
-/// The longest text of a note, in characters. What is longer was typed by a client, and is cut.
+/// The longest text field of an entry, in characters. Longer ones are client input and are truncated.
 const TEXT_LEN_MAX: usize = 200;
 /// The longest detail, in characters.
 const DETAIL_LEN_MAX: usize = 1_000;
-/// The pause after directory did not take notes.
+/// The retry delay after a failed send to directory.
 const AGAIN_AFTER: Duration = Duration::from_secs(1);
-/// So many failures in a row are worth a word. While directory starts or changes its place, a few are usual.
+/// Failures are logged from this many in a row. A few are normal while directory starts or moves.
 const TOLD_FROM: u32 = 10;
-/// How long directory may take to write a batch, and to take the last one while the process ends.
+/// The timeout for sending a batch to directory, including the last one at shutdown.
 const SEND_TIME_MAX: Duration = Duration::from_secs(5);
 const LAST_TIME_MAX: Duration = Duration::from_secs(1);
 
@@ -61,7 +61,7 @@ struct Shared {
 }
 
 impl AuditTrail {
-    /// The trail of a service, with what an earlier life of it had not sent.
+    /// Opens a service's trail, including entries that a previous run had not sent.
     pub fn open(platform: &Platform, service: &'static str) -> Self {
         let dir = platform.data_dir.join(service);
         Self::at(&dir, format!("{}/{service}", platform.node_id), platform)
@@ -80,7 +80,7 @@ impl AuditTrail {
         }))
     }
 
-    /// Notes an action, now. Never waits for anything but this node's disk. `source`, `note_number` and `at` are set here.
+    /// Records an action at the current time. Waits only for the local disk. `source`, `note_number` and `at` are set here.
     pub fn note(&self, entry: AuditEntry) {
         let now = self.0.clock.now();
         let cut = |text: String| text.chars().take(TEXT_LEN_MAX).collect();
@@ -94,7 +94,7 @@ impl AuditTrail {
             ..entry
         };
         self.with_notes(|notes| {
-            // Above those of every earlier life, also when its file is gone.
+            // Higher than the numbers of every previous run, even if its file is gone.
             let note_number = (notes.last_number() + 1).max(now.0.cast_unsigned().saturating_mul(1_000));
             notes.append(AuditEntry { note_number, ..entry });
         });
@@ -108,7 +108,7 @@ impl AuditTrail {
         done
     }
 
-    /// Sends notes to directory until shutdown begins, and then once more.
+    /// Sends entries to directory until shutdown begins, and then once more.
     pub async fn carry(self, directory: String, shutdown: Shutdown) {
         let client =
             AuditServiceClient::new(grpc::channel_to(Identity::Directory, &directory, SEND_TIME_MAX));
@@ -145,7 +145,7 @@ impl AuditTrail {
         while let Ok(1..) = self.send(&client, LAST_TIME_MAX).await {}
     }
 
-    /// Sends the next notes, and says how many.
+    /// Sends the next batch and returns its size.
     async fn send(&self, client: &AuditServiceClient<Channel>, time_max: Duration) -> Result<usize, String> {
         let entries = self.with_notes(|notes| notes.next(BATCH));
         if entries.is_empty() {

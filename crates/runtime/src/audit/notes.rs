@@ -1,7 +1,7 @@
 //! The file of audit entries that the directory service does not have yet.
 //!
-//! Each note is its length, its CRC-32C, both four bytes, and the message. A torn end, as a loss of power leaves it, is cut
-//! off. When everything was sent the file is empty.
+//! Each entry is its length and its CRC-32C, four bytes each, then the message. A torn tail, as after a power loss, is
+//! truncated. The file is empty once everything is sent.
 
 use std::collections::VecDeque;
 use std::fs::{File, OpenOptions};
@@ -13,29 +13,29 @@ use trunkline_model::facts::AuditEntry;
 use trunkline_proto::audit::v1 as wire;
 use trunkline_proto::convert::{audit_entry, read_audit_entry};
 
-/// Notes kept in memory for the next batches. Further ones are read from the file when their turn comes.
+/// Entries buffered in memory for the next batches. Later ones are read from the file when needed.
 const AHEAD_MAX: usize = 10_000;
-/// The largest file. A million notes that nothing takes are more than a fault of an hour.
+/// The maximum file size: about a million entries, more than an hour's outage produces.
 const FILE_BYTES_MAX: u64 = 256 << 20;
 const HEADER_LEN: usize = 8;
 
 pub(super) struct Notes {
     path: PathBuf,
-    /// Absent while the disk refuses: notes then wait in memory alone.
+    /// `None` while the file is unusable: entries are then held only in memory.
     file: Option<File>,
-    /// Where in the file the first note behind `ahead` begins, and where the file ends.
+    /// The file offsets of the first entry after `ahead`, and of the end.
     read_to: u64,
     end: u64,
-    /// The next notes to send.
+    /// The next entries to send.
     ahead: VecDeque<AuditEntry>,
-    /// How many notes are in the file behind `ahead`.
+    /// The number of entries in the file after `ahead`.
     behind_count: u64,
     last_number: u64,
     lost_count: u64,
 }
 
 impl Notes {
-    /// What is on disk. A file that cannot be used is reported, and notes wait in memory.
+    /// Loads the entries on disk. An unusable file is reported, and entries are then held in memory.
     pub(super) fn open(path: &Path) -> Self {
         let mut notes = Self {
             path: path.to_owned(),
@@ -83,12 +83,12 @@ impl Notes {
         self.ahead.len() as u64 + self.behind_count
     }
 
-    /// The highest number a note had.
+    /// The highest entry number so far.
     pub(super) fn last_number(&self) -> u64 {
         self.last_number
     }
 
-    /// Adds a note behind the others.
+    /// Appends an entry.
     pub(super) fn append(&mut self, entry: AuditEntry) {
         self.last_number = entry.note_number;
         let kept = self.write(&entry);
@@ -114,7 +114,7 @@ impl Notes {
         }
     }
 
-    /// Whether the file has the note.
+    /// Writes the entry to the file; returns whether that succeeded.
     fn write(&mut self, entry: &AuditEntry) -> bool {
         let Some(file) = self.file.as_mut().filter(|_| self.end < FILE_BYTES_MAX) else { return false };
         let frame = encode(entry);
@@ -125,14 +125,14 @@ impl Notes {
             }
             Err(error) => {
                 tracing::warn!(%error, "an audited action could not be written to disk, and waits in memory");
-                // A torn note may be at the end: the next write starts after the last whole one.
+                // The last entry may be torn: the next write starts after the last complete one.
                 let _ = file.set_len(self.end).and_then(|()| file.seek(SeekFrom::Start(self.end)));
                 false
             }
         }
     }
 
-    /// The next notes to send, at most so many.
+    /// Up to `count_max` entries to send next.
     pub(super) fn next(&mut self, count_max: usize) -> Vec<AuditEntry> {
         if self.ahead.is_empty()
             && self.behind_count > 0
@@ -147,7 +147,7 @@ impl Notes {
         let Some(file) = &mut self.file else { return Ok(()) };
         file.seek(SeekFrom::Start(self.read_to))?;
         let mut bytes = Vec::new();
-        // A note has well below a kilobyte.
+        // An entry is well under a kilobyte.
         Read::by_ref(file).take(AHEAD_MAX as u64 * 1_024).read_to_end(&mut bytes)?;
         file.seek(SeekFrom::Start(self.end))?;
         let mut rest = bytes.as_slice();
@@ -161,7 +161,7 @@ impl Notes {
         Ok(())
     }
 
-    /// Forgets the first notes: directory has them.
+    /// Drops the first `count` entries, which directory has acknowledged.
     pub(super) fn sent(&mut self, count: usize) {
         self.ahead.drain(..count.min(self.ahead.len()));
         if self.waiting() > 0 {
@@ -186,7 +186,7 @@ fn encode(entry: &AuditEntry) -> Vec<u8> {
     frame
 }
 
-/// The first note and its length with the header; `None` at the end, and at what is no note.
+/// The first entry and its length with the header; `None` at the end or on invalid data.
 fn decode(bytes: &[u8]) -> Option<(AuditEntry, usize)> {
     let (len, rest) = bytes.split_first_chunk::<4>()?;
     let (checksum, rest) = rest.split_first_chunk::<4>()?;
@@ -220,7 +220,7 @@ mod tests {
         assert_eq!(numbers(&mut notes, 2), [1, 2]);
         notes.sent(2);
         drop(notes);
-        // What was sent comes again: directory passes over it.
+        // Entries already sent are returned again; directory skips them.
         let mut notes = Notes::open(&path);
         assert_eq!((numbers(&mut notes, 9), notes.last_number()), (vec![1, 2, 3, 4, 5], 5));
         notes.sent(5);

@@ -12,10 +12,10 @@ use serde::forward_to_deserialize_any;
 use super::ConfigError;
 use super::value::{Node, Value, secret};
 
-/// The key under which a text names the file that has it.
+/// The key that names a file to read a string from.
 const FILE: &str = "file";
 
-/// An error of deserialization. It gets its place from the value that it concerns.
+/// A deserialisation error. It gets its location from the value that it concerns.
 #[derive(Debug)]
 pub(super) enum Refusal {
     Unplaced { reason: String, shows_value: bool },
@@ -58,11 +58,11 @@ impl fmt::Display for Refusal {
 
 impl std::error::Error for Refusal {}
 
-/// The refusals never repeat the value: the sentence around them shows it, or hides it.
+/// The messages never include the value: the enclosing error shows or hides it.
 impl de::Error for Refusal {
     fn custom<T: fmt::Display>(reason: T) -> Self {
         let reason = match reason.to_string().as_str() {
-            // So the standard library says it.
+            // The standard library's wording.
             "invalid socket address syntax" => {
                 "expected an IP address and a port, as 127.0.0.1:5060".to_owned()
             }
@@ -108,7 +108,7 @@ fn wants(expected: &dyn Expected) -> String {
 pub(super) struct Reader<'a> {
     node: &'a Node,
     path: String,
-    /// Whether texts are read from the files that are named. Otherwise they are empty.
+    /// Whether file references are read. Otherwise their values are empty.
     files: bool,
 }
 
@@ -135,14 +135,14 @@ impl<'a> Reader<'a> {
         }
     }
 
-    /// Gives the refusal of `read` its place.
+    /// Adds this value's location to an error from `read`.
     fn placed<T>(self, read: impl FnOnce(Self) -> Result<T, Refusal>) -> Result<T, Refusal> {
         let (node, path) = (self.node, self.path.clone());
         read(self).map_err(|refusal| refusal.at(&path, node))
     }
 }
 
-/// Text from the environment or a flag is read as the number or truth value that is wanted.
+/// Text from the environment or a flag is parsed as the requested number or boolean.
 macro_rules! scalars {
     ($($method:ident $visit:ident $kind:ty;)*) => {$(
         fn $method<V: Visitor<'de>>(self, visitor: V) -> Result<V::Value, Refusal> {
@@ -255,7 +255,7 @@ impl<'de> Deserializer<'de> for Reader<'_> {
 /// The entries of a table.
 struct Entries<'a> {
     left: std::collections::btree_map::Iter<'a, String, Node>,
-    /// The value whose key was given out.
+    /// The value of the key that was returned last.
     value: Option<(&'a String, &'a Node)>,
     path: &'a str,
     files: bool,
@@ -268,7 +268,7 @@ impl<'de> MapAccess<'de> for Entries<'_> {
         let Some((key, node)) = self.left.next() else { return Ok(None) };
         self.value = Some((key, node));
         let name: StringDeserializer<Refusal> = key.clone().into_deserializer();
-        // An unknown key is refused here, and the sentence is about it, not about the section.
+        // An unknown key is rejected here, so that the error names the key and not the section.
         seed.deserialize(name).map(Some).map_err(|refusal| refusal.at(&format!("{}.{key}", self.path), node))
     }
 

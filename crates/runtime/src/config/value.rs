@@ -33,7 +33,7 @@ pub(super) enum Value {
     Table(BTreeMap<String, Node>),
     Array(Vec<Node>),
     String(String),
-    /// From the environment or a flag: what it means is for the reader to say.
+    /// From the environment or a flag: the target field's type decides how it is parsed.
     Text(String),
     Integer(i64),
     Float(f64),
@@ -51,7 +51,7 @@ impl Node {
         Node { value: Value::Table(BTreeMap::new()), origin: Origin::Default }
     }
 
-    /// The one sentence.
+    /// Builds the one-sentence error for this value.
     pub(super) fn refuse(&self, path: &str, reason: &str) -> ConfigError {
         let shown = self.shown(path).map_or(String::new(), |value| format!(" = {value}"));
         ConfigError(format!("could not use {path}{shown} from {}: {reason}", self.origin))
@@ -122,7 +122,7 @@ pub(super) fn secret(path: &str) -> bool {
     key == "key" || ["password", "secret", "token", "_key", "ha1"].iter().any(|end| key.ends_with(end))
 }
 
-/// Puts `node` over what `key` has: tables are merged, everything else is replaced.
+/// Merges `node` into the value at `key`: tables are merged, everything else is replaced.
 pub(super) fn merge(into: &mut BTreeMap<String, Node>, key: String, node: Node) {
     match (into.get_mut(&key), node) {
         (Some(Node { value: Value::Table(below), .. }), Node { value: Value::Table(above), .. }) => {

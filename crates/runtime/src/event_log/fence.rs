@@ -6,12 +6,12 @@ use trunkline_model::vocabulary::Epoch;
 
 use super::Record;
 
-/// How far one lane has come.
+/// The progress of one lane.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct LaneState {
     /// The newest epoch that was opened by a fence record.
     pub epoch: Epoch,
-    /// The last sequence of it that counted; 0 right behind the fence record.
+    /// The last accepted sequence of that epoch; 0 right after the fence record.
     pub sequence: u64,
 }
 
@@ -27,7 +27,7 @@ pub struct FenceState {
 pub enum Verdict {
     /// It counts: the next of its lane and epoch.
     Counts,
-    /// It begins a new epoch of its lane, and says nothing else.
+    /// It begins a new epoch of its lane and has no payload.
     FenceRecord,
     /// Its owner was superseded before it was appended; it has no effect.
     Void {
@@ -54,17 +54,17 @@ impl FenceState {
         Self { lanes: lanes.into_iter().collect() }
     }
 
-    /// Every lane with how far it has come, by name.
+    /// The progress of every lane, by name.
     pub fn lanes(&self) -> impl Iterator<Item = (&str, LaneState)> {
         self.lanes.iter().map(|(lane, state)| (lane.as_str(), *state))
     }
 
-    /// How far a lane has come; `None` when it was never opened.
+    /// The progress of a lane; `None` when it was never opened.
     pub fn lane(&self, lane: &str) -> Option<LaneState> {
         self.lanes.get(lane).copied()
     }
 
-    /// Judges the next record of the partition and takes it into account. A [`Verdict::Gap`] changes nothing.
+    /// Classifies the partition's next record and updates the state. A [`Verdict::Gap`] changes nothing.
     pub fn judge(&mut self, record: &Record) -> Verdict {
         let verdict = self.verdict(record);
         match verdict {

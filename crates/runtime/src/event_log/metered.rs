@@ -92,7 +92,7 @@ fn failed(telemetry: &Telemetry, log: LogName, error: &LogError) {
     telemetry.counter(names::LOG_APPENDS_FAILED, &labels).inc();
 }
 
-/// A label: few, and none with a number in it.
+/// A metric label: low cardinality, without numbers.
 fn reason(error: &LogError) -> &'static str {
     match error {
         LogError::UnknownPartition { .. } => "unknown_partition",

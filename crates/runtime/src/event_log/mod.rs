@@ -59,7 +59,7 @@ impl Record {
     }
 }
 
-/// A record with its place.
+/// A record with its position.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Stored {
     /// Its position in its partition.
@@ -73,38 +73,37 @@ pub struct Stored {
 pub enum ReadFrom {
     /// At the oldest record kept.
     Start,
-    /// Behind this record.
+    /// After this record.
     After(Position),
 }
 
-/// How soon a reader learns of what comes.
+/// How soon a reader sees new records.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Pace {
     /// Immediately: a client is waiting for the record's effect.
     Prompt,
-    /// Within a tenth of a second or so, and then of all that came meanwhile: brokers and reader have one answer to make and to
-    /// read for all of it, not one for each record.
+    /// In batches, within about a tenth of a second, so that broker and reader handle one fetch response for many records.
     Unhurried,
 }
 
 /// The log of a cluster.
 #[async_trait]
 pub trait EventLog: Send + Sync + 'static {
-    /// Puts a record at the end of a partition. Records of one caller keep their order; the ticket resolves when the
-    /// record is durable. After a failed append every later one of the same partition that was under way fails too,
-    /// and the lanes they belonged to take nothing but a fence record: so a failure can never leave a gap behind it.
+    /// Appends a record to a partition. Records of one caller keep their order; the ticket resolves when the record is durable.
+    /// When an append fails, all later in-flight appends of the partition fail too, and their lanes accept only a fence record,
+    /// so a failure never leaves a gap.
     ///
     /// # Errors
-    /// [`LogError::Overloaded`] when the buffer is full: nothing was taken, the same record may be tried again.
-    /// [`LogError::TooLarge`], [`LogError::UnknownPartition`], [`LogError::Interrupted`], [`LogError::Quarantined`]
-    /// and [`LogError::Closed`] likewise at once, and nothing was taken.
+    /// [`LogError::Overloaded`] when the buffer is full: nothing was accepted, and the same record may be retried.
+    /// [`LogError::TooLarge`], [`LogError::UnknownPartition`], [`LogError::Interrupted`], [`LogError::Quarantined`] and
+    /// [`LogError::Closed`] are also immediate, with nothing accepted.
     fn append(&self, log: LogName, cell: Cell, record: Record) -> Result<AppendTicket, LogError>;
 
     /// A reader of one partition that waits at the end for new records. A slow reader does not hold up writers or other readers.
     ///
     /// # Errors
-    /// [`LogError::UnknownPartition`]; [`LogError::NoSuchPosition`] when `from` is behind the end, which means that the
-    /// reader knows records this log has lost or never had; [`LogError::Gone`]; [`LogError::Quarantined`].
+    /// [`LogError::UnknownPartition`]; [`LogError::NoSuchPosition`] when `from` is past the end, which means that the reader
+    /// knows records this log has lost or never had; [`LogError::Gone`]; [`LogError::Quarantined`].
     async fn read(&self, log: LogName, cell: Cell, from: ReadFrom)
     -> Result<Box<dyn RecordStream>, LogError>;
 
@@ -114,8 +113,8 @@ pub trait EventLog: Send + Sync + 'static {
     /// When there is no such partition or it is quarantined.
     async fn end(&self, log: LogName, cell: Cell) -> Result<Option<Position>, LogError>;
 
-    /// The first record kept, when older ones were deleted; `None` while the partition has everything since its
-    /// beginning. A log that never deletes anything need not say more.
+    /// The first retained record, when older ones were deleted; `None` while the partition is complete. A log that never deletes
+    /// can use the default.
     ///
     /// # Errors
     /// As of [`EventLog::end`].
@@ -123,7 +122,7 @@ pub trait EventLog: Send + Sync + 'static {
         Ok(None)
     }
 
-    /// Deletes records up to and including `through`, which the caller has elsewhere. It may keep some of them.
+    /// Deletes records up to and including `through`, which the caller has stored elsewhere. Some of them may remain.
     ///
     /// # Errors
     /// As of [`EventLog::end`], and when they cannot be deleted.
@@ -157,7 +156,7 @@ pub trait RecordStream: Send {
 /// A log shared by all services of the process.
 pub type SharedLog = Arc<dyn EventLog>;
 
-/// For a reader that needs everything since the beginning.
+/// Checks that a partition still has its full history, for a reader that needs it.
 ///
 /// # Errors
 /// [`LogError::Cut`] when the partition lacks older records; else as of [`EventLog::end`].
@@ -179,17 +178,17 @@ pub enum LogError {
         /// The partition asked for.
         cell: Cell,
     },
-    /// The record is larger than the log takes.
+    /// The record exceeds the log's size limit.
     #[error("record of {size} bytes is larger than the {size_max} that log {log} takes")]
     TooLarge {
         /// The log.
         log: LogName,
         /// The size of the record, in bytes.
         size: usize,
-        /// Accepted, in bytes.
+        /// The limit, in bytes.
         size_max: usize,
     },
-    /// The buffer of the partition is full; nothing was taken. Try again later.
+    /// The partition's buffer is full; nothing was accepted. Retry later.
     #[error("log {log}/{cell} is overloaded: {pending_count} records wait to be durable")]
     Overloaded {
         /// The log.
@@ -199,7 +198,7 @@ pub enum LogError {
         /// Records waiting.
         pending_count: usize,
     },
-    /// The disk is full; what was acknowledged is safe, nothing more is taken until there is room.
+    /// The disk is full. Acknowledged records are safe; appends are refused until there is room.
     #[error("the disk under log {log}/{cell} is full")]
     DiskFull {
         /// The log.
@@ -207,7 +206,7 @@ pub enum LogError {
         /// The partition.
         cell: Cell,
     },
-    /// Stored bytes are not what was written. The partition takes nothing more until a person looked at it.
+    /// Stored data is corrupt. The partition refuses appends until an operator intervenes.
     #[error("log {log}/{cell} is damaged in {file} at byte {offset}: {reason}; quarantined")]
     Quarantined {
         /// The log.
@@ -255,7 +254,7 @@ pub enum LogError {
         /// The first record kept.
         first: Position,
     },
-    /// The archive lacks a piece, or cannot give or take one.
+    /// A piece is missing from the archive, or cannot be read or written.
     #[error("the archive of log {log}/{cell}, {piece}: {reason}")]
     Archive {
         /// The log.
@@ -290,9 +289,9 @@ pub enum LogError {
         cell: Cell,
         /// The lane.
         lane: String,
-        /// The sequence that had to come.
+        /// The expected sequence.
         expected: u64,
-        /// The one that came.
+        /// The sequence found.
         found: u64,
         /// Where.
         position: Position,
@@ -331,7 +330,7 @@ pub enum LogError {
         /// The partition.
         cell: Cell,
     },
-    /// The operating system refused.
+    /// An I/O operation failed.
     #[error("could not {action} of log {log}/{cell}: {reason}")]
     Io {
         /// The log.

@@ -40,37 +40,37 @@ pub struct LogSettings {
     pub kind: LogKind,
     /// Partitions of each log.
     pub cells: u32,
-    /// Embedded: a segment ends behind this many bytes.
+    /// Embedded: the maximum segment size, in bytes.
     pub segment_bytes: u64,
     /// The folder or bucket that old records are archived in, as `file:///srv/archive` or `s3://bucket/folder`. Without one, the
     /// log keeps everything.
     pub archive: String,
     /// How long the log itself keeps records that are in the archive, in ms.
     pub kept_ms: u64,
-    /// Snapshots of the folded states are taken after so many new records, 1 to 10,000,000. They are kept beside the archive, and a
-    /// process that starts reads what came since.
+    /// Snapshots of the folded states are taken after this many new records, 1 to 10,000,000. They are stored beside the
+    /// archive, and a starting process reads only the records since.
     pub snapshot_every_count: u64,
     /// The address of a storage service with the interface of S3, as `https://minio.example:9000`. Without it, that of Amazon.
     pub s3_endpoint: String,
     /// The region of the bucket.
     pub s3_region: String,
-    /// The name of the key for the bucket.
+    /// The access key id for the bucket.
     pub s3_access_key_id: String,
-    /// The key for the bucket.
+    /// The secret access key for the bucket.
     pub s3_secret_access_key: Secret,
     /// The largest record.
     pub record_bytes_max: usize,
     /// Records that may wait to be durable, in one partition.
     pub pending_count_max: usize,
-    /// Kafka: the brokers to begin with, as `HOST:PORT,HOST:PORT`.
+    /// Kafka: the bootstrap brokers, as `HOST:PORT,HOST:PORT`.
     pub brokers: String,
-    /// Kafka: whose topics these are, `cls_…`; minted once by `trunkline topics create`.
+    /// Kafka: the id of the cluster that owns the topics, `cls_…`; generated once by `trunkline topics create`.
     pub cluster: String,
-    /// Kafka: stands before the name of each log in the name of its topic.
+    /// Kafka: the prefix of topic names.
     pub topic_prefix: String,
     /// Kafka: how long an append may wait for its acknowledgement, in ms.
     pub append_ms_max: u64,
-    /// Kafka: how long the brokers may take to answer a question, in ms.
+    /// Kafka: the timeout of broker queries, in ms.
     pub answer_ms_max: u64,
     /// Kafka: settings of librdkafka on how to reach the brokers, as `"security.protocol" = "SASL_SSL"`.
     pub client: BTreeMap<String, String>,
@@ -138,7 +138,7 @@ impl LogSettings {
         }
     }
 
-    /// As [`LogSettings::check`], for a process that writes: it must know whose topics it wants.
+    /// As [`LogSettings::check`], for a writing process, which must also know its cluster id.
     ///
     /// # Errors
     /// Likewise.
@@ -166,7 +166,7 @@ impl LogSettings {
 
     /// The archive of a cluster; `None` when none is named.
     pub fn archive(&self, cluster: &str) -> Option<Archive> {
-        // `check` has refused what is wrong.
+        // `check` has already rejected invalid settings.
         self.place().ok().flatten().map(|place| Archive::new(place, cluster))
     }
 
@@ -241,7 +241,7 @@ pub struct BucketKey<'a> {
     pub endpoint: &'a str,
     /// The region of the bucket.
     pub region: &'a str,
-    /// The name of the key.
+    /// The access key id.
     pub access_key_id: &'a str,
     /// The key.
     pub secret_access_key: &'a Secret,
@@ -277,7 +277,7 @@ pub fn place(named: &str, key: BucketKey<'_>) -> Result<Option<Arc<dyn ArchiveSt
 /// Why the logs cannot be read.
 #[derive(Debug, thiserror::Error)]
 pub enum ReadError {
-    /// The directory says nothing of a log.
+    /// The directory contains no log.
     #[error("{} holds no logs: expected a directory `{LOG_DIR}` or a file `{FILE}` in it", data.display())]
     NoLogs {
         /// The data directory.
@@ -291,8 +291,8 @@ pub enum ReadError {
     Kafka(#[from] KafkaOpenError),
 }
 
-/// The settings of the process on a data directory, or of a cluster whose directory it is: the file named, or the
-/// directory's own, and over it the environment.
+/// The settings for a data directory of a process or cluster: the given file, or else the directory's own, overridden by the
+/// environment.
 ///
 /// # Errors
 /// When a file cannot be read or is not TOML, or a variable is not of our form.

@@ -31,8 +31,8 @@ pub struct Fenced<'a> {
 
 /// The last record of the lane that counts before the fence; `None` when there is none. Checks that the fence holds.
 ///
-/// Reads back to the fence record behind which the last one that counts stands, and to some hundreds of records before
-/// it: an owner that stays for long begins a new epoch now and then, so that this is never far.
+/// Reads back to the fence record that precedes the last valid record, and some hundreds of records further. A long-lived owner
+/// begins a new epoch now and then, so that this is never far.
 ///
 /// # Errors
 /// [`LogError::Fenced`] when a newer owner, or an earlier use of the same epoch, precedes the fence: its owner must not append
@@ -45,7 +45,7 @@ pub async fn last(log: &SharedLog, fenced: Fenced<'_>) -> Result<Option<Stored>,
         match (scan(log, fenced, from, FenceState::new()).await, begin) {
             (Ok(found), None) => return Ok(found),
             (Ok(Some(found)), Some(_)) => return Ok(Some(found)),
-            // Nothing behind the first fence, or behind one that does not hold.
+            // Nothing follows the first fence, or it follows a fence that does not hold.
             (Ok(None) | Err(LogError::Gap { .. }), Some(_)) => back = back.saturating_mul(TIMES),
             (Err(error), _) => return Err(error),
         }

@@ -12,8 +12,8 @@ use trunkline_model::vocabulary::{Cell, LogName, Position};
 
 use super::LogError;
 
-/// Resolves to the record's position when the record is durable, or to the reason why it is not (or may not be).
-/// Dropping it does not take the record back.
+/// Resolves to the record's position when the record is durable, or to the reason why it is not (or may not be). Dropping it
+/// does not cancel the append.
 #[must_use = "an append is not durable until its ticket says so"]
 pub struct AppendTicket {
     log: LogName,

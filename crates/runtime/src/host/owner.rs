@@ -25,7 +25,7 @@ use crate::platform::Platform;
 use crate::shutdown::Shutdown;
 use crate::telemetry::names;
 
-/// The pause after a failure; it doubles with every one that follows soon, to [`PAUSE_MAX`].
+/// The backoff after a failure; it doubles with each failure in quick succession, up to [`PAUSE_MAX`].
 const PAUSE_MIN: Duration = Duration::from_millis(100);
 const PAUSE_MAX: Duration = Duration::from_secs(5);
 
@@ -43,11 +43,11 @@ pub struct OwnerSpec {
 /// The granted lease with which a tenure begins.
 #[derive(Clone)]
 pub struct Grant {
-    /// The fence: of the lease, and of everything written under it.
+    /// The fencing token of the lease and of everything written under it.
     pub epoch: Epoch,
     /// When the lease before this one was last renewed; `None` when there was none.
     pub previous_renewed_at: Option<Timestamp>,
-    /// Whether it still stands.
+    /// Tells whether the lease is still valid.
     pub tenure: Tenure,
     /// The client that acquired the lease. It knows the leader of agent-state.
     pub client: AgentStateClient,
@@ -55,7 +55,7 @@ pub struct Grant {
 
 /// State that is folded while another process holds the lease, so that a tenure need not start from scratch.
 pub trait Standby: Send {
-    /// Why it cannot fold on.
+    /// Why folding failed.
     type Error: Error;
 
     /// Folds the next record, when there is one. Cancel-safe: what was read was folded.
@@ -90,9 +90,9 @@ impl Standby for ColdStandby {
 /// Why a would-be owner does not serve. Its `Display` is a phrase for the operator.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum IdleReason {
-    /// It could not own now, and why not.
+    /// The process is not ready to own the resource, and why.
     NotReady(String),
-    /// It could own at any moment, and another node does.
+    /// The process is ready, but another node owns the resource.
     OwnedElsewhere {
         /// What is owned.
         resource: String,
@@ -210,7 +210,7 @@ enum TenureEnd {
 }
 
 impl<I: Fn(IdleReason)> Holder<'_, I> {
-    /// Asks for the lease, and folds on meanwhile.
+    /// Waits for the lease while the standby keeps folding.
     async fn wait<S: Standby>(&self, mut standby: S) -> StandbyResult<S> {
         let OwnerSpec { resource, address, ttl } = self.seat;
         let Platform { clock, node_id: holder, .. } = self.platform;
@@ -259,7 +259,7 @@ impl<I: Fn(IdleReason)> Holder<'_, I> {
         }
     }
 
-    /// Says so; in the log only when it has just begun to fail.
+    /// Reports the failure; only the first in a row is logged.
     fn fold_failed(&self, error: &impl Error, failing: bool) {
         let (resource, reason) = (&self.seat.resource, error_chain(error));
         self.restarts("standby failed");
@@ -319,14 +319,14 @@ impl Backoff {
         Self(PAUSE_MIN)
     }
 
-    /// Something went well for so long: the next failure is the first one again, if that was long enough.
+    /// Resets the backoff if `well`, the time without a failure, is long enough.
     fn forget_after(&mut self, well: Duration) {
         if well > PAUSE_MAX {
             *self = Self::new();
         }
     }
 
-    /// Waits, and longer the next time; says whether shutdown has begun.
+    /// Sleeps and increases the backoff; returns whether shutdown has begun.
     async fn over(&mut self, shutdown: &Shutdown) -> bool {
         let pause = self.0;
         self.0 = (pause * 2).min(PAUSE_MAX);

@@ -78,7 +78,7 @@ impl Marks {
         serde_json::to_vec(&saved).expect("texts and whole numbers are always JSON")
     }
 
-    /// A reader of one partition behind its mark, or from the start when it has none.
+    /// A reader of one partition that resumes after its mark, or starts at the beginning without one.
     ///
     /// # Errors
     /// As of [`Sources::open`].
@@ -107,7 +107,7 @@ impl Marks {
     }
 }
 
-/// Readers of several partitions. None is preferred: after a record of one, the others are looked at first.
+/// Readers of several partitions, polled fairly: after a record of one, the others are polled first.
 pub struct Sources {
     readers: Vec<Reader>,
     log: SharedLog,
@@ -124,7 +124,7 @@ enum Reader {
 }
 
 impl Sources {
-    /// Opens a reader for every partition in `of`, behind its mark in `from`, at the start where it has none.
+    /// Opens a reader for every partition in `of`, after its mark in `from`, or at the start where it has none.
     ///
     /// # Errors
     /// When a partition does not exist, is damaged, or no longer has what follows its mark.
@@ -161,7 +161,7 @@ impl Sources {
         }
         let (heard, place, others) = select_all(waiting).await;
         drop(others);
-        // The one that spoke goes to the end, so that a busy partition cannot keep the others waiting.
+        // The reader that delivered moves to the end, so that a busy partition cannot starve the others.
         let spoke = self.readers.remove(place);
         self.readers.push(spoke);
         heard
@@ -196,7 +196,7 @@ impl Sources {
         }
     }
 
-    /// How soon they are to learn of what comes, from now on.
+    /// Sets how soon the readers see new records.
     pub fn pace(&mut self, pace: Pace) {
         self.readers.iter_mut().for_each(|reader| reader.pace(pace));
     }
@@ -207,7 +207,7 @@ impl Sources {
     }
 }
 
-/// One arm a log, the same expression in each.
+/// Expands to one match arm per log, each with the same expression.
 macro_rules! each {
     ($reader:expr, ($cell:ident, $of:ident, $input:ident) => $body:expr) => {
         match $reader {

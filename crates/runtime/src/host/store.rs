@@ -1,4 +1,4 @@
-//! The life of a store on disk.
+//! The lifecycle of a store on disk.
 //!
 //! ```text
 //! no file: download the newest copy ─► open ─► checkpoint, and copy to the archive under a lease ─► last checkpoint, close
@@ -46,7 +46,7 @@ pub trait StoreService: Send + Sync + 'static {
     /// What the service does while its store cannot be written, for the log: `billing waits`.
     const WHILE_UNWRITABLE: &'static str;
 
-    /// The store that answers now.
+    /// The store that currently serves queries.
     fn file(&self) -> StoreFile<Self::Schema>;
 
     /// How many records the store has folded; `None` while it is catching up, when an older copy is as good.
@@ -72,7 +72,7 @@ pub trait StoreService: Send + Sync + 'static {
         progress: &Component,
     ) -> impl Future<Output = Result<(), Self::RebuildError>> + Send;
 
-    /// Makes the store at `rebuilt` the one that answers. No checkpoint starts meanwhile. A failure ends the service.
+    /// Switches queries to the store at `rebuilt`. No checkpoint starts meanwhile. A failure ends the service.
     fn switch(&self, rebuilt: &Path) -> impl Future<Output = Result<(), StoreError<Self::Schema>>> + Send;
 }
 

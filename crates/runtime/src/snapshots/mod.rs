@@ -1,8 +1,8 @@
 //! Snapshots of folded states, beside the archive. A process that starts begins from a snapshot and reads only what came
 //! since.
 //!
-//! A snapshot makes a start fast and never makes it correct: one that is missing, damaged, of another version or of another
-//! log is skipped, and the process folds the whole history. One process takes them ([`extend`]); no lease holder is
+//! Snapshots only speed up a start; correctness never depends on them. One that is missing, damaged, of another version or of
+//! another log is skipped, and the process folds the whole history. One process takes them ([`extend`]); no lease holder is
 //! disturbed.
 //!
 //! ```text
@@ -22,7 +22,7 @@ use crate::host::sources::Input;
 pub trait Fold: Saved + Send + 'static {
     /// Names its snapshots.
     const NAME: &'static str;
-    /// Of the serial form and of the rules of the fold: a change of either raises it.
+    /// The version of the serial form and the fold's rules; raise it when either changes.
     const VERSION: u32;
 
     /// The state before any record.
@@ -31,7 +31,7 @@ pub trait Fold: Saved + Send + 'static {
     /// The partitions that it is folded from, in the order in which a snapshot reads them. The order must not matter to the fold.
     fn sources(log: &SharedLog, cell: Cell) -> Vec<(LogName, Cell)>;
 
-    /// Takes a record into account.
+    /// Applies a record.
     fn take(&mut self, input: Input);
 
     /// How far a partition may be read; `None` to its end. For a log of which the state only knows how far an owner has come.

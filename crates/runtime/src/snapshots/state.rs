@@ -37,8 +37,7 @@ fn name<F: Fold>(cell: Cell) -> String {
     format!("{}-{cell}.v{}", F::NAME, F::VERSION)
 }
 
-/// The state of the newest snapshot, with how far each log was read for it. Without a snapshot that fits: a new state, and no
-/// marks.
+/// The state and marks of the newest usable snapshot. Without one: a new state and no marks.
 pub async fn begin<F: Fold>(log: &SharedLog, cell: Cell) -> (F, Marks) {
     let began = Instant::now();
     let (state, marks) = newest::<F>(log, cell).await;
@@ -137,11 +136,11 @@ async fn sealed(
     Ok((stored.position == position).then(|| hex::encode(digest)))
 }
 
-/// Takes a snapshot when the logs have `count` records more than the last one, and gives how many it read. `taken` is how far the
-/// last one came that this process took or tried to keep.
+/// Takes a snapshot when the logs have `count` records beyond the last one, and returns how many it read. `taken` holds the
+/// marks of the last snapshot that this process took or tried to store.
 ///
 /// # Errors
-/// When a log cannot be read, or a message when the snapshot cannot be kept.
+/// When a log cannot be read, or a message when the snapshot cannot be stored.
 pub async fn extend<F: Fold>(
     log: &SharedLog,
     cell: Cell,
@@ -185,7 +184,7 @@ pub async fn extend<F: Fold>(
         marks: String::from_utf8(marks.to_bytes()).expect("JSON is text"),
         seals,
     };
-    // Also when it cannot be kept: the history is not read again at once.
+    // Set even if storing fails, so that the history is not read again at once.
     *taken = Some(marks);
     let packed = tokio::task::spawn_blocking(move || pack(&head, &state)).await;
     let packed = packed.map_err(|error| error.to_string())?;
@@ -195,7 +194,7 @@ pub async fn extend<F: Fold>(
     Ok(Some(new))
 }
 
-/// How many records the logs have behind the marks. Positions count almost every record once, which is near enough.
+/// The number of records after the marks, estimated from positions, which is close enough.
 async fn behind(log: &SharedLog, partitions: &[(LogName, Cell)], marks: &Marks) -> Result<u64, LogError> {
     let mut count = 0;
     for (name, cell) in partitions {

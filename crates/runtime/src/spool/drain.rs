@@ -15,14 +15,14 @@ use super::{Lane, Spool, SpoolError};
 use crate::event_log::{self, FenceState, LogError, ReadFrom, Record, SharedLog, Verdict};
 
 impl Spool {
-    /// Brings what an earlier life left in the spool of a lane into the log, under the epoch it was decided in; returns how
-    /// many records the log lacked, when it has them all and nothing is left on disk. The lane must have no writer.
+    /// Appends what a previous run left in a lane's spool to the log, under its original epoch. Returns the number of records
+    /// that the log lacked, once it has them all and nothing is left on disk. The lane must have no writer.
     ///
-    /// Once this has succeeded, the next epoch of the lane may begin. What is of an epoch that was superseded is void, and dropped.
+    /// After this succeeds, the lane's next epoch may begin. Records of a superseded epoch are void and are dropped.
     ///
     /// # Errors
-    /// When the log cannot be read or written ([`SpoolError::Log`]): it may be tried again. [`SpoolError::Unfit`] when what
-    /// is on disk does not continue what is in the log, and [`SpoolError::Disk`]: a person must look.
+    /// [`SpoolError::Log`] when the log cannot be read or written; this may be retried. [`SpoolError::Unfit`] when the spool
+    /// does not continue the log, and [`SpoolError::Disk`]; both need an operator.
     pub async fn drain(
         &self,
         log: &SharedLog,
@@ -102,7 +102,7 @@ struct Backlog {
 }
 
 impl SpooledLane {
-    /// Reads everything; the one epoch of it, unless there is nothing.
+    /// Reads all segments and returns their single epoch; `None` when they are empty.
     async fn survey(&mut self, folder: &Path) -> Result<Option<Epoch>, SpoolError> {
         let mut epoch = None;
         for reel in &mut self.reels {
@@ -121,7 +121,7 @@ impl SpooledLane {
         Ok(epoch)
     }
 
-    /// What the log must still get, which must be without a hole and count for its readers.
+    /// The records that the log lacks. They must have no gap and be valid for its readers.
     fn lacking(&self, folder: &Path, lane: &Lane, known: &LaneProgress) -> Result<Backlog, SpoolError> {
         let unfit = |reason| Err(SpoolError::Unfit { dir: folder.to_owned(), reason });
         let Lane { log, cell, name, epoch } = lane;

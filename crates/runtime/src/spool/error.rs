@@ -11,10 +11,10 @@ use crate::event_log::LogError;
 /// An error of a spool or of the log behind it.
 #[derive(Debug, Clone, thiserror::Error)]
 pub enum SpoolError {
-    /// The log refused, and spooling was no way out.
+    /// The log refused the record, and spooling could not help.
     #[error(transparent)]
     Log(#[from] LogError),
-    /// As much waits for the log as may wait.
+    /// The spool has reached its size limit.
     #[error("the spool is full: {bytes} of {bytes_max} bytes wait for log {log}/{cell}")]
     Full {
         /// The log.
@@ -26,7 +26,7 @@ pub enum SpoolError {
         /// The limit of the spool, in bytes.
         bytes_max: u64,
     },
-    /// The disk refused, or gave back something else than was written.
+    /// A disk operation failed, or the data read back is corrupt.
     #[error("could not {action} the spool in {}", dir.display())]
     Disk {
         /// The operation that failed.
@@ -37,8 +37,7 @@ pub enum SpoolError {
         #[source]
         source: Arc<dyn Error + Send + Sync>,
     },
-    /// What is on disk does not continue what is in the log. A person must look: draining it would stop every reader, or
-    /// have no effect.
+    /// The spool does not continue the log. An operator must intervene: draining it would stop every reader, or have no effect.
     #[error("the spool in {} cannot be drained: {reason}", dir.display())]
     Unfit {
         /// Where.
@@ -46,7 +45,7 @@ pub enum SpoolError {
         /// The mismatch.
         reason: String,
     },
-    /// The writer ended before the record was durable; it may be or not.
+    /// The writer ended before the record was acknowledged; it may or may not be durable.
     #[error("the writer of lane {lane} in log {log}/{cell} has ended")]
     Ended {
         /// The log.

@@ -30,7 +30,7 @@ use crate::event_log::{LogError, Record, SharedLog};
 /// The most records in memory that are not yet durable; further appends wait.
 pub(super) const UNSETTLED_COUNT_MAX: usize = 4096;
 
-/// Records of the spool under way to the log.
+/// The most spooled records in flight to the log.
 const DRAIN_COUNT_MAX: usize = 256;
 
 /// A pending append. Appends are written in submission order.
@@ -60,9 +60,9 @@ enum Mode {
 /// Whether a forwarder serves a writer or only drains leftover segments.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 enum Purpose {
-    /// To carry what callers append.
+    /// Forwards the callers' appends.
     Serve,
-    /// To bring into the log what is on disk.
+    /// Appends leftover spooled records to the log.
     Drain,
 }
 
@@ -74,9 +74,9 @@ pub(super) struct Forwarder {
     after: Duration,
     wishes: mpsc::Receiver<AppendRequest>,
     ended: CancellationToken,
-    /// Without a number yet, in order.
+    /// Requests without a sequence number yet, in order.
     waiting: VecDeque<AppendRequest>,
-    /// Without a hole: the first is the one behind all that are durable.
+    /// Contiguous, starting right after the last durable record.
     unsettled: VecDeque<Unsettled>,
     next_sequence: u64,
     line: LaneSender,
@@ -85,8 +85,8 @@ pub(super) struct Forwarder {
     mode: Mode,
     cause: Cause,
     episode: Option<Outage>,
-    /// There is no spool, or it could not be written while nothing depended on it: the log alone counts, until everything
-    /// in memory is durable.
+    /// There is no spool, or writing it failed while nothing depended on it: only the log is used until everything in memory is
+    /// durable.
     unspoolable: bool,
 }
 
@@ -121,8 +121,7 @@ impl Forwarder {
         }
     }
 
-    /// A forwarder that only brings into the log what is in `store`, of which `held` is not there yet: the lane has come to
-    /// `acked_to` in it.
+    /// A forwarder that only drains `store` into the log. `held` is what the log lacks; the log has the lane up to `acked_to`.
     pub fn draining(log: SharedLog, lane: Lane, store: Store, held: SpoolUsage, acked_to: u64) -> Self {
         let (_, wishes) = mpsc::channel(1);
         let line = LaneSender::to_reopen(log.clone(), lane.clone(), acked_to, Instant::now());
@@ -139,8 +138,7 @@ impl Forwarder {
         }
     }
 
-    /// Carries until the writer is ended or dropped, or neither log nor spool takes a record. What is in the spool then
-    /// stays there.
+    /// Runs until the writer is ended or dropped, or neither log nor spool accepts a record. Spooled records then stay on disk.
     pub async fn run(mut self) {
         let error = loop {
             match self.step().await {
@@ -175,7 +173,7 @@ impl Forwarder {
         Ok(())
     }
 
-    /// Does what can be done now, then takes one thing that happens. `false` when the writer is gone.
+    /// Makes all possible progress, then waits for and handles one event. `false` when the writer is gone.
     async fn step(&mut self) -> Result<bool, SpoolError> {
         let now = Instant::now();
         self.advance(now)?;
@@ -231,7 +229,7 @@ impl Forwarder {
         Ok(())
     }
 
-    /// Sends what is in memory, in order, for as long as the log takes it.
+    /// Sends the in-memory records in order, while the log accepts them.
     fn forward(&mut self, now: Instant) -> Result<(), SpoolError> {
         while self.line.takes(now) {
             let first = self.unsettled.front().map_or(self.next_sequence, |it| it.record.sequence);
@@ -257,7 +255,7 @@ impl Forwarder {
         Ok(())
     }
 
-    /// Writes what is in memory to the spool, in order, for as long as that takes it.
+    /// Writes the in-memory records to the spool in order, while it accepts them.
     fn write(&mut self) -> Result<(), SpoolError> {
         while let Some(wish) = self.waiting.front() {
             let record = self.number(wish);
@@ -289,7 +287,7 @@ impl Forwarder {
         Ok(())
     }
 
-    /// Sends the record of the spool that was read for that.
+    /// Sends the record that was read from the spool to the log.
     fn pass_on(&mut self, now: Instant) -> Result<(), SpoolError> {
         let Some(record) = self.wanted(now).and_then(|wanted| self.reader.at(wanted)) else { return Ok(()) };
         match self.line.send(record.clone(), now) {
@@ -379,7 +377,7 @@ impl Forwarder {
         }
     }
 
-    /// The log failed a record.
+    /// Handles a failed append to the log.
     fn broke(&mut self, error: LogError, now: Instant) -> Result<(), SpoolError> {
         self.line.break_off(now);
         if self.unspoolable || self.purpose == Purpose::Drain {
@@ -398,8 +396,8 @@ impl Forwarder {
         }
     }
 
-    /// The spool cannot be written. While the log has failed nothing and the spool holds nothing that the log lacks, the
-    /// log's own deadline is better than an end.
+    /// Handles a failed spool write. If the log has failed no append and lacks nothing from the spool, waiting for the log's own
+    /// deadline is better than ending.
     fn spool_failed(&mut self, error: SpoolError) -> Result<(), SpoolError> {
         if !self.line.is_open() || self.store.durable_to > self.line.acked_to {
             return Err(error);

@@ -16,8 +16,8 @@
 //! log receives runs of numbers without a gap, which begin at or below the first number that it lacks. Readers
 //! therefore find every record once, however often it was sent, and however late copies of a lost producer arrive.
 //!
-//! A spool belongs to one epoch. The next epoch of the lane may begin only when [`Spool::drain`] has brought everything
-//! into the log, because records behind a newer fence would be void. The reasons are in `docs/adr/0007-spool.md`.
+//! A spool belongs to one epoch. The lane's next epoch may begin only when [`Spool::drain`] has written everything to the log,
+//! because records after a newer fence would be void. The reasons are in `docs/adr/0007-spool.md`.
 
 mod drain;
 mod error;
@@ -44,7 +44,7 @@ pub use self::writer::{SpooledWriter, UnderWay};
 use crate::event_log::Record;
 use crate::telemetry::{Counter, Gauge, Telemetry, names};
 
-/// From this part of the bound on, in percent, a spool is short of room.
+/// A spool counts as short of room from this percentage of its limit.
 const SHORT_OF_ROOM_PERCENT: u64 = 80;
 
 /// How facts are spooled.
@@ -54,14 +54,14 @@ pub struct SpoolOptions {
     pub dir: PathBuf,
     /// How long a record may wait for the log before it is spooled.
     pub after: Duration,
-    /// What may wait on disk for the log, in bytes by [`Record::size`], over all lanes; 0 for no spool at all: then an
-    /// append waits for as long as the log lets it, and fails when the log fails it.
+    /// The spool's limit over all lanes, in bytes by [`Record::size`]. 0 disables the spool: an append then waits for as long as
+    /// the log allows, and fails when the log fails it.
     pub bytes_max: u64,
     /// About how large a segment becomes, in bytes by [`Record::size`]. A segment is removed as soon as the log has all of it, so
     /// each lane may take so much of the disk on top of the bound.
     pub reel_bytes: u64,
-    /// The largest record taken, by [`Record::size`], in bytes. Not more than the log takes: a record that only the spool
-    /// takes would never be drained.
+    /// The largest record accepted, by [`Record::size`], in bytes. Must not exceed the log's limit, or a spooled record could
+    /// never be drained.
     pub record_bytes_max: usize,
 }
 
@@ -84,7 +84,7 @@ pub struct Spool(Arc<Shared>);
 
 struct Shared {
     options: SpoolOptions,
-    /// What waits, and why. The one place where it is counted.
+    /// The backlog and its reasons. It is counted only here.
     state: watch::Sender<SpoolState>,
     records: Gauge,
     bytes: Gauge,
@@ -105,19 +105,19 @@ pub struct SpoolState {
 }
 
 impl SpoolState {
-    /// Why facts are spooled, of the first partition that is; `None` when everything goes to the log.
+    /// The reason of the first spooled partition; `None` when everything goes to the log.
     pub fn reason(&self) -> Option<&str> {
         self.reasons.values().next().map(String::as_str)
     }
 
-    /// Whether so little room is left that it should be kept for what is under way already.
+    /// Whether the remaining room should be reserved for work in progress.
     pub fn short_of_room(&self) -> bool {
         self.bytes_max > 0 && self.bytes >= self.bytes_max / 100 * SHORT_OF_ROOM_PERCENT
     }
 }
 
 impl Spool {
-    /// A spool that holds nothing until it is needed. What an earlier life left on disk is for [`Spool::drain`].
+    /// An empty spool. [`Spool::drain`] handles what a previous run left on disk.
     pub fn new(options: SpoolOptions, telemetry: &Telemetry) -> Self {
         let state = SpoolState { bytes_max: options.bytes_max, ..SpoolState::default() };
         Self(Arc::new(Shared {
@@ -148,7 +148,7 @@ impl Spool {
         &self.0.options
     }
 
-    /// Counts a record in; says how many bytes wait already when it would be beyond the bound.
+    /// Adds a record to the backlog; fails with the current backlog in bytes when it would exceed the limit.
     fn hold(&self, size: u64) -> Result<(), u64> {
         let mut full = None;
         self.0.state.send_if_modified(|state| {
@@ -163,7 +163,7 @@ impl Spool {
         full.map_or(Ok(()), Err)
     }
 
-    /// Counts in what was found on disk, whatever the bound is now.
+    /// Adds records found on disk to the backlog, regardless of the limit.
     fn hold_found(&self, record_count: u64, bytes: u64) {
         self.0.state.send_modify(|state| {
             (state.record_count, state.bytes) = (state.record_count + record_count, state.bytes + bytes);
@@ -180,14 +180,14 @@ impl Spool {
         self.measure();
     }
 
-    /// Says why a lane is spooled.
+    /// Records why a lane is spooled.
     fn explain(&self, lane: &Lane, reason: String) {
         self.0.state.send_modify(|state| {
             state.reasons.insert((lane.log, lane.cell), reason);
         });
     }
 
-    /// A lane is not spooled, or no longer.
+    /// Marks a lane as not spooled.
     fn calm(&self, lane: &Lane) {
         self.0.state.send_if_modified(|state| state.reasons.remove(&(lane.log, lane.cell)).is_some());
     }
@@ -213,7 +213,7 @@ impl Lane {
         Record { lane: self.name.clone(), epoch: self.epoch, sequence, headers, payload }
     }
 
-    /// The record the epoch begins with, and that takes the lane up again after a failure: readers take it once.
+    /// The fence record that begins the epoch and resumes the lane after a failure; readers ignore its duplicates.
     fn fence(&self) -> Record {
         self.record(0, Vec::new(), Bytes::new())
     }

@@ -9,7 +9,7 @@ use super::{Lane, Spool, SpoolError};
 
 /// Why records are spooled.
 pub(super) enum Cause {
-    /// The log takes its time: a record has waited for so long.
+    /// The log is slow: a record has waited this long.
     Slow(Duration),
     /// The log failed a record with this error.
     Failed(String),
@@ -61,7 +61,7 @@ impl Outage {
         }
     }
 
-    /// The log has everything.
+    /// Ends the outage: the log has every record.
     pub fn end(self, spool: &Spool, lane: &Lane) {
         let (Lane { log, cell, .. }, record_count) = (lane, self.record_count);
         let took_ms = self.since.elapsed().as_millis();
@@ -84,13 +84,13 @@ impl SpoolUsage {
         Self { spool, record_count: 0, bytes: 0 }
     }
 
-    /// The outage for records that were found on disk at the start.
+    /// The usage of records that were found on disk at the start.
     pub fn found(spool: Spool, record_count: u64, bytes: u64) -> Self {
         spool.hold_found(record_count, bytes);
         Self { spool, record_count, bytes }
     }
 
-    /// One more record, unless there is no room for it.
+    /// Adds a record, unless the spool is full.
     pub fn hold(&mut self, lane: &Lane, size: u64) -> Result<(), SpoolError> {
         let bytes_max = self.spool.options().bytes_max;
         let full = |bytes| SpoolError::Full { log: lane.log, cell: lane.cell, bytes, bytes_max };
@@ -99,13 +99,13 @@ impl SpoolUsage {
         Ok(())
     }
 
-    /// One record less.
+    /// Subtracts a record.
     pub fn let_go(&mut self, size: u64) {
         self.spool.let_go(1, size);
         (self.record_count, self.bytes) = (self.record_count - 1, self.bytes - size);
     }
 
-    /// Nothing any more.
+    /// Subtracts all records.
     pub fn let_go_all(&mut self) {
         self.spool.let_go(self.record_count, self.bytes);
         (self.record_count, self.bytes) = (0, 0);

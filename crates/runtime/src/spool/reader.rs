@@ -7,7 +7,7 @@ use crate::event_log::{LogError, Record, RecordStream};
 
 /// A cursor in one segment.
 struct Cursor {
-    /// Which one, by its directory.
+    /// The segment's directory.
     reel: PathBuf,
     stream: Box<dyn RecordStream>,
     /// The last record that came out of the stream.
@@ -24,7 +24,7 @@ impl Reader {
         self.0.as_ref()?.last.as_ref().filter(|record| record.sequence == sequence)
     }
 
-    /// Stands at or before a sequence, in the segment that holds it.
+    /// Positions the reader at or before a sequence, in the segment that holds it.
     pub async fn aim(&mut self, reel: &SpoolSegment, sequence: u64) -> Result<(), LogError> {
         let before = self.0.as_ref().is_some_and(|cursor| {
             let passed = cursor.last.as_ref().is_some_and(|record| record.sequence > sequence);
@@ -46,7 +46,7 @@ impl Reader {
         Ok(())
     }
 
-    /// Forgets where it stood: its segment goes.
+    /// Drops the cursor, because its segment is being removed.
     pub fn leave(&mut self) {
         self.0 = None;
     }

@@ -13,7 +13,7 @@ use crate::event_log::{
     AppendTicket, EmbeddedLog, EmbeddedOptions, EventLog, LogError, ReadFrom, Record, RecordStream,
 };
 
-/// The end of the name of a segment that is being removed.
+/// The name suffix of a segment that is being removed.
 const RETIRED: &str = "retired";
 
 /// A segment belongs to one partition, which its name and folder identify, so it needs no files for the others.
@@ -24,8 +24,8 @@ pub(super) fn folder(options: &SpoolOptions, lane: &Lane) -> PathBuf {
     options.dir.join(lane.log.as_str()).join(lane.cell.to_string())
 }
 
-/// The directories of the segments in a folder, in the order they were made. Half of a segment, as a crash leaves it at the
-/// beginning or at the end of its life, holds nothing that only it has, and is removed.
+/// The segment directories in a folder, in creation order. A segment that a crash left half created or half deleted holds no
+/// unique data and is removed.
 pub(super) fn found(folder: &Path) -> Result<Vec<PathBuf>, SpoolError> {
     let mut dirs = Vec::new();
     let entries = match fs::read_dir(folder) {
@@ -38,7 +38,7 @@ pub(super) fn found(folder: &Path) -> Result<Vec<PathBuf>, SpoolError> {
             continue;
         }
         let retired = dir.extension().is_some_and(|extension| extension == RETIRED);
-        // The file that says whose log it is comes last: without it nothing was ever appended.
+        // The `CLUSTER` file is written last: without it nothing was ever appended.
         let made =
             EmbeddedLog::cluster_of(&dir).map_err(|error| SpoolError::disk("open", &dir)(error.into()))?;
         if retired || made.is_none() {
@@ -71,7 +71,7 @@ impl SpoolSegment {
         let made = make_dir(&dir).map_err(|error| SpoolError::disk("make", &dir)(error.into()));
         let made = made.and_then(|()| Self::open(options, lane, &dir));
         if made.is_err() {
-            // What is left is half a segment, which the next start removes; on a full disk its room is needed now.
+            // The next start would remove the partial segment, but a full disk needs the space now.
             let _ = fs::remove_dir_all(&dir);
         }
         made
@@ -94,7 +94,7 @@ impl SpoolSegment {
         Ok(Self { dir: dir.to_owned(), log, log_name: lane.log, first: None, last: 0, bytes: 0 })
     }
 
-    /// Puts a record behind the others.
+    /// Appends a record.
     pub fn append(&mut self, record: Record) -> Result<AppendTicket, LogError> {
         let (sequence, size) = (record.sequence, record.size() as u64);
         let ticket = self.log.append(self.log_name, CELL, record)?;
@@ -102,7 +102,7 @@ impl SpoolSegment {
         Ok(ticket)
     }
 
-    /// Takes a record into account that is in it.
+    /// Accounts for a record in this segment.
     pub fn count(&mut self, sequence: u64, size: u64) {
         self.first.get_or_insert(sequence);
         (self.last, self.bytes) = (sequence, self.bytes + size);

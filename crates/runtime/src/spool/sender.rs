@@ -10,20 +10,20 @@ use trunkline_model::vocabulary::Position;
 use super::Lane;
 use crate::event_log::{AppendTicket, LogError, Record, SharedLog};
 
-/// The pause before a line that failed is tried again; it doubles with every failure, to [`PAUSE_MAX`].
+/// The backoff before a failed lane is retried; it doubles with every failure, up to [`PAUSE_MAX`].
 const PAUSE_MIN: Duration = Duration::from_millis(20);
 const PAUSE_MAX: Duration = Duration::from_secs(1);
 
-/// How long a log whose buffer is full is left alone, unless it acknowledges something.
+/// How long to wait before retrying a log whose buffer is full, unless it acknowledges a record first.
 const LATER_PAUSE: Duration = Duration::from_millis(5);
 
 /// The state of a lane's sender.
 enum SenderState {
     /// It takes the record after the last one sent.
     Open,
-    /// The lane is being taken up again: nothing is sent until the log has acknowledged the fence record.
+    /// The lane is reopening: nothing is sent until the log has acknowledged the fence record.
     Reopening,
-    /// A record failed. The lane takes nothing but a fence record, and that is tried no earlier than this.
+    /// A record failed. The lane accepts only a fence record, which is not tried before `until`.
     Broken { until: Instant },
 }
 
@@ -47,13 +47,13 @@ pub(super) struct Report {
 
 /// The result of trying to send a record.
 pub(super) enum SendResult {
-    /// It is under way.
+    /// The record is in flight.
     Taken,
     /// Not now.
     Later,
-    /// The log never takes it.
+    /// The record exceeds the log's size limit.
     TooLarge(LogError),
-    /// The line is broken.
+    /// The append failed, and the lane is broken.
     Failed(LogError),
 }
 
@@ -100,7 +100,7 @@ impl LaneSender {
         self.is_open() && self.not_before.is_none_or(|until| until <= now)
     }
 
-    /// Whether nothing has failed that was not taken up again.
+    /// Whether the lane is open: it has not failed, or was reopened since.
     pub fn is_open(&self) -> bool {
         matches!(self.standing, SenderState::Open)
     }
@@ -120,7 +120,7 @@ impl LaneSender {
         self.in_flight.len()
     }
 
-    /// When something changes here by the passing of time alone.
+    /// The sender's next timer deadline.
     pub fn wake_at(&self, now: Instant) -> Option<Instant> {
         match self.standing {
             SenderState::Broken { until } => Some(until),
@@ -152,7 +152,7 @@ impl LaneSender {
         SendResult::Later
     }
 
-    /// Takes a broken lane up again, when it is time: with the fence record of its epoch, which readers take once.
+    /// Reopens a broken lane after its backoff, by resending its epoch's fence record. Readers ignore the duplicate.
     pub fn reopen(&mut self, now: Instant) -> Result<(), LogError> {
         if !matches!(self.standing, SenderState::Broken { until } if until <= now) {
             return Ok(());
@@ -172,7 +172,7 @@ impl LaneSender {
         Ok(())
     }
 
-    /// What the log says next; waits for it, for ever when nothing is under way. Cancel-safe.
+    /// Waits for the log's next result; pends for ever when nothing is in flight. Cancel-safe.
     pub async fn report(&mut self) -> Report {
         let Some(first) = self.in_flight.front_mut() else { return pending().await };
         let (sequence, size) = (first.sequence, first.size);
@@ -181,7 +181,7 @@ impl LaneSender {
         Report { sequence, size, outcome }
     }
 
-    /// The log has the record of this report, which was a good one.
+    /// Records the acknowledgement in a successful report.
     pub fn acknowledge(&mut self, report: &Report) {
         self.trusted = true;
         self.not_before = None;
@@ -193,7 +193,7 @@ impl LaneSender {
         }
     }
 
-    /// A record failed, and with it all that are under way behind it, as the port promises: they are sent again.
+    /// Handles a failed record. The log fails all later in-flight records too, so they are all resent.
     pub fn break_off(&mut self, now: Instant) {
         self.in_flight.clear();
         self.sent_to = self.acked_to;

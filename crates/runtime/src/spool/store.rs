@@ -11,7 +11,7 @@ use super::segment::{self, SpoolSegment};
 use super::{Lane, SpoolError, SpoolOptions};
 use crate::event_log::{AppendTicket, LogError, Record};
 
-/// Something that was waited for.
+/// A completed disk operation.
 pub(super) enum Event {
     /// The requested spool segment was created, or could not be.
     Made(Result<(), SpoolError>),
@@ -115,7 +115,7 @@ impl Store {
         }
     }
 
-    /// What happens next on disk; waits for it, for ever when nothing is under way. Cancel-safe.
+    /// Waits for the next disk event; pends for ever when nothing is in flight. Cancel-safe.
     pub async fn event(&mut self) -> Event {
         tokio::select! {
             biased;
@@ -179,7 +179,7 @@ impl Store {
         }
     }
 
-    /// Closes the segments and leaves them where they are, after what was under way to the disk.
+    /// Closes the segments after their pending writes, and leaves them on disk.
     pub async fn close(&mut self) {
         if let Some(making) = self.making.take()
             && let Ok(Ok(reel)) = making.await

@@ -28,8 +28,8 @@ pub struct SpooledWriter<F> {
 }
 
 impl<F: WireFact> SpooledWriter<F> {
-    /// Begins `epoch` of `lane` with a fence record; returns when that is durable in the log, with its position. What an
-    /// earlier epoch left in the spool must have been drained ([`Spool::drain`]): behind this fence it is void.
+    /// Begins `epoch` of `lane` with a fence record; returns its position once it is durable in the log. What an earlier epoch
+    /// left in the spool must have been drained ([`Spool::drain`]): after this fence it is void.
     ///
     /// The epoch must be one this lane has never had; see [`SpooledWriter::catch_up`].
     ///
@@ -77,13 +77,13 @@ impl<F: WireFact> SpooledWriter<F> {
         }
     }
 
-    /// Appends one outcome behind all earlier ones; returns when it is durable. Waits while too much is under way.
+    /// Appends one outcome after all earlier ones; returns when it is durable. Waits while too many are in flight.
     ///
-    /// Dropped before that, the outcome may be appended or not.
+    /// If the future is dropped earlier, the outcome may or may not be appended.
     ///
     /// # Errors
-    /// [`LogError::TooLarge`]: nothing was taken, and the writer goes on. Every other error ends the writer and all its clones: from
-    /// then on [`SpoolError::Ended`].
+    /// [`LogError::TooLarge`]: nothing was accepted, and the writer stays usable. Every other error ends the writer and all its
+    /// clones, which then return [`SpoolError::Ended`].
     ///
     /// # Panics
     /// When the outcome carries another epoch than the writer's: a decision of another owner.
@@ -97,7 +97,7 @@ impl<F: WireFact> SpooledWriter<F> {
     /// As of [`SpooledWriter::append`].
     ///
     /// # Panics
-    /// As there.
+    /// As [`SpooledWriter::append`].
     pub async fn send(&self, outcome: &Outcome<F>) -> Result<UnderWay, SpoolError> {
         assert_eq!(outcome.epoch, self.lane.epoch, "an outcome is appended by the owner who decided it");
         let traceparent = outcome.facts.iter().map(|f| &f.meta.traceparent).find(|text| !text.is_empty());
@@ -115,8 +115,8 @@ impl<F: WireFact> SpooledWriter<F> {
         Ok(UnderWay { told, over: self.over() })
     }
 
-    /// Ends the writer, and returns when it is over. What waits for its acknowledgement fails; what the spool holds stays
-    /// on disk for [`Spool::drain`].
+    /// Ends the writer and waits until it has stopped. Unacknowledged appends fail; spooled records stay on disk for
+    /// [`Spool::drain`].
     pub async fn end(&self) {
         self.ended.cancel();
         self.wishes.closed().await;
@@ -137,7 +137,7 @@ impl<F: WireFact> SpooledWriter<F> {
     }
 }
 
-/// An outcome that has its place behind the others. Dropped, it keeps it.
+/// A queued outcome. Dropping this handle does not cancel the append.
 pub struct UnderWay {
     told: oneshot::Receiver<Result<(), SpoolError>>,
     over: SpoolError,

@@ -58,7 +58,7 @@ pub(crate) struct FileCopies {
 }
 
 impl FileCopies {
-    /// Begins with nothing: the first copies are written whole. The name has the file's version in it.
+    /// Starts without state, so the first copies are written in full. The name includes the file's version.
     pub fn new(snapshots: Snapshots, name: &str) -> Self {
         Self { snapshots, name: name.to_owned(), number: 0, written: Default::default() }
     }
@@ -66,7 +66,7 @@ impl FileCopies {
     /// Uploads a file. Nothing may write to it meanwhile.
     ///
     /// # Errors
-    /// A message, when the file cannot be read or the place takes nothing. The copy before this one is still there.
+    /// A message, when the file cannot be read or the upload fails. The previous copy remains.
     pub async fn upload(&mut self, path: &Path) -> Result<UploadedCopy, String> {
         let (snapshots, name) = (self.snapshots.clone(), self.name.clone());
         let lists = snapshots.lists(&name).await?;
@@ -124,7 +124,7 @@ impl Snapshots {
         Ok(Some(began))
     }
 
-    /// The lists of both copies. One that is missing, damaged or of another cluster counts as empty.
+    /// The manifests of both copies. One that is missing, damaged or of another cluster counts as empty.
     async fn lists(&self, name: &str) -> Result<[Manifest; 2], String> {
         let mut lists = [Manifest::default(), Manifest::default()];
         for (copy, list) in lists.iter_mut().enumerate() {
@@ -162,7 +162,7 @@ struct Copy {
     snapshots: Snapshots,
     name: String,
     list: Manifest,
-    /// Parts come in a runtime of their own: that of the process may wait for one of them.
+    /// Parts are downloaded on a separate runtime, because the process's runtime may be blocked waiting for one.
     runtime: OnceLock<Result<Runtime, String>>,
 }
 

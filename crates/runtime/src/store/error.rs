@@ -11,7 +11,7 @@ use super::Schema;
 /// Why a store cannot be used. The schema names the store in the message.
 #[derive(Debug, thiserror::Error)]
 pub enum StoreError<S: Schema> {
-    /// The database refused.
+    /// A database operation failed.
     #[error("could not {action} the {}", S::NAME)]
     Database {
         /// The operation that failed.
@@ -53,17 +53,17 @@ pub enum StoreError<S: Schema> {
 }
 
 impl<S: Schema> StoreError<S> {
-    /// The database refused `action`.
+    /// The error for a failed database `action`.
     pub fn database(action: &'static str, source: impl Into<redb::Error>) -> Self {
         Self::Database { action, source: Box::new(source.into()) }
     }
 
-    /// The system refused an operation on `path`.
+    /// The error for a failed file operation on `path`.
     pub fn file(path: &Path, source: std::io::Error) -> Self {
         Self::File { path: path.to_owned(), source }
     }
 
-    /// Whether the store does not hold what was written.
+    /// Whether the error indicates a corrupt store.
     pub fn is_damage(&self) -> bool {
         match self {
             Self::Row { .. } | Self::Panicked => true,

@@ -19,7 +19,7 @@ use crate::files::rename_into_place;
 /// The page cache of a store, in bytes.
 const CACHE_BYTES: usize = 6 << 20;
 
-/// Asks the host to rebuild a store that still answers, at least in part. Cheap to clone.
+/// Asks the host to rebuild a store that still serves queries, at least in part. Cheap to clone.
 #[derive(Clone, Default)]
 pub struct RebuildSignal(Arc<Notify>);
 
@@ -148,7 +148,7 @@ impl<S: Schema> StoreFile<S> {
         state.db.clone().ok_or(StoreError::Closed)
     }
 
-    /// A consistent view for one answer.
+    /// A consistent view for one query.
     ///
     /// # Errors
     /// As [`Self::db`], or when the database refuses.
@@ -156,7 +156,7 @@ impl<S: Schema> StoreFile<S> {
         self.db()?.begin_read().map_err(|error| StoreError::database("read", error))
     }
 
-    /// Applies `change` whole or not at all. It is readable at once, and durable with the next [`Self::sync`].
+    /// Applies `change` atomically. It is readable at once, and durable after the next [`Self::sync`].
     ///
     /// # Errors
     /// That of `change`, or when the database refuses.
@@ -189,8 +189,8 @@ impl<S: Schema> StoreFile<S> {
         held.abort().map_err(|error| StoreError::database("copy", error))
     }
 
-    /// Opens the database again after a failure, which redb does not survive. It then holds what was durable. Does nothing for a
-    /// session that is over already.
+    /// Reopens the database after a failure, from which redb cannot recover in place. It then holds what was durable. Does
+    /// nothing for a session that has already ended.
     ///
     /// # Errors
     /// When it cannot be opened.
@@ -219,7 +219,7 @@ impl<S: Schema> StoreFile<S> {
 
     fn replace(&self, change: impl FnOnce(&Path) -> std::io::Result<()>) -> Result<(), StoreError<S>> {
         let mut state = self.shared.state.write();
-        // An answer that still reads the old file holds its lock; `open_database` waits for it.
+        // A query that still reads the old file holds its lock; `open_database` waits for it.
         state.db = None;
         state.generation += 1;
         change(self.path()).map_err(|error| StoreError::<S>::file(self.path(), error))?;

@@ -1,7 +1,7 @@
 //! Lazy download of a store's file from its newest copy. The store can use the file at once: the parts that it reads are fetched
 //! first, all others in the background. So a service starts as fast with a large store as with a small one.
 //!
-//! Beside the file stands `<name>.coming` until it is whole on this disk. A process that finds that at its start removes both.
+//! A marker file `<name>.coming` exists until the download is complete. A process that finds it at startup removes both files.
 
 use std::collections::{BTreeSet, VecDeque};
 use std::fmt;
@@ -84,23 +84,23 @@ pub(super) fn at(path: &Path) -> Option<Arc<LazyDownload>> {
         return Some(Arc::clone(&download[place]));
     }
     download.remove(place);
-    // The new file is no copy.
+    // The replacement file is not a download.
     let _ = fs::remove_file(marker(path));
     None
 }
 
-/// Removes a file that could not be begun.
+/// Removes a file whose download could not be started.
 fn give_up(path: &Path) {
     let _ = fs::remove_file(path);
     let _ = fs::remove_file(marker(path));
 }
 
-/// An empty file of this size, with its mark.
+/// Creates an empty file of this size, and its marker.
 fn make(path: &Path, byte_count: u64) -> io::Result<File> {
     if let Some(dir) = path.parent() {
         fs::create_dir_all(dir)?;
         File::create(marker(path))?;
-        // The mark must be there before the file is.
+        // The marker must be durable before the file exists.
         File::open(dir)?.sync_all()?;
     }
     let file = File::options().read(true).write(true).create_new(true).open(path)?;
@@ -109,7 +109,7 @@ fn make(path: &Path, byte_count: u64) -> io::Result<File> {
 }
 
 impl LazyDownload {
-    /// Makes a file at `path`, where there must be none, and lets its parts come.
+    /// Creates a file at `path`, which must not exist, and starts downloading its parts.
     ///
     /// # Errors
     /// When the file cannot be made.
@@ -137,8 +137,8 @@ impl LazyDownload {
         Ok(download)
     }
 
-    /// Resolves when a part turned out to be damaged: the store has to be rebuilt. Never when another file has taken the place of
-    /// this one, because then that has happened. Cancel-safe.
+    /// Resolves when a part turns out to be damaged, so that the store must be rebuilt. Never resolves once another file has
+    /// replaced this one, because that was the rebuild. Cancel-safe.
     pub async fn damaged(&self) {
         self.damaged.notified().await;
         if !self.is_in_place() {
@@ -202,7 +202,7 @@ impl LazyDownload {
     fn take(&self, nth: u64, part: Option<Vec<u8>>) -> io::Result<()> {
         let mut parts = self.parts.lock();
         match part {
-            // What was never written in a file is zeros.
+            // Unwritten regions of a file already read as zeros.
             Some(part) if part.iter().all(|byte| *byte == 0) => {}
             Some(part) if parts.missing.contains(&nth) => {
                 self.file.write_all_at(&part, nth * self.part_bytes)?;
@@ -221,7 +221,7 @@ impl LazyDownload {
         Ok(())
     }
 
-    /// Waits for no part behind this length: the file becomes shorter.
+    /// Truncates the file; parts beyond `len` are no longer awaited.
     fn shorten(&self, len: u64, file: &FileBackend) -> Result<(), BackendError> {
         // The part with the new end is downloaded first, so that it cannot extend the file later.
         self.need(len.saturating_sub(1)..len);
@@ -349,7 +349,7 @@ mod tests {
 
         fn part(&self, nth: u64) -> Result<Option<Vec<u8>>, String> {
             self.asked.send(nth).map_err(|error| error.to_string())?;
-            // When the test is over, everything comes.
+            // Once the test ends, all parts are released.
             let _ = self.gate.lock().recv();
             let part = self.bytes.chunks(PART as usize).nth(nth as usize);
             Ok(part.filter(|_| self.lost != Some(nth)).map(<[u8]>::to_vec))
@@ -420,7 +420,7 @@ mod tests {
         });
         let mut came = 0;
         while !work.is_finished() {
-            // A part comes only when one is waited for.
+            // A part is released only when a reader waits for one.
             if download.parts.lock().wanted.is_empty() {
                 std::thread::yield_now();
             } else if asked.try_recv().is_ok() {

@@ -32,7 +32,7 @@ pub trait Schema: Debug + Send + Sync + 'static {
     const NAME: &'static str;
     /// The version of every row that is written.
     const VERSION: u8;
-    /// The oldest version that can be read. Such a store answers until its rebuild has caught up.
+    /// The oldest readable version. Such a store serves queries until its rebuild has caught up.
     const VERSION_READ_MIN: u8;
 
     /// Creates the tables of an empty store.
@@ -41,7 +41,7 @@ pub trait Schema: Debug + Send + Sync + 'static {
     /// When the database refuses.
     fn create_tables(write: &WriteTransaction) -> Result<(), TableError>;
 
-    /// Prepares a store of an older version for answering, each time that it is opened.
+    /// Prepares a store of an older version for queries, each time it is opened.
     ///
     /// # Errors
     /// When the database refuses.

@@ -24,7 +24,7 @@ pub enum LogsError {
     /// The filter is wrong.
     #[error("could not read the log filter: {0}")]
     Filter(String),
-    /// They were set up before.
+    /// Logging was already initialised.
     #[error("log lines are set up already")]
     Twice,
 }

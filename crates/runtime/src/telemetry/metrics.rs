@@ -41,7 +41,7 @@ pub struct Counter(Arc<AtomicU64>);
 #[derive(Clone, Default)]
 pub struct Gauge(Arc<AtomicI64>);
 
-/// Durations by size. Cheap to clone.
+/// A histogram of durations. Cheap to clone.
 #[derive(Clone)]
 pub struct Histogram(Arc<Buckets>);
 
@@ -91,7 +91,7 @@ impl Histogram {
         Self(Arc::new(Buckets { counts, sum_us: AtomicU64::new(0) }))
     }
 
-    /// Takes a duration in.
+    /// Records a duration.
     pub fn observe(&self, duration: std::time::Duration) {
         let seconds = duration.as_secs_f64();
         let bucket = SECONDS.iter().position(|bound| seconds <= *bound).unwrap_or(SECONDS.len());
@@ -100,12 +100,12 @@ impl Histogram {
         self.0.sum_us.fetch_add(micros, Ordering::Relaxed);
     }
 
-    /// Takes a span of wall time in; a negative one counts as none.
+    /// Records a span of wall time; a negative one counts as zero.
     pub fn observe_ms(&self, span: Millis) {
         self.observe(std::time::Duration::from_millis(u64::try_from(span.0).unwrap_or(0)));
     }
 
-    /// How many durations were taken in.
+    /// The number of recorded durations.
     pub fn count(&self) -> u64 {
         self.0.counts.iter().map(|count| count.load(Ordering::Relaxed)).sum()
     }

@@ -43,7 +43,7 @@ pub struct TelemetryConfig {
     /// Where spans are sent by OTLP over gRPC, as `http://127.0.0.1:4317` or `https://collector.example:4317`. Empty: where the variable
     /// `OTEL_EXPORTER_OTLP_ENDPOINT` says, or nowhere.
     pub otlp_endpoint: String,
-    /// How long the last spans may take to leave at the end, in ms, 1 to 60,000.
+    /// The timeout for flushing spans at shutdown, in ms, 1 to 60,000.
     pub flush_ms_max: u64,
 }
 
@@ -51,8 +51,8 @@ impl Default for TelemetryConfig {
     fn default() -> Self {
         Self {
             log_format: LogFormat::Text,
-            // openraft logs each failed message, several a second. What a person must know of it comes back as an error,
-            // and agent-state says it once.
+            // openraft logs each failed message, several a second. What the operator needs is returned as an error, which
+            // agent-state logs once.
             log_filter: "info,openraft=off".to_owned(),
             otlp_endpoint: String::new(),
             flush_ms_max: 5_000,
@@ -93,7 +93,7 @@ struct Shared {
 struct SpanSink {
     /// One a service, because `service.name` is a property of the provider's resource.
     providers: Mutex<BTreeMap<&'static str, SdkTracerProvider>>,
-    /// Absent when they go nowhere.
+    /// `None` when spans are not exported.
     collector: Option<Collector>,
     instance: String,
 }
@@ -193,7 +193,7 @@ impl SpanSink {
 
     fn provider(&self, name: &'static str) -> SdkTracerProvider {
         let resource = Resource::builder_empty()
-            // What the environment says of the process, as its cluster; its services have names of their own.
+            // Resource attributes from the environment, such as the cluster; each service has its own name.
             .with_detector(Box::new(EnvResourceDetector::new()))
             .with_service_name(name)
             .with_attributes([

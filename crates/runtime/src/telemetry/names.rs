@@ -87,7 +87,7 @@ pub mod span {
     pub const OFFER: &str = "contact.offer";
     /// The agent's device is called. Media; child of `contact.offer`.
     pub const ALERT: &str = "offer.alert";
-    /// The answer is put to agent-state. Media; child of `offer.alert` or `contact.offer`.
+    /// The agent's answer is submitted to agent-state. Media; child of `offer.alert` or `contact.offer`.
     pub const ACCEPT: &str = "reservation.accept";
     /// Caller and agent hear each other. Media; child of `reservation.accept`.
     pub const BRIDGE: &str = "contact.bridge";
@@ -119,9 +119,9 @@ pub mod attribute {
     pub const NODE_ID: &str = "trunkline.node.id";
     /// `itm_…`.
     pub const ITEM_ID: &str = "trunkline.item.id";
-    /// The name of the end, as `completed`.
+    /// The end cause, such as `completed`.
     pub const CAUSE: &str = "trunkline.cause";
-    /// How something came out, as `granted`.
+    /// The outcome, such as `granted`.
     pub const OUTCOME: &str = "trunkline.outcome";
     /// Unix time in ms of the start of a report cell.
     pub const CELL_START: &str = "trunkline.report.from_ms";

@@ -12,7 +12,7 @@ use super::Telemetry;
 use crate::health::Health;
 use crate::shutdown::Shutdown;
 
-/// Why the operations server ended otherwise than asked.
+/// Why the operations server ended unexpectedly.
 #[derive(Debug, thiserror::Error)]
 #[error("could not serve metrics and health")]
 pub struct OpsError(#[source] std::io::Error);

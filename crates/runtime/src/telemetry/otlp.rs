@@ -7,7 +7,7 @@ use tonic::transport::{Certificate, ClientTlsConfig, Identity};
 
 use super::TelemetryConfig;
 
-/// A variable for traces goes over the one for everything.
+/// A trace-specific variable overrides the general one.
 const PREFIXES: [&str; 2] = ["OTEL_EXPORTER_OTLP_TRACES_", "OTEL_EXPORTER_OTLP_"];
 
 /// Why telemetry did not start.
@@ -74,7 +74,7 @@ impl Collector {
         Ok(Some(Self { endpoint, time_max, tls }))
     }
 
-    /// One more exporter to it.
+    /// Creates an exporter for this collector.
     pub(super) fn exporter(&self) -> Result<SpanExporter, TelemetryError> {
         let mut builder = SpanExporter::builder().with_tonic().with_endpoint(self.endpoint.clone());
         if let Some(time_max) = self.time_max {

@@ -24,7 +24,7 @@ impl Telemetry {
         self.begin(name, parent, None, SpanKind::Internal)
     }
 
-    /// As [`Telemetry::span`], for work that began at `started_at`: what is known only when it is over.
+    /// As [`Telemetry::span`], for work that began at `started_at` and is known only afterwards.
     pub fn span_at(&self, name: &'static str, parent: &str, started_at: Timestamp) -> Span {
         self.begin(name, parent, Some(started_at), SpanKind::Internal)
     }
@@ -77,7 +77,7 @@ impl Span {
         }
     }
 
-    /// Names another trace's span that this one depends on.
+    /// Links to a span of another trace that this one depends on.
     pub fn link(&self, traceparent: &str) {
         if let (Some(mut span), Some(other)) = (self.lock(), Traceparent::parse(traceparent)) {
             let link = Link::with_context(other.into_context());
@@ -92,7 +92,7 @@ impl Span {
         }
     }
 
-    /// The work failed, and why.
+    /// Marks the span as failed, with the reason.
     pub fn fail(&self, why: &str) {
         if let Some(mut span) = self.lock() {
             span.set_status(Status::error(why.to_owned()));

@@ -9,8 +9,7 @@ use super::Identity::{AgentState, Billing, Directory, Gateway, Media, Reporting,
 /// Methods, and the services that may call them.
 type Row = (&'static [Identity], &'static [&'static str]);
 
-/// Of each service its methods. A method that is not here may be called by none: a test
-/// compares the table with the schemas.
+/// The methods of each service. A method that is not listed has no allowed caller; a test compares the table with the schemas.
 #[rustfmt::skip]
 const TABLE: &[(&str, &[Row])] = &[
     ("trunkline.agent_state.v1.AgentStateService", &[

@@ -17,18 +17,18 @@ use super::{Identity, Tls};
 
 /// The time limit of the TLS handshake.
 const GREETING_TIME_MAX: Duration = Duration::from_secs(5);
-/// Connections that may be about to do so; the next ones wait.
+/// The most concurrent handshakes; further connections wait.
 const GREETING_COUNT_MAX: usize = 1_024;
-/// The first byte of a connection that begins encrypted.
+/// The first byte of a TLS connection.
 const HANDSHAKE: u8 = 0x16;
-/// The pause after the system could not take a connection, as without a free file handle.
+/// The pause after a failed `accept`, such as for lack of file descriptors.
 const PAUSE: Duration = Duration::from_millis(50);
 
 /// A TCP connection, with or without TLS.
 pub enum TlsConnection {
-    /// Anything on the way can read it.
+    /// Plaintext.
     Open(TcpStream),
-    /// Only the two sides can. With the services that the client's certificate names, where a client connected.
+    /// TLS. On the server side it has the services that the client's certificate names.
     Secured(Box<TlsStream<TcpStream>>, Arc<[Identity]>),
 }
 
@@ -60,7 +60,7 @@ impl Connected for TlsConnection {
     }
 }
 
-/// The connections of a socket, each as soon as it is known whether it is encrypted, and what certificate the client has.
+/// The accepted connections, each yielded once it is known whether it uses TLS and which certificate the client has.
 pub fn incoming(listener: TcpListener, tls: Tls) -> ReceiverStream<io::Result<TlsConnection>> {
     let (accepted, taken) = mpsc::channel(16);
     let greeting = Arc::new(Semaphore::new(GREETING_COUNT_MAX));

@@ -28,7 +28,7 @@ pub enum FilesError {
         #[source]
         source: std::io::Error,
     },
-    /// A file is not what it should be.
+    /// A file has the wrong content.
     #[error("{} holds no {expected}", path.display())]
     Pem {
         /// Which.
@@ -137,7 +137,7 @@ fn configs(
     chain: Vec<CertificateDer<'static>>,
     key: PrivateKeyDer<'static>,
 ) -> Result<Current, Box<dyn std::error::Error>> {
-    // A person with a key and no certificate may call too; `guard` says what.
+    // A user with a key and no certificate may connect too; `guard` decides what is allowed.
     let verifier = WebPkiClientVerifier::builder_with_provider(roots.clone(), provider.clone())
         .allow_unauthenticated()
         .build()?;
@@ -154,7 +154,7 @@ fn configs(
     Ok(Current { client: Arc::new(client), server: Arc::new(server) })
 }
 
-/// What `known` makes of the names in a certificate.
+/// The names in a certificate, filtered and mapped by `known`.
 pub fn names<T>(certificate: &[u8], known: impl Fn(&str) -> Option<T>) -> Vec<T> {
     let certificate = CertificateDer::from(certificate);
     match webpki::EndEntityCert::try_from(&certificate) {

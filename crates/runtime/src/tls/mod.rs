@@ -1,4 +1,4 @@
-//! Certificates by which the processes of a cluster know each other, and the encryption between them.
+//! Mutual TLS between the processes of a cluster.
 //!
 //! Each service has a name of its own: `media.trunkline.internal`. Its certificate has that name, whatever the address of the
 //! process. A client asks for the name of the service that it wants, and a server reads from the client's certificate which
@@ -43,11 +43,11 @@ pub struct TlsConfig {
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default, Deserialize)]
 #[serde(rename_all = "lowercase")]
 pub enum Mode {
-    /// Takes encrypted connections and others; makes others.
+    /// Accepts TLS and plaintext; connects in plaintext.
     Offer,
-    /// Takes both; makes encrypted ones.
+    /// Accepts TLS and plaintext; connects with TLS.
     Prefer,
-    /// Takes and makes encrypted ones alone. This machine is the exception.
+    /// Accepts and connects with TLS only, except on this machine.
     #[default]
     Require,
 }
@@ -155,7 +155,8 @@ impl Tls {
         Ok(Self(Arc::new(Shared { config: config.clone(), files })))
     }
 
-    /// Makes this the identity of the whole process: clients and servers that are made from now on use it. The first one stays.
+    /// Makes this the identity of the whole process: clients and servers created afterwards use it. Only the first call has an
+    /// effect.
     pub fn install(self) {
         let _ = OF_PROCESS.set(self);
     }
@@ -165,7 +166,7 @@ impl Tls {
         OF_PROCESS.get()
     }
 
-    /// How far the cluster has come.
+    /// The stage of the migration to TLS.
     pub fn mode(&self) -> Mode {
         self.0.config.mode
     }

@@ -47,7 +47,7 @@ async fn a_task_that_does_not_end_is_cut_off_at_the_deadline_and_named() {
     shutdown.spawn("polite", async move { stop.begun().await });
     let cut = tokio::time::timeout(PATIENCE, shutdown.drained(Duration::from_millis(50))).await.unwrap();
     assert_eq!(cut, vec!["also stuck", "stuck"]);
-    // Cut off means dropped, not merely forgotten.
+    // An aborted task is dropped, not merely detached.
     assert_eq!(shutdown.drained(PATIENCE).await, Vec::<&str>::new());
     assert_eq!(Arc::strong_count(&alive), 1);
 }

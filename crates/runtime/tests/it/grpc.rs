@@ -37,7 +37,7 @@ fn frame(kind: u8, flags: u8, stream: u32, payload: &[u8]) -> Vec<u8> {
     [&head, payload].concat()
 }
 
-/// Its kind, its flags and what is in it.
+/// Returns a frame's type, flags and payload.
 async fn read_frame(from: &mut TcpStream) -> (u8, u8, Vec<u8>) {
     let mut head = [0; 9];
     from.read_exact(&mut head).await.unwrap();
@@ -47,8 +47,8 @@ async fn read_frame(from: &mut TcpStream) -> (u8, u8, Vec<u8>) {
     (head[3], head[4], payload)
 }
 
-/// The library closes a connection on which too many small messages lie unread, as they do when a process has no time; a
-/// client of ours has thousands under way.
+/// The library closes a connection with too many unread small messages, as happens in a busy process; our clients have thousands
+/// in flight.
 #[tokio::test]
 async fn ten_thousand_small_messages_that_nobody_has_read_yet_close_no_connection() {
     const HEADERS: u8 = 1;
@@ -79,7 +79,7 @@ async fn ten_thousand_small_messages_that_nobody_has_read_yet_close_no_connectio
     let messages: Vec<u8> = (0..10_000).flat_map(|_| frame(DATA, 0, 1, b"0123456789")).collect();
     client.write_all(&messages).await.unwrap();
     client.write_all(&frame(PING, 0, 0, b"all seen")).await.unwrap();
-    // Whatever the server says before it has seen the ping.
+    // Skips whatever the server sends before it has seen the ping.
     let answered = timeout(DRAIN_TIME_MAX * 3, async {
         loop {
             let (kind, flags, payload) = read_frame(&mut client).await;

@@ -132,7 +132,7 @@ impl Scene {
             data_dir: data.path().to_owned(),
             node_id: NodeId::parse("nod_a").unwrap(),
             health: Health::new(),
-            // Behind the group that the owner ends with.
+            // In its own shutdown group, so that it outlives the owner.
             endpoints: Endpoints { agent_state: vec![fake.serve(&Shutdown::new())], ..Endpoints::default() },
         };
         let seat = OwnerSpec { resource: "directory/0".to_owned(), address: String::new(), ttl: TTL_DEFAULT };
@@ -243,7 +243,7 @@ async fn an_owner_that_wakes_up_when_its_lease_is_over_takes_no_further_step() {
             tenures.subscribe().wait_for(|it| *it == 1).await.unwrap();
             told.send_replace(1);
             steps.subscribe().wait_for(|steps| *steps == [(1, 1)]).await.unwrap();
-            // It sleeps through its lease, and wakes up with something to do.
+            // The process is suspended past its lease, and resumes with work to do.
             hand.advance(seat.ttl);
             told.send_replace(2);
             tenures.subscribe().wait_for(|it| *it == 2).await.unwrap();
@@ -392,7 +392,7 @@ async fn a_reader_of_a_long_log_lets_other_tasks_run() {
         }
     });
     let mut reader = FactReader::<DirectoryFact>::open(&log, Cell(0), ReadFrom::Start).await.unwrap();
-    // All of it is loaded at once with the first record.
+    // All records are buffered together with the first one.
     reader.next().await.unwrap();
     let before = turns.load(Ordering::Relaxed);
     reader.fold_to_end(|_| {}).await.unwrap();

@@ -39,7 +39,7 @@ async fn a_follower_sends_the_client_to_the_leader_and_later_calls_go_there_at_o
     let (follower, leader, shutdown) = (Fake::default(), Fake::default(), Shutdown::new());
     let leader_address = leader.serve(&shutdown);
     follower.state().trouble.push_back(InjectedFault::LeaderAt(leader_address));
-    // Only the follower is configured: the leader is known from its word alone.
+    // Only the follower is configured: the client learns of the leader from its redirect.
     let client = AgentStateClient::new(&[follower.serve(&shutdown)], IdGenerator::seeded(1));
     client.go_ready(go_ready()).await.unwrap();
     client.go_ready(go_ready()).await.unwrap();
@@ -81,7 +81,7 @@ async fn a_refusal_of_the_leader_is_final_and_a_call_without_any_leader_ends() {
 
     fake.state().trouble.extend((0..1_000).map(|_| InjectedFault::Refused(not_leader(""))));
     let short = client.with_time_max(Duration::from_millis(200));
-    // The limit may come while the last question is on its way.
+    // The deadline may pass while the last attempt is in flight.
     let ended = short.go_ready(go_ready()).await.unwrap_err();
     assert!(matches!(ended.message(), "not the leader" | "Timeout expired"), "{ended}");
     let none = AgentStateClient::new(&[], IdGenerator::seeded(1));
@@ -240,10 +240,10 @@ async fn who_was_stopped_for_longer_than_the_lease_lasts_finds_it_over_before_an
     let lease = scene.acquire().await.unwrap();
     let tenure = lease.tenure();
     assert_eq!(lease.lost().now_or_never(), None);
-    // Nothing else runs between the waking up and the question.
+    // Nothing else runs between the wake-up and the check.
     scene.hand.advance(TTL);
     assert_eq!((lease.lost().now_or_never(), tenure.over().now_or_never()), (Some(()), Some(())));
-    // Nor does it come back, whatever a renewal under way is answered.
+    // The lease stays lost, whatever the response to an in-flight renewal.
     scene.hand.advance(Millis(-1));
     assert!(!tenure.valid(scene.clock.now()));
 }
@@ -308,7 +308,7 @@ async fn a_lease_that_lasts_through_doubt_is_not_valid_meanwhile_and_valid_again
     assert_eq!((tenure.valid(clock.now()), lease.lost().now_or_never()), (false, None));
     scene.until("a renewal", || tenure.valid(clock.now())).await;
     assert_eq!(lease.lost().now_or_never(), None);
-    // What agent-state refuses is over, doubt or not.
+    // A refusal by agent-state ends the lease, even one in doubt.
     scene.fake.state().leases.insert("media/nod_a".to_owned(), ("nod_b".to_owned(), 99));
     scene.until("the refusal", || lease.lost().now_or_never().is_some()).await;
 }

@@ -18,7 +18,7 @@ fn sources(folder: &Path, text: &mut String) {
     }
 }
 
-/// The constants of a source with names, as `names::X`, `span::X` or `attribute::X`.
+/// The string literals that directly follow a rejection kind, as in `status_of(RejectionKind::Conflict, "STALE_BASE", …)`.
 fn constants(source: &str) -> Vec<String> {
     let mut module = "names";
     let mut found = Vec::new();

@@ -43,7 +43,7 @@ async fn facts_are_durable_while_the_log_stalls_and_none_is_sent_twice_when_it_g
     let state = bed.spool.state();
     assert_eq!((state.reason(), state.record_count), (Some("log contacts/0 is slow"), 37));
     same(&bed.facts().await, &numbers(0, 3));
-    // What was under way when it was found slow is not sent again before the log has said what became of it.
+    // Records that were in flight when the log was found slow are not resent before the log reports their result.
     let under_way = bed.log.held_count();
     assert!((1..=3).contains(&under_way), "{under_way}");
 
@@ -66,7 +66,7 @@ async fn a_log_that_failed_gets_everything_under_the_same_epoch_when_it_is_back(
     all_durable(appends).await;
     let state = bed.until(|state| state.reason().is_some_and(|it| it.contains("the brokers are gone"))).await;
     assert_eq!(state.record_count, 17);
-    // It fails again and again; each time the lane is taken up with its fence record.
+    // It fails repeatedly; each time the lane is reopened with its fence record.
     for _ in 0..3 {
         bed.log.until_held(1).await;
         bed.log.fail();
@@ -100,7 +100,7 @@ async fn late_copies_of_a_lost_producer_change_nothing() {
     bed.log.until_held(20).await;
     bed.log.fail();
     all_durable(appends).await;
-    // Some before the lane is taken up again, some behind that, the rest behind everything.
+    // Some copies arrive before the lane is reopened, some after, and the rest at the very end.
     bed.log.deliver_late(0, 7);
     bed.log.restore();
     bed.log.deliver_late(0, 5);
@@ -291,7 +291,7 @@ async fn a_log_that_stays_slow_does_not_fill_the_disk() {
     assert!(all > 30, "{all}");
     bed.log.until_held(1).await;
     bed.log.release();
-    // It takes what waits, and lets wait what comes.
+    // The log accepts the held appends and holds new ones.
     for _ in 0..4 {
         bed.log.until_held(UNDER_WAY).await;
         bed.log.release();
@@ -322,14 +322,14 @@ async fn while_the_spool_cannot_be_written_the_logs_own_deadline_counts() {
     all_durable(appends).await;
     same(&bed.facts().await, &numbers(0, 5));
 
-    // Nothing waits any more: the next time it is tried again, and now it can.
+    // With no backlog left, the spool is tried again next time, and now it works.
     fs::remove_file(bed.spool_dir()).unwrap();
     bed.log.set(FlakyMode::Stalled);
     all_durable(bed.append_all(5, 8)).await;
     bed.log.restore();
     bed.drained().await;
 
-    // Neither takes it.
+    // Neither the log nor the spool accepts the record.
     fs::remove_dir_all(bed.spool_dir()).unwrap();
     fs::write(bed.spool_dir(), "not a directory").unwrap();
     bed.log.set(FlakyMode::Refusing);
@@ -433,7 +433,7 @@ async fn half_reels_and_those_the_log_has_all_of_are_removed() {
     assert_eq!(reels(&bed.spool_dir()).len(), 0);
     same(&bed.facts().await, &numbers(0, 10));
 
-    // Drained, and the crash came before it was removed: superseded or not, nothing of it is lacking.
+    // Drained, but the crash came before its removal: superseded or not, the log lacks none of it.
     let bed = spooled(100).await;
     let image = bed.dir.path().join("image");
     image_of(&bed.spool_dir(), &image);

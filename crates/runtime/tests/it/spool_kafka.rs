@@ -16,7 +16,7 @@ use trunkline_runtime::event_log::{KafkaOptions, LogError, SharedLog};
 use trunkline_runtime::spool::{Spool, SpoolOptions, SpooledWriter};
 use trunkline_runtime::telemetry::Telemetry;
 
-/// A writer that appends one note behind the other.
+/// A writer that appends notes in sequence.
 struct Notes {
     log: SharedLog,
     spool: Spool,
@@ -26,7 +26,7 @@ struct Notes {
 }
 
 impl Notes {
-    /// As an owner does: a fence that the brokers did not acknowledge in time is begun anew, under the next epoch.
+    /// Like an owner, retries under the next epoch when the brokers do not acknowledge the fence in time.
     async fn begin(log: SharedLog, spool: Spool, mut epoch: u64, next: u64) -> Self {
         loop {
             spool.drain(&log, LOG, CELL, LANE).await.unwrap();
@@ -47,7 +47,7 @@ impl Notes {
         self.next += count;
     }
 
-    /// Appends until something is so.
+    /// Appends until the condition holds.
     async fn append_until(&mut self, what: &str, holds: impl Fn(&Spool) -> bool) {
         let began = std::time::Instant::now();
         while !holds(&self.spool) {
@@ -101,7 +101,7 @@ async fn facts_go_on_while_a_broker_stands_still_or_is_killed_and_are_all_there_
     }
     same(&texts(&facts(&notes.log).await), &numbers(0, notes.next));
 
-    // The next ownership waits for what the last one left.
+    // The next epoch waits until the previous one's spool is drained.
     brokers.signal(brokers.port(), "-STOP");
     notes.append(100).await;
     notes.writer.end().await;

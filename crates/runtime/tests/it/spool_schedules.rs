@@ -29,21 +29,21 @@ enum Step {
     Overload,
     /// Two of three appends find the buffer full.
     Hesitate,
-    /// What is under way is made durable, and what comes waits again.
+    /// Held appends become durable; new ones are held again.
     Release,
     Restore,
-    /// Copies of a lost producer come: the first so many.
+    /// The first few late copies of a lost producer arrive.
     Late {
         producer: u8,
         count: u8,
     },
     /// Waits until the log has everything.
     Drain,
-    /// The process ends where it stands, and another begins, at first perhaps without a log.
+    /// The process crashes and another starts, at first perhaps without a log.
     Crash {
         log_is_there: bool,
     },
-    /// The process begins its next ownership.
+    /// The process begins its next epoch.
     Renew,
 }
 
@@ -77,7 +77,7 @@ struct AppendCounts {
 struct Schedule {
     bed: SpoolFixture,
     options: SpoolOptions,
-    /// Ways into the log of processes that are gone.
+    /// The log handles of crashed processes.
     gone: Vec<Arc<FlakyLog>>,
     pending: Vec<JoinHandle<Result<(), SpoolError>>>,
     told: Vec<AppendCounts>,
@@ -229,8 +229,8 @@ proptest! {
 
 const CHILD: &str = "TRUNKLINE_TEST_SPOOL_CHILD";
 
-/// Not a case of its own: what the killed process does. It appends for ever into a log that takes nothing, and says what
-/// is acknowledged.
+/// Not a test itself: the child process that gets killed. It appends for ever to a log that accepts nothing, and prints what is
+/// acknowledged.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 #[ignore = "runs as the child of another test"]
 async fn the_child_spools_until_it_is_killed() {
@@ -275,7 +275,7 @@ async fn everything_spooled_by_killed_processes_comes_to_be_in_the_log() {
         }
         child.kill().unwrap();
         child.wait().unwrap();
-        // What it said before the end is in the pipe; its last line may be half a line.
+        // Its output is still in the pipe; the last line may be incomplete.
         let rest: Vec<_> = lines.map_while(Result::ok).collect();
         let said = rest[..rest.len().saturating_sub(1)].iter().rev().find_map(|line| number(line));
         acknowledged.push(said.or(last).unwrap() + 1);

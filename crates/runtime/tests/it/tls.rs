@@ -35,7 +35,7 @@ fn serve(tls: Tls, shutdown: &Shutdown) -> String {
     address
 }
 
-/// What a question to this service at this address comes to.
+/// The result of a request to this service at this address.
 async fn asked(tls: Option<&Tls>, service: Identity, address: &str) -> Result<(), String> {
     let channel = grpc::channel_as(tls, service, address, DEADLINE_DEFAULT);
     match HealthClient::new(channel).check(HealthCheckRequest::default()).await {
@@ -77,7 +77,7 @@ async fn a_certificate_that_has_expired_counts_again_once_it_is_renewed() {
     let refused = asked(Some(&routing), Identity::Media, &address).await.unwrap_err();
     assert!(refused.to_lowercase().contains("expired"), "{refused}");
 
-    // Half of a renewal is no renewal.
+    // A half-finished renewal is ignored.
     std::fs::write(dir.path().join("media/tls.key"), "not yet").unwrap();
     asked(Some(&routing), Identity::Media, &address).await.unwrap_err();
     certificate(dir.path(), "media", &host);

@@ -11,13 +11,13 @@ use super::piece::{Draft, Piece};
 use crate::clock::Clock;
 use crate::event_log::{LogError, ReadFrom, SharedLog};
 
-/// Of the time that the log keeps records, the part after which records are archived though they don't fill a piece.
+/// Records that do not fill a piece are archived anyway after `1 / PARTS` of the log's retention time.
 const PARTS: i64 = 14;
-/// Between two rounds; some of them fall into each of those parts.
+/// The minimum pause between rounds. Several rounds run within each `1 / PARTS` of the retention time.
 const PAUSE_MIN: Duration = Duration::from_millis(500);
 const PAUSE_MAX: Duration = Duration::from_secs(3_600);
 
-/// The one process that writes the archive. Another one that does so too costs work and does no harm.
+/// Writes the archive. One process should run it; a second one wastes work but does no harm.
 pub struct Archiver {
     log: SharedLog,
     archive: Archive,
@@ -26,13 +26,13 @@ pub struct Archiver {
 }
 
 impl Archiver {
-    /// Archives `log`, which is the log itself and not one together with its archive. The log keeps what is archived
-    /// for `kept`.
+    /// Archives `log`, which must be the plain log, not one combined with its archive. The log retains archived records for
+    /// `kept`.
     pub fn new(log: SharedLog, archive: Archive, clock: Clock, kept: Millis) -> Self {
         Self { log, archive, clock, kept }
     }
 
-    /// Goes round until it is dropped. After each round `say` hears what did not succeed.
+    /// Runs rounds until dropped. After each round, `say` is called with its errors.
     ///
     /// # Errors
     /// Never.
@@ -44,7 +44,7 @@ impl Archiver {
         }
     }
 
-    /// Archives and deletes once in every partition; gives what went wrong, one error a partition at most.
+    /// Archives and trims every partition once; returns at most one error per partition.
     pub async fn round(&self) -> Vec<LogError> {
         let mut errors = Vec::new();
         for log in LogName::ALL {
@@ -122,7 +122,7 @@ impl Archiver {
         }
     }
 
-    /// Refuses the archive of another log, or of one that was set back: both would go on from this piece.
+    /// Rejects an archive of another log, or of a log that was rolled back: either would continue from this piece.
     async fn belongs(&self, log: LogName, cell: Cell, piece: &Piece) -> Result<(), LogError> {
         let Some((before, last)) = piece.end() else { return Ok(()) };
         if self.log.end(log, cell).await? >= Some(last.position) {
@@ -150,7 +150,7 @@ impl Archiver {
         })
     }
 
-    /// Lets the log delete what was archived long enough ago, except for the last piece. Each piece is read back before.
+    /// Lets the log delete what was archived long enough ago, except for the last piece. Each piece is read back first.
     async fn trim(&self, log: LogName, cell: Cell) -> Result<(), LogError> {
         let pieces = self.archive.pieces(log, cell).await?;
         let begin = self.log.cut(log, cell).await?.unwrap_or(Position(0));

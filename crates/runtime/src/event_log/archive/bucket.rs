@@ -20,7 +20,7 @@ pub struct Bucket {
 }
 
 impl Bucket {
-    /// A bucket by its settings; no request is made.
+    /// Builds a bucket client; no request is made.
     ///
     /// # Errors
     /// When a setting is missing or wrong.
@@ -106,7 +106,7 @@ mod tests {
 
     use super::*;
 
-    /// A bucket whose service gives these answers, each as status and body, and then refuses connections.
+    /// A bucket whose mock server sends these responses (status and body) and then refuses connections.
     async fn answering(answers: Vec<(u16, String)>) -> Bucket {
         let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
         let endpoint = &format!("http://{}", listener.local_addr().unwrap());

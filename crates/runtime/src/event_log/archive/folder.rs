@@ -10,7 +10,7 @@ use bytes::Bytes;
 
 use super::{ArchiveStore, PlaceError};
 
-/// A folder that exists. It is never made: a share that is not mounted must not look like an empty archive.
+/// An existing folder. It is never created: an unmounted share must not look like an empty archive.
 #[derive(Debug, Clone)]
 pub struct Folder(PathBuf);
 
@@ -99,7 +99,7 @@ impl ArchiveStore for Folder {
     }
 }
 
-/// Writes a file that will get another name.
+/// Writes a file under its temporary name.
 fn write_partial(root: &Path, path: &Path, content: &[u8]) -> io::Result<PathBuf> {
     fs::metadata(root)?;
     make(root, path.parent().unwrap_or(root))?;
@@ -112,7 +112,7 @@ fn write_partial(root: &Path, path: &Path, content: &[u8]) -> io::Result<PathBuf
 
 fn put_new(root: &Path, path: &Path, content: &[u8]) -> io::Result<bool> {
     let partial = write_partial(root, path, content)?;
-    // A link takes the name only if it is free, which a rename does not promise.
+    // Unlike a rename, a hard link fails if the name exists.
     let kept = fs::hard_link(&partial, path);
     fs::remove_file(&partial)?;
     match kept {

@@ -8,8 +8,8 @@
 //!
 //! Each piece names the digest of the piece before it, so that a missing, damaged or replaced one is found.
 //!
-//! A piece is never replaced: its name follows from where the piece before it ends, and a place takes a name once. Two
-//! processes that archive at the same time can therefore not fork the history.
+//! A piece is never replaced: its name is derived from where the previous piece ends, and the store creates each name only once.
+//! Two concurrent archivers therefore cannot fork the history.
 
 mod archiver;
 mod bucket;
@@ -35,7 +35,7 @@ pub use whole::WholeLog;
 use self::piece::{Draft, Finished, Piece};
 use super::LogError;
 
-/// How often a place that does not answer is asked, and how long the first pause is; it doubles.
+/// The number of attempts for an unresponsive store, and the first backoff, which doubles.
 const TRIES: u32 = 6;
 const PAUSE: Duration = Duration::from_millis(100);
 
@@ -64,25 +64,25 @@ pub trait ArchiveStore: Send + Sync + 'static {
     /// A whole file.
     ///
     /// # Errors
-    /// [`PlaceError::Missing`], or when the place cannot be read.
+    /// [`PlaceError::Missing`], or when the store cannot be read.
     async fn get(&self, path: &str) -> Result<Bytes, PlaceError>;
 
-    /// Keeps a new file, durably, whole or not at all. Says `false`, and changes nothing, when there is one of that name.
+    /// Creates a file, durably and atomically. Returns `false` and changes nothing when the name exists.
     ///
     /// # Errors
-    /// When the place takes nothing. The file may be there all the same, if only the answer was lost.
+    /// When the write fails. The file may still exist, if only the response was lost.
     async fn put_new(&self, path: &str, content: Bytes) -> Result<bool, PlaceError>;
 
     /// Writes a file atomically, replacing one of that name. For data that can be made again, never for a piece.
     ///
     /// # Errors
-    /// When the place takes nothing.
+    /// When the write fails.
     async fn replace(&self, path: &str, content: Bytes) -> Result<(), PlaceError>;
 
     /// Deletes a file. Does nothing when there is none. Never for a piece.
     ///
     /// # Errors
-    /// When the place does not do it.
+    /// When the deletion fails.
     async fn remove(&self, path: &str) -> Result<(), PlaceError>;
 }
 
@@ -110,12 +110,12 @@ pub struct Archive {
 }
 
 impl Archive {
-    /// The archive of `cluster` in a place that other clusters may use too.
+    /// The archive of `cluster` in a store that other clusters may share.
     pub fn new(place: Arc<dyn ArchiveStore>, cluster: &str) -> Self {
         Self { place, cluster: cluster.into() }
     }
 
-    /// The snapshots beside it.
+    /// The snapshots stored with the archive.
     pub fn snapshots(&self) -> Snapshots {
         Snapshots(self.clone())
     }
@@ -157,7 +157,7 @@ impl Archive {
         piece.map_err(|reason| LogError::Archive { log, cell, piece: path, reason })
     }
 
-    /// Stores a piece, and gives the digest that the next one names; `None` when another process stored one first.
+    /// Stores a piece and returns the digest that the next one refers to; `None` when another process stored one first.
     async fn put(
         &self,
         log: LogName,
@@ -176,7 +176,7 @@ fn archive_error(log: LogName, cell: Cell, piece: String, error: &PlaceError) ->
     LogError::Archive { log, cell, piece, reason: error.to_string() }
 }
 
-/// Asks again for a while: readers of the log do not end because a network was away for a moment.
+/// Retries for a while, so that a brief network outage does not end the log's readers.
 async fn patiently<T, R>(ask: impl Fn() -> R) -> Result<T, PlaceError>
 where
     R: Future<Output = Result<T, PlaceError>>,

@@ -30,7 +30,7 @@ pub struct Draft {
 }
 
 impl Draft {
-    /// An empty piece behind the one whose head has this digest.
+    /// An empty piece that follows the one whose head has this digest.
     pub fn behind(previous: &Bytes) -> Self {
         let head = PieceHead { previous_digest: previous.clone(), ..PieceHead::default() };
         let records = ZlibEncoder::new(Vec::new(), Compression::default());
@@ -87,7 +87,7 @@ impl Draft {
     }
 }
 
-/// A piece that can be kept.
+/// A finished piece, ready to store.
 pub struct Finished {
     /// The position of its first record.
     pub first: u64,

@@ -14,7 +14,7 @@ use crate::event_log::{
     AppendTicket, EventLog, LogError, Pace, ReadFrom, Record, RecordStream, SharedLog, Stored,
 };
 
-/// A log that has everything since its beginning, although it deletes what the archive has.
+/// A log with its complete history, even after it has deleted archived records.
 pub struct WholeLog {
     log: SharedLog,
     archive: Archive,
@@ -66,7 +66,7 @@ impl EventLog for WholeLog {
 
     async fn cut(&self, log: LogName, cell: Cell) -> Result<Option<Position>, LogError> {
         let cut = self.log.cut(log, cell).await?;
-        // An archive begins with the first record of all, or not at all.
+        // An archive, if there is one, always begins with the very first record.
         let archived = cut.is_some() && !self.archive.pieces(log, cell).await?.is_empty();
         Ok(cut.filter(|_| !archived))
     }
@@ -102,14 +102,14 @@ enum Part {
 /// A piece that was read, for finding and checking the next one.
 #[derive(Clone)]
 struct Link {
-    /// What the pieces begin with, as they were when last listed.
+    /// The first positions of the pieces, as last listed.
     pieces: Arc<Vec<u64>>,
     place: usize,
     digest: Bytes,
 }
 
 impl Source {
-    /// What follows `after`: of the log if it has that, else of the archive. `link` is the last piece read.
+    /// The source of the records after `after`: the log if it still has them, else the archive. `link` is the last piece read.
     async fn part_behind(&self, after: Option<Position>, link: Option<Link>) -> Result<Part, LogError> {
         let Self { log, name, cell, .. } = self;
         match after {
@@ -118,7 +118,7 @@ impl Source {
                 opened => return opened.map(Part::Log),
             },
             None => {
-                // Opened first: what is deleted from then on, the stream misses and says so.
+                // Opened first, so that the stream reports any records deleted from then on.
                 let stream = log.read(*name, *cell, ReadFrom::Start).await?;
                 if log.cut(*name, *cell).await?.is_none() {
                     return Ok(Part::Log(stream));
@@ -137,7 +137,7 @@ impl Source {
             link = self.next(&at).await?;
         }
         match after {
-            // Nothing was archived: a reader gets what there is, and one that needs everything asks `cut`.
+            // Nothing was archived: the reader gets what the log has. One that needs the full history checks `cut`.
             None => log.read(*name, *cell, ReadFrom::Start).await.map(Part::Log),
             Some(after) => Err(LogError::Gone { log: *name, cell: *cell, after }),
         }
@@ -188,7 +188,7 @@ impl Source {
 struct WholeStream {
     source: Source,
     pace: Pace,
-    /// The last record given, or the one to begin behind.
+    /// The last record returned, or the one to start after.
     after: Option<Position>,
     state: State,
 }
@@ -197,9 +197,9 @@ type PieceSource = AbortOnDropHandle<Result<Part, LogError>>;
 
 enum State {
     Log(Box<dyn RecordStream>),
-    /// A piece, and what follows it, which is fetched meanwhile.
+    /// The current piece, and the prefetch of what follows it.
     Piece(Box<Piece>, PieceSource),
-    /// A task of its own, so that a reader that is often interrupted gets on.
+    /// Fetched in a separate task, so that a reader that is often cancelled still makes progress.
     Coming(PieceSource),
     Between,
     Failed(LogError),
@@ -235,7 +235,7 @@ impl RecordStream for WholeStream {
                         self.after = Some(stored.position);
                         return Ok(stored);
                     }
-                    // The log deleted what this reader had not come to.
+                    // The log deleted records that this reader had not reached.
                     Err(LogError::Gone { .. }) => self.state = State::Between,
                     Err(error) => return Err(error),
                 },

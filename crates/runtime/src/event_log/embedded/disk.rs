@@ -14,7 +14,7 @@ pub struct Disk {
 }
 
 impl Disk {
-    /// A file that was not there before.
+    /// Creates a new file.
     pub fn create(&self, path: &Path) -> io::Result<File> {
         OpenOptions::new().read(true).write(true).create_new(true).open(path)
     }
@@ -38,7 +38,7 @@ impl Disk {
         file.sync_data()
     }
 
-    /// Cuts a file and makes that durable.
+    /// Truncates a file durably.
     pub fn truncate(&self, file: &File, len: u64) -> io::Result<()> {
         file.set_len(len)?;
         file.sync_data()
@@ -50,7 +50,7 @@ impl Disk {
     }
 }
 
-/// Whether the file system had no room, or the file no right to grow; nothing else is wrong with it.
+/// Whether the error is only a full file system or a limit on the file's growth; the file is otherwise intact.
 pub fn no_room(error: &io::Error) -> bool {
     use rustix::io::Errno;
     let full = [Errno::NOSPC, Errno::DQUOT, Errno::FBIG];

@@ -37,7 +37,7 @@ impl Faults {
         self.change(|plan| (plan.stalled, plan.held) = (false, false));
     }
 
-    /// The next write puts down `len` bytes and then fails with the error.
+    /// The next write writes `len` bytes and then fails with the error.
     pub fn fail_write(&self, len: usize, error: Errno) {
         self.change(|plan| plan.write = Some((len, error)));
     }

@@ -95,7 +95,7 @@ fn text(out: &mut Vec<u8>, text: &str) {
     out.extend_from_slice(text.as_bytes());
 }
 
-/// XORs the bytes at `offset` of segment `base`, a multiple of 8, with their key; twice is nothing.
+/// XORs the bytes at `offset` (a multiple of 8) of segment `base` with their key. Applying it twice restores them.
 pub fn whiten(base: u64, offset: u64, bytes: &mut [u8]) {
     debug_assert_eq!(offset % ALIGNMENT as u64, 0, "whitening starts at a word");
     let (words, rest) = bytes.as_chunks_mut::<ALIGNMENT>();
@@ -117,7 +117,7 @@ fn key(base: u64, offset: u64) -> u64 {
     z ^ (z >> 31)
 }
 
-/// The header at the start of `plain` (whitening removed); `None` when its checksum says no.
+/// The header at the start of `plain` (whitening removed); `None` when its checksum is wrong.
 pub fn header(plain: &[u8; HEADER_LEN]) -> Option<Header> {
     let u32_at = |at: usize| u32::from_le_bytes([plain[at], plain[at + 1], plain[at + 2], plain[at + 3]]);
     let u64_at = |at: usize| u64::from(u32_at(at)) | u64::from(u32_at(at + 4)) << 32;

@@ -49,15 +49,15 @@ pub struct EmbeddedOptions {
     pub dir: PathBuf,
     /// The cluster it belongs to: one line of text, generated once. A directory of another cluster is refused.
     pub cluster: String,
-    /// Partitions a log. More may be added later; there never are fewer.
+    /// Partitions per log. The number may grow later but never shrink.
     pub cells: u32,
     /// A segment ends when the next record would make it longer, in bytes. At most 1 GiB.
     pub segment_bytes: u64,
-    /// The largest record taken, by [`Record::size`], in bytes. At most 64 MiB.
+    /// The largest record accepted, by [`Record::size`], in bytes. At most 64 MiB.
     pub record_bytes_max: usize,
     /// Records that may wait in one partition; the next is [`LogError::Overloaded`].
     pub pending_count_max: usize,
-    /// Their size together, in bytes; likewise. One record is always taken.
+    /// The same limit for their total size, in bytes. A single record is always accepted.
     pub pending_bytes_max: usize,
 }
 
@@ -107,9 +107,9 @@ pub struct EmbeddedLog {
 }
 
 impl EmbeddedLog {
-    /// Opens a directory for writing, alone. Every record stored is checked; a torn tail is cut off and reported; a
-    /// damaged partition is quarantined and reported, and the others work. A log that the release which made the
-    /// directory did not have begins empty. Blocks: some seconds a gigabyte.
+    /// Opens a directory for exclusive writing. Every stored record is checked; a torn tail is truncated and reported; a damaged
+    /// partition is quarantined and reported while the others work. A log that is newer than the directory starts empty. Blocks
+    /// for some seconds per gigabyte.
     ///
     /// # Errors
     /// When the directory is in use, belongs to another cluster, has more cells, or cannot be read.

@@ -45,7 +45,7 @@ pub enum OpenError {
         /// As configured.
         expected: u32,
     },
-    /// There is no log in it, or its `CLUSTER` file is not one.
+    /// The directory holds no log, or its `CLUSTER` file is invalid.
     #[error("there is no log in {}: {reason}", dir.display())]
     NoLog {
         /// The directory.
@@ -61,7 +61,7 @@ pub enum OpenError {
         /// Which, and why.
         reason: &'static str,
     },
-    /// The operating system refused.
+    /// An I/O operation failed.
     #[error("could not {action} {}", path.display())]
     Io {
         /// The operation that failed.
@@ -104,7 +104,7 @@ impl OpenReport {
         self.partitions.iter().filter(|partition| partition.torn.is_some())
     }
 
-    /// The partitions that take nothing.
+    /// The quarantined partitions, which accept no appends.
     pub fn quarantined(&self) -> impl Iterator<Item = &PartitionReport> {
         self.partitions.iter().filter(|partition| partition.quarantined.is_some())
     }
@@ -133,13 +133,12 @@ pub fn take_lock(dir: &Path) -> Result<File, OpenError> {
         }
         Err(error) => return Err(io_error("lock", &path)(error.into())),
     }
-    // The holder's number is for people; a lock without it holds as well, on a full disk too.
+    // The holder's pid is only informational; the lock works without it, even on a full disk.
     let _ = file.set_len(0).and_then(|()| writeln!(file, "{}", std::process::id()));
     Ok(file)
 }
 
-/// Gives the lock back. To close the file is not enough: a child that is being started has it open too, for as long as it
-/// takes to become another program.
+/// Releases the lock. Closing the file is not enough: a forked child shares it until it calls `exec`.
 pub fn let_go(lock: &File) {
     // If this fails, the lock ends with the process.
     let _ = rustix::fs::flock(lock, FlockOperation::Unlock);
@@ -154,7 +153,7 @@ const FIRST_LOGS: [LogName; 5] =
 pub struct Identity {
     pub cluster: String,
     pub cells: u32,
-    /// The logs that were made, as far as this program knows them. Another one may be absent.
+    /// The created logs that this release knows. Other logs may be absent.
     pub logs: Vec<LogName>,
 }
 
@@ -235,7 +234,7 @@ fn whole(survey: Survey, first_start: bool) -> Result<Survey, SurveyError> {
     Ok(survey)
 }
 
-/// Makes the directory what the survey says: the torn tail cut, everything else durable, one segment to write on.
+/// Repairs the directory according to the survey: truncates the torn tail, syncs the rest and ensures an active segment.
 fn repair(dir: &Path, log: LogName, cell: Cell, mut survey: Survey) -> io::Result<Survey> {
     let disk = Disk::default();
     if let Some(first) = survey.segments.first() {
@@ -253,8 +252,8 @@ fn repair(dir: &Path, log: LogName, cell: Cell, mut survey: Survey) -> io::Resul
             file.write_all_at(&segment::header(log, cell, last.base), 0)?;
         }
     }
-    // Frames behind the last known sync may exist in the page cache alone, there even as clean pages when a sync has
-    // failed. Written again, they become durable with the sync below.
+    // Frames after the last known sync may exist only in the page cache, even as clean pages if a sync failed. Rewriting them
+    // makes the sync below persist them.
     let mut tail = vec![0; last.end.saturating_sub(survey.unsynced_from) as usize];
     file.read_exact_at(&mut tail, survey.unsynced_from)?;
     file.write_all_at(&tail, survey.unsynced_from)?;
@@ -271,7 +270,7 @@ mod tests {
     fn a_lock_that_was_given_back_is_free_though_somebody_has_the_file_open() {
         let dir = tempfile::tempdir().unwrap();
         let lock = take_lock(dir.path()).unwrap();
-        // As a child that was forked has it.
+        // Simulates a forked child's copy of the descriptor.
         let inherited = lock.try_clone().unwrap();
         assert!(matches!(take_lock(dir.path()), Err(OpenError::Locked { .. })));
         let_go(&lock);

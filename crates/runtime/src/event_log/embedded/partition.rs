@@ -18,7 +18,7 @@ use crate::event_log::{AppendTicket, Completion, LogError, Record};
 pub struct Durable {
     /// The position the next record gets.
     pub next: u64,
-    /// The segment that is written on.
+    /// The base of the active segment.
     pub base: u64,
     /// How much of that segment is durable, in bytes.
     pub end: u64,
@@ -34,9 +34,9 @@ pub struct Pending {
 enum Phase {
     /// Appends.
     Open,
-    /// What is queued is still written, nothing more is taken.
+    /// Queued records are still written; new ones are refused.
     Closing,
-    /// Nothing, for this reason.
+    /// Nothing is accepted or written, for this reason.
     Ended(LogError),
 }
 
@@ -68,7 +68,7 @@ pub struct Partition {
 }
 
 impl Partition {
-    /// A partition as found on disk; `ended` when it takes nothing from the start.
+    /// A partition as found on disk; `ended` is set when it refuses appends from the start.
     pub fn new(
         log: LogName,
         cell: Cell,
@@ -197,7 +197,7 @@ impl Partition {
         }
     }
 
-    /// Takes nothing more; what is queued is still written.
+    /// Refuses new appends; queued records are still written.
     pub fn close(&self) {
         let mut state = self.state.lock();
         if matches!(state.phase, Phase::Open) {
@@ -215,7 +215,7 @@ impl Partition {
         self.wake.notify_one();
     }
 
-    /// The reason why nothing more is taken, if there is one.
+    /// Why appends are refused, if they are.
     pub fn ended(&self) -> Option<LogError> {
         match &self.state.lock().phase {
             Phase::Ended(error) => Some(error.clone()),
@@ -252,7 +252,7 @@ impl Partition {
         self.segments.lock().keys().next().copied().unwrap_or_default()
     }
 
-    /// Deletes the segments that hold nothing behind `through`, but never the one that is written on. Blocks.
+    /// Deletes the segments that hold nothing after `through`, but never the active one. Blocks.
     pub fn forget(&self, through: u64) -> std::io::Result<()> {
         let _alone = self.cutting.lock();
         // A segment ends where the next one begins.
@@ -271,7 +271,7 @@ impl Partition {
         Some((segment.base, at, offset))
     }
 
-    /// Takes frames of the last segment into account: position, offset, end of each.
+    /// Records new frames of the last segment, each as position, offset and end.
     pub fn extend(&self, base: u64, frames: &[(u64, u64, u64)]) {
         let mut segments = self.segments.lock();
         let segment = segments.entry(base).or_insert_with(|| Segment::new(base));

@@ -19,7 +19,7 @@ pub fn error(log: LogName, cell: Cell, damage: &Damage) -> LogError {
     LogError::Quarantined { log, cell, file, offset: damage.offset, reason: damage.reason.clone() }
 }
 
-/// Leaves the marker; the first finding stays.
+/// Writes the marker; an existing one is kept.
 pub fn mark(dir: &Path, damage: &Damage) -> io::Result<()> {
     let mut file = match fs::OpenOptions::new().write(true).create_new(true).open(path(dir)) {
         Err(error) if error.kind() == io::ErrorKind::AlreadyExists => return Ok(()),

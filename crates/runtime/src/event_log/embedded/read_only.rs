@@ -13,9 +13,9 @@ use super::stream::{Cursor, Step};
 use super::{quarantine, retention};
 use crate::event_log::{AppendTicket, EventLog, LogError, ReadFrom, Record, RecordStream, Stored};
 
-/// How often a reader at the end looks whether the file has grown.
+/// How often a reader at the end polls the file for growth.
 const POLL_EVERY: Duration = Duration::from_millis(50);
-/// How often damage must be seen before it is damage.
+/// How many times apparent damage must be read before it is reported.
 const LOOKS_MIN: u32 = 5;
 
 /// The log in a directory, for reading. It changes nothing, takes no lock and may be used while another process writes;
@@ -159,7 +159,7 @@ struct PollingStream {
 }
 
 impl PollingStream {
-    /// The next record, or `None` at the end as it is now. Apparent damage is read again: the writer may be in the middle of the
+    /// The next record, or `None` at the current end. Apparent damage is read again: the writer may be in the middle of the
     /// frame.
     async fn look(&mut self) -> Result<Option<Stored>, LogError> {
         if self.awaited && !segment::path(&self.cursor.dir, 0).exists() {
@@ -207,7 +207,7 @@ impl PollingStream {
         }
     }
 
-    /// Says so when the writer has deleted what comes next.
+    /// The error to report if the writer has deleted the next record.
     fn gone(&self) -> Result<Option<LogError>, LogError> {
         let Cursor { log, cell, ref dir, next, .. } = self.cursor;
         let after = Position(next.saturating_sub(1));

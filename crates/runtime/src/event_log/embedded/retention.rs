@@ -1,6 +1,6 @@
 //! Deletes old segments. The file `BEGIN` then says where the partition begins, so that a missing segment is still damage.
 //!
-//! The file is durable before the first segment goes. What a crash leaves over is deleted at the next opening.
+//! The file is durable before the first segment is deleted. Segments left over by a crash are deleted at the next open.
 
 use std::fs;
 use std::io;
@@ -13,7 +13,7 @@ const FILE: &str = "BEGIN";
 /// The version of the file's format.
 const VERSION: &str = "1";
 
-/// The position of the first record that the partition has to have.
+/// The position of the first record that the partition must contain.
 pub fn begin(dir: &Path) -> Result<u64, SurveyError> {
     let text = match fs::read_to_string(dir.join(FILE)) {
         Err(error) if error.kind() == io::ErrorKind::NotFound => return Ok(0),

@@ -13,7 +13,7 @@ use super::retention;
 /// Of the header at the start of a segment, in bytes.
 pub const SEGMENT_HEADER_LEN: u64 = 32;
 const MAGIC: &[u8; 8] = b"TRKLOG01";
-/// One entry of a segment's index stands for about this many bytes.
+/// A segment's index has one entry per about this many bytes.
 const INDEX_EVERY: u64 = 64 * 1024;
 
 /// A segment's in-memory metadata.
@@ -33,7 +33,7 @@ impl Segment {
         Self { base, end: SEGMENT_HEADER_LEN, index: Vec::new() }
     }
 
-    /// Takes a frame into account that ends at `end`.
+    /// Records a frame that ends at `end`.
     pub fn extend(&mut self, position: u64, offset: u64, end: u64) {
         if self.index.last().is_none_or(|(_, last)| offset - last >= INDEX_EVERY) {
             self.index.push((position, offset));
@@ -53,7 +53,7 @@ pub fn path(dir: &Path, base: u64) -> PathBuf {
     dir.join(format!("{base:020}.seg"))
 }
 
-/// The first bytes of a segment. They differ by log, cell and base, so that no file passes for another.
+/// A segment's header. It depends on log, cell and base, so that no file can be mistaken for another.
 pub fn header(log: LogName, cell: Cell, base: u64) -> [u8; SEGMENT_HEADER_LEN as usize] {
     let mut bytes = [0; SEGMENT_HEADER_LEN as usize];
     bytes[..8].copy_from_slice(MAGIC);
@@ -102,7 +102,7 @@ pub struct TornTail {
 /// The result of scanning a partition's directory.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub struct Survey {
-    /// In order; the last one is written on.
+    /// In order; the last one is active.
     pub segments: Vec<Segment>,
     /// The position the next record gets.
     pub next: u64,
@@ -244,7 +244,7 @@ fn scan(raw: &[u8], log: LogName, cell: Cell, base: u64) -> Scan {
     scan
 }
 
-/// Checks the frame at `offset` of a whole segment; gives its header and where it ends.
+/// Checks the frame at `offset` of a whole segment; returns its header and end offset.
 fn check_frame(raw: &[u8], base: u64, offset: u64, expected: u64) -> Result<(frame::Header, u64), Stop> {
     let rest = &raw[offset as usize..];
     let Some(header_raw) = rest.first_chunk::<HEADER_LEN>() else {
@@ -284,8 +284,8 @@ fn check_frame(raw: &[u8], base: u64, offset: u64, expected: u64) -> Result<(fra
     Ok((header, offset + frame_raw.len() as u64))
 }
 
-/// A frame whose checksum is wrong is a torn one when a sector of it was never written, unless a later frame says
-/// that everything here had been durable before.
+/// A frame with a wrong checksum counts as torn when one of its sectors was never written, unless a later frame records that it
+/// had already been synced.
 fn unwritten_or(raw: &[u8], base: u64, offset: u64, expected: u64, part: &[u8], reason: &str) -> Stop {
     if !frame::has_unwritten_sector(part, offset) {
         return Stop::Damaged { offset, reason: reason.to_owned() };

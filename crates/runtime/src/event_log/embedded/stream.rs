@@ -30,7 +30,7 @@ pub struct Cursor {
     /// The position of the record there.
     pub next: u64,
     file: Option<Arc<File>>,
-    /// Bytes of the segment, whitening removed, and where they stand.
+    /// Buffered bytes of the segment, with whitening removed, and their offset.
     window: Vec<u8>,
     window_offset: u64,
 }
@@ -41,7 +41,7 @@ pub enum Step {
     Record(Stored),
     /// Less than a frame; it needs this many bytes.
     Short(usize),
-    /// Not what was written.
+    /// The data is corrupt.
     Bad(String),
 }
 
@@ -86,8 +86,8 @@ impl Cursor {
         Step::Record(stored)
     }
 
-    /// Loads at least `need` bytes from the cursor on, but none at or behind `limit`. Says whether all of them were
-    /// there. Cancel-safe.
+    /// Loads at least `need` bytes from the cursor, but none at or beyond `limit`. Returns whether all were available.
+    /// Cancel-safe.
     pub async fn load(&mut self, need: usize, limit: u64) -> io::Result<bool> {
         let (file, offset, base) = (self.file.clone(), self.offset, self.base);
         let path = segment::path(&self.dir, base);
@@ -113,12 +113,12 @@ impl Cursor {
         Ok(self.window.len() >= need)
     }
 
-    /// Whether nothing was loaded that stands behind the cursor.
+    /// Whether no buffered bytes remain after the cursor.
     pub fn rest_is_empty(&self) -> bool {
         self.offset >= self.window_offset + self.window.len() as u64
     }
 
-    /// Forgets what was loaded: the file may have changed.
+    /// Discards the buffer, because the file may have changed.
     pub fn forget(&mut self) {
         self.window.clear();
     }
@@ -129,7 +129,7 @@ impl Cursor {
     }
 }
 
-/// A reader beside the writer: it sees exactly what is durable.
+/// A reader in the writer's process: it sees exactly what is durable.
 pub struct FileStream {
     partition: Arc<Partition>,
     durable: watch::Receiver<Durable>,
@@ -199,7 +199,7 @@ impl RecordStream for FileStream {
                     Ok(false) => {
                         return Err(self.damaged("the file ends before what was durable".to_owned()));
                     }
-                    // Deleted since the beginning of this turn.
+                    // The segment was deleted during this iteration.
                     Err(_) if self.partition.segment_end(self.cursor.base).is_none() => {
                         return Err(self.gone());
                     }

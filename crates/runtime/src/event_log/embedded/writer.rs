@@ -15,7 +15,7 @@ use crate::event_log::LogError;
 /// One write is at most about this large, in bytes; what is queued beyond it waits for the next sync.
 const WRITE_BYTES_MAX: usize = 8 * 1024 * 1024;
 
-/// The writer waits for company at most this long, and at most a quarter of what the last commit took.
+/// The writer waits for more records at most this long, and at most a quarter of the last commit's duration.
 const LINGER_MAX: Duration = Duration::from_millis(1);
 
 /// Appends to the last segment of a partition.

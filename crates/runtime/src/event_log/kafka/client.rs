@@ -19,20 +19,20 @@ use crate::event_log::LogError;
 /// How long a topic may be unknown to a broker after it was made.
 const PROPAGATION: Duration = Duration::from_secs(2);
 
-/// The pause before a question is asked again; it doubles each time.
+/// The initial retry backoff; it doubles each time.
 const PAUSE_MIN: Duration = Duration::from_millis(50);
 const PAUSE_MAX: Duration = Duration::from_millis(400);
 
 /// The timeout of a probe of the brokers.
 const PROBE_TIME_MAX: Duration = Duration::from_secs(2);
 
-/// What the client of questions may say at once. Each word takes a microsecond.
+/// The most events polled from the metadata client at a time. Each poll takes a microsecond.
 const WORDS_MAX: usize = 100;
 
-/// For how long a complaint about a certificate, a password or a token hides those that follow from it.
+/// How long a certificate, password or token error hides the errors that follow from it.
 const EXPLAINS_FOR: Duration = Duration::from_secs(10);
 
-/// A client that the brokers do not let in is replaced no more often than this.
+/// The minimum interval between replacements of a client that fails to authenticate.
 const SIGN_IN_EVERY: Duration = Duration::from_secs(5);
 
 /// Records a client's last error, to explain a timeout that has no other cause. Also presents the client's token to the brokers.
@@ -67,7 +67,7 @@ impl ErrorRecorder {
         *self.said.lock() = None;
     }
 
-    /// Whether the last complaint was about a certificate, a password or a token.
+    /// Whether the last error was about a certificate, a password or a token.
     fn locked_out(&self) -> bool {
         let said = self.said.lock();
         said.as_ref().is_some_and(|complaint| complaint.locked_out)
@@ -88,7 +88,7 @@ impl ClientContext for ErrorRecorder {
         // monitor reports the outage once ([`super::KafkaLog::trouble`]).
         tracing::debug!(reason = %words, "kafka client is in trouble");
         let locked_out = locks_out(&error);
-        // `all brokers are down` follows, and says less.
+        // `all brokers are down` follows, and is less informative.
         let explained = |before: &ClientError| before.locked_out && before.at.elapsed() < EXPLAINS_FOR;
         if locked_out || !said.as_ref().is_some_and(explained) {
             *said = Some(ClientError { words, at: Instant::now(), locked_out });
@@ -127,13 +127,13 @@ impl AskingClient {
 }
 
 impl MetadataClient {
-    /// Without a word to any broker yet.
+    /// Creates the client without contacting a broker.
     pub fn new(options: &KafkaOptions) -> Result<Self, KafkaOpenError> {
         let client = AskingClient::new(options).map_err(client_error)?;
         Ok(Self { client: Arc::new(Mutex::new(client)), options: Arc::new(options.clone()) })
     }
 
-    /// The first offset kept, and the one behind the last that is durable and committed.
+    /// The first retained offset, and the one after the last durable, committed record.
     pub async fn offsets(&self, topic: &str, cell: Cell) -> Result<(u64, u64), KafkaError> {
         let (asked, partition) = (Instant::now(), partition_of(cell));
         let (deadline, mut pause) = (self.options.answer_deadline, PAUSE_MIN);
@@ -149,7 +149,7 @@ impl MetadataClient {
                 // Offsets of a broker are never below zero.
                 Ok((low, high)) => return Ok((low.max(0) as u64, high.max(0) as u64)),
                 Err(error) => {
-                    // A broker may not have heard yet of a topic that was just made, or that it leads it.
+                    // A broker may not know yet of a topic that was just created, or that it is its leader.
                     let patience = if passes(&error) { deadline } else { PROPAGATION.min(deadline) };
                     if asked.elapsed() >= patience {
                         return Err(error);
@@ -175,8 +175,8 @@ impl MetadataClient {
         self.client().voice.last()
     }
 
-    /// The first partition of these topics that no broker leads, as `topic/partition`, or the first topic that is not there. A short
-    /// question: a broker that does not answer it within two seconds does not serve.
+    /// The first partition of these topics without a leader, as `topic/partition`, or the first missing topic. A quick probe: a
+    /// broker that does not answer within two seconds counts as down.
     pub async fn leaderless(&self, topics: Vec<String>) -> Result<Option<String>, KafkaError> {
         self.ask(move |asker, deadline| {
             let there = asker.fetch_metadata(None, deadline.min(PROBE_TIME_MAX))?;
@@ -201,8 +201,8 @@ impl MetadataClient {
         let (asker, deadline) = (self.clone(), self.options.answer_deadline);
         let answer = tokio::task::spawn_blocking(move || {
             let AskingClient { consumer, voice, .. } = asker.client();
-            // Serves what the client has to say; nothing else does. It may ask for its token before it can connect. A line for the log
-            // looks like the end here, so the client is asked a number of times.
+            // Polls the client's events, which nothing else does; it may need its token before it can connect. A log event looks
+            // like an empty queue here, so it polls a number of times.
             let listen = || (0..WORDS_MAX).for_each(|_| drop(consumer.poll(Duration::ZERO)));
             listen();
             let answer = question(&consumer, deadline);
@@ -220,7 +220,7 @@ impl MetadataClient {
         self.client.lock().clone()
     }
 
-    /// A client reads its certificate when it is made: one that is not let in is replaced, in case the certificate was.
+    /// Replaces a client that fails to authenticate: it reads its certificate only at creation, and that may have been renewed.
     fn sign_in_again(&self) {
         let mut client = self.client.lock();
         if !client.voice.locked_out() || client.made_at.elapsed() < SIGN_IN_EVERY {
@@ -228,7 +228,7 @@ impl MetadataClient {
         }
         match AskingClient::new(&self.options) {
             Ok(next) => {
-                // Until it has something to say itself.
+                // The new client keeps the last error until it has one of its own.
                 let said = client.voice.said.lock().clone();
                 *next.voice.said.lock() = said;
                 *client = next;
@@ -243,7 +243,7 @@ pub fn partition_of(cell: Cell) -> i32 {
     i32::try_from(cell.0).unwrap_or(i32::MAX)
 }
 
-/// An error of a client as one of the port.
+/// Converts a client error to a `LogError`.
 pub fn log_error(log: LogName, cell: Cell, action: &'static str, error: &KafkaError) -> LogError {
     match unknown(error) {
         true => LogError::UnknownPartition { log, cell },
@@ -259,8 +259,8 @@ pub fn unknown(error: &KafkaError) -> bool {
     )
 }
 
-/// Asks the brokers whether a partition is there that the client calls unknown. librdkafka says the same of a partition that no
-/// broker leads, and repeats it from memory until it hears of the topics again, as it does here.
+/// Asks the brokers whether a partition exists that the client reports as unknown. librdkafka reports the same for a leaderless
+/// partition, and caches that until the next metadata refresh, which this triggers.
 fn why_unknown(
     client: &BaseConsumer<ErrorRecorder>,
     topic: &str,
@@ -278,7 +278,7 @@ fn why_unknown(
     }
 }
 
-/// An error of a client as one of the opening.
+/// Converts a client error to a `KafkaOpenError`.
 pub fn client_error(error: KafkaError) -> KafkaOpenError {
     match error {
         KafkaError::ClientConfig(_, reason, name, value) => {
@@ -288,13 +288,13 @@ pub fn client_error(error: KafkaError) -> KafkaOpenError {
     }
 }
 
-/// What an error says, without the names of its kinds.
+/// The error's message, without the names of its kinds.
 pub fn words(error: &KafkaError) -> String {
     error.rdkafka_error_code().map_or_else(|| error.to_string(), |code| code.to_string())
 }
 
-/// Whether the brokers do not accept the client's certificate, password or token, or the client not theirs. A broker that
-/// is stopping or starting says so too.
+/// Whether authentication failed, on either side: certificate, password or token. A broker that is stopping or starting causes
+/// this too.
 pub fn locks_out(error: &KafkaError) -> bool {
     matches!(
         error.rdkafka_error_code(),
@@ -302,8 +302,8 @@ pub fn locks_out(error: &KafkaError) -> bool {
     )
 }
 
-/// Whether what an error says is over by itself, or once a person has mended something beside this process: leaders move,
-/// brokers come back, certificates are renewed.
+/// Whether the error clears by itself or after a fix outside this process: leaders move, brokers return, certificates are
+/// renewed.
 pub fn passes(error: &KafkaError) -> bool {
     locks_out(error)
         || matches!(

@@ -52,7 +52,7 @@ pub async fn claim(options: &KafkaOptions, asker: &MetadataClient) -> Result<(),
 /// The cluster named by the first record; `None` when there is no record yet.
 async fn find(options: &KafkaOptions, asker: &MetadataClient) -> Result<Option<String>, KafkaOpenError> {
     let topic = options.identity_topic();
-    // Brokers that come and go say nothing about whose the topics are: that may be asked again.
+    // A transient broker error says nothing about who owns the topics, so it may be retried.
     let refused = |error: KafkaError| match passes(&error) {
         true => KafkaOpenError::Unreachable { brokers: options.brokers.clone(), reason: words(&error) },
         false => unclaimed(options, words(&error)),

@@ -1,5 +1,5 @@
-//! The topics of logs that came with later releases than the cluster's other topics. Until one is there, its log is
-//! empty and takes nothing, and everything else works.
+//! Topics of logs that were added in later releases than the cluster's other topics. Until such a topic exists, its log is empty
+//! and refuses appends; everything else works.
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -23,7 +23,7 @@ pub type Missing = BTreeSet<LogName>;
 /// How often the brokers are asked whether a topic was created.
 const LOOK_EVERY: Duration = Duration::from_secs(5);
 
-/// Looks for the topics until they are there or the log closes, and says so.
+/// Polls for the topics until they exist or the log closes, and reports them.
 pub async fn seek(
     options: Arc<KafkaOptions>,
     asker: MetadataClient,
@@ -57,7 +57,7 @@ pub fn came(missing: &watch::Sender<Missing>, log: LogName) -> bool {
     missing.send_if_modified(|missing| missing.remove(&log))
 }
 
-/// A reader from the start of the log, which waits until there is one.
+/// A reader from the start of a log that waits until the topic exists.
 pub struct LateStream {
     pub log: LogName,
     pub cell: Cell,

@@ -40,7 +40,7 @@ use super::{AppendTicket, EventLog, LogError, Pace, ReadFrom, Record, RecordStre
 /// Why the log could not be opened, or its topics not be made.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum KafkaOpenError {
-    /// The options are not possible.
+    /// The options are invalid.
     #[error("options of the log on kafka: {reason}")]
     BadOptions {
         /// Which, and why.
@@ -77,7 +77,7 @@ pub enum KafkaOpenError {
     Unclaimed {
         /// That says it.
         topic: String,
-        /// Why it does not.
+        /// Why the record is missing.
         reason: String,
     },
     /// The client or a broker refused.
@@ -88,7 +88,7 @@ pub enum KafkaOpenError {
     },
 }
 
-/// The log on the brokers of an operator.
+/// The event log on the operator's Kafka brokers.
 pub struct KafkaLog {
     options: Arc<KafkaOptions>,
     asker: MetadataClient,
@@ -125,7 +125,7 @@ impl KafkaLog {
             .collect();
         let partitions = Arc::new(partitions);
         tokio::spawn(expire(Arc::downgrade(&partitions), options.append_deadline));
-        // What is left of the findings is that these topics are missing.
+        // The only remaining findings are that these topics are missing.
         let lacking = |log: &LogName| findings.iter().any(|it| it.topic == options.topic(*log));
         let missing = watch::Sender::new(LATE.into_iter().filter(lacking).collect::<Missing>());
         let closed = watch::Sender::new(false);
@@ -163,8 +163,8 @@ impl KafkaLog {
         identity::read(options, &asker).await
     }
 
-    /// Why nothing can be written or read now; `None` when nothing is known to be wrong. A record that waits for its acknowledgement
-    /// counts as stalled after `stalled_after`. Asks a broker, and takes two seconds when none answers.
+    /// Why nothing can be written or read now; `None` when no problem is known. An unacknowledged record counts as stalled after
+    /// `stalled_after`. Probes a broker, which takes two seconds when none answers.
     pub async fn trouble(&self, stalled_after: Duration) -> Option<String> {
         for partition in self.partitions.iter() {
             if let Some(waits) = partition.oldest_wait().filter(|waits| *waits >= stalled_after) {
@@ -185,8 +185,8 @@ impl KafkaLog {
         }
     }
 
-    /// Takes nothing more, waits until what was taken is acknowledged, no longer than five seconds, and ends the
-    /// readers with [`LogError::Closed`]. Dropping does the same. Blocks.
+    /// Refuses new appends, waits up to five seconds for pending acknowledgements, and ends the readers with
+    /// [`LogError::Closed`]. Dropping does the same. Blocks.
     pub fn close(&self) {
         self.partitions.iter().for_each(Partition::begin_close);
         self.partitions.iter().for_each(|partition| partition.finish_close());
@@ -245,7 +245,7 @@ impl KafkaLog {
         self.partition(log, cell).unwrap().release();
     }
 
-    /// Ends as a killed process would: what waits is forgotten.
+    /// Ends as a killed process would: pending appends are lost.
     pub fn crash(&self) {
         self.partitions.iter().for_each(|partition| partition.crash());
         self.closed.send_replace(true);

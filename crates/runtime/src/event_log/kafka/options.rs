@@ -12,7 +12,7 @@ use super::client::ErrorRecorder;
 use super::token::{self, TokenFile};
 use crate::event_log::Pace;
 
-/// Settings of the client that an operator may add: how to get to the brokers, never what the log promises.
+/// The client settings that an operator may add: they affect the connection, never the log's guarantees.
 const OPEN_SETTINGS: [&str; 9] = [
     "security.protocol",
     "sasl.",
@@ -25,29 +25,29 @@ const OPEN_SETTINGS: [&str; 9] = [
     "connections.max.idle.ms",
 ];
 
-/// What a batch adds to its records, and Kafka's headers to ours, at the very most, in bytes.
+/// An upper bound on the overhead of a batch and of Kafka's headers, in bytes.
 pub(super) const OVERHEAD_BYTES: usize = 64 * 1024;
 
 /// How the log of a cluster on Kafka is opened.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct KafkaOptions {
-    /// Brokers to begin with, as `HOST:PORT,HOST:PORT`.
+    /// The bootstrap brokers, as `HOST:PORT,HOST:PORT`.
     pub brokers: String,
     /// The Trunkline cluster that the topics belong to: one line of text, minted once. Topics of another are refused.
     pub cluster: String,
-    /// Partitions a topic.
+    /// Partitions per topic.
     pub cells: u32,
-    /// precedes the name of the log in the name of its topic: `trunkline.` makes `trunkline.contacts`.
+    /// The prefix of topic names: `trunkline.` gives `trunkline.contacts`.
     pub topic_prefix: String,
-    /// The largest record taken, by [`Record::size`](crate::event_log::Record::size), in bytes. At most 64 MiB.
+    /// The largest record accepted, by [`Record::size`](crate::event_log::Record::size), in bytes. At most 64 MiB.
     pub record_bytes_max: usize,
     /// Records that may wait in one partition; the next is [`LogError::Overloaded`](crate::event_log::LogError).
     pub pending_count_max: usize,
-    /// Their size together, in bytes; likewise. One record is always taken.
+    /// The same limit for their total size, in bytes. A single record is always accepted.
     pub pending_bytes_max: usize,
-    /// How long an append may wait for its acknowledgement before it fails, and everything behind it in its partition.
+    /// How long an append may wait for its acknowledgement before it fails, along with all later ones in its partition.
     pub append_deadline: Duration,
-    /// How long the brokers may take to answer a question: at the opening, at the beginning of a reader, about the end.
+    /// The timeout of broker queries: when opening the log, starting a reader or fetching the end offset.
     pub answer_deadline: Duration,
     /// Further settings of librdkafka by name: those of `security.protocol`, `sasl.`, `ssl.` and the sockets.
     pub settings: BTreeMap<String, String>,
@@ -145,12 +145,13 @@ impl KafkaOptions {
             .set("reconnect.backoff.ms", "50")
             .set("reconnect.backoff.max.ms", "500")
             .set("socket.nagle.disable", "true")
-            // A broker whose machine vanished says nothing and closes nothing. By default the client waits for a minute.
+            // A broker whose machine vanished neither responds nor closes the connection. By default the client waits for a
+            // minute.
             .set("socket.timeout.ms", "6000")
             .set("socket.connection.setup.timeout.ms", "6000")
             .set_log_level(RDKafkaLogLevel::Info);
         if self.settings.get("security.protocol").is_some_and(|it| it.to_ascii_uppercase().ends_with("SSL")) {
-            // The authorities that this machine trusts, unless others are named.
+            // The system's certificate authorities, unless others are configured.
             config.set("ssl.ca.location", "probe");
         }
         for (name, value) in self.settings.iter().filter(|(name, _)| *name != token::FILE) {
@@ -159,10 +160,10 @@ impl KafkaOptions {
         config
     }
 
-    /// A producer that loses, doubles and reorders nothing, and rather stops than leaves a gap.
+    /// A producer that never loses, duplicates or reorders records, and stops rather than leave a gap.
     ///
-    /// librdkafka never gives a record up by itself: a record that timed out in its queue would let the ones behind it
-    /// pass. The deadline of an append is ours, and ends the producer with everything that was under way in it.
+    /// librdkafka never drops a record by itself: one that timed out in its queue would let later ones pass. We enforce the
+    /// append deadline instead, by ending the producer with all its in-flight records.
     pub(super) fn producer(&self) -> ClientConfig {
         let mut config = self.client();
         config
@@ -174,7 +175,7 @@ impl KafkaOptions {
             .set("linger.ms", "0")
             .set("message.max.bytes", self.batch_bytes_max().to_string())
             .set("batch.size", self.batch_size().to_string())
-            // Both limits are kept by the partition itself, exactly.
+            // The partition enforces both limits itself, exactly.
             .set("queue.buffering.max.messages", "0")
             .set("queue.buffering.max.kbytes", "2097151");
         config
@@ -182,8 +183,8 @@ impl KafkaOptions {
 
     /// A consumer of one partition at one offset: no group decides anything, nothing is committed.
     ///
-    /// The client asks for more when it holds fewer than `queued.min.messages`, and looks `fetch.queue.backoff.ms` later when it holds
-    /// as many. So one that wants a single record asks for nothing while its reader leaves one with it.
+    /// The client fetches when it holds fewer than `queued.min.messages`, and otherwise checks again after
+    /// `fetch.queue.backoff.ms`. With a minimum of one, it fetches nothing while its reader leaves a record unread.
     pub(super) fn consumer(&self, pace: Pace) -> ClientConfig {
         let mut config = self.client();
         let (queued_min, look_again_ms) = match pace {
@@ -200,12 +201,12 @@ impl KafkaOptions {
             .set("allow.auto.create.topics", "false")
             .set("check.crcs", "true")
             .set("fetch.message.max.bytes", self.batch_bytes_max().to_string())
-            // What a slow reader holds in memory is bounded, and a quick one does not wait for the bound.
+            // Bounds a slow reader's memory without holding up a fast one.
             .set("queued.min.messages", queued_min)
             .set("queued.max.messages.kbytes", "8192")
             .set("fetch.queue.backoff.ms", look_again_ms)
-            // A reader at the end is answered as soon as something comes: to ask twice a second is work for nothing. The wait adds
-            // to the time after which a silent broker is given up.
+            // A fetch at the end returns as soon as data arrives, so polling twice a second is wasted work. The wait adds to the
+            // time needed to detect an unresponsive broker.
             .set("fetch.wait.max.ms", "2000")
             .set("fetch.error.backoff.ms", "100");
         config

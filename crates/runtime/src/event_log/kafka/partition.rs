@@ -27,12 +27,12 @@ use super::producer::{ProducerHandle, SpareProducer, give_up};
 use super::{KafkaOptions, wire};
 use crate::event_log::{AppendTicket, Completion, LogError, Record};
 
-/// Unacknowledged records from which on a producer sends nothing: what the broker remembers of a producer, in requests,
-/// which librdkafka counts in records (`RD_KAFKA_IDEMP_MAX_INFLIGHT`).
+/// The number of unacknowledged records at which a producer stops sending: the number of requests that the broker tracks per
+/// producer, which librdkafka counts in records (`RD_KAFKA_IDEMP_MAX_INFLIGHT`).
 const WINDOW: usize = 5;
 
-/// With as many under way a producer is handed everything all the same, unless the broker is slow: it knows of an
-/// acknowledgement before we do, and sends the next batch that much earlier. For fewer that is not worth a core.
+/// With this many records in flight, the producer gets all of them anyway, unless the broker is slow: it sees acknowledgements
+/// before we do and sends the next batch earlier. For fewer, that is not worth a core.
 const CROWD: usize = 32;
 
 /// How long a record may wait for its acknowledgement before the broker counts as slow.
@@ -47,7 +47,7 @@ const CLOSE_WITHIN: Duration = Duration::from_secs(5);
 
 /// A record whose acknowledgement is awaited.
 struct InFlight {
-    /// Of the append, counted over the life of the partition: a report of an older producer finds no match.
+    /// The append's number over the partition's lifetime, so that reports from an older producer match nothing.
     number: usize,
     lane: String,
     size: usize,
@@ -81,7 +81,7 @@ struct State {
     next_number: usize,
     /// Lanes with a failed append and no fence record since.
     interrupted: BTreeSet<String>,
-    /// Everything is kept back: a case of the contract wants nothing to become durable.
+    /// Holds back all appends, for contract tests in which nothing may become durable.
     held: bool,
 }
 
@@ -150,21 +150,21 @@ impl Partition {
         state.waiting.push_back(Waiting { number, headers, payload, size });
         if let Err(error) = self.hand(&mut state) {
             drop(state);
-            // A producer that refuses takes nothing ever again.
+            // A producer that has refused a record never accepts another.
             self.fail(error.clone());
             return Err(error);
         }
         Ok(ticket)
     }
 
-    /// Hands what waits to the producer, if it may have more. Under the lock, so that librdkafka has records in the order
-    /// they were taken in.
+    /// Passes waiting records to the producer, if it may have more. Runs under the lock, so that librdkafka gets them in append
+    /// order.
     fn hand(self: &Arc<Self>, state: &mut State) -> Result<(), LogError> {
         let slow = || state.in_flight.front().is_some_and(|first| first.since.elapsed() >= SLOW_AFTER);
         let handed_max = match state.handed_count {
             0 => usize::MAX,
             _ if state.in_flight.len() >= CROWD && !slow() => usize::MAX,
-            // One by one, what waits would go in as many batches.
+            // Passed one by one, each waiting record would become its own batch.
             _ if state.waiting.len() == 1 => WINDOW,
             _ => return Ok(()),
         };
@@ -180,7 +180,7 @@ impl Partition {
                 return Ok(());
             }
             if let Err((error, refused)) = self.send(state, next) {
-                // It has as much as it takes: the next report is the time to try again.
+                // The producer is full: retry at the next delivery report.
                 let later = matches!(error, LogError::Overloaded { .. }) && state.handed_count > 0;
                 state.waiting.push_front(refused);
                 return if later { Ok(()) } else { Err(error) };
@@ -219,7 +219,7 @@ impl Partition {
         })
     }
 
-    /// A producer's report about one append.
+    /// Handles the delivery report of one append.
     pub fn report(self: &Arc<Self>, number: usize, outcome: Result<i64, KafkaError>) {
         let offset = match outcome {
             Ok(offset) => offset,
@@ -279,7 +279,7 @@ impl Partition {
         }
     }
 
-    /// Everything under way fails, and the lanes it belonged to take nothing but a fence record.
+    /// Fails all in-flight records; their lanes then accept only a fence record.
     fn fail(&self, error: LogError) {
         let mut state = self.state();
         let failed = std::mem::take(&mut state.in_flight);
@@ -306,7 +306,7 @@ impl Partition {
         self.state().in_flight.front().map(|first| first.since.elapsed())
     }
 
-    /// Fails what has waited for longer than the deadline of an append, and what is behind it.
+    /// Fails the records that are past the append deadline, and all later ones.
     pub fn expire(&self) {
         let deadline = self.options.append_deadline;
         let late = self.state().in_flight.front().is_some_and(|first| first.since.elapsed() > deadline);
@@ -316,7 +316,7 @@ impl Partition {
         }
     }
 
-    /// Takes nothing more.
+    /// Refuses new appends.
     pub fn begin_close(self: &Arc<Self>) {
         let mut state = self.state();
         if matches!(state.phase, Phase::Open) {
@@ -326,7 +326,7 @@ impl Partition {
         self.release();
     }
 
-    /// Waits until what was taken is acknowledged, no longer than [`CLOSE_WITHIN`]; what is not by then fails.
+    /// Waits up to [`CLOSE_WITHIN`] for pending acknowledgements; the records still unacknowledged then fail.
     pub fn finish_close(&self) {
         let line = self.state().line.clone();
         if let Some(line) = line {
@@ -358,7 +358,7 @@ impl Partition {
         }
     }
 
-    /// Forgets what is under way, as a killed process would.
+    /// Drops the in-flight records, as a killed process would.
     #[cfg(feature = "fault-injection")]
     pub fn crash(&self) {
         self.state().phase = Phase::Closed;

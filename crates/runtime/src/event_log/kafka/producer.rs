@@ -22,7 +22,7 @@ pub type ProducerHandle = Arc<BaseProducer<Reports>>;
 /// How long the thread of delivery reports polls before it checks whether the producer is still in use. The client busy-waits in the
 /// last millisecond of it: with the 100 ms of the library's own thread each producer takes a hundredth of a core for nothing.
 const LISTEN: Duration = Duration::from_secs(2);
-/// The same for a young producer: a command ends soon, and waits for its producers.
+/// The same for a recently created producer: a command exits soon, and waits for its producers.
 const LISTEN_YOUNG: Duration = Duration::from_millis(50);
 const YOUNG_FOR: Duration = Duration::from_secs(10);
 
@@ -43,7 +43,7 @@ pub struct SpareProducer {
 }
 
 impl SpareProducer {
-    /// With a producer that begins to connect.
+    /// Creates the spare, which starts to connect.
     pub fn new(options: Arc<KafkaOptions>) -> Result<Self, KafkaError> {
         let line = Mutex::new(Some(line(&options)?));
         Ok(Self { options, line })
@@ -85,7 +85,7 @@ fn line(options: &KafkaOptions) -> Result<ProducerHandle, KafkaError> {
         .map_err(|error| KafkaError::ClientCreation(format!("no thread for its reports: {error}")))
 }
 
-/// Empties a producer at once, so that it sends nothing more. The thread of its reports ends it.
+/// Purges a producer at once, so that it sends nothing more. Its delivery-report thread closes it.
 pub fn give_up(line: &ProducerHandle) {
     line.purge(PurgeConfig::default().queue().inflight().non_blocking());
 }

@@ -18,12 +18,12 @@ use super::{KafkaOptions, threads, wire};
 use crate::event_log::{LogError, Pace, RecordStream, Stored};
 
 const READ: &str = "read the records";
-/// Between two looks of a reader that is in no hurry.
+/// The poll interval of an unhurried reader.
 const LOOK_EVERY: Duration = Duration::from_millis(100);
 
-/// A consumer that cannot go on by itself is replaced no more often than this. One that the brokers refuse reads its certificate
-/// when it is made, and that may have been renewed. One that got "unknown topic" once, as from a broker that has just started, does
-/// not ask again for minutes.
+/// The minimum interval between replacements of a stuck consumer. One that the brokers refuse reads its certificate only at
+/// creation, and that may have been renewed. One that got "unknown topic" once, as from a broker that has just started, does not
+/// ask again for minutes.
 const REPLACED_EVERY: Duration = Duration::from_secs(10);
 
 /// A consumer that begins at an offset.
@@ -50,19 +50,19 @@ pub struct KafkaStream {
     options: Arc<KafkaOptions>,
     topic: String,
     pace: Pace,
-    /// Until when it takes nothing, if it is in no hurry and has taken all there was. What came first waits in the client, which
-    /// asks for nothing more meanwhile.
+    /// Until when an unhurried reader that has caught up does not poll. The first new data waits in the client, which fetches
+    /// nothing more meanwhile.
     rests_until: Option<Instant>,
     /// `None` only while it is dropped.
     consumer: Option<StreamConsumer<ErrorRecorder>>,
     consumer_made_at: Instant,
     asker: MetadataClient,
     closed: watch::Receiver<bool>,
-    /// The offset that must come next, or one behind it.
+    /// The next expected offset; the actual one may be higher.
     next: u64,
     /// The broker has nothing at `next`; the reason must be looked up.
     displaced: bool,
-    /// Once a record could not be taken, every later call says so again: nothing is skipped.
+    /// After a record could not be read, every later call returns the same error, so that nothing is skipped.
     stopped: Option<LogError>,
 }
 

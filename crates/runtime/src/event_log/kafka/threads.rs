@@ -1,11 +1,11 @@
-//! The threads that end clients. A program must not end before them: the client encrypts with a library that is taken down at the end
-//! of a process, and would crash.
+//! The threads that close Kafka clients. The process must not exit before them: the clients' encryption library is torn down at
+//! exit, and they would crash.
 
 use std::time::Duration;
 
 use parking_lot::{Condvar, Mutex};
 
-/// How many there are.
+/// The number of live threads.
 static ALIVE: Mutex<usize> = Mutex::new(0);
 static ENDED: Condvar = Condvar::new();
 
@@ -37,7 +37,7 @@ pub(super) fn start(name: &str, work: impl FnOnce() + Send + 'static) -> std::io
     thread.spawn(counted).map(drop)
 }
 
-/// Waits until all clients that were given up have ended, no longer than this. Blocks.
+/// Blocks until all discarded clients have closed, for at most `within`.
 pub fn ended(within: Duration) {
     ENDED.wait_while_for(&mut ALIVE.lock(), |count| *count > 0, within);
 }

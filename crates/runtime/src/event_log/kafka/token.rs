@@ -1,5 +1,5 @@
-//! Signs in at the brokers with `OAUTHBEARER`. The token is in a file that something else keeps fresh, such as the token that
-//! Kubernetes gives to a pod.
+//! Authenticates to the brokers with `OAUTHBEARER`. The token is in a file that is refreshed externally, such as a Kubernetes
+//! pod's token.
 
 use std::error::Error;
 use std::path::PathBuf;

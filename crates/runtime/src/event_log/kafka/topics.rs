@@ -21,7 +21,7 @@ pub struct TopicShape {
     pub replication_factor: u32,
     /// How many of them must have a record before it is acknowledged.
     pub min_insync_replicas: u32,
-    /// How long records are kept; `None` is for ever. What is deleted here can be rebuilt from nowhere.
+    /// How long records are retained; `None` is for ever. Deleted records cannot be rebuilt.
     pub retention: Option<Duration>,
 }
 
@@ -35,7 +35,7 @@ impl Default for TopicShape {
 /// Something about a topic that is not as it should be.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Finding {
-    /// `true` when the log must not be opened on it; else it works, with less than was promised.
+    /// `true` when the log must not be opened; otherwise it works, with weaker guarantees.
     pub grave: bool,
     /// The topic.
     pub topic: String,
@@ -146,7 +146,7 @@ async fn make(
     Ok(())
 }
 
-/// Makes the topic of a late log like that of its elder sibling.
+/// Creates a late log's topic with the settings of an older topic.
 pub async fn add_late(
     options: &KafkaOptions,
     asker: &MetadataClient,
@@ -237,7 +237,7 @@ pub async fn examine(
     Ok(findings)
 }
 
-/// Without these the log would not be one.
+/// Checks the settings that the log's guarantees depend on.
 fn necessities(
     options: &KafkaOptions,
     partitions: usize,
@@ -345,7 +345,7 @@ async fn describe(
         Err(KafkaOpenError::BadOptions { .. }) if options.token().is_some() => return Ok(found),
         Err(error) => return Err(error),
     };
-    // The brokers answer in the order of the question.
+    // The brokers answer in request order.
     for (name, answer) in described.iter().zip(answers.map_err(client_error)?) {
         let resource = match answer {
             Ok(resource) => resource,
@@ -366,7 +366,7 @@ async fn describe(
 /// A client that creates topics, describes them and deletes records.
 fn admin(options: &KafkaOptions) -> Result<AdminClient<ErrorRecorder>, KafkaOpenError> {
     if options.token().is_some() {
-        // The library asks for a token where nothing of this client listens.
+        // The library requests the token on a queue that this client does not poll.
         let reason =
             "topics cannot be created or changed with a token; sign in otherwise, or use Kafka's own tools";
         return Err(KafkaOpenError::BadOptions { reason: reason.to_owned() });

@@ -15,7 +15,7 @@ use trunkline_runtime::event_log::{EmbeddedLog, EventLog, LogError};
 
 const CHILD: &str = "TRUNKLINE_TEST_LOG_CHILD";
 
-/// Not a case of its own: what the killed process does. It appends for ever, 16 in flight, and says what is acknowledged.
+/// Not a test itself: the child process that gets killed. It appends for ever, 16 in flight, and prints what is acknowledged.
 #[tokio::test]
 #[ignore = "runs as the child of another test"]
 async fn the_child_appends_until_it_is_killed() {
@@ -58,7 +58,7 @@ async fn everything_acknowledged_survives_a_process_killed_while_it_appends() {
         }
         child.kill().unwrap();
         child.wait().unwrap();
-        // What it said before the end is in the pipe; its last line may be half a line.
+        // Its output is still in the pipe; the last line may be incomplete.
         let rest: Vec<_> = lines.map_while(Result::ok).collect();
         let whole = rest.len().saturating_sub(1);
         acknowledged.extend(
@@ -153,7 +153,7 @@ fn step() -> impl Strategy<Value = Step> {
     ]
 }
 
-/// The log, and beside it what must and what may be in it.
+/// The log, with a model of what it must and may contain.
 struct History {
     dir: TempDir,
     segment_bytes: u64,

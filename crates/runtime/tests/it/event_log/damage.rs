@@ -58,7 +58,7 @@ async fn a_bit_flipped_anywhere_in_an_acknowledged_record_is_refused_and_no_chan
             flip(&path, bit);
         }
     }
-    // The same through a start, for a bit of every part of a frame in every segment.
+    // The same across a restart, for one bit in every part of a frame in every segment.
     for path in segments(dir.path()) {
         for offset in (0..len_of(&path)).step_by(11) {
             flip(&path, offset * 8);
@@ -178,7 +178,7 @@ async fn a_reader_that_meets_damage_stops_there_and_the_partition_with_it() {
     other_partition_works(&log).await;
     drop(log);
 
-    // A person put the bytes right and took the marker away.
+    // An operator repaired the bytes and removed the marker.
     flip(&path, 100 * 8);
     let (log, report) = open(dir.path(), SEGMENT_BYTES);
     assert_eq!(report.quarantined().count(), 1, "the marker is forgotten");

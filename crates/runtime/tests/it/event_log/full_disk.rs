@@ -34,8 +34,8 @@ async fn notes(log: &SharedLog) -> Vec<String> {
     found
 }
 
-/// Appends in bursts until one fails; gives what was acknowledged before it. What fails may do so before the burst has
-/// been handed over: the rest of it is then refused.
+/// Appends in bursts until one fails; returns what was acknowledged before. A failure may come in the middle of a burst, whose
+/// remainder is then refused.
 async fn fill(writer: &mut FactWriter<Note>, from: u64) -> Vec<String> {
     let (mut acknowledged, mut next) = (Vec::new(), from);
     loop {
@@ -72,7 +72,7 @@ async fn fill(writer: &mut FactWriter<Note>, from: u64) -> Vec<String> {
     }
 }
 
-/// Not a case of its own: what is done on the small disk.
+/// Not a test itself: the child process that runs on the small disk.
 #[tokio::test]
 #[ignore = "runs as the child of another test"]
 async fn the_child_fills_the_disk() {
@@ -139,7 +139,7 @@ fn a_full_disk_fails_what_was_under_way_harms_nothing_acknowledged_and_ends_when
     let script = format!(
         "{MOUNT} && exec \"$TRUNKLINE_TEST_EXE\" --exact event_log::full_disk::the_child_fills_the_disk --ignored --nocapture"
     );
-    // One segment for everything, and segments so small that the disk is full at the birth of one.
+    // One segment for everything, and segments so small that the disk fills while one is created.
     for segment_bytes in [64 << 20, 30_000, 5_000] {
         let dir = TempDir::new().unwrap();
         let output = child("unshare", flags, &script, dir.path(), segment_bytes);
@@ -187,7 +187,7 @@ fn a_limit_on_the_size_of_a_file_is_a_full_disk_too() {
     assert!(output.status.success() && said.contains(DONE), "{output:?}");
 }
 
-/// Not a case of its own: what is done under a limit on the size of a file.
+/// Not a test itself: the child process that runs under a file size limit.
 #[tokio::test]
 #[ignore = "runs as the child of another test"]
 async fn the_child_meets_the_limit() {

@@ -85,7 +85,7 @@ event_log_contract!(Kafka, ignore = "needs TRUNKLINE_KAFKA");
 
 const ONE_SECOND: Duration = Duration::from_secs(1);
 
-/// Changes one setting of the usual topic; the others go back to those of the broker, except the room for a batch.
+/// Changes one setting of the usual topic; the others revert to the broker's defaults, except the maximum batch size.
 async fn alter(options: &KafkaOptions, name: &str, value: &str) {
     alter_topic(options, &options.topic(LOG), name, value).await;
 }
@@ -332,7 +332,7 @@ async fn retention_that_ate_what_a_reader_needs_stops_it() {
     let options = options(&broker(), 1);
     let kafka = Arc::new(open(&options, &ALONE).await);
     let log: SharedLog = kafka.clone();
-    // More than a reader holds in hand.
+    // More than a reader buffers.
     for base in (0..5000).step_by(1000) {
         let tickets =
             (base..base + 1000).map(|n| log.append(LOG, CELL, record(n, vec![b'x'; 5000])).unwrap());
@@ -344,7 +344,7 @@ async fn retention_that_ate_what_a_reader_needs_stops_it() {
     take(&mut behind, 1).await;
     eat(&options, 4900).await;
     let gone = |after| LogError::Gone { log: LOG, cell: CELL, after: Position(after) };
-    // What it has in hand it may still give; then it stops, and stays.
+    // It may still return buffered records; then it stops for good.
     let stopped = loop {
         if let Err(error) = behind.next().await {
             break error;

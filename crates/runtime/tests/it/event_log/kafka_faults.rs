@@ -20,7 +20,7 @@ use trunkline_runtime::event_log::{
     FenceState, KafkaLog, KafkaOptions, LogError, ReadFrom, SharedLog, Verdict,
 };
 
-/// Appends of lane `a` in order, some of them under way at any time, until told to end; how many there were.
+/// Appends to lane `a` in order, with some always in flight, until stopped; counts the appends.
 struct Load {
     acknowledged: Arc<AtomicU64>,
     wanted: Arc<AtomicU64>,
@@ -169,7 +169,7 @@ async fn nobody_reads_a_record_that_no_other_broker_has(brokers: &Brokers) {
         .collect();
     followers.iter().for_each(|port| brokers.signal(*port, "-STOP"));
     let mut ticket = log.append(LOG, CELL, record(1, "1")).unwrap();
-    // The leader answers, so it is not too slow to tell: it has the record and does not show it.
+    // The leader responds, so this is not slowness: it has the record and withholds it.
     for _ in 0..20 {
         assert_eq!(log.end(LOG, CELL).await.unwrap(), Some(first));
         assert!(poll_once(&mut stream.next()).await.is_none());
@@ -207,7 +207,7 @@ async fn appends_that_no_broker_took_in_time_fail_together_and_leave_no_gap(brok
         fence(&log, epoch).await;
         let mut tickets = Vec::new();
         let mut sequence = 0;
-        // The broker stops in the middle of what is under way, and there is something behind it that it never sees.
+        // The broker stops with records in flight, and never sees some later ones.
         while sequence < 240 {
             sequence += 1;
             tickets.push((sequence, log.append(LOG, CELL, record_of("a", epoch, sequence, "x")).unwrap()));
@@ -232,7 +232,7 @@ async fn appends_that_no_broker_took_in_time_fail_together_and_leave_no_gap(brok
         brokers.signal(brokers.port(), "-CONT");
     }
     fence(&log, 6).await;
-    // Whatever of it came to be in the log: no reader finds a gap, and everything acknowledged counts.
+    // Whichever records reached the log, no reader finds a gap, and every acknowledged one counts.
     let (mut fence, mut counted) = (FenceState::new(), Vec::new());
     for stored in everything(&log).await {
         match fence.judge(&stored.record) {

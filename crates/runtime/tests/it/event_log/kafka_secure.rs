@@ -1,4 +1,4 @@
-//! The log on brokers that ask their clients to sign in and give them no more rights than they need.
+//! The log on brokers that require authentication and grant minimal rights.
 
 use crate::kafka_support;
 

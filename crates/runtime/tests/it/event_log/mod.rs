@@ -1,4 +1,4 @@
-//! The event log: the contract of every implementation, and what only one of them can suffer.
+//! The event log: the contract of every implementation, and the faults specific to each.
 
 #[macro_use]
 pub mod contract;

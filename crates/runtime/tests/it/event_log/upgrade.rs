@@ -1,4 +1,4 @@
-//! A directory that an older release wrote opens whole, gets the log that it lacks, and can go back.
+//! A directory from an older release opens intact, gets the log that it lacks, and can be downgraded.
 
 use super::support;
 

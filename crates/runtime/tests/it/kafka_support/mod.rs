@@ -17,7 +17,7 @@ use trunkline_runtime::event_log::kafka::{TopicShape, create};
 use trunkline_runtime::event_log::settings::log_settings;
 use trunkline_runtime::event_log::{KafkaLog, KafkaOptions};
 
-/// One replica each: for a broker alone.
+/// One replica each, for a single broker.
 pub const ALONE: TopicShape = TopicShape { replication_factor: 1, min_insync_replicas: 1, retention: None };
 
 /// The broker of the environment.
@@ -45,7 +45,7 @@ pub fn admin(brokers: &str) -> AdminClient<DefaultClientContext> {
     ClientConfig::new().set("bootstrap.servers", brokers).create().unwrap()
 }
 
-/// Removes the topics of a test; what does not go stays.
+/// Removes a test's topics, best effort.
 pub async fn remove_topics(options: &KafkaOptions) {
     let mut topics: Vec<_> = LogName::ALL.into_iter().map(|log| options.topic(log)).collect();
     topics.push(options.identity_topic());
@@ -54,21 +54,21 @@ pub async fn remove_topics(options: &KafkaOptions) {
     let _ = admin(&options.brokers).delete_topics(&names, &soon).await;
 }
 
-/// Brokers of one test, in a directory that goes away with them.
+/// The brokers of one test, in a directory that is removed with them.
 pub struct Brokers {
     pub addresses: String,
     dir: TempDir,
 }
 
 impl Brokers {
-    /// One or three that serve.
+    /// Starts one or three brokers.
     pub fn up(count: u32) -> Self {
         let dir = TempDir::new().unwrap();
         let addresses = dev(&["up", "--brokers", &count.to_string()], dir.path());
         Self { addresses, dir }
     }
 
-    /// One that asks its clients to sign in.
+    /// Starts a broker that requires authentication.
     pub fn secure() -> Self {
         let dir = TempDir::new().unwrap();
         let addresses = dev(&["up", "--secure"], dir.path());
@@ -96,7 +96,7 @@ impl Brokers {
         KafkaOptions { topic_prefix: topic_prefix.to_owned(), ..settings.kafka() }
     }
 
-    /// Starts those that do not run.
+    /// Restarts the brokers that are not running.
     pub fn revive(&self) {
         dev(&["up"], self.dir.path());
     }

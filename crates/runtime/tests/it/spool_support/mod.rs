@@ -52,12 +52,12 @@ struct State {
     mood: FlakyMode,
     held: Vec<(Record, Completion)>,
     interrupted: BTreeSet<String>,
-    /// What each producer that was given up had under way: an unbroken prefix of it may still come.
+    /// The in-flight records of each abandoned producer: a contiguous prefix may still arrive.
     lost: Vec<Vec<Record>>,
     asked: u64,
 }
 
-/// The one process's way into a log: it stalls and fails as the one to Kafka does.
+/// One process's handle to a log, which stalls and fails as a Kafka client does.
 pub struct FlakyLog {
     log: SharedLog,
     state: Mutex<State>,
@@ -79,7 +79,7 @@ impl FlakyLog {
         self.state.lock().mood = mood;
     }
 
-    /// Everything under way fails, and its lanes take nothing but a fence record; so does what comes from now on.
+    /// Fails all in-flight and future appends; their lanes then accept only a fence record.
     pub fn fail(&self) {
         let mut state = self.state.lock();
         let failed = std::mem::take(&mut state.held);
@@ -92,19 +92,19 @@ impl FlakyLog {
         }
     }
 
-    /// What waits is made durable, and what comes from now on.
+    /// Makes held and future appends durable.
     pub fn restore(&self) {
         self.recover(FlakyMode::Well);
     }
 
-    /// What waits is made durable; what comes meets that mood.
+    /// Makes held appends durable, and switches to `mood` for new ones.
     pub fn recover(&self, mood: FlakyMode) {
         let mut state = self.state.lock();
         state.mood = mood;
         self.pass_on(&mut state);
     }
 
-    /// What waits is made durable; what comes may wait again.
+    /// Makes held appends durable; new ones may be held again.
     pub fn release(&self) {
         self.pass_on(&mut self.state.lock());
     }
@@ -117,13 +117,13 @@ impl FlakyLog {
         }
     }
 
-    /// The process is gone; what it had under way may still come.
+    /// Simulates the process's death; its in-flight records may still arrive.
     pub fn kill(&self) {
         self.fail();
         self.set(FlakyMode::Closed);
     }
 
-    /// Copies of a producer that was given up arrive: the first `count` that have not come yet.
+    /// Delivers the next `count` late copies of an abandoned producer.
     pub fn deliver_late(&self, producer: usize, count: usize) {
         let mut state = self.state.lock();
         if state.lost.is_empty() {
@@ -215,9 +215,9 @@ impl EventLog for FlakyLog {
 /// A log, a spool and a writer in front of both.
 pub struct SpoolFixture {
     pub dir: TempDir,
-    /// What the cluster has.
+    /// The real log.
     pub truth: SharedLog,
-    /// What the process sees of it.
+    /// The process's faulty view of it.
     pub log: Arc<FlakyLog>,
     pub spool: Spool,
     pub writer: Arc<SpooledWriter<Note>>,
@@ -286,7 +286,7 @@ impl SpoolFixture {
         Ok(Self { dir, truth, log, spool, writer, epoch })
     }
 
-    /// The same process begins its next ownership.
+    /// The same process begins its next epoch.
     pub async fn next_epoch(&mut self) -> Result<(), SpoolError> {
         self.writer.end().await;
         self.writer = begin(&self.log, &self.spool, self.epoch + 1).await?;
@@ -298,7 +298,7 @@ impl SpoolFixture {
         within(self.writer.append(&note(self.epoch, text))).await
     }
 
-    /// Appends the numbers from `from` to below `to`, each behind the one before it, without waiting.
+    /// Appends the numbers `from..to` in order, without waiting.
     pub fn append_all(&self, from: u64, to: u64) -> Vec<tokio::task::JoinHandle<Result<(), SpoolError>>> {
         (from..to)
             .map(|n| {
@@ -326,7 +326,7 @@ impl SpoolFixture {
     pub async fn drained(&self) {
         let state = self.until(|state| state.reason().is_none() && state.record_count == 0).await;
         assert_eq!(state.bytes, 0);
-        // A spool segment that was asked for and not needed is made and removed without a word.
+        // A spool segment that was requested but not needed is created and removed without notification.
         within(async {
             while !reels(&self.spool_dir()).is_empty() {
                 tokio::task::yield_now().await;
@@ -365,7 +365,7 @@ pub async fn within<T>(future: impl Future<Output = T>) -> T {
     tokio::time::timeout(PATIENCE, future).await.expect("it came to no end")
 }
 
-/// What counts, as epoch and text.
+/// The valid facts, as epoch and text.
 pub async fn facts(log: &SharedLog) -> Vec<(u64, String)> {
     let mut reader = FactReader::<Note>::open(log, CELL, ReadFrom::Start).await.unwrap();
     let mut facts = Vec::new();
@@ -410,18 +410,18 @@ pub fn segment(reel: &Path) -> PathBuf {
     reel.join(LOG.as_str()).join("0").join(format!("{:020}.seg", 0))
 }
 
-/// A spool as a crash at this moment leaves it, somewhere else.
+/// Copies the spool as a crash at this moment would leave it.
 pub fn image_of(spool: &Path, image: &Path) {
     for reel in reels(spool) {
         let copy = image.join(LOG.as_str()).join(CELL.to_string()).join(reel.file_name().unwrap());
-        // It comes last when a spool segment is made: what was there before it was read here is there for good.
+        // This file is written last when a segment is created, so everything written before it is durable.
         let identity = fs::read(reel.join("CLUSTER"));
         copy_files(&reel, &copy);
         match identity {
             Ok(identity) => fs::write(copy.join("CLUSTER"), identity).unwrap(),
             Err(_) => drop(fs::remove_file(copy.join("CLUSTER"))),
         }
-        // Renamed meanwhile, it is one that the log has all of.
+        // If the segment was renamed meanwhile, the log has all its records.
         if !reel.is_dir() {
             fs::remove_dir_all(&copy).unwrap();
         }

@@ -44,7 +44,7 @@ pub struct Fake(Arc<Mutex<State>>);
 #[derive(Default)]
 pub struct State {
     pub index: u64,
-    /// By resource: who, epoch.
+    /// Holder and epoch, by resource.
     pub leases: BTreeMap<String, (String, u64)>,
     /// By command id, how often it came.
     pub seen: BTreeMap<String, u32>,
@@ -52,7 +52,7 @@ pub struct State {
     pub answers: BTreeMap<String, u64>,
     /// Commands carried out.
     pub applied: Vec<String>,
-    /// What the next requests meet instead of an answer.
+    /// The faults to inject into the next requests.
     pub trouble: VecDeque<InjectedFault>,
     /// When every lease is said to expire, in ms.
     pub expires_at_ms: i64,
@@ -101,7 +101,7 @@ impl Fake {
         AgentStateClient::new(&[self.serve(shutdown)], IdGenerator::seeded(1))
     }
 
-    /// Runs a command once, whatever the trouble.
+    /// Applies a command once, whatever faults are injected.
     fn once(
         &self,
         command_id: &str,

@@ -8,7 +8,7 @@ use super::*;
 use trunkline_runtime::event_log::LogError;
 use trunkline_runtime::facts::{FactReader, FactWriter};
 
-/// A lane opened, its log folded, and what the fold found.
+/// Opens a lane and folds its log; returns the writer and what the fold found.
 async fn own(log: &SharedLog, lane: &str, epoch: u64) -> (FactWriter<Note>, Vec<String>) {
     let (writer, fence) = FactWriter::open(log, CELL, lane, Epoch(epoch)).await.unwrap();
     let mut own = FactReader::open(log, CELL, ReadFrom::Start).await.unwrap();
@@ -26,7 +26,7 @@ async fn write(writer: &mut FactWriter<Note>, text: &str) {
     writer.append(&outcome).unwrap().await.unwrap();
 }
 
-/// What counts, for a reader that begins at the start.
+/// The valid records, read from the start.
 async fn read(log: &SharedLog) -> Vec<String> {
     let mut reader = FactReader::<Note>::open(log, CELL, ReadFrom::Start).await.unwrap();
     let mut found = Vec::new();

@@ -149,7 +149,7 @@ pub fn numbers(from: u64, to: u64) -> Vec<String> {
     (from..to).map(|n| n.to_string()).collect()
 }
 
-/// Polls a future once; says what came of it.
+/// Polls a future once; returns its output if ready.
 pub async fn poll_once<F: Future + Unpin>(future: &mut F) -> Option<F::Output> {
     tokio::select! {
         biased;
@@ -158,7 +158,7 @@ pub async fn poll_once<F: Future + Unpin>(future: &mut F) -> Option<F::Output> {
     }
 }
 
-/// Makes one test of every case for a [`LogUnderTest`]. Each test gets the attribute behind the type, such as `ignore`.
+/// Generates a test of every case for a [`LogUnderTest`]. Each test gets the attribute that follows the type, such as `ignore`.
 macro_rules! event_log_contract {
     ($log:ty) => {
         event_log_contract!($log, cfg(test));

@@ -43,7 +43,7 @@ pub async fn a_reader_that_changes_its_pace_misses_nothing_and_sees_nothing_twic
             append(&log, record(next, next.to_string())).await;
             next += 1;
         }
-        // In the middle of what is there, so that some of it may be at hand already.
+        // Midway through the records, so that some may be buffered already.
         seen.extend(take(&mut stream, 2).await);
         stream.pace(pace);
         seen.extend(take(&mut stream, 2).await);

@@ -163,7 +163,7 @@ pub async fn a_cut_log_without_an_archive_is_refused_in_words<L: LogUnderTest>()
     let gone = bed.log.read(LOG, CELL, ReadFrom::After(Position(3))).await.map(|_| ());
     assert_eq!(gone, Err(LogError::Gone { log: LOG, cell: CELL, after: Position(3) }));
 
-    // An empty archive is none, and takes nothing that would look like the beginning.
+    // An empty archive counts as no archive, and refuses a piece that would pass for the beginning.
     let late = ArchiveFixture::over(of.log());
     assert_eq!(whole(&late.whole, LOG, CELL).await, Err(refused));
     let errors = late.archiver.round().await;
@@ -204,7 +204,7 @@ pub async fn a_piece_that_is_missing_or_damaged_is_named<L: LogUnderTest>() {
                     break error;
                 }
             };
-            // Of a piece that is gone, the next one tells.
+            // A missing piece is reported through the next one.
             let named = if lost { &pieces[nth + 1] } else { path };
             assert!(error.to_string().contains(named), "{nth}: {error}");
             assert_eq!(stream.next().await, Err(error));

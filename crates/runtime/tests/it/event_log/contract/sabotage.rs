@@ -12,7 +12,7 @@ use super::*;
 use trunkline_runtime::event_log::{AppendTicket, EventLog, FenceState, LogError};
 use trunkline_runtime::facts::{FactReader, FactWriter};
 
-/// Puts repetitions around what is appended to another log.
+/// Wraps a log and adds duplicates around each append.
 struct Sabotaged {
     log: SharedLog,
     written: Mutex<Vec<(LogName, Cell, Record)>>,
@@ -69,7 +69,7 @@ fn next_input(delivered: &Delivered<Note>) -> u64 {
     delivered.outcome.consumed[0].position.0 + 1
 }
 
-/// The outcomes that count, and what is known of every lane behind them.
+/// The valid outcomes, and the fence state after them.
 async fn folded(log: &SharedLog) -> (Vec<Outcome<Note>>, FenceState) {
     let mut reader = FactReader::<Note>::open(log, CELL, ReadFrom::Start).await.unwrap();
     let mut outcomes = Vec::new();

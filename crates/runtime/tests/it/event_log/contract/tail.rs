@@ -4,14 +4,14 @@ use super::*;
 use trunkline_runtime::event_log::tail::{Fenced, last, went_on};
 use trunkline_runtime::event_log::{LaneState, LogError};
 
-/// Opens an epoch of lane `a`; what was last before it.
+/// Opens an epoch of lane `a`; returns the last valid record before it.
 async fn opened(log: &SharedLog, epoch: u64) -> Result<Option<String>, LogError> {
     let at = append(log, record_of("a", epoch, 0, "")).await;
     let found = last(log, Fenced { log: LOG, cell: CELL, lane: "a", epoch: Epoch(epoch), at }).await?;
     Ok(found.map(|stored| payloads(&[stored]).remove(0)))
 }
 
-/// Appends so many records of an epoch, without waiting for each, behind so many others of it.
+/// Appends `count` records of an epoch after its first `behind` ones, without waiting for each.
 async fn fill(log: &SharedLog, lane: &str, epoch: u64, behind: u64, count: u64) {
     let mut tickets = Vec::new();
     for nth in behind + 1..=behind + count {
@@ -39,7 +39,7 @@ pub async fn what_counts_last_is_found_however_far_back_its_fence_is<L: LogUnder
     assert_eq!(opened(&log, 3).await, Ok(None));
     fill(&log, "a", 3, 0, 2).await;
     assert_eq!(opened(&log, 5).await.unwrap().as_deref(), Some("a3-2"));
-    // Nothing under 5; much of another lane; and its fence is far back.
+    // No records in epoch 5, many in another lane, and the lane's fence is far back.
     append(&log, record_of("b", 1, 0, "")).await;
     fill(&log, "b", 1, 0, 1_500).await;
     assert_eq!(opened(&log, 6).await.unwrap().as_deref(), Some("a3-2"));
@@ -57,10 +57,10 @@ pub async fn a_superseded_owners_records_are_never_the_last<L: LogUnderTest>() {
     fill(&log, "a", 3, 0, 1).await;
     opened(&log, 5).await.unwrap();
     fill(&log, "a", 5, 0, 1).await;
-    // Of the one before, so many that no fence of the lane is among the nearest records.
+    // Enough records of the previous epoch that no fence of the lane is among the nearest records.
     fill(&log, "a", 3, 1, 1_200).await;
     assert_eq!(opened(&log, 6).await.unwrap().as_deref(), Some("a5-1"));
-    // An owner that comes too late, and the records of the one that holds: its fence is no place to begin at.
+    // A stale owner, then records of the current one: the search must not start at the stale fence.
     assert!(matches!(opened(&log, 4).await, Err(LogError::Fenced { current: Epoch(6), .. })));
     fill(&log, "a", 6, 0, 2).await;
     append(&log, record_of("a", 4, 0, "")).await;
